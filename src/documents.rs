@@ -1,10 +1,10 @@
 //! Editing of cluster-wide rules and indicators. The documents are checked out into a temporary
 //! directory laid out like a state directory, and any changes are uploaded afterwards.
 
-use admin::Cluster;
+use admin::ClusterClient;
 use anyhow::{Context, Result};
 use clap::Args;
-use pipeline::adapters::documents::is_name;
+use pipeline::adapters::documents::is_valid_name;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,7 +13,7 @@ use text::{plural, visible};
 
 /// Selects local or cluster-wide rules and indicators.
 #[derive(Args)]
-pub struct Whose {
+pub struct DocumentStoreArgs {
     /// State directory of `detect`, or data directory of a node [default: $XDG_STATE_HOME/watchfire
     /// or ~/.local/state/watchfire]
     #[arg(long = "state", value_name = "DIR")]
@@ -23,77 +23,81 @@ pub struct Whose {
     pub cluster: Option<PathBuf>,
 }
 
-impl Whose {
+impl DocumentStoreArgs {
     /// Calls `edit` with the selected state directory. For a cluster, changes to documents under
     /// `prefix` are then distributed to all nodes.
-    pub fn with<T>(&self, of: &str, act: impl FnOnce(Option<PathBuf>) -> Result<T>) -> Result<T> {
-        let Some(config) = &self.cluster else { return act(self.folder.clone()) };
+    pub fn edit<T>(
+        &self,
+        prefix: &str,
+        edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
+    ) -> Result<T> {
+        let Some(config) = &self.cluster else { return edit(self.folder.clone()) };
         let runtime = crate::runtime()?;
-        let cluster = Cluster::open(config)?;
-        let given = runtime.block_on(Given::take(&cluster, of))?;
-        let done = act(Some(given.folder.path().to_owned()))?;
-        runtime.block_on(given.give_back(&cluster, of))?;
-        Ok(done)
+        let cluster = ClusterClient::open(config)?;
+        let checkout = runtime.block_on(Checkout::fetch(&cluster, prefix))?;
+        let result = edit(Some(checkout.dir.path().to_owned()))?;
+        runtime.block_on(checkout.upload_changes(&cluster, prefix))?;
+        Ok(result)
     }
 }
 
 /// A temporary working copy of a cluster's documents.
-struct Given {
-    folder: TempDir,
+struct Checkout {
+    dir: TempDir,
     /// The version and content of each document at checkout, by name.
-    taken: BTreeMap<String, (u64, Vec<u8>)>,
+    original: BTreeMap<String, (u64, Vec<u8>)>,
 }
 
-impl Given {
-    async fn take(cluster: &Cluster, of: &str) -> Result<Self> {
-        let (folder, mut taken) = (tempfile::tempdir()?, BTreeMap::new());
+impl Checkout {
+    async fn fetch(cluster: &ClusterClient, prefix: &str) -> Result<Self> {
+        let (dir, mut original) = (tempfile::tempdir()?, BTreeMap::new());
         for (name, view) in cluster.documents().await? {
-            if !name.starts_with(of) || !is_name(&name) {
+            if !name.starts_with(prefix) || !is_valid_name(&name) {
                 continue;
             }
-            let (path, text) = (folder.path().join(&name), cluster.document(&view).await?);
-            fs::create_dir_all(path.parent().unwrap_or(folder.path()))?;
+            let (path, text) = (dir.path().join(&name), cluster.document(&view).await?);
+            fs::create_dir_all(path.parent().unwrap_or(dir.path()))?;
             fs::write(&path, &text)?;
-            taken.insert(name, (view.version, text));
+            original.insert(name, (view.version, text));
         }
-        Ok(Self { folder, taken })
+        Ok(Self { dir, original })
     }
 
-    async fn give_back(self, cluster: &Cluster, of: &str) -> Result<()> {
-        let now = texts(self.folder.path(), of)?;
+    async fn upload_changes(self, cluster: &ClusterClient, prefix: &str) -> Result<()> {
+        let current = read_documents(self.dir.path(), prefix)?;
         let mut changed = false;
-        for (name, text) in &now {
-            let known = self.taken.get(name);
-            if known.is_none_or(|(_, before)| before != text) {
-                let version = known.map(|(version, _)| *version);
-                let given = cluster.give(name, version, text).await;
-                given.with_context(|| format!("{name} of the cluster stays as it is"))?;
+        for (name, text) in &current {
+            let previous = self.original.get(name);
+            if previous.is_none_or(|(_, before)| before != text) {
+                let version = previous.map(|(version, _)| *version);
+                let uploaded = cluster.put_document(name, version, text).await;
+                uploaded.with_context(|| format!("{name} of the cluster stays as it is"))?;
                 changed = true;
             }
         }
-        for (name, (version, _)) in &self.taken {
-            if !now.contains_key(name) {
-                cluster.take_away(name, *version).await?;
+        for (name, (version, _)) in &self.original {
+            if !current.contains_key(name) {
+                cluster.remove_document(name, *version).await?;
                 changed = true;
             }
         }
         if changed {
-            tell(cluster).await?;
+            print_adoption(cluster).await?;
         }
         Ok(())
     }
 }
 
 /// Reads all documents under `prefix` in `dir`.
-fn texts(folder: &Path, of: &str) -> Result<BTreeMap<String, Vec<u8>>> {
+fn read_documents(dir: &Path, prefix: &str) -> Result<BTreeMap<String, Vec<u8>>> {
     let mut all = BTreeMap::new();
-    let mut folders = vec![folder.to_owned()];
-    while let Some(next) = folders.pop() {
+    let mut pending = vec![dir.to_owned()];
+    while let Some(next) = pending.pop() {
         for path in crate::paths::entries(&next)? {
-            let name = path.strip_prefix(folder)?.display().to_string();
+            let name = path.strip_prefix(dir)?.display().to_string();
             if path.is_dir() {
-                folders.push(path);
-            } else if name.starts_with(of) && is_name(&name) {
+                pending.push(path);
+            } else if name.starts_with(prefix) && is_valid_name(&name) {
                 all.insert(name, fs::read(&path)?);
             }
         }
@@ -102,12 +106,12 @@ fn texts(folder: &Path, of: &str) -> Result<BTreeMap<String, Vec<u8>>> {
 }
 
 /// Prints how many nodes use the current documents, and lists those that do not yet.
-async fn tell(cluster: &Cluster) -> Result<()> {
-    let (nodes, missing) = cluster.used_by().await?;
+async fn print_adoption(cluster: &ClusterClient) -> Result<()> {
+    let (nodes, missing) = cluster.wait_for_documents().await?;
     let using = nodes - missing.len();
     eprintln!("{using} of {} use it now", plural(nodes as u64, "node", "nodes"));
-    for (name, why) in missing {
-        eprintln!("  {name} not yet: {}", visible(&why));
+    for (name, reason) in missing {
+        eprintln!("  {name} not yet: {}", visible(&reason));
     }
     Ok(())
 }

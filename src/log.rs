@@ -5,7 +5,7 @@ use std::io::IsTerminal as _;
 use tracing_subscriber::EnvFilter;
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum Format {
+pub enum LogFormat {
     /// Human-readable text
     Text,
     /// One JSON object per line
@@ -13,13 +13,13 @@ pub enum Format {
 }
 
 /// Initializes logging with `filter`, unless `RUST_LOG` overrides it.
-pub fn begin(filter: &str, format: Format) {
+pub fn init(filter: &str, format: LogFormat) {
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(filter));
-    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);
+    let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);
     match format {
-        Format::Text => {
-            lines.with_target(false).with_ansi(std::io::stderr().is_terminal()).init();
+        LogFormat::Text => {
+            subscriber.with_target(false).with_ansi(std::io::stderr().is_terminal()).init();
         }
-        Format::Json => lines.json().flatten_event(true).init(),
+        LogFormat::Json => subscriber.json().flatten_event(true).init(),
     }
 }

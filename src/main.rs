@@ -29,7 +29,7 @@ mod exit {
     /// The command failed, or there was no input.
     pub const FAILED: u8 = 1;
     /// `--fail-on` was given, and a finding has at least that severity.
-    pub const FOUND: u8 = 3;
+    pub const SEVERITY_REACHED: u8 = 3;
     /// Usage error in `simulate`, which reserves 2 for inconclusive results.
     pub const SIMULATE_USAGE: u8 = 3;
     /// Verification failed: `explain --verify` could not reproduce the stored scores, or `audit
@@ -41,7 +41,7 @@ mod exit {
 
 /// Detects attacks in security logs and explains which hosts and accounts are involved.
 #[derive(Parser)]
-#[command(name = "watchfire", version, about, max_term_width = 100, after_help = AFTER)]
+#[command(name = "watchfire", version, about, max_term_width = 100, after_help = AFTER_HELP)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -49,12 +49,12 @@ struct Cli {
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     verbose: u8,
     /// Format of the log on standard error
-    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = log::Format::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = log::LogFormat::Text)]
     #[arg(global = true)]
-    log_format: log::Format,
+    log_format: log::LogFormat,
 }
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Examples:
   watchfire generate --out sample --campaign scan        a day's logs with a labelled attack
   watchfire detect sample                                report the attack
@@ -68,7 +68,7 @@ Exit codes: 0 completed, 1 failed, 2 wrong usage, 3 --fail-on met, 4 not verifie
   130 interrupted.";
 
 /// Trailing help text of `completions`.
-const COMPLETIONS: &str = "\
+const COMPLETIONS_HELP: &str = "\
 Examples:
   watchfire completions bash > ~/.local/share/bash-completion/completions/watchfire
   watchfire completions zsh > \"${fpath[1]}/_watchfire\"
@@ -84,16 +84,16 @@ enum Command {
     Label(label::Arguments),
     /// List, explain, test, add and turn off Sigma rules
     #[command(subcommand)]
-    Rules(rules::Rules),
+    Rules(rules::RulesCommand),
     /// Suppress known benign findings for a limited time
     #[command(subcommand)]
-    Exceptions(exceptions::Exceptions),
+    Exceptions(exceptions::ExceptionsCommand),
     /// Send findings to notification channels: webhooks, chat, pagers, email and SIEMs
     #[command(subcommand)]
-    Notify(notify::Notify),
+    Notify(notify::NotifyCommand),
     /// Manage indicator lists of malicious addresses, domains, URLs and files
     #[command(subcommand)]
-    Indicators(indicators::Indicators),
+    Indicators(indicators::IndicatorsCommand),
     /// Train a model bundle on known-good logs
     Train(train::Arguments),
     /// List and inspect model bundles
@@ -104,7 +104,7 @@ enum Command {
     Generate(generate::Arguments),
     /// Evaluate the detectors on labelled data
     #[command(subcommand)]
-    Evaluate(Box<evaluate::Evaluate>),
+    Evaluate(Box<evaluate::EvaluateCommand>),
     /// Run a local test cluster with nodes in several regions
     Up(up::Arguments),
     /// Run a cluster node
@@ -115,54 +115,54 @@ enum Command {
     Send(send::Arguments),
     /// Show cluster health, and manage members and flags
     #[command(subcommand)]
-    Cluster(cluster::Cluster),
+    Cluster(cluster::ClusterCommand),
     /// List and triage a cluster's findings
     #[command(subcommand)]
-    Threats(Box<threats::Threats>),
+    Threats(Box<threats::FindingsCommand>),
     /// Roll out a model bundle to a cluster in stages, or roll it back
     #[command(subcommand)]
-    Bundle(bundle::Bundle),
+    Bundle(bundle::BundleCommand),
     /// Publish response playbooks to a cluster and activate their versions
     #[command(subcommand)]
-    Playbook(playbook::Playbook),
+    Playbook(playbook::PlaybookCommand),
     /// Show and control how a cluster learns from labels and drift
     #[command(subcommand)]
-    Learning(learning::Learning),
+    Learning(learning::LearningCommand),
     /// Run playbooks for findings, approve their actions, and undo them
     #[command(subcommand)]
-    Respond(Box<respond::Respond>),
+    Respond(Box<respond::RespondCommand>),
     /// Show region health; drain, isolate or fail over a region
     #[command(subcommand)]
-    Region(region::Region),
+    Region(region::RegionCommand),
     /// List workloads and their owners, and move workloads between nodes
     #[command(subcommand)]
-    Workload(workload::Workload),
+    Workload(workload::WorkloadCommand),
     /// Monitor a cluster in the terminal: alerts, findings, actors and nodes
     Console(tui::Arguments),
     /// Show each node's supervision tree and the status of its actors
     Actors(actors::Arguments),
     /// Manage HTTP API access: users, sign-in links and API keys
     #[command(subcommand)]
-    Access(access::Access),
+    Access(access::AccessCommand),
     /// Show and verify the audit log
     Audit(audit::Arguments),
     /// Manage a cluster's certificate authority and invite nodes
     #[command(subcommand)]
-    Ca(ca::Ca),
+    Ca(ca::CaCommand),
     /// Check, print and create node configurations
     #[command(subcommand)]
-    Config(config::Config),
+    Config(config::ConfigCommand),
     /// Back up and restore the state of a stopped node
     #[command(subcommand)]
-    Backup(backup::Backup),
+    Backup(backup::BackupCommand),
     /// Measure throughput, latency and memory, end to end and per stage
     Bench(bench::Arguments),
     /// Run chaos experiments: inject faults into a cluster and check its invariants
     #[cfg(feature = "simulate")]
     #[command(subcommand)]
-    Simulate(Box<simulate::Simulate>),
+    Simulate(Box<simulate::SimulateCommand>),
     /// Print a shell completion script
-    #[command(after_help = COMPLETIONS)]
+    #[command(after_help = COMPLETIONS_HELP)]
     Completions {
         /// Shell to generate completions for
         shell: clap_complete::Shell,
@@ -173,48 +173,49 @@ enum Command {
 
 fn main() -> ExitCode {
     let cli = Cli::try_parse().unwrap_or_else(|error| {
-        let simulates = std::env::args_os().nth(1).is_some_and(|first| first == "simulate");
-        let wrong = simulates && error.use_stderr();
-        let code = if wrong { exit::SIMULATE_USAGE } else { error.exit_code() as u8 };
+        let is_simulate = std::env::args_os().nth(1).is_some_and(|first| first == "simulate");
+        let is_simulate_usage_error = is_simulate && error.use_stderr();
+        let code =
+            if is_simulate_usage_error { exit::SIMULATE_USAGE } else { error.exit_code() as u8 };
         let _ = error.print();
         std::process::exit(code.into())
     });
-    log::begin(filter(&cli), cli.log_format);
-    let done = match cli.command {
+    log::init(default_log_filter(&cli), cli.log_format);
+    let result = match cli.command {
         Command::Detect(arguments) => detect::run(*arguments),
         Command::Explain(arguments) => explain::run(&arguments),
         Command::Label(arguments) => label::run(&arguments),
-        Command::Rules(what) => rules::run(&what),
-        Command::Exceptions(what) => exceptions::run(&what),
-        Command::Notify(what) => notify::run(&what),
-        Command::Indicators(what) => indicators::run(&what),
+        Command::Rules(command) => rules::run(&command),
+        Command::Exceptions(command) => exceptions::run(&command),
+        Command::Notify(command) => notify::run(&command),
+        Command::Indicators(command) => indicators::run(&command),
         Command::Train(arguments) => train::run(arguments),
         Command::Models(arguments) => models::run(arguments),
-        Command::Evaluate(what) => evaluate::run(&what),
+        Command::Evaluate(command) => evaluate::run(&command),
         Command::Forecast(arguments) => forecast::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments),
         Command::Up(arguments) => up::run(&arguments),
         Command::Node(arguments) => node::run(&arguments),
         Command::Join(arguments) => join::run(&arguments),
         Command::Send(arguments) => send::run(&arguments),
-        Command::Cluster(what) => cluster::run(&what),
-        Command::Threats(what) => threats::run(&what),
-        Command::Bundle(what) => bundle::run(&what),
-        Command::Playbook(what) => playbook::run(&what),
-        Command::Learning(what) => learning::run(&what),
-        Command::Respond(what) => respond::run(&what),
-        Command::Region(what) => region::run(&what),
-        Command::Workload(what) => workload::run(&what),
+        Command::Cluster(command) => cluster::run(&command),
+        Command::Threats(command) => threats::run(&command),
+        Command::Bundle(command) => bundle::run(&command),
+        Command::Playbook(command) => playbook::run(&command),
+        Command::Learning(command) => learning::run(&command),
+        Command::Respond(command) => respond::run(&command),
+        Command::Region(command) => region::run(&command),
+        Command::Workload(command) => workload::run(&command),
         Command::Console(arguments) => tui::run(&arguments),
         Command::Actors(arguments) => actors::run(&arguments),
-        Command::Access(what) => access::run(&what),
+        Command::Access(command) => access::run(&command),
         Command::Audit(arguments) => audit::run(&arguments),
-        Command::Ca(what) => ca::run(&what),
-        Command::Config(what) => config::run(&what),
-        Command::Backup(what) => backup::run(&what),
+        Command::Ca(command) => ca::run(&command),
+        Command::Config(command) => config::run(&command),
+        Command::Backup(command) => backup::run(&command),
         Command::Bench(arguments) => bench::run(&arguments),
         #[cfg(feature = "simulate")]
-        Command::Simulate(what) => Ok(simulate::run(&what)),
+        Command::Simulate(command) => Ok(simulate::run(&command)),
         Command::Completions { shell } => {
             clap_complete::generate(
                 shell,
@@ -224,29 +225,29 @@ fn main() -> ExitCode {
             );
             Ok(ExitCode::SUCCESS)
         }
-        Command::Man => manual(),
+        Command::Man => print_man_page(),
     };
-    done.unwrap_or_else(|error| {
+    result.unwrap_or_else(|error| {
         // A closed pipe (`watchfire … | head`) is not an error.
         let pipe = error.downcast_ref::<std::io::Error>();
         if pipe.is_some_and(|e| e.kind() == std::io::ErrorKind::BrokenPipe) {
             return ExitCode::SUCCESS;
         }
-        eprintln!("watchfire: {}", told(&error));
+        eprintln!("watchfire: {}", format_error(&error));
         ExitCode::from(exit::FAILED)
     })
 }
 
 /// Returns the default log filter. openraft is silenced because it logs an error for every attempt
 /// to reach a node that is down, which `cluster status` already reports.
-const fn filter(cli: &Cli) -> &'static str {
+const fn default_log_filter(cli: &Cli) -> &'static str {
     match (&cli.command, cli.verbose) {
         // Nodes log errors when faults are injected on purpose. The experiment checks the outcome
         // instead.
         #[cfg(feature = "simulate")]
         (Command::Simulate(_), 0) => "off",
         // These commands run unattended, so their warnings must reach the log.
-        (Command::Node(_) | Command::Join(_) | Command::Ca(ca::Ca::Serve(_)), 0) => {
+        (Command::Node(_) | Command::Join(_) | Command::Ca(ca::CaCommand::Serve(_)), 0) => {
             "warn,audit=info,logs=info,learning=info,ractor=off,openraft=off"
         }
         (_, 0) => "error,audit=info,ractor=off,openraft=off",
@@ -256,7 +257,7 @@ const fn filter(cli: &Cli) -> &'static str {
 }
 
 /// Formats an error with its causes, skipping any cause that the message already ends with.
-fn told(error: &anyhow::Error) -> String {
+fn format_error(error: &anyhow::Error) -> String {
     let mut text = error.to_string();
     for cause in error.chain().skip(1).map(ToString::to_string) {
         if !text.ends_with(&cause) {
@@ -267,7 +268,7 @@ fn told(error: &anyhow::Error) -> String {
 }
 
 /// Prints a single manual page for the command and all its subcommands.
-fn manual() -> anyhow::Result<ExitCode> {
+fn print_man_page() -> anyhow::Result<ExitCode> {
     let command = Cli::command();
     let mut out = std::io::stdout().lock();
     clap_mangen::Man::new(command.clone()).render(&mut out)?;
@@ -280,6 +281,6 @@ fn manual() -> anyhow::Result<ExitCode> {
 
 /// Builds a Tokio runtime with one worker thread per CPU.
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
-    host::usage::allow_files();
+    host::usage::raise_file_limit();
     tokio::runtime::Builder::new_multi_thread().enable_all().build()
 }

@@ -26,8 +26,8 @@ macro_rules! eprintln {
 }
 
 /// Writes to standard output. Any error other than a broken pipe exits the process.
-pub fn write(what: Arguments<'_>) {
-    if let Err(error) = std::io::stdout().lock().write_fmt(what)
+pub fn write(args: Arguments<'_>) {
+    if let Err(error) = std::io::stdout().lock().write_fmt(args)
         && error.kind() != ErrorKind::BrokenPipe
     {
         eprintln!("watchfire: standard output: {error}");

@@ -1,15 +1,15 @@
 //! Options and output helpers shared by the operator commands.
 
-use admin::Cluster;
+use admin::ClusterClient;
 use anyhow::Result;
 use clap::{Args, ValueEnum};
-use report::terminal::Style;
+use report::terminal::TerminalStyle;
 use serde_json::{Value, json};
 use std::io::{IsTerminal as _, Write as _};
 use std::path::PathBuf;
 
 #[derive(Args)]
-pub struct Common {
+pub struct ClusterArgs {
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     #[arg(global = true)]
@@ -19,10 +19,10 @@ pub struct Common {
     pub output: Output,
 }
 
-impl Common {
+impl ClusterArgs {
     /// Creates a client for the configured cluster.
-    pub fn open(&self) -> Result<Cluster> {
-        Ok(Cluster::open(&self.cluster)?)
+    pub fn open(&self) -> Result<ClusterClient> {
+        Ok(ClusterClient::open(&self.cluster)?)
     }
 }
 
@@ -36,7 +36,7 @@ pub enum Output {
 
 /// Output options of a command that only reads files.
 #[derive(Args)]
-pub struct Printed {
+pub struct OutputArgs {
     /// Output format
     #[arg(long, value_enum, default_value_t = Output::Text)]
     pub output: Output,
@@ -44,33 +44,38 @@ pub struct Printed {
 
 /// Options of a command that changes local files.
 #[derive(Args)]
-pub struct Local {
+pub struct LocalChangeArgs {
     /// Print the plan without changing anything
     #[arg(long)]
     pub plan: bool,
     #[command(flatten)]
-    pub printed: Printed,
+    pub printed: OutputArgs,
 }
 
-impl Local {
+impl LocalChangeArgs {
     /// Prints the plan if `--plan` was given. Otherwise prints the result: `value` with the plan
     /// added as `done` in JSON mode, or `text`.
-    pub fn say(&self, plan: &str, mut value: Value, words: impl FnOnce() -> String) -> Result<()> {
+    pub fn report(
+        &self,
+        plan: &str,
+        mut value: Value,
+        text: impl FnOnce() -> String,
+    ) -> Result<()> {
         if self.plan {
-            return say_one(self.printed.output, "plan", plan);
+            return emit_field(self.printed.output, "plan", plan);
         }
         value["done"] = plan.into();
-        say(self.printed.output, &value, words)
+        emit(self.printed.output, &value, text)
     }
 }
 
 /// Returns the summary style. Color is used only if `to_stdout` is set and standard output is a
 /// terminal.
-pub fn style(to_stdout: bool) -> Style {
+pub fn style(to_stdout: bool) -> TerminalStyle {
     let terminal = to_stdout && std::io::stdout().is_terminal();
     let colour = terminal && std::env::var_os("NO_COLOR").is_none_or(|v| v.is_empty());
     let width = std::env::var("COLUMNS").ok().and_then(|c| c.parse().ok()).unwrap_or(100);
-    Style { colour, width }
+    TerminalStyle { colour, width }
 }
 
 /// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
@@ -80,16 +85,16 @@ pub fn print(text: &str) -> Result<()> {
 }
 
 /// Prints `value` or `text`, depending on the output format.
-pub fn say(output: Output, value: &Value, words: impl FnOnce() -> String) -> Result<()> {
+pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {
     match output {
         Output::Json => print_json(value),
-        Output::Text => print(&(words() + "\n")),
+        Output::Text => print(&(text() + "\n")),
     }
 }
 
 /// Prints one named string, as `plan: ...` or `{ "plan": "..." }`.
-pub fn say_one(output: Output, name: &str, text: &str) -> Result<()> {
-    say(output, &json!({ name: text }), || format!("{name}: {text}"))
+pub fn emit_field(output: Output, name: &str, text: &str) -> Result<()> {
+    emit(output, &json!({ name: text }), || format!("{name}: {text}"))
 }
 
 /// Pretty-prints `value` as JSON.

@@ -3,26 +3,26 @@
 mod app;
 mod draw;
 mod live;
+mod recording;
 mod rows;
-mod seen;
-mod tape;
+mod snapshot;
 
 use anyhow::{Result, bail};
-use app::{App, Wish};
+use app::{App, UiCommand};
 use clap::Args;
-use live::Live;
+use live::LiveClient;
 use ratatui::crossterm::event::{self, Event, KeyEventKind};
 use ratatui::{DefaultTerminal, restore, try_init};
+use recording::{Recorder, Recording};
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
-use tape::{Recorder, Tape};
 
 /// Interval at which the UI polls for key presses and updates.
-const TURN: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Keys:
   1 to 6, Tab    overview, threats, actors, cluster, models, audit log
   j k, arrows    move; PageUp, PageDown, g and G move further
@@ -38,7 +38,7 @@ Examples:
   watchfire console --replay night.jsonl     look back: arrows go through time, space plays";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
@@ -56,70 +56,75 @@ pub struct Arguments {
 }
 
 /// The source of the snapshots.
-enum Source {
-    Live(Box<Live>, Option<Recorder>),
-    Tape(Tape),
+enum SnapshotSource {
+    Live(Box<LiveClient>, Option<Recorder>),
+    Replay(Recording),
 }
 
-pub fn run(it: &Arguments) -> Result<ExitCode> {
+pub fn run(args: &Arguments) -> Result<ExitCode> {
     if !std::io::stdout().is_terminal() {
         bail!(
             "this needs a terminal; `watchfire cluster status` and `watchfire threats incidents` \
              print the same"
         );
     }
-    let mut source = match &it.replay {
-        Some(path) => Source::Tape(Tape::read(path)?),
+    let mut source = match &args.replay {
+        Some(path) => SnapshotSource::Replay(Recording::read(path)?),
         None => {
-            let recorder = it.record.as_deref().map(Recorder::create).transpose()?;
-            let every = Duration::from_secs(it.every);
-            Source::Live(Box::new(Live::start(&it.cluster, every)?), recorder)
+            let recorder = args.record.as_deref().map(Recorder::create).transpose()?;
+            let every = Duration::from_secs(args.every);
+            SnapshotSource::Live(Box::new(LiveClient::start(&args.cluster, every)?), recorder)
         }
     };
     let mut terminal = try_init()?;
-    let done = show(&mut terminal, &mut source);
+    let result = event_loop(&mut terminal, &mut source);
     restore();
-    done?;
+    result?;
     Ok(ExitCode::SUCCESS)
 }
 
-fn show(terminal: &mut DefaultTerminal, source: &mut Source) -> Result<()> {
-    let mut app = App::new(matches!(source, Source::Tape(_)));
-    let mut drawn = None::<Instant>;
+fn event_loop(terminal: &mut DefaultTerminal, source: &mut SnapshotSource) -> Result<()> {
+    let mut app = App::new(matches!(source, SnapshotSource::Replay(_)));
+    let mut last_draw = None::<Instant>;
     loop {
-        let news = match source {
-            Source::Live(live, recorder) => {
-                let mut news = false;
-                while let Some(seen) = live.seen() {
-                    recorder.as_mut().map_or(Ok(()), |recorder| recorder.keep(&seen))?;
-                    app.take(seen);
-                    news = true;
+        let updated = match source {
+            SnapshotSource::Live(live, recorder) => {
+                let mut updated = false;
+                while let Some(snapshot) = live.try_snapshot() {
+                    recorder.as_mut().map_or(Ok(()), |recorder| recorder.append(&snapshot))?;
+                    app.update(snapshot);
+                    updated = true;
                 }
-                while let Some(told) = live.told() {
-                    app.hear(told);
-                    news = true;
+                while let Some(response) = live.try_response() {
+                    app.handle_response(response);
+                    updated = true;
                 }
-                news
+                updated
             }
-            Source::Tape(tape) => tape.next().map(|seen| app.take(seen.clone())).is_some(),
+            SnapshotSource::Replay(replay) => {
+                replay.next().map(|snapshot| app.update(snapshot.clone())).is_some()
+            }
         };
         // Redraw every second even without updates, so that the displayed age advances.
-        if news || drawn.is_none_or(|drawn| drawn.elapsed() > Duration::from_secs(1)) {
+        if updated || last_draw.is_none_or(|last_draw| last_draw.elapsed() > Duration::from_secs(1))
+        {
             terminal.draw(|frame| draw::draw(frame, &mut app))?;
-            drawn = Some(Instant::now());
+            last_draw = Some(Instant::now());
         }
-        if !event::poll(TURN)? {
+        if !event::poll(POLL_INTERVAL)? {
             continue;
         }
-        drawn = None;
+        last_draw = None;
         let Event::Key(key) = event::read()? else { continue };
         if key.kind == KeyEventKind::Release {
             continue;
         }
-        match (app.key(key), &mut *source) {
-            (Some(Wish::Quit), _) => return Ok(()),
-            (Some(Wish::Ask(asked)), Source::Live(live, _)) => live.ask(asked),
-            (Some(Wish::Time(step)), Source::Tape(tape)) => tape.go(step),
+        match (app.handle_key(key), &mut *source) {
+            (Some(UiCommand::Quit), _) => return Ok(()),
+            (Some(UiCommand::Request(request)), SnapshotSource::Live(live, _)) => {
+                live.send(request)
+            }
+            (Some(UiCommand::Seek(step)), SnapshotSource::Replay(replay)) => replay.seek(step),
             _ => {}
         }
     }

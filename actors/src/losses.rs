@@ -6,11 +6,11 @@
 
 mod kinds;
 
+use domain::lock;
 pub use kinds::Loss;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use threat::lock;
 use tokio::time::Instant;
 
 /// The time for which a loss is shown as a warning: long enough for an alert to reach a person.
@@ -76,9 +76,12 @@ impl Losses {
         let warning = |(kind, counter): (&Loss, &Counter)| {
             let age = counter.last_loss?.elapsed();
             (age < WARNING_DURATION).then(|| {
-                let (what, total, minutes) = (kind.what(), counter.total, age.as_secs() / 60);
+                let (description, total, minutes) =
+                    (kind.what(), counter.total, age.as_secs() / 60);
                 let (name, advice) = (kind.name(), kind.advice());
-                format!("{what}: {total} since start, last {minutes} min ago ({name}); {advice}")
+                format!(
+                    "{description}: {total} since start, last {minutes} min ago ({name}); {advice}"
+                )
             })
         };
         lock(&self.0).iter().filter_map(warning).collect()

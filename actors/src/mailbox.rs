@@ -19,7 +19,7 @@ use tokio::time::Instant;
 
 /// A failed send, which returns the message to the sender.
 #[derive(Debug, thiserror::Error)]
-pub enum Refused<M> {
+pub enum SendError<M> {
     #[error("no credit is left")]
     NoCredit(M),
     /// The actor is down but may be restarted.
@@ -27,7 +27,7 @@ pub enum Refused<M> {
     Down(M),
 }
 
-impl<M> Refused<M> {
+impl<M> SendError<M> {
     pub fn into_message(self) -> M {
         match self {
             Self::NoCredit(message) | Self::Down(message) => message,
@@ -53,39 +53,39 @@ pub enum CallError {
 #[derive(Debug)]
 pub struct Envelope<M> {
     message: M,
-    slip: Slip,
+    guard: MessageGuard,
 }
 
 impl<M> Envelope<M> {
     /// Returns the message and its guard. Hold the guard until the message is handled, because
     /// dropping it returns the sender's credit.
-    pub fn open(mut self) -> (M, Slip) {
-        self.slip.opened = Some(Instant::now());
-        (self.message, self.slip)
+    pub fn open(mut self) -> (M, MessageGuard) {
+        self.guard.opened_at = Some(Instant::now());
+        (self.message, self.guard)
     }
 }
 
 /// An RAII guard for one in-flight message. Dropping it updates the mailbox metrics and returns the
 /// credit.
 #[derive(Debug)]
-pub struct Slip {
-    gauge: Arc<Gauge>,
-    credit: Option<credited::Taken>,
-    opened: Option<Instant>,
+pub struct MessageGuard {
+    counters: Arc<MailboxCounters>,
+    credit: Option<credited::Permit>,
+    opened_at: Option<Instant>,
 }
 
-impl Drop for Slip {
+impl Drop for MessageGuard {
     fn drop(&mut self) {
-        self.gauge.depth.fetch_sub(1, Relaxed);
-        match self.opened {
-            Some(at) => self.gauge.busy.fetch_add(at.elapsed().as_nanos() as u64, Relaxed),
-            None => self.gauge.lost.fetch_add(1, Relaxed),
+        self.counters.depth.fetch_sub(1, Relaxed);
+        match self.opened_at {
+            Some(at) => self.counters.busy.fetch_add(at.elapsed().as_nanos() as u64, Relaxed),
+            None => self.counters.lost.fetch_add(1, Relaxed),
         };
     }
 }
 
 #[derive(Debug, Default)]
-struct Gauge {
+struct MailboxCounters {
     depth: AtomicUsize,
     high_water: AtomicUsize,
     sent: AtomicU64,
@@ -94,9 +94,9 @@ struct Gauge {
     busy: AtomicU64,
 }
 
-impl Gauge {
-    fn view(&self) -> MailboxView {
-        MailboxView {
+impl MailboxCounters {
+    fn metrics(&self) -> MailboxMetrics {
+        MailboxMetrics {
             depth: self.depth.load(Relaxed),
             high_water: self.high_water.load(Relaxed),
             sent: self.sent.load(Relaxed),
@@ -108,7 +108,7 @@ impl Gauge {
 
 /// A snapshot of mailbox metrics, where `sent = handled + lost + depth`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct MailboxView {
+pub struct MailboxMetrics {
     /// Messages sent and not yet handled.
     pub depth: usize,
     /// The greatest depth so far.
@@ -122,7 +122,7 @@ pub struct MailboxView {
     pub busy: Duration,
 }
 
-impl MailboxView {
+impl MailboxMetrics {
     /// Returns the number of messages that the actor has finished handling.
     pub const fn handled(&self) -> u64 {
         self.sent.saturating_sub(self.lost).saturating_sub(self.depth as u64)
@@ -133,23 +133,23 @@ type Target<M> = Option<ActorRef<Envelope<M>>>;
 
 /// The maximum number of messages buffered for a suspended actor. Credited senders have a few each,
 /// and the others send once per second.
-const HELD: usize = 4_096;
+const MAX_SUSPENDED_MESSAGES: usize = 4_096;
 
 /// The messages buffered for a suspended actor, or `None` if it is not suspended.
-type Held<M> = Arc<Mutex<Option<Vec<Envelope<M>>>>>;
+type SuspensionBuffer<M> = Arc<Mutex<Option<Vec<Envelope<M>>>>>;
 
 /// A metered reference to an actor that stays valid across restarts. Cheap to clone.
 #[derive(Debug)]
 pub struct Inbox<M> {
     target: Arc<watch::Sender<Target<M>>>,
-    gauge: Arc<Gauge>,
-    held: Held<M>,
+    counters: Arc<MailboxCounters>,
+    held: SuspensionBuffer<M>,
 }
 
 impl<M> Clone for Inbox<M> {
     fn clone(&self) -> Self {
-        let (target, gauge) = (Arc::clone(&self.target), Arc::clone(&self.gauge));
-        Self { target, gauge, held: Arc::clone(&self.held) }
+        let (target, counters) = (Arc::clone(&self.target), Arc::clone(&self.counters));
+        Self { target, counters, held: Arc::clone(&self.held) }
     }
 }
 
@@ -163,7 +163,7 @@ impl<M: Send + 'static> Inbox<M> {
     /// Creates a reference to an actor that has not started yet.
     pub fn new() -> Self {
         let target = Arc::new(watch::Sender::new(None));
-        Self { target, gauge: Arc::default(), held: Held::default() }
+        Self { target, counters: Arc::default(), held: SuspensionBuffer::default() }
     }
 
     /// Points all clones and credited references at a new incarnation.
@@ -178,8 +178,8 @@ impl<M: Send + 'static> Inbox<M> {
 
     /// Sends without a credit. Use it for infrequent messages, such as timer ticks and operator
     /// commands.
-    pub fn send(&self, message: M) -> Result<(), Refused<M>> {
-        self.send_with(message, None).map_err(|(message, _)| Refused::Down(message))
+    pub fn send(&self, message: M) -> Result<(), SendError<M>> {
+        self.send_with(message, None).map_err(|(message, _)| SendError::Down(message))
     }
 
     /// Sends `make()` immediately and then once per `period`, until the actor is down. Missed ticks
@@ -204,39 +204,39 @@ impl<M: Send + 'static> Inbox<M> {
         timeout: Duration,
         make: impl FnOnce(oneshot::Sender<R>) -> M,
     ) -> Result<R, CallError> {
-        let (reply, answer) = oneshot::channel();
+        let (reply, response) = oneshot::channel();
         self.send(make(reply)).map_err(|_| CallError::Down)?;
-        match tokio::time::timeout(timeout, answer).await {
-            Ok(Ok(answer)) => Ok(answer),
+        match tokio::time::timeout(timeout, response).await {
+            Ok(Ok(response)) => Ok(response),
             Ok(Err(_)) => Err(CallError::Dropped),
             Err(_) => Err(CallError::Timeout),
         }
     }
 
-    pub fn view(&self) -> MailboxView {
-        self.gauge.view()
+    pub fn metrics(&self) -> MailboxMetrics {
+        self.counters.metrics()
     }
 
     /// Returns a function that reads the metrics without holding a reference to the actor.
-    pub(crate) fn viewer(&self) -> impl Fn() -> MailboxView + Send + Sync + use<M> {
-        let gauge = Arc::clone(&self.gauge);
-        move || gauge.view()
+    pub(crate) fn metrics_reader(&self) -> impl Fn() -> MailboxMetrics + Send + Sync + use<M> {
+        let counters = Arc::clone(&self.counters);
+        move || counters.metrics()
     }
 
     /// Returns a function that suspends delivery, or resumes it and delivers the buffered messages
     /// in order.
-    pub(crate) fn holder(&self) -> impl Fn(bool) + Send + Sync + use<M> {
+    pub(crate) fn suspender(&self) -> impl Fn(bool) + Send + Sync + use<M> {
         let inbox = self.clone();
-        move |hold| {
+        move |suspend| {
             // Holding the lock orders concurrent sends after the buffered messages.
             let mut held = inbox.held.lock().unwrap_or_else(PoisonError::into_inner);
-            let kept = held.take();
-            if hold {
-                *held = Some(kept.unwrap_or_default());
+            let buffered = held.take();
+            if suspend {
+                *held = Some(buffered.unwrap_or_default());
                 return;
             }
             let target = inbox.target.borrow();
-            for envelope in kept.into_iter().flatten() {
+            for envelope in buffered.into_iter().flatten() {
                 // The guard of an undeliverable message counts it as lost.
                 let _ = target.as_ref().map(|actor| actor.send_message(envelope));
             }
@@ -248,31 +248,31 @@ impl<M: Send + 'static> Inbox<M> {
     fn send_with(
         &self,
         message: M,
-        credit: Option<credited::Taken>,
-    ) -> Result<(), (M, Option<credited::Taken>)> {
+        credit: Option<credited::Permit>,
+    ) -> Result<(), (M, Option<credited::Permit>)> {
         let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
         let target = self.target.borrow();
         let Some(actor) = target.as_ref() else { return Err((message, credit)) };
-        if held.as_ref().is_some_and(|held| held.len() >= HELD) {
+        if held.as_ref().is_some_and(|held| held.len() >= MAX_SUSPENDED_MESSAGES) {
             return Err((message, credit));
         }
-        let depth = self.gauge.depth.fetch_add(1, Relaxed) + 1;
-        self.gauge.high_water.fetch_max(depth, Relaxed);
-        let credit = credit.map(credited::Taken::sent);
-        let slip = Slip { gauge: Arc::clone(&self.gauge), credit, opened: None };
+        let depth = self.counters.depth.fetch_add(1, Relaxed) + 1;
+        self.counters.high_water.fetch_max(depth, Relaxed);
+        let credit = credit.map(credited::Permit::mark_sent);
+        let guard = MessageGuard { counters: Arc::clone(&self.counters), credit, opened_at: None };
         if let Some(held) = &mut *held {
-            self.gauge.sent.fetch_add(1, Relaxed);
-            held.push(Envelope { message, slip });
+            self.counters.sent.fetch_add(1, Relaxed);
+            held.push(Envelope { message, guard });
             return Ok(());
         }
-        match actor.send_message(Envelope { message, slip }) {
+        match actor.send_message(Envelope { message, guard }) {
             Ok(()) => {
-                self.gauge.sent.fetch_add(1, Relaxed);
+                self.counters.sent.fetch_add(1, Relaxed);
                 Ok(())
             }
             Err(ractor::MessagingErr::SendErr(envelope)) => {
-                let (message, mut slip) = envelope.open();
-                Err((message, slip.credit.take().map(credited::Taken::unsent)))
+                let (message, mut guard) = envelope.open();
+                Err((message, guard.credit.take().map(credited::Permit::mark_unsent)))
             }
             // The message type is correct by construction, and a send to a closed channel always
             // returns the message.

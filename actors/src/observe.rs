@@ -6,10 +6,10 @@
 //! actor only adds its observation. Observations are not rendered here: they serialize into the
 //! format that the reader chooses.
 
-use crate::mailbox::MailboxView;
+use crate::mailbox::MailboxMetrics;
 use crate::ports::Clock;
-use flow::supervision::{Exit, FAILURES_KEPT};
-use flow::tree::{Live, Status};
+use flow::supervision::{ExitReason, MAX_RECENT_FAILURES};
+use flow::tree::{LifecycleStatus, LiveTree};
 use ractor::{ActorCell, ActorStatus};
 use serde::Serialize;
 use std::any::Any;
@@ -19,7 +19,7 @@ use std::time::Duration;
 
 /// The maximum number of paths in a directory. A node has a few hundred actors; the limit prevents
 /// leaked dynamic names from exhausting memory.
-pub const DIRECTORY_PATHS: usize = 65_536;
+pub const MAX_DIRECTORY_PATHS: usize = 65_536;
 
 /// A cell that holds the last value an actor published.
 #[derive(Debug)]
@@ -55,15 +55,15 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
 }
 
 /// A type-erased [`Observed`].
-trait Erased: Send + Sync {
-    fn view(&self) -> Observation;
+trait ErasedObserved: Send + Sync {
+    fn observe(&self) -> Observation;
     fn as_any(&self) -> &dyn Any;
 }
 
-impl<T: Serialize + Clone + Send + Sync + 'static> Erased for Observed<T> {
-    fn view(&self) -> Observation {
+impl<T: Serialize + Clone + Send + Sync + 'static> ErasedObserved for Observed<T> {
+    fn observe(&self) -> Observation {
         let (value, age) = self.read();
-        Observation { age, value: Arc::new(Shared(value)) }
+        Observation { age, value: Arc::new(SerializeArc(value)) }
     }
 
     fn as_any(&self) -> &dyn Any {
@@ -72,14 +72,14 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Erased for Observed<T> {
 }
 
 /// An observation that is computed when it is serialized.
-struct Seen<F>(Arc<F>);
+struct LazyObservation<F>(Arc<F>);
 
-impl<T, F> Erased for Seen<F>
+impl<T, F> ErasedObserved for LazyObservation<F>
 where
     T: Serialize,
     F: Fn() -> T + Send + Sync + 'static,
 {
-    fn view(&self) -> Observation {
+    fn observe(&self) -> Observation {
         Observation { age: Duration::ZERO, value: Arc::new(Self(Arc::clone(&self.0))) }
     }
 
@@ -88,15 +88,15 @@ where
     }
 }
 
-impl<T: Serialize, F: Fn() -> T> Serialize for Seen<F> {
+impl<T: Serialize, F: Fn() -> T> Serialize for LazyObservation<F> {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         (self.0)().serialize(serializer)
     }
 }
 
-struct Shared<T>(Arc<T>);
+struct SerializeArc<T>(Arc<T>);
 
-impl<T: Serialize> Serialize for Shared<T> {
+impl<T: Serialize> Serialize for SerializeArc<T> {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.0.serialize(serializer)
     }
@@ -106,11 +106,11 @@ impl<T: Serialize> Serialize for Shared<T> {
 #[derive(Clone, Serialize)]
 pub struct Observation {
     pub age: Duration,
-    #[serde(serialize_with = "erased")]
+    #[serde(serialize_with = "serialize_erased")]
     pub value: Arc<dyn erased_serde::Serialize + Send + Sync>,
 }
 
-fn erased<S: serde::Serializer>(
+fn serialize_erased<S: serde::Serializer>(
     value: &Arc<dyn erased_serde::Serialize + Send + Sync>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
@@ -125,56 +125,56 @@ impl std::fmt::Debug for Observation {
 
 /// A recorded failure of an actor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct LastFailure {
+pub struct ActorFailure {
     /// The time since the node started.
     pub at: Duration,
-    pub reason: Exit,
+    pub reason: ExitReason,
 }
 
 /// A snapshot of one actor in the directory.
 #[derive(Clone, Debug, Serialize)]
-pub struct Listing {
+pub struct ActorListing {
     /// The names from the root to the actor, joined by `/`.
     pub path: String,
     /// Whether the actor is a supervisor.
     pub supervisor: bool,
-    pub status: Status,
+    pub status: LifecycleStatus,
     /// The number of restarts.
     pub restarts: u64,
     /// The most recent failures, oldest first, at most [`MAX_RECENT_FAILURES`].
-    pub failures: Vec<LastFailure>,
+    pub failures: Vec<ActorFailure>,
     /// Mailbox metrics across all incarnations, if available.
-    pub mailbox: Option<MailboxView>,
+    pub mailbox: Option<MailboxMetrics>,
     /// The last published value.
     pub observation: Option<Observation>,
 }
 
 struct Entry {
     /// The declaration order among siblings.
-    place: usize,
+    position: usize,
     supervisor: bool,
-    status: Status,
+    status: LifecycleStatus,
     starts: u64,
-    failures: VecDeque<LastFailure>,
+    failures: VecDeque<ActorFailure>,
     cell: Option<ActorCell>,
-    observed: Option<Arc<dyn Erased>>,
-    mailbox: Option<Arc<dyn Fn() -> MailboxView + Send + Sync>>,
+    observed: Option<Arc<dyn ErasedObserved>>,
+    mailbox: Option<Arc<dyn Fn() -> MailboxMetrics + Send + Sync>>,
     /// Suspends or resumes message delivery.
-    hold: Option<Arc<dyn Fn(bool) + Send + Sync>>,
-    is_held: bool,
+    suspender: Option<Arc<dyn Fn(bool) + Send + Sync>>,
+    is_suspended: bool,
     /// Whether an operator stopped the actor, so that its supervisor must not restart it.
     is_stopped: bool,
 }
 
 impl Entry {
     /// Returns the registered status, adjusted for a stop, exit or suspension since then.
-    fn status(&self) -> Status {
+    fn status(&self) -> LifecycleStatus {
         let running = self.cell.as_ref().is_some_and(|c| c.get_status() <= ActorStatus::Upgrading);
         match self.status {
-            _ if self.is_stopped && !running => Status::Stopped,
-            Status::Up if !running => Status::Restarting,
-            Status::Up if self.is_held => Status::Suspended,
-            ref entered => entered.clone(),
+            _ if self.is_stopped && !running => LifecycleStatus::Stopped,
+            LifecycleStatus::Up if !running => LifecycleStatus::Restarting,
+            LifecycleStatus::Up if self.is_suspended => LifecycleStatus::Suspended,
+            ref registered => registered.clone(),
         }
     }
 }
@@ -201,25 +201,29 @@ impl Directory {
     }
 
     /// Registers an actor that is not up yet. An existing entry retains its history.
-    pub(crate) fn declare(&self, path: &str, place: usize, supervisor: bool) {
+    pub(crate) fn declare(&self, path: &str, position: usize, supervisor: bool) {
         let mut entries = self.lock();
         if let Some(entry) = entries.get_mut(path) {
-            (entry.place, entry.supervisor) = (place, supervisor);
-            entry.status = if entry.starts == 0 { Status::Starting } else { Status::Restarting };
-        } else if entries.len() < DIRECTORY_PATHS {
+            (entry.position, entry.supervisor) = (position, supervisor);
+            entry.status = if entry.starts == 0 {
+                LifecycleStatus::Starting
+            } else {
+                LifecycleStatus::Restarting
+            };
+        } else if entries.len() < MAX_DIRECTORY_PATHS {
             entries.insert(
                 path.to_owned(),
                 Entry {
-                    place,
+                    position,
                     supervisor,
-                    status: Status::Starting,
+                    status: LifecycleStatus::Starting,
                     starts: 0,
                     failures: VecDeque::new(),
                     cell: None,
                     observed: None,
                     mailbox: None,
-                    hold: None,
-                    is_held: false,
+                    suspender: None,
+                    is_suspended: false,
                     is_stopped: false,
                 },
             );
@@ -228,32 +232,33 @@ impl Directory {
         }
     }
 
-    pub(crate) fn up(&self, path: &str, cell: ActorCell) {
+    pub(crate) fn mark_up(&self, path: &str, cell: ActorCell) {
         if let Some(entry) = self.lock().get_mut(path) {
-            entry.status = Status::Up;
+            entry.status = LifecycleStatus::Up;
             entry.starts += 1;
             entry.cell = Some(cell);
         }
     }
 
     /// Records that an actor and all its descendants are down.
-    pub(crate) fn down(&self, path: &str, status: Status) {
+    pub(crate) fn mark_down(&self, path: &str, status: LifecycleStatus) {
         let mut entries = self.lock();
         if let Some(entry) = entries.get_mut(path) {
             entry.status = status;
         }
-        let below = format!("{path}/");
-        for (_, entry) in entries.range_mut(below.clone()..).take_while(|e| e.0.starts_with(&below))
+        let prefix = format!("{path}/");
+        for (_, entry) in
+            entries.range_mut(prefix.clone()..).take_while(|e| e.0.starts_with(&prefix))
         {
-            if entry.status != Status::Finished {
-                entry.status = Status::Down;
+            if entry.status != LifecycleStatus::Finished {
+                entry.status = LifecycleStatus::Down;
             }
         }
     }
 
-    pub(crate) fn failed(&self, path: &str, failure: LastFailure) {
+    pub(crate) fn record_failure(&self, path: &str, failure: ActorFailure) {
         if let Some(entry) = self.lock().get_mut(path) {
-            if entry.failures.len() == FAILURES_KEPT {
+            if entry.failures.len() == MAX_RECENT_FAILURES {
                 entry.failures.pop_front();
             }
             entry.failures.push_back(failure);
@@ -262,16 +267,16 @@ impl Directory {
 
     /// Removes an actor and all its descendants permanently.
     pub(crate) fn remove(&self, path: &str) {
-        let below = format!("{path}/");
-        self.lock().retain(|p, _| p != path && !p.starts_with(&below));
+        let prefix = format!("{path}/");
+        self.lock().retain(|p, _| p != path && !p.starts_with(&prefix));
     }
 
     /// Returns the actors at or below `path` that have not stopped. A new incarnation must wait for
     /// them.
-    pub(crate) fn alive(&self, path: &str) -> Vec<ActorCell> {
-        let below = format!("{path}/");
+    pub(crate) fn live_actors(&self, path: &str) -> Vec<ActorCell> {
+        let prefix = format!("{path}/");
         let entries = self.lock();
-        let cells = entries.iter().filter(|(p, _)| *p == path || p.starts_with(&below));
+        let cells = entries.iter().filter(|(p, _)| *p == path || p.starts_with(&prefix));
         let cells = cells.filter_map(|(_, entry)| entry.cell.clone());
         cells.filter(|cell| cell.get_status() != ActorStatus::Stopped).collect()
     }
@@ -288,46 +293,54 @@ impl Directory {
 
     /// Attaches a function that reads, on demand, state that outlives the actor. `read` must never
     /// wait for the actor.
-    pub fn show<T, F>(&self, path: &str, look: F)
+    pub fn attach_reader<T, F>(&self, path: &str, read: F)
     where
         T: Serialize,
         F: Fn() -> T + Send + Sync + 'static,
     {
         if let Some(entry) = self.lock().get_mut(path) {
-            entry.observed = Some(Arc::new(Seen(Arc::new(look))));
+            entry.observed = Some(Arc::new(LazyObservation(Arc::new(read))));
         }
     }
 
     /// Attaches a function that reads the metrics of an actor's mailbox or work queue. `read` must
     /// be fast.
-    pub fn count(&self, path: &str, look: impl Fn() -> MailboxView + Send + Sync + 'static) {
+    pub fn attach_mailbox(
+        &self,
+        path: &str,
+        read: impl Fn() -> MailboxMetrics + Send + Sync + 'static,
+    ) {
         if let Some(entry) = self.lock().get_mut(path) {
-            entry.mailbox = Some(Arc::new(look));
+            entry.mailbox = Some(Arc::new(read));
         }
     }
 
     /// Attaches the function that suspends and resumes an actor's message delivery.
-    pub(crate) fn holds(&self, path: &str, hold: impl Fn(bool) + Send + Sync + 'static) {
+    pub(crate) fn attach_suspender(
+        &self,
+        path: &str,
+        suspender: impl Fn(bool) + Send + Sync + 'static,
+    ) {
         if let Some(entry) = self.lock().get_mut(path) {
-            entry.hold = Some(Arc::new(hold));
+            entry.suspender = Some(Arc::new(suspender));
         }
     }
 
     /// Suspends or resumes message delivery. Returns `false` if the actor is unknown or has no
     /// inbox.
-    pub fn suspend(&self, path: &str, is_held: bool) -> bool {
-        let hold = self.lock().get_mut(path).and_then(|entry| {
-            let hold = entry.hold.clone()?;
-            entry.is_held = is_held;
-            Some(hold)
+    pub fn set_suspended(&self, path: &str, is_suspended: bool) -> bool {
+        let suspender = self.lock().get_mut(path).and_then(|entry| {
+            let suspender = entry.suspender.clone()?;
+            entry.is_suspended = is_suspended;
+            Some(suspender)
         });
         // Call it outside the lock, which the delivery of released messages may need.
-        hold.map(|hold| hold(is_held)).is_some()
+        suspender.map(|suspender| suspender(is_suspended)).is_some()
     }
 
     /// Kills an actor and prevents its restart, or allows it to restart. Returns `false` if the
     /// actor is unknown.
-    pub fn stop(&self, path: &str, is_stopped: bool) -> bool {
+    pub fn set_stopped(&self, path: &str, is_stopped: bool) -> bool {
         let cell = self.lock().get_mut(path).map(|entry| {
             entry.is_stopped = is_stopped;
             entry.cell.clone().filter(|_| is_stopped)
@@ -354,7 +367,7 @@ impl Directory {
     pub fn actor(&self, path: &str) -> Option<ActorCell> {
         let entries = self.lock();
         let entry = entries.get(path)?;
-        if matches!(entry.status(), Status::Up | Status::Suspended) {
+        if matches!(entry.status(), LifecycleStatus::Up | LifecycleStatus::Suspended) {
             entry.cell.clone()
         } else {
             None
@@ -362,41 +375,41 @@ impl Directory {
     }
 
     /// Lists all actors in pre-order, with siblings in declaration order.
-    pub fn list(&self) -> Vec<Listing> {
+    pub fn list(&self) -> Vec<ActorListing> {
         let entries = self.lock();
-        let listing = |(path, entry): (&String, &Entry)| Listing {
+        let listing = |(path, entry): (&String, &Entry)| ActorListing {
             path: path.clone(),
             supervisor: entry.supervisor,
             status: entry.status(),
             restarts: entry.starts.saturating_sub(1),
             failures: entry.failures.iter().cloned().collect(),
-            mailbox: entry.mailbox.as_ref().map(|look| look()),
-            observation: entry.observed.as_ref().map(|o| o.view()),
+            mailbox: entry.mailbox.as_ref().map(|read| read()),
+            observation: entry.observed.as_ref().map(|o| o.observe()),
         };
-        let place = |listing: &Listing| {
+        let position = |listing: &ActorListing| {
             let path = &listing.path;
-            let above = path.match_indices('/').map(|(end, _)| &path[..end]);
-            let all = above.chain([path.as_str()]).filter_map(|path| entries.get(path));
-            all.map(|entry| entry.place).collect::<Vec<_>>()
+            let ancestors = path.match_indices('/').map(|(end, _)| &path[..end]);
+            let all = ancestors.chain([path.as_str()]).filter_map(|path| entries.get(path));
+            all.map(|entry| entry.position).collect::<Vec<_>>()
         };
-        let mut all: Vec<Listing> = entries.iter().map(listing).collect();
-        all.sort_by_cached_key(place);
+        let mut all: Vec<ActorListing> = entries.iter().map(listing).collect();
+        all.sort_by_cached_key(position);
         all
     }
 
     /// Returns the live tree under `root`, with siblings in declaration order.
-    pub fn tree(&self, root: &str) -> Option<Live> {
-        fn node(entries: &BTreeMap<String, Entry>, path: &str) -> Option<Live> {
+    pub fn tree(&self, root: &str) -> Option<LiveTree> {
+        fn node(entries: &BTreeMap<String, Entry>, path: &str) -> Option<LiveTree> {
             let entry = entries.get(path)?;
-            let below = format!("{path}/");
+            let prefix = format!("{path}/");
             let mut children: Vec<(usize, &String)> = entries
-                .range(below.clone()..)
-                .take_while(|(p, _)| p.starts_with(&below))
-                .filter(|(p, _)| !p[below.len()..].contains('/'))
-                .map(|(p, entry)| (entry.place, p))
+                .range(prefix.clone()..)
+                .take_while(|(p, _)| p.starts_with(&prefix))
+                .filter(|(p, _)| !p[prefix.len()..].contains('/'))
+                .map(|(p, entry)| (entry.position, p))
                 .collect();
             children.sort_unstable();
-            Some(Live {
+            Some(LiveTree {
                 name: path.rsplit('/').next().unwrap_or(path).to_owned(),
                 supervisor: entry.supervisor,
                 status: entry.status(),

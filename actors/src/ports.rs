@@ -5,11 +5,11 @@
 //! [`Recorder`](crate::detection::recorder::Recorder) persists results, and
 //! [`BundleStore`](crate::detection::models::BundleStore) persists trained models.
 
+use domain::Timestamp;
 use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
 use std::time::Duration;
-use threat::Timestamp;
 use tokio::task::JoinError;
 
 /// A boxed `Send` future, as returned by the asynchronous methods of a port.
@@ -40,27 +40,27 @@ pub trait Clock: Send + Sync + fmt::Debug {
 
 /// The place to run blocking work, such as scoring and disk I/O.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Threads {
+pub enum ThreadMode {
     /// On dedicated threads, as in production.
     #[default]
-    Own,
+    Dedicated,
     /// On the calling thread, so that execution order is deterministic. For simulations, where time
     /// only passes explicitly.
-    Caller,
+    Inline,
 }
 
-impl Threads {
+impl ThreadMode {
     /// Runs blocking work and returns its result.
     ///
     /// # Errors
     /// Fails if the work panics or the runtime shuts down.
-    pub async fn wait<T: Send + 'static>(
+    pub async fn run_blocking<T: Send + 'static>(
         self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, JoinError> {
         match self {
-            Self::Own => tokio::task::spawn_blocking(work).await,
-            Self::Caller => Ok(work()),
+            Self::Dedicated => tokio::task::spawn_blocking(work).await,
+            Self::Inline => Ok(work()),
         }
     }
 }
@@ -73,9 +73,9 @@ pub trait Buggify: Send + Sync {
 
 /// A [`Buggify`] that never injects a fault, as in production.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Off;
+pub struct NoFaults;
 
-impl Buggify for Off {
+impl Buggify for NoFaults {
     fn fires(&self, _point: &'static str) -> bool {
         false
     }
@@ -86,16 +86,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ports_are_object_safe_and_nothing_fires_in_production() {
+    fn ports_are_object_safe_and_no_faults_never_fires() {
         fn _takes(_: &dyn Clock, _: &dyn Buggify) {}
-        assert!(!Off.fires("anything"));
+        assert!(!NoFaults.fires("anything"));
     }
 
     #[tokio::test]
-    async fn work_is_done_on_another_thread_or_on_this_one() {
+    async fn thread_mode_selects_dedicated_or_calling_thread() {
         let here = std::thread::current().id();
         let thread = || std::thread::current().id();
-        assert_ne!(Threads::default().wait(thread).await.unwrap(), here);
-        assert_eq!(Threads::Caller.wait(thread).await.unwrap(), here);
+        assert_ne!(ThreadMode::default().run_blocking(thread).await.unwrap(), here);
+        assert_eq!(ThreadMode::Inline.run_blocking(thread).await.unwrap(), here);
     }
 }

@@ -5,9 +5,9 @@
 //! restart belongs in the factory's captures. A loop that owns its state can start only once and
 //! belongs under a supervisor that escalates.
 
-use crate::mailbox::MailboxView;
+use crate::mailbox::MailboxMetrics;
 use crate::ports::BoxFuture;
-use crate::supervise::{Child, Place};
+use crate::supervise::{Child, ChildContext};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::fmt;
@@ -17,13 +17,13 @@ use tokio::sync::mpsc;
 
 /// A running loop, which should only end with an error. A [`Fatal`](crate::supervise::Fatal) error
 /// also stops its supervisor.
-pub type Loop = BoxFuture<'static, Result<(), ActorProcessingErr>>;
+pub type ServiceLoop = BoxFuture<'static, Result<(), ActorProcessingErr>>;
 
 /// A named loop that a supervisor can start. Cheap to clone.
 #[derive(Clone)]
 pub struct Service {
     name: String,
-    begin: Arc<dyn Fn(&Place) -> Loop + Send + Sync>,
+    factory: Arc<dyn Fn(&ChildContext) -> ServiceLoop + Send + Sync>,
 }
 
 impl fmt::Debug for Service {
@@ -36,86 +36,88 @@ impl Service {
     /// Creates a restartable service. State captured by `factory` survives restarts.
     pub fn new(
         name: impl Into<String>,
-        begin: impl Fn(&Place) -> Loop + Send + Sync + 'static,
+        factory: impl Fn(&ChildContext) -> ServiceLoop + Send + Sync + 'static,
     ) -> Self {
-        Self { name: name.into(), begin: Arc::new(begin) }
+        Self { name: name.into(), factory: Arc::new(factory) }
     }
 
     /// Creates a service that can start only once, because its state is lost when it ends.
-    pub fn once(name: impl Into<String>, all: Loop) -> Self {
-        let all = Mutex::new(Some(all));
+    pub fn once(name: impl Into<String>, future: ServiceLoop) -> Self {
+        let future = Mutex::new(Some(future));
         Self::new(name, move |_| {
-            let all = all.lock().unwrap_or_else(PoisonError::into_inner).take();
-            all.unwrap_or_else(|| Box::pin(async { Err("its state was lost with it".into()) }))
+            let future = future.lock().unwrap_or_else(PoisonError::into_inner).take();
+            future.unwrap_or_else(|| Box::pin(async { Err("its state was lost with it".into()) }))
         })
     }
 
     /// Adds a hook that attaches observations to the directory on each start.
     #[must_use]
-    pub fn showing(self, show: impl Fn(&Place) + Send + Sync + 'static) -> Self {
-        let begin = self.begin;
-        Self::new(self.name, move |place| {
-            show(place);
-            begin(place)
+    pub fn with_observer(self, attach: impl Fn(&ChildContext) + Send + Sync + 'static) -> Self {
+        let factory = self.factory;
+        Self::new(self.name, move |child| {
+            attach(child);
+            factory(child)
         })
     }
 
     /// Returns the child specification. The child has no mailbox to drain, so stopping it kills it
     /// immediately.
     pub fn child(&self) -> Child {
-        let begin = Arc::clone(&self.begin);
-        let start: crate::supervise::Start = Box::new(move |place| {
-            let running = Running(Arc::clone(&begin), place.clone());
+        let factory = Arc::clone(&self.factory);
+        let start: crate::supervise::ChildFactory = Box::new(move |child| {
+            let service = ServiceActor(Arc::clone(&factory), child.clone());
             Box::pin(async move {
-                let (actor, _) = place.supervisor.spawn_linked(None, running, ()).await?;
+                let (actor, _) = child.supervisor.spawn_linked(None, service, ()).await?;
                 Ok(actor.get_cell())
             })
         });
-        Child::new(self.name.clone(), start).drain(Duration::ZERO)
+        Child::new(self.name.clone(), start).drain_timeout(Duration::ZERO)
     }
 }
 
 /// Returns a hook that exposes state that outlives the loop, read on demand.
-pub fn state<T: Serialize>(
-    look: impl Fn() -> T + Send + Sync + 'static,
-) -> impl Fn(&Place) + Send + Sync {
-    let look = Arc::new(look);
-    move |place| {
-        let look = Arc::clone(&look);
-        place.context.directory.show(&place.path, move || look());
+pub fn observe_state<T: Serialize>(
+    read: impl Fn() -> T + Send + Sync + 'static,
+) -> impl Fn(&ChildContext) + Send + Sync {
+    let read = Arc::new(read);
+    move |child| {
+        let read = Arc::clone(&read);
+        child.context.directory.attach_reader(&child.path, move || read());
     }
 }
 
 /// Returns a hook that exposes the depth of the loop's work queue as its mailbox depth.
-pub fn queue<T: Send + 'static>(queue: &mpsc::Sender<T>) -> impl Fn(&Place) + Send + Sync + use<T> {
+pub fn observe_queue<T: Send + 'static>(
+    queue: &mpsc::Sender<T>,
+) -> impl Fn(&ChildContext) + Send + Sync + use<T> {
     // Hold a weak sender, because the loop may end when the last strong one is dropped.
     let queue = queue.downgrade();
-    move |place| {
+    move |child| {
         let queue = queue.clone();
         let waiting = move || queue.upgrade().map_or(0, |q| q.max_capacity() - q.capacity());
-        let look = move || MailboxView { depth: waiting(), ..MailboxView::default() };
-        place.context.directory.count(&place.path, look);
+        let read = move || MailboxMetrics { depth: waiting(), ..MailboxMetrics::default() };
+        child.context.directory.attach_mailbox(&child.path, read);
     }
 }
 
 /// One incarnation of a service.
-struct Running(Arc<dyn Fn(&Place) -> Loop + Send + Sync>, Place);
+struct ServiceActor(Arc<dyn Fn(&ChildContext) -> ServiceLoop + Send + Sync>, ChildContext);
 
 /// The uninhabited message type of a service.
-enum Nothing {}
+enum NoMessage {}
 
-impl Actor for Running {
-    type Msg = Nothing;
+impl Actor for ServiceActor {
+    type Msg = NoMessage;
     type State = ();
     type Arguments = ();
 
-    async fn pre_start(&self, _: ActorRef<Nothing>, (): ()) -> Result<(), ActorProcessingErr> {
+    async fn pre_start(&self, _: ActorRef<NoMessage>, (): ()) -> Result<(), ActorProcessingErr> {
         Ok(())
     }
 
     async fn post_start(
         &self,
-        _: ActorRef<Nothing>,
+        _: ActorRef<NoMessage>,
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
         // Running the loop here makes its panic the actor's, and lets a kill cancel it at any await

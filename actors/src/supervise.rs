@@ -6,19 +6,19 @@
 //! the decision to its own supervisor. A child that needs state across restarts must load it when
 //! it starts.
 
-mod branch;
 mod child;
+mod state;
 
-pub use branch::{ChildView, SupervisorView};
-pub use child::{Child, DRAIN, Place, Start};
+pub use child::{Child, ChildContext, ChildFactory, DRAIN_TIMEOUT};
+pub use state::{ChildStatus, SupervisorStatus};
 
-use crate::observe::{Directory, LastFailure};
+use crate::observe::{ActorFailure, Directory};
 use crate::ports::Clock;
-use branch::Branch;
-use flow::supervision::{Exit, Policy};
-use flow::tree::Status;
+use flow::supervision::{ExitReason, SupervisorPolicy};
+use flow::tree::LifecycleStatus;
 use ractor::concurrency::JoinHandle;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
+use state::SupervisorState;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -29,14 +29,14 @@ pub const START_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The time to wait for a killed actor. It stops at its next await point, unless it is in a busy
 /// loop.
-pub const KILL_WAIT: Duration = Duration::from_secs(1);
+pub const KILL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The maximum number of children per supervisor, including those added at runtime.
-pub const CHILDREN: usize = 4_096;
+pub const MAX_CHILDREN: usize = 4_096;
 
 /// The context shared by all actors of a node.
 #[derive(Clone, Debug)]
-pub struct Context {
+pub struct ActorContext {
     pub clock: Arc<dyn Clock>,
     pub directory: Directory,
     /// The seed for the jitter of restart backoff.
@@ -51,7 +51,7 @@ pub enum Error {
     #[error("there is no child `{0}`")]
     Unknown(String),
     /// The supervisor already has [`MAX_CHILDREN`] children.
-    #[error("a supervisor has at most {CHILDREN} children")]
+    #[error("a supervisor has at most {MAX_CHILDREN} children")]
     TooMany,
 }
 
@@ -63,9 +63,9 @@ pub struct Fatal(pub String);
 
 /// A message to a running supervisor.
 #[derive(Debug)]
-pub enum Message {
+pub enum SupervisorMessage {
     /// A restart backoff has elapsed. The supervisor sends this to itself.
-    Due {
+    RestartDue {
         /// Identifies the scheduled restart.
         ticket: u64,
     },
@@ -77,13 +77,13 @@ pub enum Message {
 
 /// The startup arguments of a supervisor.
 #[derive(Debug)]
-pub struct Arguments {
+pub struct SupervisorArgs {
     /// The supervisor's path in the directory.
     pub path: String,
-    pub policy: Policy,
+    pub policy: SupervisorPolicy,
     /// The children, in start order.
     pub children: Vec<Child>,
-    pub context: Context,
+    pub context: ActorContext,
 }
 
 /// The actor that starts, restarts and stops a list of children.
@@ -92,110 +92,112 @@ pub struct Supervisor;
 
 /// Starts the root supervisor of a tree. If it escalates, the whole tree stops, the returned handle
 /// completes, and the directory records the reason.
-pub async fn root(
+pub async fn spawn_root(
     name: &str,
-    policy: Policy,
+    policy: SupervisorPolicy,
     children: Vec<Child>,
-    context: Context,
-) -> Result<(ActorRef<Message>, JoinHandle<()>), SpawnErr> {
+    context: ActorContext,
+) -> Result<(ActorRef<SupervisorMessage>, JoinHandle<()>), SpawnErr> {
     context.directory.declare(name, 0, true);
     let directory = context.directory.clone();
-    let arguments = Arguments { path: name.to_owned(), policy, children, context };
+    let arguments = SupervisorArgs { path: name.to_owned(), policy, children, context };
     let (actor, handle) = Actor::spawn(None, Supervisor, arguments).await?;
-    directory.up(name, actor.get_cell());
+    directory.mark_up(name, actor.get_cell());
     Ok((actor, handle))
 }
 
 impl Actor for Supervisor {
-    type Msg = Message;
-    type State = Branch;
-    type Arguments = Arguments;
+    type Msg = SupervisorMessage;
+    type State = SupervisorState;
+    type Arguments = SupervisorArgs;
 
     async fn pre_start(
         &self,
-        myself: ActorRef<Message>,
-        arguments: Arguments,
-    ) -> Result<Branch, ActorProcessingErr> {
-        let mut branch = Branch::new(myself, arguments);
-        let started = branch.start_all().await;
-        finish(&mut branch, started).await?;
-        Ok(branch)
+        myself: ActorRef<SupervisorMessage>,
+        arguments: SupervisorArgs,
+    ) -> Result<SupervisorState, ActorProcessingErr> {
+        let mut state = SupervisorState::new(myself, arguments);
+        let started = state.start_all().await;
+        conclude(&mut state, started).await?;
+        Ok(state)
     }
 
     async fn handle(
         &self,
-        _myself: ActorRef<Message>,
-        message: Message,
-        branch: &mut Branch,
+        _myself: ActorRef<SupervisorMessage>,
+        message: SupervisorMessage,
+        state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
-        let done = match message {
-            Message::Due { ticket } => branch.due(ticket).await,
-            Message::Add(child, reply) => {
-                let (answer, done) = branch.add(child).await;
-                drop(reply.send(answer));
-                done
+        let outcome = match message {
+            SupervisorMessage::RestartDue { ticket } => state.restart_due(ticket).await,
+            SupervisorMessage::Add(child, reply) => {
+                let (response, outcome) = state.add(child).await;
+                drop(reply.send(response));
+                outcome
             }
-            Message::Remove(name, reply) => {
-                drop(reply.send(branch.remove(&name).await));
+            SupervisorMessage::Remove(name, reply) => {
+                drop(reply.send(state.remove(&name).await));
                 Ok(())
             }
         };
-        finish(branch, done).await
+        conclude(state, outcome).await
     }
 
     async fn handle_supervisor_evt(
         &self,
-        _myself: ActorRef<Message>,
+        _myself: ActorRef<SupervisorMessage>,
         event: SupervisionEvent,
-        branch: &mut Branch,
+        state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
         let (cell, reason) = match event {
             SupervisionEvent::ActorFailed(cell, error) if error.is::<Fatal>() => {
-                (cell, Exit::Fatal(error.to_string()))
+                (cell, ExitReason::Fatal(error.to_string()))
             }
-            SupervisionEvent::ActorFailed(cell, error) => (cell, Exit::Failed(error.to_string())),
+            SupervisionEvent::ActorFailed(cell, error) => {
+                (cell, ExitReason::Failed(error.to_string()))
+            }
             SupervisionEvent::ActorTerminated(cell, _, reason) => {
                 let exit = match reason.as_deref() {
-                    Some("killed") => Exit::Killed,
-                    Some("actor_task_cancelled") => Exit::Cancelled,
-                    _ => Exit::Normal,
+                    Some("killed") => ExitReason::Killed,
+                    Some("actor_task_cancelled") => ExitReason::Cancelled,
+                    _ => ExitReason::Normal,
                 };
                 (cell, exit)
             }
             _ => return Ok(()),
         };
-        let done = branch.ended(&cell, reason).await;
-        finish(branch, done).await
+        let outcome = state.on_actor_stopped(&cell, reason).await;
+        conclude(state, outcome).await
     }
 
     async fn post_stop(
         &self,
-        _myself: ActorRef<Message>,
-        branch: &mut Branch,
+        _myself: ActorRef<SupervisorMessage>,
+        state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
-        branch.stop_all().await;
-        branch.directory().down(branch.path(), Status::Finished);
+        state.stop_all().await;
+        state.directory().mark_down(state.path(), LifecycleStatus::Finished);
         Ok(())
     }
 }
 
 /// Publishes the status. On escalation, also stops all children and fails with the reason.
-async fn finish(
-    branch: &mut Branch,
-    done: Result<(), branch::Escalation>,
+async fn conclude(
+    state: &mut SupervisorState,
+    outcome: Result<(), state::Escalation>,
 ) -> Result<(), ActorProcessingErr> {
-    let Err(branch::Escalation(reason)) = done else {
-        branch.publish();
+    let Err(state::Escalation(reason)) = outcome else {
+        state.publish();
         return Ok(());
     };
-    tracing::error!(path = branch.path(), reason, "supervisor gives up");
-    branch.stop_all().await;
-    branch.publish();
-    let directory = branch.directory();
-    directory.down(branch.path(), Status::Down);
-    if branch.is_root() {
-        let failure = LastFailure { at: branch.now(), reason: Exit::Failed(reason.clone()) };
-        directory.failed(branch.path(), failure);
+    tracing::error!(path = state.path(), reason, "supervisor gives up");
+    state.stop_all().await;
+    state.publish();
+    let directory = state.directory();
+    directory.mark_down(state.path(), LifecycleStatus::Down);
+    if state.is_root() {
+        let failure = ActorFailure { at: state.now(), reason: ExitReason::Failed(reason.clone()) };
+        directory.record_failure(state.path(), failure);
     }
     Err(reason.into())
 }

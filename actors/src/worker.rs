@@ -18,25 +18,25 @@ use std::time::Duration;
 /// The number of live abandoned threads per node at which workers get no more replacements. Each
 /// can use a full core and holds its stack and scorer, so with this many the node cannot recover by
 /// itself.
-pub const ABANDONED_THREADS: usize = 8;
+pub const MAX_ABANDONED_THREADS: usize = 8;
 
 /// Counters of a node's abandoned threads, shared by all its workers.
 #[derive(Debug, Default)]
-pub struct Abandoned {
+pub struct AbandonedThreads {
     alive: AtomicUsize,
-    ever: AtomicU64,
+    total: AtomicU64,
     refused: AtomicU64,
 }
 
-impl Abandoned {
+impl AbandonedThreads {
     /// Returns the number of abandoned threads that are still running.
     pub fn alive(&self) -> usize {
         self.alive.load(SeqCst)
     }
 
     /// Returns the total number of threads abandoned.
-    pub fn ever(&self) -> u64 {
-        self.ever.load(SeqCst)
+    pub fn total(&self) -> u64 {
+        self.total.load(SeqCst)
     }
 
     /// Returns how often the limit left a worker without a thread.
@@ -47,7 +47,7 @@ impl Abandoned {
 
 /// The outcome of a job.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome<Resp> {
+pub enum JobOutcome<Resp> {
     Done(Resp),
     /// The job panicked, and the worker continued with fresh state.
     Panicked(String),
@@ -55,7 +55,7 @@ pub enum Outcome<Resp> {
 
 /// A failed submission, which returns the job to the caller.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refused<Req> {
+pub enum SubmitError<Req> {
     #[error("the worker's queue is full")]
     Full(Req),
     /// The worker has no thread, because too many were abandoned or its scorer could not be
@@ -66,7 +66,7 @@ pub enum Refused<Req> {
 
 /// The status of a worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct WorkerView {
+pub struct WorkerStatus {
     pub name: String,
     /// Whether the worker has a thread.
     pub alive: bool,
@@ -80,10 +80,10 @@ pub struct WorkerView {
 pub type Scorer<Req, Resp> = Box<dyn FnMut(Req) -> Resp + Send>;
 
 type Factory<Req, Resp> = Arc<dyn Fn() -> Scorer<Req, Resp> + Send + Sync>;
-type Deliver<Resp> = Arc<dyn Fn(Outcome<Resp>) + Send + Sync>;
+type Deliver<Resp> = Arc<dyn Fn(JobOutcome<Resp>) + Send + Sync>;
 
 /// The configuration of a [`ScoringThread`].
-pub struct Settings<Req, Resp> {
+pub struct WorkerConfig<Req, Resp> {
     /// The name of the OS thread.
     pub name: String,
     /// The queue capacity. Further jobs are refused.
@@ -94,20 +94,20 @@ pub struct Settings<Req, Resp> {
     pub deliver: Deliver<Resp>,
     /// The clock for the heartbeat.
     pub clock: Arc<dyn Clock>,
-    pub abandoned: Arc<Abandoned>,
+    pub abandoned: Arc<AbandonedThreads>,
 }
 
 /// A scoring thread that can be abandoned and replaced.
 pub struct ScoringThread<Req, Resp> {
-    settings: Settings<Req, Resp>,
+    config: WorkerConfig<Req, Resp>,
     mode: Mode<Req, Resp>,
     generation: u64,
-    running: Option<Running<Req>>,
+    running: Option<ThreadHandle<Req>>,
 }
 
-struct Running<Req> {
+struct ThreadHandle<Req> {
     jobs: SyncSender<Req>,
-    shared: Arc<Shared>,
+    shared: Arc<SharedState>,
 }
 
 type InlineScorer<Req, Resp> = Mutex<Option<Scorer<Req, Resp>>>;
@@ -121,15 +121,15 @@ enum Mode<Req, Resp> {
 }
 
 /// The state shared by a thread and its owner.
-struct Shared {
+struct SharedState {
     /// The start time of the current job in microseconds plus one, or 0 when idle.
     busy_since: AtomicU64,
     /// Locked while an outcome is delivered, so that none is delivered after abandonment.
-    life: Mutex<Life>,
+    lifecycle: Mutex<Lifecycle>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Life {
+enum Lifecycle {
     /// The thread has an owner.
     Attached,
     /// The thread was abandoned. It counts toward the limit if it was busy at the time.
@@ -138,49 +138,49 @@ enum Life {
     Ended,
 }
 
-impl Shared {
-    fn life(&self) -> std::sync::MutexGuard<'_, Life> {
-        self.life.lock().unwrap_or_else(PoisonError::into_inner)
+impl SharedState {
+    fn lifecycle(&self) -> std::sync::MutexGuard<'_, Lifecycle> {
+        self.lifecycle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
     /// Starts the first thread. If that fails, the worker is down until [`revive`](Self::revive)
     /// succeeds.
-    pub fn start(settings: Settings<Req, Resp>) -> Self {
-        let mut worker = Self { settings, mode: Mode::Thread, generation: 0, running: None };
+    pub fn start(config: WorkerConfig<Req, Resp>) -> Self {
+        let mut worker = Self { config, mode: Mode::Thread, generation: 0, running: None };
         worker.revive();
         worker
     }
 
     /// Creates a worker that runs each job during submission, for deterministic simulation. It is
     /// never busy and has no thread to abandon.
-    pub fn inline(settings: Settings<Req, Resp>) -> Self {
-        let mode = Mode::Inline(Mutex::new(fresh(&settings.factory)));
-        Self { settings, mode, generation: 0, running: None }
+    pub fn inline(config: WorkerConfig<Req, Resp>) -> Self {
+        let mode = Mode::Inline(Mutex::new(new_scorer(&config.factory)));
+        Self { config, mode, generation: 0, running: None }
     }
 
     fn submit_inline(
         &self,
         scorer: &InlineScorer<Req, Resp>,
         job: Req,
-    ) -> Result<(), Refused<Req>> {
+    ) -> Result<(), SubmitError<Req>> {
         let mut scorer = scorer.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(score) = scorer.as_mut() else { return Err(Refused::Dead(job)) };
+        let Some(score) = scorer.as_mut() else { return Err(SubmitError::Dead(job)) };
         let outcome = run(score, job);
-        if matches!(outcome, Outcome::Panicked(_)) {
-            *scorer = fresh(&self.settings.factory);
+        if matches!(outcome, JobOutcome::Panicked(_)) {
+            *scorer = new_scorer(&self.config.factory);
         }
-        (self.settings.deliver)(outcome);
+        (self.config.deliver)(outcome);
         Ok(())
     }
 
     fn spawn(&mut self) -> std::io::Result<()> {
-        let Settings { name, capacity, factory, deliver, clock, abandoned } = &self.settings;
+        let WorkerConfig { name, capacity, factory, deliver, clock, abandoned } = &self.config;
         let (jobs, queue) = sync_channel((*capacity).max(1));
-        let life = Mutex::new(Life::Attached);
-        let shared = Arc::new(Shared { busy_since: AtomicU64::new(0), life });
-        let thread = Thread {
+        let lifecycle = Mutex::new(Lifecycle::Attached);
+        let shared = Arc::new(SharedState { busy_since: AtomicU64::new(0), lifecycle });
+        let thread = WorkerThread {
             shared: Arc::clone(&shared),
             factory: Arc::clone(factory),
             deliver: Arc::clone(deliver),
@@ -189,19 +189,19 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         };
         let builder = std::thread::Builder::new().name(name.clone());
         builder.spawn(move || thread.run(&queue))?;
-        self.running = Some(Running { jobs, shared });
+        self.running = Some(ThreadHandle { jobs, shared });
         Ok(())
     }
 
     /// Submits a job without waiting for queue space.
-    pub fn submit(&self, job: Req) -> Result<(), Refused<Req>> {
+    pub fn submit(&self, job: Req) -> Result<(), SubmitError<Req>> {
         if let Mode::Inline(scorer) = &self.mode {
             return self.submit_inline(scorer, job);
         }
-        let Some(running) = &self.running else { return Err(Refused::Dead(job)) };
+        let Some(running) = &self.running else { return Err(SubmitError::Dead(job)) };
         running.jobs.try_send(job).map_err(|refused| match refused {
-            TrySendError::Full(job) => Refused::Full(job),
-            TrySendError::Disconnected(job) => Refused::Dead(job),
+            TrySendError::Full(job) => SubmitError::Full(job),
+            TrySendError::Disconnected(job) => SubmitError::Dead(job),
         })
     }
 
@@ -217,7 +217,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
     /// Returns `false` if too many abandoned threads are alive or the OS cannot spawn a thread. The
     /// worker then stays down until [`revive`](Self::revive) succeeds.
     pub fn abandon(&mut self) -> bool {
-        self.leave();
+        self.detach();
         self.generation += 1;
         self.revive()
     }
@@ -228,31 +228,33 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         if let Mode::Inline(scorer) = &self.mode {
             let mut scorer = scorer.lock().unwrap_or_else(PoisonError::into_inner);
             if scorer.is_none() {
-                *scorer = fresh(&self.settings.factory);
+                *scorer = new_scorer(&self.config.factory);
             }
             return scorer.is_some();
         }
-        if self.running.as_ref().is_some_and(|r| *r.shared.life() == Life::Ended) {
+        if self.running.as_ref().is_some_and(|r| *r.shared.lifecycle() == Lifecycle::Ended) {
             self.running = None;
             self.generation += 1;
         }
         if self.running.is_some() {
             return true;
         }
-        if self.settings.abandoned.alive() >= ABANDONED_THREADS {
-            self.settings.abandoned.refused.fetch_add(1, SeqCst);
+        if self.config.abandoned.alive() >= MAX_ABANDONED_THREADS {
+            self.config.abandoned.refused.fetch_add(1, SeqCst);
             return false;
         }
         self.spawn().is_ok()
     }
 
-    pub fn view(&self) -> WorkerView {
+    pub fn status(&self) -> WorkerStatus {
         let alive = match &self.mode {
-            Mode::Thread => self.running.as_ref().is_some_and(|r| *r.shared.life() != Life::Ended),
+            Mode::Thread => {
+                self.running.as_ref().is_some_and(|r| *r.shared.lifecycle() != Lifecycle::Ended)
+            }
             Mode::Inline(scorer) => scorer.lock().unwrap_or_else(PoisonError::into_inner).is_some(),
         };
-        WorkerView {
-            name: self.settings.name.clone(),
+        WorkerStatus {
+            name: self.config.name.clone(),
             alive,
             busy_since: self.busy_since(),
             generation: self.generation,
@@ -263,18 +265,18 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
 impl<Req, Resp> ScoringThread<Req, Resp> {
     /// Detaches the thread. An idle thread exits immediately; a busy one counts as abandoned until
     /// it exits.
-    fn leave(&mut self) {
-        let Some(Running { jobs, shared }) = self.running.take() else { return };
-        let mut life = shared.life();
-        if *life == Life::Attached {
+    fn detach(&mut self) {
+        let Some(ThreadHandle { jobs, shared }) = self.running.take() else { return };
+        let mut lifecycle = shared.lifecycle();
+        if *lifecycle == Lifecycle::Attached {
             let counted = shared.busy_since.load(SeqCst) != 0;
-            *life = Life::Abandoned { counted };
+            *lifecycle = Lifecycle::Abandoned { counted };
             if counted {
-                self.settings.abandoned.alive.fetch_add(1, SeqCst);
-                self.settings.abandoned.ever.fetch_add(1, SeqCst);
+                self.config.abandoned.alive.fetch_add(1, SeqCst);
+                self.config.abandoned.total.fetch_add(1, SeqCst);
             }
         }
-        drop(life);
+        drop(lifecycle);
         // Closing the queue makes the thread exit after its current job.
         drop(jobs);
     }
@@ -282,82 +284,82 @@ impl<Req, Resp> ScoringThread<Req, Resp> {
 
 impl<Req, Resp> Drop for ScoringThread<Req, Resp> {
     fn drop(&mut self) {
-        self.leave();
+        self.detach();
     }
 }
 
 impl<Req, Resp> fmt::Debug for ScoringThread<Req, Resp> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ScoringThread")
-            .field("name", &self.settings.name)
+            .field("name", &self.config.name)
             .field("generation", &self.generation)
             .finish_non_exhaustive()
     }
 }
 
 /// The state owned by the OS thread.
-struct Thread<Req, Resp> {
-    shared: Arc<Shared>,
+struct WorkerThread<Req, Resp> {
+    shared: Arc<SharedState>,
     factory: Factory<Req, Resp>,
     deliver: Deliver<Resp>,
     clock: Arc<dyn Clock>,
-    abandoned: Arc<Abandoned>,
+    abandoned: Arc<AbandonedThreads>,
 }
 
-impl<Req, Resp> Thread<Req, Resp> {
+impl<Req, Resp> WorkerThread<Req, Resp> {
     fn run(self, queue: &Receiver<Req>) {
-        let mut scorer = fresh(&self.factory);
+        let mut scorer = new_scorer(&self.factory);
         while let Some(score) = &mut scorer {
             let Ok(job) = queue.recv() else { break };
             let now = self.clock.now().as_micros() as u64;
-            let life = self.shared.life();
-            if *life != Life::Attached {
+            let lifecycle = self.shared.lifecycle();
+            if *lifecycle != Lifecycle::Attached {
                 break;
             }
             // Set under the lock, so that a detaching owner sees whether the thread is busy.
             self.shared.busy_since.store(now + 1, SeqCst);
-            drop(life);
+            drop(lifecycle);
             let outcome = run(score, job);
             self.shared.busy_since.store(0, SeqCst);
-            let panicked = matches!(outcome, Outcome::Panicked(_));
-            let life = self.shared.life();
-            if *life != Life::Attached {
+            let panicked = matches!(outcome, JobOutcome::Panicked(_));
+            let lifecycle = self.shared.lifecycle();
+            if *lifecycle != Lifecycle::Attached {
                 break;
             }
             (self.deliver)(outcome);
-            drop(life);
+            drop(lifecycle);
             if panicked {
-                scorer = fresh(&self.factory);
+                scorer = new_scorer(&self.factory);
             }
         }
     }
 }
 
 /// Runs a job and catches any panic.
-fn run<Req, Resp>(score: &mut Scorer<Req, Resp>, job: Req) -> Outcome<Resp> {
+fn run<Req, Resp>(score: &mut Scorer<Req, Resp>, job: Req) -> JobOutcome<Resp> {
     match catch_unwind(AssertUnwindSafe(|| score(job))) {
-        Ok(answer) => Outcome::Done(answer),
-        Err(panic) => Outcome::Panicked(panic_text(panic.as_ref())),
+        Ok(response) => JobOutcome::Done(response),
+        Err(panic) => JobOutcome::Panicked(panic_message(panic.as_ref())),
     }
 }
 
 /// Creates a scorer, or returns `None` if the factory panics.
-fn fresh<Req, Resp>(factory: &Factory<Req, Resp>) -> Option<Scorer<Req, Resp>> {
+fn new_scorer<Req, Resp>(factory: &Factory<Req, Resp>) -> Option<Scorer<Req, Resp>> {
     catch_unwind(AssertUnwindSafe(|| factory())).ok()
 }
 
-impl<Req, Resp> Drop for Thread<Req, Resp> {
+impl<Req, Resp> Drop for WorkerThread<Req, Resp> {
     fn drop(&mut self) {
-        let mut life = self.shared.life();
-        if *life == (Life::Abandoned { counted: true }) {
+        let mut lifecycle = self.shared.lifecycle();
+        if *lifecycle == (Lifecycle::Abandoned { counted: true }) {
             self.abandoned.alive.fetch_sub(1, SeqCst);
         }
-        *life = Life::Ended;
+        *lifecycle = Lifecycle::Ended;
     }
 }
 
 /// Extracts the message from a panic payload.
-pub(crate) fn panic_text(panic: &(dyn Any + Send)) -> String {
+pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
     text.unwrap_or_else(|| "panicked without a text".to_owned())

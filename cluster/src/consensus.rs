@@ -4,8 +4,9 @@
 //! [`Consensus`] is the local Raft node. It sends RPCs through a [`RaftTransport`], serves them
 //! through its [`RaftHandler`], and persists its state in a [`ConsensusStorage`].
 
-mod beats;
+mod election;
 mod error;
+mod heartbeats;
 pub mod limits;
 mod members;
 #[cfg(any(test, feature = "sim"))]
@@ -16,7 +17,6 @@ mod participation;
 mod profile;
 mod proposer;
 mod runtime;
-mod standing;
 mod storage;
 mod types;
 mod wire;
@@ -24,16 +24,19 @@ mod wire;
 pub use error::Error;
 #[cfg(any(test, feature = "sim"))]
 pub use memory::MemoryNet;
-pub use network::Responder;
-pub use node::{Consensus, Options, Role, Status};
-pub use participation::{Others, Participation};
-pub use profile::Profile;
+pub use network::RaftHandler;
+pub use node::{Consensus, ConsensusConfig, RaftRole, RaftStatus};
+pub use participation::{MissingVoters, Participation};
+pub use profile::TimingProfile;
 pub use runtime::{seed_process, seed_thread};
 #[cfg(any(test, feature = "sim"))]
-pub use storage::Kept;
-pub use storage::{Fatal, History, Logged, Promise, Slowest, Storage, Watch};
+pub use storage::RecoveredState;
+pub use storage::{
+    ConsensusStorage, FatalHandler, HistoryEntry, LogHistory, Promise, RaftObserver,
+    SimulatedLatency,
+};
 pub use types::NodeId;
-pub use wire::{Answering, Peer, Wire, WireError};
+pub use wire::{RaftPeer, RaftTransport, RaftTransportError, ResponseFuture};
 
 #[cfg(test)]
 mod tests;

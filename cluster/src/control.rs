@@ -2,25 +2,27 @@
 //! functions.
 
 use crate::BoxFuture;
-use crate::coordinator::{Beat, Moves, View};
-use crate::fabric::{Error as LinkError, Fabric, Lane};
-use crate::replication::{Page, Query, Record, Said, ThreatsStatus};
-use regions::control_log::{Access, Reach, Reply, Request, audit};
-use regions::features::Level;
-use regions::lease::{self, Renewal};
-use regions::orders::Order;
+use crate::coordinator::{Heartbeat, MovePreview, PlacementStatus};
+use crate::replication::{
+    FindingPage, FindingQuery, ReplicatedFinding, ReplicationStatus, TriageUpdate,
+};
+use crate::transport::{Error as LinkError, Lane, Transport};
+use coordination::control_log::{AccessControl, CommandReply, CommandRequest, RegionScopes, audit};
+use coordination::directives::RegionDirective;
+use coordination::features::FeatureLevel;
+use coordination::lease::{self, LeaseRenewal};
+use domain::exception::Exception;
+use domain::{FindingId, codec};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-use threat::exception::Exception;
-use threat::{ThreatId, codec};
 use tokio::time::{Instant, sleep};
 
 /// The version of the message encoding.
 const VERSION: u8 = 3;
 
 /// Delay before retrying when no node knows a leader.
-const NO_LEADER_PAUSE: Duration = Duration::from_millis(50);
+const NO_LEADER_RETRY_DELAY: Duration = Duration::from_millis(50);
 
 /// The prefix with which every release rejects a request that it cannot decode.
 pub(crate) const UNDECODABLE: &str = "not a message";
@@ -52,7 +54,7 @@ pub enum ControlRequest {
         votes: bool,
     },
     /// Proposes a command. Followers forward it to the leader.
-    Propose(Box<Request>),
+    Propose(Box<CommandRequest>),
     /// Makes the named member a voter. Leader only.
     Promote(String),
     /// Makes the named member a learner. Leader only.
@@ -68,16 +70,17 @@ pub enum ControlRequest {
         linearizable: bool,
     },
     /// Lists findings from the node's replica.
-    Threats(Box<Query>),
+    Threats(Box<FindingQuery>),
     /// Applies a triage update to a finding, on any node.
     Handle {
-        id: ThreatId,
-        said: Box<Said>,
+        id: FindingId,
+        #[serde(rename = "said")]
+        update: Box<TriageUpdate>,
     },
     /// Delivers a heartbeat.
-    Beat(Box<Beat>),
+    Beat(Box<Heartbeat>),
     /// Renews leases. Leader only.
-    Renew(Vec<Renewal>),
+    Renew(Vec<LeaseRenewal>),
     /// Releases leases, given as `(workload, epoch)`. Leader only.
     Release(Vec<(u32, u64)>),
     /// Returns the node's view of regions, workloads and leases.
@@ -88,14 +91,14 @@ pub enum ControlRequest {
     WouldMove {
         region: String,
         /// `None` previews clearing the directive.
-        order: Option<Order>,
+        order: Option<RegionDirective>,
     },
     /// A call in the format of older releases; see [`crate::rpc`].
     Models(Vec<u8>),
     /// Lists the barred names. Leader only.
     Barred,
     /// Lists the findings that an analyst has classified, from the node's replica.
-    Labelled(Box<Query>),
+    Labelled(Box<FindingQuery>),
     /// A call of the service `actors` in the format of older releases.
     Actors(Vec<u8>),
     /// Exchanges the names of the Raft timing profiles of caller and callee.
@@ -111,11 +114,11 @@ pub enum ControlRequest {
     },
     /// Lists the findings that one log contributed to, from the node's replica.
     FoundIn {
-        /// The cluster-wide source id ([`regions::findings::SourceCount::source`]).
+        /// The cluster-wide source id ([`coordination::findings::SourceCount::source`]).
         source: u64,
         /// The offset at which the relevant events start.
         start: u64,
-        query: Box<Query>,
+        query: Box<FindingQuery>,
     },
     /// Lists the region scopes of users and tokens. Leader only.
     Reach,
@@ -125,9 +128,10 @@ pub enum ControlRequest {
     /// Only nodes send it; any node passes it on to the leader.
     HandleIf {
         /// The finding as the caller read it.
-        seen: Box<Record>,
+        seen: Box<ReplicatedFinding>,
         /// The change.
-        said: Box<Said>,
+        #[serde(rename = "said")]
+        update: Box<TriageUpdate>,
     },
     /// Calls a service of the node; see [`crate::rpc`].
     Call { service: String, body: Vec<u8> },
@@ -142,7 +146,7 @@ pub enum ControlResponse {
     /// A newly reserved node id.
     Id(u64),
     /// The control log's reply to a proposal.
-    Reply(Reply),
+    Reply(CommandReply),
     /// The request was performed or scheduled.
     Done,
     /// A redirect to the leader's address, if known.
@@ -153,14 +157,14 @@ pub enum ControlResponse {
     Refused(String),
     /// The outcome is unknown.
     Unknown(String),
-    Threats(Box<Page>),
+    Threats(Box<FindingPage>),
     /// The finding after an update.
-    Threat(Box<Record>),
+    Threat(Box<ReplicatedFinding>),
     /// The leader's applied index, and its decision on each renewal.
-    Renewed(u64, Vec<(Renewal, lease::Answer)>),
-    Regions(Box<View>),
+    Renewed(u64, Vec<(LeaseRenewal, lease::RenewalDecision)>),
+    Regions(Box<PlacementStatus>),
     /// The planned moves.
-    Moves(Box<Moves>),
+    Moves(Box<MovePreview>),
     /// The opaque response to [`ControlRequest::Models`].
     Models(Vec<u8>),
     /// The barred node names and the barred operator names.
@@ -171,11 +175,11 @@ pub enum ControlResponse {
     Profile(String),
     Exceptions(Vec<Exception>),
     /// The users and tokens, without password hashes.
-    Access(Box<Access>),
+    Access(Box<AccessControl>),
     /// The hash that precedes the first entry, and the entries with their numbers and hashes.
-    Audit(audit::Link, Vec<(u64, audit::Entry, audit::Link)>),
+    Audit(audit::ChainHash, Vec<(u64, audit::AuditEntry, audit::ChainHash)>),
     /// The region scopes of users and tokens.
-    Reach(Box<Reach>),
+    Reach(Box<RegionScopes>),
     Capabilities(Capabilities),
     /// The result of a [`ControlRequest::Call`].
     Return(Vec<u8>),
@@ -188,7 +192,7 @@ pub struct Capabilities {
     /// The program version, or `None` for releases that do not advertise it.
     pub release: Option<String>,
     /// The feature level that it supports.
-    pub level: Level,
+    pub level: FeatureLevel,
 }
 
 /// A node's report of its own state.
@@ -217,9 +221,9 @@ pub struct NodeStatus {
     pub digest: Option<String>,
     pub members: BTreeMap<u64, MemberView>,
     /// Inbound connection counts since startup.
-    pub connections: Connections,
+    pub connections: ConnectionCounts,
     /// The state of finding replication.
-    pub threats: ThreatsStatus,
+    pub threats: ReplicationStatus,
 }
 
 /// A member as recorded in the control log.
@@ -234,7 +238,7 @@ pub struct MemberView {
 
 /// Counts of a node's inbound connections.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Connections {
+pub struct ConnectionCounts {
     /// Connections that completed the handshake.
     pub greeted: u64,
     /// Connections that failed the handshake, were evicted, exceeded the limit or were not
@@ -253,7 +257,7 @@ pub enum Error {
     Refused(String),
     /// The transport failed.
     #[error(transparent)]
-    Link(#[from] crate::fabric::Error),
+    Link(#[from] crate::transport::Error),
     /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
@@ -266,7 +270,9 @@ impl Error {
     /// Returns whether the request may have reached a node although no answer came back.
     pub fn may_have_arrived(&self) -> bool {
         match self {
-            Self::Link(LinkError::NotConnected(reason)) => reason == crate::fabric::ENDED,
+            Self::Link(LinkError::NotConnected(reason)) => {
+                reason == crate::transport::CONNECTION_ENDED
+            }
             Self::Link(LinkError::Timeout | LinkError::Io(_)) | Self::Codec(_) => true,
             _ => false,
         }
@@ -285,25 +291,25 @@ pub(crate) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, 
 ///
 /// # Errors
 /// Returns [`Error::Link`] or [`Error::Codec`].
-pub fn ask<'a>(
-    fabric: &'a Fabric,
+pub fn call<'a>(
+    transport: &'a Transport,
     address: &'a str,
-    ask: &'a ControlRequest,
+    request: &'a ControlRequest,
     within: Duration,
 ) -> BoxFuture<'a, Result<ControlResponse, Error>> {
-    Box::pin(async move { ask_node(fabric, address, 0, ask, within).await })
+    Box::pin(async move { call_node(transport, address, 0, request, within).await })
 }
 
 /// Sends a request to `address` if the node there has the id `node`, where 0 accepts any.
-pub(crate) async fn ask_node(
-    fabric: &Fabric,
+pub(crate) async fn call_node(
+    transport: &Transport,
     address: &str,
     node: u64,
-    ask: &ControlRequest,
+    request: &ControlRequest,
     within: Duration,
 ) -> Result<ControlResponse, Error> {
-    let answer = fabric.ask(address, node, Lane::Control, encode(ask)?, within).await?;
-    Ok(decode(&answer)?)
+    let response = transport.call(address, node, Lane::Control, encode(request)?, within).await?;
+    Ok(decode(&response)?)
 }
 
 /// Returns the capabilities of the node at `address`; `node` is its id, or 0 for any. The level of
@@ -312,14 +318,14 @@ pub(crate) async fn ask_node(
 /// # Errors
 /// [`Error::Link`], [`Error::Codec`], [`Error::Refused`].
 pub fn capabilities<'a>(
-    fabric: &'a Fabric,
+    transport: &'a Transport,
     address: &'a str,
     node: u64,
     within: Duration,
 ) -> BoxFuture<'a, Result<Capabilities, Error>> {
     Box::pin(async move {
-        let until = Instant::now() + within;
-        match ask_node(fabric, address, node, &ControlRequest::Capabilities, within).await? {
+        let deadline = Instant::now() + within;
+        match call_node(transport, address, node, &ControlRequest::Capabilities, within).await? {
             ControlResponse::Capabilities(capabilities) => return Ok(capabilities),
             ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => {}
             ControlResponse::Refused(reason) => return Err(Error::Refused(reason)),
@@ -327,10 +333,12 @@ pub fn capabilities<'a>(
         }
         // The last request that level 2 added. Any other answer, even a refusal, shows that the
         // node decoded it.
-        let left = until.saturating_duration_since(Instant::now());
-        let level = match ask_node(fabric, address, node, &ControlRequest::Reach, left).await? {
-            ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => Level::BASE,
-            _ => Level::LEGACY,
+        let left = deadline.saturating_duration_since(Instant::now());
+        let level = match call_node(transport, address, node, &ControlRequest::Reach, left).await? {
+            ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => {
+                FeatureLevel::BASE
+            }
+            _ => FeatureLevel::LEGACY,
         };
         Ok(Capabilities { release: None, level })
     })
@@ -338,58 +346,58 @@ pub fn capabilities<'a>(
 
 /// Minimum timeout per node, even if others remain to be tried: one handshake over the slowest
 /// link.
-const ONE: Duration = Duration::from_secs(1);
+const MIN_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Sends a request to the leader, following redirects from any of `addresses`.
 ///
 /// # Errors
 /// Returns [`Error::Unreachable`] if no node responds, [`Error::Refused`] or [`Error::NoLeader`].
-pub fn ask_leader<'a>(
-    fabric: &'a Fabric,
+pub fn call_leader<'a>(
+    transport: &'a Transport,
     addresses: &'a [String],
-    asked: &'a ControlRequest,
+    request: &'a ControlRequest,
     within: Duration,
 ) -> BoxFuture<'a, Result<ControlResponse, Error>> {
     Box::pin(async move {
-        let until = Instant::now() + within;
-        let (mut heard, mut refused) = (false, None);
-        let mut failed = String::from("no address was given");
-        let over = |heard, refused: Option<String>, failed| match refused {
-            _ if heard => Error::NoLeader(within),
+        let deadline = Instant::now() + within;
+        let (mut redirected, mut refused) = (false, None);
+        let mut last_error = String::from("no address was given");
+        let final_error = |redirected, refused: Option<String>, last_error| match refused {
+            _ if redirected => Error::NoLeader(within),
             Some(reason) => Error::Refused(reason),
-            None => Error::Unreachable(failed),
+            None => Error::Unreachable(last_error),
         };
         loop {
             let mut to: Vec<String> = addresses.to_vec();
             if to.is_empty() {
-                return Err(over(heard, refused, failed));
+                return Err(final_error(redirected, refused, last_error));
             }
             while let Some(address) = to.pop() {
-                let left = until.saturating_duration_since(Instant::now());
+                let left = deadline.saturating_duration_since(Instant::now());
                 if left.is_zero() {
-                    return Err(over(heard, refused, failed));
+                    return Err(final_error(redirected, refused, last_error));
                 }
                 // Split the time, so that an unreachable node cannot use all of it.
-                let share = left.min(ONE.max(left / (to.len() as u32 + 1)));
-                match ask(fabric, &address, asked, share).await {
+                let share = left.min(MIN_ATTEMPT_TIMEOUT.max(left / (to.len() as u32 + 1)));
+                match call(transport, &address, request, share).await {
                     Ok(ControlResponse::Elsewhere { leader }) => {
-                        heard = true;
+                        redirected = true;
                         // Follow only one redirect. If that node is no longer the leader, try all
                         // addresses again.
                         if let Some(leader) = leader.filter(|l| *l != address) {
-                            match ask(fabric, &leader, asked, left).await {
+                            match call(transport, &leader, request, left).await {
                                 Ok(ControlResponse::Elsewhere { .. }) => {}
-                                Ok(told) => return Ok(told),
-                                Err(error) => failed = format!("{leader}: {error}"),
+                                Ok(response) => return Ok(response),
+                                Err(error) => last_error = format!("{leader}: {error}"),
                             }
                         }
                     }
-                    Ok(told) => return Ok(told),
+                    Ok(response) => return Ok(response),
                     Err(Error::Link(LinkError::Refused(reason))) => refused = Some(reason),
-                    Err(error) => failed = format!("{address}: {error}"),
+                    Err(error) => last_error = format!("{address}: {error}"),
                 }
             }
-            sleep(NO_LEADER_PAUSE).await;
+            sleep(NO_LEADER_RETRY_DELAY).await;
         }
     })
 }

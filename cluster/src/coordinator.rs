@@ -4,36 +4,38 @@
 //! It combines the state machines of the `coordination` crate for one process. It has no tasks or
 //! connections; [`crate::member`] carries out its decisions.
 
-mod beat;
-mod carried;
+mod checkpoints;
 mod clock;
-mod duties;
+mod heartbeat;
 pub mod limits;
 mod ownership;
+mod planner;
 mod progress;
+mod status;
 mod table;
-mod view;
 
-pub use beat::{Beat, Load};
-pub use carried::CheckpointAges;
+pub use checkpoints::CheckpointAges;
 pub use clock::{Clock, TokioClock};
-pub use ownership::{Fences, Ownership};
-pub use table::Owned;
-pub use view::{Held, Link, Move, Moves, View, WorkloadView};
+pub use heartbeat::{Heartbeat, NodeLoad};
+pub use ownership::{Ownership, SharedFence};
+pub use status::{
+    LeaseStatus, MovePreview, PeerLiveness, PlacementStatus, PlannedMove, WorkloadView,
+};
+pub use table::WorkloadOwner;
 
-use regions::agreement::{Agreement, Report, Subject, dead_subjects};
-use regions::control_log::ControlLog;
-use regions::failure_detector::{FailureDetector, Settings, State};
-use regions::lease::{Answer, Grantor, Renewal, Terms};
-use regions::orders::{self, Order};
+use coordination::agreement::{FailureAgreement, FailureReport, Subject, dead_subjects};
+use coordination::control_log::ControlLog;
+use coordination::directives::{self, RegionDirective};
+use coordination::failure_detector::{FailureDetector, FailureDetectorConfig, Liveness};
+use coordination::lease::{Grantor, LeaseRenewal, LeaseTerms, RenewalDecision};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// The latest heartbeat from a peer.
 #[derive(Clone, Debug)]
-struct Heard {
+struct ReceivedHeartbeat {
     at: Duration,
-    beat: Beat,
+    beat: Heartbeat,
 }
 
 /// One member's view of its peers, and its share of the cluster's decisions.
@@ -41,18 +43,18 @@ struct Heard {
 pub struct Coordinator {
     me: u64,
     incarnation: u64,
-    terms: Terms,
+    terms: LeaseTerms,
     detector: FailureDetector,
-    agreement: Agreement,
-    heard: BTreeMap<u64, Heard>,
+    agreement: FailureAgreement,
+    heartbeats: BTreeMap<u64, ReceivedHeartbeat>,
     /// The time at which each previously dead peer recovered.
-    returned: BTreeMap<u64, Duration>,
+    recovered_at: BTreeMap<u64, Duration>,
     /// Number of heartbeats sent.
-    beats: u64,
+    sent_heartbeats: u64,
     ready: bool,
-    load: Load,
+    load: NodeLoad,
     /// Each workload's epoch, and the time at which it was first seen.
-    moved: BTreeMap<u32, (u64, Duration)>,
+    epochs_seen: BTreeMap<u32, (u64, Duration)>,
     /// The admitted nodes, and the time at which that set last changed.
     admitted: (BTreeSet<u64>, Duration),
     /// The term that this node leads, with its lease grantor.
@@ -60,9 +62,9 @@ pub struct Coordinator {
     /// Nodes that this leader is draining for removal.
     leaving: BTreeSet<u64>,
     /// The time since which a majority of the voters has been healthy.
-    sound: Option<Duration>,
+    healthy_since: Option<Duration>,
     /// The time of the last balancing round.
-    balanced: Duration,
+    last_balanced: Duration,
     /// Workloads that should move but fit nowhere, with the reason.
     unplaced: BTreeMap<u32, String>,
     /// Members that lag behind this leader's log.
@@ -75,20 +77,20 @@ impl Coordinator {
         Self {
             me,
             incarnation,
-            terms: Terms::default(),
-            detector: FailureDetector::new(Settings::default()),
-            agreement: Agreement::default(),
-            heard: BTreeMap::new(),
-            returned: BTreeMap::new(),
-            beats: 0,
+            terms: LeaseTerms::default(),
+            detector: FailureDetector::new(FailureDetectorConfig::default()),
+            agreement: FailureAgreement::default(),
+            heartbeats: BTreeMap::new(),
+            recovered_at: BTreeMap::new(),
+            sent_heartbeats: 0,
             ready: true,
-            load: Load::default(),
-            moved: BTreeMap::new(),
+            load: NodeLoad::default(),
+            epochs_seen: BTreeMap::new(),
             admitted: (BTreeSet::new(), Duration::ZERO),
             grantor: None,
             leaving: BTreeSet::new(),
-            sound: None,
-            balanced: Duration::ZERO,
+            healthy_since: None,
+            last_balanced: Duration::ZERO,
             unplaced: BTreeMap::new(),
             progress: progress::Progress::default(),
         }
@@ -100,7 +102,7 @@ impl Coordinator {
     }
 
     /// Sets the capacity and load that the node advertises.
-    pub fn set_load(&mut self, load: Load) {
+    pub fn set_load(&mut self, load: NodeLoad) {
         self.load = load.bounded();
     }
 
@@ -114,18 +116,19 @@ impl Coordinator {
     }
 
     /// Updates the coordinator from the applied state. The Raft `voters` also vote on failures.
-    pub fn learn(&mut self, now: Duration, log: &ControlLog, voters: &BTreeSet<u64>) {
-        let present = log.nodes().present();
-        for id in present.keys().filter(|id| **id != self.me) {
+    pub fn observe(&mut self, now: Duration, log: &ControlLog, voters: &BTreeSet<u64>) {
+        let members = log.nodes().members();
+        for id in members.keys().filter(|id| **id != self.me) {
             // Cannot overflow: the log holds no more nodes than the detector can watch, and
             // departed ones are dropped below.
             let _ = self.detector.watch(now, *id);
         }
-        let gone: Vec<u64> = self.detector.peers().filter(|id| !present.contains_key(id)).collect();
-        for id in gone {
-            self.detector.forget(id);
-            self.heard.remove(&id);
-            self.returned.remove(&id);
+        let departed: Vec<u64> =
+            self.detector.peers().filter(|id| !members.contains_key(id)).collect();
+        for id in departed {
+            self.detector.unwatch(id);
+            self.heartbeats.remove(&id);
+            self.recovered_at.remove(&id);
         }
         let subjects = voters.iter().map(|id| Subject::Node(*id));
         if !subjects.clone().eq(self.agreement.voters().iter().cloned()) {
@@ -135,42 +138,43 @@ impl Coordinator {
         }
         let epochs = log.workloads().all().iter().map(|(number, w)| (*number, w.epoch));
         // Fast path: usually nothing has moved, and a lookup per workload is expensive.
-        if !epochs.clone().eq(self.moved.iter().map(|(number, (epoch, _))| (*number, *epoch))) {
-            self.note_moved(now, epochs);
+        if !epochs.clone().eq(self.epochs_seen.iter().map(|(number, (epoch, _))| (*number, *epoch)))
+        {
+            self.record_epochs(now, epochs);
         }
-        let admitted = present.iter().filter(|(_, n)| n.admitted).map(|(id, _)| id);
+        let admitted = members.iter().filter(|(_, n)| n.admitted).map(|(id, _)| id);
         if !admitted.clone().eq(&self.admitted.0) {
             self.admitted = (admitted.copied().collect(), now);
         }
     }
 
     /// Records the time at which each new epoch is first seen.
-    fn note_moved(&mut self, now: Duration, epochs: impl Iterator<Item = (u32, u64)>) {
-        let before = std::mem::take(&mut self.moved);
+    fn record_epochs(&mut self, now: Duration, epochs: impl Iterator<Item = (u32, u64)>) {
+        let before = std::mem::take(&mut self.epochs_seen);
         let since = |(number, epoch): (u32, u64)| {
             let known = before.get(&number).filter(|(known, _)| *known == epoch);
             (number, known.copied().unwrap_or((epoch, now)))
         };
-        self.moved = epochs.map(since).collect();
+        self.epochs_seen = epochs.map(since).collect();
     }
 
     /// Advances time. Returns whether any peer's liveness changed.
     pub fn tick(&mut self, now: Duration) -> bool {
         let mut changes = Vec::new();
         self.detector.tick(now, &mut changes);
-        self.tell(&changes);
-        let sound = self.agreement.is_sound(now);
-        self.sound = sound.then(|| self.sound.unwrap_or(now));
+        self.log_changes(&changes);
+        let healthy = self.agreement.has_healthy_quorum(now);
+        self.healthy_since = healthy.then(|| self.healthy_since.unwrap_or(now));
         !changes.is_empty()
     }
 
     /// Builds the next heartbeat for all peers.
-    pub fn beat(&mut self, now: Duration, log: &ControlLog) -> Beat {
-        self.beats += 1;
+    pub fn next_heartbeat(&mut self, now: Duration, log: &ControlLog) -> Heartbeat {
+        self.sent_heartbeats += 1;
         let dead: BTreeSet<u64> = self.detector.dead().collect();
-        let beat = Beat {
+        let beat = Heartbeat {
             incarnation: self.incarnation,
-            number: self.beats,
+            number: self.sent_heartbeats,
             ready: self.ready,
             load: self.load.clone(),
             dead: dead_subjects(log.nodes(), &dead),
@@ -181,28 +185,29 @@ impl Coordinator {
 
     /// Handles a peer's heartbeat. Returns whether its failure report, its readiness or its
     /// liveness changed.
-    pub fn hear(&mut self, now: Duration, from: u64, beat: Beat) -> bool {
+    pub fn on_heartbeat(&mut self, now: Duration, from: u64, beat: Heartbeat) -> bool {
         let mut changes = Vec::new();
         self.detector.heartbeat(now, from, &mut changes);
-        if changes.iter().any(|change| change.from == State::Dead) {
-            self.returned.insert(from, now);
+        if changes.iter().any(|change| change.from == Liveness::Dead) {
+            self.recovered_at.insert(from, now);
         }
-        self.tell(&changes);
+        self.log_changes(&changes);
         if self.detector.state(from).is_none() {
             return false;
         }
         self.report(now, from, &beat);
-        let known = self.heard.get(&from).map(|h| &h.beat);
+        let known = self.heartbeats.get(&from).map(|h| &h.beat);
         let before = known.map(|b| (b.incarnation, b.number));
         if before.is_some_and(|before| before >= (beat.incarnation, beat.number)) {
             return false;
         }
-        let news = known.is_none_or(|known| known.dead != beat.dead || known.ready != beat.ready);
-        self.heard.insert(from, Heard { at: now, beat: beat.bounded() });
-        news || !changes.is_empty()
+        let changed =
+            known.is_none_or(|known| known.dead != beat.dead || known.ready != beat.ready);
+        self.heartbeats.insert(from, ReceivedHeartbeat { at: now, beat: beat.bounded() });
+        changed || !changes.is_empty()
     }
 
-    fn tell(&self, changes: &[regions::failure_detector::Change]) {
+    fn log_changes(&self, changes: &[coordination::failure_detector::LivenessChange]) {
         for change in changes {
             let (peer, from, to) = (change.peer, change.from, change.to);
             tracing::info!(node = self.me, peer, phi = change.phi, "{from:?} -> {to:?}");
@@ -210,9 +215,10 @@ impl Coordinator {
     }
 
     /// Passes a node's failure report to the agreement, which ignores non-voters.
-    fn report(&mut self, now: Duration, from: u64, beat: &Beat) {
+    fn report(&mut self, now: Duration, from: u64, beat: &Heartbeat) {
         let (voter, number) = (Subject::Node(from), (beat.incarnation, beat.number));
-        let _ = self.agreement.hear(now, Report { voter, number, dead: beat.dead.clone() });
+        let _ =
+            self.agreement.record(now, FailureReport { voter, number, dead: beat.dead.clone() });
     }
 
     /// Decides a node's renewals in a term whose leadership was confirmed. See [`Grantor`] for the
@@ -222,38 +228,39 @@ impl Coordinator {
         now: Duration,
         term: u64,
         node: u64,
-        renewals: &[Renewal],
+        renewals: &[LeaseRenewal],
         log: &ControlLog,
-    ) -> Vec<(Renewal, Answer)> {
-        let region = log.nodes().present().get(&node).map(|n| &n.region);
-        let orders = orders::all(log.settings());
-        let cut = region.is_none_or(|region| orders.get(region) == Some(&Order::Isolate));
+    ) -> Vec<(LeaseRenewal, RenewalDecision)> {
+        let region = log.nodes().members().get(&node).map(|n| &n.region);
+        let directives = directives::all(log.settings());
+        let isolated =
+            region.is_none_or(|region| directives.get(region) == Some(&RegionDirective::Isolate));
         let grantor = self.grantor(now, term);
-        grantor.forget_removed(log.workloads());
-        let answer = |renewal: &Renewal| {
-            let answer = match cut {
-                true => Answer::NotTheOwner,
-                false => grantor.renewal(now, node, *renewal, log.workloads()),
+        grantor.prune_removed(log.workloads());
+        let decision = |renewal: &LeaseRenewal| {
+            let decision = match isolated {
+                true => RenewalDecision::NotTheOwner,
+                false => grantor.decide(now, node, *renewal, log.workloads()),
             };
-            (*renewal, answer)
+            (*renewal, decision)
         };
-        renewals.iter().map(answer).collect()
+        renewals.iter().map(decision).collect()
     }
 
     /// Records released leases. It has an effect only on the leader.
-    pub fn release(&mut self, given_up: &[(u32, u64)], log: &ControlLog) {
+    pub fn release(&mut self, released: &[(u32, u64)], log: &ControlLog) {
         if let Some((_, grantor)) = &mut self.grantor {
-            given_up.iter().for_each(|lease| grantor.release(*lease, log.workloads()));
+            released.iter().for_each(|lease| grantor.release(*lease, log.workloads()));
         }
     }
 
     /// Starts the grantor for `term` unless it is already running.
-    pub fn leads(&mut self, now: Duration, term: u64) {
+    pub fn begin_term(&mut self, now: Duration, term: u64) {
         self.grantor(now, term);
     }
 
     /// Discards all grants.
-    pub fn forget_grants(&mut self) {
+    pub fn reset_grants(&mut self) {
         self.grantor = None;
     }
 
@@ -262,7 +269,7 @@ impl Coordinator {
         if self.grantor.as_ref().is_none_or(|(known, _)| *known != term) {
             self.grantor = None;
         }
-        let new = || (term, Grantor::new(now, self.terms, &self.moved));
+        let new = || (term, Grantor::new(now, self.terms, &self.epochs_seen));
         &mut self.grantor.get_or_insert_with(new).1
     }
 
@@ -270,13 +277,15 @@ impl Coordinator {
     /// votes count only once a majority has been healthy for
     /// [`QUIET_PERIOD`](limits::QUIET_PERIOD).
     fn failed(&self, now: Duration) -> BTreeSet<Subject> {
-        let settled = self.sound.is_some_and(|since| now.saturating_sub(since) >= limits::QUIET);
+        let settled = self
+            .healthy_since
+            .is_some_and(|since| now.saturating_sub(since) >= limits::QUIET_PERIOD);
         let mut failed = if settled { self.agreement.failed(now) } else { BTreeSet::new() };
         failed.extend(self.progress.stalled().iter().map(|id| Subject::Node(*id)));
         failed
     }
 
     fn is_alive(&self, node: u64) -> bool {
-        node == self.me || self.detector.state(node) == Some(State::Alive)
+        node == self.me || self.detector.state(node) == Some(Liveness::Alive)
     }
 }

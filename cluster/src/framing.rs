@@ -1,13 +1,13 @@
 //! Frames messages between nodes: a four-byte header length, the encoded header, and a raw payload.
 
+use domain::codec;
 use serde::{Serialize, de::DeserializeOwned};
-use threat::codec;
 
 /// The size of the length prefix.
-const LENGTH: usize = 4;
+const PREFIX_BYTES: usize = 4;
 
 /// The typical header size, for preallocation.
-const HEAD_BYTES: usize = 256;
+const TYPICAL_HEADER_BYTES: usize = 256;
 
 /// A failure to decode a frame.
 #[derive(Debug, thiserror::Error)]
@@ -24,12 +24,16 @@ pub enum Error {
 ///
 /// # Errors
 /// Fails if the header exceeds the codec's size limit.
-pub fn begin(version: u8, head: &impl Serialize, room: usize) -> Result<Vec<u8>, codec::Error> {
-    let mut out = Vec::with_capacity(LENGTH + HEAD_BYTES + room);
-    out.extend([0; LENGTH]);
-    codec::encode_into(version, head, &mut out)?;
-    let length = (out.len() - LENGTH) as u32;
-    out[..LENGTH].copy_from_slice(&length.to_le_bytes());
+pub fn encode_header(
+    version: u8,
+    header: &impl Serialize,
+    payload_len: usize,
+) -> Result<Vec<u8>, codec::Error> {
+    let mut out = Vec::with_capacity(PREFIX_BYTES + TYPICAL_HEADER_BYTES + payload_len);
+    out.extend([0; PREFIX_BYTES]);
+    codec::encode_into(version, header, &mut out)?;
+    let length = (out.len() - PREFIX_BYTES) as u32;
+    out[..PREFIX_BYTES].copy_from_slice(&length.to_le_bytes());
     Ok(out)
 }
 
@@ -37,8 +41,8 @@ pub fn begin(version: u8, head: &impl Serialize, room: usize) -> Result<Vec<u8>,
 ///
 /// # Errors
 /// See [`encode_header`].
-pub fn encode(version: u8, head: &impl Serialize, raw: &[u8]) -> Result<Vec<u8>, codec::Error> {
-    let mut out = begin(version, head, raw.len())?;
+pub fn encode(version: u8, header: &impl Serialize, raw: &[u8]) -> Result<Vec<u8>, codec::Error> {
+    let mut out = encode_header(version, header, raw.len())?;
     out.extend(raw);
     Ok(out)
 }
@@ -48,11 +52,11 @@ pub fn encode(version: u8, head: &impl Serialize, raw: &[u8]) -> Result<Vec<u8>,
 /// # Errors
 /// Fails if the frame is truncated or the header is invalid.
 pub fn decode<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Result<(T, &[u8]), Error> {
-    let wrong = || Error::Length(bytes.len());
-    let (length, rest) = bytes.split_first_chunk::<LENGTH>().ok_or_else(wrong)?;
+    let bad_length = || Error::Length(bytes.len());
+    let (length, rest) = bytes.split_first_chunk::<PREFIX_BYTES>().ok_or_else(bad_length)?;
     let length = u32::from_le_bytes(*length) as usize;
-    let (head, behind) = rest.split_at_checked(length).ok_or_else(wrong)?;
-    Ok((codec::decode(version, head)?, behind))
+    let (header, payload) = rest.split_at_checked(length).ok_or_else(bad_length)?;
+    Ok((codec::decode(version, header)?, payload))
 }
 
 #[cfg(test)]
@@ -62,11 +66,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn messages_come_back_whole_and_no_bytes_panic(
-            head: String, raw: Vec<u8>, junk: Vec<u8>, at: prop::sample::Index, to: u8
+        fn frames_round_trip_and_garbage_does_not_panic(
+            header: String, raw: Vec<u8>, junk: Vec<u8>, at: prop::sample::Index, to: u8
         ) {
-            let mut bytes = encode(1, &head, &raw).unwrap();
-            prop_assert_eq!(decode::<String>(1, &bytes).unwrap(), (head, &raw[..]));
+            let mut bytes = encode(1, &header, &raw).unwrap();
+            prop_assert_eq!(decode::<String>(1, &bytes).unwrap(), (header, &raw[..]));
             let at = at.index(bytes.len());
             bytes[at] = to;
             let _ = decode::<String>(1, &bytes);
@@ -75,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bytes_are_length_version_head_and_rest() {
+    fn layout_is_length_version_header_payload() {
         assert_eq!(encode(7, &258u16, b"raw").unwrap(), b"\x03\0\0\0\x07\x02\x01raw");
     }
 }

@@ -9,16 +9,16 @@
 pub mod consensus;
 pub mod control;
 pub mod coordinator;
-pub mod fabric;
 pub mod framing;
+mod log_throttle;
 pub mod member;
 pub mod replication;
 pub mod rpc;
-mod seldom;
 pub mod tcp;
 #[cfg(feature = "sim")]
 pub mod testing;
 pub mod topology;
+pub mod transport;
 
 /// A boxed future, compiled once in the crate that creates it. The future of an `async fn`, with
 /// everything that it awaits, is recompiled in each crate that awaits it, so large public

@@ -1,34 +1,38 @@
 //! One node's cluster membership. A [`Member`] serves its peers, takes part in Raft, replicates
 //! findings and, as leader, admits new nodes.
 
-mod answers;
-mod arriving;
-mod asking;
-mod coordination;
+mod audit;
+mod authorization;
+mod coordinator_service;
 mod gossip;
+mod handlers;
+mod join;
 mod links;
 mod negotiation;
-mod notes;
 mod permissions;
-mod restored;
+mod proposals;
+mod reader;
+mod recovery;
 mod services;
-mod standing;
 mod triage;
-mod view;
 
 use crate::BoxFuture;
-use crate::consensus::{self, Consensus, Options, Profile, Responder, Storage};
-use crate::control::{self, Connections, ControlRequest, ControlResponse, MemberView, NodeStatus};
+use crate::consensus::{
+    self, Consensus, ConsensusConfig, ConsensusStorage, RaftHandler, TimingProfile,
+};
+use crate::control::{
+    self, ConnectionCounts, ControlRequest, ControlResponse, MemberView, NodeStatus,
+};
 use crate::coordinator::Clock;
-use crate::fabric::{Answer, Credentials, Fabric, Gate, Listener};
-use crate::replication::{self, Replication, Wall};
+use crate::log_throttle::LogThrottle;
+use crate::replication::{self, Replication, WallClock};
 use crate::rpc::Registry;
-use crate::seldom::Seldom;
-use asking::Asking;
-use gossip::{peers, replication_of};
-use links::Links;
-use regions::control_log::{Command, Reply};
-use regions::features::Feature;
+use crate::transport::{Credentials, Listener, RequestHandler, Transport, TransportServer};
+use coordination::control_log::{Command, CommandReply};
+use coordination::features::Feature;
+use gossip::{cluster_view, new_replication};
+use links::RaftLinks;
+use proposals::ProposalClient;
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
@@ -36,25 +40,25 @@ use std::time::Duration;
 use tokio::sync::{Mutex, watch};
 use tokio::time::{Instant, sleep};
 
-pub use services::Service;
-pub use view::View;
+pub use reader::ControlLogReader;
+pub use services::MemberService;
 
 /// The timeout for committing a command. It allows for the slowest links and one election.
-pub const AGREE_TIME: Duration = Duration::from_secs(4);
+pub const COMMIT_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Delay before retrying an operation that needs a leader.
-const RETRY: Duration = Duration::from_millis(100);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// Minimum time between log messages about a failing join.
-const TOLD_EVERY: Duration = Duration::from_secs(30);
+const LOG_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The time that shutdown waits for running operations. Without its final checkpoint, a node
 /// replays more of the log at startup.
-const LET_GO: Duration = Duration::from_secs(5);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The identity of a node.
 #[derive(Clone, Debug)]
-pub struct Me {
+pub struct LocalNode {
     /// The node id, which is 1 for the node that bootstraps the cluster.
     pub id: u64,
     pub name: String,
@@ -64,27 +68,27 @@ pub struct Me {
     /// The number of times that the node has opened its state, including this one.
     pub incarnation: u64,
     /// Whether the node should become a voter.
-    pub votes: bool,
+    pub is_voter: bool,
 }
 
 /// The dependencies of a [`Member`].
-pub struct Parts {
-    pub fabric: Arc<Fabric>,
+pub struct MemberDeps {
+    pub transport: Arc<Transport>,
     pub listener: Box<dyn Listener>,
     /// The Raft storage.
-    pub storage: Storage,
+    pub storage: ConsensusStorage,
     /// The storage of replicated findings.
-    pub threats: replication::Storage,
+    pub findings: replication::ReplicaStorage,
     /// The wall clock.
-    pub wall: Wall,
+    pub wall: WallClock,
     /// The Raft timeouts.
-    pub profile: Profile,
+    pub profile: TimingProfile,
     /// Addresses of existing members. Empty for the node that bootstraps the cluster.
     pub seeds: Vec<String>,
     /// Serves the data lane.
-    pub data: Arc<dyn Answer>,
+    pub data: Arc<dyn RequestHandler>,
     /// Handles the bulk lane.
-    pub bulk: Arc<dyn Answer>,
+    pub bulk: Arc<dyn RequestHandler>,
     /// The services that can be called on the control lane.
     pub services: Arc<Registry>,
     /// A random value, fresh for each start.
@@ -114,38 +118,38 @@ pub enum Error {
 /// [`services`](Self::services). Stop it with [`Self::shutdown`].
 pub struct Member {
     inner: Arc<Inner>,
-    gate: Arc<Gate>,
+    server: Arc<TransportServer>,
     /// Dropping this makes the services release their references.
     open: watch::Sender<()>,
 }
 
 pub(crate) struct Inner {
-    me: Me,
-    fabric: Arc<Fabric>,
+    me: LocalNode,
+    transport: Arc<Transport>,
     consensus: Consensus,
-    responder: Responder,
-    asking: Asking,
+    raft_handler: RaftHandler,
+    proposer: ProposalClient,
     replication: Arc<Replication>,
-    links: Arc<Links>,
+    links: Arc<RaftLinks>,
     /// Addresses of existing members.
     seeds: Vec<String>,
-    founds: bool,
+    bootstrap: bool,
     /// Seeds the choice of anti-entropy peers.
     nonce: u64,
-    profile: Profile,
+    profile: TimingProfile,
     /// Serializes membership changes.
-    changing: Mutex<()>,
+    membership_lock: Mutex<()>,
     /// Conditional triage is applied one change at a time.
-    triaging: Mutex<()>,
-    unreached: Seldom,
+    triage_lock: Mutex<()>,
+    unreachable_log: LogThrottle,
     /// Audit entries that could not be committed.
-    failed_notes: AtomicU64,
+    failed_audit_entries: AtomicU64,
     /// Commands that the control log refused at a limit, since the count was last taken.
     over_limit: AtomicU64,
-    gate: OnceLock<std::sync::Weak<Gate>>,
-    data: Arc<dyn Answer>,
-    part: coordination::Part,
-    bulk: Arc<dyn Answer>,
+    server: OnceLock<std::sync::Weak<TransportServer>>,
+    data: Arc<dyn RequestHandler>,
+    coordination: coordinator_service::CoordinationState,
+    bulk: Arc<dyn RequestHandler>,
     services: Arc<Registry>,
 }
 
@@ -154,15 +158,15 @@ pub(crate) struct Inner {
 /// # Errors
 /// Returns [`Error::Control`] if no leader is reachable, [`Error::Undecided`] or
 /// [`Error::Refused`].
-pub fn ask_for_id<'a>(
-    fabric: &'a Fabric,
+pub fn reserve_node_id<'a>(
+    transport: &'a Transport,
     seeds: &'a [String],
     address: &'a str,
     within: Duration,
 ) -> BoxFuture<'a, Result<u64, Error>> {
     Box::pin(async move {
-        let ask = ControlRequest::Id { address: address.to_owned() };
-        match control::ask_leader(fabric, seeds, &ask, within).await? {
+        let request = ControlRequest::Id { address: address.to_owned() };
+        match control::call_leader(transport, seeds, &request, within).await? {
             ControlResponse::Id(id) => Ok(id),
             ControlResponse::Refused(reason) => Err(Error::Refused(reason)),
             ControlResponse::Unknown(reason) => Err(Error::Undecided(reason)),
@@ -177,54 +181,73 @@ impl Member {
     ///
     /// # Errors
     /// Returns [`Error::Consensus`] if Raft fails to start.
-    pub fn start(me: Me, parts: Parts, founds: bool) -> BoxFuture<'static, Result<Self, Error>> {
+    pub fn start(
+        me: LocalNode,
+        deps: MemberDeps,
+        bootstrap: bool,
+    ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
-            let Parts { fabric, listener, storage, threats, wall, profile, seeds, nonce, .. } =
-                parts;
-            fabric.is_node(me.id);
-            let links = Arc::new(Links::new(Arc::clone(&fabric)));
+            let MemberDeps {
+                transport,
+                listener,
+                storage,
+                findings,
+                wall,
+                profile,
+                seeds,
+                nonce,
+                ..
+            } = deps;
+            transport.set_node_id(me.id);
+            let links = Arc::new(RaftLinks::new(Arc::clone(&transport)));
             let consensus =
-                Consensus::start(Options::new(me.id, profile), storage, links.clone()).await?;
-            let replication = replication_of(&me, threats, wall, &fabric);
+                Consensus::start(ConsensusConfig::new(me.id, profile), storage, links.clone())
+                    .await?;
+            let replication = new_replication(&me, findings, wall, &transport);
             let inner = Arc::new(Inner {
                 replication,
-                responder: consensus.responder(),
-                asking: Asking::new(consensus.client(nonce)),
+                raft_handler: consensus.handler(),
+                proposer: ProposalClient::new(consensus.client(nonce)),
                 links,
                 seeds,
-                founds,
+                bootstrap,
                 nonce,
                 profile,
-                changing: Mutex::default(),
-                triaging: Mutex::default(),
-                unreached: Seldom::new(TOLD_EVERY),
-                failed_notes: AtomicU64::new(0),
+                membership_lock: Mutex::default(),
+                triage_lock: Mutex::default(),
+                unreachable_log: LogThrottle::new(LOG_INTERVAL),
+                failed_audit_entries: AtomicU64::new(0),
                 over_limit: AtomicU64::new(0),
-                gate: OnceLock::new(),
-                data: parts.data,
-                bulk: parts.bulk,
-                services: parts.services,
-                part: coordination::Part::new(me.id, me.incarnation, parts.clock),
+                server: OnceLock::new(),
+                data: deps.data,
+                bulk: deps.bulk,
+                services: deps.services,
+                coordination: coordinator_service::CoordinationState::new(
+                    me.id,
+                    me.incarnation,
+                    deps.clock,
+                ),
                 me,
-                fabric,
+                transport,
                 consensus,
             });
-            inner.replication.know(peers(Arc::downgrade(&inner)));
-            inner.fabric.judged_by(standing::ByTheLog::of(&inner));
-            if founds {
+            inner.replication.set_cluster_view(cluster_view(Arc::downgrade(&inner)));
+            inner.transport.set_authorizer(authorization::ControlLogAuthorizer::new(&inner));
+            if bootstrap {
                 let first = BTreeMap::from([(inner.me.id, inner.me.address.clone())]);
-                inner.consensus.found(first).await?;
+                inner.consensus.bootstrap(first).await?;
                 // Register before serving, or another node could reserve this id.
-                arriving::arrive(&inner).await;
+                join::join_cluster(&inner).await;
             }
-            let gate = Arc::new(Gate::open(&inner.fabric, listener, inner.clone()));
+            let server =
+                Arc::new(TransportServer::start(&inner.transport, listener, inner.clone()));
             // Cannot fail: this is the only call.
-            let _ = inner.gate.set(Arc::downgrade(&gate));
-            Ok(Self { inner, gate, open: watch::Sender::new(()) })
+            let _ = inner.server.set(Arc::downgrade(&server));
+            Ok(Self { inner, server, open: watch::Sender::new(()) })
         })
     }
 
-    pub fn me(&self) -> &Me {
+    pub fn me(&self) -> &LocalNode {
         &self.inner.me
     }
 
@@ -234,13 +257,13 @@ impl Member {
     }
 
     /// Waits until the node is admitted and participates fully.
-    pub fn admitted(&self) -> BoxFuture<'_, ()> {
+    pub fn wait_admitted(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            self.inner.consensus.participates().await;
-            let mut changes = self.inner.consensus.followed();
+            self.inner.consensus.wait_full_participation().await;
+            let mut changes = self.inner.consensus.watched_changes();
             loop {
                 let (_, admitted) = self.inner.consensus.read(|log| {
-                    let known = log.nodes().present().get(&self.inner.me.id);
+                    let known = log.nodes().members().get(&self.inner.me.id);
                     known.is_some_and(|n| n.admitted && n.incarnation == self.inner.me.incarnation)
                 });
                 if admitted || changes.changed().await.is_err() {
@@ -254,7 +277,10 @@ impl Member {
     ///
     /// # Errors
     /// Returns a [`consensus::Error`]. After a timeout the outcome is unknown.
-    pub fn propose(&self, command: Command) -> BoxFuture<'_, Result<Reply, consensus::Error>> {
+    pub fn propose(
+        &self,
+        command: Command,
+    ) -> BoxFuture<'_, Result<CommandReply, consensus::Error>> {
         Box::pin(async move { self.inner.command(command).await })
     }
 
@@ -269,18 +295,18 @@ impl Member {
     }
 
     /// Reads the locally applied state; see [`Consensus::read`].
-    pub fn read<R>(&self, look: impl FnOnce(&regions::control_log::ControlLog) -> R) -> (u64, R) {
-        self.inner.consensus.read(look)
+    pub fn read<R>(&self, f: impl FnOnce(&coordination::control_log::ControlLog) -> R) -> (u64, R) {
+        self.inner.consensus.read(f)
     }
 
     /// Returns a weak handle that does not block shutdown.
-    pub fn view(&self) -> View {
-        View(Arc::downgrade(&self.inner))
+    pub fn reader(&self) -> ControlLogReader {
+        ControlLogReader(Arc::downgrade(&self.inner))
     }
 
     /// Uses new credentials for future connections; see [`Transport::rotate`].
     pub fn rotate(&self, credentials: Credentials) {
-        self.inner.fabric.rotate(credentials);
+        self.inner.transport.rotate(credentials);
     }
 
     /// Stops serving requests, then checkpoints the applied state.
@@ -290,20 +316,22 @@ impl Member {
     /// [`consensus::Error::FilesInUse`] if an operation does not finish in time.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), consensus::Error>> {
         Box::pin(async move {
-            let Self { mut inner, gate, open } = self;
-            drop((open, gate));
+            let Self { mut inner, server, open } = self;
+            drop((open, server));
             // On failure, the fatal handler has already been called.
             let _ = inner.replication.close().await;
             // Wait for the server's aborted tasks to drop their references.
-            let until = Instant::now() + LET_GO;
+            let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
             loop {
                 match Arc::try_unwrap(inner) {
-                    Ok(Inner { consensus, responder, .. }) => {
-                        drop(responder);
+                    Ok(Inner { consensus, raft_handler, .. }) => {
+                        drop(raft_handler);
                         return consensus.shutdown().await;
                     }
-                    Err(_) if Instant::now() > until => return Err(consensus::Error::Held),
-                    Err(held) => inner = held,
+                    Err(_) if Instant::now() > deadline => {
+                        return Err(consensus::Error::FilesInUse);
+                    }
+                    Err(shared) => inner = shared,
                 }
                 sleep(Duration::from_millis(5)).await;
             }
@@ -319,10 +347,10 @@ impl std::fmt::Debug for Member {
 
 impl Inner {
     /// Returns whether a quorum is available to commit writes, as far as this node knows.
-    fn durable(&self, status: &consensus::Status) -> bool {
+    fn has_quorum(&self, status: &consensus::RaftStatus) -> bool {
         match status.role {
-            consensus::Role::Leader => {
-                status.majority_heard_ms.is_none_or(|ms| ms < AGREE_TIME.as_millis() as u64 / 2)
+            consensus::RaftRole::Leader => {
+                status.quorum_ack_age_ms.is_none_or(|ms| ms < COMMIT_TIMEOUT.as_millis() as u64 / 2)
             }
             _ => status.leader.is_some(),
         }
@@ -330,9 +358,9 @@ impl Inner {
 
     fn status(&self, digest: bool) -> NodeStatus {
         let status = self.consensus.status();
-        let durable = self.durable(&status);
+        let durable = self.has_quorum(&status);
         let (applied, (members, digest)) = self.consensus.read(|log| {
-            let view = |(id, n): (&u64, &regions::control_log::Node)| {
+            let view = |(id, n): (&u64, &coordination::control_log::Node)| {
                 let view = MemberView {
                     name: n.name.to_string(),
                     region: n.region.to_string(),
@@ -341,13 +369,13 @@ impl Inner {
                 };
                 (*id, view)
             };
-            let members: BTreeMap<_, _> = log.nodes().present().iter().map(view).collect();
+            let members: BTreeMap<_, _> = log.nodes().members().iter().map(view).collect();
             // Cannot fail for a log within its limits.
             let digest = digest.then(|| log.digest().unwrap_or_default());
             (members, digest.map(|d| d.iter().map(|b| format!("{b:02x}")).collect()))
         });
-        let gate = self.gate.get().and_then(std::sync::Weak::upgrade);
-        let counts = gate.map(|g| g.counts()).unwrap_or_default();
+        let server = self.server.get().and_then(std::sync::Weak::upgrade);
+        let stats = server.map(|g| g.stats()).unwrap_or_default();
         NodeStatus {
             id: self.me.id,
             name: self.me.name.clone(),
@@ -360,14 +388,18 @@ impl Inner {
             last_log: status.last_log,
             applied,
             snapshot: status.snapshot,
-            serving: status.role != consensus::Role::Stopped && !self.responder.is_rejecting(),
+            serving: status.role != consensus::RaftRole::Stopped
+                && !self.raft_handler.is_rejecting(),
             durable,
             voters: status.voters,
             digest,
             members,
-            connections: Connections {
-                greeted: counts.greeted,
-                refused: counts.turned_away + counts.refused + counts.pushed_out + counts.no_room,
+            connections: ConnectionCounts {
+                greeted: stats.established,
+                refused: stats.handshake_failed
+                    + stats.unauthorized
+                    + stats.evicted
+                    + stats.over_limit,
             },
             threats: self.replication.status(),
         }

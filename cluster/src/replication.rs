@@ -1,76 +1,73 @@
 //! Replication of findings. Each node holds all records in memory and on disk, pushes its changes
 //! to the peers, and repairs losses by anti-entropy.
 //!
-//! Writes need no consensus. Records are CRDTs ([`regions::findings`]), so a partitioned node keeps
+//! Writes need no consensus. Records are CRDTs ([`coordination::findings`]), so a partitioned node keeps
 //! accepting writes, and they spread when the link heals. Closed records are removed after a
-//! retention period, once all nodes have them ([`regions::findings::gc`]).
+//! retention period, once all nodes have them ([`coordination::findings::gc`]).
 
-mod answers;
-mod collection;
 mod disk;
-mod fold;
+mod gc;
 mod gossip;
+mod handlers;
 pub mod limits;
 mod peers;
 mod query;
 mod status;
 mod wire;
 mod writer;
+mod writes;
 
-pub use fold::parts;
-pub use peers::{Around, Peer};
-pub use query::{Page, Query, Rank};
-pub use regions::threats::{Record, Said};
-pub use status::{PeerStatus, ThreatsStatus};
+pub use coordination::findings::{ReplicatedFinding, TriageUpdate};
+pub use peers::{ClusterView, GossipPeer};
+pub use query::{FindingPage, FindingQuery, FindingRank};
+pub use status::{PeerStatus, ReplicationStatus};
+pub use writes::split_batches;
 
 use crate::BoxFuture;
-use crate::consensus::{Fatal, Slowest};
-use crate::fabric::{self, Fabric};
-use disk::ThreatDisk;
-use limits::REPAIRS;
+use crate::consensus::{FatalHandler, SimulatedLatency};
+use crate::transport::{self, Transport};
+use coordination::clock::{HybridClock, Replica, Stamp};
+use coordination::digest;
+use coordination::findings::{self, FindingReplica, ReplicaLimits, SourceCount};
+use coordination::gossip::{GossipLink, GossipLinks};
+use coordination::peer_time::PeerTime;
+use disk::FindingDisk;
+use domain::lock;
+use domain::{FindingId, Timestamp, codec};
+use limits::MAX_CONCURRENT_REPAIRS;
 use redb::StorageBackend;
-use regions::clock::{HybridClock, Replica, Stamp};
-use regions::digest;
-use regions::gossip::{Link, Links};
-use regions::peer_time::PeerTime;
-use regions::threats::{self, Count, Limits, ThreatState};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
-use threat::lock;
-use threat::{ThreatId, Timestamp, codec};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use writer::{Commits, Writer};
+use writer::{Committer, ReplicaWriter};
 
 /// The database's file name in the data directory.
-pub const FILE: &str = "threats.redb";
+pub const FILE_NAME: &str = "threats.redb";
 
 /// The wall clock used for triage stamps.
-pub type Wall = Arc<dyn Fn() -> Timestamp + Send + Sync>;
+pub type WallClock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
 
 /// A callback that returns the current members and garbage collection floor.
-pub type Peers = Box<dyn Fn() -> Around + Send + Sync>;
+pub type ClusterViewFn = Box<dyn Fn() -> ClusterView + Send + Sync>;
 
 /// A callback that receives each collected finding with its last triage stamp.
-pub type Watch = Arc<dyn Fn(ThreatId, Stamp) + Send + Sync>;
+pub type GcObserver = Arc<dyn Fn(FindingId, Stamp) + Send + Sync>;
 
 /// The error of a replication operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The database is corrupt.
     #[error(
-        "{path} is corrupt ({what}), and this node does not start with it. Move it away and start \
+        "{path} is corrupt ({reason}), and this node does not start with it. Move it away and start \
          the node again: it takes the threats from the other nodes. What this node alone knew is \
          in the file that was moved",
         path = .path.display()
     )]
-    Corrupt {
-        path: PathBuf,
-        what: String,
-    },
+    Corrupt { path: PathBuf, reason: String },
     /// The database failed.
     #[error(transparent)]
     Store(#[from] store::Error),
@@ -78,18 +75,18 @@ pub enum Error {
     #[error("the threats of this node are closed")]
     Stopped,
     /// Some records were not accepted. The others are durable.
-    #[error("{no_room} threats found no room, {refused} were refused{}", reason(.first))]
-    NotTaken {
+    #[error("{no_room} threats found no room, {refused} were refused{}", format_cause(.first))]
+    NotAccepted {
         /// Number of records dropped because the replica is full.
         no_room: u64,
         /// Number of invalid records.
         refused: u64,
         /// The error of the first invalid record.
-        first: Option<threats::Error>,
+        first: Option<findings::Error>,
     },
     /// The records are durable locally, but on too few peers.
     #[error("{} of {need} nodes have it on disk within {within:?}", .durable.len())]
-    NotEnough {
+    TooFewReplicas {
         /// The peers that stored them.
         durable: Vec<u64>,
         need: usize,
@@ -97,10 +94,10 @@ pub enum Error {
     },
     /// The triage update was rejected.
     #[error(transparent)]
-    Record(#[from] threats::Error),
+    Record(#[from] findings::Error),
     /// The transport failed.
     #[error(transparent)]
-    Link(#[from] fabric::Error),
+    Link(#[from] transport::Error),
     /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
@@ -110,40 +107,42 @@ pub enum Error {
     /// The peer has another garbage collection floor. This is transient while both nodes apply a
     /// new one.
     #[error("its floor for closed threats is another one: one of both has not read of it yet")]
-    OtherFloor,
+    FloorMismatch,
     /// The peer sent an unexpected response, or did not accept all records.
     #[error("it answers something else")]
-    Answer,
+    UnexpectedResponse,
 }
 
-fn reason(first: &Option<threats::Error>) -> String {
+fn format_cause(first: &Option<findings::Error>) -> String {
     first.as_ref().map_or_else(String::new, |e| format!(": {e}"))
 }
 
 /// An open findings database and its loaded contents.
-pub struct Storage {
-    disk: ThreatDisk,
-    state: ThreatState,
+pub struct ReplicaStorage {
+    disk: FindingDisk,
+    state: FindingReplica,
     last: Stamp,
     /// The write latency of a simulated disk, or `None` for a real disk with a writer thread.
-    simulated: Option<Slowest>,
-    fatal: Fatal,
+    simulated: Option<SimulatedLatency>,
+    fatal: FatalHandler,
     retention: Duration,
-    compare_every: (Duration, Duration),
-    watch: Option<Watch>,
+    sync_interval: (Duration, Duration),
+    observer: Option<GcObserver>,
 }
 
-impl Storage {
+impl ReplicaStorage {
     /// Opens or creates the database in `dir` and loads it. `cluster` is the cluster name, and
     /// `fatal` is called if the disk fails later.
     ///
     /// # Errors
     /// Returns [`Error::Corrupt`] or [`Error::Store`].
-    pub fn open(folder: &Path, cluster: &str, fatal: Fatal) -> Result<Self, Error> {
-        let path = folder.join(FILE);
-        let read = || Self::load(ThreatDisk::open(&path)?, cluster, None, fatal);
+    pub fn open(dir: &Path, cluster: &str, fatal: FatalHandler) -> Result<Self, Error> {
+        let path = dir.join(FILE_NAME);
+        let read = || Self::load(FindingDisk::open(&path)?, cluster, None, fatal);
         read().map_err(|error| match error {
-            Error::Store(store::Error::Corrupt { what }) => Error::Corrupt { path, what },
+            Error::Store(store::Error::Corrupt { detail: reason }) => {
+                Error::Corrupt { path, reason }
+            }
             other => other,
         })
     }
@@ -154,55 +153,56 @@ impl Storage {
     /// See [`Self::open`].
     pub fn with_backend(
         backend: impl StorageBackend,
-        slowest: impl Into<Slowest>,
+        latency: impl Into<SimulatedLatency>,
         cluster: &str,
-        fatal: Fatal,
+        fatal: FatalHandler,
     ) -> Result<Self, Error> {
-        Self::load(ThreatDisk::with_backend(backend)?, cluster, Some(slowest.into()), fatal)
+        Self::load(FindingDisk::with_backend(backend)?, cluster, Some(latency.into()), fatal)
     }
 
     fn load(
-        disk: ThreatDisk,
+        disk: FindingDisk,
         cluster: &str,
-        simulated: Option<Slowest>,
-        fatal: Fatal,
+        simulated: Option<SimulatedLatency>,
+        fatal: FatalHandler,
     ) -> Result<Self, Error> {
-        let mut state = ThreatState::with_limits(digest::key_of(cluster), Limits::default());
+        let mut state =
+            FindingReplica::with_limits(digest::derive_key(cluster), ReplicaLimits::default());
         let last = disk.load(&mut state)?;
-        let (retention, compare_every) = (limits::RETENTION, limits::COMPARE_EVERY);
-        let watch = None;
-        Ok(Self { disk, state, last, simulated, fatal, retention, compare_every, watch })
+        let (retention, sync_interval) = (limits::RETENTION, limits::SYNC_INTERVAL);
+        let observer = None;
+        Ok(Self { disk, state, last, simulated, fatal, retention, sync_interval, observer })
     }
 
     /// Sets the retention of closed findings. The leader's value applies to the cluster.
     #[must_use]
-    pub fn retaining(mut self, retention: Duration) -> Self {
+    pub fn with_retention(mut self, retention: Duration) -> Self {
         self.retention = retention;
         self
     }
 
     /// Sets the range of the random interval between anti-entropy syncs.
     #[must_use]
-    pub const fn comparing_every(mut self, least: Duration, greatest: Duration) -> Self {
-        self.compare_every = (least, greatest);
+    pub const fn with_sync_interval(mut self, min: Duration, max: Duration) -> Self {
+        self.sync_interval = (min, max);
         self
     }
 
     /// Attaches an observer of collected findings.
     #[must_use]
-    pub fn watched_by(mut self, watch: Watch) -> Self {
-        self.watch = Some(watch);
+    pub fn with_observer(mut self, observer: GcObserver) -> Self {
+        self.observer = Some(observer);
         self
     }
 }
 
 /// A callback that receives changed findings from any node once they are durable. It blocks the
 /// writer, so it must be quick.
-pub type Changed = Box<dyn Fn(Vec<Record>) + Send + Sync>;
+pub type ChangeListener = Box<dyn Fn(Vec<ReplicatedFinding>) + Send + Sync>;
 
 /// The replica and its clock.
-struct Held {
-    state: ThreatState,
+struct ReplicaState {
+    state: FindingReplica,
     clock: HybridClock,
 }
 
@@ -211,30 +211,30 @@ struct Counters {
     /// The part of `refused` that counts records rather than messages.
     invalid: AtomicU64,
     refused: AtomicU64,
-    taken: AtomicU64,
+    merged: AtomicU64,
     sent: AtomicU64,
-    other_floor: AtomicU64,
+    floor_mismatches: AtomicU64,
 }
 
 /// One node's replica of the findings, with its persistence and gossip.
 pub struct Replication {
     name: String,
     replica: Replica,
-    fabric: Arc<Fabric>,
-    wall: Wall,
-    held: Arc<Mutex<Held>>,
-    writer: Writer,
-    links: Mutex<Links>,
-    times: Mutex<PeerTime>,
+    transport: Arc<Transport>,
+    wall: WallClock,
+    shared: Arc<Mutex<ReplicaState>>,
+    writer: ReplicaWriter,
+    links: Mutex<GossipLinks>,
+    peer_time: Mutex<PeerTime>,
     /// The origin of the monotonic clock.
     started: Instant,
     repairs: Semaphore,
     retention: Duration,
-    compare_every: (Duration, Duration),
-    watch: Option<Watch>,
-    told: Arc<OnceLock<Changed>>,
+    sync_interval: (Duration, Duration),
+    observer: Option<GcObserver>,
+    listener: Arc<OnceLock<ChangeListener>>,
     counters: Counters,
-    peers: OnceLock<Peers>,
+    peers: OnceLock<ClusterViewFn>,
 }
 
 impl Replication {
@@ -242,52 +242,53 @@ impl Replication {
     pub fn new(
         name: String,
         replica: Replica,
-        storage: Storage,
-        wall: Wall,
-        fabric: Arc<Fabric>,
+        storage: ReplicaStorage,
+        wall: WallClock,
+        transport: Arc<Transport>,
     ) -> Arc<Self> {
-        let Storage { disk, state, last, simulated, fatal, .. } = storage;
-        let Storage { retention, compare_every, watch, .. } = storage;
+        let ReplicaStorage { disk, state, last, simulated, fatal, .. } = storage;
+        let ReplicaStorage { retention, sync_interval, observer, .. } = storage;
         let mut clock = HybridClock::new(replica, last);
         if let Some(floor) = state.floor() {
-            clock.pass(floor);
+            clock.advance_past(floor);
         }
-        let held = Arc::new(Mutex::new(Held { state, clock }));
-        let told = Arc::<OnceLock<Changed>>::default();
-        let commits = Commits { disk, held: Arc::clone(&held), fatal, told: Arc::clone(&told) };
+        let shared = Arc::new(Mutex::new(ReplicaState { state, clock }));
+        let listener = Arc::<OnceLock<ChangeListener>>::default();
+        let committer =
+            Committer { disk, shared: Arc::clone(&shared), fatal, listener: Arc::clone(&listener) };
         let writer = match simulated {
-            None => Writer::thread(commits),
-            Some(slowest) => Writer::caller(commits, slowest),
+            None => ReplicaWriter::thread(committer),
+            Some(latency) => ReplicaWriter::inline(committer, latency),
         };
         Arc::new(Self {
             name,
             replica,
-            fabric,
+            transport,
             wall,
-            held,
+            shared,
             writer,
             links: Mutex::default(),
-            times: Mutex::default(),
+            peer_time: Mutex::default(),
             started: Instant::now(),
-            repairs: Semaphore::new(REPAIRS),
+            repairs: Semaphore::new(MAX_CONCURRENT_REPAIRS),
             retention,
-            compare_every,
-            watch,
-            told,
+            sync_interval,
+            observer,
+            listener,
             counters: Counters::default(),
             peers: OnceLock::new(),
         })
     }
 
     /// Sets the source of cluster membership. Until then, all peers are rejected.
-    pub fn know(&self, peers: Peers) {
+    pub fn set_cluster_view(&self, peers: ClusterViewFn) {
         // There is only one caller, so a second value is ignored.
         let _ = self.peers.set(peers);
     }
 
     /// Sets the change listener. Only the first call has an effect.
-    pub fn follow(&self, changed: Changed) {
-        let _ = self.told.set(changed);
+    pub fn set_listener(&self, changed: ChangeListener) {
+        let _ = self.listener.set(changed);
     }
 
     /// Runs pushes and anti-entropy until the storage is closed. It may be restarted.
@@ -302,66 +303,66 @@ impl Replication {
     }
 
     /// Returns the monotonic time since startup.
-    fn steady(&self) -> Duration {
+    fn uptime(&self) -> Duration {
         self.started.elapsed()
     }
 
     /// Returns the wall time, bounded by the clocks of the peers.
     pub(crate) fn time(&self) -> Timestamp {
-        lock(&self.times).bound((self.wall)(), self.steady())
+        lock(&self.peer_time).bound((self.wall)(), self.uptime())
     }
 
     /// Returns the seconds by which the wall clock is ahead of the cluster median; negative if
     /// behind.
     pub fn clock_ahead(&self) -> f64 {
         let wall = (self.wall)();
-        wall.since(lock(&self.times).median(wall, self.steady()))
+        wall.since(lock(&self.peer_time).median(wall, self.uptime()))
     }
 
-    fn around(&self) -> Around {
-        let mut around = self.peers.get().map(|peers| peers()).unwrap_or_default();
-        around.peers.remove(&self.id());
-        around
+    fn cluster_view(&self) -> ClusterView {
+        let mut view = self.peers.get().map(|peers| peers()).unwrap_or_default();
+        view.peers.remove(&self.id());
+        view
     }
 
-    fn peers(&self) -> BTreeMap<u64, Peer> {
-        self.around().peers
+    fn peers(&self) -> BTreeMap<u64, GossipPeer> {
+        self.cluster_view().peers
     }
 
     /// Returns a finding's record.
-    pub fn get(&self, id: ThreatId) -> Option<Record> {
+    pub fn get(&self, id: FindingId) -> Option<ReplicatedFinding> {
         // Apply any new floor first, because the caller may send the record to peers.
-        self.settle(&self.around());
-        lock(&self.held).state.get(id).cloned()
+        self.apply_floor(&self.cluster_view());
+        lock(&self.shared).state.get(id).cloned()
     }
 
     /// Returns a finding's counters per log.
-    pub fn counts(&self, id: ThreatId) -> Vec<Count> {
-        lock(&self.held).state.get(id).map_or_else(Vec::new, |record| record.counts().to_vec())
+    pub fn counts(&self, id: FindingId) -> Vec<SourceCount> {
+        lock(&self.shared).state.get(id).map_or_else(Vec::new, |record| record.counts().to_vec())
     }
 
-    pub fn status(&self) -> ThreatsStatus {
-        let now = self.steady();
-        let seen = |(id, link): (&u64, &Link)| (*id, peers::status(link, now));
-        let peers = lock(&self.links).all().iter().map(seen).collect();
+    pub fn status(&self) -> ReplicationStatus {
+        let now = self.uptime();
+        let peer_status = |(id, link): (&u64, &GossipLink)| (*id, peers::status(link, now));
+        let peers = lock(&self.links).all().iter().map(peer_status).collect();
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
-        let held = lock(&self.held);
-        let (state, collected) = (&held.state, held.state.collected());
-        ThreatsStatus {
+        let shared = lock(&self.shared);
+        let (state, gc) = (&shared.state, shared.state.gc_stats());
+        ReplicationStatus {
             records: state.len() as u64,
             bytes: state.bytes() as u64,
-            digest: format!("{:016x}", state.digests().all()),
-            turned_away: state.turned_away(),
+            digest: format!("{:016x}", state.digests().root()),
+            turned_away: state.dropped(),
             refused: read(&self.counters.refused),
             floor: state.floor(),
-            collected: collected.collected,
-            kept: collected.kept,
-            closed_again: collected.closed_again,
-            below_floor: collected.below,
-            other_floor: read(&self.counters.other_floor),
-            untold: state.changed() as u64,
-            unstored: state.unstored() as u64,
-            taken: read(&self.counters.taken),
+            collected: gc.collected,
+            kept: gc.lifted,
+            closed_again: gc.closed_again,
+            below_floor: gc.below,
+            other_floor: read(&self.counters.floor_mismatches),
+            unsent: state.unsent() as u64,
+            unstored: state.dirty() as u64,
+            taken: read(&self.counters.merged),
             sent_bytes: read(&self.counters.sent),
             peers,
         }

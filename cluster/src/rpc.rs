@@ -11,7 +11,7 @@ pub use registry::Registry;
 
 use crate::BoxFuture;
 use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
-use crate::fabric::{Caller, Fabric, Permission};
+use crate::transport::{Caller, Permission, Transport};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
@@ -124,7 +124,7 @@ impl Error {
 
 /// Calls the service `S` of the node at `address`, and waits at most `timeout`.
 pub fn call<'a, S: Service>(
-    fabric: &'a Fabric,
+    fabric: &'a Transport,
     address: &'a str,
     request: &'a S::Request,
     timeout: Duration,
@@ -135,7 +135,7 @@ pub fn call<'a, S: Service>(
 }
 
 fn call_raw<'a>(
-    fabric: &'a Fabric,
+    fabric: &'a Transport,
     address: &'a str,
     service: &'a str,
     body: Vec<u8>,
@@ -144,13 +144,13 @@ fn call_raw<'a>(
     Box::pin(async move {
         let deadline = Instant::now() + timeout;
         let request = ControlRequest::Call { service: service.to_owned(), body: body.clone() };
-        let mut response = control::ask(fabric, address, &request, timeout).await?;
+        let mut response = control::call(fabric, address, &request, timeout).await?;
         // An older node has not acted on a request that it cannot decode, so the retry is safe.
         if matches!(&response, ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE))
             && let Some(request) = legacy::wrap_request(service, body)
         {
             let remaining = deadline.saturating_duration_since(Instant::now());
-            response = control::ask(fabric, address, &request, remaining).await?;
+            response = control::call(fabric, address, &request, remaining).await?;
         }
         match response {
             ControlResponse::Return(body) => Ok(body),

@@ -1,7 +1,7 @@
 //! TCP sockets for the transport between nodes.
 
 use crate::BoxFuture;
-use crate::fabric::{BoxStream, Listener, Transport};
+use crate::transport::{BoxStream, Connector, Listener};
 use rustix::net::sockopt::set_socket_keepalive;
 use std::convert::Infallible;
 use std::io;
@@ -10,11 +10,11 @@ use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 
 /// The backoff after a failed accept, for example when file descriptors run out.
-const PAUSE: Duration = Duration::from_millis(50);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 /// Opens TCP connections to peers.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Tcp;
+pub struct TcpConnector;
 
 fn boxed(stream: TcpStream) -> io::Result<BoxStream> {
     // Frames are flushed whole, and Nagle's algorithm would delay heartbeats.
@@ -24,7 +24,7 @@ fn boxed(stream: TcpStream) -> io::Result<BoxStream> {
     Ok(Box::new(stream))
 }
 
-impl Transport for Tcp {
+impl Connector for TcpConnector {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
         Box::pin(async move { boxed(TcpStream::connect(address).await?) })
     }
@@ -32,9 +32,9 @@ impl Transport for Tcp {
 
 /// Accepts TCP connections from peers.
 #[derive(Debug)]
-pub struct Door(TcpListener);
+pub struct PeerListener(TcpListener);
 
-impl Door {
+impl PeerListener {
     /// Binds `host:port`.
     ///
     /// # Errors
@@ -53,16 +53,16 @@ impl Door {
 
     /// Closes every connection immediately. Used before the node can serve requests, so that
     /// clients try the next node instead of waiting.
-    pub async fn turn_away(&self) -> Infallible {
+    pub async fn reject_all(&self) -> Infallible {
         loop {
             if self.0.accept().await.is_err() {
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(ACCEPT_BACKOFF).await;
             }
         }
     }
 }
 
-impl Listener for Door {
+impl Listener for PeerListener {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<BoxStream>> {
         Box::pin(async move { boxed(self.0.accept().await?.0) })
     }
@@ -74,27 +74,27 @@ mod tests {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     #[tokio::test]
-    async fn bytes_go_both_ways() {
-        let mut door = Door::bind("127.0.0.1:0").await.unwrap();
-        let address = door.address().unwrap().to_string();
-        let (there, here) = tokio::join!(Tcp.connect(&address), door.accept());
-        let (mut there, mut here) = (there.unwrap(), here.unwrap());
-        there.write_all(b"to").await.unwrap();
-        here.write_all(b"fro").await.unwrap();
+    async fn connection_is_bidirectional() {
+        let mut listener = PeerListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.address().unwrap().to_string();
+        let (client, server) = tokio::join!(TcpConnector.connect(&address), listener.accept());
+        let (mut client, mut server) = (client.unwrap(), server.unwrap());
+        client.write_all(b"to").await.unwrap();
+        server.write_all(b"fro").await.unwrap();
         let (mut to, mut fro) = ([0; 2], [0; 3]);
-        here.read_exact(&mut to).await.unwrap();
-        there.read_exact(&mut fro).await.unwrap();
+        server.read_exact(&mut to).await.unwrap();
+        client.read_exact(&mut fro).await.unwrap();
         assert_eq!((&to, &fro), (b"to", b"fro"));
     }
 
     #[tokio::test]
-    async fn who_is_turned_away_hears_it_at_once() {
-        let door = Door::bind("127.0.0.1:0").await.unwrap();
-        let address = door.address().unwrap().to_string();
-        let knocks = async { Tcp.connect(&address).await.unwrap().read(&mut [0]).await };
+    async fn rejected_connection_closes_immediately() {
+        let listener = PeerListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.address().unwrap().to_string();
+        let connect = async { TcpConnector.connect(&address).await.unwrap().read(&mut [0]).await };
         tokio::select! {
-            never = door.turn_away() => match never {},
-            read = knocks => assert_eq!(read.unwrap(), 0, "the connection has ended"),
+            never = listener.reject_all() => match never {},
+            read = connect => assert_eq!(read.unwrap(), 0, "the connection has ended"),
         }
     }
 }

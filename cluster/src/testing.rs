@@ -2,12 +2,14 @@
 
 #![expect(clippy::unwrap_used, reason = "a failure here is a failed test")]
 
-use crate::consensus::{Fatal, Profile, Storage};
+use crate::consensus::{ConsensusStorage, FatalHandler, TimingProfile};
 use crate::coordinator::TokioClock;
-use crate::fabric::{Answer, Credentials, Fabric, Identity, MemoryTransport, Silent, authority};
-use crate::member::{Me, Member, Parts, ask_for_id};
+use crate::member::{LocalNode, Member, MemberDeps, reserve_node_id};
 use crate::replication;
 use crate::rpc::Registry;
+use crate::transport::{
+    Credentials, Identity, MemoryConnector, NoopHandler, RequestHandler, Transport, authority,
+};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -20,8 +22,8 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// An in-memory network with a certificate authority.
 pub struct TestNetwork {
-    transport: MemoryTransport,
-    authority: authority::Made,
+    transport: MemoryConnector,
+    authority: authority::CertifiedKeyPem,
 }
 
 /// The identity of a member to start. Its name is also its address, and starts with its region.
@@ -37,26 +39,26 @@ pub struct MemberSpec<'a> {
 /// A running member that has been admitted.
 pub struct TestMember {
     pub member: Member,
-    pub fabric: Arc<Fabric>,
+    pub fabric: Arc<Transport>,
     pub services: Arc<Registry>,
     _tasks: JoinSet<()>,
 }
 
 impl Default for TestNetwork {
     fn default() -> Self {
-        let authority = authority::found(CLUSTER, SystemTime::now()).unwrap();
-        Self { transport: MemoryTransport::default(), authority }
+        let authority = authority::create(CLUSTER, SystemTime::now()).unwrap();
+        Self { transport: MemoryConnector::default(), authority }
     }
 }
 
 impl TestNetwork {
     /// Returns a client with a certificate for `identity`.
-    pub fn connect(&self, identity: &Identity) -> Arc<Fabric> {
-        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
+    pub fn connect(&self, identity: &Identity) -> Arc<Transport> {
+        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
         let made = authority::issue(&self.authority.key, identity, now, life).unwrap();
         let authorities = &self.authority.certificate;
-        let credentials = Credentials::of_pem(authorities, &made.certificate, &made.key).unwrap();
-        Arc::new(Fabric::new(credentials, Arc::new(self.transport.clone()), None, 1))
+        let credentials = Credentials::from_pem(authorities, &made.certificate, &made.key).unwrap();
+        Arc::new(Transport::new(credentials, Arc::new(self.transport.clone()), None, 1))
     }
 
     /// Starts a member with its state in the existing directory `dir`.
@@ -64,36 +66,43 @@ impl TestNetwork {
         &self,
         spec: MemberSpec<'_>,
         dir: &Path,
-        bulk: Arc<dyn Answer>,
+        bulk: Arc<dyn RequestHandler>,
     ) -> TestMember {
         let MemberSpec { name, id, incarnation, seed } = spec;
         let region = name.split('-').next().unwrap().to_owned();
         let fabric = self.connect(&Identity::node(CLUSTER, &region, name).unwrap());
-        let votes = seed.is_empty();
-        let seeds = if votes { Vec::new() } else { vec![seed.to_owned()] };
+        let is_voter = seed.is_empty();
+        let seeds = if is_voter { Vec::new() } else { vec![seed.to_owned()] };
         let id = match id {
             Some(id) => id,
-            None => ask_for_id(&fabric, &seeds, name, TIMEOUT).await.unwrap(),
+            None => reserve_node_id(&fabric, &seeds, name, TIMEOUT).await.unwrap(),
         };
-        let me = Me { id, name: name.into(), region, address: name.into(), incarnation, votes };
-        let (fatal, services) = (Fatal::new(|error| panic!("{error}")), Arc::default());
-        let parts = Parts {
-            fabric: Arc::clone(&fabric),
+        let me = LocalNode {
+            id,
+            name: name.into(),
+            region,
+            address: name.into(),
+            incarnation,
+            is_voter,
+        };
+        let (fatal, services) = (FatalHandler::new(|error| panic!("{error}")), Arc::default());
+        let parts = MemberDeps {
+            transport: Arc::clone(&fabric),
             listener: Box::new(self.transport.listen(name)),
-            storage: Storage::open(dir, fatal.clone()).unwrap(),
-            threats: replication::Storage::open(dir, CLUSTER, fatal).unwrap(),
-            wall: Arc::new(|| threat::Timestamp::from_micros(1_000_000)),
-            profile: Profile::LAN,
+            storage: ConsensusStorage::open(dir, fatal.clone()).unwrap(),
+            findings: replication::ReplicaStorage::open(dir, CLUSTER, fatal).unwrap(),
+            wall: Arc::new(|| domain::Timestamp::from_micros(1_000_000)),
+            profile: TimingProfile::LAN,
             seeds,
-            data: Arc::new(Silent),
+            data: Arc::new(NoopHandler),
             bulk,
             services: Arc::clone(&services),
             nonce: id * 1_000 + incarnation,
             clock: Arc::new(TokioClock::start()),
         };
-        let member = Member::start(me, parts, votes && incarnation == 1).await.unwrap();
-        let _tasks = member.attend();
-        tokio::time::timeout(TIMEOUT, member.admitted()).await.unwrap();
+        let member = Member::start(me, parts, is_voter && incarnation == 1).await.unwrap();
+        let _tasks = member.spawn_services();
+        tokio::time::timeout(TIMEOUT, member.wait_admitted()).await.unwrap();
         TestMember { member, fabric, services, _tasks }
     }
 }

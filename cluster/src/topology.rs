@@ -1,9 +1,9 @@
 //! A node's view of its peers and of the owners of workloads.
 
 use crate::coordinator::Ownership;
-use crate::member::{Me, Member, View};
-use regions::control_log::{ControlLog, Node};
-use regions::spread::SHARDS;
+use crate::member::{ControlLogReader, LocalNode, Member};
+use coordination::control_log::{ControlLog, Node};
+use coordination::spread::SHARDS;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -27,7 +27,7 @@ pub struct Peer {
 /// This node's current view of membership and ownership.
 pub trait ClusterView: Send + Sync {
     /// Returns this node's ID.
-    fn me(&self) -> u64;
+    fn node_id(&self) -> u64;
 
     /// Returns this node's region.
     fn region(&self) -> String;
@@ -47,20 +47,20 @@ pub trait ClusterView: Send + Sync {
     }
 
     /// Returns whether this node currently holds the lease for a workload.
-    fn acts(&self, workload: u32) -> bool;
+    fn has_lease(&self, workload: u32) -> bool;
 
     /// Returns the epoch of every workload for which this node currently holds the lease.
-    fn acting(&self) -> BTreeMap<u32, u64>;
+    fn leased_workloads(&self) -> BTreeMap<u32, u64>;
 
     /// Returns the home and failover regions of a workload.
     fn regions_of(&self, workload: u32) -> Option<(String, String)>;
 
     /// Reports the age of the oldest replicated checkpoint among the owned workloads, or `None` if
     /// one of them has no replica.
-    fn sent(&self, _age: Option<Duration>) {}
+    fn report_checkpoint_age(&self, _age: Option<Duration>) {}
 
     /// Reports that a complete checkpoint has arrived from another node.
-    fn held(&self) {}
+    fn report_checkpoint_received(&self) {}
 
     /// Returns the other permanent members of the cluster.
     fn peers(&self) -> Vec<Peer>;
@@ -68,23 +68,27 @@ pub trait ClusterView: Send + Sync {
 
 /// Returns the member's view of the cluster, for the data path.
 pub fn cluster_view(member: &Member) -> impl ClusterView + use<> {
-    Applied { me: member.me().clone(), view: member.view(), ownership: member.ownership() }
+    MemberClusterView {
+        node_id: member.me().clone(),
+        view: member.reader(),
+        ownership: member.ownership(),
+    }
 }
 
 /// A cluster view backed by the member's applied control log and leases.
-struct Applied {
-    me: Me,
-    view: View,
+struct MemberClusterView {
+    node_id: LocalNode,
+    view: ControlLogReader,
     ownership: Ownership,
 }
 
-impl ClusterView for Applied {
-    fn me(&self) -> u64 {
-        self.me.id
+impl ClusterView for MemberClusterView {
+    fn node_id(&self) -> u64 {
+        self.node_id.id
     }
 
     fn region(&self) -> String {
-        self.me.region.clone()
+        self.node_id.region.clone()
     }
 
     fn shards(&self) -> usize {
@@ -92,33 +96,33 @@ impl ClusterView for Applied {
     }
 
     fn owner(&self, shard: usize) -> Option<Owner> {
-        let owned = self.ownership.of_shard(shard as u32)?;
+        let owned = self.ownership.owner_of(shard as u32)?;
         let (workload, node, address) = (owned.workload, owned.node, owned.address.clone());
         Some(Owner { workload, node, address })
     }
 
-    fn acts(&self, workload: u32) -> bool {
-        self.ownership.acts(workload).is_some()
+    fn has_lease(&self, workload: u32) -> bool {
+        self.ownership.lease_epoch(workload).is_some()
     }
 
-    fn acting(&self) -> BTreeMap<u32, u64> {
-        self.ownership.acting()
+    fn leased_workloads(&self) -> BTreeMap<u32, u64> {
+        self.ownership.active_leases()
     }
 
     fn regions_of(&self, workload: u32) -> Option<(String, String)> {
-        let look = |log: &ControlLog| {
+        let lookup = |log: &ControlLog| {
             let workload = log.workloads().all().get(&workload)?;
             Some((workload.home.to_string(), workload.failover.to_string()))
         };
-        self.view.read(look).flatten()
+        self.view.read(lookup).flatten()
     }
 
-    fn sent(&self, age: Option<Duration>) {
-        self.ownership.sent(age);
+    fn report_checkpoint_age(&self, age: Option<Duration>) {
+        self.ownership.record_replica_age(age);
     }
 
-    fn held(&self) {
-        self.ownership.held();
+    fn report_checkpoint_received(&self) {
+        self.ownership.record_checkpoint_received();
     }
 
     fn peers(&self) -> Vec<Peer> {
@@ -128,8 +132,8 @@ impl ClusterView for Applied {
             address: n.address.to_string(),
         };
         let peers = self.view.read(|log| {
-            let present = log.nodes().present().iter();
-            present.filter(|(id, n)| n.admitted && **id != self.me.id).map(peer).collect()
+            let present = log.nodes().members().iter();
+            present.filter(|(id, n)| n.admitted && **id != self.node_id.id).map(peer).collect()
         });
         peers.unwrap_or_default()
     }
@@ -142,10 +146,10 @@ mod tests {
 
     /// Two workloads of four shards each, whose owner changes on every lookup.
     #[derive(Default)]
-    struct Moving(AtomicU64);
+    struct ChurningView(AtomicU64);
 
-    impl ClusterView for Moving {
-        fn me(&self) -> u64 {
+    impl ClusterView for ChurningView {
+        fn node_id(&self) -> u64 {
             0
         }
 
@@ -162,11 +166,11 @@ mod tests {
             Some(Owner { workload: shard as u32 / 4, node, address: String::new() })
         }
 
-        fn acts(&self, _: u32) -> bool {
+        fn has_lease(&self, _: u32) -> bool {
             true
         }
 
-        fn acting(&self) -> BTreeMap<u32, u64> {
+        fn leased_workloads(&self) -> BTreeMap<u32, u64> {
             BTreeMap::new()
         }
 
@@ -180,8 +184,8 @@ mod tests {
     }
 
     #[test]
-    fn a_workload_has_one_owner_though_it_moves_meanwhile() {
-        let owners = Moving::default().owners();
+    fn owners_are_consistent_within_a_moving_workload() {
+        let owners = ChurningView::default().owners();
         let nodes: Vec<u64> = owners.into_iter().flatten().map(|owner| owner.node).collect();
         assert_eq!(nodes, [0, 0, 0, 0, 4, 4, 4, 4]);
     }

@@ -6,14 +6,14 @@ use std::fmt::Write;
 use std::path::Path;
 
 /// Collects the paths of all files under `dir`, sorted by name.
-fn walk(folder: &Path, found: &mut Vec<String>) -> std::io::Result<()> {
-    println!("cargo::rerun-if-changed={}", folder.display());
-    let mut entries = std::fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
+fn walk(dir: &Path, paths: &mut Vec<String>) -> std::io::Result<()> {
+    println!("cargo::rerun-if-changed={}", dir.display());
+    let mut entries = std::fs::read_dir(dir)?.collect::<Result<Vec<_>, _>>()?;
     entries.sort_by_key(std::fs::DirEntry::file_name);
     for entry in entries {
         match entry.file_type()?.is_dir() {
-            true => walk(&entry.path(), found)?,
-            false => found.push(entry.path().display().to_string()),
+            true => walk(&entry.path(), paths)?,
+            false => paths.push(entry.path().display().to_string()),
         }
     }
     Ok(())

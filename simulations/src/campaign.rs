@@ -1,16 +1,16 @@
 //! Runs an experiment with many seeds in parallel.
 
-use crate::experiment::{Experiment, Limit, Seeds};
-use crate::invariants::{SOMETIMES, is_seen};
+use crate::experiment::{Experiment, Limit, SeedRange};
+use crate::invariants::{SOMETIMES, is_observable};
 use crate::plan::{Plan, expand};
-use crate::run::{Run, Tally, Verdict};
+use crate::run::{OperationCounts, Run, RunVerdict};
+use domain::lock;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
-use threat::lock;
 
 /// Maximum number of failed runs retained per violated invariant.
-const KEPT: usize = 3;
+const MAX_FAILURES: usize = 3;
 
 /// The aggregated results of many seeds.
 #[derive(Debug, Default)]
@@ -25,19 +25,19 @@ pub struct Campaign {
     /// Number of failing seeds, by invariant.
     pub broken: BTreeMap<&'static str, u64>,
     /// The passing run and the inconclusive run with the lowest seeds.
-    pub examples: BTreeMap<Verdict, Box<Run>>,
+    pub examples: BTreeMap<RunVerdict, Box<Run>>,
     /// Number of seeds that reached each coverage goal.
     pub sometimes: BTreeMap<&'static str, u64>,
     /// Number of inconclusive runs, by reason.
-    pub doubts: BTreeMap<String, u64>,
+    pub inconclusive_reasons: BTreeMap<String, u64>,
     /// Operation counts across all runs.
-    pub tally: Tally,
+    pub tally: OperationCounts,
     /// Total simulated time, in microseconds.
     pub virtual_time: u64,
     /// Total number of simulation steps.
     pub steps: u64,
     /// The limit that aborted the campaign before its last seed, if any.
-    pub given_up: Option<Limit>,
+    pub aborted_by: Option<Limit>,
 }
 
 impl Campaign {
@@ -49,71 +49,71 @@ impl Campaign {
         for goal in &run.sometimes {
             *self.sometimes.entry(goal).or_default() += 1;
         }
-        for doubt in &run.doubts {
-            *self.doubts.entry(doubt.clone()).or_default() += 1;
+        for reason in &run.inconclusive_reasons {
+            *self.inconclusive_reasons.entry(reason.clone()).or_default() += 1;
         }
-        let Tally { ok, refused, failed, unknown } = run.tally;
+        let OperationCounts { ok, refused, failed, unknown } = run.tally;
         self.tally.ok += ok;
         self.tally.refused += refused;
         self.tally.failed += failed;
         self.tally.unknown += unknown;
         match run.verdict() {
-            Verdict::Pass => self.passed += 1,
-            Verdict::Inconclusive => self.inconclusive += 1,
-            Verdict::Fail => self.failed += 1,
+            RunVerdict::Pass => self.passed += 1,
+            RunVerdict::Inconclusive => self.inconclusive += 1,
+            RunVerdict::Fail => self.failed += 1,
         }
-        if let Some((id, _)) = run.broken() {
+        if let Some((id, _)) = run.first_violation() {
             *self.broken.entry(id).or_default() += 1;
-            let kept = self.failures.entry(id).or_default();
-            kept.insert(run.plan.seed, Box::new(run));
-            while kept.len() > KEPT {
-                kept.pop_last();
+            let failures = self.failures.entry(id).or_default();
+            failures.insert(run.plan.seed, Box::new(run));
+            while failures.len() > MAX_FAILURES {
+                failures.pop_last();
             }
         } else {
-            let known = self.examples.get(&run.verdict()).map(|known| known.plan.seed);
-            if known.is_none_or(|known| run.plan.seed < known) {
+            let best_seed = self.examples.get(&run.verdict()).map(|best_seed| best_seed.plan.seed);
+            if best_seed.is_none_or(|best_seed| run.plan.seed < best_seed) {
                 self.examples.insert(run.verdict(), Box::new(run));
             }
         }
     }
 
     /// Returns the coverage goals that the experiment requires and no seed reached.
-    pub fn missed(&self, experiment: &Experiment) -> Vec<&'static str> {
-        let asked: BTreeSet<&str> =
+    pub fn missed_goals(&self, experiment: &Experiment) -> Vec<&'static str> {
+        let required: BTreeSet<&str> =
             experiment.invariants.sometimes.iter().map(String::as_str).collect();
         let goals = SOMETIMES.iter().map(|(id, _)| *id);
-        let goals = goals.filter(|id| asked.contains(id) && is_seen(id, experiment.world));
+        let goals = goals.filter(|id| required.contains(id) && is_observable(id, experiment.world));
         goals.filter(|id| !self.sometimes.contains_key(id)).collect()
     }
 
     /// Returns the overall verdict.
-    pub fn verdict(&self, experiment: &Experiment) -> Verdict {
+    pub fn verdict(&self, experiment: &Experiment) -> RunVerdict {
         if self.failed > 0 {
-            return Verdict::Fail;
+            return RunVerdict::Fail;
         }
         // An inconclusive seed does not count as a pass.
-        let silent = self.inconclusive > 0 || self.given_up.is_some();
-        if self.passed == 0 || silent || !self.missed(experiment).is_empty() {
-            return Verdict::Inconclusive;
+        let incomplete = self.inconclusive > 0 || self.aborted_by.is_some();
+        if self.passed == 0 || incomplete || !self.missed_goals(experiment).is_empty() {
+            return RunVerdict::Inconclusive;
         }
-        Verdict::Pass
+        RunVerdict::Pass
     }
 }
 
 /// A hook that modifies a plan before it runs.
-pub type Change<'a> = &'a (dyn Fn(&mut Plan) + Sync);
+pub type PlanHook<'a> = &'a (dyn Fn(&mut Plan) + Sync);
 
 /// A hook that is called with each finished run.
-pub type Told<'a> = &'a (dyn Fn(&Run) + Sync);
+pub type RunHook<'a> = &'a (dyn Fn(&Run) + Sync);
 
 /// Runs `seeds` until all are done or `stop` is set. Calls `change` on each plan before it runs,
 /// and `on_run` after each run.
 pub fn run(
     experiment: &Experiment,
-    seeds: Seeds,
+    seeds: SeedRange,
     threads: usize,
     stop: &AtomicBool,
-    (change, told): (Change<'_>, Told<'_>),
+    (change, on_run): (PlanHook<'_>, RunHook<'_>),
 ) -> Campaign {
     let next = AtomicU64::new(seeds.from);
     let campaign = Mutex::new(Campaign::default());
@@ -127,8 +127,8 @@ pub fn run(
                     }
                     let mut plan = expand(experiment, seed);
                     change(&mut plan);
-                    let run = Run::of(&plan, experiment);
-                    told(&run);
+                    let run = Run::execute(&plan, experiment);
+                    on_run(&run);
                     // `add` does not panic, so the lock cannot be poisoned.
                     lock(&campaign).add(run);
                 }

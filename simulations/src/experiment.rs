@@ -13,15 +13,15 @@ mod topology;
 mod units;
 mod workload;
 
-pub use check::{Bounds, Invariants, Mode, Probe, SteadyState};
-pub use fault::{Direction, FaultOptions, Moment, Shape};
-pub use kind::Kind;
-pub use stop::{Limit, Stop};
-pub(crate) use stop::{host_free, kibibytes};
+pub use check::{InvariantConfig, ProbeMode, SteadyState, SteadyStateProbe, Threshold};
+pub use fault::{Direction, FaultOptions, PartitionShape, Trigger};
+pub use kind::FaultKind;
+pub use stop::{Limit, StopConditions};
+pub(crate) use stop::{host_available_memory, parse_proc_bytes};
 pub use target::{Role, Target, matches};
 pub use topology::{Link, Topology};
-pub use units::{Rate, Span, Words};
-pub use workload::{Mix, Workload, WorkloadKind};
+pub use units::{DurationRange, Rate, ValueRange};
+pub use workload::{OperationMix, Workload, WorkloadKind};
 
 use crate::plan::Tuning;
 use serde::{Deserialize, Serialize};
@@ -29,14 +29,14 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// The supported file format version.
-const FORMAT: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 
 /// Maximum number of nodes in an experiment. A cluster of the largest supported size would exhaust
 /// one machine's memory.
-pub const NODES: usize = 64;
+pub const MAX_NODES: usize = 64;
 
 /// Maximum simulated duration of a run.
-pub const LONGEST: Duration = Duration::from_secs(24 * 3_600);
+pub const MAX_DURATION: Duration = Duration::from_secs(24 * 3_600);
 
 /// An error in an experiment file.
 #[derive(Debug, thiserror::Error)]
@@ -45,24 +45,24 @@ pub enum Error {
     #[error("{0}")]
     Toml(#[from] toml::de::Error),
     /// A field has an invalid value.
-    #[error("{field}: {what}")]
+    #[error("{field}: {reason}")]
     Invalid {
         field: String,
         /// The problem and the accepted values.
-        what: String,
+        reason: String,
     },
 }
 
 impl Error {
-    pub(crate) fn of(field: impl Into<String>, what: impl Into<String>) -> Self {
-        Self::Invalid { field: field.into(), what: what.into() }
+    pub(crate) fn invalid(field: impl Into<String>, reason: impl Into<String>) -> Self {
+        Self::Invalid { field: field.into(), reason: reason.into() }
     }
 }
 
 /// The environment in which an experiment runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum World {
+pub enum WorldKind {
     /// The engine's state machines, driven by one virtual-time event queue.
     Virtual,
     /// Real node components on a simulated network and disk, in one process.
@@ -76,12 +76,12 @@ pub enum World {
 /// A range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Seeds {
+pub struct SeedRange {
     pub from: u64,
     pub count: u64,
 }
 
-impl Default for Seeds {
+impl Default for SeedRange {
     fn default() -> Self {
         Self { from: 1, count: 100 }
     }
@@ -90,13 +90,13 @@ impl Default for Seeds {
 /// Swarm testing options: faults are chosen at random for each seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Swarm {
+pub struct SwarmConfig {
     /// Fault families to sample from. A seed enables each kind of fault with probability 0.5 (less
     /// for access faults).
-    pub enable: Vec<Family>,
+    pub enable: Vec<FaultFamily>,
     /// Number of concurrent faults.
-    #[serde(default = "Swarm::intensity")]
-    pub intensity: Words<u32>,
+    #[serde(default = "SwarmConfig::intensity")]
+    pub intensity: ValueRange<u32>,
     /// Whether to also randomize delays, batch sizes and limits inside nodes.
     #[serde(default)]
     pub buggify: bool,
@@ -108,16 +108,16 @@ pub struct Swarm {
     pub loads: bool,
 }
 
-impl Swarm {
-    const fn intensity() -> Words<u32> {
-        Words { from: 1, to: 3 }
+impl SwarmConfig {
+    const fn intensity() -> ValueRange<u32> {
+        ValueRange { from: 1, to: 3 }
     }
 }
 
 /// A family of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Family {
+pub enum FaultFamily {
     /// Network faults.
     Net,
     /// Process crashes, pauses and restarts.
@@ -138,7 +138,7 @@ pub enum Family {
     Resource,
 }
 
-impl Family {
+impl FaultFamily {
     pub const ALL: [Self; 9] = [
         Self::Net,
         Self::Process,
@@ -155,7 +155,7 @@ impl Family {
 /// The reports to write in addition to the verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Reports {
+pub struct ReportConfig {
     /// Write an HTML report for each run that did not pass, and for the first that did.
     pub html: bool,
     /// Write the same reports as replayable JSON.
@@ -175,7 +175,7 @@ pub enum OnFail {
     Trace,
 }
 
-impl Default for Reports {
+impl Default for ReportConfig {
     fn default() -> Self {
         Self { html: true, json: true, on_fail: BTreeSet::new() }
     }
@@ -194,9 +194,9 @@ pub struct Experiment {
     pub about: String,
     /// The world to run in, unless overridden on the command line.
     #[serde(default = "Experiment::world")]
-    pub world: World,
+    pub world: WorldKind,
     #[serde(default)]
-    pub seeds: Seeds,
+    pub seeds: SeedRange,
     /// Length of the safety phase, during which faults are injected.
     #[serde(with = "units::duration")]
     pub duration: Duration,
@@ -205,7 +205,7 @@ pub struct Experiment {
     pub heal: Duration,
     /// The nodes that are healed for the liveness phase.
     #[serde(default)]
-    pub core: Core,
+    pub core: HealthyCore,
     pub topology: Topology,
     /// Links between regions. Unlisted links have metro-area latency.
     #[serde(default, rename = "link")]
@@ -213,20 +213,20 @@ pub struct Experiment {
     #[serde(default, rename = "workload")]
     pub workloads: Vec<Workload>,
     /// Conditions that must hold before the first fault.
-    #[serde(default, skip_serializing_if = "is_usual")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub steady_state: SteadyState,
     /// Explicitly scheduled faults.
     #[serde(default, rename = "fault")]
     pub faults: Vec<FaultOptions>,
     /// Randomly generated faults.
-    pub swarm: Option<Swarm>,
+    pub swarm: Option<SwarmConfig>,
     /// Limits that abort the experiment.
-    #[serde(default, skip_serializing_if = "Stop::is_never")]
-    pub stop: Stop,
-    #[serde(default, skip_serializing_if = "is_usual")]
-    pub invariants: Invariants,
-    #[serde(default, skip_serializing_if = "is_usual")]
-    pub report: Reports,
+    #[serde(default, skip_serializing_if = "StopConditions::is_never")]
+    pub stop: StopConditions,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub invariants: InvariantConfig,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub report: ReportConfig,
     /// Overrides of node-internal parameters. A shrunk run records its randomized values here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tuning: Option<Tuning>,
@@ -235,14 +235,14 @@ pub struct Experiment {
     pub mutant: Option<String>,
 }
 
-fn is_usual<T: Default + PartialEq>(said: &T) -> bool {
-    *said == T::default()
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 /// The set of nodes that is healed for the liveness phase.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Core {
+pub enum HealthyCore {
     /// All nodes and links.
     #[default]
     All,
@@ -252,8 +252,8 @@ pub enum Core {
 }
 
 impl Experiment {
-    const fn world() -> World {
-        World::Virtual
+    const fn world() -> WorldKind {
+        WorldKind::Virtual
     }
 
     const fn heal() -> Duration {
@@ -266,7 +266,7 @@ impl Experiment {
     /// Returns [`Error::Toml`] with the position, or [`Error::Invalid`] with the field.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let experiment: Self = toml::from_str(text)?;
-        experiment.check()?;
+        experiment.validate()?;
         Ok(experiment)
     }
 
@@ -274,7 +274,7 @@ impl Experiment {
     ///
     /// # Errors
     /// Fails if a value cannot be represented in TOML.
-    pub fn text(&self) -> Result<String, String> {
+    pub fn to_toml(&self) -> Result<String, String> {
         toml::to_string(self).map_err(|error| error.to_string())
     }
 
@@ -282,36 +282,38 @@ impl Experiment {
     ///
     /// # Errors
     /// Returns [`Error::Invalid`] for the first violated constraint.
-    pub fn check(&self) -> Result<(), Error> {
-        if self.format != FORMAT {
-            let what =
-                format!("{} is not known to this version, which reads {FORMAT}", self.format);
-            return Err(Error::of("format", what));
+    pub fn validate(&self) -> Result<(), Error> {
+        if self.format != FORMAT_VERSION {
+            let reason = format!(
+                "{} is not known to this version, which reads {FORMAT_VERSION}",
+                self.format
+            );
+            return Err(Error::invalid("format", reason));
         }
         let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
         if self.name.is_empty() || !self.name.chars().all(plain) {
-            return Err(Error::of("name", "letters, digits and dashes: it names files"));
+            return Err(Error::invalid("name", "letters, digits and dashes: it names files"));
         }
-        if self.duration.is_zero() || self.duration + self.heal > LONGEST {
-            let what = format!("with `heal` more than nothing and at most {LONGEST:?}");
-            return Err(Error::of("duration", what));
+        if self.duration.is_zero() || self.duration + self.heal > MAX_DURATION {
+            let reason = format!("with `heal` more than nothing and at most {MAX_DURATION:?}");
+            return Err(Error::invalid("duration", reason));
         }
-        self.topology.check()?;
+        self.topology.validate()?;
         for link in &self.links {
-            link.check(&self.topology)?;
+            link.validate(&self.topology)?;
         }
         for (at, workload) in self.workloads.iter().enumerate() {
-            workload.check(&format!("workload {}", at + 1))?;
+            workload.validate(&format!("workload {}", at + 1))?;
         }
-        self.invariants.check()?;
+        self.invariants.validate()?;
         let mut ids = BTreeSet::new();
         for (at, fault) in self.faults.iter().enumerate() {
             let field = fault.id.clone().unwrap_or_else(|| format!("{}", at + 1));
-            fault.check(&format!("fault {field}"), &self.topology, &ids)?;
+            fault.validate(&format!("fault {field}"), &self.topology, &ids)?;
             if let Some(id) = &fault.id
                 && !ids.insert(id.clone())
             {
-                return Err(Error::of(format!("fault {id}"), "there is another of this id"));
+                return Err(Error::invalid(format!("fault {id}"), "there is another of this id"));
             }
         }
         Ok(())
@@ -320,7 +322,7 @@ impl Experiment {
 
 /// Parses a signed duration such as `-30s` into microseconds.
 pub fn signed_micros(text: &str) -> Option<i64> {
-    units::micros(text).ok()
+    units::parse_micros(text).ok()
 }
 
 #[cfg(test)]

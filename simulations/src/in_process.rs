@@ -14,95 +14,95 @@
 
 mod actors;
 mod actuators;
+mod auth;
 mod bad_disks;
+mod bad_input;
 mod clients;
-mod damaged;
 mod detection;
 mod disks;
 mod faults;
 mod host;
+mod intruders;
 mod net;
+mod observer;
 mod panics;
-mod part;
+mod process;
 mod responder;
-mod seen;
-mod setting_up;
-mod strangers;
+mod setup;
+mod stepping;
 mod stream;
-mod trust;
-mod turns;
 
-use crate::experiment::Moment;
+use crate::experiment::Trigger;
 use crate::ingest;
-use crate::journal::What;
-use crate::plan::{Action, MILLI, Micros, Plan, PlannedFault, PlannedNode, SECOND};
-use crate::schedule::{self, Stage as _};
-use crate::strangers::Strangers;
-use crate::world::{NodeState, Outcome};
-use clients::{Around, FOUNDER};
-use cluster::coordinator::Fences;
-use host::{Clients, Common, Host};
-use net::Net;
-use regions::threats::Handling;
-use seen::{Seen, seen};
+use crate::intruders::Intruders;
+use crate::journal::JournalEvent;
+use crate::plan::{FaultAction, MILLI, Micros, Plan, PlannedFault, PlannedNode, SECOND};
+use crate::schedule::{self, FaultInjector as _};
+use crate::world::{NodeState, RunOutcome};
+use auth::AuthMode;
+use clients::{ClientContext, HARNESS_CLIENT};
+use cluster::coordinator::SharedFence;
+use coordination::findings::TriageState;
+use domain::entropy::mix64;
+use domain::lock;
+use host::{ClientHost, Host, SharedEnv};
+use net::SimNetwork;
+use observer::{Observer, lock_observer};
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
-use threat::entropy::mix64;
-use threat::lock;
-use trust::Trust;
 
 /// Interval at which the state of all nodes is polled.
-const LOOK: Micros = 20 * MILLI;
+const POLL_INTERVAL: Micros = 20 * MILLI;
 
 /// Delay before a process that exited on its own is restarted, as a service manager would do.
-const AGAIN: Micros = SECOND;
+const RESTART_DELAY: Micros = SECOND;
 
 /// Whether runs are reproducible. tokio's RNG can be seeded only in builds that use this
 /// repository's `.cargo/config.toml`.
-pub const REPEATS: bool = cfg!(tokio_unstable);
+pub const IS_DETERMINISTIC: bool = cfg!(tokio_unstable);
 
 /// A scheduled simulation event.
 #[derive(Clone, Copy, Debug)]
-enum Due {
-    Fault(schedule::Due),
+enum ScheduledEvent {
+    Fault(schedule::FaultEvent),
     Restart(usize, u64),
     Resume(usize),
     Heal,
-    Look,
-    Knock(usize),
+    Poll,
+    Attempt(usize),
 }
 
 /// The state of one run in the in-process world.
-pub struct InProcess {
-    common: Common,
+pub struct InProcessWorld {
+    env: SharedEnv,
     hosts: Vec<Host>,
-    clients: Clients,
-    strangers: Option<Strangers>,
-    around: Option<Arc<Around>>,
+    clients: ClientHost,
+    intruders: Option<Intruders>,
+    client_context: Option<Arc<ClientContext>>,
     now: Micros,
-    due: BTreeMap<(Micros, u64), Due>,
+    due: BTreeMap<(Micros, u64), ScheduledEvent>,
     order: u64,
-    faults: faults::State,
+    faults: faults::FaultState,
     /// The term in which each node currently leads, and the number of workloads it acts for.
-    led: Vec<Option<u64>>,
+    leader_terms: Vec<Option<u64>>,
     acting: Vec<u32>,
     paused_at: Vec<Micros>,
     /// A receiver of effects that enforces fencing tokens.
-    sink: Fences,
+    fences: SharedFence,
     /// Sequence number of the last control log request made by the harness.
     requests: u64,
     /// Failed actors that have not been seen to restart yet.
-    failed: actors::Failed,
+    failed: actors::FailedActors,
 }
 
 /// Runs a plan.
 ///
 /// # Errors
 /// Fails if the cluster does not form.
-pub fn run(plan: &Plan) -> Result<Outcome, String> {
-    panics::watch();
-    let mut world = InProcess::new(plan)?;
+pub fn run(plan: &Plan) -> Result<RunOutcome, String> {
+    panics::capture();
+    let mut world = InProcessWorld::new(plan)?;
     world.set_up()?;
     world.run_until(plan.end());
     Ok(world.finish())
@@ -113,269 +113,281 @@ pub fn run(plan: &Plan) -> Result<Outcome, String> {
 /// # Errors
 /// See [`run`].
 pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
-    let mut world = InProcess::new(plan)?;
+    let mut world = InProcessWorld::new(plan)?;
     world.set_up()?;
     world.run_until(until);
     let state = |(host, planned): (&Host, &PlannedNode)| {
-        let status = host.within(|part| (part.status)()).flatten();
-        let leads = world.led[host.at].is_some();
-        let standing = match (host.is_up(), host.paused) {
+        let status = host.with_node(|part| (part.status)()).flatten();
+        let leads = world.leader_terms[host.index].is_some();
+        let lifecycle = match (host.is_up(), host.paused) {
             (false, _) => "down",
             (true, Some(_)) => "paused",
             (true, None) => "up",
         };
-        let acting = world.acting[host.at];
-        let mut state = NodeState { name: planned.name.clone(), standing, ..NodeState::default() };
+        let acting = world.acting[host.index];
+        let mut state = NodeState { name: planned.name.clone(), lifecycle, ..NodeState::default() };
         if let Some(status) = status {
-            let threats = status.threats.records as usize;
+            let findings = status.threats.records as usize;
             let (term, applied) = (status.term, status.applied);
-            state = NodeState { term, leads, applied, acting, threats, ..state };
+            state = NodeState { term, leads, applied, acting, findings, ..state };
         }
         state
     };
     Ok(world.hosts.iter().zip(&plan.nodes).map(state).collect())
 }
 
-impl InProcess {
+impl InProcessWorld {
     fn new(plan: &Plan) -> Result<Self, String> {
-        crate::mutants::plant(plan);
+        crate::mutants::activate(plan);
         cluster::consensus::seed_thread(plan.seed);
         let plan = Arc::new(plan.clone());
-        let net = Arc::new(Mutex::new(Net::new(Arc::clone(&plan))));
+        let net = Arc::new(Mutex::new(SimNetwork::new(Arc::clone(&plan))));
         let named = plan.nodes.iter().enumerate().map(|(at, n)| (n.name.clone(), at));
-        let mut common = Common {
-            seen: Arc::new(Mutex::new(Seen::new(Arc::clone(&plan), Arc::clone(&net)))),
-            trust: Trust::new(&plan).map_err(|e| e.to_string())?,
+        let mut env = SharedEnv {
+            observer: Arc::new(Mutex::new(Observer::new(Arc::clone(&plan), Arc::clone(&net)))),
+            trust: AuthMode::new(&plan).map_err(|e| e.to_string())?,
             addresses: Arc::new(named.collect()),
             rules: detection::rules(),
             models: None,
             net,
             plan,
         };
-        if common.ingests() {
-            common.models = Some(crate::learnt::learnt()?);
+        if env.has_ingest() {
+            env.models = Some(crate::learnt::trained_bundle()?);
         }
-        let nodes = common.plan.nodes.len();
-        let comes = |fault: &PlannedFault| matches!(fault.action, Action::Strangers(_));
-        let strangers = if common.plan.faults.iter().any(comes) {
-            strangers::strangers(&common).map_err(|e| e.to_string())?
+        let nodes = env.plan.nodes.len();
+        let needs_intruders =
+            |fault: &PlannedFault| matches!(fault.action, FaultAction::Intruders(_));
+        let intruders = if env.plan.faults.iter().any(needs_intruders) {
+            intruders::intruders(&env).map_err(|e| e.to_string())?
         } else {
             None
         };
         Ok(Self {
-            clients: Clients::new(&common)?,
-            strangers,
-            hosts: (0..nodes).map(|at| Host::new(&common.plan, at)).collect(),
-            common,
-            around: None,
+            clients: ClientHost::new(&env)?,
+            intruders,
+            hosts: (0..nodes).map(|at| Host::new(&env.plan, at)).collect(),
+            env,
+            client_context: None,
             now: 0,
             due: BTreeMap::new(),
             order: 0,
-            faults: faults::State::default(),
-            led: vec![None; nodes],
+            faults: faults::FaultState::default(),
+            leader_terms: vec![None; nodes],
             acting: vec![0; nodes],
             paused_at: vec![0; nodes],
-            sink: Fences::default(),
+            fences: SharedFence::default(),
             requests: 0,
-            failed: actors::Failed::default(),
+            failed: actors::FailedActors::default(),
         })
     }
 
-    fn push(&mut self, at: Micros, due: Due) {
+    fn push(&mut self, at: Micros, due: ScheduledEvent) {
         self.order += 1;
         self.due.insert((at.max(self.now + 1), self.order), due);
     }
 
-    fn note(&self, who: impl Into<Option<usize>>, what: What) {
-        seen(&self.common.seen).note(who, what);
+    fn record(&self, node: impl Into<Option<usize>>, event: JournalEvent) {
+        lock_observer(&self.env.observer).record(node, event);
     }
 
-    fn broken(&self, invariant: &'static str, who: usize, what: String) {
-        self.note(who, What::Broken { invariant, what });
+    fn record_violation(&self, invariant: &'static str, node: usize, message: String) {
+        self.record(node, JournalEvent::Broken { invariant, message });
     }
 
-    fn happens(&mut self, due: Due) {
+    fn handle(&mut self, due: ScheduledEvent) {
         match due {
-            Due::Fault(due) => {
-                let Ok(()) = self.fault(due);
+            ScheduledEvent::Fault(due) => {
+                let Ok(()) = self.handle_fault_event(due);
             }
-            Due::Restart(at, life) => {
-                if self.hosts[at].is_up() || self.hosts[at].incarnation != life {
+            ScheduledEvent::Restart(at, incarnation) => {
+                if self.hosts[at].is_up() || self.hosts[at].incarnation != incarnation {
                     return;
                 }
-                if self.may_start(at) {
+                if self.can_start(at) {
                     self.boot(at);
                 } else {
-                    self.push(self.now + LOOK, Due::Restart(at, life));
+                    self.push(self.now + POLL_INTERVAL, ScheduledEvent::Restart(at, incarnation));
                 }
             }
-            Due::Resume(at) => self.resume(at),
-            Due::Heal => self.heal(),
-            Due::Knock(fault) => self.knocks(fault),
-            Due::Look => {
-                self.look();
-                self.push(self.now + LOOK, Due::Look);
+            ScheduledEvent::Resume(at) => self.resume(at),
+            ScheduledEvent::Heal => self.heal(),
+            ScheduledEvent::Attempt(fault) => self.next_attempt(fault),
+            ScheduledEvent::Poll => {
+                self.poll_nodes();
+                self.push(self.now + POLL_INTERVAL, ScheduledEvent::Poll);
             }
         }
     }
 
     /// Starts a node's process.
     fn boot(&mut self, at: usize) {
-        match self.hosts[at].boot(&self.common) {
-            Ok(()) => self.note(at, What::Up),
-            Err(what) => self.does_not_start(at, &what),
+        match self.hosts[at].boot(&self.env) {
+            Ok(()) => self.record(at, JournalEvent::Up),
+            Err(error) => self.handle_start_failure(at, &error),
         }
     }
 
     /// Terminates a node's process, and schedules its restart if `restart` is set.
-    fn end(&mut self, at: usize, power: bool, restart: Option<Micros>) {
+    fn terminate(&mut self, at: usize, power_cut: bool, restart: Option<Micros>) {
         if !self.hosts[at].is_up() {
             return;
         }
-        self.hosts[at].end(power, &self.common.net);
-        (self.led[at], self.acting[at]) = (None, 0);
-        if let Some(around) = &self.around {
-            lock(&around.views)[at] = None;
+        self.hosts[at].kill(power_cut, &self.env.net);
+        (self.leader_terms[at], self.acting[at]) = (None, 0);
+        if let Some(context) = &self.client_context {
+            lock(&context.views)[at] = None;
         }
-        self.note(at, What::Down);
+        self.record(at, JournalEvent::Down);
         if let Some(after) = restart {
-            let life = self.hosts[at].incarnation;
-            self.push(self.now + after, Due::Restart(at, life));
+            let incarnation = self.hosts[at].incarnation;
+            self.push(self.now + after, ScheduledEvent::Restart(at, incarnation));
         }
     }
 
     /// Polls all nodes and records changes of leadership and workload ownership.
-    fn look(&mut self) {
+    fn poll_nodes(&mut self) {
         for at in 0..self.hosts.len() {
             if self.hosts[at].paused.is_some() {
                 continue;
             }
-            let id = *lock(&self.hosts[at].told.id);
+            let id = *lock(&self.hosts[at].process.id);
             if id.is_some() {
                 self.hosts[at].id = id;
-                seen(&self.common.seen).ids[at] = id;
+                lock_observer(&self.env.observer).ids[at] = id;
             }
-            let Some((term, acting, view)) = self.hosts[at]
-                .within(|part| (part.view.leads_in(), part.ownership.acting(), part.view.clone()))
-            else {
+            let Some((term, acting, view)) = self.hosts[at].with_node(|part| {
+                (part.view.leader_term(), part.ownership.active_leases(), part.view.clone())
+            }) else {
                 continue;
             };
-            if let Some(around) = &self.around {
-                lock(&around.views)[at] = Some(view);
+            if let Some(context) = &self.client_context {
+                lock(&context.views)[at] = Some(view);
             }
-            if let Some(term) = term.filter(|term| self.led[at] != Some(*term)) {
-                self.note(at, What::Leads { term });
-                self.moment(Moment::Leader, at);
+            if let Some(term) = term.filter(|term| self.leader_terms[at] != Some(*term)) {
+                self.record(at, JournalEvent::Leads { term });
+                self.on_trigger(Trigger::Leader, at);
             }
-            self.led[at] = term;
-            self.acts(at, &acting);
+            self.leader_terms[at] = term;
+            self.record_ownership(at, &acting);
         }
-        self.look_for_actors();
-        let installed = std::mem::take(&mut seen(&self.common.seen).installed);
-        installed.into_iter().for_each(|at| self.moment(Moment::Snapshot, at));
+        self.poll_failed_actors();
+        let installed = std::mem::take(&mut lock_observer(&self.env.observer).installed);
+        installed.into_iter().for_each(|at| self.on_trigger(Trigger::Snapshot, at));
     }
 
-    fn acts(&mut self, at: usize, all: &BTreeMap<u32, u64>) {
+    fn record_ownership(&mut self, at: usize, all: &BTreeMap<u32, u64>) {
         for (&workload, &epoch) in all {
-            let mut known = seen(&self.common.seen);
-            if known.agreed.acted.insert(workload, (epoch, at)) == Some((epoch, at)) {
+            let mut observer = lock_observer(&self.env.observer);
+            if observer.committed.acted.insert(workload, (epoch, at)) == Some((epoch, at)) {
                 continue;
             }
-            known.note(at, What::Effect { workload, epoch });
-            let accepted = self.sink.admit(workload, epoch).is_ok();
-            known.note(at, What::Received { workload, epoch, accepted });
+            observer.record(at, JournalEvent::Effect { workload, epoch });
+            let accepted = self.fences.admit(workload, epoch).is_ok();
+            observer.record(at, JournalEvent::Received { workload, epoch, accepted });
             if !accepted {
-                known.note(at, What::Sometimes("stale-owner-refused"));
+                observer.record(at, JournalEvent::Sometimes("stale-owner-refused"));
             }
         }
         let acting = all.len() as u32;
         if acting != self.acting[at] {
             if acting < self.acting[at] {
-                self.note(at, What::Sometimes("lease-lapsed"));
+                self.record(at, JournalEvent::Sometimes("lease-lapsed"));
             }
             let more = acting > self.acting[at];
             self.acting[at] = acting;
-            self.note(at, What::Acts { workloads: acting });
+            self.record(at, JournalEvent::Acts { workloads: acting });
             if more {
-                self.moment(Moment::Owner, at);
+                self.on_trigger(Trigger::Owner, at);
             }
         }
     }
 
     /// Records the final state of every node and returns the outcome.
-    fn finish(mut self) -> Outcome {
+    fn finish(mut self) -> RunOutcome {
         for host in &self.hosts {
-            let told = host.within(|part| {
+            let state = host.with_node(|part| {
                 let status = (part.status)();
                 let floor = part.replication.status().floor.map(|f| f.micros());
-                let known = self.around.iter().flat_map(|a| &a.known);
-                let word = |id: &threat::ThreatId| {
+                let finding_ids = self.client_context.iter().flat_map(|a| &a.findings);
+                let word = |id: &domain::FindingId| {
                     let record = part.replication.get(*id)?;
-                    Some((*id, record.handling().and_then(Handling::last)?))
+                    Some((*id, record.triage().and_then(TriageState::last_stamp)?))
                 };
-                (status, floor, known.filter_map(word).collect::<Vec<_>>())
+                (status, floor, finding_ids.filter_map(word).collect::<Vec<_>>())
             });
-            let Some((Some(status), floor, words)) = told else { continue };
+            let Some((Some(status), floor, stamps)) = state else { continue };
             let number = |hex: &str| u64::from_str_radix(hex.get(..16).unwrap_or(hex), 16);
             let digest = number(&status.digest.unwrap_or_default()).unwrap_or_default();
-            self.note(host.at, What::State { index: status.applied, digest });
+            self.record(host.index, JournalEvent::State { index: status.applied, digest });
             let digest = number(&status.threats.digest).unwrap_or_default();
-            let threats = status.threats.records;
-            self.note(host.at, What::Knows { digest, floor, threats });
-            for (threat, stamp) in words {
-                self.note(host.at, What::Word { threat, stamp });
+            let findings = status.threats.records;
+            self.record(host.index, JournalEvent::FindingsDigest { digest, floor, findings });
+            for (finding, stamp) in stamps {
+                self.record(host.index, JournalEvent::LatestTriage { finding, stamp });
             }
-            let counted = ingest::counted(&self.common.plan, &host.threats());
-            counted.into_iter().for_each(|what| self.note(host.at, what));
+            let counted = ingest::verdict_counts(&self.env.plan, &host.findings());
+            counted.into_iter().for_each(|event| self.record(host.index, event));
         }
-        self.look_at_trees();
-        for what in panics::take() {
-            self.note(None, What::Broken { invariant: "X1", what });
+        self.check_supervision_trees();
+        for event in panics::take() {
+            self.record(None, JournalEvent::Broken { invariant: "X1", message: event });
         }
         for at in 0..self.hosts.len() {
-            self.hosts[at].end(false, &self.common.net);
-            match self.hosts[at].kept() {
-                Ok(kept) => kept.into_iter().for_each(|what| self.note(at, what)),
-                Err(what) => {
-                    self.broken("X3", at, format!("its file of events cannot be read: {what}"));
+            self.hosts[at].kill(false, &self.env.net);
+            match self.hosts[at].stored_verdicts() {
+                Ok(stored) => stored.into_iter().for_each(|event| self.record(at, event)),
+                Err(event) => {
+                    self.record_violation(
+                        "X3",
+                        at,
+                        format!("its file of events cannot be read: {event}"),
+                    );
                 }
             }
         }
         let (mut trace, steps) = {
-            let net = lock(&self.common.net);
+            let net = lock(&self.env.net);
             (net.trace, net.steps)
         };
-        let checked = seen(&self.common.seen).promises;
-        self.note(None, What::Promised(checked));
-        let mut journal = std::mem::take(&mut seen(&self.common.seen).journal);
+        let checked = lock_observer(&self.env.observer).promises;
+        self.record(None, JournalEvent::Promised(checked));
+        let mut journal = std::mem::take(&mut lock_observer(&self.env.observer).journal);
         // Hosts run one after another within a tick, so their entries may be out of time order.
         journal.entries.sort_by_key(|entry| entry.at);
         for entry in &journal.entries {
-            let what = serde_json::to_vec(entry).unwrap_or_default();
+            let event = serde_json::to_vec(entry).unwrap_or_default();
             let word = |part: &[u8]| part.iter().fold(0, |word, b| word << 8 | u64::from(*b));
-            trace = what.chunks(8).fold(trace, |trace, part| mix64(trace ^ word(part)));
+            trace = event.chunks(8).fold(trace, |trace, part| mix64(trace ^ word(part)));
         }
-        Outcome { journal, trace, steps, skipped: Vec::new() }
+        RunOutcome { journal, trace, steps, skipped: Vec::new() }
     }
 
-    fn around(&mut self, known: Vec<threat::ThreatId>) {
-        let around = Arc::new(Around {
-            plan: Arc::clone(&self.common.plan),
-            seen: Arc::clone(&self.common.seen),
-            fabric: Arc::clone(&self.clients.fabric),
-            known,
+    fn start_clients(&mut self, findings: Vec<domain::FindingId>) {
+        let context = Arc::new(ClientContext {
+            plan: Arc::clone(&self.env.plan),
+            observer: Arc::clone(&self.env.observer),
+            transport: Arc::clone(&self.clients.transport),
+            findings,
             views: Mutex::new(vec![None; self.hosts.len()]),
             burst: AtomicU64::new(100),
         });
-        self.around = Some(Arc::clone(&around));
-        self.look();
-        clients::start(&self.clients, &around);
+        self.client_context = Some(Arc::clone(&context));
+        self.poll_nodes();
+        clients::start(&self.clients, &context);
     }
 
     /// Wraps `command` in the harness's next control log request.
-    fn request(&mut self, command: regions::control_log::Command) -> regions::control_log::Request {
+    fn request(
+        &mut self,
+        command: coordination::control_log::Command,
+    ) -> coordination::control_log::CommandRequest {
         self.requests += 1;
-        regions::control_log::Request { client: FOUNDER, sequence: self.requests, command }
+        coordination::control_log::CommandRequest {
+            client: HARNESS_CLIENT,
+            sequence: self.requests,
+            command,
+        }
     }
 }
 

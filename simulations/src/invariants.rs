@@ -3,41 +3,41 @@
 //!
 //! To add one, create a file in `invariants/` and list it in [`CATALOGUE`].
 
-mod acts_once;
-mod bad_models_go;
+mod actions_at_most_once;
+mod actor_recovery;
+mod authentication;
+mod availability;
 mod bundles_in_use;
-mod certificates_change;
-mod converges;
+mod certificate_rotation;
+mod convergence;
 mod counts_once;
-mod damage_set_aside;
+mod detector_recovery;
+mod durable_before_ack;
+mod durable_triage;
+mod durable_verdicts;
 mod effects_in_order;
-mod epochs_grow;
 mod events_in_order;
-mod every_event_judged;
-mod falls_back;
-mod former_answers;
-mod gone_for_good;
-mod judged_once;
-mod kept_on_disk;
-mod learned_returns;
-mod nothing_lost;
+mod every_event_scored;
+mod model_rollback;
+mod monotonic_epochs;
+mod no_crashes;
+mod no_lost_writes;
+mod no_resurrection;
 mod one_history;
 mod one_owner;
-mod promises_kept;
+mod quarantine;
 mod queues_bounded;
 mod registry_linearizable;
-mod runs_end;
-mod serves_again;
+mod rule_fallback;
+mod runs_terminate;
+mod scored_once;
 mod shedding_counted;
-mod sound;
-mod strangers_stay_out;
-mod tree_whole;
+mod stale_replies;
 mod two_of_three;
-mod undone_as_asked;
-mod words_kept;
+mod undo_on_request;
 
-use crate::experiment::{Invariants, World};
-use crate::journal::{Entry, Journal, Responded, What};
+use crate::experiment::{InvariantConfig, WorldKind};
+use crate::journal::{Journal, JournalEntry, JournalEvent, PlaybookEvent};
 use crate::plan::{Micros, Plan};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,18 +48,18 @@ pub struct Invariant {
     /// The short ID used in reports.
     pub id: &'static str,
     /// The property that must hold.
-    pub says: &'static str,
+    pub description: &'static str,
     /// The document that makes this guarantee.
     pub source: &'static str,
     /// The default time bound, for liveness invariants.
     pub bound: Option<Duration>,
     /// Searches a run for a violation.
-    pub check: fn(&Case<'_>) -> Finding,
+    pub check: fn(&CheckContext<'_>) -> CheckResult,
 }
 
 /// The input to a checker.
 #[derive(Clone, Copy, Debug)]
-pub struct Case<'a> {
+pub struct CheckContext<'a> {
     pub plan: &'a Plan,
     pub journal: &'a Journal,
     /// The invariant's time bound in this experiment.
@@ -69,27 +69,29 @@ pub struct Case<'a> {
 /// The result of checking one invariant.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Finding {
+pub enum CheckResult {
     /// The invariant held in this many cases.
     Held(u64),
     /// The invariant was violated.
     Broken {
         /// Time of the first violation.
         at: Micros,
-        what: String,
+        #[serde(rename = "what")]
+        message: String,
         /// Indices of the journal entries that show the violation.
         evidence: Vec<usize>,
     },
     /// The invariant is not observable in this run's world.
-    NotJudged,
+    #[serde(rename = "not_judged")]
+    NotChecked,
 }
 
-impl Finding {
-    fn broken(at: Micros, what: impl Into<String>, evidence: impl Into<Vec<usize>>) -> Self {
-        Self::Broken { at, what: what.into(), evidence: evidence.into() }
+impl CheckResult {
+    fn broken(at: Micros, message: impl Into<String>, evidence: impl Into<Vec<usize>>) -> Self {
+        Self::Broken { at, message: message.into(), evidence: evidence.into() }
     }
 
-    pub const fn held(&self) -> bool {
+    pub const fn is_held(&self) -> bool {
         matches!(self, Self::Held(_))
     }
 
@@ -98,39 +100,42 @@ impl Finding {
     }
 }
 
-impl Case<'_> {
-    fn entries(&self) -> impl Iterator<Item = (usize, &Entry)> {
+impl CheckContext<'_> {
+    fn entries(&self) -> impl Iterator<Item = (usize, &JournalEntry)> {
         self.journal.entries.iter().enumerate()
     }
 
     /// Checks every playbook run. `check` receives the run's events in order and the time of the
     /// last one, and returns a description of any violation.
-    fn each_run(&self, wrong: impl Fn(&[Responded], Micros) -> Option<&'static str>) -> Finding {
-        let mut runs: BTreeMap<u64, (Vec<Responded>, Vec<usize>, Micros)> = BTreeMap::new();
-        for (place, entry) in self.entries() {
-            if let What::Response(run, what) = entry.what {
-                let (story, evidence, last) = runs.entry(run).or_default();
-                story.push(what);
-                evidence.push(place);
+    fn check_playbook_runs(
+        &self,
+        check: impl Fn(&[PlaybookEvent], Micros) -> Option<&'static str>,
+    ) -> CheckResult {
+        let mut runs: BTreeMap<u64, (Vec<PlaybookEvent>, Vec<usize>, Micros)> = BTreeMap::new();
+        for (position, entry) in self.entries() {
+            if let JournalEvent::Response(run, event) = entry.event {
+                let (history, evidence, last) = runs.entry(run).or_default();
+                history.push(event);
+                evidence.push(position);
                 *last = entry.at;
             }
         }
-        let broken = runs.iter().find_map(|(run, (story, evidence, last))| {
-            let what = format!("run {run} {}", wrong(story, *last)?);
-            Some(Finding::broken(*last, what, evidence.clone()))
+        let broken = runs.iter().find_map(|(run, (history, evidence, last))| {
+            let event = format!("run {run} {}", check(history, *last)?);
+            Some(CheckResult::broken(*last, event, evidence.clone()))
         });
-        broken.unwrap_or(Finding::Held(runs.len() as u64))
+        broken.unwrap_or(CheckResult::Held(runs.len() as u64))
     }
 
     /// Returns whether the run ends at least one bound after both `since` and the start of the
     /// liveness phase.
     fn is_overdue(&self, since: Micros) -> bool {
-        self.healed().is_some_and(|healed| since.max(healed) + self.bound <= self.plan.end())
+        self.healed_at().is_some_and(|healed| since.max(healed) + self.bound <= self.plan.end())
     }
 
     /// Returns the start time of the liveness phase.
-    fn healed(&self) -> Option<Micros> {
-        let heals = |e: &&Entry| matches!(e.what, What::Heals { .. });
+    fn healed_at(&self) -> Option<Micros> {
+        let heals = |e: &&JournalEntry| matches!(e.event, JournalEvent::Heals { .. });
         self.journal.entries.iter().rev().find(heals).map(|e| e.at)
     }
 
@@ -139,12 +144,12 @@ impl Case<'_> {
     fn up_at_end(&self) -> Vec<Option<Micros>> {
         let mut up = vec![None; self.plan.nodes.len()];
         for (_, entry) in self.entries() {
-            let Some(node) = entry.who.map(|w| w as usize).filter(|w| *w < up.len()) else {
+            let Some(node) = entry.subject.map(|w| w as usize).filter(|w| *w < up.len()) else {
                 continue;
             };
-            match entry.what {
-                What::Up | What::Resumed => up[node] = Some(entry.at),
-                What::Down | What::Paused => up[node] = None,
+            match entry.event {
+                JournalEvent::Up | JournalEvent::Resumed => up[node] = Some(entry.at),
+                JournalEvent::Down | JournalEvent::Paused => up[node] = None,
                 _ => {}
             }
         }
@@ -153,14 +158,15 @@ impl Case<'_> {
 
     /// Returns whether every update must have reached all nodes by the end. Dropped gossip is
     /// repaired only by anti-entropy, which needs enough rounds.
-    fn spreads(&self) -> bool {
+    fn must_converge(&self) -> bool {
         let tuning = &self.plan.tuning;
-        tuning.gossip_forgotten <= 0.0 || self.plan.heal >= ROUNDS * tuning.compare_every
+        tuning.gossip_forgotten <= 0.0
+            || self.plan.heal >= ANTI_ENTROPY_ROUNDS * tuning.compare_every
     }
 
     /// Returns the nodes that have been up, with all links healed, for at least the bound.
-    fn settled(&self) -> BTreeSet<u32> {
-        let Some(healed) = self.healed() else { return BTreeSet::new() };
+    fn settled_nodes(&self) -> BTreeSet<u32> {
+        let Some(healed) = self.healed_at() else { return BTreeSet::new() };
         let long = |since: &Option<Micros>| {
             since.is_some_and(|since| since.max(healed) + self.bound <= self.plan.end())
         };
@@ -174,7 +180,7 @@ impl Case<'_> {
 /// When each node syncs with a random peer, the number of nodes that lack an update more than
 /// halves per round (Demers et al., "Epidemic algorithms for replicated database maintenance", PODC
 /// 1987). The value allows for some of nine nodes being down.
-const ROUNDS: Micros = 6;
+const ANTI_ENTROPY_ROUNDS: Micros = 6;
 
 macro_rules! catalogue {
     ($($module:ident),+ $(,)?) => {
@@ -185,37 +191,37 @@ macro_rules! catalogue {
 
 catalogue![
     registry_linearizable,
-    nothing_lost,
+    no_lost_writes,
     one_history,
-    promises_kept,
+    durable_before_ack,
     bundles_in_use,
-    bad_models_go,
-    epochs_grow,
-    converges,
-    words_kept,
-    gone_for_good,
+    model_rollback,
+    monotonic_epochs,
+    convergence,
+    durable_triage,
+    no_resurrection,
     counts_once,
-    every_event_judged,
-    judged_once,
-    kept_on_disk,
+    every_event_scored,
+    scored_once,
+    durable_verdicts,
     events_in_order,
     effects_in_order,
     one_owner,
-    falls_back,
-    learned_returns,
+    rule_fallback,
+    detector_recovery,
     two_of_three,
-    tree_whole,
-    former_answers,
+    actor_recovery,
+    stale_replies,
     queues_bounded,
     shedding_counted,
-    damage_set_aside,
-    strangers_stay_out,
-    certificates_change,
-    acts_once,
-    runs_end,
-    undone_as_asked,
-    sound,
-    serves_again,
+    quarantine,
+    authentication,
+    certificate_rotation,
+    actions_at_most_once,
+    runs_terminate,
+    undo_on_request,
+    no_crashes,
+    availability,
 ];
 
 /// Coverage goals: situations that some run should reach for the results to be meaningful.
@@ -241,25 +247,25 @@ pub const SOMETIMES: [(&str, &str); 18] = [
 ];
 
 /// Invariants that can be checked by observing real processes from outside.
-const FROM_OUTSIDE: &[&str] =
+const PROCESS_INVARIANTS: &[&str] =
     &["R1", "R2", "R3", "R6", "R7", "C3", "C4", "E4", "O2", "M1", "M3", "A1", "A2", "X1", "X2"];
 
 /// Invariants about disk contents, which the virtual world does not model.
-const OF_DISKS: &[&str] = &["E4", "R4"];
+const DISK_INVARIANTS: &[&str] = &["E4", "R4"];
 
 /// Invariants about other features that the virtual world lacks: listeners, log bytes, models and
 /// playbooks.
-const OF_REAL_PARTS: &[&str] = &["R7", "M3", "A1", "A2", "P1", "P2", "P3"];
+const REAL_COMPONENT_INVARIANTS: &[&str] = &["R7", "M3", "A1", "A2", "P1", "P2", "P3"];
 
 /// Invariants checked in the in-process world. Those about active bundles are excluded, because all
 /// nodes there use one fixed bundle regardless of the control log.
-const OF_NODES: &[&str] = &[
+const IN_PROCESS_INVARIANTS: &[&str] = &[
     "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
     "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2",
 ];
 
 /// Goals that the in-process world can reach.
-const GOALS_OF_NODES: &[&str] = &[
+const IN_PROCESS_GOALS: &[&str] = &[
     "leader-changed",
     "split-vote",
     "stale-owner-refused",
@@ -272,39 +278,43 @@ const GOALS_OF_NODES: &[&str] = &[
 ];
 
 /// Playbook goals, which the virtual world cannot reach.
-const GOALS_OF_RESPONSES: &[&str] = &["outcome-unknown", "run-taken-over"];
+const PLAYBOOK_GOALS: &[&str] = &["outcome-unknown", "run-taken-over"];
 
 /// Goals that can be observed from outside a process.
-const GOALS_FROM_OUTSIDE: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
+const PROCESS_GOALS: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
 
 /// Returns whether an invariant is checked in `world`.
-pub fn is_judged(id: &str, world: World) -> bool {
+pub fn is_checked(id: &str, world: WorldKind) -> bool {
     match world {
-        World::Processes => FROM_OUTSIDE.contains(&id),
-        World::InProcess => OF_NODES.contains(&id),
-        _ => !OF_DISKS.contains(&id) && !OF_REAL_PARTS.contains(&id),
+        WorldKind::Processes => PROCESS_INVARIANTS.contains(&id),
+        WorldKind::InProcess => IN_PROCESS_INVARIANTS.contains(&id),
+        _ => !DISK_INVARIANTS.contains(&id) && !REAL_COMPONENT_INVARIANTS.contains(&id),
     }
 }
 
 /// Returns whether a goal can be observed in `world`.
-pub fn is_seen(goal: &str, world: World) -> bool {
+pub fn is_observable(goal: &str, world: WorldKind) -> bool {
     match world {
-        World::Processes => GOALS_FROM_OUTSIDE.contains(&goal),
-        World::InProcess => GOALS_OF_NODES.contains(&goal),
-        World::Virtual => !GOALS_OF_RESPONSES.contains(&goal),
-        World::All => true,
+        WorldKind::Processes => PROCESS_GOALS.contains(&goal),
+        WorldKind::InProcess => IN_PROCESS_GOALS.contains(&goal),
+        WorldKind::Virtual => !PLAYBOOK_GOALS.contains(&goal),
+        WorldKind::All => true,
     }
 }
 
 /// Checks all invariants and returns their results by ID.
-pub fn check(plan: &Plan, journal: &Journal, said: &Invariants) -> Vec<(&'static str, Finding)> {
+pub fn check(
+    plan: &Plan,
+    journal: &Journal,
+    config: &InvariantConfig,
+) -> Vec<(&'static str, CheckResult)> {
     let one = |invariant: &Invariant| {
-        let bound = said.bound(invariant.id, invariant.bound.unwrap_or_default());
+        let bound = config.bound(invariant.id, invariant.bound.unwrap_or_default());
         let bound = bound.as_micros() as Micros;
-        if !is_judged(invariant.id, plan.world) {
-            return (invariant.id, Finding::NotJudged);
+        if !is_checked(invariant.id, plan.world) {
+            return (invariant.id, CheckResult::NotChecked);
         }
-        (invariant.id, (invariant.check)(&Case { plan, journal, bound }))
+        (invariant.id, (invariant.check)(&CheckContext { plan, journal, bound }))
     };
     CATALOGUE.iter().map(one).collect()
 }
@@ -317,14 +327,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_invariant_has_its_own_name_and_lists_name_no_other() {
+    fn ids_are_unique_and_lists_use_known_ids() {
         let all: BTreeSet<&str> = CATALOGUE.iter().map(|i| i.id).collect();
         assert_eq!(all.len(), CATALOGUE.len(), "two have one name");
-        for list in [FROM_OUTSIDE, OF_DISKS, OF_REAL_PARTS, OF_NODES] {
+        for list in
+            [PROCESS_INVARIANTS, DISK_INVARIANTS, REAL_COMPONENT_INVARIANTS, IN_PROCESS_INVARIANTS]
+        {
             assert!(list.iter().all(|id| all.contains(id)), "{list:?}");
         }
         let goals: BTreeSet<&str> = SOMETIMES.iter().map(|(id, _)| *id).collect();
-        for list in [GOALS_OF_NODES, GOALS_OF_RESPONSES, GOALS_FROM_OUTSIDE] {
+        for list in [IN_PROCESS_GOALS, PLAYBOOK_GOALS, PROCESS_GOALS] {
             assert!(list.iter().all(|id| goals.contains(id)), "{list:?}");
         }
     }

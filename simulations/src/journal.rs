@@ -3,16 +3,16 @@
 //! Invariants read only this journal, never the product's reports about itself. The entry format is
 //! the same in every world, and identifies nodes and clients by index.
 
-mod judged;
-mod responded;
+mod playbook;
+mod verdict;
 
-pub use judged::{Judged, Source, Truth};
-pub use responded::{Deed, Responded};
+pub use playbook::{PlaybookAction, PlaybookEvent};
+pub use verdict::{Decider, GroundTruth, VerdictRecord};
 
 use crate::plan::Micros;
-use regions::clock::Stamp;
+use coordination::clock::Stamp;
+use domain::FindingId;
 use serde::Serialize;
-use threat::ThreatId;
 
 /// A client operation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -25,13 +25,12 @@ pub enum Operation {
         value: u64,
     },
     /// Reads a key. The result must reflect every previously acknowledged command.
-    Read {
-        key: u32,
-    },
+    Read { key: u32 },
     /// Replaces the active bundle if the epoch is as expected.
     Activate,
     /// Ingests a range of a source's events.
-    Judge {
+    #[serde(rename = "judge")]
+    Ingest {
         source: u32,
         /// The offset before the first event.
         start: u64,
@@ -39,8 +38,10 @@ pub enum Operation {
         end: u64,
     },
     /// Updates the triage state of a finding.
-    Handle {
-        threat: ThreatId,
+    #[serde(rename = "handle")]
+    Triage {
+        #[serde(rename = "threat")]
+        finding: FindingId,
         /// Whether the update closes the finding.
         closes: bool,
     },
@@ -49,7 +50,7 @@ pub enum Operation {
 /// The result of a client operation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Done {
+pub enum OperationResult {
     /// Completed at a log index.
     At {
         index: u64,
@@ -57,12 +58,15 @@ pub enum Done {
         value: Option<u64>,
     },
     /// The verdicts have the requested durability.
-    Judged,
+    #[serde(rename = "judged")]
+    Ingested,
     /// The triage update is durable on the node.
-    Handled {
+    #[serde(rename = "handled")]
+    Triaged {
         stamp: Stamp,
         /// Whether the update was the finding's latest immediately after the write.
-        stands: bool,
+        #[serde(rename = "stands")]
+        is_latest: bool,
         /// The node that wrote it.
         node: usize,
     },
@@ -77,7 +81,7 @@ pub enum Done {
 /// An observed event.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum What {
+pub enum JournalEvent {
     /// A fault started. Faults are identified by their index in the plan.
     FaultBegins {
         fault: usize,
@@ -85,20 +89,15 @@ pub enum What {
         nodes: Vec<usize>,
     },
     /// A fault ended.
-    FaultEnds {
-        fault: usize,
-    },
+    FaultEnds { fault: usize },
     /// A fault had no matching target, or no effect.
-    FaultMissed {
-        fault: usize,
-    },
+    FaultMissed { fault: usize },
     /// The liveness phase started with these healthy nodes.
-    Heals {
-        core: Vec<usize>,
-    },
+    Heals { core: Vec<usize> },
     /// Recorded at healing: the number of heartbeats until enough previously silent voters trust
     /// each other again.
-    Owed(u32),
+    #[serde(rename = "owed")]
+    HeartbeatsOwed(u32),
     /// A node started.
     Up,
     /// A node terminated.
@@ -108,15 +107,19 @@ pub enum What {
     /// A node resumed.
     Resumed,
     /// A node lost its disk and has a new identity.
-    Reborn,
+    #[serde(rename = "reborn")]
+    DiskReplaced,
     /// A node garbage-collected a closed finding whose latest triage update had this stamp.
-    Collected(ThreatId, Stamp),
+    Collected(FindingId, Stamp),
     /// An unauthenticated peer sent a request to a node.
-    Knocked {
+    #[serde(rename = "knocked")]
+    Intrusion {
         /// The kind of invalid credential.
-        way: &'static str,
+        #[serde(rename = "way")]
+        credential: &'static str,
         /// Whether the node served the request.
-        entered: bool,
+        #[serde(rename = "entered")]
+        served: bool,
     },
     /// A corrupted log was fully acknowledged.
     Damaged {
@@ -125,9 +128,11 @@ pub enum What {
         /// Number of intact records.
         whole: u64,
         /// Number of records scored.
-        judged: u64,
+        #[serde(rename = "judged")]
+        scored: u64,
         /// Number of records quarantined.
-        aside: u64,
+        #[serde(rename = "aside")]
+        quarantined: u64,
     },
     /// A region started using this bundle version, which flags every event as an attack.
     BadModels(u64),
@@ -139,9 +144,7 @@ pub enum What {
         applied: u64,
     },
     /// A node became the leader of a term.
-    Leads {
-        term: u64,
-    },
+    Leads { term: u64 },
     /// A node applied a log entry.
     Applied {
         index: u64,
@@ -155,11 +158,7 @@ pub enum What {
         chain: u64,
     },
     /// A key was written. Recorded once, when the entry is first applied.
-    Set {
-        index: u64,
-        key: u32,
-        value: u64,
-    },
+    Set { index: u64, key: u32, value: u64 },
     /// A region's active bundle changed. Recorded once.
     Uses {
         region: usize,
@@ -168,9 +167,7 @@ pub enum What {
         epoch: u64,
     },
     /// An assignment, activation or rollback received an epoch. Recorded once.
-    Epoch {
-        epoch: u64,
-    },
+    Epoch { epoch: u64 },
     /// A workload's owner changed. Recorded once.
     Assigned {
         workload: u32,
@@ -179,24 +176,23 @@ pub enum What {
         epoch: u64,
     },
     /// The number of workloads for which a node holds a valid lease changed.
-    Acts {
-        workloads: u32,
-    },
+    Acts { workloads: u32 },
     /// A client started an operation.
-    Asked {
+    #[serde(rename = "asked")]
+    Invoked {
         op: u64,
-        ask: Operation,
+        #[serde(rename = "ask")]
+        operation: Operation,
     },
     /// A client's operation completed.
-    Answered {
+    #[serde(rename = "answered")]
+    Completed {
         op: u64,
-        done: Done,
+        #[serde(rename = "done")]
+        result: OperationResult,
     },
     /// A node started an external effect immediately after checking its lease.
-    Effect {
-        workload: u32,
-        epoch: u64,
-    },
+    Effect { workload: u32, epoch: u64 },
     /// An effect reached a receiver that enforces fencing tokens.
     Received {
         workload: u32,
@@ -205,7 +201,7 @@ pub enum What {
         accepted: bool,
     },
     /// A node scored an event.
-    Verdict(Judged),
+    Verdict(VerdictRecord),
     /// A node's admission control totals, as counted by the harness.
     Admitted {
         offered: u64,
@@ -219,7 +215,8 @@ pub enum What {
     /// A queue's high-water mark and limit.
     Queue {
         name: &'static str,
-        most: u64,
+        #[serde(rename = "most")]
+        peak: u64,
         limit: u64,
     },
     /// An actor failed.
@@ -228,7 +225,8 @@ pub enum What {
         path: &'static str,
     },
     /// A reply from an actor arrived after the actor had exited.
-    FormerAnswer {
+    #[serde(rename = "former_answer")]
+    StaleReply {
         /// Whether a verdict used the reply.
         used: bool,
     },
@@ -238,14 +236,18 @@ pub enum What {
         path: &'static str,
     },
     /// A digest of a node's findings, with its GC floor and finding count.
-    Knows {
+    #[serde(rename = "knows")]
+    FindingsDigest {
         digest: u64,
         floor: Option<i64>,
-        threats: u64,
+        #[serde(rename = "threats")]
+        findings: u64,
     },
     /// Final state: a finding's latest triage stamp on a node.
-    Word {
-        threat: ThreatId,
+    #[serde(rename = "word")]
+    LatestTriage {
+        #[serde(rename = "threat")]
+        finding: FindingId,
         stamp: Stamp,
     },
     /// Final state: a node's verdict count for one source and one kind of finding on a host.
@@ -276,7 +278,8 @@ pub enum What {
         end: u64,
     },
     /// Final state: a range of a source's verdicts stored on a node's disk.
-    Kept {
+    #[serde(rename = "kept")]
+    StoredVerdicts {
         workload: u32,
         source: u32,
         /// The offset before the first event.
@@ -287,41 +290,45 @@ pub enum What {
         events: u64,
     },
     /// An event in the playbook run with this number.
-    Response(u64, Responded),
+    Response(u64, PlaybookEvent),
     /// A reason why the run is inconclusive, detected while it was running.
-    Doubt(String),
+    #[serde(rename = "doubt")]
+    Inconclusive(String),
     /// A coverage goal was reached.
     Sometimes(&'static str),
     /// An inline check found a violation.
     Broken {
         invariant: &'static str,
-        what: String,
+        #[serde(rename = "what")]
+        message: String,
     },
 }
 
 /// A journal entry.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Entry {
+pub struct JournalEntry {
     pub at: Micros,
     /// The index of the node or client concerned, if any.
-    pub who: Option<u32>,
-    pub what: What,
+    #[serde(rename = "who")]
+    pub subject: Option<u32>,
+    #[serde(rename = "what")]
+    pub event: JournalEvent,
 }
 
 /// The ordered history of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Journal {
-    pub entries: Vec<Entry>,
+    pub entries: Vec<JournalEntry>,
 }
 
 impl Journal {
     /// Creates an empty journal sized for a typical run, because reallocating it is expensive.
-    pub fn with_room() -> Self {
+    pub fn preallocated() -> Self {
         Self { entries: Vec::with_capacity(1 << 15) }
     }
 
     /// Appends an entry.
-    pub fn note(&mut self, at: Micros, who: impl Into<Option<usize>>, what: What) {
-        self.entries.push(Entry { at, who: who.into().map(|w| w as u32), what });
+    pub fn record(&mut self, at: Micros, subject: impl Into<Option<usize>>, event: JournalEvent) {
+        self.entries.push(JournalEntry { at, subject: subject.into().map(|w| w as u32), event });
     }
 }

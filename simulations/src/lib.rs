@@ -8,11 +8,13 @@
 //! The code under test lives in the other crates; this one only drives and observes it. Start
 //! reading at [`experiment`] and [`run`].
 
-mod agreed;
 pub mod campaign;
+mod committed;
+mod damaged_logs;
 pub mod experiment;
 pub mod in_process;
 mod ingest;
+mod intruders;
 pub mod invariants;
 pub mod journal;
 mod learnt;
@@ -26,7 +28,5 @@ pub mod report;
 pub mod run;
 mod schedule;
 pub mod shrink;
-mod strangers;
-mod vandals;
-mod whom;
+mod targeting;
 pub mod world;

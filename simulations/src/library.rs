@@ -34,6 +34,6 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
 ];
 
 /// Returns the text of the built-in experiment `name`.
-pub fn named(name: &str) -> Option<&'static str> {
+pub fn find(name: &str) -> Option<&'static str> {
     EXPERIMENTS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }

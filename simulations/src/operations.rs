@@ -1,31 +1,31 @@
 //! Seed-derived client operations shared by all worlds, and the operator's procedure for removing a
 //! node that lost its disk.
 
-use crate::agreed::KEY;
+use crate::committed::KEY_PREFIX;
 use crate::plan::{Plan, PlannedWorkload};
-use cluster::control::{ControlRequest, ControlResponse, ask_leader};
-use cluster::fabric::Fabric;
-use regions::control_log::{Client, Command, ControlLog, Request, Stage};
-use regions::threats::{Said, Status};
+use cluster::control::{ControlRequest, ControlResponse, call_leader};
+use cluster::transport::Transport;
+use coordination::control_log::{BundleStage, Client, Command, CommandRequest, ControlLog};
+use coordination::findings::{TriageStatus, TriageUpdate};
+use domain::{Classification, Text};
 use std::time::Duration;
-use threat::{Classification, Text};
 
 /// Timeout for removing a member, which includes handing over its workloads.
-const REMOVAL_TIME: Duration = Duration::from_secs(15);
+const REMOVAL_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Number of removal attempts, half a second apart. Another membership change can block a removal
 /// for as long as it takes to elect a leader and reach a quorum.
-const REMOVALS: u32 = 30;
+const MAX_REMOVAL_ATTEMPTS: u32 = 30;
 
 /// Builds a client's `number`-th request. Its identity is stable, so retries are idempotent.
-pub fn request(client: usize, number: u32, command: Command) -> Request {
+pub fn request(client: usize, number: u32, command: Command) -> CommandRequest {
     let name = Client { opened: 0, nonce: 1_000 + client as u64 };
-    Request { client: name, sequence: number.into(), command }
+    CommandRequest { client: name, sequence: number.into(), command }
 }
 
 /// Builds the command that writes `value` to `key`.
 pub fn write(key: u32, value: u64) -> Command {
-    let name = format!("{KEY}{key}").into();
+    let name = format!("{KEY_PREFIX}{key}").into();
     Command::SetFlag { name, value: Some(value.to_string().into()) }
 }
 
@@ -40,22 +40,24 @@ pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command>
         return Some(Command::RollbackBundle { version, expected_epoch, evidence: evidence() });
     }
     let all = bundles.all();
-    let tried = all.iter().find(|(_, b)| matches!(b.stage, Stage::Canary(_)));
-    if let Some((&version, _)) = tried {
+    let canary = all.iter().find(|(_, b)| matches!(b.stage, BundleStage::Canary(_)));
+    if let Some((&version, _)) = canary {
         return Some(Command::ActivateBundle { version, expected_epoch, evidence: evidence() });
     }
     let region = plan.regions[drawn as usize % plan.regions.len()].as_str().into();
-    let shadow = all.iter().find(|(_, b)| b.stage == Stage::Shadow);
+    let shadow = all.iter().find(|(_, b)| b.stage == BundleStage::Shadow);
     if let Some((&version, _)) = shadow {
         return Some(Command::CanaryBundle { version, region, evidence: evidence() });
     }
-    let old = all.iter().find(|(_, b)| matches!(b.stage, Stage::RolledBack | Stage::Registered));
+    let old = all
+        .iter()
+        .find(|(_, b)| matches!(b.stage, BundleStage::RolledBack | BundleStage::Registered));
     let (&version, _) = old?;
     Some(Command::ShadowBundle { version, evidence: evidence() })
 }
 
 /// Maps `unit` in `[0, 1)` to a Zipf-distributed key index.
-pub fn skewed(unit: f64, planned: &PlannedWorkload) -> u32 {
+pub fn zipf_key(unit: f64, planned: &PlannedWorkload) -> u32 {
     let keys = f64::from(planned.keys);
     let s = planned.zipf;
     let at = if s <= 0.0 {
@@ -69,37 +71,46 @@ pub fn skewed(unit: f64, planned: &PlannedWorkload) -> u32 {
 }
 
 /// Derives a triage update from a random number.
-pub fn said(drawn: u64) -> Said {
-    let mut said = Said::default();
+pub fn triage_update(drawn: u64) -> TriageUpdate {
+    let mut update = TriageUpdate::default();
     match drawn >> 4 & 7 {
-        0 | 1 => said.status = Some(Status::Closed),
-        2 => said.status = Some(Status::Open),
-        3 => said.status = Some(Status::InProgress),
-        4 => said.assignee = Some(Some(format!("analyst {}", drawn >> 10 & 7).into())),
-        5 => said.assignee = Some(None),
-        6 => said.classification = Some(Some(Classification::FalsePositive)),
-        _ => said.severity = Some(Some(threat::Severity::High)),
+        0 | 1 => update.status = Some(TriageStatus::Closed),
+        2 => update.status = Some(TriageStatus::Open),
+        3 => update.status = Some(TriageStatus::InProgress),
+        4 => update.assignee = Some(Some(format!("analyst {}", drawn >> 10 & 7).into())),
+        5 => update.assignee = Some(None),
+        6 => update.classification = Some(Some(Classification::FalsePositive)),
+        _ => update.severity = Some(Some(domain::Severity::High)),
     }
-    said
+    update
 }
 
 /// Removes a member that will never return under its old identity.
 ///
 /// # Errors
 /// Returns the last failure if all attempts fail.
-pub async fn remove(fabric: &Fabric, addresses: &[String], name: &str) -> Result<(), String> {
-    let mut why = String::new();
-    for _ in 0..REMOVALS {
-        match ask_leader(fabric, addresses, &ControlRequest::Remove(name.into()), REMOVAL_TIME)
-            .await
+pub async fn remove_member(
+    transport: &Transport,
+    addresses: &[String],
+    name: &str,
+) -> Result<(), String> {
+    let mut last_error = String::new();
+    for _ in 0..MAX_REMOVAL_ATTEMPTS {
+        match call_leader(
+            transport,
+            addresses,
+            &ControlRequest::Remove(name.into()),
+            REMOVAL_TIMEOUT,
+        )
+        .await
         {
             Ok(ControlResponse::Done) => return Ok(()),
             // An earlier attempt succeeded.
             Ok(ControlResponse::Refused(reason)) if reason.contains("no member") => return Ok(()),
-            Ok(other) => why = format!("{other:?}"),
-            Err(error) => why = error.to_string(),
+            Ok(other) => last_error = format!("{other:?}"),
+            Err(error) => last_error = error.to_string(),
         }
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
-    Err(why)
+    Err(last_error)
 }

@@ -6,15 +6,17 @@
 //! shrinking and fault-free control runs possible.
 
 mod expand;
+mod export;
 mod swarm;
-mod written;
 
 pub use expand::expand;
-pub use written::written;
+pub use export::to_experiment;
 
-use crate::experiment::{Core, Direction, Mix, Moment, Shape, Target, WorkloadKind, World};
+use crate::experiment::{
+    Direction, HealthyCore, OperationMix, PartitionShape, Target, Trigger, WorkloadKind, WorldKind,
+};
+use domain::entropy::mix64;
 use serde::{Deserialize, Serialize};
-use threat::entropy::mix64;
 
 /// Microseconds of simulation time since the start of a run.
 pub type Micros = u64;
@@ -57,7 +59,7 @@ pub struct PlannedWorkload {
     pub keys: u32,
     /// Zipf exponent of the key distribution.
     pub zipf: f64,
-    pub mix: Mix,
+    pub mix: OperationMix,
     /// If set, restricts the workload to these `(client, operation number)` pairs.
     pub only: Option<Vec<(u32, u32)>>,
 }
@@ -65,23 +67,23 @@ pub struct PlannedWorkload {
 /// The start condition of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum When {
+pub enum FaultStart {
     /// At a fixed time.
     At(Micros),
     /// This long after the start of the fault with this index.
     After(usize, Micros),
     /// This long after a trigger event, for up to this many occurrences.
-    On(Moment, Micros, u32),
+    On(Trigger, Micros, u32),
 }
 
 /// The links that a fault applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Scope {
+pub enum LinkScope {
     /// The links between these groups of node indices.
     Sides(Vec<Vec<usize>>),
     /// The links that a partition shape cuts.
-    Shape(Shape, Option<Target>),
+    Shape(PartitionShape, Option<Target>),
     /// The target's links, or all links if there is no target.
     Of(Option<Target>),
 }
@@ -89,27 +91,27 @@ pub enum Scope {
 /// The effect of a fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Action {
+pub enum FaultAction {
     /// Drops all traffic.
-    Partition(Scope, Direction),
+    Partition(LinkScope, Direction),
     /// Drops all traffic in every other period.
-    Flap(Scope, Direction, Micros),
+    Flap(LinkScope, Direction, Micros),
     /// Adds latency.
-    Delay(Scope, Micros),
+    Delay(LinkScope, Micros),
     /// Drops this fraction of messages.
-    Loss(Scope, f64),
+    Loss(LinkScope, f64),
     /// Duplicates this fraction of messages.
-    Duplicate(Scope, f64),
+    Duplicate(LinkScope, f64),
     /// Reorders this fraction of messages.
-    Reorder(Scope, f64),
+    Reorder(LinkScope, f64),
     /// Limits bandwidth to this many kbit/s.
-    Bandwidth(Scope, u64),
+    Bandwidth(LinkScope, u64),
     /// Holds messages until the fault ends.
-    Clog(Scope),
+    Clog(LinkScope),
     /// Resets connections.
-    Reset(Scope),
+    Reset(LinkScope),
     /// Silently drops connections.
-    HalfOpen(Scope),
+    HalfOpen(LinkScope),
     /// Kills processes and restarts them after the delay.
     Kill(Target, Option<Micros>),
     /// Suspends processes.
@@ -143,11 +145,12 @@ pub enum Action {
     /// Drains a region.
     Drain(Target),
     /// Sends requests from unauthenticated peers.
-    Strangers(Target),
+    #[serde(rename = "strangers")]
+    Intruders(Target),
     /// Rotates certificates.
     NewCertificates(Target),
     /// Flips a bit in this fraction of messages.
-    Corrupt(Scope, f64),
+    Corrupt(LinkScope, f64),
     /// Limits each node to this fraction of one CPU core.
     CpuLimit(Target, f64),
     /// Limits each node to this many MiB of memory.
@@ -160,11 +163,13 @@ pub enum Action {
     Zombie(Target),
 }
 
-impl Action {
+impl FaultAction {
     /// Returns the scope and direction of a link fault, or `None` for other faults.
-    pub const fn links(&self) -> Option<(&Scope, Direction)> {
+    pub const fn links(&self) -> Option<(&LinkScope, Direction)> {
         match self {
-            Self::Partition(scope, way) | Self::Flap(scope, way, _) => Some((scope, *way)),
+            Self::Partition(scope, direction) | Self::Flap(scope, direction, _) => {
+                Some((scope, *direction))
+            }
             Self::Delay(scope, _)
             | Self::Loss(scope, _)
             | Self::Duplicate(scope, _)
@@ -183,10 +188,10 @@ impl Action {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedFault {
     pub id: String,
-    pub when: When,
+    pub when: FaultStart,
     /// Duration, or 0 for an instantaneous fault.
     pub lasts: Micros,
-    pub action: Action,
+    pub action: FaultAction,
 }
 
 /// Node-internal parameters. They are randomized so that runs hit limits and thresholds as often as
@@ -202,7 +207,8 @@ pub struct Tuning {
     /// Minimum and maximum fsync latency.
     pub sync: (Micros, Micros),
     /// Maximum records per gossip message.
-    pub told_records: usize,
+    #[serde(rename = "told_records")]
+    pub gossip_records: usize,
     /// Fraction of gossip that the sender drops, from 0 to 1.
     pub gossip_forgotten: f64,
     /// Retention period of closed findings.
@@ -223,7 +229,7 @@ impl Default for Tuning {
             snapshot_entries: 1_000,
             append_entries: 64,
             sync: (200, 2 * MILLI),
-            told_records: 4_096,
+            gossip_records: 4_096,
             gossip_forgotten: 0.0,
             retention: 3_600 * SECOND,
             compare_every: 5 * SECOND,
@@ -239,14 +245,14 @@ pub struct Plan {
     /// The experiment's name.
     pub experiment: String,
     pub seed: u64,
-    #[serde(default = "Plan::usual", skip_serializing_if = "Plan::is_usual")]
-    pub world: World,
+    #[serde(default = "Plan::default_world", skip_serializing_if = "Plan::is_default_world")]
+    pub world: WorldKind,
     /// Length of the safety phase.
     pub duration: Micros,
     /// Length of the liveness phase that follows.
     pub heal: Micros,
     /// The nodes that are healed for the liveness phase.
-    pub core: Core,
+    pub core: HealthyCore,
     pub regions: Vec<String>,
     pub nodes: Vec<PlannedNode>,
     /// Links, indexed by source region and then destination region.
@@ -261,7 +267,7 @@ pub struct Plan {
 
 impl Plan {
     /// Returns whether the plan has a workload of this kind.
-    pub fn has(&self, kind: WorkloadKind) -> bool {
+    pub fn has_workload(&self, kind: WorkloadKind) -> bool {
         self.workloads.iter().any(|work| work.kind == kind)
     }
 
@@ -274,13 +280,13 @@ impl Plan {
         })
     }
 
-    const fn usual() -> World {
-        World::Virtual
+    const fn default_world() -> WorldKind {
+        WorldKind::Virtual
     }
 
     #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde hands it over so")]
-    const fn is_usual(world: &World) -> bool {
-        matches!(world, World::Virtual)
+    const fn is_default_world(world: &WorldKind) -> bool {
+        matches!(world, WorldKind::Virtual)
     }
 
     /// Returns the end time of the run.
@@ -295,8 +301,8 @@ impl Plan {
     }
 
     /// Returns a pseudo-random number derived from the seed, a stream ID and two coordinates.
-    pub fn draw(&self, what: u64, a: u64, b: u64) -> u64 {
-        mix64(mix64(mix64(self.seed ^ mix64(what)) ^ a) ^ b)
+    pub fn draw(&self, stream: u64, a: u64, b: u64) -> u64 {
+        mix64(mix64(mix64(self.seed ^ mix64(stream)) ^ a) ^ b)
     }
 }
 

@@ -8,35 +8,35 @@
 //! Only directories and cgroups can outlive this process. Namespaces, devices and mounts disappear
 //! with their threads and child processes, and the children are killed however this process exits.
 
-mod asker;
 mod bad_disks;
 mod bad_input;
+mod capabilities;
+mod cgroup;
+mod client_runtime;
 mod clients;
 mod cluster;
-mod cores;
 mod disk;
 mod emulator;
-mod ending;
 mod faults;
+mod final_state;
 mod harness;
 mod machines;
-mod means;
+mod namespace;
 mod node;
 mod orders;
 pub mod probe;
 mod programs;
 mod queue;
-mod seen;
-mod space;
-mod syncs;
+mod state;
+mod sync_delay;
 mod sys;
 mod tcp;
 mod watch;
 
 use self::cluster::Cluster;
 use self::harness::Harness;
-use crate::plan::{Action, Micros, Plan};
-use crate::world::Outcome;
+use crate::plan::{FaultAction, Micros, Plan};
+use crate::world::RunOutcome;
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
@@ -47,12 +47,9 @@ use std::time::{Duration, Instant};
 pub enum Error {
     /// The host lacks a required capability or resource.
     #[error(
-        "{what} cannot be had: {error}. `watchfire simulate probe` tells what this host can do"
+        "{resource} cannot be had: {error}. `watchfire simulate probe` tells what this host can do"
     )]
-    Host {
-        what: &'static str,
-        error: std::io::Error,
-    },
+    Host { resource: &'static str, error: std::io::Error },
     /// A cluster file could not be read or written.
     #[error(transparent)]
     Config(#[from] admin::adapters::cluster_files::Error),
@@ -62,11 +59,11 @@ pub enum Error {
     #[error("a certificate cannot be made or read: {0}")]
     Certificate(String),
     /// A node exited before the cluster was ready.
-    #[error("{name} ended before the run began: {said}")]
-    Ended {
+    #[error("{name} ended before the run began: {last_line}")]
+    NodeExited {
         name: String,
         /// The last line of the node's log.
-        said: String,
+        last_line: String,
     },
     /// The cluster did not become ready in time.
     #[error(
@@ -86,12 +83,12 @@ pub enum Error {
     Interrupted,
     /// A harness thread exited unexpectedly.
     #[error("a thread of the harness has ended")]
-    Gone,
+    ThreadExited,
 }
 
 impl Error {
-    const fn host(what: &'static str, error: std::io::Error) -> Self {
-        Self::Host { what, error }
+    const fn host(resource: &'static str, error: std::io::Error) -> Self {
+        Self::Host { resource, error }
     }
 
     fn certificate(error: impl Display) -> Self {
@@ -116,7 +113,7 @@ pub struct Progress<'a> {
 }
 
 /// Options for a run in the process world.
-pub struct Options<'a> {
+pub struct ProcessOptions<'a> {
     /// The node binary.
     pub executable: PathBuf,
     /// The binary that nodes run until they are upgraded, if any.
@@ -126,15 +123,15 @@ pub struct Options<'a> {
     /// Set to abort the run.
     pub stop: &'a AtomicBool,
     /// Called with a progress report twice a second.
-    pub told: &'a dyn Fn(&Progress<'_>),
+    pub on_progress: &'a dyn Fn(&Progress<'_>),
 }
 
 /// The result of a run in the process world.
 #[derive(Debug)]
-pub struct Ran {
+pub struct ProcessRun {
     /// The outcome. Its step count is the number of delivered packets. It has no trace hash,
     /// because runs are not deterministic.
-    pub outcome: Outcome,
+    pub outcome: RunOutcome,
     /// Time until all processes were started.
     pub set_up: Duration,
     /// Further time until all nodes were members and every workload had an owner.
@@ -142,7 +139,7 @@ pub struct Ran {
     /// Time taken to remove the cluster.
     pub tear_down: Duration,
     /// The run's directory, if it was kept.
-    pub folder: Option<PathBuf>,
+    pub dir: Option<PathBuf>,
 }
 
 /// Runs a plan on real node processes.
@@ -150,19 +147,19 @@ pub struct Ran {
 /// # Errors
 /// Returns [`Error`] if the run could not be carried out. A fault that the host cannot apply is not
 /// an error: it is recorded in the journal and makes the run inconclusive.
-pub fn run(plan: &Plan, options: &Options<'_>) -> Result<Ran, Error> {
-    let means = means::Means::of(plan, options.older.is_some());
+pub fn run(plan: &Plan, options: &ProcessOptions<'_>) -> Result<ProcessRun, Error> {
+    let capabilities = capabilities::HostCapabilities::probe(plan, options.older.is_some());
     let since = Instant::now();
-    if plan.faults.iter().any(|fault| matches!(fault.action, Action::BrokenModel(_))) {
+    if plan.faults.iter().any(|fault| matches!(fault.action, FaultAction::BrokenModel(_))) {
         // Train up front, because it would block the harness for a second or two. Errors are
         // reported where the bundle is used.
-        let _learnt = crate::learnt::learnt();
+        let _bundle = crate::learnt::trained_bundle();
     }
     let program = options.older.as_ref().unwrap_or(&options.executable);
-    let mut cluster = Cluster::start(plan, program, &means)?;
-    cluster.folder.keep = options.keep;
+    let mut cluster = Cluster::start(plan, program, &capabilities)?;
+    cluster.dir.keep = options.keep;
     let set_up = since.elapsed();
-    (options.told)(&Progress {
+    (options.on_progress)(&Progress {
         seed: plan.seed,
         phase: "waiting for the cluster",
         now: 0,
@@ -170,19 +167,19 @@ pub fn run(plan: &Plan, options: &Options<'_>) -> Result<Ran, Error> {
         faults: Vec::new(),
         memory: 0,
     });
-    cluster.ready(plan, options.stop)?;
+    cluster.wait_ready(plan, options.stop)?;
     let ready = since.elapsed() - set_up;
-    let mut harness = Harness::new(plan, options, &mut cluster, means);
+    let mut harness = Harness::new(plan, options, &mut cluster, capabilities);
     harness.run()?;
     let (shared, paused) = (std::sync::Arc::clone(&harness.shared), harness.paused.clone());
-    let rotten = std::mem::take(&mut harness.bad_disks.rotten);
-    ending::ask_all(&cluster, &shared, &paused, plan.end())?;
-    ending::read_all(&mut cluster, &shared, &rotten, plan)?;
+    let corrupted = std::mem::take(&mut harness.bad_disks.corrupted);
+    final_state::query_nodes(&cluster, &shared, &paused, plan.end())?;
+    final_state::inspect_disks(&mut cluster, &shared, &corrupted, plan)?;
     let steps = cluster.emulator.delivered();
-    let folder = options.keep.then(|| cluster.folder.path.clone());
+    let dir = options.keep.then(|| cluster.dir.path.clone());
     let since = Instant::now();
     drop(cluster);
     let tear_down = since.elapsed();
-    let outcome = Outcome { journal: shared.record.take(), steps, ..Outcome::default() };
-    Ok(Ran { outcome, set_up, ready, tear_down, folder })
+    let outcome = RunOutcome { journal: shared.recorder.take(), steps, ..RunOutcome::default() };
+    Ok(ProcessRun { outcome, set_up, ready, tear_down, dir })
 }

@@ -4,77 +4,81 @@ pub mod html;
 mod timeline;
 
 use crate::experiment::Experiment;
-use crate::invariants::{CATALOGUE, Finding};
-use crate::journal::{Entry, What};
+use crate::invariants::{CATALOGUE, CheckResult};
+use crate::journal::{JournalEntry, JournalEvent};
 use crate::plan::{Micros, Plan};
-use crate::run::{Run, Tally, Verdict};
+use crate::run::{OperationCounts, Run, RunVerdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The format version of [`RunReport`].
-pub const FORMAT: u32 = 1;
+pub const FORMAT_VERSION: u32 = 1;
 
 /// Number of journal entries shown before a violation.
-pub const SHOWN: usize = 200;
+pub const CONTEXT_ENTRIES: usize = 200;
 
 /// The JSON report of a run. Its plan is sufficient to replay the run.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct File {
+pub struct RunReport {
     /// Always [`FORMAT_VERSION`].
     pub format: u32,
     /// Version of the program that produced the report.
     pub version: String,
     pub seed: u64,
-    pub verdict: Verdict,
+    pub verdict: RunVerdict,
     /// The reasons why the run is inconclusive, if any.
-    pub doubts: Vec<String>,
+    #[serde(rename = "doubts")]
+    pub inconclusive_reasons: Vec<String>,
     /// A hash of all delivered events, in hex.
     pub trace_hash: String,
     /// Number of delivered events.
     pub events: u64,
     pub plan: Plan,
     pub experiment: Experiment,
-    pub operations: Tally,
+    pub operations: OperationCounts,
     /// The result of each invariant.
-    pub invariants: Vec<Found>,
+    pub invariants: Vec<InvariantReport>,
     /// The coverage goals reached.
     pub sometimes: Vec<String>,
     /// Metrics, in microseconds or percent.
     pub measures: BTreeMap<String, f64>,
     /// The results of the same seed without faults, if it was run.
-    pub control: Option<Control>,
+    pub control: Option<ControlRun>,
     /// The recovery time after each fault.
     pub recovery: Vec<Recovery>,
     /// Lifecycle, leadership, ownership and fault events, and the entries just before a violation.
-    pub timeline: Vec<Line>,
+    pub timeline: Vec<ReportEntry>,
 }
 
 /// The result of one invariant in a report.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Found {
+pub struct InvariantReport {
     pub id: String,
     /// The property that must hold.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     pub held: bool,
     /// Whether the invariant is unobservable in this world, so that it neither held nor failed.
     #[serde(default)]
-    pub not_judged: bool,
+    #[serde(rename = "not_judged")]
+    pub not_checked: bool,
     /// Number of cases in which it held.
     pub checked: u64,
     /// Time of the violation.
     pub at: Option<Micros>,
     /// Description of the violation.
-    pub what: Option<String>,
+    #[serde(rename = "what")]
+    pub message: Option<String>,
     /// The journal entries that show the violation.
-    pub evidence: Vec<Line>,
+    pub evidence: Vec<ReportEntry>,
 }
 
 /// The results of the fault-free control run.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Control {
-    pub operations: Tally,
+pub struct ControlRun {
+    pub operations: OperationCounts,
     pub measures: BTreeMap<String, f64>,
-    pub verdict: Verdict,
+    pub verdict: RunVerdict,
 }
 
 /// The recovery time after a fault.
@@ -91,48 +95,60 @@ pub struct Recovery {
 
 /// A journal entry in a report.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Line {
+pub struct ReportEntry {
     /// Index in the journal.
-    pub place: usize,
+    #[serde(rename = "place")]
+    pub index: usize,
     pub at: Micros,
     /// A node's name, or `client-N`.
-    pub who: Option<String>,
-    pub what: serde_json::Value,
+    #[serde(rename = "who")]
+    pub subject: Option<String>,
+    #[serde(rename = "what")]
+    pub event: serde_json::Value,
 }
 
-fn line(plan: &Plan, place: usize, entry: &Entry) -> Line {
-    let what = serde_json::to_value(&entry.what).unwrap_or_default();
-    Line { place, at: entry.at, who: entry.who.map(|who| name(plan, who)), what }
+fn line(plan: &Plan, index: usize, entry: &JournalEntry) -> ReportEntry {
+    let event = serde_json::to_value(&entry.event).unwrap_or_default();
+    ReportEntry {
+        index,
+        at: entry.at,
+        subject: entry.subject.map(|subject| name(plan, subject)),
+        event,
+    }
 }
 
 /// Returns the display name of a node or client index.
-pub fn name(plan: &Plan, who: u32) -> String {
+pub fn name(plan: &Plan, subject: u32) -> String {
     let nodes = plan.nodes.len() as u32;
-    match plan.nodes.get(who as usize) {
+    match plan.nodes.get(subject as usize) {
         Some(node) => node.name.clone(),
-        None => format!("client-{}", who - nodes + 1),
+        None => format!("client-{}", subject - nodes + 1),
     }
 }
 
 /// Builds the report of a run. `control` is the run of the same seed without faults.
-pub fn file(run: &Run, experiment: &Experiment, control: Option<&Run>) -> File {
+pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunReport {
     let plan = &run.plan;
     let measures = |run: &Run| run.measures.iter().map(|(k, v)| ((*k).into(), *v)).collect();
-    File {
-        format: FORMAT,
+    RunReport {
+        format: FORMAT_VERSION,
         version: env!("CARGO_PKG_VERSION").into(),
         seed: plan.seed,
         verdict: run.verdict(),
-        doubts: run.doubts.clone(),
+        inconclusive_reasons: run.inconclusive_reasons.clone(),
         trace_hash: format!("{:016x}", run.trace),
         events: run.steps,
         plan: plan.clone(),
         experiment: experiment.clone(),
         operations: run.tally,
-        invariants: run.findings.iter().map(|(id, finding)| found(run, id, finding)).collect(),
+        invariants: run
+            .results
+            .iter()
+            .map(|(id, result)| invariant_report(run, id, result))
+            .collect(),
         sometimes: run.sometimes.iter().map(|goal| (*goal).into()).collect(),
         measures: measures(run),
-        control: control.map(|control| Control {
+        control: control.map(|control| ControlRun {
             operations: control.tally,
             measures: measures(control),
             verdict: control.verdict(),
@@ -142,69 +158,70 @@ pub fn file(run: &Run, experiment: &Experiment, control: Option<&Run>) -> File {
     }
 }
 
-fn found(run: &Run, id: &str, finding: &Finding) -> Found {
-    let says = CATALOGUE.iter().find(|i| i.id == id).map(|i| i.says.into()).unwrap_or_default();
-    let plain = |held, checked| Found {
+fn invariant_report(run: &Run, id: &str, result: &CheckResult) -> InvariantReport {
+    let description =
+        CATALOGUE.iter().find(|i| i.id == id).map(|i| i.description.into()).unwrap_or_default();
+    let plain = |held, checked| InvariantReport {
         id: id.into(),
-        says,
+        description,
         held,
-        not_judged: !held,
+        not_checked: !held,
         checked,
         at: None,
-        what: None,
+        message: None,
         evidence: Vec::new(),
     };
-    match finding {
-        Finding::Held(checked) => plain(true, *checked),
-        Finding::NotJudged => plain(false, 0),
-        Finding::Broken { at, what, evidence } => {
+    match result {
+        CheckResult::Held(checked) => plain(true, *checked),
+        CheckResult::NotChecked => plain(false, 0),
+        CheckResult::Broken { at, message, evidence } => {
             let entries = &run.journal.entries;
-            let evidence = evidence.iter().filter_map(|place| Some((*place, entries.get(*place)?)));
-            let evidence = evidence.map(|(place, entry)| line(&run.plan, place, entry)).collect();
-            let (at, what) = (Some(*at), Some(what.clone()));
-            Found { at, what, evidence, not_judged: false, ..plain(false, 0) }
+            let evidence = evidence.iter().filter_map(|index| Some((*index, entries.get(*index)?)));
+            let evidence = evidence.map(|(index, entry)| line(&run.plan, index, entry)).collect();
+            let (at, message) = (Some(*at), Some(message.clone()));
+            InvariantReport { at, message, evidence, not_checked: false, ..plain(false, 0) }
         }
     }
 }
 
 /// Returns the entries shown in the timeline, and those just before the first violation.
-fn lines(run: &Run) -> Vec<Line> {
-    let first = run.broken().and_then(|(_, finding)| match finding {
-        Finding::Broken { at, .. } => Some(*at),
-        Finding::Held(_) | Finding::NotJudged => None,
+fn lines(run: &Run) -> Vec<ReportEntry> {
+    let first = run.first_violation().and_then(|(_, result)| match result {
+        CheckResult::Broken { at, .. } => Some(*at),
+        CheckResult::Held(_) | CheckResult::NotChecked => None,
     });
     let all = run.journal.entries.iter().enumerate();
     let end = first.map_or(0, |at| run.journal.entries.partition_point(|e| e.at <= at));
-    let kept = all.filter(|(place, entry)| {
+    let selected = all.filter(|(index, entry)| {
         let shown = matches!(
-            entry.what,
-            What::FaultBegins { .. }
-                | What::FaultEnds { .. }
-                | What::FaultMissed { .. }
-                | What::Heals { .. }
-                | What::Up
-                | What::Down
-                | What::Paused
-                | What::Resumed
-                | What::Reborn
-                | What::Leads { .. }
-                | What::Acts { .. }
-                | What::ActorDown { .. }
-                | What::Broken { .. }
-                | What::Doubt(_)
+            entry.event,
+            JournalEvent::FaultBegins { .. }
+                | JournalEvent::FaultEnds { .. }
+                | JournalEvent::FaultMissed { .. }
+                | JournalEvent::Heals { .. }
+                | JournalEvent::Up
+                | JournalEvent::Down
+                | JournalEvent::Paused
+                | JournalEvent::Resumed
+                | JournalEvent::DiskReplaced
+                | JournalEvent::Leads { .. }
+                | JournalEvent::Acts { .. }
+                | JournalEvent::ActorDown { .. }
+                | JournalEvent::Broken { .. }
+                | JournalEvent::Inconclusive(_)
         );
-        shown || (*place < end && place + SHOWN >= end)
+        shown || (*index < end && index + CONTEXT_ENTRIES >= end)
     });
-    kept.map(|(place, entry)| line(&run.plan, place, entry)).collect()
+    selected.map(|(index, entry)| line(&run.plan, index, entry)).collect()
 }
 
 /// Computes the time after each fault until every workload had an active owner again.
 fn recovery(run: &Run) -> Vec<Recovery> {
     let acting = timeline::acting(run);
-    let all = regions::spread::WORKLOADS;
+    let all = coordination::spread::WORKLOADS;
     let mut faults = Vec::new();
     for entry in &run.journal.entries {
-        let What::FaultBegins { fault, .. } = entry.what else { continue };
+        let JournalEvent::FaultBegins { fault, .. } = entry.event else { continue };
         let after = acting.iter().filter(|(at, _)| *at >= entry.at);
         let lost = after.clone().find(|(_, acts)| *acts < all).map(|(at, _)| *at);
         let back = lost.and_then(|lost| {

@@ -5,15 +5,15 @@
 //! because a run has no shared random number stream: removing one part of a plan leaves the rest
 //! unchanged.
 
-use crate::experiment::{Experiment, Reports};
+use crate::experiment::{Experiment, ReportConfig};
 use crate::invariants::CATALOGUE;
-use crate::journal::What;
-use crate::plan::{Micros, Plan, PlannedFault, SECOND, Tuning, When, written};
+use crate::journal::JournalEvent;
+use crate::plan::{FaultStart, Micros, Plan, PlannedFault, SECOND, Tuning, to_experiment};
 use crate::run::Run;
 
 /// The result of shrinking.
 #[derive(Debug)]
-pub struct Shrunk {
+pub struct ShrinkResult {
     /// The minimized plan.
     pub plan: Plan,
     /// The ID of the violated invariant.
@@ -24,16 +24,17 @@ pub struct Shrunk {
     pub operations: usize,
 }
 
-impl Shrunk {
+impl ShrinkResult {
     /// Returns an experiment file that reproduces the failure, for use as a regression test.
     ///
     /// # Errors
     /// Fails if part of the plan cannot be expressed in an experiment file.
-    pub fn regression(&self, of: &Experiment) -> Result<String, String> {
-        let says = CATALOGUE.iter().find(|i| i.id == self.invariant).map_or("", |i| i.says);
-        let file = written(&self.plan, of)?;
-        let about = format!("Broke {}: {says}.", self.invariant);
-        Experiment { about, report: Reports::default(), ..file }.text()
+    pub fn regression(&self, original: &Experiment) -> Result<String, String> {
+        let description =
+            CATALOGUE.iter().find(|i| i.id == self.invariant).map_or("", |i| i.description);
+        let file = to_experiment(&self.plan, original)?;
+        let about = format!("Broke {}: {description}.", self.invariant);
+        Experiment { about, report: ReportConfig::default(), ..file }.to_toml()
     }
 }
 
@@ -42,18 +43,18 @@ struct Search<'a> {
     invariant: &'static str,
     best: Plan,
     runs: u64,
-    most: u64,
+    max_runs: u64,
 }
 
 impl Search<'_> {
     /// Runs `plan` and adopts it if it violates the same invariant.
-    fn takes(&mut self, plan: Plan) -> bool {
-        if self.runs >= self.most {
+    fn try_plan(&mut self, plan: Plan) -> bool {
+        if self.runs >= self.max_runs {
             return false;
         }
         self.runs += 1;
-        let run = Run::of(&plan, self.experiment);
-        let same = run.findings.iter().any(|(id, f)| *id == self.invariant && f.is_broken());
+        let run = Run::execute(&plan, self.experiment);
+        let same = run.results.iter().any(|(id, f)| *id == self.invariant && f.is_broken());
         if same {
             self.best = plan;
         }
@@ -62,28 +63,29 @@ impl Search<'_> {
 
     /// Removes as many of `count` items as possible. `with_only` builds the plan that contains just
     /// the given items.
-    fn leave_out(&mut self, count: usize, without: impl Fn(&Plan, &[usize]) -> Plan) {
+    fn ddmin(&mut self, count: usize, with_only: impl Fn(&Plan, &[usize]) -> Plan) {
         let from = self.best.clone();
-        let mut kept: Vec<usize> = (0..count).collect();
-        if !kept.is_empty() && self.takes(without(&from, &[])) {
+        let mut retained: Vec<usize> = (0..count).collect();
+        if !retained.is_empty() && self.try_plan(with_only(&from, &[])) {
             return;
         }
         let mut parts = 2;
-        while kept.len() >= 2 && self.runs < self.most {
-            let size = kept.len().div_ceil(parts);
+        while retained.len() >= 2 && self.runs < self.max_runs {
+            let size = retained.len().div_ceil(parts);
             let mut smaller = None;
-            for start in (0..kept.len()).step_by(size) {
-                let end = (start + size).min(kept.len());
-                let rest: Vec<usize> = kept[..start].iter().chain(&kept[end..]).copied().collect();
-                if self.takes(without(&from, &rest)) {
+            for start in (0..retained.len()).step_by(size) {
+                let end = (start + size).min(retained.len());
+                let rest: Vec<usize> =
+                    retained[..start].iter().chain(&retained[end..]).copied().collect();
+                if self.try_plan(with_only(&from, &rest)) {
                     smaller = Some(rest);
                     break;
                 }
             }
             match smaller {
-                Some(rest) => (kept, parts) = (rest, (parts - 1).max(2)),
+                Some(rest) => (retained, parts) = (rest, (parts - 1).max(2)),
                 None if size == 1 => break,
-                None => parts = (parts * 2).min(kept.len()),
+                None => parts = (parts * 2).min(retained.len()),
             }
         }
     }
@@ -91,106 +93,106 @@ impl Search<'_> {
 
 /// Shrinks a failing plan in at most `max_runs` runs. Returns `None` if the plan violates no
 /// invariant.
-pub fn shrink(plan: &Plan, experiment: &Experiment, most: u64) -> Option<Shrunk> {
-    let run = Run::of(plan, experiment);
-    let (invariant, _) = run.broken()?;
-    let mut search = Search { experiment, invariant, best: plan.clone(), runs: 1, most };
-    faults(&mut search);
-    tuning(&mut search);
-    workloads(&mut search);
-    operations(&mut search);
-    durations(&mut search);
-    faults(&mut search);
-    let operations = Run::of(&search.best, experiment)
+pub fn shrink(plan: &Plan, experiment: &Experiment, max_runs: u64) -> Option<ShrinkResult> {
+    let run = Run::execute(plan, experiment);
+    let (invariant, _) = run.first_violation()?;
+    let mut search = Search { experiment, invariant, best: plan.clone(), runs: 1, max_runs };
+    shrink_faults(&mut search);
+    shrink_tuning(&mut search);
+    shrink_workloads(&mut search);
+    shrink_operations(&mut search);
+    shrink_durations(&mut search);
+    shrink_faults(&mut search);
+    let operations = Run::execute(&search.best, experiment)
         .journal
         .entries
         .iter()
-        .filter(|e| matches!(e.what, What::Asked { .. }))
+        .filter(|e| matches!(e.event, JournalEvent::Invoked { .. }))
         .count();
     let Search { best, runs, .. } = search;
-    Some(Shrunk { plan: best, invariant, runs, operations })
+    Some(ShrinkResult { plan: best, invariant, runs, operations })
 }
 
 /// Returns the plan with only the `retained` faults. A fault that depends on a removed one gets the
 /// equivalent fixed start time.
-fn only_faults(plan: &Plan, kept: &[usize]) -> Plan {
-    let place = |old: usize| kept.iter().position(|k| *k == old);
+fn only_faults(plan: &Plan, retained: &[usize]) -> Plan {
+    let new_index = |old: usize| retained.iter().position(|k| *k == old);
     let fault = |at: &usize| {
         let fault = plan.faults[*at].clone();
         let when = match fault.when {
-            When::After(first, plus) => match place(first) {
-                Some(place) => When::After(place, plus),
-                None => When::At(begins(plan, first) + plus),
+            FaultStart::After(first, plus) => match new_index(first) {
+                Some(new_index) => FaultStart::After(new_index, plus),
+                None => FaultStart::At(start_time(plan, first) + plus),
             },
             when => when,
         };
         PlannedFault { when, ..fault }
     };
-    Plan { faults: kept.iter().map(fault).collect(), ..plan.clone() }
+    Plan { faults: retained.iter().map(fault).collect(), ..plan.clone() }
 }
 
-fn begins(plan: &Plan, fault: usize) -> Micros {
+fn start_time(plan: &Plan, fault: usize) -> Micros {
     match plan.faults[fault].when {
-        When::At(at) => at,
-        When::After(first, plus) if first < fault => begins(plan, first) + plus,
+        FaultStart::At(at) => at,
+        FaultStart::After(first, plus) if first < fault => start_time(plan, first) + plus,
         _ => 5 * SECOND,
     }
 }
 
-fn faults(search: &mut Search<'_>) {
-    search.leave_out(search.best.faults.len(), only_faults);
+fn shrink_faults(search: &mut Search<'_>) {
+    search.ddmin(search.best.faults.len(), only_faults);
 }
 
-fn tuning(search: &mut Search<'_>) {
-    let usual = Tuning { consensus: search.best.tuning.consensus, ..Tuning::default() };
-    if search.best.tuning != usual {
-        let plan = Plan { tuning: usual, ..search.best.clone() };
-        search.takes(plan);
+fn shrink_tuning(search: &mut Search<'_>) {
+    let default = Tuning { consensus: search.best.tuning.consensus, ..Tuning::default() };
+    if search.best.tuning != default {
+        let plan = Plan { tuning: default, ..search.best.clone() };
+        search.try_plan(plan);
     }
 }
 
-fn workloads(search: &mut Search<'_>) {
-    search.leave_out(search.best.workloads.len(), |plan, kept| {
-        let workloads = kept.iter().map(|at| plan.workloads[*at].clone()).collect();
+fn shrink_workloads(search: &mut Search<'_>) {
+    search.ddmin(search.best.workloads.len(), |plan, retained| {
+        let workloads = retained.iter().map(|at| plan.workloads[*at].clone()).collect();
         Plan { workloads, ..plan.clone() }
     });
 }
 
 /// Minimizes the operations that clients actually performed.
-fn operations(search: &mut Search<'_>) {
-    let run = Run::of(&search.best, search.experiment);
+fn shrink_operations(search: &mut Search<'_>) {
+    let run = Run::execute(&search.best, search.experiment);
     search.runs += 1;
     let nodes = search.best.nodes.len() as u32;
     let mut clients = Vec::new();
     for (workload, planned) in search.best.workloads.iter().enumerate() {
         clients.extend((0..planned.clients).map(|number| (workload, number)));
     }
-    let asked = run.journal.entries.iter().filter_map(|entry| match entry.what {
-        What::Asked { op, .. } => {
-            let client = entry.who?.checked_sub(nodes)? as usize;
-            let (workload, of) = clients.get(client).copied()?;
-            Some((workload, of, op as u32))
+    let invoked = run.journal.entries.iter().filter_map(|entry| match entry.event {
+        JournalEvent::Invoked { op, .. } => {
+            let client = entry.subject?.checked_sub(nodes)? as usize;
+            let (workload, owned) = clients.get(client).copied()?;
+            Some((workload, owned, op as u32))
         }
         _ => None,
     });
-    let all: Vec<(usize, u32, u32)> = asked.collect();
-    search.leave_out(all.len(), |plan, kept| {
+    let all: Vec<(usize, u32, u32)> = invoked.collect();
+    search.ddmin(all.len(), |plan, retained| {
         let mut plan = plan.clone();
         for (at, workload) in plan.workloads.iter_mut().enumerate() {
-            let of = kept.iter().map(|k| all[*k]).filter(|(w, ..)| *w == at);
-            workload.only = Some(of.map(|(_, client, number)| (client, number)).collect());
+            let owned = retained.iter().map(|k| all[*k]).filter(|(w, ..)| *w == at);
+            workload.only = Some(owned.map(|(_, client, number)| (client, number)).collect());
         }
         plan
     });
 }
 
 /// Shortens the faults and then the run.
-fn durations(search: &mut Search<'_>) {
+fn shrink_durations(search: &mut Search<'_>) {
     for at in 0..search.best.faults.len() {
         for _ in 0..4 {
             let mut plan = search.best.clone();
             plan.faults[at].lasts /= 2;
-            if plan.faults[at].lasts == 0 || !search.takes(plan) {
+            if plan.faults[at].lasts == 0 || !search.try_plan(plan) {
                 break;
             }
         }
@@ -198,7 +200,7 @@ fn durations(search: &mut Search<'_>) {
     for _ in 0..3 {
         let mut plan = search.best.clone();
         plan.duration = plan.duration * 2 / 3;
-        if plan.duration < 6 * SECOND || !search.takes(plan) {
+        if plan.duration < 6 * SECOND || !search.try_plan(plan) {
             break;
         }
     }

@@ -8,73 +8,73 @@
 //! code.
 
 mod actors;
-mod agreed;
 mod clients;
-mod collected;
+mod committed;
 mod consensus;
-mod coordination;
+mod coordinator;
 mod data;
 mod detection;
 mod disk;
-mod ending;
 mod event;
 mod faults;
+mod final_state;
+mod flap_damping;
+mod garbage_collection;
 mod gossip;
 pub(crate) mod net;
 mod node;
 mod queue;
 mod raft;
-mod silences;
 mod targets;
 mod verdicts;
 
-pub(crate) use verdicts::record;
+pub(crate) use verdicts::finding_record;
 
-use crate::agreed::Agreed;
-use crate::journal::{Journal, What};
+use crate::committed::CommittedState;
+use crate::journal::{Journal, JournalEvent};
 use crate::plan::{Micros, Plan};
-use crate::schedule::{Due, Stage as _};
-use clients::Client;
-use cluster::coordinator::Fences;
-pub use ending::NodeState;
-use event::{Body, Event, NodeRequest, NodeResponse, Timer};
-use net::{Lane, Net};
-use node::{Node, Running};
-use queue::Queue;
-use regions::control_log::ControlLog;
+use crate::schedule::{FaultEvent, FaultInjector as _};
+use clients::VirtualClient;
+use cluster::coordinator::SharedFence;
+use coordination::control_log::ControlLog;
+use domain::entropy::mix64;
+use event::{Event, NodeMessage, NodeRequest, NodeResponse, Timer};
+pub use final_state::NodeState;
+use net::{Lane, VirtualNetwork};
+use node::{Node, RunningNode};
+use queue::EventQueue;
 use std::rc::Rc;
-use threat::entropy::mix64;
 
 /// Wall time at the start of a run. It is arbitrary, but the same for all runs.
-pub const START: i64 = 1_790_000_000_000_000;
+pub const START_TIME: i64 = 1_790_000_000_000_000;
 
 /// Maximum events per node and virtual second. Exceeding it counts as an event storm and ends the
 /// run.
-const STORM: u64 = 20_000;
+const MAX_EVENT_RATE: u64 = 20_000;
 
 /// The state of one run in the virtual world.
-pub struct World<'a> {
+pub struct VirtualWorld<'a> {
     plan: &'a Plan,
     now: Micros,
-    queue: Queue,
+    queue: EventQueue,
     trace: u64,
     steps: u64,
-    shape: raft::Shape,
+    shape: raft::RaftConfig,
     nodes: Vec<Node>,
-    net: Net,
-    clients: Vec<Client>,
+    net: VirtualNetwork,
+    clients: Vec<VirtualClient>,
     journal: Journal,
-    faults: faults::State,
-    agreed: Agreed,
+    faults: faults::VirtualFaultState,
+    committed: CommittedState,
     /// The most recently decoded snapshot, with its encoding.
     snapshot: Option<(ControlLog, Rc<Vec<u8>>)>,
     /// Findings that analysts may triage, known to all clients.
-    known: Vec<threat::ThreatId>,
-    gone: collected::Gone,
+    findings: Vec<domain::FindingId>,
+    collected: garbage_collection::CollectedFindings,
     /// A receiver of effects that enforces fencing tokens.
-    sink: Fences,
+    fences: SharedFence,
     tickets: u64,
-    founding: Rc<ControlLog>,
+    initial_log: Rc<ControlLog>,
     /// Number of node IDs assigned.
     ids: u64,
     stopped: bool,
@@ -87,7 +87,7 @@ pub struct World<'a> {
 
 /// The raw result of a run.
 #[derive(Debug, Default)]
-pub struct Outcome {
+pub struct RunOutcome {
     pub journal: Journal,
     /// A hash of all delivered events.
     pub trace: u64,
@@ -97,32 +97,32 @@ pub struct Outcome {
     pub skipped: Vec<String>,
 }
 
-impl<'a> World<'a> {
+impl<'a> VirtualWorld<'a> {
     /// Creates the world at time zero.
     pub fn new(plan: &'a Plan) -> Self {
-        crate::mutants::plant(plan);
+        crate::mutants::activate(plan);
         let nodes = plan.nodes.len();
         let voters = (0..nodes).filter(|n| plan.nodes[*n].voter).collect();
-        let founding = Rc::new(node::founding(plan));
+        let initial_log = Rc::new(node::initial_log(plan));
         let mut world = Self {
             plan,
             now: 0,
-            queue: Queue::default(),
+            queue: EventQueue::default(),
             trace: mix64(plan.seed),
             steps: 0,
-            shape: raft::Shape::new(nodes, voters, plan.tuning.clone()),
+            shape: raft::RaftConfig::new(nodes, voters, plan.tuning.clone()),
             nodes: (0..nodes).map(|n| Node::new(plan, n)).collect(),
-            net: Net::new(nodes),
+            net: VirtualNetwork::new(nodes),
             clients: Vec::new(),
-            journal: Journal::with_room(),
-            faults: faults::State::default(),
-            agreed: Agreed::default(),
+            journal: Journal::preallocated(),
+            faults: faults::VirtualFaultState::default(),
+            committed: CommittedState::default(),
             snapshot: None,
-            known: Vec::new(),
-            gone: collected::Gone::default(),
-            sink: Fences::default(),
+            findings: Vec::new(),
+            collected: garbage_collection::CollectedFindings::default(),
+            fences: SharedFence::default(),
             tickets: 0,
-            founding,
+            initial_log,
             ids: nodes as u64,
             stopped: false,
             sends: Vec::new(),
@@ -134,27 +134,28 @@ impl<'a> World<'a> {
         }
         world.clients = clients::all(plan);
         world.start_clients();
-        world.plan_faults();
+        world.schedule_faults();
         world.push(plan.duration, Event::Heal);
         world
     }
 
     /// Runs the plan to its end.
-    pub fn run(mut self) -> Outcome {
+    pub fn run(mut self) -> RunOutcome {
         self.run_until(self.plan.end());
         self.finish()
     }
 
     /// Runs up to `end`. Returns whether events remain.
     pub fn run_until(&mut self, end: Micros) -> bool {
-        let most = STORM * self.nodes.len() as u64 * (self.plan.end() / crate::plan::SECOND + 1);
+        let max_steps =
+            MAX_EVENT_RATE * self.nodes.len() as u64 * (self.plan.end() / crate::plan::SECOND + 1);
         while !self.stopped
             && let Some((at, event)) = self.queue.pop(end)
         {
             self.now = at;
             self.steps += 1;
-            if self.steps > most {
-                self.broken("X1", None, format!("a storm: over {most} events"));
+            if self.steps > max_steps {
+                self.record_violation("X1", None, format!("a storm: over {max_steps} events"));
                 self.stopped = true;
             }
             self.step(event);
@@ -167,12 +168,17 @@ impl<'a> World<'a> {
         self.queue.push(at.max(self.now), event);
     }
 
-    fn note(&mut self, who: impl Into<Option<usize>>, what: What) {
-        self.journal.note(self.now, who, what);
+    fn record(&mut self, subject: impl Into<Option<usize>>, event: JournalEvent) {
+        self.journal.record(self.now, subject, event);
     }
 
-    fn broken(&mut self, invariant: &'static str, who: Option<usize>, what: String) {
-        self.note(who, What::Broken { invariant, what });
+    fn record_violation(
+        &mut self,
+        invariant: &'static str,
+        subject: Option<usize>,
+        message: String,
+    ) {
+        self.record(subject, JournalEvent::Broken { invariant, message });
     }
 
     fn trace(&mut self, kind: u64, a: usize, b: u64) {
@@ -182,141 +188,152 @@ impl<'a> World<'a> {
 
     fn step(&mut self, event: Event) {
         match event {
-            Event::Deliver { to, from, life, left, body } => {
+            Event::Deliver { to, from, incarnation, sent_at, body } => {
                 let sender = &self.nodes[from];
                 // A message that was due to leave after its sender terminated was never sent.
-                if sender.life != life && sender.ended <= left {
+                if sender.incarnation != incarnation && sender.ended <= sent_at {
                     return;
                 }
-                if self.net.trouble(from, to).cut {
+                if self.net.link_faults(from, to).cut {
                     return;
                 }
                 if self.nodes[to].paused.is_some() {
-                    let event = Event::Deliver { to, from, life, left, body };
+                    let event = Event::Deliver { to, from, incarnation, sent_at, body };
                     return self.nodes[to].held.push(event);
                 }
                 self.trace(1, to, from as u64);
-                self.with(to, |world, run| world.deliver(run, from, body));
+                self.with_node(to, |world, run| world.deliver(run, from, body));
             }
-            Event::Timer { node, life, timer } => {
-                if self.nodes[node].life != life {
+            Event::Timer { node, incarnation, timer } => {
+                if self.nodes[node].incarnation != incarnation {
                     return;
                 }
                 if self.nodes[node].paused.is_some() {
-                    return self.nodes[node].held.push(Event::Timer { node, life, timer });
+                    return self.nodes[node].held.push(Event::Timer { node, incarnation, timer });
                 }
                 self.trace(2, node, 0);
-                self.with(node, |world, run| world.on_timer(run, timer));
+                self.with_node(node, |world, run| world.on_timer(run, timer));
             }
-            Event::FromClient { client, node, ticket, ask } => {
+            Event::FromClient { client, node, ticket, request } => {
                 if self.nodes[node].paused.is_some() {
-                    let event = Event::FromClient { client, node, ticket, ask };
+                    let event = Event::FromClient { client, node, ticket, request };
                     return self.nodes[node].held.push(event);
                 }
                 self.trace(3, node, client as u64);
-                self.asked_by_client(client, node, ticket, ask);
+                self.on_client_request(client, node, ticket, request);
             }
-            Event::ToClient { client, ticket, told } => {
+            Event::ToClient { client, ticket, response } => {
                 self.trace(4, client, ticket);
-                self.client_told(client, ticket, told);
+                self.on_client_response(client, ticket, response);
             }
             Event::Client { client, number } => {
                 self.trace(5, client, u64::from(number));
-                self.client_begins(client, number);
+                self.start_operation(client, number);
             }
-            Event::Patience { client, ticket } => self.client_waited(client, ticket),
+            Event::ClientTimeout { client, ticket } => self.on_client_timeout(client, ticket),
             Event::Fault(due) => {
                 match due {
-                    Due::Begins(fault) => self.trace(6, fault, 1),
-                    Due::Ends(fault) => self.trace(6, fault, 0),
-                    Due::Flaps(..) => {}
+                    FaultEvent::Start(fault) => self.trace(6, fault, 1),
+                    FaultEvent::End(fault) => self.trace(6, fault, 0),
+                    FaultEvent::Flap(..) => {}
                 }
-                let Ok(()) = self.fault(due);
+                let Ok(()) = self.handle_fault_event(due);
             }
-            Event::Restart { node, life } => {
-                if self.nodes[node].life == life && self.nodes[node].run.is_none() {
+            Event::Restart { node, incarnation } => {
+                if self.nodes[node].incarnation == incarnation && self.nodes[node].run.is_none() {
                     self.trace(7, node, 0);
                     self.boot(node);
                 }
             }
             Event::Resume { node } => self.resume(node),
-            Event::Effect { node, workload, epoch } => self.received(node, workload, epoch),
+            Event::Effect { node, workload, epoch } => self.on_effect(node, workload, epoch),
             Event::Heal => self.heal(),
-            Event::EndOrder(fault) => self.end_order(fault),
+            Event::Undrain(fault) => self.retry_undrain(fault),
         }
     }
 
     /// Calls `act` on a node if it is running.
-    fn with(&mut self, node: usize, act: impl FnOnce(&mut Self, &mut Running)) {
+    fn with_node(&mut self, node: usize, act: impl FnOnce(&mut Self, &mut RunningNode)) {
         let Some(mut run) = self.nodes[node].run.take() else { return };
-        let life = self.nodes[node].life;
+        let incarnation = self.nodes[node].incarnation;
         run.clocks.set(self.nodes[node].local(self.now));
         act(self, &mut run);
         // A node that terminated during `act` stays down.
-        if self.nodes[node].life == life && !self.nodes[node].down {
+        if self.nodes[node].incarnation == incarnation && !self.nodes[node].down {
             self.nodes[node].run = Some(run);
         } else {
-            self.leave_disk(node, &run);
+            self.persist_on_exit(node, &run);
         }
     }
 
-    fn deliver(&mut self, run: &mut Running, from: usize, body: Body) {
+    fn deliver(&mut self, run: &mut RunningNode, from: usize, body: NodeMessage) {
         match body {
-            Body::Raft(message) => self.raft_message(run, from, message),
-            Body::Beat(beat) => self.heard(run, from, &beat),
-            Body::Renew(renewals) => self.renew(run, from, renewals),
-            Body::Renewed(index, answers) => self.renewed(run, index, &answers),
-            Body::Released(given_up) => run.coordinator.release(&given_up, &run.log),
-            Body::NodeRequest(ticket, ask) => {
-                self.asked(run, consensus::Asker::Node(from, ticket), ask)
+            NodeMessage::Raft(message) => self.raft_message(run, from, message),
+            NodeMessage::Heartbeat(heartbeat) => self.on_heartbeat(run, from, &heartbeat),
+            NodeMessage::Renew(renewals) => self.renew(run, from, renewals),
+            NodeMessage::Renewed(index, answers) => self.renewed(run, index, &answers),
+            NodeMessage::Released(released) => run.coordinator.release(&released, &run.log),
+            NodeMessage::NodeRequest(ticket, request) => {
+                self.handle_request(run, consensus::Requester::Node(from, ticket), request)
             }
-            Body::NodeResponse(ticket, told) => self.told(run, ticket, told),
-            Body::Records { batch, floor, records } => {
-                self.records(run, (from, batch), floor, &records);
+            NodeMessage::NodeResponse(ticket, response) => {
+                self.on_forwarded_response(run, ticket, response)
             }
-            Body::Stored { batch, taken } => self.stored(run, batch, taken),
-            Body::Compare { of, floor, message } => self.compare(run, from, (floor, of), message),
-            Body::Compared(of, reply) => self.compared(run, from, (of, reply)),
-            Body::Part(part) => self.part(run, from, &part),
-            Body::Parted(ticket, parted) => self.parted(run, from, ticket, parted),
-            Body::Keep(ticket, copies) => self.keep(run, from, ticket, &copies),
-            Body::Kept(ticket) => self.kept(run, from, ticket),
+            NodeMessage::Records { batch, floor, records } => {
+                self.on_records(run, (from, batch), floor, &records);
+            }
+            NodeMessage::Stored { batch, accepted } => self.on_stored(run, batch, accepted),
+            NodeMessage::Compare { ticket, floor, message } => {
+                self.on_compare(run, from, (floor, ticket), message)
+            }
+            NodeMessage::Compared(ticket, reply) => self.on_compared(run, from, (ticket, reply)),
+            NodeMessage::Part(part) => self.on_part(run, from, &part),
+            NodeMessage::PartResponse(ticket, result) => {
+                self.on_part_response(run, from, ticket, result)
+            }
+            NodeMessage::Replicate(ticket, copies) => {
+                self.store_replica(run, from, ticket, &copies)
+            }
+            NodeMessage::Replicated(ticket) => self.on_replica_stored(run, from, ticket),
         }
     }
 
-    fn on_timer(&mut self, run: &mut Running, timer: Timer) {
+    fn on_timer(&mut self, run: &mut RunningNode, timer: Timer) {
         match timer {
-            Timer::Look => self.look(run),
-            Timer::Beat => {
-                self.tell_all(run);
-                self.timer(run, 500 * crate::plan::MILLI, Timer::Beat);
+            Timer::Tick => self.tick(run),
+            Timer::Heartbeat => {
+                self.broadcast_heartbeat(run);
+                self.set_timer(run, 500 * crate::plan::MILLI, Timer::Heartbeat);
             }
-            Timer::Raft(rings) if rings == run.asking.rings => self.raft_timer(run),
+            Timer::Raft(generation) if generation == run.requests.timer_generation => {
+                self.raft_timer(run)
+            }
             Timer::Raft(_) => {}
             Timer::Synced => self.raft_synced(run),
             Timer::Detection => self.detection_due(run),
-            Timer::Recorded(ticket) => self.recorded(run, ticket),
-            Timer::Again(ticket) => self.append_again(run, ticket),
+            Timer::Recorded(ticket) => self.on_part_durable(run, ticket),
+            Timer::RetryAppend(ticket) => self.retry_append(run, ticket),
         }
     }
 
     /// Schedules a timer that fires after a delay on the node's own clock.
-    fn timer(&mut self, run: &Running, after: Micros, timer: Timer) {
-        let node = &self.nodes[run.me];
+    fn set_timer(&mut self, run: &RunningNode, after: Micros, timer: Timer) {
+        let node = &self.nodes[run.index];
         // Round up, so that the timer never fires early.
         let after = (after as f64 / node.rate) as Micros + 1;
-        let event = Event::Timer { node: run.me, life: node.life, timer };
+        let event = Event::Timer { node: run.index, incarnation: node.incarnation, timer };
         self.push(self.now + after, event);
     }
 
     /// Schedules a timer at a simulation time, unaffected by the node's clock. Used for disks and
     /// detectors.
-    fn timer_at(&mut self, run: &Running, at: Micros, timer: Timer) {
-        let event = Event::Timer { node: run.me, life: self.nodes[run.me].life, timer };
+    fn set_timer_at(&mut self, run: &RunningNode, at: Micros, timer: Timer) {
+        let event =
+            Event::Timer { node: run.index, incarnation: self.nodes[run.index].incarnation, timer };
         self.push(at, event);
     }
 
-    fn ticket(&mut self) -> u64 {
+    fn next_ticket(&mut self) -> u64 {
         self.tickets += 1;
         self.tickets
     }

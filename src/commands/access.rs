@@ -1,20 +1,20 @@
 //! `watchfire access`: manages the users, sign-in links and API keys of a cluster.
 
-use crate::prompt::{Common, say};
-use admin::Kind;
-use admin::api_config::Settings;
+use crate::prompt::{ClusterArgs, emit};
+use admin::TokenKind;
+use admin::api_config::ApiConfig;
 use anyhow::Result;
 use api::sign_in_path;
 use clap::{Args, Subcommand};
+use domain::Text;
 use node::bootstrap::Role;
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::process::ExitCode;
 use text::{time, visible};
-use threat::Text;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 People sign in to the API with a link that counts once, and then with the password that they set.
 Programs send a key. All nodes of the cluster know both. A role says what somebody may change:
 viewer, auditor, analyst, responder, detection-engineer, ml-engineer, platform-operator,
@@ -30,24 +30,24 @@ Examples:
   watchfire access unlock ann";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Access {
+#[command(after_help = AFTER_HELP)]
+pub enum AccessCommand {
     /// Create a single-use sign-in link for a user
-    Invite(Invite),
+    Invite(InviteArgs),
     /// Create an API key
-    Key(Key),
+    Key(KeyArgs),
     /// List users, API keys and unused links
-    List(Common),
+    List(ClusterArgs),
     /// Revoke an API key or a link
-    Revoke(Revoke),
+    Revoke(RevokeArgs),
     /// Disable a user and invalidate their sessions
-    Lock(Person),
+    Lock(UserArgs),
     /// Re-enable a disabled user
-    Unlock(Person),
+    Unlock(UserArgs),
 }
 
 #[derive(Args)]
-pub struct Invite {
+pub struct InviteArgs {
     /// User name
     name: String,
     /// Role for a new user; an existing user keeps their role
@@ -60,11 +60,11 @@ pub struct Invite {
     #[arg(long, value_name = "URL")]
     url: Option<String>,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Key {
+pub struct KeyArgs {
     /// Name of the client that will use the key
     name: String,
     /// Role of the key
@@ -77,71 +77,73 @@ pub struct Key {
     #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u16).range(1..=3650))]
     days: u16,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Revoke {
+pub struct RevokeArgs {
     /// ID of the key or link, or a prefix of it
     id: String,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Person {
+pub struct UserArgs {
     /// User name
     name: String,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub fn run(what: &Access) -> Result<ExitCode> {
+pub fn run(command: &AccessCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Access::Invite(it) => invite(it).await?,
-            Access::Key(it) => key(it).await?,
-            Access::List(common) => list(common).await?,
-            Access::Revoke(it) => {
-                let (id, pass) = it.common.open()?.revoke(&it.id).await?;
-                let (id, name) = (id.to_string(), visible(&pass.name));
-                let words = || format!("{id} ({name}) counts no more");
-                say(it.common.output, &json!({ "revoked": id, "name": &*pass.name }), words)?;
+        match command {
+            AccessCommand::Invite(args) => invite(args).await?,
+            AccessCommand::Key(args) => create_key(args).await?,
+            AccessCommand::List(common) => list(common).await?,
+            AccessCommand::Revoke(args) => {
+                let (id, token) = args.common.open()?.revoke(&args.id).await?;
+                let (id, name) = (id.to_string(), visible(&token.name));
+                let text = || format!("{id} ({name}) counts no more");
+                emit(args.common.output, &json!({ "revoked": id, "name": &*token.name }), text)?;
             }
-            Access::Lock(it) => lock(it, true).await?,
-            Access::Unlock(it) => lock(it, false).await?,
+            AccessCommand::Lock(args) => lock(args, true).await?,
+            AccessCommand::Unlock(args) => lock(args, false).await?,
         }
         Ok(ExitCode::SUCCESS)
     })
 }
 
-async fn invite(it: &Invite) -> Result<()> {
-    let cluster = it.common.open()?;
-    let secs = api::limits::LINK_SECS;
-    let made = cluster.admit(Kind::Link, &it.name, it.role, secs, &it.regions).await?;
-    let url = match &it.url {
+async fn invite(args: &InviteArgs) -> Result<()> {
+    let cluster = args.common.open()?;
+    let secs = api::limits::LINK_TTL_SECS;
+    let issued =
+        cluster.create_token(TokenKind::Link, &args.name, args.role, secs, &args.regions).await?;
+    let url = match &args.url {
         Some(url) => url.trim_end_matches('/').to_owned(),
-        None => local(&cluster.first().await?.0),
+        None => local_api_url(&cluster.first_reachable().await?.0),
     };
-    let link = format!("{url}{}", sign_in_path(&made.secret));
-    let (id, until) = (made.id.to_string(), time(made.until));
-    say(it.common.output, &json!({ "link": link, "id": id, "until": until }), || {
-        format!("{link}\nsigns {} in once, until {until}", visible(&it.name))
+    let link = format!("{url}{}", sign_in_path(&issued.secret));
+    let (id, until) = (issued.id.to_string(), time(issued.until));
+    emit(args.common.output, &json!({ "link": link, "id": id, "until": until }), || {
+        format!("{link}\nsigns {} in once, until {until}", visible(&args.name))
     })
 }
 
 /// Returns the default API URL of a node on this machine.
-pub fn local(node: &str) -> String {
-    let address = Settings::default().address(node).ok().flatten();
+pub fn local_api_url(node: &str) -> String {
+    let address = ApiConfig::default().address(node).ok().flatten();
     address.map_or_else(String::new, |address| format!("http://{address}"))
 }
 
-async fn key(it: &Key) -> Result<()> {
-    let seconds = f64::from(it.days) * api::limits::DAY_SECS;
-    let cluster = it.common.open()?;
-    let made = cluster.admit(Kind::Key, &it.name, it.role, seconds, &it.regions).await?;
-    let (key, id, until) = (made.secret, made.id.to_string(), time(made.until));
-    say(it.common.output, &json!({ "key": key, "id": id, "until": until }), || {
+async fn create_key(args: &KeyArgs) -> Result<()> {
+    let seconds = f64::from(args.days) * api::limits::SECS_PER_DAY;
+    let cluster = args.common.open()?;
+    let issued =
+        cluster.create_token(TokenKind::Key, &args.name, args.role, seconds, &args.regions).await?;
+    let (key, id, until) = (issued.secret, issued.id.to_string(), time(issued.until));
+    emit(args.common.output, &json!({ "key": key, "id": id, "until": until }), || {
         format!(
             "{key}\nis shown this once; send it as `Authorization: Bearer KEY`. Its id is {id}, it \
              holds until {until}"
@@ -149,55 +151,55 @@ async fn key(it: &Key) -> Result<()> {
     })
 }
 
-async fn list(common: &Common) -> Result<()> {
+async fn list(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
-    let (access, reach) = (cluster.access().await?, cluster.reach().await?);
-    let people = access.people().iter().map(|(name, person)| {
+    let (access, scopes) = (cluster.access().await?, cluster.region_scopes().await?);
+    let users = access.users().iter().map(|(name, user)| {
         json!({
             "name": &**name,
-            "role": person.role,
-            "locked": person.locked,
-            "has_password": person.password.is_some(),
-            "since": time(person.since),
-            "regions": reach.of_person(name),
+            "role": user.role,
+            "locked": user.locked,
+            "has_password": user.password.is_some(),
+            "since": time(user.since),
+            "regions": scopes.for_user(name),
         })
     });
-    let passes = || access.passes().iter().filter(|(_, pass)| pass.kind != Kind::Session);
-    let listed = passes().map(|(id, pass)| {
+    let tokens = || access.tokens().iter().filter(|(_, token)| token.kind != TokenKind::Session);
+    let listed = tokens().map(|(id, token)| {
         json!({
             "id": id.to_string(),
-            "kind": pass.kind,
-            "name": &*pass.name,
-            "role": pass.role,
-            "by": &*pass.by,
-            "until": time(pass.until),
-            "regions": reach.of_pass(id),
+            "kind": token.kind,
+            "name": &*token.name,
+            "role": token.role,
+            "by": &*token.by,
+            "until": time(token.until),
+            "regions": scopes.for_token(id),
         })
     });
     let value = json!({
-        "people": people.collect::<Vec<_>>(),
+        "people": users.collect::<Vec<_>>(),
         "keys_and_links": listed.collect::<Vec<_>>(),
     });
-    say(common.output, &value, || {
+    emit(common.output, &value, || {
         let mut text = String::new();
-        for (name, person) in access.people() {
-            let locked = if person.locked { ", locked" } else { "" };
+        for (name, user) in access.users() {
+            let locked = if user.locked { ", locked" } else { "" };
             _ = writeln!(
                 text,
                 "person  {:24} {}{}{locked}",
                 visible(name),
-                person.role,
-                within(&reach.of_person(name))
+                user.role,
+                region_suffix(&scopes.for_user(name))
             );
         }
-        for (id, pass) in passes() {
-            let kind = if pass.kind == Kind::Key { "key" } else { "link" };
-            let (name, until) = (visible(&pass.name), time(pass.until));
+        for (id, token) in tokens() {
+            let kind = if token.kind == TokenKind::Key { "key" } else { "link" };
+            let (name, until) = (visible(&token.name), time(token.until));
             _ = writeln!(
                 text,
                 "{kind:7} {name:24} {}{}, id {id}, until {until}",
-                pass.role,
-                within(&reach.of_pass(id))
+                token.role,
+                region_suffix(&scopes.for_token(id))
             );
         }
         if text.is_empty() {
@@ -208,14 +210,14 @@ async fn list(common: &Common) -> Result<()> {
 }
 
 /// Formats a region restriction as a suffix, which is empty if there is no restriction.
-fn within(regions: &BTreeSet<Text>) -> String {
+fn region_suffix(regions: &BTreeSet<Text>) -> String {
     let all = regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
     if all.is_empty() { all } else { format!(" in {all}") }
 }
 
-async fn lock(it: &Person, locked: bool) -> Result<()> {
-    it.common.open()?.lock(&it.name, locked).await?;
-    let (name, word) = (visible(&it.name), if locked { "locked out" } else { "let in again" });
-    let value = json!({ "name": it.name, "locked": locked });
-    say(it.common.output, &value, || format!("{name} is {word}"))
+async fn lock(args: &UserArgs, locked: bool) -> Result<()> {
+    args.common.open()?.set_user_locked(&args.name, locked).await?;
+    let (name, state) = (visible(&args.name), if locked { "locked out" } else { "let in again" });
+    let value = json!({ "name": args.name, "locked": locked });
+    emit(args.common.output, &value, || format!("{name} is {state}"))
 }

@@ -1,8 +1,8 @@
 //! `watchfire actors`: shows the supervision tree of each node and the status of its actors.
 
 use crate::prompt::{print, print_json};
-use admin::Cluster;
-use admin::actor_admin::message::{ActorView, Mailbox, NodeActors};
+use admin::ClusterClient;
+use admin::actor_admin::message::{ActorView, MailboxStats, NodeActors};
 use anyhow::Result;
 use clap::{Args, ValueEnum};
 use serde_json::{Value, json};
@@ -11,9 +11,9 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 /// Number of actors that `--top` lists.
-const TOP: usize = 20;
+const TOP_COUNT: usize = 20;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 A node is a tree of actors. What fails is started again by its supervisor, which gives up, and ends
 the node, when that does not help. Any node is asked, and asks the others.
 
@@ -27,24 +27,24 @@ Examples:
 Exit codes: 0 all are up, 1 a node does not answer or an actor is not up.";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Show only this node's actors
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
     /// List the top actors by this metric instead of showing trees
     #[arg(long, value_enum, value_name = "WHAT", conflicts_with = "output")]
-    top: Option<Top>,
+    top: Option<TopMetric>,
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     cluster: PathBuf,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Form::Text)]
-    output: Form,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    output: OutputFormat,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Form {
+enum OutputFormat {
     /// Human-readable text
     Text,
     /// JSON, including each actor's state
@@ -54,7 +54,7 @@ enum Form {
 }
 
 #[derive(Clone, Copy, ValueEnum)]
-enum Top {
+enum TopMetric {
     /// Queued messages
     Mailbox,
     /// Messages handled per second
@@ -67,14 +67,14 @@ enum Top {
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let nodes = crate::runtime()?.block_on(async {
-        let cluster = Cluster::open(&arguments.cluster)?;
-        cluster.actors(arguments.node.as_deref(), arguments.output == Form::Json).await
+        let cluster = ClusterClient::open(&arguments.cluster)?;
+        cluster.actors(arguments.node.as_deref(), arguments.output == OutputFormat::Json).await
     })?;
     match (arguments.top, arguments.output) {
-        (Some(what), _) => print(&top(&nodes, what))?,
-        (None, Form::Text) => print(&nodes.iter().map(tree).collect::<String>())?,
-        (None, Form::Json) => print_json(&nodes.iter().map(value).collect())?,
-        (None, Form::Dot) => print(&graph(&nodes))?,
+        (Some(metric), _) => print(&top(&nodes, metric))?,
+        (None, OutputFormat::Text) => print(&nodes.iter().map(tree).collect::<String>())?,
+        (None, OutputFormat::Json) => print_json(&nodes.iter().map(node_json).collect())?,
+        (None, OutputFormat::Dot) => print(&graph(&nodes))?,
     }
     let up = |node: &NodeActors| {
         node.actors.as_ref().is_ok_and(|all| all.iter().all(|actor| actor.status.name() == "up"))
@@ -85,7 +85,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
 /// Formats the columns that follow an actor's name.
 pub fn columns(actor: &ActorView) -> String {
     let mut line = format!("{:10} {:>8}", actor.status.name(), actor.restarts);
-    if let Some(Mailbox { depth, per_second, handling_ms, .. }) = actor.mailbox {
+    if let Some(MailboxStats { depth, per_second, handling_ms, .. }) = actor.mailbox {
         let _ = write!(line, " {depth:>8} {per_second:>9.1} {handling_ms:>9.2}");
     }
     if let Some(last) = actor.failures.first() {
@@ -111,24 +111,24 @@ fn tree(node: &NodeActors) -> String {
     text
 }
 
-fn top(nodes: &[NodeActors], what: Top) -> String {
+fn top(nodes: &[NodeActors], metric: TopMetric) -> String {
     let mailbox = |actor: &ActorView| actor.mailbox.unwrap_or_default();
-    let most = |actor: &ActorView| match what {
-        Top::Mailbox => mailbox(actor).depth as f64,
-        Top::Rate => mailbox(actor).per_second,
-        Top::Time => mailbox(actor).handling_ms,
-        Top::Restarts => actor.restarts as f64,
+    let measure = |actor: &ActorView| match metric {
+        TopMetric::Mailbox => mailbox(actor).depth as f64,
+        TopMetric::Rate => mailbox(actor).per_second,
+        TopMetric::Time => mailbox(actor).handling_ms,
+        TopMetric::Restarts => actor.restarts as f64,
     };
-    let of_node = |node: &'_ NodeActors| {
+    let node_rows = |node: &'_ NodeActors| {
         let name = node.node.clone();
         let all = node.actors.as_deref().unwrap_or_default().iter();
-        all.map(move |actor| (most(actor), format!("{name} {}", actor.path), actor.clone()))
+        all.map(move |actor| (measure(actor), format!("{name} {}", actor.path), actor.clone()))
             .collect::<Vec<_>>()
     };
-    let mut all: Vec<_> = nodes.iter().flat_map(of_node).collect();
+    let mut all: Vec<_> = nodes.iter().flat_map(node_rows).collect();
     all.sort_by(|a, b| b.0.total_cmp(&a.0));
     let mut text = format!("{:56} {HEADER}\n", "actor");
-    for (_, name, actor) in all.iter().take(TOP) {
+    for (_, name, actor) in all.iter().take(TOP_COUNT) {
         let _ = writeln!(text, "{name:56} {}", columns(actor));
     }
     for node in nodes.iter() {
@@ -139,7 +139,7 @@ fn top(nodes: &[NodeActors], what: Top) -> String {
     text
 }
 
-fn value(node: &NodeActors) -> Value {
+fn node_json(node: &NodeActors) -> Value {
     let (name, region) = (&node.node, &node.region);
     let actor = |actor: &ActorView| {
         let mut value = json!(actor);
@@ -163,12 +163,12 @@ fn graph(nodes: &[NodeActors]) -> String {
     for (number, node) in nodes.iter().enumerate() {
         let _ = writeln!(text, "  subgraph cluster_{number} {{\n    label=\"{}\";", node.node);
         for actor in node.actors.as_deref().unwrap_or_default() {
-            let (above, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
+            let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
             let id = |path: &str| format!("\"{}/{path}\"", node.node);
             let color = if actor.status.name() == "up" { "" } else { ", color=red" };
             let _ = writeln!(text, "    {} [label=\"{name}\"{color}];", id(&actor.path));
-            if !above.is_empty() {
-                let _ = writeln!(text, "    {} -> {};", id(above), id(&actor.path));
+            if !parent.is_empty() {
+                let _ = writeln!(text, "    {} -> {};", id(parent), id(&actor.path));
             }
         }
         text.push_str("  }\n");

@@ -1,14 +1,14 @@
 //! `watchfire backup`: backs up and restores the data directory of a stopped node.
 
-use crate::prompt::{Printed, say};
-use admin::adapters::backup::{self, About};
+use crate::prompt::{OutputArgs, emit};
+use admin::adapters::backup::{self, BackupManifest};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 A cluster keeps what it knows on several nodes, and a node that lost its disk joins anew. A backup
 is for the day on which too many are lost at once, and for clusters of one node.
 
@@ -20,12 +20,12 @@ Examples:
   watchfire backup restore --config eu-1.toml --from /backup/eu-1";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Backup {
+#[command(after_help = AFTER_HELP)]
+pub enum BackupCommand {
     /// Copy the state of a stopped node to a new directory
     Create {
         #[command(flatten)]
-        node: Node,
+        node: NodeArgs,
         /// Directory to create for the backup
         #[arg(long, value_name = "DIR")]
         to: PathBuf,
@@ -33,7 +33,7 @@ pub enum Backup {
     /// Verify a backup and restore it as a node's state
     Restore {
         #[command(flatten)]
-        node: Node,
+        node: NodeArgs,
         /// Directory that contains the backup
         #[arg(long, value_name = "DIR")]
         from: PathBuf,
@@ -41,28 +41,28 @@ pub enum Backup {
 }
 
 #[derive(Args)]
-pub struct Node {
+pub struct NodeArgs {
     /// Node configuration, which specifies the data directory
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
-pub fn run(what: &Backup) -> Result<ExitCode> {
-    let (printed, about, place, done) = match what {
-        Backup::Create { node, to } => {
+pub fn run(command: &BackupCommand) -> Result<ExitCode> {
+    let (printed, manifest, path, verb) = match command {
+        BackupCommand::Create { node, to } => {
             (&node.printed, backup::create(&node.config, to)?, to, "saved to")
         }
-        Backup::Restore { node, from } => {
+        BackupCommand::Restore { node, from } => {
             (&node.printed, backup::restore(&node.config, from)?, from, "restored from")
         }
     };
-    let About { cluster, node, files, .. } = about;
-    let place = place.display().to_string();
-    let value = json!({ "node": node, "cluster": cluster, "files": files.len(), "backup": place });
-    say(printed.output, &value, || {
-        format!("{node} of cluster {cluster}: {} files {done} {place}", files.len())
+    let BackupManifest { cluster, node, files, .. } = manifest;
+    let path = path.display().to_string();
+    let value = json!({ "node": node, "cluster": cluster, "files": files.len(), "backup": path });
+    emit(printed.output, &value, || {
+        format!("{node} of cluster {cluster}: {} files {verb} {path}", files.len())
     })?;
     Ok(ExitCode::SUCCESS)
 }

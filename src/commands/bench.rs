@@ -6,8 +6,8 @@ mod jobs;
 use crate::{exit, runtime};
 use anyhow::Result;
 use clap::Args;
-use detect::bench::soak::{self, Soak};
-use detect::bench::{self, Load};
+use detect::bench::soak::{self, SoakConfig};
+use detect::bench::{self, BenchConfig};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -34,7 +34,7 @@ pub struct Arguments {
     seed: u64,
     /// Run a soak test instead: overload the pipeline for this many minutes, with some malformed
     /// records. Fails unless every record is counted, backpressure applies and memory stays flat
-    #[arg(long, value_name = "MINUTES", value_parser = minutes)]
+    #[arg(long, value_name = "MINUTES", value_parser = parse_minutes)]
     soak: Option<Duration>,
     /// Time complete user jobs instead: detection on mixed logs without and with a trained bundle,
     /// and sending logs to three nodes
@@ -55,7 +55,7 @@ pub struct Arguments {
     instructions: bool,
 }
 
-fn minutes(text: &str) -> Result<Duration, String> {
+fn parse_minutes(text: &str) -> Result<Duration, String> {
     let minutes: f64 = text.parse().map_err(|_| "a number of minutes".to_owned())?;
     if !(0.1..=10_000.0).contains(&minutes) {
         return Err("from 0.1 to 10000".to_owned());
@@ -64,16 +64,16 @@ fn minutes(text: &str) -> Result<Duration, String> {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    if let Some(lasts) = arguments.soak {
-        return overload(arguments, lasts);
+    if let Some(duration) = arguments.soak {
+        return run_soak(arguments, duration);
     }
     if arguments.jobs {
         let Arguments { rounds, hours, instructions, seed, .. } = *arguments;
         let (beside, rounds) = (arguments.beside.as_deref(), rounds.get());
-        jobs::Jobs { beside, rounds, hours, instructions, seed }.run()?;
+        jobs::JobBenchmark { beside, rounds, hours, instructions, seed }.run()?;
         return Ok(ExitCode::SUCCESS);
     }
-    let load = Load {
+    let config = BenchConfig {
         events: arguments.events,
         entities: arguments.entities,
         hot: arguments.hot,
@@ -81,36 +81,36 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         shards: arguments.shards,
         rate: arguments.rate,
     };
-    println!("{}", runtime()?.block_on(bench::run(&load))?);
+    println!("{}", runtime()?.block_on(bench::run(&config))?);
     Ok(ExitCode::SUCCESS)
 }
 
 /// Interval between progress lines.
-const TELL_EVERY: Duration = Duration::from_secs(30);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
-fn overload(arguments: &Arguments, lasts: Duration) -> Result<ExitCode> {
-    let load = Soak {
-        lasts,
+fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
+    let config = SoakConfig {
+        duration,
         entities: u32::try_from(arguments.entities)?,
         hot: u32::try_from(arguments.hot)?,
         seed: arguments.seed,
     };
-    let folder = tempfile::tempdir()?;
-    let mut told = Duration::ZERO;
-    let soaked = runtime()?.block_on(soak::run(&load, folder.path(), |look| {
-        if look.at >= told {
-            told = look.at + TELL_EVERY;
+    let dir = tempfile::tempdir()?;
+    let mut next_progress = Duration::ZERO;
+    let report = runtime()?.block_on(soak::run(&config, dir.path(), |sample| {
+        if sample.at >= next_progress {
+            next_progress = sample.at + PROGRESS_INTERVAL;
             eprintln!(
                 "{:5.0} s  {:12} events  held back {:9} times  {:6.0} MiB",
-                look.at.as_secs_f64(),
-                look.events,
-                look.held_back,
-                look.memory
+                sample.at.as_secs_f64(),
+                sample.events,
+                sample.backpressure_stalls,
+                sample.memory
             );
         }
     }))?;
-    println!("{soaked}");
-    let problems = soaked.problems();
+    println!("{report}");
+    let problems = report.problems();
     for problem in &problems {
         println!("failed: {problem}");
     }

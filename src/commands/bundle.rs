@@ -3,18 +3,18 @@
 mod compare;
 
 use crate::exit;
-use crate::prompt::{Common, Output, print_json, say, say_one};
-use admin::{BundleStep, Error, Outcome, Rollouts};
+use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
+use admin::{BundleStep, CommitOutcome, Error, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
-use models::rollout::limits::BUNDLE_BYTES;
-use models::rollout::message::Standing;
+use models::rollout::limits::MAX_BUNDLE_BYTES;
+use models::rollout::message::RolloutStatus;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 `watchfire train` makes a bundle. The cluster agrees on each step of its rollout:
   register   a node tests it; all nodes fetch it by its hash and test it, too
   shadow     nodes judge a sample of their events with it, without effect, and report when ready
@@ -34,28 +34,28 @@ Examples:
   watchfire bundle retire 3                       make room: a cluster keeps 32";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Bundle {
+#[command(after_help = AFTER_HELP)]
+pub enum BundleCommand {
     /// Upload a bundle to the cluster; every node validates it
-    Register(Register),
+    Register(RegisterArgs),
     /// Score a sample of events with a bundle on all nodes, without affecting verdicts
-    Shadow(Step),
+    Shadow(StepArgs),
     /// Use a bundle in one region
-    Canary(Canary),
+    Canary(CanaryArgs),
     /// Use a bundle in all regions
-    Activate(Step),
+    Activate(StepArgs),
     /// Return to the previous bundle, or to the nodes' self-trained models
-    Rollback(Step),
+    Rollback(StepArgs),
     /// Delete an unused bundle to make room for others
-    Retire(Retire),
+    Retire(RetireArgs),
     /// List bundles with their stage and evidence, and the bundle that each node uses
-    List(Common),
+    List(ClusterArgs),
     /// Analyze the same logs with two bundles and compare the incidents
-    Compare(compare::Compare),
+    Compare(compare::CompareArgs),
 }
 
 #[derive(Args)]
-pub struct Register {
+pub struct RegisterArgs {
     /// Bundle file
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -66,11 +66,11 @@ pub struct Register {
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Step {
+pub struct StepArgs {
     /// Bundle version, as shown by `list`
     version: u64,
     /// Reason to record for this step
@@ -80,95 +80,97 @@ pub struct Step {
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Retire {
+pub struct RetireArgs {
     /// Bundle version, as shown by `list`
     version: u64,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Canary {
+pub struct CanaryArgs {
     /// The canary region
     #[arg(long)]
     region: String,
     #[command(flatten)]
-    step: Step,
+    step: StepArgs,
 }
 
-pub fn run(what: &Bundle) -> Result<ExitCode> {
+pub fn run(command: &BundleCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Bundle::Register(it) => register(it).await,
-            Bundle::List(common) => list(common).await,
-            Bundle::Compare(it) => compare::run(it).await,
-            Bundle::Retire(it) => retire(it).await,
-            Bundle::Canary(it) => step(&it.step, BundleStep::Canary(it.region.clone())).await,
-            Bundle::Shadow(it) => step(it, BundleStep::Shadow).await,
-            Bundle::Activate(it) => step(it, BundleStep::Activate).await,
-            Bundle::Rollback(it) => step(it, BundleStep::Rollback).await,
+        match command {
+            BundleCommand::Register(args) => register(args).await,
+            BundleCommand::List(common) => list(common).await,
+            BundleCommand::Compare(args) => compare::run(args).await,
+            BundleCommand::Retire(args) => retire(args).await,
+            BundleCommand::Canary(args) => {
+                step(&args.step, BundleStep::Canary(args.region.clone())).await
+            }
+            BundleCommand::Shadow(args) => step(args, BundleStep::Shadow).await,
+            BundleCommand::Activate(args) => step(args, BundleStep::Activate).await,
+            BundleCommand::Rollback(args) => step(args, BundleStep::Rollback).await,
         }
     })
 }
 
-async fn register(it: &Register) -> Result<ExitCode> {
-    let file = || it.file.display().to_string();
-    let bytes = std::fs::read(&it.file).with_context(file)?;
-    if bytes.len() > BUNDLE_BYTES {
-        bail!("{}: over {BUNDLE_BYTES} bytes, the limit of a bundle", file());
+async fn register(args: &RegisterArgs) -> Result<ExitCode> {
+    let file = || args.file.display().to_string();
+    let bytes = std::fs::read(&args.file).with_context(file)?;
+    if bytes.len() > MAX_BUNDLE_BYTES {
+        bail!("{}: over {MAX_BUNDLE_BYTES} bytes, the limit of a bundle", file());
     }
-    let (cluster, output) = (it.common.open()?, it.common.output);
-    if it.plan {
-        let plan = cluster.plan_bundle(&bytes, it.auto).await.with_context(file)?;
-        say_one(output, "plan", &plan)?;
+    let (cluster, output) = (args.common.open()?, args.common.output);
+    if args.plan {
+        let plan = cluster.plan_bundle(&bytes, args.auto).await.with_context(file)?;
+        emit_field(output, "plan", &plan)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let version = cluster.register_bundle(&bytes, it.auto).await.with_context(file)?;
-    let next = match it.auto {
+    let version = cluster.register_bundle(&bytes, args.auto).await.with_context(file)?;
+    let next = match args.auto {
         true => "watchfire bundle list".to_owned(),
         false => format!("watchfire bundle shadow {version}"),
     };
-    say(output, &json!({ "version": version, "next": next }), || {
+    emit(output, &json!({ "version": version, "next": next }), || {
         format!("bundle {version} is registered\nnext: {next}")
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
-async fn retire(it: &Retire) -> Result<ExitCode> {
-    let version = it.version;
-    match it.common.open()?.retire_bundle(version).await {
+async fn retire(args: &RetireArgs) -> Result<ExitCode> {
+    let version = args.version;
+    match args.common.open()?.retire_bundle(version).await {
         Err(Error::Refused(refusal)) => {
             bail!("refused: {refusal}; a bundle in use, or that a rollback returns to, is kept")
         }
-        done => drop(done?),
+        result => drop(result?),
     }
-    say(it.common.output, &json!({ "retired": version }), || {
+    emit(args.common.output, &json!({ "retired": version }), || {
         format!("bundle {version} is retired")
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
-async fn step(it: &Step, step: BundleStep) -> Result<ExitCode> {
-    let (cluster, output, version) = (it.common.open()?, it.common.output, it.version);
-    let all = cluster.rollouts().await?;
-    let plan = all.plan(version, &step)?;
-    if it.plan {
-        say_one(output, "plan", &plan)?;
+async fn step(args: &StepArgs, step: BundleStep) -> Result<ExitCode> {
+    let (cluster, output, version) = (args.common.open()?, args.common.output, args.version);
+    let rollouts = cluster.rollouts().await?;
+    let plan = rollouts.plan(version, &step)?;
+    if args.plan {
+        emit_field(output, "plan", &plan)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let stage = all.known.bundles.get(&version).map_or("", |bundle| &bundle.stage);
-    match cluster.step_bundle(version, step, &it.why, &all.known).await {
+    let stage = rollouts.latest.bundles.get(&version).map_or("", |bundle| &bundle.stage);
+    match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
         Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", hint(stage)),
-        Ok(Outcome::Unchanged) => say(output, &json!({ "unchanged": plan }), || {
+        Ok(CommitOutcome::Unchanged) => emit(output, &json!({ "unchanged": plan }), || {
             format!("unchanged: bundle {version} is {stage} already")
         })?,
-        done => {
-            done?;
-            say_one(output, "done", &plan)?;
+        result => {
+            result?;
+            emit_field(output, "done", &plan)?;
         }
     }
     Ok(ExitCode::SUCCESS)
@@ -186,64 +188,66 @@ fn hint(stage: &str) -> &'static str {
 }
 
 /// Describes the bundle that a node uses, and whether the node lags behind its assigned bundle.
-fn state(said: &Standing) -> String {
-    let uses = match said.uses {
+fn describe_node(status: &RolloutStatus) -> String {
+    let uses = match status.uses {
         Some(version) => format!("uses bundle {version}"),
-        None if said.bundle.is_empty() => "is learning".into(),
-        None => format!("uses models that it learned itself ({})", said.bundle),
+        None if status.bundle.is_empty() => "is learning".into(),
+        None => format!("uses models that it learned itself ({})", status.bundle),
     };
-    match said.meant {
-        Some(meant) if said.uses != Some(meant) => {
-            let has = said.held.get(&meant).map_or("not fetched", String::as_str);
-            format!("{uses}  LAGGING: it should use bundle {meant}, which is {has}")
+    match status.assigned {
+        Some(target) if status.uses != Some(target) => {
+            let availability =
+                status.local_state.get(&target).map_or("not fetched", String::as_str);
+            format!("{uses}  LAGGING: it should use bundle {target}, which is {availability}")
         }
         _ => uses,
     }
 }
 
-fn lagging(said: &Standing) -> bool {
-    said.meant.is_some() && said.uses != said.meant
+fn is_lagging(status: &RolloutStatus) -> bool {
+    status.assigned.is_some() && status.uses != status.assigned
 }
 
-async fn list(common: &Common) -> Result<ExitCode> {
-    let all = common.open()?.rollouts().await?;
+async fn list(common: &ClusterArgs) -> Result<ExitCode> {
+    let rollouts = common.open()?.rollouts().await?;
     if common.output == Output::Json {
-        let nodes: BTreeMap<&String, Value> = all
+        let nodes: BTreeMap<&String, Value> = rollouts
             .nodes
             .iter()
-            .map(|(name, said)| match said {
+            .map(|(name, status)| match status {
                 Ok(s) => (
                     name,
                     json!({ "node": s.node, "region": s.region, "applied": s.applied,
-                            "uses": s.uses, "meant": s.meant, "bundle": s.bundle,
-                            "lagging": lagging(s), "held": s.held, "reports": s.reports }),
+                            "uses": s.uses, "meant": s.assigned, "bundle": s.bundle,
+                            "lagging": is_lagging(s), "held": s.local_state, "reports": s.reports }),
                 ),
-                Err(why) => (name, json!({ "unreachable": why.to_string() })),
+                Err(error) => (name, json!({ "unreachable": error.to_string() })),
             })
             .collect();
-        let Standing { active, epoch, bundles, .. } = &all.known;
+        let RolloutStatus { active, epoch, bundles, .. } = &rollouts.latest;
         print_json(
             &json!({ "active": active, "epoch": epoch, "bundles": bundles, "nodes": nodes }),
         )?;
     } else {
-        print(&all);
+        print(&rollouts);
     }
-    let late = all.nodes.values().any(|said| said.as_ref().map_or(true, lagging));
-    Ok(if late { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
+    let any_lagging =
+        rollouts.nodes.values().any(|status| status.as_ref().map_or(true, is_lagging));
+    Ok(if any_lagging { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
 }
 
-fn print(all: &Rollouts) {
-    if all.known.bundles.is_empty() {
+fn print(rollouts: &Rollouts) {
+    if rollouts.latest.bundles.is_empty() {
         println!("no bundles; `watchfire bundle register FILE` uploads one");
     }
-    for (version, bundle) in &all.known.bundles {
+    for (version, bundle) in &rollouts.latest.bundles {
         let region = bundle.region.as_ref().map(|r| format!(" in {r}")).unwrap_or_default();
         let auto = if bundle.auto { ", automatic" } else { "" };
         println!(
             "bundle {version}  {}{region}{auto}  {} of {} nodes ready",
             bundle.stage,
             bundle.ready.len(),
-            all.nodes.len()
+            rollouts.nodes.len()
         );
         for (stage, evidence) in &bundle.steps {
             println!("  {stage:12} {evidence}");
@@ -251,8 +255,8 @@ fn print(all: &Rollouts) {
         for (node, evidence) in bundle.ready.iter().filter(|(_, e)| !e.is_empty()) {
             println!("  ready        node {node}: {evidence}");
         }
-        for (name, standing) in &all.nodes {
-            let held = standing.as_ref().ok().and_then(|standing| standing.held.get(version));
+        for (name, status) in &rollouts.nodes {
+            let held = status.as_ref().ok().and_then(|status| status.local_state.get(version));
             if let Some(reason) = held.and_then(|held| held.strip_prefix("refused: ")) {
                 println!("  refused      {name}: {reason}");
             }
@@ -260,10 +264,10 @@ fn print(all: &Rollouts) {
         println!("  blake3       {}", bundle.hash);
     }
     println!("{:12} {:8} bundle", "node", "region");
-    for (name, said) in &all.nodes {
-        match said {
-            Ok(s) => println!("{name:12} {:8} {}", s.region, state(s)),
-            Err(why) => println!("{name:12} unreachable: {why}"),
+    for (name, status) in &rollouts.nodes {
+        match status {
+            Ok(s) => println!("{name:12} {:8} {}", s.region, describe_node(s)),
+            Err(error) => println!("{name:12} unreachable: {error}"),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! `watchfire ca`: manages a cluster's private certificate authority (CA), which is stored in a
 //! directory.
 
-use crate::prompt::Local;
-use admin::adapters::cluster_files::write_made;
+use crate::prompt::LocalChangeArgs;
+use admin::adapters::cluster_files::write_key_pair;
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use host::clock::now;
@@ -16,7 +16,7 @@ use std::time::Duration;
 mod invite;
 mod serve;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Whoever has ca.key can add nodes to the cluster: keep this folder on one machine that is not a node.
 Add nodes with `ca invite`, or copy ca.pem, the node's certificate and its key to each node.
 
@@ -29,37 +29,37 @@ Examples:
   watchfire ca rotate                            replace the authority: the first of two steps";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Ca {
+#[command(after_help = AFTER_HELP)]
+pub enum CaCommand {
     /// Create the certificate authority for a new cluster
     Init {
         /// Cluster name: lowercase letters, digits and hyphens
         cluster: String,
         #[command(flatten)]
-        folder: Folder,
+        folder: CaDirArgs,
         #[command(flatten)]
-        local: Local,
+        local: LocalChangeArgs,
     },
     /// Issue a certificate and key for a node or an operator
-    Issue(Issue),
+    Issue(IssueArgs),
     /// Invite a new node with a single-use token for `watchfire join`
     Invite(Box<invite::Arguments>),
     /// Serve certificate renewal requests from nodes until stopped
     Serve(serve::Arguments),
     /// Replace the certificate authority in two steps, without downtime
-    #[command(after_help = ROTATE)]
+    #[command(after_help = ROTATE_HELP)]
     Rotate {
         /// Second step: trust only the new authority
         #[arg(long)]
         finish: bool,
         #[command(flatten)]
-        folder: Folder,
+        folder: CaDirArgs,
         #[command(flatten)]
-        local: Local,
+        local: LocalChangeArgs,
     },
 }
 
-const ROTATE: &str = "\
+const ROTATE_HELP: &str = "\
 1. `watchfire ca rotate` makes a new ca.key, and a ca.pem with both authorities. Copy ca.pem to all
    nodes and send each SIGHUP: it reloads its certificates and keeps its connections.
 2. Issue a new certificate for each node, copy it there and send SIGHUP.
@@ -70,14 +70,14 @@ const NO_AUTHORITY: &str =
     "not the folder of a certificate authority? `watchfire ca init` creates one";
 
 #[derive(Args)]
-pub struct Folder {
+pub struct CaDirArgs {
     /// Directory of the certificate authority
     #[arg(long = "folder", value_name = "DIR", default_value = "ca")]
     path: PathBuf,
 }
 
 #[derive(Args)]
-pub struct Issue {
+pub struct IssueArgs {
     /// Name of the node or operator: lowercase letters, digits and hyphens
     name: String,
     /// Region of the node
@@ -95,90 +95,91 @@ pub struct Issue {
     #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
     days: u64,
     #[command(flatten)]
-    folder: Folder,
+    folder: CaDirArgs,
     #[command(flatten)]
-    local: Local,
+    local: LocalChangeArgs,
 }
 
-pub fn run(what: &Ca) -> Result<ExitCode> {
-    match what {
-        Ca::Init { cluster, folder, local } => run_init(&folder.path, cluster, local)?,
-        Ca::Issue(it) => run_issue(it)?,
-        Ca::Invite(arguments) => return invite::run(arguments),
-        Ca::Serve(arguments) => return serve::run(arguments),
-        Ca::Rotate { finish, folder, local } => rotate(&folder.path, *finish, local)?,
+pub fn run(command: &CaCommand) -> Result<ExitCode> {
+    match command {
+        CaCommand::Init { cluster, folder, local } => run_init(&folder.path, cluster, local)?,
+        CaCommand::Issue(args) => run_issue(args)?,
+        CaCommand::Invite(arguments) => return invite::run(arguments),
+        CaCommand::Serve(arguments) => return serve::run(arguments),
+        CaCommand::Rotate { finish, folder, local } => rotate(&folder.path, *finish, local)?,
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn shown(folder: &Path, file: &str) -> String {
-    folder.join(file).display().to_string()
+fn display_path(dir: &Path, file: &str) -> String {
+    dir.join(file).display().to_string()
 }
 
-fn run_init(folder: &Path, cluster: &str, local: &Local) -> Result<()> {
-    free(folder)?;
+fn run_init(dir: &Path, cluster: &str, local: &LocalChangeArgs) -> Result<()> {
+    ensure_no_authority(dir)?;
     // Validate the name even with `--plan`.
     Identity::operator(cluster, "operator")?;
     if !local.plan {
-        init(folder, cluster)?;
+        init(dir, cluster)?;
     }
-    let (certificate, key) = (shown(folder, "ca.pem"), shown(folder, "ca.key"));
+    let (certificate, key) = (display_path(dir, "ca.pem"), display_path(dir, "ca.key"));
     let plan = format!("new certificate authority for {cluster}: {certificate} and {key}");
-    local.say(&plan, json!({ "authorities": certificate, "key": key }), || {
+    local.report(&plan, json!({ "authorities": certificate, "key": key }), || {
         format!("{certificate}: the certificate that all nodes trust\n{key}: keep this key secret")
     })
 }
 
-fn run_issue(it: &Issue) -> Result<()> {
-    let life = Duration::from_secs(it.days * 24 * 3600);
-    let (folder, region) = (&it.folder.path, it.region.as_deref());
-    let (identity, key) = identity(folder, &it.name, region, it.role)?;
-    if !it.local.plan {
-        sign(folder, &it.name, &identity, &key, life)?;
+fn run_issue(args: &IssueArgs) -> Result<()> {
+    let validity = Duration::from_secs(args.days * 24 * 3600);
+    let (dir, region) = (&args.folder.path, args.region.as_deref());
+    let (identity, key) = identity(dir, &args.name, region, args.role)?;
+    if !args.local.plan {
+        sign(dir, &args.name, &identity, &key, validity)?;
     }
-    let path = |extension| shown(folder, &format!("{}.{extension}", it.name));
+    let path = |extension| display_path(dir, &format!("{}.{extension}", args.name));
     let (certificate, key) = (path("pem"), path("key"));
-    let said = format!("{certificate}: {identity}, valid for {} days", it.days);
-    let plan = format!("new certificate for {identity}, valid for {} days: {certificate}", it.days);
+    let text = format!("{certificate}: {identity}, valid for {} days", args.days);
+    let plan =
+        format!("new certificate for {identity}, valid for {} days: {certificate}", args.days);
     let identity = identity.to_string();
     let value = json!({ "certificate": certificate, "key": key, "identity": identity });
-    it.local.say(&plan, value, || said)
+    args.local.report(&plan, value, || text)
 }
 
 /// Fails if `dir` already contains a CA.
-fn free(folder: &Path) -> Result<()> {
-    if folder.join("ca.key").exists() || folder.join("ca.pem").exists() {
-        bail!("{} already has a certificate authority", folder.display());
+fn ensure_no_authority(dir: &Path) -> Result<()> {
+    if dir.join("ca.key").exists() || dir.join("ca.pem").exists() {
+        bail!("{} already has a certificate authority", dir.display());
     }
     Ok(())
 }
 
 /// Creates a cluster's CA in a directory that does not have one yet.
-pub fn init(folder: &Path, cluster: &str) -> Result<()> {
-    free(folder)?;
-    let (certificate, key) = (folder.join("ca.pem"), folder.join("ca.key"));
-    let made = authority::found(cluster, now())?;
-    write_made(&certificate, &key, &made)?;
-    Ok(write(&folder.join("cluster"), cluster.as_bytes(), false)?)
+pub fn init(dir: &Path, cluster: &str) -> Result<()> {
+    ensure_no_authority(dir)?;
+    let (certificate, key) = (dir.join("ca.pem"), dir.join("ca.key"));
+    let issued = authority::create(cluster, now())?;
+    write_key_pair(&certificate, &key, &issued)?;
+    Ok(write(&dir.join("cluster"), cluster.as_bytes(), false)?)
 }
 
 /// Issues a certificate from the CA in `dir`: for a node if `region` is given, otherwise for an
 /// operator.
-pub fn issue(folder: &Path, name: &str, region: Option<&str>, life: Duration) -> Result<Identity> {
-    let (identity, key) = identity(folder, name, region, Role::Admin)?;
-    sign(folder, name, &identity, &key, life)?;
+pub fn issue(dir: &Path, name: &str, region: Option<&str>, validity: Duration) -> Result<Identity> {
+    let (identity, key) = identity(dir, name, region, Role::Admin)?;
+    sign(dir, name, &identity, &key, validity)?;
     Ok(identity)
 }
 
 /// Returns the identity to certify for `name`, and the CA's private key.
 fn identity(
-    folder: &Path,
+    dir: &Path,
     name: &str,
     region: Option<&str>,
     role: Role,
 ) -> Result<(Identity, String)> {
-    let cluster = read(&folder.join("cluster")).context(NO_AUTHORITY)?;
-    let key = read(&folder.join("ca.key")).context(NO_AUTHORITY)?;
+    let cluster = read(&dir.join("cluster")).context(NO_AUTHORITY)?;
+    let key = read(&dir.join("ca.key")).context(NO_AUTHORITY)?;
     if name == "ca" {
         bail!("the name \"ca\" is reserved for the authority's files");
     }
@@ -189,49 +190,49 @@ fn identity(
     Ok((identity, key))
 }
 
-fn sign(folder: &Path, name: &str, to: &Identity, key: &str, life: Duration) -> Result<()> {
-    let made = authority::issue(key, to, now(), life)?;
-    let path = |extension| folder.join(format!("{name}.{extension}"));
-    Ok(write_made(&path("pem"), &path("key"), &made)?)
+fn sign(dir: &Path, name: &str, subject: &Identity, key: &str, validity: Duration) -> Result<()> {
+    let issued = authority::issue(key, subject, now(), validity)?;
+    let path = |extension| dir.join(format!("{name}.{extension}"));
+    Ok(write_key_pair(&path("pem"), &path("key"), &issued)?)
 }
 
 /// The end marker of a PEM certificate.
-const END: &str = "-----END CERTIFICATE-----";
+const PEM_END: &str = "-----END CERTIFICATE-----";
 
-fn rotate(folder: &Path, finish: bool, local: &Local) -> Result<()> {
-    let path = folder.join("ca.pem");
-    let believed = read(&path)?;
-    let count = believed.matches(END).count();
+fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {
+    let path = dir.join("ca.pem");
+    let trusted = read(&path)?;
+    let count = trusted.matches(PEM_END).count();
     let file = path.display().to_string();
     if finish {
         if count < 2 {
             bail!("{file} has one authority: no rotation is in progress");
         }
         // The newest certificate comes first.
-        let end = believed.find(END).map_or(0, |at| at + END.len());
+        let end = trusted.find(PEM_END).map_or(0, |at| at + PEM_END.len());
         if !local.plan {
-            write(&path, format!("{}\n", &believed[..end]).as_bytes(), false)?;
+            write(&path, format!("{}\n", &trusted[..end]).as_bytes(), false)?;
         }
         let plan = format!("{file} has only the new authority; the old one is no longer trusted");
         let next = "copy it to all nodes and send them SIGHUP";
-        return local.say(&plan, json!({ "authorities": file, "next": next }), || {
+        return local.report(&plan, json!({ "authorities": file, "next": next }), || {
             format!("{file} has only the new authority: {next}")
         });
     }
     if count > 1 {
         bail!("a rotation is in progress: complete it with --finish first");
     }
-    let cluster = read(&folder.join("cluster"))?;
+    let cluster = read(&dir.join("cluster"))?;
     if !local.plan {
-        let made = authority::found(cluster.trim(), now())?;
+        let issued = authority::create(cluster.trim(), now())?;
         // Write the trust bundle first, so that the old key can still sign after a crash between
         // the two writes.
-        write(&path, format!("{}{believed}", made.certificate).as_bytes(), false)?;
-        write(&folder.join("ca.key"), made.key.as_bytes(), true)?;
+        write(&path, format!("{}{trusted}", issued.certificate).as_bytes(), false)?;
+        write(&dir.join("ca.key"), issued.key.as_bytes(), true)?;
     }
     let plan =
         format!("{file} has the new authority beside the old one, and ca.key is the new key");
-    local.say(&plan, json!({ "authorities": file, "next": ROTATE }), || {
-        format!("{ROTATE}\nStep 1 is done in {}.", folder.display())
+    local.report(&plan, json!({ "authorities": file, "next": ROTATE_HELP }), || {
+        format!("{ROTATE_HELP}\nStep 1 is done in {}.", dir.display())
     })
 }

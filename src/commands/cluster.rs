@@ -1,8 +1,8 @@
 //! `watchfire cluster`: shows a cluster's health and manages its members and flags.
 
-use crate::prompt::{Common, Output, print_json, say, say_one};
+use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
 use admin::actor_admin::message::HealthView;
-use admin::{Answers, MemberStatus, MembershipChange, Outcome};
+use admin::{CommitOutcome, MemberStatus, MembershipChange, NodeResults};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use node::bootstrap::NodeStatus;
@@ -12,7 +12,7 @@ use std::process::ExitCode;
 
 mod bar;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 The file of --cluster has the addresses of some nodes and the operator's certificate; `watchfire up`
 writes one:
   nodes = [\"eu-1.example.net:7800\", \"us-1.example.net:7800\"]
@@ -24,31 +24,31 @@ writes one:
 Exit codes: 0 done, 1 failed, or a node is unreachable or unhealthy.";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Cluster {
+#[command(after_help = AFTER_HELP)]
+pub enum ClusterCommand {
     /// Show each member's health: serving, durability, role, log position, release and warnings
-    Status(Common),
+    Status(ClusterArgs),
     /// List the members of the cluster
-    Members(Common),
+    Members(ClusterArgs),
     /// Promote a learner to a voter
-    Promote(Change),
+    Promote(MemberArgs),
     /// Demote a voter to a learner, which replicates the control log but does not vote
-    Demote(Change),
+    Demote(MemberArgs),
     /// Remove a member permanently, after its workloads have moved to other nodes
-    Remove(Remove),
+    Remove(RemoveArgs),
     /// Add a name to the certificate deny list, or show the list
-    #[command(after_help = bar::AFTER)]
-    Bar(bar::Bar),
+    #[command(after_help = bar::AFTER_HELP)]
+    Bar(bar::BarArgs),
     /// Remove a name from the certificate deny list
-    Unbar(bar::Unbar),
+    Unbar(bar::UnbarArgs),
     /// Show, set or clear cluster-wide flags
-    #[command(after_help = FLAGS)]
-    Flag(Flag),
+    #[command(after_help = FLAG_HELP)]
+    Flag(FlagArgs),
     /// Make a member snapshot and compact its control log now
-    Snapshot(Change),
+    Snapshot(MemberArgs),
 }
 
-const FLAGS: &str = "\
+const FLAG_HELP: &str = "\
 Reads are linearizable: the leader confirms with a majority that it still leads. With --local any
 node answers at once with its own, possibly older state.
 
@@ -58,7 +58,7 @@ Examples:
   watchfire cluster flag maintenance --unset    clear it";
 
 #[derive(Args)]
-pub struct Flag {
+pub struct FlagArgs {
     /// Name of the flag [default: show all]
     name: Option<String>,
     /// New value; omit it to show the flag
@@ -71,88 +71,89 @@ pub struct Flag {
     #[arg(long)]
     local: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Remove {
+pub struct RemoveArgs {
     #[command(flatten)]
-    change: Change,
+    change: MemberArgs,
     /// Deny its certificate first, with immediate effect; undo with `cluster unbar NAME`
     #[arg(long)]
     bar: bool,
 }
 
 #[derive(Args)]
-pub struct Change {
+pub struct MemberArgs {
     /// Name of the member
     name: String,
     /// Print the plan without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub fn run(what: &Cluster) -> Result<ExitCode> {
+pub fn run(command: &ClusterCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Cluster::Status(common) => status(common).await,
-            Cluster::Members(common) => members(common).await,
-            Cluster::Promote(it) => change(it, MembershipChange::Promote).await,
-            Cluster::Demote(it) => change(it, MembershipChange::Demote).await,
-            Cluster::Remove(Remove { change: it, bar }) => {
-                change(it, MembershipChange::Remove { bar: *bar }).await
+        match command {
+            ClusterCommand::Status(common) => status(common).await,
+            ClusterCommand::Members(common) => members(common).await,
+            ClusterCommand::Promote(args) => change(args, MembershipChange::Promote).await,
+            ClusterCommand::Demote(args) => change(args, MembershipChange::Demote).await,
+            ClusterCommand::Remove(RemoveArgs { change: args, bar }) => {
+                change(args, MembershipChange::Remove { bar: *bar }).await
             }
-            Cluster::Bar(it) => bar::bar(it).await,
-            Cluster::Unbar(it) => bar::unbar(it).await,
-            Cluster::Flag(it) => flag(it).await,
-            Cluster::Snapshot(it) => snapshot(it).await,
+            ClusterCommand::Bar(args) => bar::bar(args).await,
+            ClusterCommand::Unbar(args) => bar::unbar(args).await,
+            ClusterCommand::Flag(args) => flag(args).await,
+            ClusterCommand::Snapshot(args) => snapshot(args).await,
         }
     })
 }
 
-async fn status(common: &Common) -> Result<ExitCode> {
+async fn status(common: &ClusterArgs) -> Result<ExitCode> {
     let cluster = common.open()?;
-    let (answers, health) = tokio::join!(cluster.member_statuses(), cluster.health());
-    let (answers, health) = (answers?, health.unwrap_or_default());
-    let known = |(name, told): (String, Result<HealthView, _>)| Some((name, told.ok()?));
-    let health: BTreeMap<String, HealthView> = health.into_iter().filter_map(known).collect();
+    let (statuses, health) = tokio::join!(cluster.member_statuses(), cluster.health());
+    let (statuses, health) = (statuses?, health.unwrap_or_default());
+    let reachable = |(name, view): (String, Result<HealthView, _>)| Some((name, view.ok()?));
+    let health: BTreeMap<String, HealthView> = health.into_iter().filter_map(reachable).collect();
     let is_healthy = |member: &MemberStatus| member.status.serving && member.status.durable;
-    let all = answers.values().all(|said| said.as_ref().is_ok_and(is_healthy));
+    let all_healthy = statuses.values().all(|result| result.as_ref().is_ok_and(is_healthy));
     if common.output == Output::Json {
-        let value = |(name, said): (&String, &Result<MemberStatus, _>)| {
-            let mut value = match said {
+        let value = |(name, result): (&String, &Result<MemberStatus, _>)| {
+            let mut value = match result {
                 Ok(status) => json!(status),
-                Err(why) => json!({ "name": name, "unreachable": format!("{why}") }),
+                Err(error) => json!({ "name": name, "unreachable": format!("{error}") }),
             };
-            let told = health.get(name);
-            let left = told.and_then(|told| told.certificate_secs);
-            value["certificate_days_left"] = json!(left.map(days));
-            value["warnings"] = json!(told.map(|told| &told.warnings));
+            let view = health.get(name);
+            let remaining = view.and_then(|view| view.certificate_secs);
+            value["certificate_days_left"] = json!(remaining.map(days));
+            value["warnings"] = json!(view.map(|view| &view.warnings));
             (name.clone(), value)
         };
-        print_json(&answers.iter().map(value).collect())?;
+        print_json(&statuses.iter().map(value).collect())?;
     } else {
-        let releases = release_table(&answers);
-        let own = |(name, said): (String, Result<MemberStatus, _>)| (name, said.map(|m| m.status));
-        let answers: Answers<NodeStatus> = answers.into_iter().map(own).collect();
-        print(&answers);
+        let releases = release_table(&statuses);
+        let node_status =
+            |(name, result): (String, Result<MemberStatus, _>)| (name, result.map(|m| m.status));
+        let statuses: NodeResults<NodeStatus> = statuses.into_iter().map(node_status).collect();
+        print(&statuses);
         println!("\n{releases}");
-        print_health(answers.keys(), &health);
+        print_health(statuses.keys(), &health);
     }
-    Ok(if all { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(if all_healthy { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
 /// Prints one line per member.
-pub fn print(answers: &Answers<NodeStatus>) {
-    let light = |on: bool| if on { "yes" } else { "NO" };
+pub fn print(statuses: &NodeResults<NodeStatus>) {
+    let yes_no = |on: bool| if on { "yes" } else { "NO" };
     println!(
         "{:12} {:8} {:>4} {:9} {:6} {:8} {:8} {:>8} {:>6}  address",
         "node", "region", "id", "role", "votes", "serving", "durable", "applied", "term"
     );
-    for (name, said) in answers {
-        match said {
+    for (name, result) in statuses {
+        match result {
             Ok(s) => println!(
                 "{:12} {:8} {:>4} {:9} {:6} {:8} {:8} {:>8} {:>6}  {}",
                 name,
@@ -160,8 +161,8 @@ pub fn print(answers: &Answers<NodeStatus>) {
                 s.id,
                 s.role,
                 if s.voters.contains(&s.id) { "yes" } else { "no" },
-                light(s.serving),
-                light(s.durable),
+                yes_no(s.serving),
+                yes_no(s.durable),
                 s.applied,
                 s.term,
                 s.address
@@ -169,7 +170,7 @@ pub fn print(answers: &Answers<NodeStatus>) {
             Err(reason) => println!("{name:12} unreachable: {reason}"),
         }
     }
-    let digests: BTreeSet<(u64, &str)> = answers
+    let digests: BTreeSet<(u64, &str)> = statuses
         .values()
         .flatten()
         .filter_map(|s| Some((s.applied, s.digest.as_deref()?)))
@@ -181,10 +182,10 @@ pub fn print(answers: &Answers<NodeStatus>) {
 }
 
 /// Returns a table of the members' releases, with advice for those that need an upgrade.
-fn release_table(answers: &Answers<MemberStatus>) -> String {
-    let newest = answers.values().flatten().filter_map(|member| member.feature_level).max();
+fn release_table(statuses: &NodeResults<MemberStatus>) -> String {
+    let newest = statuses.values().flatten().filter_map(|member| member.feature_level).max();
     let mut lines = vec![format!("{:12} {:8} feature level", "node", "release")];
-    for member in answers.values().flatten() {
+    for member in statuses.values().flatten() {
         let (name, release) = (&member.status.name, member.release.as_deref().unwrap_or("-"));
         let level = member.feature_level.map_or("-".into(), |level| level.to_string());
         let is_older = member.feature_level.is_some() && member.feature_level < newest;
@@ -210,19 +211,20 @@ fn print_health<'a>(
 ) {
     println!("\n{:12} {:>11}  warnings", "node", "certificate");
     for name in names {
-        let told = health.get(name);
-        let left = told.and_then(|told| told.certificate_secs);
-        let left = left.map_or_else(|| "-".into(), |left| format!("{} days", days(left)));
-        let warnings = told.map_or("-".into(), |told| match &told.warnings[..] {
+        let view = health.get(name);
+        let remaining = view.and_then(|view| view.certificate_secs);
+        let remaining =
+            remaining.map_or_else(|| "-".into(), |remaining| format!("{} days", days(remaining)));
+        let warnings = view.map_or("-".into(), |view| match &view.warnings[..] {
             [] => "none".into(),
             some => some.join(&format!("\n{:26}", "")),
         });
-        println!("{name:12} {left:>11}  {warnings}");
+        println!("{name:12} {remaining:>11}  {warnings}");
     }
 }
 
-async fn members(common: &Common) -> Result<ExitCode> {
-    let (_, s) = common.open()?.first().await?;
+async fn members(common: &ClusterArgs) -> Result<ExitCode> {
+    let (_, s) = common.open()?.first_reachable().await?;
     if common.output == Output::Json {
         print_json(&json!(s.members))?;
         return Ok(ExitCode::SUCCESS);
@@ -236,56 +238,56 @@ async fn members(common: &Common) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn change(it: &Change, change: MembershipChange) -> Result<ExitCode> {
-    let cluster = it.common.open()?;
-    if it.plan {
-        let plan = cluster.plan_membership(&it.name, change).await?;
-        say_one(it.common.output, "plan", &plan.to_string())?;
+async fn change(args: &MemberArgs, change: MembershipChange) -> Result<ExitCode> {
+    let cluster = args.common.open()?;
+    if args.plan {
+        let plan = cluster.plan_membership(&args.name, change).await?;
+        emit_field(args.common.output, "plan", &plan.to_string())?;
     } else {
-        let done = cluster.change_membership(&it.name, change).await?;
-        say_one(it.common.output, "done", &done.to_string())?;
+        let outcome = cluster.change_membership(&args.name, change).await?;
+        emit_field(args.common.output, "done", &outcome.to_string())?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-async fn snapshot(it: &Change) -> Result<ExitCode> {
-    let cluster = it.common.open()?;
-    let plan = format!("{} takes a snapshot and compacts its log", it.name);
-    if it.plan {
-        cluster.has_member(&it.name).await?;
-        say_one(it.common.output, "plan", &plan)?;
+async fn snapshot(args: &MemberArgs) -> Result<ExitCode> {
+    let cluster = args.common.open()?;
+    let plan = format!("{} takes a snapshot and compacts its log", args.name);
+    if args.plan {
+        cluster.require_member(&args.name).await?;
+        emit_field(args.common.output, "plan", &plan)?;
     } else {
-        cluster.snapshot(&it.name).await?;
-        say_one(it.common.output, "done", &plan)?;
+        cluster.snapshot(&args.name).await?;
+        emit_field(args.common.output, "done", &plan)?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
 /// Prints the outcome of a change.
-fn show_outcome(common: &Common, outcome: Outcome) -> Result<ExitCode> {
+fn show_outcome(common: &ClusterArgs, outcome: CommitOutcome) -> Result<ExitCode> {
     let text = match outcome {
-        Outcome::Applied => "done",
-        Outcome::Unchanged => "unchanged",
+        CommitOutcome::Applied => "done",
+        CommitOutcome::Unchanged => "unchanged",
     };
-    say(common.output, &json!({ "done": text }), || text.to_owned())?;
+    emit(common.output, &json!({ "done": text }), || text.to_owned())?;
     Ok(ExitCode::SUCCESS)
 }
 
-async fn flag(it: &Flag) -> Result<ExitCode> {
-    let cluster = it.common.open()?;
-    if let Some(name) = it.name.as_ref().filter(|_| it.unset || it.value.is_some()) {
-        return show_outcome(&it.common, cluster.set_flag(name, it.value.as_deref()).await?);
+async fn flag(args: &FlagArgs) -> Result<ExitCode> {
+    let cluster = args.common.open()?;
+    if let Some(name) = args.name.as_ref().filter(|_| args.unset || args.value.is_some()) {
+        return show_outcome(&args.common, cluster.set_flag(name, args.value.as_deref()).await?);
     }
-    let (applied, mut flags) = cluster.flags(it.local).await?;
-    if let Some(name) = &it.name {
+    let (applied, mut flags) = cluster.flags(args.local).await?;
+    if let Some(name) = &args.name {
         flags.retain(|flag, _| flag == name);
     }
-    if it.common.output == Output::Json {
+    if args.common.output == Output::Json {
         print_json(&json!({ "applied": applied, "flags": flags }))?;
     } else {
         flags.iter().for_each(|(name, value)| println!("{name} = {value}"));
     }
     // An unset flag gives a failure exit code, as is usual in shells.
-    let missing = it.name.is_some() && flags.is_empty();
+    let missing = args.name.is_some() && flags.is_empty();
     Ok(if missing { ExitCode::from(crate::exit::FAILED) } else { ExitCode::SUCCESS })
 }

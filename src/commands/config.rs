@@ -2,9 +2,9 @@
 
 mod check;
 
-use crate::prompt::{Local, Output, Printed, print, print_json};
+use crate::prompt::{LocalChangeArgs, Output, OutputArgs, print, print_json};
 use admin::adapters::cluster_files::node_config;
-use admin::config::{OperatorConfig, Template};
+use admin::config::{NodeConfigTemplate, OperatorConfig};
 use anyhow::{Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
 use host::files::write;
@@ -12,7 +12,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Examples:
   watchfire config template 3-region --out etc    three nodes in three regions, to be edited
   watchfire config check etc/eu-1.toml            what keeps the node from starting, and what to do
@@ -22,27 +22,27 @@ Examples:
 const OPERATOR: &str = "me";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Config {
+#[command(after_help = AFTER_HELP)]
+pub enum ConfigCommand {
     /// Check a configuration, its certificates and its data directory
-    #[command(after_help = CHECK)]
-    Check(File),
+    #[command(after_help = CHECK_HELP)]
+    Check(ConfigFileArgs),
     /// Print a configuration with all defaults filled in
-    Print(File),
+    Print(ConfigFileArgs),
     /// Create editable configurations for a new cluster and its operator
-    Template(New),
+    Template(TemplateArgs),
 }
 
-const CHECK: &str = "\
+const CHECK_HELP: &str = "\
 Run it on the node, as the user that runs the node: that one has to read the key and to write the
 data folder.
 
 Exit codes: 0 the node can start, 1 it cannot.";
 
 #[derive(Args)]
-pub struct New {
+pub struct TemplateArgs {
     /// Number of regions
-    regions: Regions,
+    regions: RegionLayout,
     /// Output directory
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
@@ -54,20 +54,20 @@ pub struct New {
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     #[command(flatten)]
-    local: Local,
+    local: LocalChangeArgs,
 }
 
 #[derive(Args)]
-pub struct File {
+pub struct ConfigFileArgs {
     /// Configuration file
     file: PathBuf,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
 /// The region layout of a template.
 #[derive(Clone, Copy, ValueEnum)]
-pub enum Regions {
+pub enum RegionLayout {
     /// Three nodes in one datacenter: survives the loss of a node
     #[value(name = "1-region")]
     One,
@@ -79,7 +79,7 @@ pub enum Regions {
     Five,
 }
 
-impl Regions {
+impl RegionLayout {
     /// Returns the region and name of each node. All nodes are voters.
     const fn nodes(self) -> &'static [(&'static str, &'static str)] {
         match self {
@@ -92,23 +92,23 @@ impl Regions {
     }
 }
 
-pub fn run(what: &Config) -> Result<ExitCode> {
-    match what {
-        Config::Check(file) => return check::run(file),
-        Config::Print(File { file, printed }) => {
+pub fn run(command: &ConfigCommand) -> Result<ExitCode> {
+    match command {
+        ConfigCommand::Check(file) => return check::run(file),
+        ConfigCommand::Print(ConfigFileArgs { file, printed }) => {
             let config = node_config(file)?;
             if printed.output == Output::Json {
                 print_json(&serde_json::to_value(&config)?)?;
                 return Ok(ExitCode::SUCCESS);
             }
-            let folder = file.parent().unwrap_or(Path::new("."));
-            let template = Template {
+            let dir = file.parent().unwrap_or(Path::new("."));
+            let template = NodeConfigTemplate {
                 advertise: config.advertise,
                 cluster: config.cluster,
                 region: config.region,
                 name: config.name,
                 listen: config.listen,
-                data: config.data.strip_prefix(folder).unwrap_or(&config.data).to_owned(),
+                data: config.data.strip_prefix(dir).unwrap_or(&config.data).to_owned(),
                 seeds: config.seeds,
                 votes: config.votes,
                 profile: config.profile,
@@ -116,64 +116,65 @@ pub fn run(what: &Config) -> Result<ExitCode> {
             };
             print(&template.text())?;
         }
-        Config::Template(new) => template(new)?,
+        ConfigCommand::Template(args) => template(args)?,
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn template(new: &New) -> Result<()> {
-    let nodes = new.regions.nodes();
+fn template(args: &TemplateArgs) -> Result<()> {
+    let nodes = args.regions.nodes();
     let address = |name: &str| format!("{name}.example.net:7800");
-    let profile = if matches!(new.regions, Regions::One) { "lan" } else { "wan150" };
+    let profile = if matches!(args.regions, RegionLayout::One) { "lan" } else { "wan150" };
     let mut files = Vec::new();
     for (region, name) in nodes {
-        let template = Template {
-            cluster: new.cluster.clone(),
+        let template = NodeConfigTemplate {
+            cluster: args.cluster.clone(),
             region: (*region).into(),
             name: (*name).into(),
             listen: "0.0.0.0:7800".into(),
             advertise: Some(address(name)),
-            data: new.data.clone().unwrap_or_default().join(name),
+            data: args.data.clone().unwrap_or_default().join(name),
             seeds: nodes.iter().filter(|(_, n)| n != name).map(|(_, n)| address(n)).collect(),
             votes: true,
             profile: profile.into(),
             wan_ms: 0,
         };
-        files.push((new.out.join(format!("{name}.toml")), template.text()));
+        files.push((args.out.join(format!("{name}.toml")), template.text()));
     }
     let addresses: Vec<String> = nodes.iter().map(|(_, name)| address(name)).collect();
-    files.push((new.out.join("operator.toml"), OperatorConfig::text(&addresses, OPERATOR)));
+    files.push((args.out.join("operator.toml"), OperatorConfig::text(&addresses, OPERATOR)));
     if let Some((path, _)) = files.iter().find(|(path, _)| path.exists()) {
         bail!("{} already exists, and nothing was written", path.display());
     }
-    for (path, text) in files.iter().filter(|_| !new.local.plan) {
+    for (path, text) in files.iter().filter(|_| !args.local.plan) {
         write(path, text.as_bytes(), false)?;
     }
     let files: Vec<String> = files.iter().map(|(path, _)| path.display().to_string()).collect();
     let plan = format!("written: {}", files.join(", "));
-    new.local.say(&plan, json!({ "files": files }), || files.join("\n") + &next(new))
+    args.local.report(&plan, json!({ "files": files }), || files.join("\n") + &next_steps(args))
 }
 
 /// Returns the instructions for setting up the new cluster.
-fn next(new: &New) -> String {
-    let (cluster, folder, nodes) = (&new.cluster, new.out.display(), new.regions.nodes());
+fn next_steps(args: &TemplateArgs) -> String {
+    let (cluster, dir, nodes) = (&args.cluster, args.out.display(), args.regions.nodes());
     let mut text = format!(
         "\nEdit the addresses. Then make the authority and the certificates:\n  \
-         watchfire ca init {cluster} --folder {folder}\n"
+         watchfire ca init {cluster} --folder {dir}\n"
     );
     for (region, name) in nodes {
-        text += &format!("  watchfire ca issue {name} --region {region} --folder {folder}\n");
+        text += &format!("  watchfire ca issue {name} --region {region} --folder {dir}\n");
     }
     text += &format!(
-        "  watchfire ca issue {OPERATOR} --operator --folder {folder}\n\
+        "  watchfire ca issue {OPERATOR} --operator --folder {dir}\n\
          Start each node where it is to run, with ca.pem and its own .toml, .pem and .key:\n"
     );
-    for (at, (_, name)) in nodes.iter().enumerate() {
-        let found = if at == 0 { " --found    # only at the very first start" } else { "" };
-        let file = new.out.join(format!("{name}.toml"));
-        text += &format!("  watchfire node --config {}{found}\n", file.display());
+    for (index, (_, name)) in nodes.iter().enumerate() {
+        let bootstrap_flag =
+            if index == 0 { " --found    # only at the very first start" } else { "" };
+        let file = args.out.join(format!("{name}.toml"));
+        text += &format!("  watchfire node --config {}{bootstrap_flag}\n", file.display());
     }
-    let operator = new.out.join("operator.toml");
+    let operator = args.out.join("operator.toml");
     text + &format!(
         "See how they are:\n  watchfire cluster status --cluster {}",
         operator.display()

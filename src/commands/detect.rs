@@ -1,17 +1,18 @@
 //! `watchfire detect`: analyzes logs and reports findings with explanations.
 
-use crate::commands::rules::Shelf;
-use crate::dates::Dates;
+use crate::commands::rules::RuleStore;
+use crate::dates::DateArgs;
 use crate::prompt::style;
 use crate::{exit, paths, runtime};
-use admin::Findings;
+use admin::FindingSource;
 use anyhow::{Context, Result, bail};
 use api::Api;
 use clap::Args;
 use console::Console;
-use detect::{Progress, Request};
+use detect::{RunHandles, RunRequest};
 use detection::calibration::Budget;
-use host::Datagrams;
+use domain::Severity;
+use host::UdpReceiver;
 use host::paths::state_dir;
 use indicatif::{ProgressBar, ProgressStyle};
 use report::model::SourceReport;
@@ -22,13 +23,12 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::Severity;
 use tokio::sync::watch;
 
 /// Refresh interval of the progress bar.
-const PROGRESS_EVERY: Duration = Duration::from_millis(100);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Reads Zeek (TSV and JSON), Suricata EVE, syslog with sshd, sudo and su, Windows events, OCSF, JSON
 lines and CSV, also mixed. Malformed records are set aside, counted and reported. Sigma rules apply
 from the first event on; the models vote once they have learned from 2,000 benign rows, or at once
@@ -42,7 +42,7 @@ Examples:
   watchfire detect --follow eve.json --output found.jsonl --fail-on high";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Files or directories to read, optionally compressed; `-` is standard input. The format is
     /// detected from the content
@@ -86,7 +86,7 @@ pub struct Arguments {
     #[arg(long)]
     json: bool,
     /// Exit with code 3 when an incident is at least this severe: low, medium, high or critical
-    #[arg(long, value_name = "SEVERITY", value_parser = severity)]
+    #[arg(long, value_name = "SEVERITY", value_parser = parse_severity)]
     fail_on: Option<Severity>,
     /// State directory for read positions, findings and models [default: $XDG_STATE_HOME/watchfire
     /// or ~/.local/state/watchfire]
@@ -95,13 +95,13 @@ pub struct Arguments {
     /// After reading the logs, serve the findings over the HTTP API until Ctrl-C. Loopback only;
     /// the default port is 8300
     #[arg(long, value_name = "ADDRESS:PORT", num_args = 0..=1, conflicts_with = "no_state")]
-    #[arg(default_missing_value = "127.0.0.1:8300", value_parser = own_address)]
+    #[arg(default_missing_value = "127.0.0.1:8300", value_parser = parse_loopback_address)]
     serve: Option<SocketAddr>,
     /// Do not save state: `explain` cannot explain these findings, and --follow cannot resume
     #[arg(long, conflicts_with = "state")]
     no_state: bool,
     #[command(flatten)]
-    dates: Dates,
+    dates: DateArgs,
     /// Number of detection shards, each with its own threads [default: one per CPU]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     shards: usize,
@@ -113,83 +113,87 @@ pub struct Arguments {
     quiet: bool,
 }
 
-pub fn severity(text: &str) -> Result<Severity, String> {
+pub fn parse_severity(text: &str) -> Result<Severity, String> {
     Severity::parse(text)
         .ok_or_else(|| "one of informational, low, medium, high, critical".to_owned())
 }
 
 /// Parses a loopback address. Remote clients must use a node, which supports TLS.
-fn own_address(text: &str) -> Result<SocketAddr, String> {
+fn parse_loopback_address(text: &str) -> Result<SocketAddr, String> {
     let address: Option<SocketAddr> = text.parse().ok();
-    let own = address.filter(|address| address.ip().is_loopback());
-    own.ok_or_else(|| "an address of this machine, such as 127.0.0.1:8300".to_owned())
+    let loopback = address.filter(|address| address.ip().is_loopback());
+    loopback.ok_or_else(|| "an address of this machine, such as 127.0.0.1:8300".to_owned())
 }
 
 pub fn run(arguments: Arguments) -> Result<ExitCode> {
     let follow = arguments.follow || !arguments.listen.is_empty();
-    let (places, problems) = match follow {
+    let (inputs, problems) = match follow {
         true => paths::followed(&arguments.paths)?,
         false => paths::logs(&arguments.paths),
     };
-    for (name, why) in &problems {
-        eprintln!("watchfire: {name}: {why}");
+    for (name, reason) in &problems {
+        eprintln!("watchfire: {name}: {reason}");
     }
-    if places.is_empty() && arguments.listen.is_empty() {
-        bail!("nothing to read: {}", paths::nothing(&arguments.paths));
+    if inputs.is_empty() && arguments.listen.is_empty() {
+        bail!("nothing to read: {}", paths::explain_no_input(&arguments.paths));
     }
     if let Some(path) = &arguments.report {
         // Fail before doing the work if the report cannot be written.
         let opened = std::fs::OpenOptions::new().create(true).append(true).open(path);
         opened.map_err(|e| anyhow::anyhow!("{}: {e}", path.display()))?;
     }
-    let (baseline, bad) = paths::logs(&arguments.baseline);
-    if let Some((name, why)) = bad.first() {
-        bail!("baseline {name}: {why}");
+    let (baseline, baseline_problems) = paths::logs(&arguments.baseline);
+    if let Some((name, reason)) = baseline_problems.first() {
+        bail!("baseline {name}: {reason}");
     }
-    let kept = (!arguments.no_state).then(|| state_dir(arguments.state.clone()));
-    let indicators = crate::commands::indicators::set(&arguments.indicators, kept.as_slice())?;
+    let state_directory = (!arguments.no_state).then(|| state_dir(arguments.state.clone()));
+    let indicators =
+        crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
     let shipped = !arguments.no_shipped_rules;
-    let shelf = Shelf::open(arguments.state.clone())?;
-    let rules = paths::rules(&arguments.rules, shipped, shelf, indicators)?;
-    let total: Option<u64> = places.iter().map(|(_, size)| *size).sum();
+    let local_rules = RuleStore::open(arguments.state.clone())?;
+    let rules = paths::load_rules(&arguments.rules, shipped, local_rules, indicators)?;
+    let total: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
     let options = arguments.dates.options();
-    let state = (!arguments.no_state).then(|| paths::state(arguments.state.clone()));
-    let request = Request {
+    let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
+    let request = RunRequest {
         problems,
         follow,
         listeners: listeners(&arguments.listen)?,
         options,
-        baseline: baseline.into_iter().map(|(place, _)| place).collect(),
-        bundle: arguments.model.as_deref().map(paths::bundle).transpose()?.map(Arc::new),
+        baseline: baseline.into_iter().map(|(input, _)| input).collect(),
+        bundle: arguments.model.as_deref().map(paths::read_bundle).transpose()?.map(Arc::new),
         output: arguments.output.clone(),
         state,
         shards: arguments.shards,
         seed: arguments.seed,
         command: std::env::args().collect(),
-        ..Request::new(places, rules, arguments.budget)
+        ..RunRequest::new(inputs, rules, arguments.budget)
     };
-    let shown = !arguments.quiet && std::io::stderr().is_terminal();
-    let bar = shown.then(|| progress_bar(total.filter(|_| !follow)));
+    let show_progress = !arguments.quiet && std::io::stderr().is_terminal();
+    let bar = show_progress.then(|| progress_bar(total.filter(|_| !follow)));
     let runtime = runtime()?;
-    let watched = runtime.block_on(watched(request, bar));
+    let result = runtime.block_on(run_with_progress(request, bar));
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
-    let (report, interrupted) = watched?;
-    let finished = finish(&arguments, report, interrupted && !follow)?;
+    let (report, interrupted) = result?;
+    let exit_code = finish(&arguments, report, interrupted && !follow)?;
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
-        serve(&paths::state(arguments.state.clone()), address)?;
+        serve(&paths::state_file(arguments.state.clone()), address)?;
     }
-    Ok(finished)
+    Ok(exit_code)
 }
 
 /// Serves the API for a state file until a stop signal arrives.
 fn serve(state: &Path, address: SocketAddr) -> Result<()> {
     // Fail immediately if the address is in use, instead of waiting for it.
     drop(TcpListener::bind(address).with_context(|| format!("--serve: {address}"))?);
-    let api = Arc::new(Api::alone(Findings::in_state(state)?, address).with_frontend(Console::new));
+    let api = Arc::new(
+        Api::standalone(FindingSource::open_local(state)?, address).with_frontend(Console::new),
+    );
     runtime()?.block_on(async {
-        let told = async {
-            let (Some(url), Some(link)) = (api.address().await, api.first_link().await) else {
+        let print_link = async {
+            let (Some(url), Some(link)) = (api.address().await, api.create_bootstrap_link().await)
+            else {
                 return std::future::pending().await;
             };
             println!("\nConsole, signed in once: {url}{link}\nCtrl-C ends it.");
@@ -198,15 +202,15 @@ fn serve(state: &Path, address: SocketAddr) -> Result<()> {
         tokio::select! {
             ended = api.run() => ended?,
             stopped = stop_signal() => stopped?,
-            () = told => {}
+            () = print_link => {}
         }
         Ok(())
     })
 }
 
-fn listeners(addresses: &[SocketAddr]) -> Result<Vec<Datagrams>> {
+fn listeners(addresses: &[SocketAddr]) -> Result<Vec<UdpReceiver>> {
     let bind = |&address| {
-        let bound = Datagrams::bind(address);
+        let bound = UdpReceiver::bind(address);
         let bound = bound.with_context(|| format!("cannot listen on udp:{address}"))?;
         eprintln!("watchfire: listening on udp:{}", bound.address());
         Ok(bound)
@@ -229,12 +233,15 @@ fn progress_bar(total: Option<u64>) -> ProgressBar {
 
 /// Runs detection with a progress bar until the inputs end or a stop signal arrives. Also returns
 /// whether the run was interrupted.
-async fn watched(request: Request, bar: Option<ProgressBar>) -> Result<(RunReport, bool)> {
-    let stopped = stopping();
-    let shown = bar.clone();
+async fn run_with_progress(
+    request: RunRequest,
+    bar: Option<ProgressBar>,
+) -> Result<(RunReport, bool)> {
+    let stopped = shutdown_channel();
+    let progress_bar_handle = bar.clone();
     let report = detect::run(request, stopped.clone(), move |progress| {
-        if let Some(bar) = shown {
-            tokio::spawn(show(progress, bar));
+        if let Some(bar) = progress_bar_handle {
+            tokio::spawn(update_progress(progress, bar));
         }
     })
     .await;
@@ -247,12 +254,12 @@ async fn watched(request: Request, bar: Option<ProgressBar>) -> Result<(RunRepor
 
 /// Returns a channel that becomes `true` on the first stop signal. A second signal exits the
 /// process immediately.
-pub fn stopping() -> watch::Receiver<bool> {
+pub fn shutdown_channel() -> watch::Receiver<bool> {
     let (stop, stopped) = watch::channel(false);
     tokio::spawn(async move {
         if stop_signal().await.is_ok() {
             // If there is no receiver, the run has already ended.
-            let _over = stop.send(true).is_err();
+            let _closed = stop.send(true).is_err();
             eprintln!("watchfire: stopping; interrupt again to quit immediately");
             if stop_signal().await.is_ok() {
                 std::process::exit(exit::INTERRUPTED.into());
@@ -272,27 +279,27 @@ pub async fn stop_signal() -> std::io::Result<()> {
     }
 }
 
-async fn show(progress: Progress, bar: ProgressBar) {
+async fn update_progress(progress: RunHandles, bar: ProgressBar) {
     while !bar.is_finished() {
         let (reading, _) = progress.reading.read();
-        let judged = progress.judged().unwrap_or_default();
+        let scored = progress.analyzed().unwrap_or_default();
         let state = if progress.models.current().is_some() { "" } else { " (learning)" };
         bar.set_position(reading.consumed);
         bar.set_message(format!(
             "{} events, {} threat verdicts{state}",
-            judged.events, judged.threats
+            scored.events, scored.flagged
         ));
-        tokio::time::sleep(PROGRESS_EVERY).await;
+        tokio::time::sleep(PROGRESS_INTERVAL).await;
     }
 }
 
 fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Result<ExitCode> {
-    let mut unwritten = Ok(());
+    let mut write_result = Ok(());
     if let Some(path) = &arguments.report {
         report.outputs.report = Some(path.display().to_string());
-        unwritten = std::fs::write(path, page(&report))
+        write_result = std::fs::write(path, page(&report))
             .map_err(|e| anyhow::anyhow!("the report was not written: {}: {e}", path.display()));
-        if unwritten.is_err() {
+        if write_result.is_err() {
             report.outputs.report = None;
         }
     }
@@ -310,19 +317,19 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
     if arguments.json {
         // The text summary already includes this warning.
         for source in report.sources.iter().filter(|source| source.has_unanalyzed()) {
-            let warning = words::passed_over(&source.unrecognised, source.counts.events);
+            let warning = words::unanalyzed(&source.unrecognised, source.counts.events);
             eprintln!("watchfire: {}: {warning}", text::visible(&source.name));
         }
     }
-    unwritten?;
+    write_result?;
     let worst = report.incidents.iter().map(|i| i.severity).max();
     if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|w| w >= limit)) {
-        return Ok(ExitCode::from(exit::FOUND));
+        return Ok(ExitCode::from(exit::SEVERITY_REACHED));
     }
     if report.verdicts.total == 0 && report.sources.iter().all(|s| s.counts.read == 0) {
-        let told = report.sources.iter().any(|s| !s.problems.is_empty());
-        let why = if told { "see the sources above" } else { "the input is empty" };
-        eprintln!("watchfire: nothing was read: {why}");
+        let has_problems = report.sources.iter().any(|s| !s.problems.is_empty());
+        let reason = if has_problems { "see the sources above" } else { "the input is empty" };
+        eprintln!("watchfire: nothing was read: {reason}");
         return Ok(ExitCode::from(exit::FAILED));
     }
     let follow = arguments.follow || !arguments.listen.is_empty();

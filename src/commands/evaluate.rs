@@ -10,7 +10,7 @@ mod tabular;
 mod users;
 
 #[derive(Subcommand)]
-pub enum Evaluate {
+pub enum EvaluateCommand {
     /// Train on one table, score another, and compare the verdicts with its labels
     Tabular(tabular::Args),
     /// Train on normal event sessions and detect abnormal ones
@@ -19,10 +19,10 @@ pub enum Evaluate {
     Users(users::Args),
 }
 
-pub fn run(what: &Evaluate) -> Result<ExitCode> {
-    match what {
-        Evaluate::Tabular(arguments) => tabular::run(arguments),
-        Evaluate::Sequences(arguments) => sequences::run(arguments),
-        Evaluate::Users(arguments) => users::run(arguments),
+pub fn run(command: &EvaluateCommand) -> Result<ExitCode> {
+    match command {
+        EvaluateCommand::Tabular(arguments) => tabular::run(arguments),
+        EvaluateCommand::Sequences(arguments) => sequences::run(arguments),
+        EvaluateCommand::Users(arguments) => users::run(arguments),
     }
 }

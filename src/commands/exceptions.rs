@@ -1,21 +1,21 @@
 //! `watchfire exceptions`: manages the exceptions that suppress known benign findings.
 
-use crate::commands::threats::findings;
+use crate::commands::threats::open_findings;
 use crate::paths;
-use crate::prompt::{Output, Printed, print, say};
-use admin::{Effect, Excepted, Findings, now};
+use crate::prompt::{Output, OutputArgs, emit, print};
+use admin::{ExceptionPreview, ExceptionStatus, FindingSource, now};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use detection::rules::RuleSet;
+use domain::exception::{Exception, MODELS, SuppressionCounts};
+use domain::{Text, Timestamp};
 use pipeline::findings::parse_finding_id;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use text::{number, plural, time, visible};
-use threat::exception::{Exception, Hidden, MODELS};
-use threat::{Text, Timestamp};
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 An exception hides findings about a host, an account, an address or a rule, or about what all of the
 given ones hold for. What it does not name is still reported, and what it hides is counted: see the
 summary of `detect` and `exceptions list`. It ends after 30 days unless told otherwise. Models do
@@ -31,25 +31,25 @@ Examples:
   watchfire exceptions list --cluster watchfire-cluster/operator.toml    those of a cluster";
 
 /// Default lifetime of an exception. Exceptions expire so that they get reviewed.
-const USUAL: &str = "30d";
+const DEFAULT_LIFETIME: &str = "30d";
 
 /// Maximum number of findings listed in the preview of an exception's effect.
-const SHOWN: usize = 5;
+const MAX_PREVIEW_FINDINGS: usize = 5;
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Exceptions {
+#[command(after_help = AFTER_HELP)]
+pub enum ExceptionsCommand {
     /// Suppress findings about a host, account, address or rule for a limited time
-    Add(Box<Add>),
+    Add(Box<AddArgs>),
     /// List exceptions with their suppression counts and expiry
-    List(Place),
+    List(ExceptionStoreArgs),
     /// Remove an exception, so that matching findings are reported again
-    Remove(Remove),
+    Remove(RemoveArgs),
 }
 
 /// Selects the exceptions of `detect` or those of a cluster.
 #[derive(Args)]
-pub struct Place {
+pub struct ExceptionStoreArgs {
     /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
@@ -57,23 +57,23 @@ pub struct Place {
     #[arg(long, value_name = "FILE", conflicts_with = "state")]
     cluster: Option<PathBuf>,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
-impl Place {
-    async fn open(&self) -> Result<Findings> {
+impl ExceptionStoreArgs {
+    async fn open(&self) -> Result<FindingSource> {
         match &self.cluster {
-            Some(_) => findings(self.cluster.as_deref(), None).await,
+            Some(_) => open_findings(self.cluster.as_deref(), None).await,
             // Exceptions may be added before the first run, so the state need not exist yet.
-            None => Findings::in_state(&paths::state(self.state.clone()))
+            None => FindingSource::open_local(&paths::state_file(self.state.clone()))
                 .context("exceptions are read and changed while no `detect` uses the state"),
         }
     }
 }
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
-pub struct Add {
+#[command(after_help = AFTER_HELP)]
+pub struct AddArgs {
     /// Host that the findings are about: a name, an address or a network
     #[arg(long, value_name = "HOST")]
     host: Option<Text>,
@@ -94,56 +94,56 @@ pub struct Add {
     #[arg(long, value_name = "TEXT", required_unless_present = "finding")]
     reason: Option<Text>,
     /// Lifetime in hours, days or weeks: 12h, 30d, 8w
-    #[arg(long = "for", value_name = "TIME", default_value = USUAL, value_parser = length)]
+    #[arg(long = "for", value_name = "TIME", default_value = DEFAULT_LIFETIME, value_parser = parse_lifetime)]
     length: f64,
     /// Last day, or exact expiry time, in UTC: 2026-03-01 or 2026-03-01T12:00:00Z
-    #[arg(long, value_name = "DATE", value_parser = date)]
+    #[arg(long, value_name = "DATE", value_parser = parse_expiry)]
     until: Option<Timestamp>,
     #[command(flatten)]
-    place: Place,
+    place: ExceptionStoreArgs,
 }
 
 #[derive(Args)]
-pub struct Remove {
+pub struct RemoveArgs {
     /// ID of the exception, or a prefix of it
     #[arg(value_name = "ID")]
     id: String,
     #[command(flatten)]
-    place: Place,
+    place: ExceptionStoreArgs,
 }
 
 /// Parses a duration such as `12h`, `30d` or `8w` into seconds.
-fn length(text: &str) -> Result<f64, String> {
-    let wrong = || "a number of hours, days or weeks such as 12h, 30d or 8w".to_owned();
-    let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(wrong)?;
-    let count: u32 = count.parse().map_err(|_| wrong())?;
+fn parse_lifetime(text: &str) -> Result<f64, String> {
+    let invalid = || "a number of hours, days or weeks such as 12h, 30d or 8w".to_owned();
+    let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(invalid)?;
+    let count: u32 = count.parse().map_err(|_| invalid())?;
     let hours = match unit {
         "h" => 1.0,
         "d" => 24.0,
         "w" => 7.0 * 24.0,
-        _ => return Err(wrong()),
+        _ => return Err(invalid()),
     };
     Ok(f64::from(count) * hours * 3_600.0)
 }
 
 /// Parses an expiry time. A date without a time means the end of that day.
-fn date(text: &str) -> Result<Timestamp, String> {
+fn parse_expiry(text: &str) -> Result<Timestamp, String> {
     let day = text.len() == "2026-03-01".len();
     let time = indicators::time::parse(text);
     let time = time.ok_or("a day such as 2026-03-01, or a time such as 2026-03-01T12:00:00Z")?;
     Ok(if day { time.plus_secs(24.0 * 3_600.0) } else { time })
 }
 
-pub fn run(what: &Exceptions) -> Result<ExitCode> {
+pub fn run(command: &ExceptionsCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Exceptions::Add(it) => add(it).await?,
-            Exceptions::List(place) => list(place).await?,
-            Exceptions::Remove(it) => {
-                let gone = it.place.open().await?.unexcept(&it.id).await?;
-                let (id, scope) = (gone.id().to_string(), gone.scope());
-                let words = || format!("exception {id} ({}) is removed", visible(&scope));
-                say(it.place.printed.output, &json!({ "removed": id, "scope": scope }), words)?;
+        match command {
+            ExceptionsCommand::Add(args) => add(args).await?,
+            ExceptionsCommand::List(place) => list(place).await?,
+            ExceptionsCommand::Remove(args) => {
+                let removed = args.place.open().await?.remove_exception(&args.id).await?;
+                let (id, scope) = (removed.id().to_string(), removed.scope());
+                let text = || format!("exception {id} ({}) is removed", visible(&scope));
+                emit(args.place.printed.output, &json!({ "removed": id, "scope": scope }), text)?;
             }
         }
         Ok(ExitCode::SUCCESS)
@@ -151,58 +151,62 @@ pub fn run(what: &Exceptions) -> Result<ExitCode> {
 }
 
 /// Adds the narrowest exception for a finding that is correct but benign.
-pub async fn expect(finding: &str, state: Option<PathBuf>, cluster: Option<PathBuf>) -> Result<()> {
-    let place = Place { state, cluster, printed: Printed { output: Output::Text } };
-    let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED.into()));
-    let length = length(USUAL).map_err(anyhow::Error::msg)?;
+pub async fn add_for_finding(
+    finding: &str,
+    state: Option<PathBuf>,
+    cluster: Option<PathBuf>,
+) -> Result<()> {
+    let place = ExceptionStoreArgs { state, cluster, printed: OutputArgs { output: Output::Text } };
+    let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED_REASON.into()));
+    let length = parse_lifetime(DEFAULT_LIFETIME).map_err(anyhow::Error::msg)?;
     let (host, account, address, rule, until) = Default::default();
-    add(&Add { host, account, address, rule, finding, reason, length, until, place }).await
+    add(&AddArgs { host, account, address, rule, finding, reason, length, until, place }).await
 }
 
-async fn add(it: &Add) -> Result<()> {
-    let findings = it.place.open().await?;
-    let found = match &it.finding {
-        Some(id) => Some(findings.threat(&parse_finding_id(id)?).await?.1),
+async fn add(args: &AddArgs) -> Result<()> {
+    let findings = args.place.open().await?;
+    let found = match &args.finding {
+        Some(id) => Some(findings.get(&parse_finding_id(id)?).await?.1),
         None => None,
     };
     let added = now();
     let named = match &found {
         Some(record) => findings.exception_for(record)?,
         None => Exception {
-            host: it.host.clone(),
-            account: it.account.clone(),
-            address: it.address.clone(),
-            rules: it.rule.iter().cloned().collect(),
+            host: args.host.clone(),
+            account: args.account.clone(),
+            address: args.address.clone(),
+            rules: args.rule.iter().cloned().collect(),
             ..Exception::default()
         },
     };
     let exception = Exception {
-        reason: it.reason.clone().unwrap_or_default(),
+        reason: args.reason.clone().unwrap_or_default(),
         by: std::env::var("USER").unwrap_or_default().into(),
         added,
-        until: it.until.unwrap_or_else(|| added.plus_secs(it.length)),
+        until: args.until.unwrap_or_else(|| added.plus_secs(args.length)),
         ..named
     };
-    let effect = findings.would_hide(&with_titles(&exception)).await?;
+    let effect = findings.preview_exception(&with_titles(&exception)).await?;
     let (id, scope) = (exception.id().to_string(), exception.scope());
-    let proposal = it.reason.is_none();
+    let proposal = args.reason.is_none();
     if !proposal {
-        findings.except(exception.clone()).await?;
-        unknown_rules(&findings, &exception).await?;
+        findings.add_exception(exception.clone()).await?;
+        warn_unknown_rules(&findings, &exception).await?;
     }
-    let what = if proposal { "proposed" } else { "added" };
-    let told = json!({
-        what: id,
+    let outcome = if proposal { "proposed" } else { "added" };
+    let value = json!({
+        outcome: id,
         "exception": exception,
         "would_have_hidden": effect.hidden.iter().map(|t| t.id.to_string()).collect::<Vec<_>>(),
-        "of_findings": effect.of,
+        "of_findings": effect.scanned,
     });
-    say(it.place.printed.output, &told, || {
+    emit(args.place.printed.output, &value, || {
         let until = time(exception.until);
-        let mut text = format!("{what}: {}\n  until {until}, id {id}\n", visible(&scope));
-        text += &words(&effect);
-        if let (true, Some(finding)) = (proposal, &it.finding) {
-            let place = it.place.cluster.as_ref().map(|c| format!(" --cluster {}", c.display()));
+        let mut text = format!("{outcome}: {}\n  until {until}, id {id}\n", visible(&scope));
+        text += &describe_effect(&effect);
+        if let (true, Some(finding)) = (proposal, &args.finding) {
+            let place = args.place.cluster.as_ref().map(|c| format!(" --cluster {}", c.display()));
             let place = place.unwrap_or_default();
             text += &format!(
                 "to add it: watchfire exceptions add --finding {finding} --reason TEXT{place}\n"
@@ -213,16 +217,16 @@ async fn add(it: &Add) -> Result<()> {
 }
 
 /// Describes the findings that an exception would have suppressed.
-fn words(effect: &Effect) -> String {
-    let (hidden, of) = (effect.hidden.len(), plural(effect.of, "finding", "findings"));
-    let mut text = format!("  would have hidden {} of the last {of}\n", number(hidden as u64));
-    for threat in effect.hidden.iter().take(SHOWN) {
-        let (id, at) = (threat.id.to_string(), time(threat.last_seen));
-        let who = visible(&threat.entity.to_string());
-        text += &format!("    {id:.12}  {at}  {}: {who}\n", threat.class.title());
+fn describe_effect(effect: &ExceptionPreview) -> String {
+    let (hidden, total) = (effect.hidden.len(), plural(effect.scanned, "finding", "findings"));
+    let mut text = format!("  would have hidden {} of the last {total}\n", number(hidden as u64));
+    for finding in effect.hidden.iter().take(MAX_PREVIEW_FINDINGS) {
+        let (id, at) = (finding.id.to_string(), time(finding.last_seen));
+        let entity = visible(&finding.entity.to_string());
+        text += &format!("    {id:.12}  {at}  {}: {entity}\n", finding.class.title());
     }
-    if hidden > SHOWN {
-        text += &format!("    and {} more\n", number((hidden - SHOWN) as u64));
+    if hidden > MAX_PREVIEW_FINDINGS {
+        text += &format!("    and {} more\n", number((hidden - MAX_PREVIEW_FINDINGS) as u64));
     }
     text
 }
@@ -231,24 +235,26 @@ fn words(effect: &Effect) -> String {
 /// rules by title.
 fn with_titles(exception: &Exception) -> Exception {
     let (shipped, _) = RuleSet::load(true, &[]);
-    let mut with = exception.clone();
+    let mut extended = exception.clone();
     let named = |id: &str| exception.rules.iter().any(|rule| rule.eq_ignore_ascii_case(id));
-    with.rules.extend(shipped.rules().filter(|r| named(r.id)).map(|r| r.title.into()));
-    with
+    extended.rules.extend(shipped.rules().filter(|r| named(r.id)).map(|r| r.title.into()));
+    extended
 }
 
 /// Warns about rule names that match no built-in rule and no finding, since a misspelled name
 /// suppresses nothing.
-async fn unknown_rules(findings: &Findings, exception: &Exception) -> Result<()> {
+async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> Result<()> {
     let (shipped, _) = RuleSet::load(true, &[]);
     for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {
-        let is = |name: &str| name.eq_ignore_ascii_case(rule);
-        let mut known = shipped.rules().any(|r| is(r.id) || is(r.title));
+        let matches_name = |name: &str| name.eq_ignore_ascii_case(rule);
+        let mut known = shipped.rules().any(|r| matches_name(r.id) || matches_name(r.title));
         if !known {
             let anywhere =
                 Exception { until: Timestamp::from_micros(i64::MAX), ..Default::default() };
-            let all = findings.would_hide(&anywhere).await?.hidden;
-            known = all.iter().any(|threat| threat.rules.kept.keys().any(|title| is(title)));
+            let all = findings.preview_exception(&anywhere).await?.hidden;
+            known = all
+                .iter()
+                .any(|finding| finding.rules.counts.keys().any(|title| matches_name(title)));
         }
         if !known {
             eprintln!(
@@ -259,25 +265,25 @@ async fn unknown_rules(findings: &Findings, exception: &Exception) -> Result<()>
     Ok(())
 }
 
-async fn list(place: &Place) -> Result<()> {
-    let (all, missing) = place.open().await?.exceptions().await?;
-    for (node, why) in &missing {
-        eprintln!("watchfire: what {node} hid is not counted: {why}");
+async fn list(args: &ExceptionStoreArgs) -> Result<()> {
+    let (all, missing) = args.open().await?.exceptions().await?;
+    for (node, reason) in &missing {
+        eprintln!("watchfire: what {node} hid is not counted: {reason}");
     }
-    if place.printed.output == Output::Json {
+    if args.printed.output == Output::Json {
         return crate::prompt::print_json(&json!({ "exceptions": all, "missing": missing }));
     }
     if all.is_empty() {
         return print("no exceptions; `watchfire exceptions add --help` shows how to add one\n");
     }
-    print(&all.iter().map(line).collect::<String>())
+    print(&all.iter().map(format_exception).collect::<String>())
 }
 
-fn line(one: &Excepted) -> String {
-    let Excepted { id, scope, exception, is_over, hidden } = one;
-    let Hidden { verdicts, partly, last } = *hidden;
+fn format_exception(one: &ExceptionStatus) -> String {
+    let ExceptionStatus { id, scope, exception, is_over, hidden } = one;
+    let SuppressionCounts { verdicts, partly, last } = *hidden;
     let ends = if *is_over { "ended" } else { "until" };
-    let done = match (verdicts, partly) {
+    let summary = match (verdicts, partly) {
         (0, 0) => "has hidden nothing yet".to_owned(),
         (all, 0) => format!("has hidden {}", plural(all, "verdict", "verdicts")),
         (all, partly) => format!(
@@ -290,7 +296,7 @@ fn line(one: &Excepted) -> String {
         if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };
     let by = if exception.by.is_empty() { String::new() } else { format!(", by {}", exception.by) };
     format!(
-        "{id}  {}\n  {}{}\n  {ends} {}; {done}{last}\n",
+        "{id}  {}\n  {}{}\n  {ends} {}; {summary}{last}\n",
         visible(scope),
         visible(&exception.reason),
         visible(&by),

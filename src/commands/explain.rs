@@ -1,29 +1,29 @@
 //! `watchfire explain`: explains a finding from its stored verdicts.
 
-use crate::commands::threats::findings;
+use crate::commands::threats::open_findings;
 use crate::exit;
 use crate::prompt::{Output, print, print_json, style};
 use anyhow::{Result, bail};
 use clap::Args;
 use detection::calibration::Budget;
-use pipeline::explanation::{Depth, Explained};
-use pipeline::findings::view::ThreatView;
-use pipeline::findings::{Stored, parse_finding_id};
+use pipeline::explanation::{ExplainOptions, ExplainedVerdict};
+use pipeline::findings::view::FindingView;
+use pipeline::findings::{StoredVerdict, parse_finding_id};
 use report::evidence::rules_json;
 use report::explanation::text;
-use report::terminal::{with_story, with_story_json};
+use report::terminal::{with_timeline, with_timeline_json};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Examples:
   watchfire explain 3f2a9c            votes, rules, contributing features and a counterfactual
   watchfire explain --verify 3f2a9c   also reproduce the scores with the stored models
   watchfire explain 3f2a9c --cluster watchfire-cluster/operator.toml   a threat of a cluster";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Finding ID, a prefix of at least six digits, or the finding's JSON line
     #[arg(value_name = "FINDING")]
@@ -49,14 +49,14 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     crate::runtime()?.block_on(explain(arguments))
 }
 
-async fn explain(it: &Arguments) -> Result<ExitCode> {
-    let named = parse_finding_id(&it.finding)?;
-    let findings = findings(it.cluster.as_deref(), it.state.clone()).await?;
-    let (_, record) = findings.threat(&named).await?;
-    let depth = Depth { budget: it.budget, verify: it.verify };
+async fn explain(args: &Arguments) -> Result<ExitCode> {
+    let reference = parse_finding_id(&args.finding)?;
+    let findings = open_findings(args.cluster.as_deref(), args.state.clone()).await?;
+    let (_, record) = findings.get(&reference).await?;
+    let depth = ExplainOptions { budget: args.budget, verify: args.verify };
     let (explained, missing) = findings.explain(record.id, &depth).await?;
-    for (node, why) in &missing {
-        eprintln!("watchfire: {node} did not answer, its verdicts are missing: {why}");
+    for (node, reason) in &missing {
+        eprintln!("watchfire: {node} did not answer, its verdicts are missing: {reason}");
     }
     if explained.is_empty() && !missing.is_empty() {
         bail!("none of the reachable nodes has verdicts for {}", record.id);
@@ -67,26 +67,26 @@ async fn explain(it: &Arguments) -> Result<ExitCode> {
         );
     }
     let incident = findings.incident_of(record.id).await?;
-    if it.output == Output::Json {
-        let incident = incident.map(|(incident, examples)| with_story_json(&incident, &examples));
-        let threat = ThreatView::from(&record);
-        let example =
-            |e: &Explained| json!({ "verdict": Stored::from(&e.example), "models": e.models });
+    if args.output == Output::Json {
+        let incident =
+            incident.map(|(incident, examples)| with_timeline_json(&incident, &examples));
+        let view = FindingView::from(&record);
+        let example = |e: &ExplainedVerdict| json!({ "verdict": StoredVerdict::from(&e.example), "models": e.models });
         let examples: Vec<_> = explained.iter().map(example).collect();
         print_json(&json!({
-            "threat": threat, "examples": examples, "incident": incident, "missing": missing,
+            "threat": view, "examples": examples, "incident": incident, "missing": missing,
             "matched_rules": rules_json(explained.iter().map(|one| &one.example)),
         }))?;
     } else {
-        print(&text(&findings.whole(&record)?, &explained)?)?;
+        print(&text(&findings.full_finding(&record)?, &explained)?)?;
         // Skip an incident that consists only of the finding shown above.
         if let Some((incident, examples)) =
-            incident.filter(|(incident, _)| incident.threats.len() > 1)
+            incident.filter(|(incident, _)| incident.findings.len() > 1)
         {
-            let told = with_story(&incident, &examples, &style(true));
-            print(&format!("\nIt is part of this incident:\n{told}"))?;
+            let timeline = with_timeline(&incident, &examples, &style(true));
+            print(&format!("\nIt is part of this incident:\n{timeline}"))?;
         }
     }
-    let same = !it.verify || explained.iter().all(Explained::holds);
-    Ok(if same { ExitCode::SUCCESS } else { ExitCode::from(exit::NOT_VERIFIED) })
+    let verified = !args.verify || explained.iter().all(ExplainedVerdict::is_verified);
+    Ok(if verified { ExitCode::SUCCESS } else { ExitCode::from(exit::NOT_VERIFIED) })
 }

@@ -1,28 +1,30 @@
 //! `watchfire forecast`: forecasts and backtests time series from a table, or forecasts a cluster's
 //! findings.
 
-mod shown;
-mod threats;
+mod findings;
+mod output;
 
-use ::forecast::backtest::{Line, Origins};
-use ::forecast::series::{Duplicates, Gaps, Negatives, NotANumber};
-use ::forecast::windows::score::Scores;
-use ::forecast::windows::{Rule, Threshold};
-use ::forecast::{Grid, Settings, Treatment};
+use ::forecast::backtest::{MethodMetrics, Origins};
+use ::forecast::series::{DuplicatePolicy, GapPolicy, NanPolicy, NegativePolicy};
+use ::forecast::windows::score::WindowScores;
+use ::forecast::windows::{Threshold, WindowRule};
+use ::forecast::{ForecastConfig, Grid, RowPolicy};
 use anyhow::{Context, Result, bail};
 use clap::ValueEnum;
-use host::{ByteSource, Place};
+use host::{ByteSource, InputLocation};
 use indicatif::{ProgressBar, ProgressStyle};
-use report::forecasting::table::{self, Window};
-use report::forecasting::{Backtested, Request, header, make, percent, rows};
-use report::forecasts::{SHOWN, page, short};
+use report::forecasting::table::{self, SeriesWindow};
+use report::forecasting::{
+    BacktestSummary, ForecastRequest, forecast_window, header, percent, rows,
+};
+use report::forecasts::{MAX_SERIES, format_compact, page};
 use std::fs::File;
 use std::io::{BufReader, BufWriter, IsTerminal as _, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use text::visible;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 The table has a header with the columns series, t and value, and optionally origin, if a series is
 to be forecast from several points. t is a UTC time or a number of steps. The forecast starts after
 the last row of each series (and origin). It needs at least two days of history; with two weeks it
@@ -50,7 +52,7 @@ Examples:
   watchfire forecast --backtest hourly.csv --horizon 72 --origins 20";
 
 #[derive(clap::Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Table to forecast: series,[origin],t,value; `-` is standard input
     #[arg(long, value_name = "CSV", required_unless_present_any = ["backtest", "threats"])]
@@ -62,7 +64,7 @@ pub struct Arguments {
     #[arg(long, default_value_t = 8, value_name = "N", requires = "backtest")]
     origins: usize,
     #[command(flatten)]
-    seen: threats::Seen,
+    seen: findings::FindingForecastArgs,
     /// Number of steps to forecast
     #[arg(long, default_value_t = 72, value_name = "N")]
     horizon: usize,
@@ -94,8 +96,8 @@ pub struct Arguments {
     #[arg(long, value_enum, default_value_t = NegativesAre::Refused)]
     negatives: NegativesAre,
     /// Treatment of rows without a value, or with NaN
-    #[arg(long, value_enum, default_value_t = MissingAre::Refused)]
-    missing: MissingAre,
+    #[arg(long, value_enum, default_value_t = MissingPolicy::Refused)]
+    missing: MissingPolicy,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -129,7 +131,7 @@ enum NegativesAre {
 }
 
 #[derive(Clone, Copy, ValueEnum)]
-enum MissingAre {
+enum MissingPolicy {
     /// Report an error
     Refused,
     /// Not observed
@@ -137,38 +139,38 @@ enum MissingAre {
 }
 
 impl Arguments {
-    fn request(&self) -> Result<Request> {
+    fn request(&self) -> Result<ForecastRequest> {
         let levels = self.levels.iter().map(|level| level / 100.0).collect();
         let threshold = self.above.map_or(Threshold::TimesUsual(self.times), Threshold::Value);
         if !(self.times.is_finite() && self.times > 0.0) {
             bail!("--times {}: it must be above 0", self.times);
         }
-        Ok(Request {
-            grid: Grid::of_step(step(&self.step)?)
+        Ok(ForecastRequest {
+            grid: Grid::from_step(parse_step(&self.step)?)
                 .with_context(|| format!("--step {}", self.step))?,
-            treatment: Treatment {
+            treatment: RowPolicy {
                 gaps: match self.gaps {
-                    GapsAre::Zero => Gaps::Zero,
-                    GapsAre::Unknown => Gaps::Unknown,
+                    GapsAre::Zero => GapPolicy::Zero,
+                    GapsAre::Unknown => GapPolicy::Unknown,
                 },
                 duplicates: match self.duplicates {
-                    DuplicatesAre::Sum => Duplicates::Sum,
-                    DuplicatesAre::Mean => Duplicates::Mean,
-                    DuplicatesAre::Largest => Duplicates::Largest,
-                    DuplicatesAre::Refused => Duplicates::Refuse,
+                    DuplicatesAre::Sum => DuplicatePolicy::Sum,
+                    DuplicatesAre::Mean => DuplicatePolicy::Mean,
+                    DuplicatesAre::Largest => DuplicatePolicy::Largest,
+                    DuplicatesAre::Refused => DuplicatePolicy::Refuse,
                 },
                 negatives: match self.negatives {
-                    NegativesAre::Refused => Negatives::Refuse,
-                    NegativesAre::Zero => Negatives::Zero,
-                    NegativesAre::Kept => Negatives::Keep,
+                    NegativesAre::Refused => NegativePolicy::Refuse,
+                    NegativesAre::Zero => NegativePolicy::Zero,
+                    NegativesAre::Kept => NegativePolicy::Keep,
                 },
                 not_a_number: match self.missing {
-                    MissingAre::Refused => NotANumber::Refuse,
-                    MissingAre::Gaps => NotANumber::Missing,
+                    MissingPolicy::Refused => NanPolicy::Refuse,
+                    MissingPolicy::Gaps => NanPolicy::Missing,
                 },
             },
-            settings: Settings { horizon: self.horizon, levels },
-            rule: Rule { threshold, ..Rule::default() },
+            settings: ForecastConfig { horizon: self.horizon, levels },
+            rule: WindowRule { threshold, ..WindowRule::default() },
             past: self.report.is_some(),
         })
     }
@@ -177,35 +179,36 @@ impl Arguments {
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let request = arguments.request()?;
     if arguments.seen.threats {
-        return threats::run(arguments, &request.rule);
+        return findings::run(arguments, &request.rule);
     }
     let bar = progress();
     if let Some(path) = &arguments.backtest {
         let windows = read(path, request.grid, &bar)?;
-        return measure(arguments, &request, &windows, &bar);
+        return run_backtest(arguments, &request, &windows, &bar);
     }
     let Some(input) = &arguments.input else { bail!("--input is missing") };
     let windows = read(input, request.grid, &bar)?;
     let all = windows.len();
     let mut output = arguments.output.as_deref().map(create).transpose()?;
-    let shows = arguments.output.is_none();
+    let to_terminal = arguments.output.is_none();
     if let Some(output) = &mut output {
         output.write_all(header(&request.settings.levels).as_bytes())?;
     }
     bar.set_length(all as u64);
     bar.set_message("forecasting");
-    let mut kept = Vec::new();
+    let mut results = Vec::new();
     let (mut critical, mut weak) = (0, 0);
     for window in windows {
-        let made = make(window, &request).with_context(|| input.display().to_string())?;
+        let result =
+            forecast_window(window, &request).with_context(|| input.display().to_string())?;
         bar.inc(1);
-        critical += made.critical.len();
-        weak += usize::from(made.forecast.weak);
+        critical += result.critical.len();
+        weak += usize::from(result.forecast.weak);
         if let Some(output) = &mut output {
-            output.write_all(rows(&made, request.grid).as_bytes())?;
+            output.write_all(rows(&result, request.grid).as_bytes())?;
         }
-        if kept.len() < SHOWN {
-            kept.push(made);
+        if results.len() < MAX_SERIES {
+            results.push(result);
         }
     }
     bar.finish_and_clear();
@@ -213,11 +216,11 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         output.flush()?;
     }
     if let Some(path) = &arguments.report {
-        let text = page(&kept, all, &input.display().to_string(), &[]);
+        let text = page(&results, all, &input.display().to_string(), &[]);
         std::fs::write(path, text).with_context(|| path.display().to_string())?;
     }
-    if shows {
-        shown::show(&kept, all)?;
+    if to_terminal {
+        output::print_forecasts(&results, all)?;
     } else {
         eprintln!("{all} series forecast, {critical} critical windows, {weak} weak");
     }
@@ -225,18 +228,18 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
 }
 
 /// Parses a duration such as `15m` into seconds.
-fn step(text: &str) -> Result<u32> {
-    let wrong = || format!("--step {text}: a number and s, m, h or d, such as 15m");
+fn parse_step(text: &str) -> Result<u32> {
+    let invalid = || format!("--step {text}: a number and s, m, h or d, such as 15m");
     let (number, unit) = text.split_at(text.len() - text.chars().last().map_or(0, char::len_utf8));
     let unit = match unit {
         "s" => 1,
         "m" => 60,
         "h" => 3_600,
         "d" => 86_400,
-        _ => bail!(wrong()),
+        _ => bail!(invalid()),
     };
-    let number: u32 = number.parse().with_context(wrong)?;
-    number.checked_mul(unit).with_context(wrong)
+    let number: u32 = number.parse().with_context(invalid)?;
+    number.checked_mul(unit).with_context(invalid)
 }
 
 fn progress() -> ProgressBar {
@@ -247,16 +250,20 @@ fn progress() -> ProgressBar {
     ProgressBar::no_length().with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
 }
 
-fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<Window>> {
+fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>> {
     bar.set_message("rows read");
-    let told = |rows: usize| bar.set_position(rows as u64);
-    let place = if path == Path::new("-") { Place::Stdin } else { Place::File(path.to_owned()) };
+    let on_progress = |rows: usize| bar.set_position(rows as u64);
+    let input = if path == Path::new("-") {
+        InputLocation::Stdin
+    } else {
+        InputLocation::File(path.to_owned())
+    };
     // `ByteSource` handles compression, UTF-16 and foreign line endings.
-    let mut text = ByteSource::open(&place)?;
-    let read = table::read(BufReader::new(&mut text), grid, told);
+    let mut text = ByteSource::open(&input)?;
+    let read = table::read(BufReader::new(&mut text), grid, on_progress);
     bar.set_position(0);
     for problem in text.problems() {
-        eprintln!("watchfire: {place}: {problem}");
+        eprintln!("watchfire: {input}: {problem}");
     }
     read.with_context(|| path.display().to_string())
 }
@@ -270,10 +277,10 @@ fn create(path: &Path) -> Result<Box<dyn Write>> {
 }
 
 /// Runs the backtest and prints the forecast errors.
-fn measure(
+fn run_backtest(
     arguments: &Arguments,
-    request: &Request,
-    windows: &[Window],
+    request: &ForecastRequest,
+    windows: &[SeriesWindow],
     bar: &ProgressBar,
 ) -> Result<ExitCode> {
     bar.set_length(windows.len() as u64);
@@ -284,7 +291,7 @@ fn measure(
     let mut horizons: Vec<usize> =
         (1..).map(|d| d * day).take_while(|steps| *steps < arguments.horizon).collect();
     horizons.push(arguments.horizon);
-    let mut all = Backtested::default();
+    let mut all = BacktestSummary::default();
     for window in windows {
         all.add(window, request, origins, &horizons)?;
         bar.inc(1);
@@ -305,17 +312,17 @@ fn measure(
     }
     writeln!(out)?;
     let lines = all.lines();
-    for at in 0..horizons.len() {
+    for index in 0..horizons.len() {
         for line in &lines {
-            print_measures(&mut out, line, at)?;
+            print_measures(&mut out, line, index)?;
         }
     }
-    critical(&mut out, &all.critical(), request.grid)?;
+    print_critical(&mut out, &all.critical(), request.grid)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Prints the accuracy of the critical windows.
-fn critical(out: &mut impl Write, scores: &Scores, grid: Grid) -> Result<()> {
+fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Result<()> {
     writeln!(
         out,
         "\n{:<12} {:>11} {:>11} {:>6} {:>8} {:>16}",
@@ -325,7 +332,7 @@ fn critical(out: &mut impl Write, scores: &Scores, grid: Grid) -> Result<()> {
     for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
         let hours = f64::from(grid.step_secs()) / 3_600.0;
         let lead = tally.median_lead().map(|steps| format!("{:.0} h", steps * hours));
-        let of = [tally.step_precision(), tally.step_recall(), tally.step_f1()];
+        let step_scores = [tally.step_precision(), tally.step_recall(), tally.step_f1()];
         writeln!(
             out,
             "{name:<12} {:>11} {:>11} {:>6} {:>8} {:>16}",
@@ -333,21 +340,21 @@ fn critical(out: &mut impl Write, scores: &Scores, grid: Grid) -> Result<()> {
             format!("{}/{}", tally.episodes_found, tally.episodes),
             share(tally.f1()),
             lead.unwrap_or_else(|| "-".into()),
-            of.map(share).join(" / ")
+            step_scores.map(share).join(" / ")
         )?;
     }
     Ok(())
 }
 
-fn print_measures(out: &mut impl Write, line: &Line, at: usize) -> Result<()> {
-    let Some(measures) = line.measures.get(at) else { return Ok(()) };
+fn print_measures(out: &mut impl Write, line: &MethodMetrics, index: usize) -> Result<()> {
+    let Some(measures) = line.measures.get(index) else { return Ok(()) };
     let or_none = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.3}"));
     write!(
         out,
         "{:>8} {:<16} {:>10} {:>7} {:>6.2}%",
         measures.horizon,
         line.name,
-        short(measures.mae),
+        format_compact(measures.mae),
         or_none(measures.mase),
         measures.smape
     )?;

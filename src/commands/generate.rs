@@ -2,18 +2,18 @@
 
 use anyhow::{Context, Result, anyhow};
 use clap::Args;
+use domain::Timestamp;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use threat::Timestamp;
 use traffic::writers::{Format, Writer, labels};
 use traffic::{Campaign, Label, Scenario, Traffic};
 
 /// Midnight UTC on Monday, 5 January 2026. It is a weekday, so the traffic includes office hours.
 const START: i64 = 1_767_571_200;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Examples:
   watchfire generate --out sample --campaign scan --campaign beacon
   watchfire generate --out night --hours 4 --labelled --format zeek-json \\
@@ -21,7 +21,7 @@ Examples:
   watchfire detect sample";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Output directory, created if it does not exist
     #[arg(long, value_name = "DIR")]
@@ -63,7 +63,7 @@ pub struct Arguments {
 
 impl Arguments {
     /// Returns the arguments for a sample day with three kinds of attack, written to `out`.
-    pub fn day(out: PathBuf) -> Self {
+    pub fn sample_day(out: PathBuf) -> Self {
         Self {
             out,
             seed: 1,
@@ -83,8 +83,8 @@ impl Arguments {
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let dir = &arguments.out;
     let (lines, campaigns) = write(arguments)?;
-    let truth = truth(dir);
-    println!("{lines} records in {}, campaigns in {}", dir.display(), truth.display());
+    let labels_path = labels_path(dir);
+    println!("{lines} records in {}, campaigns in {}", dir.display(), labels_path.display());
     campaigns.iter().for_each(|campaign| println!("  {campaign}"));
     println!("next: watchfire detect {}", dir.display());
     Ok(ExitCode::SUCCESS)
@@ -108,8 +108,9 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
         let campaign: Campaign = text.parse().with_context(|| format!("campaign `{text}`"))?;
         scenario.campaigns.push(campaign);
     }
-    let formats: Vec<Format> = arguments.format.iter().map(|f| format(f)).collect::<Result<_>>()?;
-    scenario.host_logs = formats.iter().any(|f| f.is_of_hosts());
+    let formats: Vec<Format> =
+        arguments.format.iter().map(|f| parse_format(f)).collect::<Result<_>>()?;
+    scenario.host_logs = formats.iter().any(|f| f.is_host_log());
     let mut traffic = Traffic::new(&scenario)?;
     let dir = &arguments.out;
     std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
@@ -131,15 +132,15 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
         writer.end(file, scenario.end())?;
         file.flush()?;
     }
-    labels::write(&mut File::create(truth(dir))?, traffic.labels())?;
-    let told = |label: &Label| {
+    labels::write(&mut File::create(labels_path(dir))?, traffic.labels())?;
+    let describe = |label: &Label| {
         let actors: Vec<String> = label.actors.iter().map(ToString::to_string).collect();
         format!("{}: {} records by {}", label.kind.name(), label.records, actors.join(", "))
     };
-    Ok((lines, traffic.labels().iter().map(told).collect()))
+    Ok((lines, traffic.labels().iter().map(describe).collect()))
 }
 
-fn format(name: &str) -> Result<Format> {
+fn parse_format(name: &str) -> Result<Format> {
     Format::parse(name).ok_or_else(|| {
         let known: Vec<&str> = Format::ALL.iter().map(|(n, _)| *n).collect();
         anyhow!("no format `{name}`; there are {}", known.join(", "))
@@ -148,6 +149,6 @@ fn format(name: &str) -> Result<Format> {
 
 /// Returns the path of the ground-truth file. It is outside `dir`, so that running `detect` on the
 /// directory does not read the labels.
-fn truth(dir: &Path) -> PathBuf {
+fn labels_path(dir: &Path) -> PathBuf {
     dir.with_extension("labels.csv")
 }

@@ -1,14 +1,14 @@
 //! `watchfire join`: joins this machine to a cluster with a token.
 
-use crate::prompt::{Printed, say};
-use admin::adapters::joining::{Join, join};
+use crate::prompt::{OutputArgs, emit};
+use admin::adapters::enrollment::{JoinConfig, join};
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 `watchfire ca invite NAME --region REGION`, run where the cluster's certificate authority is, prints
 the token. This command makes a private key, gets a certificate for it, writes the node's folder
 (ca.pem, NAME.pem, NAME.key, node.toml) and runs the node. Later, start the node with
@@ -25,7 +25,7 @@ Examples:
 Exit codes: as `watchfire node`; also 1 if the token was not accepted.";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// The token printed by `watchfire ca invite`
     token: String,
@@ -49,29 +49,29 @@ pub struct Arguments {
     #[arg(long, hide = true)]
     while_stdin: bool,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
-pub fn run(a: &Arguments) -> Result<ExitCode> {
-    let to = Join {
-        folder: a.folder.clone(),
-        data: a.data.clone().unwrap_or_default(),
-        listen: a.listen.clone(),
-        advertise: a.advertise.clone(),
+pub fn run(args: &Arguments) -> Result<ExitCode> {
+    let options = JoinConfig {
+        dir: args.folder.clone(),
+        data: args.data.clone().unwrap_or_default(),
+        listen: args.listen.clone(),
+        advertise: args.advertise.clone(),
     };
-    let joined = crate::runtime()?.block_on(join(&a.token, &to))?;
+    let joined = crate::runtime()?.block_on(join(&args.token, &options))?;
     let config = joined.config;
     let (file, identity) = (config.display().to_string(), joined.identity.to_string());
-    let next = a.prepare.then(|| format!("watchfire node --config {file}"));
+    let next = args.prepare.then(|| format!("watchfire node --config {file}"));
     let value = json!({
         "config": file, "identity": identity, "address": joined.address, "next": next,
     });
-    say(a.printed.output, &value, || {
+    emit(args.printed.output, &value, || {
         let next = next.map(|next| format!("\nnext: {next}")).unwrap_or_default();
         format!("{file}: {identity}, reached at {}{next}", joined.address)
     })?;
-    if a.prepare {
+    if args.prepare {
         return Ok(ExitCode::SUCCESS);
     }
-    super::node::run(&super::node::Arguments::of(config, a.while_stdin))
+    super::node::run(&super::node::Arguments::new(config, args.while_stdin))
 }

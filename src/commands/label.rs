@@ -1,21 +1,21 @@
 //! `watchfire label`: labels a finding and shows the effect on models and thresholds.
 
-use crate::commands::threats::findings;
+use crate::commands::threats::open_findings;
 use crate::prompt::print;
-use admin::Findings;
+use admin::FindingSource;
 use anyhow::{Result, bail};
 use clap::{Args, ValueEnum};
 use detection::calibration::Budget;
-use node::bootstrap::Said;
+use domain::Classification;
+use node::bootstrap::TriageUpdate;
 use pipeline::findings::parse_finding_id;
-use pipeline::findings::view::classification;
-use pipeline::labels::Change;
+use pipeline::findings::view::classification_name;
+use pipeline::labels::LabelEffect;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use text::{number, time, visible};
-use threat::Classification;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 The events of a false positive become benign training data for the Bayes detector, and the threshold
 of their class rises a little, so that events just above it are no longer reported. A true positive
 protects its score: no false positive that scores as high raises the threshold. Every later run with
@@ -44,7 +44,7 @@ enum LabelArg {
 }
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Finding ID, a prefix of at least six digits, or the finding's JSON line
     #[arg(value_name = "FINDING", required_unless_present = "list")]
@@ -68,24 +68,26 @@ pub struct Arguments {
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        let findings = findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
+        let findings = open_findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
         match (&arguments.finding, arguments.label) {
-            (Some(finding), Some(label)) => give(findings, finding, label, arguments).await?,
+            (Some(finding), Some(label)) => {
+                apply_label(findings, finding, label, arguments).await?
+            }
             _ => list(&findings).await?,
         }
         Ok(ExitCode::SUCCESS)
     })
 }
 
-async fn list(findings: &Findings) -> Result<()> {
+async fn list(findings: &FindingSource) -> Result<()> {
     let mut labelled = findings.labelled().await?;
-    labelled.sort_by_key(|r| (r.handling().and_then(|h| h.classification.stamp()), r.id));
+    labelled.sort_by_key(|r| (r.triage().and_then(|h| h.classification.stamp()), r.id));
     let mut text = String::new();
     for r in &labelled {
-        let at = r.handling().and_then(|h| h.classification.stamp()).unwrap_or_default();
-        let (at, word) = (time(at.wall), classification(r.classification()));
+        let at = r.triage().and_then(|h| h.classification.stamp()).unwrap_or_default();
+        let (at, kind) = (time(at.wall), classification_name(r.classification()));
         let (class, entity) = (r.class.title(), visible(&r.entity.to_string()));
-        text += &format!("{}  {at}  {word:14}  {class}: {entity}\n", r.id);
+        text += &format!("{}  {at}  {kind:14}  {class}: {entity}\n", r.id);
     }
     if labelled.is_empty() {
         text = "no labels yet: `watchfire label FINDING tp|fp` adds one\n".into();
@@ -93,8 +95,13 @@ async fn list(findings: &Findings) -> Result<()> {
     print(&text)
 }
 
-async fn give(findings: Findings, finding: &str, label: LabelArg, it: &Arguments) -> Result<()> {
-    let (_, record) = findings.threat(&parse_finding_id(finding)?).await?;
+async fn apply_label(
+    findings: FindingSource,
+    finding: &str,
+    label: LabelArg,
+    args: &Arguments,
+) -> Result<()> {
+    let (_, record) = findings.get(&parse_finding_id(finding)?).await?;
     let (id, before) = (record.id, record.classification());
     let new = match label {
         LabelArg::Tp => Some(Classification::TruePositive),
@@ -102,18 +109,18 @@ async fn give(findings: Findings, finding: &str, label: LabelArg, it: &Arguments
         LabelArg::Expected => {
             // The state file can be opened only once at a time.
             drop(findings);
-            return crate::commands::exceptions::expect(
+            return crate::commands::exceptions::add_for_finding(
                 finding,
-                it.state.clone(),
-                it.cluster.clone(),
+                args.state.clone(),
+                args.cluster.clone(),
             )
             .await;
         }
         LabelArg::None if before.is_none() => bail!("finding {id} has no label"),
         LabelArg::None => None,
     };
-    let said = Said { classification: Some(new), ..Said::default() };
-    let record = findings.handle(record, &said).await?.record;
+    let update = TriageUpdate { classification: Some(new), ..TriageUpdate::default() };
+    let record = findings.triage(record, &update).await?.record;
     if new.is_none() {
         return print(&format!("the label of {id} is removed; models no longer use it\n"));
     }
@@ -122,40 +129,41 @@ async fn give(findings: Findings, finding: &str, label: LabelArg, it: &Arguments
         id.to_string(),
         record.class.title(),
         visible(&record.entity.to_string()),
-        classification(new)
+        classification_name(new)
     );
-    if let Findings::State(_) = findings {
-        let changes = findings.taught(id, &it.budget)?;
+    if let FindingSource::Local(_) = findings {
+        let changes = findings.label_effects(id, &args.budget)?;
         changes.iter().for_each(print_change);
         if changes.is_empty() {
             println!("  no models judged it yet: the label is kept for later models");
         }
     }
     let all = findings.labelled().await?;
-    let of = |word| number(all.iter().filter(|r| r.classification() == Some(word)).count() as u64);
-    let who = match findings {
-        Findings::State(_) => "later runs with this state use them",
-        Findings::Cluster(..) => "all nodes use them within seconds",
+    let count =
+        |kind| number(all.iter().filter(|r| r.classification() == Some(kind)).count() as u64);
+    let effect = match findings {
+        FindingSource::Local(_) => "later runs with this state use them",
+        FindingSource::Cluster(..) => "all nodes use them within seconds",
     };
     println!(
-        "labels: {} true, {} false positives; {who}",
-        of(Classification::TruePositive),
-        of(Classification::FalsePositive)
+        "labels: {} true, {} false positives; {effect}",
+        count(Classification::TruePositive),
+        count(Classification::FalsePositive)
     );
     Ok(())
 }
 
-fn print_change(change: &Change) {
+fn print_change(change: &LabelEffect) {
     println!("  {}", visible(&change.summary));
-    let judged = |j: Option<(f32, bool)>| match j {
+    let describe = |j: Option<(f32, bool)>| match j {
         Some((score, true)) => format!("a threat ({score:.2})"),
         Some((score, false)) => format!("benign ({score:.2})"),
         None => "left to the rules".to_owned(),
     };
     println!(
         "    verdict of the voters on this event alone: {}, with labels {}",
-        judged(change.judged[0]),
-        judged(change.judged[1])
+        describe(change.ensemble[0]),
+        describe(change.ensemble[1])
     );
     if let [Some(before), Some(after)] = change.bayes {
         println!("    Bayes: {before:.3} nats, with labels {after:.3}");

@@ -2,18 +2,18 @@
 
 mod month;
 
-use crate::prompt::{Common, say};
-use admin::Steering;
+use crate::prompt::{ClusterArgs, emit};
+use admin::RetrainingUpdate;
 use anyhow::{Result, bail};
 use clap::{Args, Subcommand};
-use models::retraining::agreed::Mode;
-use models::retraining::message::Status;
-use models::retraining::words;
+use models::retraining::cluster_state::LearningMode;
+use models::retraining::display;
+use models::retraining::message::LearningStatus;
 use serde_json::json;
 use std::process::ExitCode;
 use std::time::Duration;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Each day, after drift and after enough labels, one node trains new models on the last week of all
 nodes and tries them beside those in use, on later events. What proves better goes through shadow
 and canary to all nodes; `watchfire bundle list` shows how far it is.
@@ -27,31 +27,31 @@ Examples:
   watchfire learning month              watch it on a made-up month; needs no cluster";
 
 /// Interval between status requests while waiting for a cycle.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Learning {
+#[command(after_help = AFTER_HELP)]
+pub enum LearningCommand {
     /// Show pending labels and the results of recent training cycles
-    Status(Common),
+    Status(ClusterArgs),
     /// Show drift, feature importance, model accuracy on recent labels, and new devices
-    Inspect(Common),
+    Inspect(ClusterArgs),
     /// Start a training cycle and wait for its result; interrupting does not cancel it
-    Run(Common),
+    Run(ClusterArgs),
     /// Cancel any work in progress, and start no cycle until resumed
-    Pause(Common),
+    Pause(ClusterArgs),
     /// Keep the active bundle: cycles continue, but better models are only registered
-    Pin(Common),
+    Pin(ClusterArgs),
     /// Run cycles and roll out better models automatically
-    Resume(Common),
+    Resume(ClusterArgs),
     /// Configure the schedule and resource limits of cycles
-    Set(Set),
+    Set(SetArgs),
     /// Simulate a month with a new office, a new application and two attacks
-    Month(month::Month),
+    Month(month::MonthArgs),
 }
 
 #[derive(Args)]
-pub struct Set {
+pub struct SetArgs {
     /// Hours between cycles [initially: 24]
     #[arg(long)]
     hours: Option<u32>,
@@ -65,23 +65,26 @@ pub struct Set {
     #[arg(long)]
     percent: Option<u32>,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub fn run(what: &Learning) -> Result<ExitCode> {
-    let mode = |mode| Steering { mode: Some(mode), ..Steering::default() };
+pub fn run(command: &LearningCommand) -> Result<ExitCode> {
+    let mode = |mode| RetrainingUpdate { mode: Some(mode), ..RetrainingUpdate::default() };
     crate::runtime()?.block_on(async {
-        match what {
-            Learning::Status(common) => show(common, &common.open()?.learning().await?),
-            Learning::Inspect(common) => inspect(common).await,
-            Learning::Run(common) => cycle(common).await,
-            Learning::Pause(common) => steer(common, mode(Mode::Paused)).await,
-            Learning::Pin(common) => steer(common, mode(Mode::Pinned)).await,
-            Learning::Resume(common) => steer(common, mode(Mode::On)).await,
-            &Learning::Set(Set { hours, labels, trials, percent, ref common }) => {
-                steer(common, Steering { mode: None, hours, labels, trials, percent }).await
+        match command {
+            LearningCommand::Status(common) => {
+                show(common, &common.open()?.retraining_status().await?)
             }
-            Learning::Month(it) => month::run(it),
+            LearningCommand::Inspect(common) => inspect(common).await,
+            LearningCommand::Run(common) => cycle(common).await,
+            LearningCommand::Pause(common) => configure(common, mode(LearningMode::Paused)).await,
+            LearningCommand::Pin(common) => configure(common, mode(LearningMode::Pinned)).await,
+            LearningCommand::Resume(common) => configure(common, mode(LearningMode::On)).await,
+            &LearningCommand::Set(SetArgs { hours, labels, trials, percent, ref common }) => {
+                configure(common, RetrainingUpdate { mode: None, hours, labels, trials, percent })
+                    .await
+            }
+            LearningCommand::Month(args) => month::run(args),
         }
     })?;
     Ok(ExitCode::SUCCESS)
@@ -91,56 +94,64 @@ fn indented((line, more): (String, Vec<String>)) -> String {
     more.iter().fold(format!("  {line}"), |text, line| format!("{text}\n    {line}"))
 }
 
-fn show(common: &Common, status: &Status) -> Result<()> {
-    say(common.output, &json!(status), || {
-        let mut lines = words::standing(status);
-        let mut cycles = status.agreed.cycles.iter().map(words::ended);
+fn show(common: &ClusterArgs, status: &LearningStatus) -> Result<()> {
+    emit(common.output, &json!(status), || {
+        let mut lines = display::status_lines(status);
+        let mut cycles = status.state.cycles.iter().map(display::cycle_line);
         lines.extend(cycles.next());
-        lines.extend(status.agreed.tried.iter().map(words::tried).map(indented));
+        lines.extend(status.state.tried.iter().map(display::class_result).map(indented));
         lines.extend(cycles);
         lines.join("\n")
     })
 }
 
-async fn inspect(common: &Common) -> Result<()> {
+async fn inspect(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
-    let (seen, new) = tokio::try_join!(cluster.insights(), cluster.new_devices())?;
-    let mut value = json!(seen);
+    let (insights, new) = tokio::try_join!(cluster.insights(), cluster.new_devices())?;
+    let mut value = json!(insights);
     value["newDevices"] = json!(new);
-    say(common.output, &value, || {
-        let all = seen.classes.iter().map(words::insight).chain(words::new_devices(&new));
-        [words::quality(&seen)].into_iter().chain(all.map(indented)).collect::<Vec<_>>().join("\n")
+    emit(common.output, &value, || {
+        let all = insights.classes.iter().map(display::drift).chain(display::new_devices(&new));
+        [display::quality(&insights)]
+            .into_iter()
+            .chain(all.map(indented))
+            .collect::<Vec<_>>()
+            .join("\n")
     })
 }
 
-async fn steer(common: &Common, to: Steering) -> Result<()> {
-    let status = common.open()?.steer_learning(to).await?;
-    say(common.output, &json!(status), || words::standing(&status).remove(0))
+async fn configure(common: &ClusterArgs, settings: RetrainingUpdate) -> Result<()> {
+    let status = common.open()?.update_retraining(settings).await?;
+    emit(common.output, &json!(status), || display::status_lines(&status).remove(0))
 }
 
-async fn cycle(common: &Common) -> Result<()> {
+async fn cycle(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
-    let (number, mut told, mut was_asked) = (cluster.retrain().await?, None, false);
+    let (number, mut last_activity, mut was_requested) = (cluster.retrain().await?, None, false);
     loop {
-        tokio::time::sleep(LOOK_EVERY).await;
-        let mut status = cluster.learning().await?;
-        if let Some(ended) = status.agreed.cycles.iter().find(|it| it.number == number) {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let mut status = cluster.retraining_status().await?;
+        if let Some(ended) = status.state.cycles.iter().find(|it| it.number == number) {
             if ended.problem.is_some() {
-                bail!("{}", words::ended(ended));
+                bail!("{}", display::cycle_line(ended));
             }
-            status.doing = None;
+            status.current_step = None;
             return show(common, &status);
         }
         // Treat only a true-to-false transition as a cancellation: the responding node may not have
         // applied the request yet.
-        if std::mem::replace(&mut was_asked, status.agreed.asked) && !was_asked {
+        if std::mem::replace(&mut was_requested, status.state.requested) && !was_requested {
             bail!("cycle {number} was called off");
         }
-        let waits =
-            status.agreed.rolling_out.map(|it| format!("waiting for the rollout of bundle {it}"));
-        if let Some(doing) = status.doing.or(waits).filter(|doing| told.as_ref() != Some(doing)) {
-            eprintln!("cycle {number}: {doing}");
-            told = Some(doing);
+        let waiting =
+            status.state.rolling_out.map(|it| format!("waiting for the rollout of bundle {it}"));
+        if let Some(activity) = status
+            .current_step
+            .or(waiting)
+            .filter(|activity| last_activity.as_ref() != Some(activity))
+        {
+            eprintln!("cycle {number}: {activity}");
+            last_activity = Some(activity);
         }
     }
 }

@@ -24,10 +24,10 @@ pub struct Arguments {
 pub fn run(arguments: Arguments) -> Result<ExitCode> {
     let mut all: Vec<Value> = Vec::new();
     for file in &arguments.files {
-        all.push(pipeline::recorder::describe(&paths::bundle(file)?));
+        all.push(pipeline::recorder::describe(&paths::read_bundle(file)?));
     }
     if arguments.files.is_empty() {
-        let path = paths::state(arguments.state);
+        let path = paths::state_file(arguments.state);
         if path.exists() {
             for entry in Store::open(&path)?.view()?.bundles()? {
                 all.push(serde_json::from_str(&entry.metadata)?);

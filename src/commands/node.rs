@@ -1,16 +1,18 @@
 //! `watchfire node`: runs one node of a cluster until it is stopped.
 
-use crate::commands::rules::Shelf;
+use crate::commands::rules::RuleStore;
 use admin::adapters::cluster_files::node_config;
-use admin::config::{Detection, NodeConfig};
+use admin::config::{DetectionConfig, NodeConfig};
 use anyhow::{Error, Result, anyhow};
 #[cfg(feature = "simulate")]
-use api::adapters::experiments::Experiments;
+use api::adapters::experiments::ExperimentRunner;
 use clap::Args;
 use detection::rules::RuleSet;
-use node::bootstrap::{Fatal, How, Member, Running, detect, reload, start};
-use pipeline::adapters::documents::{self, Documents};
-use pipeline::rules::Rules;
+use node::bootstrap::{
+    FatalHandler, Member, RunningNode, StartMode, prepare_pipeline, reload_credentials, start,
+};
+use pipeline::adapters::documents::{self, DocumentStore};
+use pipeline::rules::ReloadableRules;
 use std::cell::Cell;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -18,7 +20,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 The node takes part in the cluster's consensus on members, active bundles and playbooks, and the
 owners of workloads. It judges the events of the entities that it owns and shares its threats with
 the other nodes. SIGTERM and Ctrl-C shut it down cleanly; SIGHUP reloads its certificates.
@@ -32,11 +34,11 @@ Examples:
   watchfire node --config us-1.toml            join through the seeds, or rejoin";
 
 /// The hint that is printed while no user can sign in.
-const INVITE: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` makes a \
+const INVITE_HINT: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` makes a \
                       link for the first administrator";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Node configuration (`watchfire config template` writes one)
     #[arg(long, value_name = "FILE")]
@@ -62,7 +64,7 @@ pub struct Arguments {
 impl Arguments {
     /// Returns the arguments for a node that joins through its seeds, or rejoins if it is already a
     /// member.
-    pub fn of(config: PathBuf, while_stdin: bool) -> Self {
+    pub fn new(config: PathBuf, while_stdin: bool) -> Self {
         Self {
             config,
             found: false,
@@ -78,33 +80,34 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let mut config = node_config(&arguments.config)?;
     if let Some(listen) = &arguments.api {
         config.api.listen = Some(listen.clone());
-        config.api.address(&config.listen).map_err(|why| anyhow!("--api: {why}"))?;
+        config.api.address(&config.listen).map_err(|reason| anyhow!("--api: {reason}"))?;
     }
     crate::runtime()?.block_on(async {
         // Install the handler before reading the certificates, because SIGHUP may arrive at any
         // time.
-        let hang_up = signal(SignalKind::hangup())?;
-        let fatal = Fatal::new(|error| {
+        let sighup = signal(SignalKind::hangup())?;
+        let fatal = FatalHandler::new(|error| {
             eprintln!("watchfire: the disk failed, this node ends: {error}");
             std::process::exit(i32::from(crate::exit::FAILED));
         });
-        let rules = Arc::new(rules_of(&config)?);
-        let how = match (arguments.found, arguments.restored) {
-            (true, _) => How::Founds,
-            (_, true) => How::Restored,
-            _ => How::Joins,
+        let rules = Arc::new(reloadable_rules(&config)?);
+        let mode = match (arguments.found, arguments.restored) {
+            (true, _) => StartMode::Bootstrap,
+            (_, true) => StartMode::Restore,
+            _ => StartMode::Join,
         };
-        let running = start(&config, how, fatal).await?;
+        let running = start(&config, mode, fatal).await?;
         #[cfg(feature = "simulate")]
-        running
-            .api
-            .simulate(Experiments::open(&config.data, crate::commands::simulate::simulated()));
-        let detecting = detect(&config, &running, rules).await?;
+        running.api.enable_experiments(ExperimentRunner::open(
+            &config.data,
+            crate::commands::simulate::simulated_experiments(),
+        ));
+        let detecting = prepare_pipeline(&config, &running, rules).await?;
         let status = running.member.status();
         println!("{} ({}) is node {} at {}", status.name, status.region, status.id, status.address);
         let was_ready = Cell::new(false);
         let ready = async {
-            running.ready(&config).await?;
+            running.wait_admitted(&config).await?;
             println!("ready: {} is a member", status.name);
             was_ready.set(true);
             if !arguments.end_when_ready {
@@ -114,12 +117,12 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
                     // existing cluster gets none either, since its nodes may run an older release
                     // that cannot read invitations.
                     let link = match arguments.found && !arguments.while_stdin {
-                        true => running.api.first_link().await,
+                        true => running.api.create_bootstrap_link().await,
                         false => None,
                     };
                     match link {
                         Some(link) => println!("sign in once, as administrator: {address}{link}"),
-                        None if running.api.is_new() => println!("{INVITE}"),
+                        None if running.api.has_no_users() => println!("{INVITE_HINT}"),
                         None => {}
                     }
                 }
@@ -131,20 +134,20 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
             ready = ready => ready,
             ended = async {
                 let member = &running.member;
-                let ended = until_stopped(&config, member, hang_up, arguments.while_stdin).await;
-                running.api.end().await;
+                let ended = until_stopped(&config, member, sighup, arguments.while_stdin).await;
+                running.api.shutdown().await;
                 ended
             } => ended,
             ended = detecting => {
                 Err(ended.map_or_else(Into::into, |()| anyhow!("detection has ended")))
             }
         };
-        let Running { member, data, models, .. } = running;
+        let RunningNode { member, data, rollout, .. } = running;
         // A disk failure has already ended the process. Any other error only slows the next start.
         if let Err(error) = member.shutdown().await {
             eprintln!("warning: {error}");
         }
-        drop((data, models));
+        drop((data, rollout));
         ended?;
         println!("{} has ended", status.name);
         let interrupted = ExitCode::from(crate::exit::INTERRUPTED);
@@ -153,15 +156,15 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
 }
 
 /// Returns the node's rules, which are reloaded when the cluster's rules change.
-fn rules_of(config: &NodeConfig) -> Result<Rules> {
+fn reloadable_rules(config: &NodeConfig) -> Result<ReloadableRules> {
     let (detection, data) = (config.detection.clone(), config.data.clone());
-    let load = move || rules(&detection, &data).map_err(|error| format!("{error:#}"));
-    let read = match Rules::read(Box::new(load.clone())) {
+    let load = move || load_rules(&detection, &data).map_err(|error| format!("{error:#}"));
+    let read = match ReloadableRules::new(Box::new(load.clone())) {
         // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
         // then validated again one by one.
-        Err(why) if Documents::open(&config.data).set_all_aside()? > 0 => {
-            tracing::error!("rules and indicators of the cluster are put aside: {why}");
-            Rules::read(Box::new(load))
+        Err(reason) if DocumentStore::open(&config.data).quarantine_all()? > 0 => {
+            tracing::error!("rules and indicators of the cluster are put aside: {reason}");
+            ReloadableRules::new(Box::new(load))
         }
         read => read,
     };
@@ -170,11 +173,11 @@ fn rules_of(config: &NodeConfig) -> Result<Rules> {
 
 /// Loads the rules and indicators from the node's configuration, its data directory and the
 /// cluster's documents.
-fn rules(detection: &Detection, data: &Path) -> Result<Arc<RuleSet>> {
-    let folders = [data.to_owned(), documents::folder(data)];
-    let indicators = crate::commands::indicators::set(&detection.indicators, &folders)?;
-    let [own, given] = folders.map(|folder| Shelf::open(Some(folder)));
-    crate::paths::rules(&detection.rules, true, own?.and(given?), indicators)
+fn load_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> {
+    let dirs = [data.to_owned(), documents::documents_dir(data)];
+    let indicators = crate::commands::indicators::load_set(&detection.indicators, &dirs)?;
+    let [local, cluster_wide] = dirs.map(|dir| RuleStore::open(Some(dir)));
+    crate::paths::load_rules(&detection.rules, true, local?.merge(cluster_wide?), indicators)
 }
 
 /// Waits for a stop signal or, with `while_stdin`, the end of standard input. Reloads certificates
@@ -182,26 +185,26 @@ fn rules(detection: &Detection, data: &Path) -> Result<Arc<RuleSet>> {
 async fn until_stopped(
     config: &NodeConfig,
     member: &Member,
-    mut hang_up: Signal,
+    mut sighup: Signal,
     while_stdin: bool,
 ) -> Result<()> {
     let mut terminate = signal(SignalKind::terminate())?;
-    let (tell, told) = tokio::sync::oneshot::channel();
+    let (eof_tx, eof_rx) = tokio::sync::oneshot::channel();
     if while_stdin {
         // Use a dedicated thread, because the runtime would wait for a blocking read at shutdown.
         std::thread::spawn(move || {
             let mut stdin = std::io::stdin().lock();
             while matches!(stdin.read(&mut [0]), Ok(1..)) {}
-            tell.send(())
+            eof_tx.send(())
         });
     }
-    tokio::pin!(told);
+    tokio::pin!(eof_rx);
     loop {
         tokio::select! {
             interrupted = tokio::signal::ctrl_c() => return Ok(interrupted?),
             _ = terminate.recv() => return Ok(()),
-            _ = &mut told, if while_stdin => return Ok(()),
-            _ = hang_up.recv() => match reload(config, member) {
+            _ = &mut eof_rx, if while_stdin => return Ok(()),
+            _ = sighup.recv() => match reload_credentials(config, member) {
                 Ok(()) => println!("certificates reloaded"),
                 Err(error) => eprintln!("watchfire: the old certificates stay: {error}"),
             },

@@ -1,32 +1,32 @@
 //! `watchfire notify`: manages notification channels.
 
-use crate::prompt::{Common, say};
+use crate::prompt::{ClusterArgs, emit};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand, ValueEnum};
+use domain::{FindingClass, Severity, Text};
 use host::entropy::random_bytes;
-use notify::config::{Secret, Wanted};
-use notify::elastic::Elastic;
-use notify::file::Lines;
-use notify::filter::{Filter, Hours};
-use notify::format::Format;
-use notify::jira::Jira;
-use notify::mail::Mail;
-use notify::message::{Noted, Outcome, View};
-use notify::pagerduty::PagerDuty;
-use notify::slack::Slack;
-use notify::splunk::Splunk;
-use notify::syslog::Syslog;
-use notify::targets::Target;
-use notify::teams::Teams;
-use notify::webhook::{self, Webhook};
-use pipeline::findings::view::level;
+use notify::channel::Channel;
+use notify::config::{ChannelSpec, Secret};
+use notify::elastic::ElasticChannel;
+use notify::file::FileChannel;
+use notify::filter::{ActiveHours, ChannelFilter};
+use notify::format::OutputFormat;
+use notify::jira::JiraChannel;
+use notify::mail::MailChannel;
+use notify::message::{ChannelView, DeliveryLogEntry, DeliveryOutcome};
+use notify::pagerduty::PagerDutyChannel;
+use notify::slack::SlackChannel;
+use notify::splunk::SplunkChannel;
+use notify::syslog::SyslogChannel;
+use notify::teams::TeamsChannel;
+use notify::webhook::{self, WebhookChannel};
+use pipeline::findings::view::severity_name;
 use serde_json::json;
 use std::fmt::Write as _;
 use std::process::ExitCode;
 use text::visible;
-use threat::{Severity, Text, ThreatClass};
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 All nodes of the cluster know the targets; one of them sends to each. A target that is away gets
 what it has missed. What begins with @ is read from a file; what is secret is never shown again.
 
@@ -42,50 +42,50 @@ Examples:
   watchfire notify remove soar";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Notify {
+#[command(after_help = AFTER_HELP)]
+pub enum NotifyCommand {
     /// Add or update a notification channel
-    Add(Box<Add>),
+    Add(Box<AddArgs>),
     /// List channels and their delivery status
-    List(Common),
+    List(ClusterArgs),
     /// Send a test message to a channel
-    Test(Named),
+    Test(ChannelNameArgs),
     /// Remove a channel
-    Remove(Named),
+    Remove(ChannelNameArgs),
     /// Show recent deliveries and the reasons for failures
-    Log(Log),
+    Log(LogArgs),
 }
 
 #[derive(Args)]
-pub struct Named {
+pub struct ChannelNameArgs {
     /// Channel name
     name: String,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Log {
+pub struct LogArgs {
     /// Show only this channel
     name: Option<String>,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
-pub struct Add {
+#[command(after_help = AFTER_HELP)]
+pub struct AddArgs {
     /// Channel name: lowercase letters, digits, - and _
     name: String,
     #[command(subcommand)]
-    kind: Kind,
+    kind: ChannelKind,
     /// Minimum severity: low, medium, high or critical [default: medium for channels that notify
     /// people, otherwise all]
-    #[arg(long, value_name = "LEVEL", global = true, value_parser = severity)]
+    #[arg(long, value_name = "LEVEL", global = true, value_parser = parse_severity)]
     severity: Option<Severity>,
     /// Only findings of this class, such as `scan` or `brute_force`; repeatable [default: all]
-    #[arg(long = "class", value_name = "CLASS", global = true, value_parser = class)]
-    classes: Vec<ThreatClass>,
+    #[arg(long = "class", value_name = "CLASS", global = true, value_parser = parse_class)]
+    classes: Vec<FindingClass>,
     /// Only findings about this host, account or network; names may use a wildcard, as in
     /// `*.corp.example` (repeatable)
     #[arg(long, value_name = "NAME", global = true)]
@@ -93,7 +93,7 @@ pub struct Add {
     /// Delivery hours, such as "Mon-Fri 08:00-18:00 +01:00"; findings outside them are held until
     /// then
     #[arg(long, value_name = "HOURS", global = true)]
-    hours: Option<Hours>,
+    hours: Option<ActiveHours>,
     /// Allow a destination on this machine or in a private network
     #[arg(long, global = true)]
     internal: bool,
@@ -101,11 +101,11 @@ pub struct Add {
     #[arg(long, global = true)]
     plain: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Subcommand)]
-pub enum Kind {
+pub enum ChannelKind {
     /// A Slack channel, through an incoming webhook
     Slack {
         /// Webhook URL, or @FILE
@@ -168,8 +168,8 @@ pub enum Kind {
         #[arg(value_name = "HOST:PORT")]
         server: String,
         /// Format of the findings
-        #[arg(long, value_enum, default_value_t = Form::Cef)]
-        format: Form,
+        #[arg(long, value_enum, default_value_t = FormatArg::Cef)]
+        format: FormatArg,
         /// Connect over plain TCP, without TLS
         #[arg(long)]
         tcp: bool,
@@ -199,8 +199,8 @@ pub enum Kind {
     /// A file in the sending node's data directory: notify/NAME.findings
     File {
         /// Format of the findings
-        #[arg(long, value_enum, default_value_t = Form::Ocsf)]
-        format: Form,
+        #[arg(long, value_enum, default_value_t = FormatArg::Ocsf)]
+        format: FormatArg,
     },
     /// An HTTP endpoint, with requests signed according to Standard Webhooks 1.0
     Webhook {
@@ -214,7 +214,7 @@ pub enum Kind {
 
 /// The output format of findings.
 #[derive(Clone, Copy, ValueEnum)]
-pub enum Form {
+pub enum FormatArg {
     /// Common Event Format
     Cef,
     /// QRadar's Log Event Extended Format
@@ -225,30 +225,30 @@ pub enum Form {
     Ecs,
 }
 
-impl From<Form> for Format {
-    fn from(form: Form) -> Self {
-        match form {
-            Form::Cef => Self::Cef,
-            Form::Leef => Self::Leef,
-            Form::Ocsf => Self::Ocsf,
-            Form::Ecs => Self::Ecs,
+impl From<FormatArg> for OutputFormat {
+    fn from(format: FormatArg) -> Self {
+        match format {
+            FormatArg::Cef => Self::Cef,
+            FormatArg::Leef => Self::Leef,
+            FormatArg::Ocsf => Self::Ocsf,
+            FormatArg::Ecs => Self::Ecs,
         }
     }
 }
 
-fn severity(text: &str) -> Result<Severity, String> {
+fn parse_severity(text: &str) -> Result<Severity, String> {
     let all = || Severity::ALL.map(|level| level.name().to_lowercase()).join(", ");
     Severity::parse(text).ok_or_else(|| format!("one of {}", all()))
 }
 
-fn class(text: &str) -> Result<ThreatClass, String> {
-    let all = || ThreatClass::ALL.map(ThreatClass::name).join(", ");
-    let named = ThreatClass::ALL.into_iter().find(|class| class.name() == text);
+fn parse_class(text: &str) -> Result<FindingClass, String> {
+    let all = || FindingClass::ALL.map(FindingClass::name).join(", ");
+    let named = FindingClass::ALL.into_iter().find(|class| class.name() == text);
     named.ok_or_else(|| format!("one of {}", all()))
 }
 
 /// Returns `text` as a secret, or the contents of the file if `text` is `@FILE`.
-fn secret(text: &str) -> Result<Secret> {
+fn read_secret(text: &str) -> Result<Secret> {
     let text = match text.strip_prefix('@') {
         Some(file) => std::fs::read_to_string(file).with_context(|| file.to_owned())?,
         None => text.to_owned(),
@@ -256,21 +256,21 @@ fn secret(text: &str) -> Result<Secret> {
     Ok(Secret::new(text.trim().to_owned()))
 }
 
-pub fn run(what: &Notify) -> Result<ExitCode> {
+pub fn run(command: &NotifyCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Notify::Add(it) => add(it).await?,
-            Notify::List(common) => list(common).await?,
-            Notify::Log(it) => log(it).await?,
-            Notify::Test(it) => {
-                it.common.open()?.test_target(&it.name).await?;
-                let words = || format!("{} took a test message", it.name);
-                say(it.common.output, &json!({ "tested": it.name }), words)?;
+        match command {
+            NotifyCommand::Add(args) => add(args).await?,
+            NotifyCommand::List(common) => list(common).await?,
+            NotifyCommand::Log(args) => log(args).await?,
+            NotifyCommand::Test(args) => {
+                args.common.open()?.test_channel(&args.name).await?;
+                let text = || format!("{} took a test message", args.name);
+                emit(args.common.output, &json!({ "tested": args.name }), text)?;
             }
-            Notify::Remove(it) => {
-                it.common.open()?.remove_target(&it.name).await?;
-                let words = || format!("{} is told of nothing any more", it.name);
-                say(it.common.output, &json!({ "removed": it.name }), words)?;
+            NotifyCommand::Remove(args) => {
+                args.common.open()?.remove_channel(&args.name).await?;
+                let text = || format!("{} is told of nothing any more", args.name);
+                emit(args.common.output, &json!({ "removed": args.name }), text)?;
             }
         }
         Ok(ExitCode::SUCCESS)
@@ -278,86 +278,91 @@ pub fn run(what: &Notify) -> Result<ExitCode> {
 }
 
 /// Builds the channel configuration. Also returns the signing secret if one was generated.
-fn target(kind: &Kind) -> Result<(Target, Option<String>)> {
-    let target = match kind {
-        Kind::Webhook { url, secret: given } => {
-            let made = given.is_none().then(|| webhook::secret(&random_bytes()));
-            let key = given.as_deref().map(secret).transpose()?;
-            let key = key.unwrap_or_else(|| Secret::new(made.clone().unwrap_or_default()));
-            return Ok((Target::Webhook(Webhook::new(secret(url)?, key)), made));
+fn build_channel(kind: &ChannelKind) -> Result<(Channel, Option<String>)> {
+    let channel = match kind {
+        ChannelKind::Webhook { url, secret: given } => {
+            let generated = given.is_none().then(|| webhook::secret(&random_bytes()));
+            let key = given.as_deref().map(read_secret).transpose()?;
+            let key = key.unwrap_or_else(|| Secret::new(generated.clone().unwrap_or_default()));
+            return Ok((Channel::Webhook(WebhookChannel::new(read_secret(url)?, key)), generated));
         }
-        Kind::Slack { url } => Target::Slack(Slack::new(secret(url)?)),
-        Kind::Teams { url } => Target::Teams(Teams::new(secret(url)?)),
-        Kind::Pagerduty { key, url } => {
-            Target::PagerDuty(PagerDuty::new(secret(key)?, url.clone()))
+        ChannelKind::Slack { url } => Channel::Slack(SlackChannel::new(read_secret(url)?)),
+        ChannelKind::Teams { url } => Channel::Teams(TeamsChannel::new(read_secret(url)?)),
+        ChannelKind::Pagerduty { key, url } => {
+            Channel::PagerDuty(PagerDutyChannel::new(read_secret(key)?, url.clone()))
         }
-        Kind::Jira { url, project, user, token, issue } => {
-            let account = (user.clone(), secret(token)?);
-            Target::Jira(Jira::new(url.clone(), project.clone(), account, issue.clone()))
+        ChannelKind::Jira { url, project, user, token, issue } => {
+            let account = (user.clone(), read_secret(token)?);
+            Channel::Jira(JiraChannel::new(url.clone(), project.clone(), account, issue.clone()))
         }
-        Kind::Mail { to, server, from, user, password, tcp } => {
-            let mail = Mail::new(to.clone(), from.clone(), server.clone(), *tcp);
-            Target::Mail(match (user, password) {
-                (Some(user), Some(password)) => mail.with(user.clone(), secret(password)?),
+        ChannelKind::Mail { to, server, from, user, password, tcp } => {
+            let mail = MailChannel::new(to.clone(), from.clone(), server.clone(), *tcp);
+            Channel::Mail(match (user, password) {
+                (Some(user), Some(password)) => {
+                    mail.with_credentials(user.clone(), read_secret(password)?)
+                }
                 _ => mail,
             })
         }
-        Kind::Syslog { server, format, tcp } => {
-            Target::Syslog(Syslog::new(server.clone(), (*format).into(), *tcp))
+        ChannelKind::Syslog { server, format, tcp } => {
+            Channel::Syslog(SyslogChannel::new(server.clone(), (*format).into(), *tcp))
         }
-        Kind::Splunk { url, token, index } => {
-            Target::Splunk(Splunk::new(url.clone(), secret(token)?, index.clone()))
+        ChannelKind::Splunk { url, token, index } => {
+            Channel::Splunk(SplunkChannel::new(url.clone(), read_secret(token)?, index.clone()))
         }
-        Kind::Elastic { url, key, index } => {
-            Target::Elastic(Elastic::new(url.clone(), index.clone(), secret(key)?))
+        ChannelKind::Elastic { url, key, index } => {
+            Channel::Elastic(ElasticChannel::new(url.clone(), index.clone(), read_secret(key)?))
         }
-        Kind::File { format } => Target::File(Lines::new((*format).into())),
+        ChannelKind::File { format } => Channel::File(FileChannel::new((*format).into())),
     };
-    Ok((target, None))
+    Ok((channel, None))
 }
 
-async fn add(it: &Add) -> Result<()> {
-    let (target, made) = target(&it.kind)?;
-    let filter = Filter {
-        severity: it.severity,
-        classes: it.classes.iter().copied().collect(),
-        about: it.about.clone(),
-        hours: it.hours,
+async fn add(args: &AddArgs) -> Result<()> {
+    let (channel, generated) = build_channel(&args.kind)?;
+    let filter = ChannelFilter {
+        severity: args.severity,
+        classes: args.classes.iter().copied().collect(),
+        about: args.about.clone(),
+        hours: args.hours,
     };
-    let wanted = Wanted { target, filter, internal: it.internal, plain: it.plain };
-    it.common.open()?.add_target(&it.name, wanted, "").await?;
-    let name = &it.name;
-    say(it.common.output, &json!({ "added": name, "secret": made }), || {
-        let made = made.as_ref().map(|made| {
-            format!("{made}\nis shown this once: the target checks signatures with it\n")
+    let config =
+        ChannelSpec { target: channel, filter, internal: args.internal, plain: args.plain };
+    args.common.open()?.put_channel(&args.name, config, "").await?;
+    let name = &args.name;
+    emit(args.common.output, &json!({ "added": name, "secret": generated }), || {
+        let generated = generated.as_ref().map(|generated| {
+            format!("{generated}\nis shown this once: the target checks signatures with it\n")
         });
-        let made = made.unwrap_or_default();
-        format!("{made}{name} is told of findings from now on; try: watchfire notify test {name}")
+        let generated = generated.unwrap_or_default();
+        format!(
+            "{generated}{name} is told of findings from now on; try: watchfire notify test {name}"
+        )
     })
 }
 
-async fn list(common: &Common) -> Result<()> {
-    let (all, missing) = common.open()?.targets().await?;
-    tell(&missing);
-    say(common.output, &json!({ "targets": all, "missing": missing }), || {
+async fn list(common: &ClusterArgs) -> Result<()> {
+    let (all, missing) = common.open()?.channels().await?;
+    warn_unreachable(&missing);
+    emit(common.output, &json!({ "targets": all, "missing": missing }), || {
         if all.is_empty() {
             return "nobody is told of findings; `watchfire notify add --help` shows how".into();
         }
-        all.iter().map(line).collect::<String>().trim_end().to_owned()
+        all.iter().map(format_channel).collect::<String>().trim_end().to_owned()
     })
 }
 
-fn tell(missing: &std::collections::BTreeMap<String, String>) {
-    for (node, why) in missing {
-        eprintln!("watchfire: {node} does not answer: {}", visible(why));
+fn warn_unreachable(missing: &std::collections::BTreeMap<String, String>) {
+    for (node, reason) in missing {
+        eprintln!("watchfire: {node} does not answer: {}", visible(reason));
     }
 }
 
 /// Describes a channel in two or three lines.
-fn line(view: &View) -> String {
-    let (name, kind, place) = (&view.name, &view.kind, visible(&view.place));
-    let mut text = format!("{name:16} {kind} at {place}, from {} on", {
-        view.filter.severity.map_or_else(|| "any severity".into(), level)
+fn format_channel(view: &ChannelView) -> String {
+    let (name, kind, destination) = (&view.name, &view.kind, visible(&view.destination));
+    let mut text = format!("{name:16} {kind} at {destination}, from {} on", {
+        view.filter.severity.map_or_else(|| "any severity".into(), severity_name)
     });
     if let Some(hours) = view.filter.hours {
         _ = write!(text, ", {hours}");
@@ -377,20 +382,24 @@ fn line(view: &View) -> String {
     text
 }
 
-async fn log(it: &Log) -> Result<()> {
-    let (mut all, missing) = it.common.open()?.messages().await?;
-    all.retain(|one| it.name.as_ref().is_none_or(|name| *name == one.target));
-    tell(&missing);
-    say(it.common.output, &json!({ "messages": all, "missing": missing }), || {
-        let line = |one: &Noted| {
-            let outcome = match one.outcome {
-                Outcome::Sent => "sent",
-                Outcome::Refused => "REFUSED",
-                Outcome::Failed => "failed",
+async fn log(args: &LogArgs) -> Result<()> {
+    let (mut all, missing) = args.common.open()?.deliveries().await?;
+    all.retain(|entry| args.name.as_ref().is_none_or(|name| *name == entry.channel));
+    warn_unreachable(&missing);
+    emit(args.common.output, &json!({ "messages": all, "missing": missing }), || {
+        let line = |entry: &DeliveryLogEntry| {
+            let outcome = match entry.outcome {
+                DeliveryOutcome::Sent => "sent",
+                DeliveryOutcome::Refused => "REFUSED",
+                DeliveryOutcome::Failed => "failed",
             };
-            let why = one.why.as_ref().map(|why| format!(" ({})", visible(why)));
-            let (target, what) = (&one.target, visible(&one.what));
-            format!("{}  {target:12} {outcome:7} {what}{}\n", one.at, why.unwrap_or_default())
+            let reason = entry.reason.as_ref().map(|reason| format!(" ({})", visible(reason)));
+            let (channel, subject) = (&entry.channel, visible(&entry.summary));
+            format!(
+                "{}  {channel:12} {outcome:7} {subject}{}\n",
+                entry.at,
+                reason.unwrap_or_default()
+            )
         };
         match all.is_empty() {
             true => "nothing was sent yet".into(),

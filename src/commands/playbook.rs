@@ -1,19 +1,19 @@
 //! `watchfire playbook`: manages the versioned response playbooks of a cluster.
 
-use crate::commands::respond::{pair, planned};
+use crate::commands::respond::{format_plan, parse_variable};
 use crate::paths;
-use crate::prompt::{Common, Output, Printed, print_json, say, say_one};
-use admin::{Error, Outcome};
+use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, emit_field, print_json};
+use admin::{CommitOutcome, Error};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
-use respond::message::{self, Met};
-use response::check::Grade;
+use respond::message::{self, ReplayMatch};
+use response::check::ProblemLevel;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use text::visible;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 A playbook is a CACAO 2.0 document: JSON with type, spec_version, id, name, created_by, created,
 modified, workflow and workflow_start as its schema requires. Versions are immutable, identified by
 their hash and stored on every node; the cluster agrees on the active one. `watchfire respond` runs
@@ -28,12 +28,12 @@ Examples:
   watchfire playbook list";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Playbook {
+#[command(after_help = AFTER_HELP)]
+pub enum PlaybookCommand {
     /// Validate a playbook strictly and report problems by line
-    Check(Check),
+    Check(CheckArgs),
     /// Dry-run a playbook on past findings to show the matches and the planned actions
-    Replay(Replay),
+    Replay(ReplayArgs),
     /// Compare the success rates of two active playbooks, and name the better one if their runs
     /// prove it
     Compare {
@@ -42,25 +42,25 @@ pub enum Playbook {
         /// Name of the second playbook
         b: String,
         #[command(flatten)]
-        common: Common,
+        common: ClusterArgs,
     },
     /// Print a sample playbook
     Sample {
         /// Sample to print
         #[arg(value_enum)]
-        name: Sample,
+        name: SamplePlaybook,
     },
     /// Publish a new version of a playbook to all nodes
-    Publish(Publish),
+    Publish(PublishArgs),
     /// Make a version of a playbook the active one
-    Activate(Activate),
+    Activate(ActivateArgs),
     /// List playbooks with their versions
-    List(Common),
+    List(ClusterArgs),
 }
 
 #[derive(Args)]
 #[command(after_help = "Exit codes: 0 it can be run, 1 it cannot.")]
-pub struct Check {
+pub struct CheckArgs {
     /// Playbook file in JSON
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -68,11 +68,11 @@ pub struct Check {
     #[arg(long)]
     import: bool,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
 #[derive(Args)]
-pub struct Replay {
+pub struct ReplayArgs {
     /// A playbook file in JSON, or the name of an active playbook
     #[arg(value_name = "FILE|NAME")]
     playbook: String,
@@ -80,15 +80,15 @@ pub struct Replay {
     #[arg(long, default_value_t = 30)]
     days: u32,
     /// Value of an external variable that findings do not supply (repeatable)
-    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 /// The built-in sample playbooks.
 #[derive(Clone, Copy, ValueEnum)]
-pub enum Sample {
+pub enum SamplePlaybook {
     /// Block an address at the site's firewalls for one hour
     BlockAddress,
     /// Quarantine an EC2 instance until undone
@@ -97,7 +97,7 @@ pub enum Sample {
     DenyInVpc,
 }
 
-impl Sample {
+impl SamplePlaybook {
     const fn text(self) -> &'static str {
         match self {
             Self::BlockAddress => include_str!("../../deploy/playbooks/block-address.json"),
@@ -110,7 +110,7 @@ impl Sample {
 }
 
 #[derive(Args)]
-pub struct Publish {
+pub struct PublishArgs {
     /// Playbook file in JSON
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -118,11 +118,11 @@ pub struct Publish {
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Activate {
+pub struct ActivateArgs {
     /// Name of the playbook
     name: String,
     /// Version to activate
@@ -131,42 +131,42 @@ pub struct Activate {
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub fn run(what: &Playbook) -> Result<ExitCode> {
+pub fn run(command: &PlaybookCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Playbook::Check(it) => check(it),
-            Playbook::Sample { name } => {
+        match command {
+            PlaybookCommand::Check(args) => check(args),
+            PlaybookCommand::Sample { name } => {
                 print!("{}", name.text());
                 Ok(ExitCode::SUCCESS)
             }
-            Playbook::Replay(it) => replay(it).await,
-            Playbook::Compare { a, b, common } => compare([a, b], common).await,
-            Playbook::Publish(it) => publish(it).await,
-            Playbook::Activate(it) => activate(it).await,
-            Playbook::List(common) => list(common).await,
+            PlaybookCommand::Replay(args) => replay(args).await,
+            PlaybookCommand::Compare { a, b, common } => compare([a, b], common).await,
+            PlaybookCommand::Publish(args) => publish(args).await,
+            PlaybookCommand::Activate(args) => activate(args).await,
+            PlaybookCommand::List(common) => list(common).await,
         }
     })
 }
 
-fn check(it: &Check) -> Result<ExitCode> {
-    let file = it.file.display();
-    let text = paths::text(&it.file)?;
+fn check(args: &CheckArgs) -> Result<ExitCode> {
+    let file = args.file.display();
+    let text = paths::read_text(&args.file)?;
     let report =
-        if it.import { response::check::import(&text) } else { response::check::check(&text) };
+        if args.import { response::check::import(&text) } else { response::check::check(&text) };
     let can_run = report.playbook.is_some()
-        && report.problems.iter().all(|problem| problem.grade == Grade::Warning);
+        && report.problems.iter().all(|problem| problem.level == ProblemLevel::Warning);
     let problems = report.problems.iter().map(|problem| {
-        json!({ "grade": grade(problem.grade), "line": problem.line, "column": problem.column,
+        json!({ "grade": grade_name(problem.level), "line": problem.line, "column": problem.column,
                 "pointer": problem.pointer, "text": problem.text })
     });
     let value = json!({ "canRun": can_run, "problems": problems.collect::<Vec<_>>() });
-    say(it.printed.output, &value, || {
+    emit(args.printed.output, &value, || {
         let lines = report.problems.iter().map(|problem| {
             let (line, column, text) = (problem.line, problem.column, visible(&problem.text));
-            format!("{file}:{line}:{column}: {}: {text}\n", grade(problem.grade))
+            format!("{file}:{line}:{column}: {}: {text}\n", grade_name(problem.level))
         });
         let end = if can_run { "it can be run" } else { "it cannot be run" };
         lines.collect::<String>() + end
@@ -174,45 +174,45 @@ fn check(it: &Check) -> Result<ExitCode> {
     Ok(if can_run { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
-const fn grade(grade: Grade) -> &'static str {
+const fn grade_name(grade: ProblemLevel) -> &'static str {
     match grade {
-        Grade::Warning => "warning",
-        Grade::Unrunnable => "cannot be run",
-        Grade::Error => "error",
+        ProblemLevel::Warning => "warning",
+        ProblemLevel::Unrunnable => "cannot be run",
+        ProblemLevel::Error => "error",
     }
 }
 
-async fn replay(it: &Replay) -> Result<ExitCode> {
-    let (playbook, days) = (it.playbook.clone(), it.days);
+async fn replay(args: &ReplayArgs) -> Result<ExitCode> {
+    let (playbook, days) = (args.playbook.clone(), args.days);
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
-    let document = is_file.then(|| paths::text(Path::new(&playbook))).transpose()?;
-    let values = it.values.iter().cloned().collect();
-    let replay = message::Replay { playbook, document, days: Some(days), values };
-    let all = it.common.open()?.replay_playbook(replay).await?;
-    say(it.common.output, &json!(all), || {
-        let one = |met: &Met| {
-            let Met { time, finding, class, .. } = met;
-            let how = if met.automatic { ", by itself" } else { "" };
-            let wrong = if met.false_positive { ", a FALSE POSITIVE" } else { "" };
-            let (entity, plan) = (visible(&met.entity), planned(&met.plan));
-            format!("{time}  {finding}  {class} of {entity}{how}{wrong}\n{plan}")
+    let document = is_file.then(|| paths::read_text(Path::new(&playbook))).transpose()?;
+    let values = args.values.iter().cloned().collect();
+    let replay = message::ReplayRequest { playbook, document, days: Some(days), values };
+    let all = args.common.open()?.replay_playbook(replay).await?;
+    emit(args.common.output, &json!(all), || {
+        let describe = |matched: &ReplayMatch| {
+            let ReplayMatch { time, finding, class, .. } = matched;
+            let trigger = if matched.automatic { ", by itself" } else { "" };
+            let label = if matched.false_positive { ", a FALSE POSITIVE" } else { "" };
+            let (entity, plan) = (visible(&matched.entity), format_plan(&matched.plan));
+            format!("{time}  {finding}  {class} of {entity}{trigger}{label}\n{plan}")
         };
-        let mut text: String = all.latest.iter().map(one).collect();
-        if all.met > all.latest.len() as u64 {
+        let mut text: String = all.latest.iter().map(describe).collect();
+        if all.matched > all.latest.len() as u64 {
             text += &format!("these are the latest {}\n", all.latest.len());
         }
         format!(
             "{text}it meets {} of {} findings of the last {days} days; analysts called {} of those \
              false. Nothing was done",
-            all.met, all.findings, all.false_positives
+            all.matched, all.findings, all.false_positives
         )
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
-async fn compare(names: [&String; 2], common: &Common) -> Result<ExitCode> {
+async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<ExitCode> {
     let arms = common.open()?.compare_playbooks(names.map(String::clone)).await?;
-    say(common.output, &json!({ "a": arms[0], "b": arms[1] }), || {
+    emit(common.output, &json!({ "a": arms[0], "b": arms[1] }), || {
         let all = || names.iter().zip(arms);
         let lines = all()
             .map(|(name, it)| format!("{name}: {} of {} runs succeeded\n", it.succeeded, it.runs));
@@ -222,20 +222,24 @@ async fn compare(names: [&String; 2], common: &Common) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn publish(it: &Publish) -> Result<ExitCode> {
-    let file = || it.file.display().to_string();
-    let text = paths::text(&it.file)?;
-    let (cluster, output) = (it.common.open()?, it.common.output);
-    if it.plan {
-        say_one(output, "plan", &cluster.plan_playbook(text.as_bytes()).await.with_context(file)?)?;
+async fn publish(args: &PublishArgs) -> Result<ExitCode> {
+    let file = || args.file.display().to_string();
+    let text = paths::read_text(&args.file)?;
+    let (cluster, output) = (args.common.open()?, args.common.output);
+    if args.plan {
+        emit_field(
+            output,
+            "plan",
+            &cluster.plan_playbook(text.as_bytes()).await.with_context(file)?,
+        )?;
         return Ok(ExitCode::SUCCESS);
     }
-    let done = cluster.publish_playbook(text.as_bytes()).await.with_context(file)?;
-    let (name, version) = (&done.name, done.version);
+    let result = cluster.publish_playbook(text.as_bytes()).await.with_context(file)?;
+    let (name, version) = (&result.name, result.version);
     let report = response::check::import(&text);
-    let is_wrong = report.problems.iter().any(|problem| problem.grade != Grade::Warning);
-    say(output, &json!(done), || {
-        let next = match is_wrong {
+    let has_errors = report.problems.iter().any(|problem| problem.level != ProblemLevel::Warning);
+    emit(output, &json!(result), || {
+        let next = match has_errors {
             true => format!("it cannot be run: watchfire playbook check {}", file()),
             false => format!("next: watchfire playbook activate {name:?} {version}"),
         };
@@ -244,29 +248,29 @@ async fn publish(it: &Publish) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn activate(it: &Activate) -> Result<ExitCode> {
-    let (cluster, output) = (it.common.open()?, it.common.output);
-    let plan = cluster.plan_activation(&it.name, it.version).await?;
-    if it.plan {
-        say_one(output, "plan", &plan)?;
+async fn activate(args: &ActivateArgs) -> Result<ExitCode> {
+    let (cluster, output) = (args.common.open()?, args.common.output);
+    let plan = cluster.plan_activation(&args.name, args.version).await?;
+    if args.plan {
+        emit_field(output, "plan", &plan)?;
         return Ok(ExitCode::SUCCESS);
     }
-    match cluster.activate_playbook(&it.name, it.version).await {
+    match cluster.activate_playbook(&args.name, args.version).await {
         Err(Error::Refused(refusal)) => {
             bail!("refused: {refusal}; `watchfire playbook list` lists the versions")
         }
-        Ok(Outcome::Unchanged) => {
-            say(output, &json!({ "unchanged": plan }), || "unchanged".to_owned())?;
+        Ok(CommitOutcome::Unchanged) => {
+            emit(output, &json!({ "unchanged": plan }), || "unchanged".to_owned())?;
         }
-        done => {
-            done?;
-            say_one(output, "done", &plan)?;
+        result => {
+            result?;
+            emit_field(output, "done", &plan)?;
         }
     }
     Ok(ExitCode::SUCCESS)
 }
 
-async fn list(common: &Common) -> Result<ExitCode> {
+async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     let all = common.open()?.playbooks().await?;
     if common.output == Output::Json {
         print_json(&json!(all))?;
@@ -278,8 +282,8 @@ async fn list(common: &Common) -> Result<ExitCode> {
     for (name, playbook) in &all {
         println!("{}", visible(name));
         for (version, hash) in &playbook.versions {
-            let holds = if playbook.active == Some(*version) { "  holds" } else { "" };
-            println!("  version {version:4} {hash}{holds}");
+            let marker = if playbook.active == Some(*version) { "  holds" } else { "" };
+            println!("  version {version:4} {hash}{marker}");
         }
     }
     Ok(ExitCode::SUCCESS)

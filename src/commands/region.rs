@@ -1,15 +1,15 @@
 //! `watchfire region`: shows region health, and drains, isolates or fails over regions.
 
-use crate::prompt::{Common, Output, print, print_json};
-use admin::{MovePlan, Moved, RegionStatus, RegionsStatus};
+use crate::prompt::{ClusterArgs, Output, print, print_json};
+use admin::{MoveOutcome, MovePlan, RegionStatus, RegionsStatus};
 use anyhow::Result;
 use clap::{Args, Subcommand};
-use node::bootstrap::Order;
+use node::bootstrap::RegionDirective;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Each workload (a part of all entities) has a home region and a failover region. When a majority of
 the voters takes a node or region for failed, others take over automatically; once it is back, its
 workloads return. Use orders for what the nodes cannot know, such as planned maintenance. Orders are
@@ -29,69 +29,71 @@ Examples:
 Exit codes: 0 done, 1 failed or not complete, or a region is unhealthy.";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Region {
+#[command(after_help = AFTER_HELP)]
+pub enum RegionCommand {
     /// Show each region's serving and durability status, workloads and last contact
-    Status(Common),
+    Status(ClusterArgs),
     /// Drain a region: move its workloads to other nodes and assign it no new ones
-    Drain(Change),
+    Drain(RegionArgs),
     /// Fail over a region, even if its nodes still respond
-    Failover(Change),
+    Failover(RegionArgs),
     /// End a drain, failover or isolation; the region's workloads return
-    Failback(Change),
+    Failback(RegionArgs),
     /// Isolate a region: fail it over and grant its nodes no leases
-    Isolate(Change),
+    Isolate(RegionArgs),
 }
 
 #[derive(Args)]
-pub struct Change {
+pub struct RegionArgs {
     /// Region name
     region: String,
     /// Show each step without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub fn run(what: &Region) -> Result<ExitCode> {
+pub fn run(command: &RegionCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Region::Status(common) => status(common).await,
-            Region::Drain(change) => make(change, Some(Order::Drain)).await,
-            Region::Failover(change) => make(change, Some(Order::Failover)).await,
-            Region::Isolate(change) => make(change, Some(Order::Isolate)).await,
-            Region::Failback(change) => make(change, None).await,
+        match command {
+            RegionCommand::Status(common) => status(common).await,
+            RegionCommand::Drain(args) => apply_order(args, Some(RegionDirective::Drain)).await,
+            RegionCommand::Failover(args) => {
+                apply_order(args, Some(RegionDirective::Failover)).await
+            }
+            RegionCommand::Isolate(args) => apply_order(args, Some(RegionDirective::Isolate)).await,
+            RegionCommand::Failback(args) => apply_order(args, None).await,
         }
     })
 }
 
-fn line(region: &str, it: &RegionStatus) -> String {
-    let light = |on: bool| if on { "yes" } else { "NO" };
-    let heard = match it.heard_ms {
+fn format_region(region: &str, status: &RegionStatus) -> String {
+    let yes_no = |on: bool| if on { "yes" } else { "NO" };
+    let last_contact = match status.heard_ms {
         Some(ms) => format!("{:.1} s", ms as f64 / 1_000.0),
         None => "never".into(),
     };
-    let order = it.order.map_or_else(|| "-".into(), |order| order.to_string());
+    let order = status.order.map_or_else(|| "-".into(), |order| order.to_string());
     format!(
-        "{region:10} {:8} {:8} {:>5} {:>5} {:>9} {heard:>9}  {order}\n",
-        light(it.serving),
-        light(it.durable),
-        it.home,
-        it.owned,
-        it.unserved.len(),
+        "{region:10} {:8} {:8} {:>5} {:>5} {:>9} {last_contact:>9}  {order}\n",
+        yes_no(status.serving),
+        yes_no(status.durable),
+        status.home,
+        status.owned,
+        status.unserved.len(),
     )
 }
 
-async fn status(common: &Common) -> Result<ExitCode> {
+async fn status(common: &ClusterArgs) -> Result<ExitCode> {
     let status = common.open()?.regions().await?;
     if common.output == Output::Json {
         print_json(&json!(status))?;
     } else {
         print(&text(&status))?;
     }
-    let well = status.regions.values().all(|region| region.serving && region.durable);
-    Ok(if well { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    let all_healthy = status.regions.values().all(|region| region.serving && region.durable);
+    Ok(if all_healthy { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
 fn text(status: &RegionsStatus) -> String {
@@ -99,7 +101,7 @@ fn text(status: &RegionsStatus) -> String {
         "{:10} {:8} {:8} {:>5} {:>5} {:>9} {:>9}  order\n",
         "region", "serving", "durable", "home", "owns", "unserved", "heard"
     );
-    text.extend(status.regions.iter().map(|(name, region)| line(name, region)));
+    text.extend(status.regions.iter().map(|(name, region)| format_region(name, region)));
     let leads = if status.leads { "the leader" } else { "which is not the leader" };
     text += &format!("balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
     for subject in &status.failed_names {
@@ -113,20 +115,20 @@ fn text(status: &RegionsStatus) -> String {
 
 /// Returns one line per unreachable node.
 pub fn unreachable(all: &BTreeMap<String, String>) -> String {
-    all.iter().map(|(name, why)| format!("{name} unreachable: {why}\n")).collect()
+    all.iter().map(|(name, reason)| format!("{name} unreachable: {reason}\n")).collect()
 }
 
-async fn make(change: &Change, order: Option<Order>) -> Result<ExitCode> {
-    let cluster = change.common.open()?;
-    if change.plan {
-        return show_plan(change.common.output, &cluster.plan_order(&change.region, order).await?);
+async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Result<ExitCode> {
+    let cluster = args.common.open()?;
+    if args.plan {
+        return show_plan(args.common.output, &cluster.plan_order(&args.region, order).await?);
     }
-    let moved = cluster.order(&change.region, order).await?;
-    let code = show_moved(change.common.output, &moved)?;
-    if change.common.output == Output::Text {
+    let moved = cluster.set_region_order(&args.region, order).await?;
+    let code = show_moved(args.common.output, &moved)?;
+    if args.common.output == Output::Text {
         let (done, count) = (moved.done.len(), moved.count());
         print(&format!("the order is in effect; {done} of {count} workloads have moved\n"))?;
-        if !moved.is_whole() {
+        if !moved.is_complete() {
             print("the leader continues; `watchfire region status` shows the progress\n")?;
         }
     }
@@ -147,7 +149,7 @@ pub fn show_plan(output: Output, plan: &MovePlan) -> Result<ExitCode> {
 
 /// Prints the outcome for each workload. Returns a failure code unless all have moved and are
 /// active.
-pub fn show_moved(output: Output, moved: &Moved) -> Result<ExitCode> {
+pub fn show_moved(output: Output, moved: &MoveOutcome) -> Result<ExitCode> {
     if output == Output::Json {
         print_json(&json!(moved))?;
     } else {
@@ -157,5 +159,5 @@ pub fn show_moved(output: Output, moved: &Moved) -> Result<ExitCode> {
         }
         print(&(text + &unreachable(&moved.unreachable)))?;
     }
-    Ok(if moved.is_whole() { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(if moved.is_complete() { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }

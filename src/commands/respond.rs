@@ -1,17 +1,20 @@
 //! `watchfire respond`: starts playbook runs, and approves, rejects or undoes their actions.
 
-use crate::prompt::{Common, say};
-use admin::Outcome;
+use crate::prompt::{ClusterArgs, emit};
+use admin::CommitOutcome;
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
-use respond::message::{Begin, Brief, Detail, Plan, Proposal, Reply, Word};
+use respond::message::{
+    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, RunDetail, RunSummary,
+    StartRunRequest,
+};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use text::visible;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 What responses act with, and what none may do, is in a file that `setup` gives to all nodes. Nothing
 is done before. `watchfire respond setup --example` prints one to begin with.
 
@@ -31,43 +34,43 @@ Examples:
 const EXAMPLE: &str = include_str!("../../deploy/playbooks/response.toml");
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Respond {
+#[command(after_help = AFTER_HELP)]
+pub enum RespondCommand {
     /// Configure response integrations and guardrails for all nodes
-    Setup(Setup),
+    Setup(SetupArgs),
     /// Recommend playbooks for a finding, with reasons
     Propose {
         /// Finding ID
         finding: String,
         #[command(flatten)]
-        common: Common,
+        common: ClusterArgs,
     },
     /// Print a playbook's planned actions without running them
-    Plan(Run),
+    Plan(RunArgs),
     /// Run a playbook
-    Run(Run),
+    Run(RunArgs),
     /// List runs, newest first
-    List(Common),
+    List(ClusterArgs),
     /// Show a run's steps, effects and pending questions
-    Show(Named),
+    Show(RunIdArgs),
     /// Approve a run's pending action
-    Approve(Said),
+    Approve(ReplyArgs),
     /// Reject a run's pending action
-    Reject(Said),
+    Reject(ReplyArgs),
     /// Mark a manual step as completed
-    Done(Said),
+    Done(ReplyArgs),
     /// Retry an action whose outcome is unknown
-    Again(Said),
+    Again(ReplyArgs),
     /// Stop a run and undo its actions; also works on finished runs
-    Undo(Named),
+    Undo(RunIdArgs),
     /// Stop all responses
-    StopAll(Common),
+    StopAll(ClusterArgs),
     /// Resume responses after stop-all
-    Resume(Common),
+    Resume(ClusterArgs),
 }
 
 #[derive(Args)]
-pub struct Setup {
+pub struct SetupArgs {
     /// Configuration file in TOML
     #[arg(required_unless_present = "example")]
     file: Option<PathBuf>,
@@ -75,11 +78,11 @@ pub struct Setup {
     #[arg(long)]
     example: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Run {
+pub struct RunArgs {
     /// Name of the playbook; its active version is run
     playbook: String,
     /// Finding to respond to. It supplies __address__, __host__, __account__, __finding__,
@@ -87,25 +90,25 @@ pub struct Run {
     #[arg(long, value_name = "ID")]
     finding: Option<String>,
     /// Value of an external variable (repeatable)
-    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     /// Require approval before each action
     #[arg(long)]
     approval: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Named {
+pub struct RunIdArgs {
     /// Run ID
     run: String,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Said {
+pub struct ReplyArgs {
     /// Run ID
     run: String,
     /// Question to answer, if the run has several pending
@@ -115,14 +118,14 @@ pub struct Said {
     #[arg(long, default_value = "")]
     reason: String,
     /// Value that the question requires (repeatable)
-    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 /// Parses `address=192.0.2.7` or `__address__=192.0.2.7` into a CACAO variable name and a value.
-pub fn pair(text: &str) -> Result<(String, String), String> {
+pub fn parse_variable(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("NAME=VALUE")?;
     let name = match name.starts_with("__") {
         true => name.to_owned(),
@@ -131,72 +134,73 @@ pub fn pair(text: &str) -> Result<(String, String), String> {
     Ok((name, value.to_owned()))
 }
 
-pub fn run(what: &Respond) -> Result<ExitCode> {
+pub fn run(command: &RespondCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Respond::Setup(it) => setup(it).await?,
-            Respond::Propose { finding, common } => propose(finding, common).await?,
-            Respond::Plan(it) => plan(it).await?,
-            Respond::Run(it) => begin(it).await?,
-            Respond::List(common) => list(common).await?,
-            Respond::Show(it) => {
-                let run = it.common.open()?.run_of(&it.run).await?;
-                say(it.common.output, &json!(run), || shown(&run))?;
+        match command {
+            RespondCommand::Setup(args) => setup(args).await?,
+            RespondCommand::Propose { finding, common } => propose(finding, common).await?,
+            RespondCommand::Plan(args) => plan(args).await?,
+            RespondCommand::Run(args) => start(args).await?,
+            RespondCommand::List(common) => list(common).await?,
+            RespondCommand::Show(args) => {
+                let run = args.common.open()?.get_run(&args.run).await?;
+                emit(args.common.output, &json!(run), || format_run_details(&run))?;
             }
-            Respond::Approve(it) => answer(it, Word::Approve).await?,
-            Respond::Reject(it) => answer(it, Word::Reject).await?,
-            Respond::Done(it) => answer(it, Word::Done).await?,
-            Respond::Again(it) => answer(it, Word::Again).await?,
-            Respond::Undo(it) => {
-                it.common.open()?.stop_run(&it.run, "").await?;
-                let run = &it.run;
-                let words =
+            RespondCommand::Approve(args) => send_reply(args, AnswerKind::Approve).await?,
+            RespondCommand::Reject(args) => send_reply(args, AnswerKind::Reject).await?,
+            RespondCommand::Done(args) => send_reply(args, AnswerKind::Done).await?,
+            RespondCommand::Again(args) => send_reply(args, AnswerKind::Again).await?,
+            RespondCommand::Undo(args) => {
+                args.common.open()?.stop_run(&args.run, "").await?;
+                let run = &args.run;
+                let text =
                     || format!("what it did is being undone; see: watchfire respond show {run}");
-                say(it.common.output, &json!({ "stopped": run }), words)?;
+                emit(args.common.output, &json!({ "stopped": run }), text)?;
             }
-            Respond::StopAll(common) => stop(common, true).await?,
-            Respond::Resume(common) => stop(common, false).await?,
+            RespondCommand::StopAll(common) => set_stopped(common, true).await?,
+            RespondCommand::Resume(common) => set_stopped(common, false).await?,
         }
         Ok(ExitCode::SUCCESS)
     })
 }
 
-async fn setup(it: &Setup) -> Result<()> {
-    let Some(file) = it.file.as_ref().filter(|_| !it.example) else {
+async fn setup(args: &SetupArgs) -> Result<()> {
+    let Some(file) = args.file.as_ref().filter(|_| !args.example) else {
         print!("{EXAMPLE}");
         return Ok(());
     };
     let text = std::fs::read(file).with_context(|| file.display().to_string())?;
-    it.common
+    args.common
         .open()?
         .configure_responses(&text)
         .await
         .with_context(|| file.display().to_string())?;
-    say(it.common.output, &json!({ "set": file }), || "all nodes know it".to_owned())
+    emit(args.common.output, &json!({ "set": file }), || "all nodes know it".to_owned())
 }
 
-fn wanted(it: &Run) -> Begin {
-    Begin {
-        playbook: it.playbook.clone(),
-        finding: it.finding.clone(),
-        values: it.values.iter().cloned().collect(),
-        approval: it.approval,
-        ..Begin::default()
+fn start_request(args: &RunArgs) -> StartRunRequest {
+    StartRunRequest {
+        playbook: args.playbook.clone(),
+        finding: args.finding.clone(),
+        values: args.values.iter().cloned().collect(),
+        approval: args.approval,
+        ..StartRunRequest::default()
     }
 }
 
-async fn propose(finding: &str, common: &Common) -> Result<()> {
+async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
     let all = common.open()?.proposals(finding).await?;
-    say(common.output, &json!({ "proposals": all }), || {
-        let one = |it: &Proposal| {
-            let takes = it.minutes.map_or_else(String::new, |m| format!(", {m} minutes"));
-            let mark = if it.fits { "" } else { "not for this: " };
-            let (name, why) = (visible(&it.playbook), visible(&it.why));
-            format!("{name}: {mark}{why}{takes}\n{}", planned(&it.plan))
+    emit(common.output, &json!({ "proposals": all }), || {
+        let one = |proposal: &PlaybookProposal| {
+            let duration = proposal.minutes.map_or_else(String::new, |m| format!(", {m} minutes"));
+            let mark = if proposal.is_eligible { "" } else { "not for this: " };
+            let (name, reason) = (visible(&proposal.playbook), visible(&proposal.rationale));
+            format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan))
         };
-        let best = all.first().filter(|one| one.fits);
-        let next = best
-            .map(|it| format!("next: watchfire respond run {:?} --finding {finding}", it.playbook));
+        let best = all.first().filter(|one| one.is_eligible);
+        let next = best.map(|proposal| {
+            format!("next: watchfire respond run {:?} --finding {finding}", proposal.playbook)
+        });
         match all.is_empty() {
             true => "no playbook is active; `watchfire playbook sample --help` has some".into(),
             false => all.iter().map(one).collect::<String>() + &next.unwrap_or_default(),
@@ -204,27 +208,28 @@ async fn propose(finding: &str, common: &Common) -> Result<()> {
     })
 }
 
-async fn plan(it: &Run) -> Result<()> {
-    let plan = it.common.open()?.plan_run(wanted(it)).await?;
-    say(it.common.output, &json!(plan), || {
+async fn plan(args: &RunArgs) -> Result<()> {
+    let plan = args.common.open()?.plan_run(start_request(args)).await?;
+    emit(args.common.output, &json!(plan), || {
         let steps = plan.steps.iter().map(|step| format!("{}\n", visible(step)));
-        let problems = plan.problems.iter().map(|why| format!("not possible: {}\n", visible(why)));
+        let problems =
+            plan.problems.iter().map(|reason| format!("not possible: {}\n", visible(reason)));
         let text: String = steps.chain(problems).collect();
         if text.is_empty() { "it does nothing".into() } else { text.trim_end().to_owned() }
     })
 }
 
-async fn begin(it: &Run) -> Result<()> {
-    let id = it.common.open()?.begin_run(wanted(it), "").await?;
-    say(it.common.output, &json!({ "run": id }), || {
+async fn start(args: &RunArgs) -> Result<()> {
+    let id = args.common.open()?.start_run(start_request(args), "").await?;
+    emit(args.common.output, &json!({ "run": id }), || {
         format!("run {id} has begun; see: watchfire respond show {id}")
     })
 }
 
-async fn list(common: &Common) -> Result<()> {
+async fn list(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
     let (all, stopped) = (cluster.runs().await?, cluster.are_responses_stopped().await?);
-    say(common.output, &json!({ "runs": all, "stopped": stopped }), || {
+    emit(common.output, &json!({ "runs": all, "stopped": stopped }), || {
         let stopped = match stopped {
             true => "all responses are stopped; `watchfire respond resume` lets them go on\n",
             false => "",
@@ -232,30 +237,30 @@ async fn list(common: &Common) -> Result<()> {
         stopped.to_owned()
             + &match all.is_empty() {
                 true => "no playbook was run yet; `watchfire respond --help` shows how".into(),
-                false => all.iter().map(line).collect::<Vec<_>>().join("\n"),
+                false => all.iter().map(format_run).collect::<Vec<_>>().join("\n"),
             }
     })
 }
 
-fn line(run: &Brief) -> String {
+fn format_run(run: &RunSummary) -> String {
     let about = if run.entity.is_empty() { "" } else { " for " };
     let mut text = format!(
         "{}  {}  {:9} {}{about}{}",
         run.id,
-        run.begun,
+        run.started,
         run.status,
         visible(&run.playbook),
         visible(&run.entity)
     );
-    if !run.says.is_empty() {
-        _ = write!(text, ": {}", visible(&run.says));
+    if !run.detail.is_empty() {
+        _ = write!(text, ": {}", visible(&run.detail));
     }
     text
 }
 
-fn shown(run: &Detail) -> String {
-    let mut text = line(&run.brief);
-    _ = write!(text, "\nbegun by {}", visible(&run.brief.by));
+fn format_run_details(run: &RunDetail) -> String {
+    let mut text = format_run(&run.summary);
+    _ = write!(text, "\nbegun by {}", visible(&run.summary.by));
     for step in &run.steps {
         let (status, indent) = (&step.status, "  ".repeat(step.depth));
         _ = write!(text, "\n  {status:8} {indent}{}", visible(&step.name));
@@ -263,21 +268,26 @@ fn shown(run: &Detail) -> String {
             _ = write!(text, ": {}", visible(&step.result));
         }
     }
-    for did in &run.effects {
-        let until = did.until.as_ref().map_or_else(String::new, |at| format!(", until {at}"));
-        _ = write!(text, "\ndid: {}{until}", visible(&did.says));
+    for effect in &run.effects {
+        let until = effect.until.as_ref().map_or_else(String::new, |at| format!(", until {at}"));
+        _ = write!(text, "\ndid: {}{until}", visible(&effect.description));
     }
     for question in &run.questions {
-        _ = write!(text, "\n{}", visible(&question.says));
+        _ = write!(text, "\n{}", visible(&question.text));
         for step in &question.plan {
             _ = write!(text, "\n  {}", visible(step));
         }
-        let which = match run.questions.len() {
+        let question_flag = match run.questions.len() {
             1 => String::new(),
             _ => format!(" --question {}", question.key),
         };
-        for word in &question.answers {
-            _ = write!(text, "\n    watchfire respond {} {}{which}", word.name(), run.brief.id);
+        for answer_kind in &question.answers {
+            _ = write!(
+                text,
+                "\n    watchfire respond {} {}{question_flag}",
+                answer_kind.name(),
+                run.summary.id
+            );
         }
     }
     if let Some(link) = &run.link {
@@ -287,31 +297,32 @@ fn shown(run: &Detail) -> String {
 }
 
 /// Formats a playbook's planned steps as indented lines.
-pub fn planned(plan: &Plan) -> String {
+pub fn format_plan(plan: &PlaybookPlan) -> String {
     let steps = plan.steps.iter().map(|step| format!("  {}\n", visible(step)));
-    let problems = plan.problems.iter().map(|why| format!("  not possible: {}\n", visible(why)));
+    let problems =
+        plan.problems.iter().map(|reason| format!("  not possible: {}\n", visible(reason)));
     steps.chain(problems).collect()
 }
 
-async fn answer(it: &Said, answer: Word) -> Result<()> {
-    let reply = Reply {
-        question: it.question.clone(),
+async fn send_reply(args: &ReplyArgs, answer: AnswerKind) -> Result<()> {
+    let reply = AnswerRequest {
+        question: args.question.clone(),
         answer,
-        reason: it.reason.clone(),
-        values: it.values.iter().cloned().collect(),
+        reason: args.reason.clone(),
+        values: args.values.iter().cloned().collect(),
     };
-    it.common.open()?.answer_run(&it.run, reply, "").await?;
-    let run = &it.run;
-    say(it.common.output, &json!({ "answered": run }), || {
+    args.common.open()?.answer_run(&args.run, reply, "").await?;
+    let run = &args.run;
+    emit(args.common.output, &json!({ "answered": run }), || {
         format!("it was told; see: watchfire respond show {run}")
     })
 }
 
-async fn stop(common: &Common, stopped: bool) -> Result<()> {
+async fn set_stopped(common: &ClusterArgs, stopped: bool) -> Result<()> {
     let outcome = common.open()?.stop_responses(stopped).await?;
-    say(common.output, &json!({ "stopped": stopped }), || match (outcome, stopped) {
-        (Outcome::Unchanged, true) => "all responses are stopped already".into(),
-        (Outcome::Unchanged, false) => "they are not stopped".into(),
+    emit(common.output, &json!({ "stopped": stopped }), || match (outcome, stopped) {
+        (CommitOutcome::Unchanged, true) => "all responses are stopped already".into(),
+        (CommitOutcome::Unchanged, false) => "they are not stopped".into(),
         (_, true) => "all responses are stopped; `watchfire respond resume` lets them go on".into(),
         (_, false) => "responses go on".into(),
     })

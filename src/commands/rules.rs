@@ -7,18 +7,18 @@ mod library;
 mod list;
 mod manage;
 mod replay;
-mod shelf;
+mod rule_store;
 mod source;
 mod test;
 
 use anyhow::Result;
-use cases::is_cases;
+use cases::is_case_file;
 use clap::Subcommand;
-pub use library::Library;
-pub use shelf::Shelf;
+pub use library::RuleLibrary;
+pub use rule_store::RuleStore;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Examples:
   watchfire rules list --level high                    what is watched for
   watchfire rules explain 'Service installed' System.evtx
@@ -27,8 +27,8 @@ Examples:
   watchfire rules test my-rules/                       run the cases beside the rules";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Rules {
+#[command(after_help = AFTER_HELP)]
+pub enum RulesCommand {
     /// List rules with their level, technique, source and on/off state
     List(list::Arguments),
     /// Run rule test cases: records that must match and records that must not
@@ -36,26 +36,26 @@ pub enum Rules {
     /// Show which records in a log match a rule, or why none do
     Explain(explain::Arguments),
     /// Disable a rule
-    Off(manage::Switch),
+    Off(manage::SwitchArgs),
     /// Re-enable a rule
-    On(manage::Switch),
+    On(manage::SwitchArgs),
     /// Add rules from a directory, an archive or an HTTPS URL for all later runs
-    Add(manage::Add),
+    Add(manage::AddArgs),
     /// Reload added sources and list new, changed and removed rules
-    Update(manage::Update),
+    Update(manage::UpdateArgs),
     /// Remove an added source
-    Remove(manage::Remove),
+    Remove(manage::RemoveArgs),
 }
 
-pub fn run(what: &Rules) -> Result<ExitCode> {
-    match what {
-        Rules::Test(arguments) => test::run(arguments),
-        Rules::Explain(arguments) => explain::run(arguments),
-        Rules::List(arguments) => list::run(arguments),
-        Rules::Off(rule) => manage::switch(rule, false),
-        Rules::On(rule) => manage::switch(rule, true),
-        Rules::Add(source) => manage::add(source),
-        Rules::Update(sources) => manage::update(sources),
-        Rules::Remove(source) => manage::remove(source),
+pub fn run(command: &RulesCommand) -> Result<ExitCode> {
+    match command {
+        RulesCommand::Test(arguments) => test::run(arguments),
+        RulesCommand::Explain(arguments) => explain::run(arguments),
+        RulesCommand::List(arguments) => list::run(arguments),
+        RulesCommand::Off(rule) => manage::switch(rule, false),
+        RulesCommand::On(rule) => manage::switch(rule, true),
+        RulesCommand::Add(source) => manage::add(source),
+        RulesCommand::Update(sources) => manage::update(sources),
+        RulesCommand::Remove(source) => manage::remove(source),
     }
 }

@@ -1,19 +1,19 @@
 //! `watchfire send`: ships logs to a cluster, which acknowledges them at the requested durability.
 
-use crate::dates::Dates;
+use crate::dates::DateArgs;
 use crate::prompt::Output;
 use crate::{exit, paths};
-use admin::Cluster;
+use admin::ClusterClient;
 use anyhow::{Result, bail};
 use clap::Args;
 use datapath::message::Durability;
 use detection::rules::RuleSet;
-use host::Place;
+use host::InputLocation;
 use indicatif::{ProgressBar, ProgressStyle};
 use report::words;
 use serde_json::{Value, json};
-use shipper::adapters::sent::Notes;
-use shipper::{Done, Feeding, Settings};
+use shipper::adapters::positions::PositionStore;
+use shipper::{LogShipper, ShipOutcome, ShipperConfig};
 use std::collections::BTreeMap;
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
@@ -21,7 +21,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 use tokio::sync::watch;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Events go to the nodes that own their entities. An acknowledged event has a stored verdict; the
 durability class says where:
   local    on the disk of the node that judged it
@@ -41,7 +41,7 @@ Examples:
 Exit codes: 0 everything was acknowledged, 1 not everything.";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Files or directories to send, optionally compressed; `-` is standard input
     #[arg(required = true, value_name = "PATH")]
@@ -70,7 +70,7 @@ pub struct Arguments {
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     patience: u64,
     #[command(flatten)]
-    dates: Dates,
+    dates: DateArgs,
     /// Directory for the acknowledged position of each source [default: $XDG_STATE_HOME/watchfire
     /// or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
@@ -89,7 +89,7 @@ pub struct Arguments {
 impl Arguments {
     /// Returns the arguments for sending `paths` to a local cluster, with positions stored in
     /// `state`.
-    pub fn feed(
+    pub fn for_local_cluster(
         paths: Vec<PathBuf>,
         durability: Durability,
         cluster: PathBuf,
@@ -104,7 +104,7 @@ impl Arguments {
             one_by_one: false,
             again: false,
             patience: 60,
-            dates: Dates::default(),
+            dates: DateArgs::default(),
             state: Some(state),
             cluster,
             output: Output::Text,
@@ -115,22 +115,22 @@ impl Arguments {
 
 /// Sends the logs to their end, and reports any that could not be sent.
 pub async fn feed(arguments: &Arguments) -> Result<()> {
-    let (places, _) = places(arguments)?;
+    let (inputs, _) = resolve_inputs(arguments)?;
     // Never signalled: only the end of the process stops this.
     let (_stop, stopped) = watch::channel(false);
-    all(arguments, places, stopped).await?;
+    send_all(arguments, inputs, stopped).await?;
     Ok(())
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    let (places, problems) = places(arguments)?;
-    if arguments.source.is_some() && places.len() > 1 {
-        bail!("--source names one log, and there are {}", places.len());
+    let (inputs, problems) = resolve_inputs(arguments)?;
+    if arguments.source.is_some() && inputs.len() > 1 {
+        bail!("--source names one log, and there are {}", inputs.len());
     }
     let runtime = crate::runtime()?;
-    let done: Result<ExitCode> = runtime.block_on(async {
-        let stopped = crate::commands::detect::stopping();
-        let code = all(arguments, places, stopped.clone()).await?;
+    let result: Result<ExitCode> = runtime.block_on(async {
+        let stopped = crate::commands::detect::shutdown_channel();
+        let code = send_all(arguments, inputs, stopped.clone()).await?;
         if *stopped.borrow() && !arguments.follow {
             eprintln!("watchfire: interrupted; run the same command again to resume");
             return Ok(ExitCode::from(exit::INTERRUPTED));
@@ -139,135 +139,137 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     });
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
-    let code = done?;
+    let code = result?;
     // With `--follow`, a missing file may appear later.
     Ok(if problems && !arguments.follow { ExitCode::from(exit::FAILED) } else { code })
 }
 
 /// Returns the inputs to send, and whether any path was unreadable. Prints each problem.
-fn places(arguments: &Arguments) -> Result<(Vec<(Place, Option<u64>)>, bool)> {
-    let (places, problems) = match arguments.follow {
+fn resolve_inputs(arguments: &Arguments) -> Result<(Vec<(InputLocation, Option<u64>)>, bool)> {
+    let (inputs, problems) = match arguments.follow {
         true => paths::followed(&arguments.paths)?,
         false => paths::logs(&arguments.paths),
     };
-    for (name, why) in &problems {
-        eprintln!("watchfire: {name}: {why}");
+    for (name, reason) in &problems {
+        eprintln!("watchfire: {name}: {reason}");
     }
-    if places.is_empty() {
-        bail!("nothing to send: {}", paths::nothing(&arguments.paths));
+    if inputs.is_empty() {
+        bail!("nothing to send: {}", paths::explain_no_input(&arguments.paths));
     }
-    Ok((places, !problems.is_empty()))
+    Ok((inputs, !problems.is_empty()))
 }
 
-async fn all(
+async fn send_all(
     arguments: &Arguments,
-    places: Vec<(Place, Option<u64>)>,
+    inputs: Vec<(InputLocation, Option<u64>)>,
     stopped: watch::Receiver<bool>,
 ) -> Result<ExitCode> {
     let state = host::paths::state_dir(arguments.state.clone());
-    let notes = Notes::open(&state, &arguments.cluster)?;
-    let bar = bar(arguments, &places);
-    let told = bar.clone();
-    let settings = Settings {
+    let positions = PositionStore::open(&state, &arguments.cluster)?;
+    let bar = progress_bar(arguments, &inputs);
+    let output = bar.clone();
+    let settings = ShipperConfig {
         to: arguments.to.clone(),
         durability: arguments.durability,
         options: arguments.dates.options(),
         name: arguments.source.clone(),
-        again: arguments.again,
+        resend: arguments.again,
         follow: arguments.follow,
-        one_by_one: arguments.one_by_one,
-        patience: Duration::from_secs(arguments.patience.max(1)),
-        tell: Box::new(move |what| told.suspend(|| eprintln!("watchfire: {what}"))),
+        sequential: arguments.one_by_one,
+        timeout: Duration::from_secs(arguments.patience.max(1)),
+        warn: Box::new(move |message| output.suspend(|| eprintln!("watchfire: {message}"))),
     };
-    let feeding = Feeding::new(Cluster::open(&arguments.cluster)?, notes, settings);
-    let places = places.into_iter().map(|(place, _)| place).collect();
-    let fed = feeding.run(places, stopped, |view| {
+    let shipper = LogShipper::new(ClusterClient::open(&arguments.cluster)?, positions, settings);
+    let inputs = inputs.into_iter().map(|(input, _)| input).collect();
+    let shipping = shipper.run(inputs, stopped, |view| {
         bar.set_position(view.bytes);
-        bar.set_message(view.waits.unwrap_or_default().to_owned());
+        bar.set_message(view.stall_reason.unwrap_or_default().to_owned());
     });
-    let (logs, names) = fed.await?;
+    let (logs, names) = shipping.await?;
     bar.finish_and_clear();
     let failed = logs.iter().any(|log| log.error.is_some());
     let rules = logs.iter().any(|log| !log.kinds.is_empty()).then(|| RuleSet::load(true, &[]).0);
-    let mut told: BTreeMap<String, Value> = BTreeMap::new();
+    let mut output: BTreeMap<String, Value> = BTreeMap::new();
     for log in logs {
         let name = |node: &u64| names.get(node).cloned().unwrap_or_else(|| format!("node {node}"));
-        let judged_by = log.judged_by.iter().map(|(node, events)| (name(node), *events)).collect();
-        let unrecognised = rules.as_ref().map(|rules| log.kinds.unknown_to(rules));
-        let told_of = Told { durability: arguments.durability, judged_by, unrecognised, log };
+        let scored_by =
+            log.analyzed_by.iter().map(|(node, events)| (name(node), *events)).collect();
+        let unrecognised = rules.as_ref().map(|rules| log.kinds.unsupported(rules));
+        let report = LogReport { durability: arguments.durability, scored_by, unrecognised, log };
         if arguments.output == Output::Json {
-            told.insert(told_of.log.name.clone(), told_of.json());
+            output.insert(report.log.name.clone(), report.json());
         } else {
-            told_of.print();
+            report.print();
         }
     }
     if arguments.output == Output::Json {
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        println!("{}", serde_json::to_string_pretty(&output)?);
     }
     Ok(if failed { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
 }
 
 /// The result of sending one log.
-struct Told {
-    log: Done,
+struct LogReport {
+    log: ShipOutcome,
     durability: Durability,
-    judged_by: BTreeMap<String, u64>,
+    scored_by: BTreeMap<String, u64>,
     /// Counts of the record kinds that no rule covers.
     unrecognised: Option<Vec<(String, u64)>>,
 }
 
-impl Told {
+impl LogReport {
     fn json(self) -> Value {
-        let (judged, Self { log, durability, judged_by, unrecognised }) = (self.log.judged(), self);
+        let (scored, Self { log, durability, scored_by, unrecognised }) =
+            (self.log.analyzed(), self);
         let counts = log.counts;
         json!({
             "acknowledged": log.error.is_none(), "durability": durability, "offset": log.offset,
-            "read": counts.read, "events": counts.events, "earlier": log.earlier, "judged": judged,
-            "left_out": log.left_out, "quarantined": counts.quarantined,
-            "comments": counts.comments, "judged_by": judged_by, "repeated": log.repeated,
+            "read": counts.read, "events": counts.events, "earlier": log.earlier, "judged": scored,
+            "left_out": log.duplicates, "quarantined": counts.quarantined,
+            "comments": counts.comments, "judged_by": scored_by, "repeated": log.retries,
             "error": log.error,
             "unrecognised": unrecognised.into_iter().flatten().collect::<BTreeMap<_, _>>(),
         })
     }
 
     fn print(&self) {
-        let Self { log, durability, judged_by, unrecognised } = self;
-        let by: Vec<String> = judged_by.iter().map(|(n, events)| format!("{n} {events}")).collect();
-        let now = match (log.judged(), log.left_out) {
+        let Self { log, durability, scored_by, unrecognised } = self;
+        let by: Vec<String> = scored_by.iter().map(|(n, events)| format!("{n} {events}")).collect();
+        let now = match (log.analyzed(), log.duplicates) {
             (0, _) => "nothing new".to_owned(),
             (_, 0) => by.join(", "),
-            (judged, _) => judged.to_string(),
+            (scored, _) => scored.to_string(),
         };
         let (name, events, durability) = (&log.name, log.counts.events, durability.name());
         println!("{name}: {events} events acknowledged ({durability}); judged now: {now}");
-        if log.left_out > 0 {
-            println!("  {} events were left out: the cluster had judged them", log.left_out);
+        if log.duplicates > 0 {
+            println!("  {} events were left out: the cluster had judged them", log.duplicates);
         }
         if log.counts.quarantined > 0 {
             let quarantined = log.counts.quarantined;
             println!("  {quarantined} records were set aside as malformed, for example:");
-            for (line, reason, beginning) in &log.quarantined {
-                println!("  line {line}: {reason}: {beginning}");
+            for (line, reason, excerpt) in &log.quarantined {
+                println!("  line {line}: {reason}: {excerpt}");
             }
         }
-        if let Some(why) = &log.error {
-            println!("  incomplete: {why}");
+        if let Some(reason) = &log.error {
+            println!("  incomplete: {reason}");
         }
         if let Some(unrecognised) = unrecognised.as_ref().filter(|kinds| !kinds.is_empty()) {
             let read = log.counts.events - log.earlier;
-            println!("  {}", words::passed_over(unrecognised, read));
+            println!("  {}", words::unanalyzed(unrecognised, read));
         }
     }
 }
 
-fn bar(arguments: &Arguments, places: &[(Place, Option<u64>)]) -> ProgressBar {
-    let size: Option<u64> = places.iter().map(|(_, size)| *size).sum();
+fn progress_bar(arguments: &Arguments, inputs: &[(InputLocation, Option<u64>)]) -> ProgressBar {
+    let size: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
     if arguments.quiet || !std::io::stderr().is_terminal() {
         return ProgressBar::hidden();
     }
-    let name = match places {
-        [(place, _)] => place.to_string(),
-        _ => format!("{} logs", places.len()),
+    let name = match inputs {
+        [(input, _)] => input.to_string(),
+        _ => format!("{} logs", inputs.len()),
     };
     let (bar, template) = match size.filter(|_| !arguments.follow) {
         Some(size) => {

@@ -1,20 +1,20 @@
 //! `watchfire simulate`: chaos experiments, reproducible by seed.
 
-mod beside;
-mod many;
-mod one;
+mod background;
+mod multi_seed;
 #[cfg(target_os = "linux")]
 mod real;
 #[cfg(not(target_os = "linux"))]
 #[path = "simulate/nowhere.rs"]
 mod real;
+mod single_run;
 
 use anyhow::{Context, Result};
-use api::chaos::{Known, World as Simulated};
+use api::chaos::{ExperimentInfo, World as Simulated};
 use clap::{Args, Subcommand};
-use simulations::experiment::{Experiment, Seeds, World};
+use simulations::experiment::{Experiment, SeedRange, WorldKind};
 use simulations::library;
-use simulations::run::Verdict;
+use simulations::run::RunVerdict;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -23,7 +23,7 @@ const FAIL: u8 = 1;
 /// Exit code of `simulate` when the result is inconclusive.
 const INCONCLUSIVE: u8 = 2;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Examples:
   watchfire simulate list                                   experiments that come with the program
   watchfire simulate run explore --seeds 1..200             faults of every kind by seed
@@ -36,18 +36,18 @@ Examples:
 Exit codes: 0 pass, 1 fail, 2 inconclusive, 3 wrong usage.";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Simulate {
+#[command(after_help = AFTER_HELP)]
+pub enum SimulateCommand {
     /// Run an experiment with many seeds
     Run(Run),
     /// Replay the run in a report and show the events before the violation
-    Replay(Replay),
+    Replay(ReplayArgs),
     /// Find the smallest plan that still violates the same invariant
-    Shrink(Shrink),
+    Shrink(ShrinkArgs),
     /// Search for failures with random faults of every kind, for a limited time
-    Explore(Explore),
+    Explore(ExploreArgs),
     /// Mutation test: inject one bug at a time and count the seeds needed to detect it
-    Mutants(Mutants),
+    Mutants(MutantsArgs),
     /// Check which faults this host supports for real nodes: namespaces, power cuts, clocks
     Probe {
         /// Print the result as JSON
@@ -66,12 +66,12 @@ pub struct Run {
     /// An experiment file, or the name of a built-in experiment
     experiment: String,
     /// Inclusive range of seeds [default: the experiment's range]
-    #[arg(long, value_name = "FROM..TO", value_parser = seeds)]
-    seeds: Option<Seeds>,
+    #[arg(long, value_name = "FROM..TO", value_parser = parse_seeds)]
+    seeds: Option<SeedRange>,
     /// World to run in: virtual, in-process, processes (real nodes in network namespaces; one run
     /// at a time, as root on Linux), or all of them in turn [default: the experiment's world]
-    #[arg(long, value_parser = world)]
-    world: Option<World>,
+    #[arg(long, value_parser = parse_world)]
+    world: Option<WorldKind>,
     /// Keep the directories and logs of real nodes if a run does not pass
     #[arg(long)]
     keep: bool,
@@ -83,7 +83,7 @@ pub struct Run {
 }
 
 #[derive(Args)]
-pub struct Explore {
+pub struct ExploreArgs {
     /// Duration in minutes
     #[arg(long, default_value_t = 10.0)]
     minutes: f64,
@@ -91,8 +91,8 @@ pub struct Explore {
     #[arg(long, default_value_t = 1, hide_default_value = true)]
     from: u64,
     /// World to run in: virtual or in-process
-    #[arg(long, default_value = "virtual", value_parser = world)]
-    world: World,
+    #[arg(long, default_value = "virtual", value_parser = parse_world)]
+    world: WorldKind,
     #[command(flatten)]
     output: Output,
 }
@@ -125,11 +125,11 @@ impl Output {
 }
 
 #[derive(Args)]
-pub struct Replay {
+pub struct ReplayArgs {
     /// JSON report written by `run`
     report: PathBuf,
     /// Stop at this time, such as 41.203s, instead of at the violation
-    #[arg(long, value_name = "TIME", value_parser = time)]
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
     until: Option<u64>,
     /// Step through the events: Enter shows the next one
     #[arg(long)]
@@ -146,7 +146,7 @@ pub struct Replay {
 }
 
 #[derive(Args)]
-pub struct Shrink {
+pub struct ShrinkArgs {
     /// JSON report written by `run`
     report: PathBuf,
     /// Maximum number of runs
@@ -159,7 +159,7 @@ pub struct Shrink {
 }
 
 #[derive(Args)]
-pub struct Mutants {
+pub struct MutantsArgs {
     /// Only bugs whose name contains this text
     #[arg(default_value = "")]
     name: String,
@@ -171,85 +171,89 @@ pub struct Mutants {
     shrink: bool,
 }
 
-pub fn run(what: &Simulate) -> ExitCode {
-    let done = match what {
-        Simulate::Run(run) => many::run(run),
-        Simulate::Explore(explore) => many::explore(explore),
-        Simulate::Mutants(mutants) => many::mutants(mutants),
-        Simulate::Replay(replay) => one::replay(replay),
-        Simulate::Shrink(shrink) => one::shrink(shrink),
-        Simulate::Probe { json } => real::probe(*json),
-        Simulate::List { name } => list(name.as_deref()),
+pub fn run(command: &SimulateCommand) -> ExitCode {
+    let result = match command {
+        SimulateCommand::Run(run) => multi_seed::run(run),
+        SimulateCommand::Explore(explore) => multi_seed::explore(explore),
+        SimulateCommand::Mutants(mutants) => multi_seed::mutants(mutants),
+        SimulateCommand::Replay(replay) => single_run::replay(replay),
+        SimulateCommand::Shrink(shrink) => single_run::shrink(shrink),
+        SimulateCommand::Probe { json } => real::probe(*json),
+        SimulateCommand::List { name } => list(name.as_deref()),
     };
-    match done {
-        Ok(Verdict::Pass) => ExitCode::SUCCESS,
-        Ok(Verdict::Fail) => ExitCode::from(FAIL),
-        Ok(Verdict::Inconclusive) => ExitCode::from(INCONCLUSIVE),
+    match result {
+        Ok(RunVerdict::Pass) => ExitCode::SUCCESS,
+        Ok(RunVerdict::Fail) => ExitCode::from(FAIL),
+        Ok(RunVerdict::Inconclusive) => ExitCode::from(INCONCLUSIVE),
         Err(error) => {
-            eprintln!("watchfire: {}", crate::told(&error));
+            eprintln!("watchfire: {}", crate::format_error(&error));
             ExitCode::from(crate::exit::SIMULATE_USAGE)
         }
     }
 }
 
-fn list(name: Option<&str>) -> Result<Verdict> {
+fn list(name: Option<&str>) -> Result<RunVerdict> {
     if let Some(name) = name {
-        let text = library::named(name).with_context(|| format!("no experiment named `{name}`"))?;
+        let text = library::find(name).with_context(|| format!("no experiment named `{name}`"))?;
         print!("{text}");
-        return Ok(Verdict::Pass);
+        return Ok(RunVerdict::Pass);
     }
     for (name, text) in library::EXPERIMENTS {
         let about = Experiment::parse(text).map(|e| e.about).unwrap_or_default();
         println!("{name:24} {about}");
     }
-    Ok(Verdict::Pass)
+    Ok(RunVerdict::Pass)
 }
 
 /// Returns the experiments that users may start through a node, which are those that need no real
 /// nodes.
-pub fn simulated() -> Vec<Known> {
+pub fn simulated_experiments() -> Vec<ExperimentInfo> {
     let parsed = library::EXPERIMENTS.iter().filter_map(|(_, text)| Experiment::parse(text).ok());
     let worlds = |world| match world {
-        World::Virtual => vec![Simulated::Virtual, Simulated::InProcess],
-        World::InProcess => vec![Simulated::InProcess],
-        World::Processes | World::All => Vec::new(),
+        WorldKind::Virtual => vec![Simulated::Virtual, Simulated::InProcess],
+        WorldKind::InProcess => vec![Simulated::InProcess],
+        WorldKind::Processes | WorldKind::All => Vec::new(),
     };
-    let all = parsed.map(|e| Known { name: e.name, about: e.about, worlds: worlds(e.world) });
+    let all = parsed.map(|e| ExperimentInfo {
+        name: e.name,
+        description: e.about,
+        worlds: worlds(e.world),
+    });
     all.filter(|known| !known.worlds.is_empty()).collect()
 }
 
 /// Loads an experiment from a file or by built-in name.
-fn experiment(given: &str) -> Result<Experiment> {
-    let text = match library::named(given) {
-        Some(text) if !Path::new(given).exists() => text.to_owned(),
-        _ => std::fs::read_to_string(given).with_context(|| {
+fn load_experiment(name_or_path: &str) -> Result<Experiment> {
+    let text = match library::find(name_or_path) {
+        Some(text) if !Path::new(name_or_path).exists() => text.to_owned(),
+        _ => std::fs::read_to_string(name_or_path).with_context(|| {
             let known: Vec<&str> = library::EXPERIMENTS.iter().map(|(name, _)| *name).collect();
-            format!("{given} is neither a readable file nor one of {}", known.join(", "))
+            format!("{name_or_path} is neither a readable file nor one of {}", known.join(", "))
         })?,
     };
-    Experiment::parse(&text).with_context(|| given.to_owned())
+    Experiment::parse(&text).with_context(|| name_or_path.to_owned())
 }
 
-fn seeds(text: &str) -> Result<Seeds, String> {
-    let wrong = || format!("`{text}` is not a range of seeds such as 1..200");
+fn parse_seeds(text: &str) -> Result<SeedRange, String> {
+    let invalid = || format!("`{text}` is not a range of seeds such as 1..200");
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let (from, to): (u64, u64) =
-        (from.parse().map_err(|_| wrong())?, to.parse().map_err(|_| wrong())?);
-    let count = to.checked_sub(from).and_then(|n| n.checked_add(1)).ok_or_else(wrong)?;
-    Ok(Seeds { from, count })
+        (from.parse().map_err(|_| invalid())?, to.parse().map_err(|_| invalid())?);
+    let count = to.checked_sub(from).and_then(|n| n.checked_add(1)).ok_or_else(invalid)?;
+    Ok(SeedRange { from, count })
 }
 
-fn world(text: &str) -> Result<World, String> {
+fn parse_world(text: &str) -> Result<WorldKind, String> {
     match text {
-        "virtual" => Ok(World::Virtual),
-        "in-process" => Ok(World::InProcess),
-        "processes" => Ok(World::Processes),
-        "all" => Ok(World::All),
+        "virtual" => Ok(WorldKind::Virtual),
+        "in-process" => Ok(WorldKind::InProcess),
+        "processes" => Ok(WorldKind::Processes),
+        "all" => Ok(WorldKind::All),
         other => Err(format!("`{other}` is not one of virtual, in-process, processes and all")),
     }
 }
 
-fn time(text: &str) -> Result<u64, String> {
+fn parse_time(text: &str) -> Result<u64, String> {
     let micros = simulations::experiment::signed_micros(text).and_then(|m| u64::try_from(m).ok());
     micros.ok_or_else(|| format!("`{text}` is not a time such as 41.203s"))
 }

@@ -1,24 +1,24 @@
 //! `watchfire threats`: lists and triages the findings of a cluster or of `detect`.
 
-mod shown;
+mod output;
 
 use crate::paths;
-use crate::prompt::{Output, print, print_json, say_one, style};
-use admin::Findings;
+use crate::prompt::{Output, emit_field, print, print_json, style};
+use admin::FindingSource;
 use anyhow::{Context, Result, bail};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
-use node::bootstrap::{Query, Record, Said, Status};
+use domain::{Classification, Severity};
+use node::bootstrap::{FindingQuery, ReplicatedFinding, TriageStatus, TriageUpdate};
 use pipeline::findings::parse_finding_id;
-use pipeline::findings::view::ThreatView;
+use pipeline::findings::view::FindingView;
 use report::evidence::rules_json;
 use report::terminal::{incident_json, incidents};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use text::number;
-use threat::{Classification, Severity};
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 A threat is the record of one kind of attack about one entity in one hour; its OCSF form is a
 finding. Threats are replicated to all nodes, so any node can answer, even one that is cut off.
 Closed threats are removed 30 days after their last change (`retention_days` under `[threats]` in
@@ -36,20 +36,20 @@ The file of --cluster is that of `watchfire cluster`.
 Exit codes: 0 done, 1 failed, or no node answers.";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Threats {
+#[command(after_help = AFTER_HELP)]
+pub enum FindingsCommand {
     /// List findings, most severe and most recent first
-    List(List),
+    List(ListArgs),
     /// Show all details of a finding
-    Show(Show),
+    Show(ShowArgs),
     /// Group open findings into incidents, with recommended actions
-    Incidents(Incidents),
+    Incidents(IncidentsArgs),
     /// Set a finding's status, assignee, classification or severity
-    #[command(after_help = SET)]
-    Set(Set),
+    #[command(after_help = SET_HELP)]
+    Set(SetArgs),
 }
 
-const SET: &str = "\
+const SET_HELP: &str = "\
 Only the given fields change. When the command returns, one node has the change on disk; the others
 get it soon after. Of two changes to one field the later one wins, on all nodes.
 
@@ -58,9 +58,9 @@ Examples:
   watchfire threats set 3f2a9c --unassign --severity none            undo both changes";
 
 #[derive(Args)]
-pub struct Common {
+pub struct CommonArgs {
     #[command(flatten)]
-    place: Place,
+    place: FindingStoreArgs,
     /// Output format
     #[arg(long, value_enum, default_value_t = Output::Text)]
     output: Output,
@@ -68,7 +68,7 @@ pub struct Common {
 
 /// Selects the findings of a cluster or those in a state directory of `detect`.
 #[derive(Args)]
-pub struct Place {
+pub struct FindingStoreArgs {
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     cluster: PathBuf,
@@ -82,37 +82,40 @@ pub struct Place {
     state: Option<Option<PathBuf>>,
 }
 
-impl Place {
-    async fn open(&self) -> Result<Findings> {
+impl FindingStoreArgs {
+    async fn open(&self) -> Result<FindingSource> {
         match &self.state {
-            Some(folder) => in_state(folder.clone()),
-            None => Ok(Findings::in_cluster(&self.cluster, self.node.as_deref()).await?),
+            Some(dir) => open_state(dir.clone()),
+            None => Ok(FindingSource::connect(&self.cluster, self.node.as_deref()).await?),
         }
     }
 }
 
 /// Opens the findings of `cluster`, or those in the state directory of `detect` if no cluster is
 /// given.
-pub async fn findings(cluster: Option<&Path>, state: Option<PathBuf>) -> Result<Findings> {
+pub async fn open_findings(
+    cluster: Option<&Path>,
+    state: Option<PathBuf>,
+) -> Result<FindingSource> {
     match cluster {
-        Some(config) => Ok(Findings::in_cluster(config, None).await?),
-        None => in_state(state),
+        Some(config) => Ok(FindingSource::connect(config, None).await?),
+        None => open_state(state),
     }
 }
 
-fn in_state(folder: Option<PathBuf>) -> Result<Findings> {
-    let path = paths::state(folder);
+fn open_state(dir: Option<PathBuf>) -> Result<FindingSource> {
+    let path = paths::state_file(dir);
     if !path.exists() {
         bail!("no state at {}: run `watchfire detect` first, or use --state DIR", path.display());
     }
     let help = "findings are read and labelled while no `detect` uses the state";
-    Findings::in_state(&path).context(help)
+    FindingSource::open_local(&path).context(help)
 }
 
 #[derive(Args)]
-pub struct List {
+pub struct ListArgs {
     /// Minimum severity: informational, low, medium, high or critical
-    #[arg(long, value_name = "LEVEL", value_parser = severity)]
+    #[arg(long, value_name = "LEVEL", value_parser = parse_severity)]
     severity: Option<Severity>,
     /// Only findings that are not closed
     #[arg(long)]
@@ -124,14 +127,14 @@ pub struct List {
     #[arg(long, value_name = "N", default_value_t = 50)]
     limit: u32,
     #[command(flatten)]
-    common: Common,
+    common: CommonArgs,
 }
 
 /// Default number of incidents per page of text output.
-const PAGE: usize = 50;
+const PAGE_SIZE: usize = 50;
 
 #[derive(Args)]
-pub struct Incidents {
+pub struct IncidentsArgs {
     /// Maximum number of incidents [default: 50 as text, all as JSON]
     #[arg(long, value_name = "N")]
     limit: Option<usize>,
@@ -139,16 +142,16 @@ pub struct Incidents {
     #[arg(long, value_name = "N", default_value_t = 0)]
     offset: usize,
     #[command(flatten)]
-    common: Common,
+    common: CommonArgs,
 }
 
 #[derive(Args)]
-pub struct Show {
+pub struct ShowArgs {
     /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
     id: String,
     #[command(flatten)]
-    common: Common,
+    common: CommonArgs,
 }
 
 /// The status of an investigation.
@@ -176,7 +179,7 @@ enum ClassificationArg {
 #[derive(Args)]
 #[command(group = ArgGroup::new("said").required(true).multiple(true)
     .args(["status", "assignee", "unassign", "classification", "severity"]))]
-pub struct Set {
+pub struct SetArgs {
     /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
     id: String,
@@ -194,38 +197,38 @@ pub struct Set {
     #[arg(long, value_enum)]
     classification: Option<ClassificationArg>,
     /// Override the detected severity; `none` removes the override
-    #[arg(long, value_name = "LEVEL", value_parser = severity_or_none)]
+    #[arg(long, value_name = "LEVEL", value_parser = parse_severity_override)]
     severity: Option<SeverityArg>,
     /// Print the planned changes without applying them
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: CommonArgs,
 }
 
 /// A severity override, where `None` removes the override.
 #[derive(Clone, Copy)]
 struct SeverityArg(Option<Severity>);
 
-fn severity(text: &str) -> Result<Severity, String> {
+fn parse_severity(text: &str) -> Result<Severity, String> {
     let levels = Severity::ALL.map(|s| s.name().to_lowercase()).join(", ");
     Severity::parse(text).ok_or_else(|| format!("{text:?} is not a severity: use {levels}"))
 }
 
-fn severity_or_none(text: &str) -> Result<SeverityArg, String> {
+fn parse_severity_override(text: &str) -> Result<SeverityArg, String> {
     if text == "none" {
         Ok(SeverityArg(None))
     } else {
-        severity(text).map(|s| SeverityArg(Some(s)))
+        parse_severity(text).map(|s| SeverityArg(Some(s)))
     }
 }
 
-impl Set {
-    fn said(&self) -> Said {
+impl SetArgs {
+    fn triage_update(&self) -> TriageUpdate {
         let status = self.status.map(|s| match s {
-            StatusArg::Open => Status::Open,
-            StatusArg::InProgress => Status::InProgress,
-            StatusArg::Closed => Status::Closed,
+            StatusArg::Open => TriageStatus::Open,
+            StatusArg::InProgress => TriageStatus::InProgress,
+            StatusArg::Closed => TriageStatus::Closed,
         });
         let classification = self.classification.map(|w| match w {
             ClassificationArg::Tp => Some(Classification::TruePositive),
@@ -234,73 +237,78 @@ impl Set {
         });
         let given = self.assignee.as_deref().map(|name| Some(name.into()));
         let assignee = given.or(self.unassign.then_some(None));
-        Said { status, assignee, classification, severity: self.severity.map(|level| level.0) }
+        TriageUpdate {
+            status,
+            assignee,
+            classification,
+            severity: self.severity.map(|level| level.0),
+        }
     }
 }
 
-pub fn run(what: &Threats) -> Result<ExitCode> {
+pub fn run(command: &FindingsCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Threats::List(it) => list(it).await,
-            Threats::Show(it) => show(it).await,
-            Threats::Incidents(it) => show_incidents(it).await,
-            Threats::Set(it) => set(it).await,
+        match command {
+            FindingsCommand::List(args) => list(args).await,
+            FindingsCommand::Show(args) => show(args).await,
+            FindingsCommand::Incidents(args) => show_incidents(args).await,
+            FindingsCommand::Set(args) => set(args).await,
         }
     })
 }
 
-async fn list(it: &List) -> Result<ExitCode> {
-    let query = Query {
-        severity: it.severity,
-        open: it.open,
-        entity: it.entity.clone(),
-        most: it.limit,
-        ..Query::default()
+async fn list(args: &ListArgs) -> Result<ExitCode> {
+    let query = FindingQuery {
+        severity: args.severity,
+        open: args.open,
+        entity: args.entity.clone(),
+        limit: args.limit,
+        ..FindingQuery::default()
     };
-    let found = it.common.place.open().await?.threats(query).await?;
-    if it.common.output == Output::Json {
-        let all: Vec<ThreatView> = found.records.iter().map(ThreatView::from).collect();
+    let listing = args.common.place.open().await?.list(query).await?;
+    if args.common.output == Output::Json {
+        let all: Vec<FindingView> = listing.records.iter().map(FindingView::from).collect();
         print_json(&json!({
-            "node": found.node, "known": found.known, "matching": found.matching, "threats": all,
+            "node": listing.node, "known": listing.total, "matching": listing.matching, "threats": all,
         }))?;
         return Ok(ExitCode::SUCCESS);
     }
     let mut text = String::new();
-    if !found.records.is_empty() {
-        text = format!("{}\n", shown::HEADING);
+    if !listing.records.is_empty() {
+        text = format!("{}\n", output::HEADING);
     }
-    text.extend(found.records.iter().map(|record| shown::line(record) + "\n"));
-    let (shown, all) = (number(found.records.len() as u64), number(found.matching));
-    let known = number(found.known);
-    print(&format!("{text}{shown} of {all}; {} knows {known} threats\n", found.node))?;
+    text.extend(listing.records.iter().map(|record| output::line(record) + "\n"));
+    let (shown, all) = (number(listing.records.len() as u64), number(listing.matching));
+    let known = number(listing.total);
+    print(&format!("{text}{shown} of {all}; {} knows {known} threats\n", listing.node))?;
     Ok(ExitCode::SUCCESS)
 }
 
-async fn show(it: &Show) -> Result<ExitCode> {
-    let findings = it.common.place.open().await?;
-    let (node, record) = findings.threat(&parse_finding_id(&it.id)?).await?;
+async fn show(args: &ShowArgs) -> Result<ExitCode> {
+    let findings = args.common.place.open().await?;
+    let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let (examples, missing) = findings.examples(record.id).await?;
     for name in missing {
         eprintln!("watchfire: {name} did not answer; examples that it stores are missing");
     }
-    if it.common.output == Output::Json {
-        let mut view = json!(ThreatView::from(&record));
+    if args.common.output == Output::Json {
+        let mut view = json!(FindingView::from(&record));
         view["matched_rules"] = rules_json(&examples);
         print_json(&view)?;
     } else {
-        print(&format!("{}as seen by {node}\n", shown::whole(&record, &examples)))?;
+        print(&format!("{}as seen by {node}\n", output::details(&record, &examples)))?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-async fn show_incidents(it: &Incidents) -> Result<ExitCode> {
-    let (all, left_out) = it.common.place.open().await?.incidents().await?;
-    if left_out > 0 {
-        eprintln!("watchfire: {} threats of the least severity are left out", number(left_out));
+async fn show_incidents(args: &IncidentsArgs) -> Result<ExitCode> {
+    let (all, omitted) = args.common.place.open().await?.incidents().await?;
+    if omitted > 0 {
+        eprintln!("watchfire: {} threats of the least severity are left out", number(omitted));
     }
-    let is_json = it.common.output == Output::Json;
-    let limit = it.limit.unwrap_or(if is_json { usize::MAX } else { PAGE });
-    let from = it.offset.min(all.len());
+    let is_json = args.common.output == Output::Json;
+    let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
+    let from = args.offset.min(all.len());
     let to = from.saturating_add(limit).min(all.len());
     if is_json {
         print_json(&all[from..to].iter().map(incident_json).collect())?;
@@ -318,25 +326,25 @@ async fn show_incidents(it: &Incidents) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn set(it: &Set) -> Result<ExitCode> {
-    let findings = it.common.place.open().await?;
-    let (node, record) = findings.threat(&parse_finding_id(&it.id)?).await?;
-    let said = it.said();
-    let changes = admin::changes(&record, &said);
-    if it.plan || changes.is_empty() {
-        let what = if changes.is_empty() { "no change".into() } else { changes.join("; ") };
-        say(it, "plan", &what, &record)?;
+async fn set(args: &SetArgs) -> Result<ExitCode> {
+    let findings = args.common.place.open().await?;
+    let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
+    let update = args.triage_update();
+    let changes = admin::describe_changes(&record, &update);
+    if args.plan || changes.is_empty() {
+        let summary = if changes.is_empty() { "no change".into() } else { changes.join("; ") };
+        print_result(args, "plan", &summary, &record)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let changed = findings.handle(record, &said).await?;
-    let text = format!("{} ({node} has it on disk)", changed.what.join("; "));
-    say(it, "done", &text, &changed.record)?;
+    let changed = findings.triage(record, &update).await?;
+    let text = format!("{} ({node} has it on disk)", changed.descriptions.join("; "));
+    print_result(args, "done", &text, &changed.record)?;
     Ok(ExitCode::SUCCESS)
 }
 
-fn say(it: &Set, key: &str, text: &str, record: &Record) -> Result<()> {
-    match it.common.output {
-        Output::Json => print_json(&json!({ key: text, "threat": ThreatView::from(record) })),
-        Output::Text => say_one(Output::Text, key, text),
+fn print_result(args: &SetArgs, key: &str, text: &str, record: &ReplicatedFinding) -> Result<()> {
+    match args.common.output {
+        Output::Json => print_json(&json!({ key: text, "threat": FindingView::from(record) })),
+        Output::Text => emit_field(Output::Text, key, text),
     }
 }

@@ -1,14 +1,14 @@
 //! `watchfire train`: trains a model bundle on known-good logs.
 
-use crate::dates::Dates;
+use crate::dates::DateArgs;
 use crate::{paths, runtime};
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use learning::{CLASS_MIN_ROWS, Settings};
+use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Training needs at least 2,000 benign rows. The same logs and seed give the same file.
 
 Examples:
@@ -16,7 +16,7 @@ Examples:
   watchfire detect --model office.model today/";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Known-good logs: files or directories, optionally compressed
     #[arg(required = true, value_name = "PATH")]
@@ -31,25 +31,26 @@ pub struct Arguments {
     #[arg(long, default_value_t = 1)]
     version: u32,
     #[command(flatten)]
-    dates: Dates,
+    dates: DateArgs,
 }
 
 pub fn run(arguments: Arguments) -> Result<ExitCode> {
-    let (places, problems) = paths::logs(&arguments.paths);
-    if let Some((name, why)) = problems.first() {
-        bail!("{name}: {why}");
+    let (inputs, problems) = paths::logs(&arguments.paths);
+    if let Some((name, reason)) = problems.first() {
+        bail!("{name}: {reason}");
     }
-    let places: Vec<_> = places.into_iter().map(|(place, _)| place).collect();
+    let inputs: Vec<_> = inputs.into_iter().map(|(input, _)| input).collect();
     let options = arguments.dates.options();
     let origin = arguments.paths.iter().map(|p| p.display().to_string()).collect::<Vec<_>>();
-    let settings = Settings {
+    let settings = TrainingConfig {
         seed: arguments.seed,
         version: arguments.version,
         origin: origin.join(", "),
         class_rows: CLASS_MIN_ROWS,
     };
-    let learnt = runtime()?.block_on(pipeline::training::bundle(&places, &options, settings));
-    let (bundle, events) = learnt?;
+    let trained =
+        runtime()?.block_on(pipeline::training::train_bundle(&inputs, &options, settings));
+    let (bundle, events) = trained?;
     let bytes = bundle.encode()?;
     std::fs::write(&arguments.output, &bytes)
         .with_context(|| arguments.output.display().to_string())?;

@@ -6,34 +6,34 @@ mod settings;
 use crate::commands::cluster::print;
 use crate::commands::{ca, generate, send};
 use admin::adapters::cluster_files::node_config;
-use admin::config::{OperatorConfig, Template};
-use admin::{Cluster, Kind};
+use admin::config::{NodeConfigTemplate, OperatorConfig};
+use admin::{ClusterClient, TokenKind};
 use anyhow::{Context, Result, anyhow, bail};
 use api::sign_in_path;
 use clap::Args;
 use datapath::message::Durability;
 use node::bootstrap::Role;
-use settings::Settings;
+use settings::ConfigFiles;
 use std::convert::Infallible;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{ExitCode, Stdio};
 use std::time::Duration;
-use store::Lock;
+use store::FileLock;
 use tokio::process::{Child, Command};
 
-const CLUSTER: &str = "dev";
+const CLUSTER_NAME: &str = "dev";
 
 /// Time that a node may take to shut down before it is killed.
-const END_TIME: Duration = Duration::from_secs(5);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum number of nodes. Each is a separate process.
-const NODES: usize = 64;
+const MAX_NODES: usize = 64;
 
 /// Validity of the test cluster's certificates.
-const LIFE: Duration = Duration::from_secs(365 * 24 * 3600);
+const CERTIFICATE_VALIDITY: Duration = Duration::from_secs(365 * 24 * 3600);
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Creates a folder with a certificate authority, certificates, configurations and state, and runs a
 process for each node on loopback addresses until Ctrl-C. With the same folder, the next run resumes
 the same cluster, with your edits to its configurations. The first node of each region votes, in up
@@ -47,17 +47,17 @@ Examples:
   watchfire cluster status                    in another terminal: the health of each node";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Comma-separated region names
     #[arg(long, value_delimiter = ',', default_value = "eu,us,ap")]
     regions: Vec<String>,
     /// Number of nodes per region
     #[arg(long, default_value_t = 1)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=NODES as u64))]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..=MAX_NODES as u64))]
     nodes: u64,
     /// Simulated round-trip time between regions, such as 80ms
-    #[arg(long, value_name = "TIME", default_value = "0ms", value_parser = milliseconds)]
+    #[arg(long, value_name = "TIME", default_value = "0ms", value_parser = parse_millis)]
     wan: u64,
     /// Directory of the cluster
     #[arg(long, value_name = "DIR", default_value = "watchfire-cluster")]
@@ -77,14 +77,14 @@ pub struct Arguments {
     no_api: bool,
 }
 
-fn milliseconds(text: &str) -> Result<u64, String> {
+fn parse_millis(text: &str) -> Result<u64, String> {
     let number = text.strip_suffix("ms").unwrap_or(text);
     let ms: u64 = number.parse().map_err(|_| format!("{text:?} is not a time such as 80ms"))?;
     if ms > 1_000 { Err("at most 1000ms".into()) } else { Ok(ms) }
 }
 
 /// The configuration and state of a node to start.
-struct Planned {
+struct PlannedNode {
     name: String,
     region: String,
     address: String,
@@ -96,61 +96,64 @@ struct Planned {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    let mut nodes = planned(arguments)?;
-    let _held = hold(&arguments.folder)?;
+    let mut nodes = plan_nodes(arguments)?;
+    let _lock = lock_dir(&arguments.folder)?;
     let fresh = prepare(arguments, &mut nodes)?;
     crate::runtime()?.block_on(async {
         let mut children = Vec::new();
-        for (at, node) in nodes.iter().enumerate() {
-            children.push(start(arguments, node, fresh && at == 0)?);
+        for (index, node) in nodes.iter().enumerate() {
+            children.push(start(arguments, node, fresh && index == 0)?);
         }
         // Use one future throughout, because a signal that arrives between two would be lost.
         let mut stop = Box::pin(crate::commands::detect::stop_signal());
-        let folder = &arguments.folder;
-        let told = tokio::select! {
-            ready = readiness::wait(folder, &mut nodes, &mut children) => ready.map(Some),
+        let dir = &arguments.folder;
+        let startup = tokio::select! {
+            ready = readiness::wait(dir, &mut nodes, &mut children) => ready.map(Some),
             ended = &mut stop => ended.map(|()| None).map_err(Into::into),
         };
-        let stopped = match told {
+        let stopped = match startup {
             Ok(Some(())) => {
-                print_status(folder).await;
-                next(arguments);
+                print_status(dir).await;
+                print_next_steps(arguments);
                 if !arguments.no_api
-                    && let Err(error) = sign_in(arguments, &nodes).await
+                    && let Err(error) = print_sign_in(arguments, &nodes).await
                 {
-                    eprintln!("watchfire: nobody is invited to the API: {}", crate::told(&error));
+                    eprintln!(
+                        "watchfire: nobody is invited to the API: {}",
+                        crate::format_error(&error)
+                    );
                 }
                 tokio::select! {
-                    stopped = watch(folder, &nodes, &mut children, stop) => stopped,
+                    stopped = watch(dir, &nodes, &mut children, stop) => stopped,
                     never = feed(arguments) => match never {},
                 }
             }
             Ok(None) => Ok(()),
             Err(error) => Err(error),
         };
-        end(children).await;
+        stop_all(children).await;
         stopped.map(|()| ExitCode::SUCCESS)
     })
 }
 
 /// Plans the nodes, starting with the first of each region. Those are the voters and seeds.
-fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
-    let (regions, each) = (&arguments.regions, arguments.nodes as usize);
-    let count = regions.len() * each;
-    if count > NODES {
-        bail!("{count} nodes are too many: the limit is {NODES}");
+fn plan_nodes(arguments: &Arguments) -> Result<Vec<PlannedNode>> {
+    let (regions, per_region) = (&arguments.regions, arguments.nodes as usize);
+    let count = regions.len() * per_region;
+    if count > MAX_NODES {
+        bail!("{count} nodes are too many: the limit is {MAX_NODES}");
     }
     if usize::from(arguments.port) + count > usize::from(u16::MAX) {
         bail!("there are fewer than {count} ports from {} on", arguments.port);
     }
     // Use an odd number of voters, in different regions where possible.
     let voters = [1, 3, 5].into_iter().rfind(|v| *v <= count.min(regions.len().max(3)));
-    let order = (1..=each).flat_map(|i| regions.iter().map(move |region| (region, i)));
-    let node = |(at, (region, i)): (usize, (&String, usize))| Planned {
+    let order = (1..=per_region).flat_map(|i| regions.iter().map(move |region| (region, i)));
+    let node = |(index, (region, i)): (usize, (&String, usize))| PlannedNode {
         name: format!("{region}-{i}"),
         region: region.clone(),
-        address: format!("127.0.0.1:{}", usize::from(arguments.port) + at),
-        votes: at < voters.unwrap_or(1),
+        address: format!("127.0.0.1:{}", usize::from(arguments.port) + index),
+        votes: index < voters.unwrap_or(1),
         data: arguments.folder.join(format!("{region}-{i}")),
         has_state: false,
         is_running: true,
@@ -159,24 +162,24 @@ fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
 }
 
 /// Locks the directory, so that a second `up` cannot change the configuration of a running cluster.
-fn hold(folder: &Path) -> Result<Lock> {
-    std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
-    Lock::take(&folder.join("up")).map_err(|error| match error {
+fn lock_dir(dir: &Path) -> Result<FileLock> {
+    std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
+    FileLock::acquire(&dir.join("up")).map_err(|error| match error {
         store::Error::InUse { holder, .. } => anyhow!(
             "{} already runs as {holder}: stop it first, or run another cluster with another \
              --folder and --port",
-            folder.display()
+            dir.display()
         ),
         other => other.into(),
     })
 }
 
 /// Creates any missing certificates and configurations. Returns whether the cluster is new.
-fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
-    let folder = &arguments.folder;
-    if !folder.join("ca.key").exists() {
-        ca::init(folder, CLUSTER)?;
-        ca::issue(folder, "operator", None, LIFE)?;
+fn prepare(arguments: &Arguments, nodes: &mut [PlannedNode]) -> Result<bool> {
+    let dir = &arguments.folder;
+    if !dir.join("ca.key").exists() {
+        ca::init(dir, CLUSTER_NAME)?;
+        ca::issue(dir, "operator", None, CERTIFICATE_VALIDITY)?;
     }
     let profile = match arguments.wan {
         0..=10 => "lan",
@@ -185,15 +188,15 @@ fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
     };
     let voters: Vec<String> = nodes.iter().filter(|n| n.votes).map(|n| n.address.clone()).collect();
     let addresses: Vec<String> = nodes.iter().map(|n| n.address.clone()).collect();
-    let mut settings = Settings::open(folder);
+    let mut settings = ConfigFiles::open(dir);
     settings.update("operator.toml", &OperatorConfig::text(&addresses, "operator"))?;
     for node in nodes.iter_mut() {
-        if !folder.join(format!("{}.key", node.name)).exists() {
-            ca::issue(folder, &node.name, Some(&node.region), LIFE)
+        if !dir.join(format!("{}.key", node.name)).exists() {
+            ca::issue(dir, &node.name, Some(&node.region), CERTIFICATE_VALIDITY)
                 .with_context(|| format!("region {:?}", node.region))?;
         }
-        let template = Template {
-            cluster: CLUSTER.into(),
+        let template = NodeConfigTemplate {
+            cluster: CLUSTER_NAME.into(),
             region: node.region.clone(),
             name: node.name.clone(),
             listen: node.address.clone(),
@@ -209,7 +212,7 @@ fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
         settings.update(&name, &template.text())?;
         // The file takes precedence, since the user may have edited it. The node reports any errors
         // in it.
-        if let Ok(config) = node_config(&folder.join(name)) {
+        if let Ok(config) = node_config(&dir.join(name)) {
             let address = config.advertise.unwrap_or(config.listen);
             (node.address, node.votes, node.data) = (address, config.votes, config.data);
         }
@@ -219,8 +222,8 @@ fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
     Ok(!nodes.iter().any(|node| node.has_state))
 }
 
-fn log_path(folder: &Path, node: &Planned) -> PathBuf {
-    folder.join(format!("{}.log", node.name))
+fn log_path(dir: &Path, node: &PlannedNode) -> PathBuf {
+    dir.join(format!("{}.log", node.name))
 }
 
 /// Returns the last line of a log file.
@@ -231,15 +234,15 @@ fn last_line(log: &Path) -> String {
 
 /// Starts a node process. The node exits when its standard input closes, so it ends with this
 /// process however that ends.
-fn start(arguments: &Arguments, node: &Planned, founds: bool) -> Result<Child> {
-    let folder = &arguments.folder;
-    let path = log_path(folder, node);
+fn start(arguments: &Arguments, node: &PlannedNode, bootstrap: bool) -> Result<Child> {
+    let dir = &arguments.folder;
+    let path = log_path(dir, node);
     let log = File::options().create(true).append(true).open(&path);
     let log = log.with_context(|| path.display().to_string())?;
     let mut command = Command::new(std::env::current_exe()?);
     command.arg("node").arg("--while-stdin").arg("--config");
-    command.arg(folder.join(format!("{}.toml", node.name)));
-    if founds {
+    command.arg(dir.join(format!("{}.toml", node.name)));
+    if bootstrap {
         command.arg("--found");
     }
     if arguments.no_api {
@@ -249,8 +252,8 @@ fn start(arguments: &Arguments, node: &Planned, founds: bool) -> Result<Child> {
     Ok(command.spawn()?)
 }
 
-async fn print_status(folder: &Path) {
-    if let Ok(cluster) = Cluster::open(&folder.join("operator.toml")) {
+async fn print_status(dir: &Path) {
+    if let Ok(cluster) = ClusterClient::open(&dir.join("operator.toml")) {
         print(&cluster.statuses().await.unwrap_or_default());
     }
 }
@@ -259,43 +262,46 @@ async fn print_status(folder: &Path) {
 /// sending fails.
 async fn feed(arguments: &Arguments) -> Infallible {
     if !arguments.feed.is_empty()
-        && let Err(error) = fed(arguments).await
+        && let Err(error) = send_feed(arguments).await
     {
-        eprintln!("watchfire: the feed failed, the cluster keeps running: {}", crate::told(&error));
+        eprintln!(
+            "watchfire: the feed failed, the cluster keeps running: {}",
+            crate::format_error(&error)
+        );
     }
     std::future::pending().await
 }
 
-async fn fed(arguments: &Arguments) -> Result<()> {
+async fn send_feed(arguments: &Arguments) -> Result<()> {
     let mut paths = arguments.feed.clone();
     for path in paths.iter_mut().filter(|p| **p == Path::new("generate")) {
-        let folder = arguments.folder.join("generated");
-        *path = folder.clone();
-        if !folder.exists() {
-            tokio::task::spawn_blocking(move || day(&folder)).await??;
+        let dir = arguments.folder.join("generated");
+        *path = dir.clone();
+        if !dir.exists() {
+            tokio::task::spawn_blocking(move || generate_day(&dir)).await??;
         }
     }
     let (cluster, state) = (arguments.folder.join("operator.toml"), arguments.folder.join("sent"));
-    let sending = send::Arguments::feed(paths, arguments.durability, cluster, state);
+    let sending = send::Arguments::for_local_cluster(paths, arguments.durability, cluster, state);
     send::feed(&sending).await
 }
 
 /// Generates a sample day into `dir` atomically.
-fn day(folder: &Path) -> Result<()> {
-    let parts = folder.with_extension("new");
-    if parts.exists() {
-        std::fs::remove_dir_all(&parts)?;
+fn generate_day(dir: &Path) -> Result<()> {
+    let staging = dir.with_extension("new");
+    if staging.exists() {
+        std::fs::remove_dir_all(&staging)?;
     }
-    let (lines, campaigns) = generate::write(&generate::Arguments::day(parts.clone()))?;
-    std::fs::rename(&parts, folder)?;
-    println!("generated {lines} records in {}, with these attacks:", folder.display());
+    let (lines, campaigns) = generate::write(&generate::Arguments::sample_day(staging.clone()))?;
+    std::fs::rename(&staging, dir)?;
+    println!("generated {lines} records in {}, with these attacks:", dir.display());
     campaigns.iter().for_each(|campaign| println!("  {campaign}"));
     Ok(())
 }
 
-fn next(arguments: &Arguments) {
-    let folder = &arguments.folder;
-    let file = folder.join("operator.toml");
+fn print_next_steps(arguments: &Arguments) {
+    let dir = &arguments.folder;
+    let file = dir.join("operator.toml");
     let cluster = if file == Path::new("watchfire-cluster/operator.toml") {
         String::new()
     } else {
@@ -309,24 +315,24 @@ fn next(arguments: &Arguments) {
         println!("  watchfire send PATH{cluster}");
     }
     println!("  watchfire threats list{cluster}");
-    println!("Logs and state are in {}. Ctrl-C stops all nodes.", folder.display());
+    println!("Logs and state are in {}. Ctrl-C stops all nodes.", dir.display());
 }
 
 /// Prints the console URL, with a sign-in link for the first administrator if there are no users
 /// yet.
-async fn sign_in(arguments: &Arguments, nodes: &[Planned]) -> Result<()> {
-    let cluster = Cluster::open(&arguments.folder.join("operator.toml"))?;
+async fn print_sign_in(arguments: &Arguments, nodes: &[PlannedNode]) -> Result<()> {
+    let cluster = ClusterClient::open(&arguments.folder.join("operator.toml"))?;
     let Some(url) = nodes
         .iter()
         .find(|node| node.is_running)
-        .map(|node| crate::commands::access::local(&node.address))
+        .map(|node| crate::commands::access::local_api_url(&node.address))
     else {
         return Ok(());
     };
-    if cluster.access().await?.people().is_empty() {
-        let (name, secs) = (api::FIRST, api::limits::LINK_SECS);
-        let made = cluster.admit(Kind::Link, name, Role::Admin, secs, &[]).await?;
-        println!("Console, signed in once as administrator: {url}{}", sign_in_path(&made.secret));
+    if cluster.access().await?.users().is_empty() {
+        let (name, secs) = (api::FIRST_ADMIN, api::limits::LINK_TTL_SECS);
+        let issued = cluster.create_token(TokenKind::Link, name, Role::Admin, secs, &[]).await?;
+        println!("Console, signed in once as administrator: {url}{}", sign_in_path(&issued.secret));
     } else {
         println!("Console and API: {url}");
     }
@@ -336,29 +342,29 @@ async fn sign_in(arguments: &Arguments, nodes: &[Planned]) -> Result<()> {
 /// Waits for a stop signal, reporting any node that exits in the meantime. The other nodes keep
 /// running.
 async fn watch(
-    folder: &Path,
-    nodes: &[Planned],
+    dir: &Path,
+    nodes: &[PlannedNode],
     children: &mut [Child],
     mut stop: impl Future<Output = std::io::Result<()>> + Unpin,
 ) -> Result<()> {
-    let mut gone = vec![false; children.len()];
+    let mut exited = vec![false; children.len()];
     loop {
         tokio::select! {
             ended = &mut stop => return Ok(ended?),
             () = tokio::time::sleep(Duration::from_millis(200)) => {}
         }
-        for ((child, node), gone) in children.iter_mut().zip(nodes).zip(&mut gone) {
-            if !*gone && let Some(status) = child.try_wait()? {
-                *gone = true;
+        for ((child, node), exited) in children.iter_mut().zip(nodes).zip(&mut exited) {
+            if !*exited && let Some(status) = child.try_wait()? {
+                *exited = true;
                 println!("{} ended ({status}); the others keep running", node.name);
-                println!("  {}", last_line(&log_path(folder, node)));
+                println!("  {}", last_line(&log_path(dir, node)));
             }
         }
     }
 }
 
 /// Stops all nodes, killing any that do not exit in time.
-async fn end(mut children: Vec<Child>) {
+async fn stop_all(mut children: Vec<Child>) {
     for child in &mut children {
         drop(child.stdin.take());
     }
@@ -371,7 +377,7 @@ async fn end(mut children: Vec<Child>) {
 /// Stops a node, killing it if it does not exit in time.
 async fn stop(child: &mut Child) -> std::io::Result<()> {
     drop(child.stdin.take());
-    match tokio::time::timeout(END_TIME, child.wait()).await {
+    match tokio::time::timeout(SHUTDOWN_TIMEOUT, child.wait()).await {
         Ok(ended) => ended.map(drop),
         Err(_) => child.kill().await,
     }

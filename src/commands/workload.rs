@@ -1,13 +1,13 @@
 //! `watchfire workload`: lists workloads and their owners, and moves workloads between nodes.
 
 use crate::commands::region::{show_moved, show_plan, unreachable};
-use crate::prompt::{Common, Output, print, print_json};
+use crate::prompt::{ClusterArgs, Output, print, print_json};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use serde_json::json;
 use std::process::ExitCode;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 A workload is a part of all entities; one node owns it and judges their events. The owner is active
 while it holds a lease. Each change of owner raises the epoch, by which nodes refuse messages of
 former owners.
@@ -20,16 +20,16 @@ Examples:
 Exit codes: 0 done, 1 failed, or a workload has no active owner.";
 
 #[derive(Subcommand)]
-#[command(after_help = AFTER)]
-pub enum Workload {
+#[command(after_help = AFTER_HELP)]
+pub enum WorkloadCommand {
     /// List workloads with their home region, owner and epoch, and whether the owner is active
-    List(Common),
+    List(ClusterArgs),
     /// Move a workload to a node, whose region becomes its home
-    Move(Move),
+    Move(MoveArgs),
 }
 
 #[derive(Args)]
-pub struct Move {
+pub struct MoveArgs {
     /// Workload number
     workload: u32,
     /// Name of the new owner
@@ -39,19 +39,19 @@ pub struct Move {
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub fn run(what: &Workload) -> Result<ExitCode> {
+pub fn run(command: &WorkloadCommand) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
-        match what {
-            Workload::List(common) => list(common).await,
-            Workload::Move(step) => make(step).await,
+        match command {
+            WorkloadCommand::List(common) => list(common).await,
+            WorkloadCommand::Move(args) => move_workload(args).await,
         }
     })
 }
 
-async fn list(common: &Common) -> Result<ExitCode> {
+async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     let status = common.open()?.regions().await?;
     let all = &status.workloads;
     if common.output == Output::Json {
@@ -78,10 +78,10 @@ async fn list(common: &Common) -> Result<ExitCode> {
     Ok(if served { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
-async fn make(step: &Move) -> Result<ExitCode> {
-    let (cluster, output) = (step.common.open()?, step.common.output);
-    if step.plan {
-        return show_plan(output, &cluster.plan_move(step.workload, &step.to).await?);
+async fn move_workload(args: &MoveArgs) -> Result<ExitCode> {
+    let (cluster, output) = (args.common.open()?, args.common.output);
+    if args.plan {
+        return show_plan(output, &cluster.plan_move(args.workload, &args.to).await?);
     }
-    show_moved(output, &cluster.move_workload(step.workload, &step.to).await?)
+    show_moved(output, &cluster.move_workload(args.workload, &args.to).await?)
 }

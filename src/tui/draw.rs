@@ -1,7 +1,7 @@
 //! Renders the console on a terminal of at least 80 x 24 characters.
 
 use super::app::App;
-use super::rows::{Mark, PAGES};
+use super::rows::{PAGES, Urgency};
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::{Color, Modifier, Style, Stylize as _};
@@ -9,10 +9,10 @@ use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Paragraph, Wrap};
 
 /// Age in seconds from which a snapshot is marked as stale.
-const OLD: u64 = 3;
+const STALE_AFTER_SECS: u64 = 3;
 
 /// The key reference.
-const KEYS: &str = "\
+const KEY_HELP: &str = "\
 1 to 6, Tab     overview, threats, actors, cluster, models, audit log
 j k, arrows     one line; PageUp and PageDown ten; g and G to the ends
 Enter           open the incident with its reasons; Esc leaves it
@@ -29,11 +29,11 @@ u               take the last of these back: open again, without a label
 in a recording: left and right go through time, space plays
 q, Ctrl-C       leave";
 
-const fn colour(mark: Mark) -> Color {
-    match mark {
-        Mark::Fine => Color::Reset,
-        Mark::Warning => Color::Yellow,
-        Mark::Bad => Color::Red,
+const fn colour(level: Urgency) -> Color {
+    match level {
+        Urgency::Normal => Color::Reset,
+        Urgency::Warning => Color::Yellow,
+        Urgency::Critical => Color::Red,
     }
 }
 
@@ -45,21 +45,21 @@ pub fn draw(frame: &mut Frame<'_>, app: &mut App) {
         Constraint::Min(1),
         Constraint::Length(1),
     ]);
-    let [pages, headline, header, body, foot] = areas.areas(frame.area());
+    let [pages, headline, header, body, footer] = areas.areas(frame.area());
     frame.render_widget(tabs(app), pages);
-    let (mark, words) = &app.headline;
-    frame.render_widget(Line::from(&**words).bold().fg(colour(*mark)), headline);
+    let (level, text) = &app.headline;
+    frame.render_widget(Line::from(&**text).bold().fg(colour(*level)), headline);
     if app.help {
-        frame.render_widget(Text::from(KEYS), body);
+        frame.render_widget(Text::from(KEY_HELP), body);
     } else if let Some(open) = &app.open {
         let lines: Vec<Line<'_>> =
-            open.lines.iter().skip(open.from).map(|line| Line::from(&**line)).collect();
+            open.lines.iter().skip(open.scroll).map(|line| Line::from(&**line)).collect();
         frame.render_widget(Paragraph::new(lines).wrap(Wrap { trim: false }), body);
     } else {
         frame.render_widget(Line::from(&*app.header).dim(), header);
         list(frame, app, body);
     }
-    frame.render_widget(Line::from(status(app)).dim(), foot);
+    frame.render_widget(Line::from(status(app)).dim(), footer);
 }
 
 /// Renders the page tabs and the serving and durability indicators.
@@ -72,25 +72,29 @@ fn tabs(app: &App) -> Line<'_> {
         };
         spans.push(Span::styled(format!(" {} {name} ", number + 1), style));
     }
-    let all = |light: fn(&super::seen::Node) -> bool| {
-        !app.seen.nodes.is_empty() && app.seen.nodes.iter().any(light)
+    let any_node = |predicate: fn(&super::snapshot::NodeSummary) -> bool| {
+        !app.snapshot.nodes.is_empty() && app.snapshot.nodes.iter().any(predicate)
     };
-    for (name, on) in [("serving", all(|node| node.serving)), ("durable", all(|node| node.durable))]
+    for (name, on) in
+        [("serving", any_node(|node| node.serving)), ("durable", any_node(|node| node.durable))]
     {
-        let (word, mark) =
-            if on { (name.to_owned(), Mark::Fine) } else { (format!("NOT {name}"), Mark::Bad) };
-        spans.push(Span::styled(format!(" {word}"), Style::new().fg(colour(mark))));
+        let (word, level) = if on {
+            (name.to_owned(), Urgency::Normal)
+        } else {
+            (format!("NOT {name}"), Urgency::Critical)
+        };
+        spans.push(Span::styled(format!(" {word}"), Style::new().fg(colour(level))));
     }
     Line::from(spans)
 }
 
 /// Renders only the rows that are visible around the selection, however long the list is.
 fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
-    let (height, chosen) = (usize::from(area.height), app.chosen());
-    let from = chosen.saturating_sub(height.saturating_sub(1));
+    let (height, selected) = (usize::from(area.height), app.selected());
+    let from = selected.saturating_sub(height.saturating_sub(1));
     let line = |(at, row): (usize, &super::rows::Row)| {
-        let line = Line::from(row.text.clone()).fg(colour(row.mark));
-        if from + at == chosen { line.add_modifier(Modifier::REVERSED) } else { line }
+        let line = Line::from(row.text.clone()).fg(colour(row.urgency));
+        if from + at == selected { line.add_modifier(Modifier::REVERSED) } else { line }
     };
     let lines: Vec<Line<'_>> =
         app.rows.iter().skip(from).take(height).enumerate().map(line).collect();
@@ -99,102 +103,103 @@ fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
 }
 
 fn status(app: &App) -> String {
-    if app.typing || !app.filter.is_empty() {
+    if app.editing_filter || !app.filter.is_empty() {
         return format!("/{}   {} lines", app.filter, app.rows.len());
     }
-    let age = match app.since.map(|since| since.elapsed().as_secs()) {
-        _ if app.held => format!("held at {}", app.seen.at),
-        _ if app.replays => format!("recorded at {}", app.seen.at),
-        Some(age) if age >= OLD => format!("{age} s old"),
-        _ => app.seen.at.clone(),
+    let age = match app.updated_at.map(|since| since.elapsed().as_secs()) {
+        _ if app.paused => format!("held at {}", app.snapshot.at),
+        _ if app.is_replay => format!("recorded at {}", app.snapshot.at),
+        Some(age) if age >= STALE_AFTER_SECS => format!("{age} s old"),
+        _ => app.snapshot.at.clone(),
     };
-    format!("{age}   ? all keys   {}", app.note)
+    format!("{age}   ? all keys   {}", app.message)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tui::seen::{Node, Seen};
+    use crate::tui::snapshot::{NodeSummary, Snapshot};
+    use domain::entity::Entity;
+    use domain::{FindingClass, FindingId, Incident, Severity, Timestamp};
     use ratatui::Terminal;
     use ratatui::backend::TestBackend;
     use ratatui::crossterm::event::{KeyCode, KeyEvent};
-    use threat::entity::Entity;
-    use threat::{Incident, Severity, ThreatClass, ThreatId, Timestamp};
 
-    fn seen() -> Seen {
+    fn snapshot() -> Snapshot {
         let incident = |n: u128, severity| Incident {
             id: format!("i{n}").into(),
             title: format!("Host 10.0.0.{n} scans\u{1b}[2J"),
             entity: Entity::Source("log".into()),
-            class: ThreatClass::Scan,
+            class: FindingClass::Scan,
             techniques: Vec::new(),
             severity,
             score: 1.0,
             first_seen: Timestamp::from_micros(0),
             last_seen: Timestamp::from_micros(1_767_600_000_000_000),
             count: 3,
-            threats: vec![ThreatId(n)],
+            findings: vec![FindingId(n)],
             actors: Vec::new(),
             actor_count: 0,
             advice: "Isolate it".into(),
         };
-        let node = Node {
+        let node = NodeSummary {
             name: "eu-1".into(),
             role: "leader".into(),
             votes: true,
             serving: true,
             durable: true,
-            ..Node::default()
+            ..NodeSummary::default()
         };
-        let silent = Node {
+        let unreachable = NodeSummary {
             name: "us-1".into(),
-            troubles: vec!["does not answer".into()],
-            ..Node::default()
+            problems: vec!["does not answer".into()],
+            ..NodeSummary::default()
         };
-        Seen {
-            nodes: vec![node, silent],
+        Snapshot {
+            nodes: vec![node, unreachable],
             incidents: vec![incident(1, Severity::Critical), incident(2, Severity::Low)],
-            ..Seen::default()
+            ..Snapshot::default()
         }
     }
 
-    fn shown(app: &mut App) -> String {
+    fn render(app: &mut App) -> String {
         let mut terminal = Terminal::new(TestBackend::new(80, 24)).unwrap();
         terminal.draw(|frame| draw(frame, app)).unwrap();
         terminal.backend().to_string()
     }
 
     #[test]
-    fn what_needs_a_person_comes_first_and_opens() {
+    fn overview_lists_urgent_items_and_opens_incidents() {
         let mut app = App::new(false);
-        let press = |app: &mut App, key| app.key(KeyEvent::from(key));
-        app.take(seen());
-        let overview = shown(&mut app);
+        let press = |app: &mut App, key| app.handle_key(KeyEvent::from(key));
+        app.update(snapshot());
+        let overview = render(&mut app);
         assert!(overview.contains("2 things need you now."), "{overview}");
         assert!(overview.contains("node us-1: does not answer"), "{overview}");
         assert!(!overview.contains("10.0.0.2") && !overview.contains('\u{1b}'), "{overview}");
         press(&mut app, KeyCode::Char('2'));
         assert!(
-            shown(&mut app).contains("01-05 08:00  Host 10.0.0.2 scans"),
+            render(&mut app).contains("01-05 08:00  Host 10.0.0.2 scans"),
             "{}",
-            shown(&mut app)
+            render(&mut app)
         );
         press(&mut app, KeyCode::Down);
         // The selection follows its incident when others are inserted before it.
-        let mut more = seen();
+        let mut more = snapshot();
         let mut other = more.incidents[0].clone();
         other.id = "i3".into();
         more.incidents.insert(0, other);
-        app.take(more);
+        app.update(more);
         assert!(press(&mut app, KeyCode::Enter).is_some());
-        let open = shown(&mut app);
+        let open = render(&mut app);
         assert!(
             open.contains("Host 10.0.0.2") && open.contains("what to do: Isolate it"),
             "{open}"
         );
-        let Some(super::super::app::Wish::Ask(_)) = press(&mut app, KeyCode::Char('f')) else {
+        let Some(super::super::app::UiCommand::Request(_)) = press(&mut app, KeyCode::Char('f'))
+        else {
             panic!("it is not labelled")
         };
-        assert!(shown(&mut app).contains("a false positive, closed…"));
+        assert!(render(&mut app).contains("a false positive, closed…"));
     }
 }

@@ -1,142 +1,148 @@
 //! A background client that polls the cluster for snapshots and executes the UI's requests.
 
-use super::seen::Seen;
-use admin::{Cluster, Error, Findings};
+use super::snapshot::Snapshot;
+use admin::{ClusterClient, Error, FindingSource};
 use anyhow::Result;
 use detection::calibration::Budget;
+use domain::FindingId;
 use host::clock::{Clock as _, SystemClock};
-use node::bootstrap::Said;
-use pipeline::explanation::Depth;
+use node::bootstrap::TriageUpdate;
+use pipeline::explanation::ExplainOptions;
 use pipeline::findings::FindingRef;
 use report::explanation;
 use std::path::Path;
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Duration;
-use threat::ThreatId;
 use tokio::runtime::Runtime;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::sleep;
 
 /// A request from the UI to the cluster.
-pub enum Asked {
+pub enum ConsoleRequest {
     /// Explain a finding.
-    Reasons(ThreatId),
+    Explain(FindingId),
     /// Apply a triage update to findings. The string describes the update for the status line.
-    Say(Vec<ThreatId>, Said, &'static str),
+    Triage(Vec<FindingId>, TriageUpdate, &'static str),
     /// Add (`true`) or remove the exceptions for findings, then execute the nested request.
-    Expect(Vec<ThreatId>, bool, Box<Asked>),
+    SetExceptions(Vec<FindingId>, bool, Box<ConsoleRequest>),
 }
 
 /// The response to a [`ConsoleRequest`].
-pub enum Told {
+pub enum ConsoleResponse {
     /// The rendered explanation of a finding.
-    Reasons(ThreatId, String),
+    Explanation(FindingId, String),
     /// The outcome of a change.
-    Done(String),
+    Outcome(String),
 }
 
 /// A handle to the background task that polls the cluster.
-pub struct Live {
-    seen: Receiver<Seen>,
-    told: Receiver<Told>,
-    asks: UnboundedSender<Asked>,
+pub struct LiveClient {
+    snapshots: Receiver<Snapshot>,
+    responses: Receiver<ConsoleResponse>,
+    requests: UnboundedSender<ConsoleRequest>,
     // Dropping the runtime stops the task.
     _runtime: Runtime,
 }
 
-impl Live {
+impl LiveClient {
     /// Polls the cluster at the given interval until the handle is dropped.
-    pub fn start(config: &Path, every: Duration) -> Result<Self> {
+    pub fn start(config: &Path, interval: Duration) -> Result<Self> {
         // Report configuration errors immediately. Unreachable nodes are tolerated, since they may
         // come back.
-        let cluster = Cluster::open(config)?;
+        let cluster = ClusterClient::open(config)?;
         let runtime = crate::runtime()?;
-        let (seeing, seen) = mpsc::channel();
-        let (telling, told) = mpsc::channel();
-        let (asks, asked) = unbounded_channel();
-        let ends = Ends { seeing, telling, asked };
-        runtime.spawn(follow(cluster, config.to_owned(), every, ends));
-        Ok(Self { seen, told, asks, _runtime: runtime })
+        let (snapshot_tx, snapshots) = mpsc::channel();
+        let (response_tx, responses) = mpsc::channel();
+        let (requests, request_rx) = unbounded_channel();
+        let channels = TaskChannels { snapshot_tx, response_tx, request_rx };
+        runtime.spawn(poll_cluster(cluster, config.to_owned(), interval, channels));
+        Ok(Self { snapshots, responses, requests, _runtime: runtime })
     }
 
     /// Returns the next snapshot, if one has arrived.
-    pub fn seen(&self) -> Option<Seen> {
-        self.seen.try_recv().ok()
+    pub fn try_snapshot(&self) -> Option<Snapshot> {
+        self.snapshots.try_recv().ok()
     }
 
     /// Returns the next response, if one has arrived.
-    pub fn told(&self) -> Option<Told> {
-        self.told.try_recv().ok()
+    pub fn try_response(&self) -> Option<ConsoleResponse> {
+        self.responses.try_recv().ok()
     }
 
     /// Queues a request. The response arrives asynchronously.
-    pub fn ask(&self, asked: Asked) {
+    pub fn send(&self, request: ConsoleRequest) {
         // The channel closes only when the console exits.
-        let _closed = self.asks.send(asked).is_err();
+        let _closed = self.requests.send(request).is_err();
     }
 }
 
-struct Ends {
-    seeing: Sender<Seen>,
-    telling: Sender<Told>,
-    asked: UnboundedReceiver<Asked>,
+struct TaskChannels {
+    snapshot_tx: Sender<Snapshot>,
+    response_tx: Sender<ConsoleResponse>,
+    request_rx: UnboundedReceiver<ConsoleRequest>,
 }
 
-async fn follow(
-    cluster: Cluster,
+async fn poll_cluster(
+    cluster: ClusterClient,
     config: std::path::PathBuf,
-    every: Duration,
-    Ends { seeing, telling, mut asked }: Ends,
+    interval: Duration,
+    TaskChannels { snapshot_tx, response_tx, mut request_rx }: TaskChannels,
 ) {
     let clock = SystemClock::start();
     loop {
         // Reconnect every time, because the previous node may be down.
-        let findings = Findings::in_cluster(&config, None).await;
-        let seen = match &findings {
-            Ok(findings) => Seen::look(findings, &cluster, clock.wall()).await,
-            Err(why) => Seen::nothing(clock.wall(), why),
+        let findings = FindingSource::connect(&config, None).await;
+        let snapshot = match &findings {
+            Ok(findings) => Snapshot::fetch(findings, &cluster, clock.wall()).await,
+            Err(error) => Snapshot::unreachable(clock.wall(), error),
         };
-        if seeing.send(seen).is_err() {
+        if snapshot_tx.send(snapshot).is_err() {
             return;
         }
         let next = tokio::select! {
-            () = sleep(every) => continue,
-            next = asked.recv() => next,
+            () = sleep(interval) => continue,
+            next = request_rx.recv() => next,
         };
         let Some(next) = next else { return };
-        let told = match findings {
-            Ok(findings) => answer(&findings, next).await,
-            Err(why) => Err(why),
+        let response = match findings {
+            Ok(findings) => execute(&findings, next).await,
+            Err(error) => Err(error),
         };
-        let told = told.unwrap_or_else(|why| Told::Done(format!("not done: {why}")));
-        if telling.send(told).is_err() {
+        let response =
+            response.unwrap_or_else(|error| ConsoleResponse::Outcome(format!("not done: {error}")));
+        if response_tx.send(response).is_err() {
             return;
         }
     }
 }
 
-async fn answer(findings: &Findings, asked: Asked) -> Result<Told, Error> {
-    match asked {
-        Asked::Reasons(id) => {
-            let (_, record) = findings.threat(&FindingRef::Id(id)).await?;
-            let depth = Depth { budget: Budget::PerMillion(10.0), verify: false };
+async fn execute(
+    findings: &FindingSource,
+    request: ConsoleRequest,
+) -> Result<ConsoleResponse, Error> {
+    match request {
+        ConsoleRequest::Explain(id) => {
+            let (_, record) = findings.get(&FindingRef::Id(id)).await?;
+            let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
             let (explained, missing) = findings.explain(id, &depth).await?;
-            let mut text = explanation::text(&record.threat(), &explained).unwrap_or_default();
-            for (node, why) in missing {
-                text += &format!("\n{node} may know more, and does not answer: {why}\n");
+            let mut text = explanation::text(&record.to_finding(), &explained).unwrap_or_default();
+            for (node, error) in missing {
+                text += &format!("\n{node} may know more, and does not answer: {error}\n");
             }
-            Ok(Told::Reasons(id, text))
+            Ok(ConsoleResponse::Explanation(id, text))
         }
-        Asked::Expect(ids, expected, then) => {
-            findings.expect(&ids, expected).await?;
-            Box::pin(answer(findings, *then)).await
+        ConsoleRequest::SetExceptions(ids, expected, then) => {
+            findings.set_expected(&ids, expected).await?;
+            Box::pin(execute(findings, *then)).await
         }
-        Asked::Say(ids, said, words) => {
+        ConsoleRequest::Triage(ids, update, description) => {
             let count = ids.len();
-            let failed = findings.handle_all(ids, &said).await;
-            Ok(Told::Done(match failed.first() {
-                None => format!("{words}: done"),
-                Some((_, why)) => format!("{words}: {} of {count} not done, {why}", failed.len()),
+            let failed = findings.triage_all(ids, &update).await;
+            Ok(ConsoleResponse::Outcome(match failed.first() {
+                None => format!("{description}: done"),
+                Some((_, error)) => {
+                    format!("{description}: {} of {count} not done, {error}", failed.len())
+                }
             }))
         }
     }

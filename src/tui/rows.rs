@@ -1,164 +1,174 @@
 //! Builds the rows of each console page.
 
-use super::seen::Seen;
+use super::snapshot::Snapshot;
 use crate::commands::actors::{HEADER, columns};
+use domain::{Incident, Severity, Timestamp};
 use text::{plural, time, visible};
-use threat::{Incident, Severity, Timestamp};
 
 /// Page titles, in the order of their number keys.
 pub const PAGES: [&str; 6] = ["Overview", "Threats", "Actors", "Cluster", "Models", "Audit"];
 
 /// The urgency of a row. It sets the color, but the row's text conveys it too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Mark {
-    Fine,
+pub enum Urgency {
+    Normal,
     /// Needs attention eventually.
     Warning,
     /// Needs attention now.
-    Bad,
+    Critical,
 }
 
 /// One row of a page.
 #[derive(Clone, Debug)]
 pub struct Row {
-    pub mark: Mark,
+    pub urgency: Urgency,
     pub text: String,
     /// The ID of the incident that the row describes.
     pub incident: Option<String>,
 }
 
 impl Row {
-    fn new(mark: Mark, text: String) -> Self {
-        Self { mark, text, incident: None }
+    fn new(urgency: Urgency, text: String) -> Self {
+        Self { urgency, text, incident: None }
     }
 }
 
 /// Returns the column header and the rows of a page.
-pub fn rows(seen: &Seen, page: usize) -> (String, Vec<Row>) {
+pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
     match page {
-        0 => ("what needs a person, the most urgent first".into(), needs(seen)),
+        0 => ("what needs a person, the most urgent first".into(), attention_queue(snapshot)),
         1 => {
             let header = format!("{:14} {:12} {:12} incident", "severity", "status", "last seen");
-            (header, seen.incidents.iter().map(|one| incident(seen, one)).collect())
+            (header, snapshot.incidents.iter().map(|one| incident(snapshot, one)).collect())
         }
-        2 => (format!("{:36} {HEADER}", "actor"), actors(seen)),
+        2 => (format!("{:36} {HEADER}", "actor"), actors(snapshot)),
         3 => {
             let header = format!(
                 "{:14} {:8} {:10} {:9} {:8}",
                 "node", "region", "role", "serving", "durable"
             );
-            (header, cluster(seen))
+            (header, cluster(snapshot))
         }
-        4 => (format!("{:>7} {:12} {:>8}  last step", "bundle", "stage", "used by"), bundles(seen)),
-        _ => (format!("{:>6}  {:20}  who, what", "entry", "time"), audit(seen)),
+        4 => (
+            format!("{:>7} {:12} {:>8}  last step", "bundle", "stage", "used by"),
+            bundles(snapshot),
+        ),
+        _ => (format!("{:>6}  {:20}  who, what", "entry", "time"), audit(snapshot)),
     }
 }
 
 /// Summarizes the number of items that need attention.
-pub fn headline(seen: &Seen) -> (Mark, String) {
-    let all = needs(seen);
-    let count = |mark| all.iter().filter(|row| row.mark == mark).count() as u64;
-    match (count(Mark::Bad), count(Mark::Warning)) {
-        (0, 0) => (Mark::Fine, "Nothing needs you now.".into()),
-        (0, some) => (Mark::Warning, format!("{} can wait.", plural(some, "thing", "things"))),
-        (now, 0) => (Mark::Bad, format!("{} you now.", plural(now, "thing needs", "things need"))),
-        (now, some) => {
+pub fn headline(snapshot: &Snapshot) -> (Urgency, String) {
+    let all = attention_queue(snapshot);
+    let count = |urgency| all.iter().filter(|row| row.urgency == urgency).count() as u64;
+    match (count(Urgency::Critical), count(Urgency::Warning)) {
+        (0, 0) => (Urgency::Normal, "Nothing needs you now.".into()),
+        (0, warnings) => {
+            (Urgency::Warning, format!("{} can wait.", plural(warnings, "thing", "things")))
+        }
+        (now, 0) => {
+            (Urgency::Critical, format!("{} you now.", plural(now, "thing needs", "things need")))
+        }
+        (now, warnings) => {
             let now = plural(now, "thing needs", "things need");
-            (Mark::Bad, format!("{now} you now, {some} more can wait."))
+            (Urgency::Critical, format!("{now} you now, {warnings} more can wait."))
         }
     }
 }
 
 /// Returns cluster faults and untriaged incidents as one queue, most urgent first.
-fn needs(seen: &Seen) -> Vec<Row> {
+fn attention_queue(snapshot: &Snapshot) -> Vec<Row> {
     let mut all: Vec<Row> =
-        seen.missing.iter().map(|why| Row::new(Mark::Bad, why.clone())).collect();
-    for node in &seen.nodes {
-        let mark = if node.role.is_empty() { Mark::Bad } else { Mark::Warning };
-        let trouble = |why: &String| Row::new(mark, format!("node {}: {why}", node.name));
-        all.extend(node.troubles.iter().map(trouble));
+        snapshot.missing.iter().map(|reason| Row::new(Urgency::Critical, reason.clone())).collect();
+    for node in &snapshot.nodes {
+        let urgency = if node.role.is_empty() { Urgency::Critical } else { Urgency::Warning };
+        let trouble = |reason: &String| Row::new(urgency, format!("node {}: {reason}", node.name));
+        all.extend(node.problems.iter().map(trouble));
     }
-    for region in seen.regions.iter().filter(|region| region.unserved > 0) {
+    for region in snapshot.regions.iter().filter(|region| region.unserved > 0) {
         let text = format!("region {}: nobody acts for {} workloads", region.name, region.unserved);
-        all.push(Row::new(Mark::Bad, text));
+        all.push(Row::new(Urgency::Critical, text));
     }
-    let down = actors(seen).into_iter().filter(|row| row.mark > Mark::Fine);
+    let down = actors(snapshot).into_iter().filter(|row| row.urgency > Urgency::Normal);
     all.extend(down.map(|row| Row { text: format!("actor {}", row.text), ..row }));
-    let untouched = seen.incidents.iter().filter(|one| state(seen, one) == "open");
-    all.extend(untouched.map(|one| incident(seen, one)).filter(|row| row.mark > Mark::Fine));
-    all.sort_by_key(|row| std::cmp::Reverse(row.mark));
+    let untriaged = snapshot.incidents.iter().filter(|one| triage_status(snapshot, one) == "open");
+    all.extend(
+        untriaged.map(|one| incident(snapshot, one)).filter(|row| row.urgency > Urgency::Normal),
+    );
+    all.sort_by_key(|row| std::cmp::Reverse(row.urgency));
     all
 }
 
 /// Returns an incident's triage status: the first status other than `open` among its findings.
-fn state<'a>(seen: &'a Seen, incident: &Incident) -> &'a str {
-    let known = incident.threats.iter().filter_map(|id| seen.handled.get(id));
-    known.map(String::as_str).find(|state| *state != "open").unwrap_or("open")
+fn triage_status<'a>(snapshot: &'a Snapshot, incident: &Incident) -> &'a str {
+    let statuses = incident.findings.iter().filter_map(|id| snapshot.handled.get(id));
+    statuses.map(String::as_str).find(|state| *state != "open").unwrap_or("open")
 }
 
-fn incident(seen: &Seen, it: &Incident) -> Row {
-    let mark = match it.severity {
-        Severity::Critical | Severity::High => Mark::Bad,
-        Severity::Medium => Mark::Warning,
-        _ => Mark::Fine,
+fn incident(snapshot: &Snapshot, it: &Incident) -> Row {
+    let urgency = match it.severity {
+        Severity::Critical | Severity::High => Urgency::Critical,
+        Severity::Medium => Urgency::Warning,
+        _ => Urgency::Normal,
     };
-    let (severity, state, last) = (it.severity.name(), state(seen, it), short(it.last_seen));
+    let (severity, state, last) =
+        (it.severity.name(), triage_status(snapshot, it), short_time(it.last_seen));
     let text = format!("{severity:14} {state:12} {last:12} {}", visible(&it.title));
-    Row { mark, text, incident: Some(it.id.to_string()) }
+    Row { urgency, text, incident: Some(it.id.to_string()) }
 }
 
 /// Formats a time without the year and seconds.
-fn short(at: Timestamp) -> String {
+fn short_time(at: Timestamp) -> String {
     time(at).get(5..16).map_or_else(String::new, |time| time.replace('T', " "))
 }
 
 /// Lists the actors that are not up, followed by each node's supervision tree.
-fn actors(seen: &Seen) -> Vec<Row> {
-    let (mut odd, mut all) = (Vec::new(), Vec::new());
-    for node in &seen.actors {
+fn actors(snapshot: &Snapshot) -> Vec<Row> {
+    let (mut problems, mut all) = (Vec::new(), Vec::new());
+    for node in &snapshot.actors {
         let actors = match &node.actors {
             Ok(actors) => actors,
-            Err(why) => {
+            Err(reason) => {
                 // An unreachable node is flagged only once, in its own row.
-                let is_silent =
-                    seen.nodes.iter().any(|it| it.name == node.node && it.role.is_empty());
-                let mark = if is_silent { Mark::Fine } else { Mark::Bad };
-                odd.push(Row::new(mark, format!("{} does not tell: {why}", node.node)));
+                let is_unreachable =
+                    snapshot.nodes.iter().any(|it| it.name == node.node && it.role.is_empty());
+                let urgency = if is_unreachable { Urgency::Normal } else { Urgency::Critical };
+                problems.push(Row::new(urgency, format!("{} does not tell: {reason}", node.node)));
                 continue;
             }
         };
-        all.push(Row::new(Mark::Fine, format!("{} ({})", node.node, node.region)));
+        all.push(Row::new(Urgency::Normal, format!("{} ({})", node.node, node.region)));
         for actor in actors {
             let (depth, name) = (actor.path.matches('/').count(), actor.path.rsplit('/').next());
             let name = format!("{:1$}{2}", "", 2 * (depth + 1), name.unwrap_or_default());
-            all.push(Row::new(Mark::Fine, format!("{name:36} {}", columns(actor))));
+            all.push(Row::new(Urgency::Normal, format!("{name:36} {}", columns(actor))));
             if actor.status.name() != "up" {
                 let name = format!("{} {}", node.node, actor.path);
-                odd.push(Row::new(Mark::Bad, format!("{name:36} {}", columns(actor))));
+                problems.push(Row::new(Urgency::Critical, format!("{name:36} {}", columns(actor))));
             }
         }
     }
-    odd.extend(all);
-    odd
+    problems.extend(all);
+    problems
 }
 
-fn cluster(seen: &Seen) -> Vec<Row> {
-    let word = |is: bool| if is { "yes" } else { "NO" };
+fn cluster(snapshot: &Snapshot) -> Vec<Row> {
+    let yes_no = |is: bool| if is { "yes" } else { "NO" };
     let mut all = Vec::new();
-    for it in &seen.nodes {
+    for it in &snapshot.nodes {
         let role = match (&*it.role, it.votes) {
             ("", _) => "silent",
             (role, true) => role,
             (_, false) => "learner",
         };
-        let (serving, durable) = (word(it.serving), word(it.durable));
-        let troubles = it.troubles.join("; ");
-        let mark = if it.serving && it.durable { Mark::Fine } else { Mark::Bad };
+        let (serving, durable) = (yes_no(it.serving), yes_no(it.durable));
+        let troubles = it.problems.join("; ");
+        let urgency = if it.serving && it.durable { Urgency::Normal } else { Urgency::Critical };
         let (name, region) = (&it.name, &it.region);
         let text = format!("{name:14} {region:8} {role:10} {serving:9} {durable:8} {troubles}");
-        all.push(Row::new(mark, text));
+        all.push(Row::new(urgency, text));
     }
-    for it in &seen.regions {
+    for it in &snapshot.regions {
         let order = it.order.as_ref().map_or_else(String::new, |order| format!(", order: {order}"));
         let text = format!(
             "region {}: {}, {} workloads at home, owns {}, {} without an owner that acts{order}",
@@ -168,24 +178,28 @@ fn cluster(seen: &Seen) -> Vec<Row> {
             it.owned,
             it.unserved
         );
-        all.push(Row::new(if it.unserved > 0 { Mark::Bad } else { Mark::Fine }, text));
+        all.push(Row::new(if it.unserved > 0 { Urgency::Critical } else { Urgency::Normal }, text));
     }
     all
 }
 
-fn bundles(seen: &Seen) -> Vec<Row> {
-    let bundle = |it: &super::seen::Bundle| {
+fn bundles(snapshot: &Snapshot) -> Vec<Row> {
+    let bundle = |it: &super::snapshot::BundleSummary| {
         let text =
             format!("{:>7} {:12} {:>8}  {}", it.version, it.stage, it.used_by, visible(&it.last));
-        Row::new(Mark::Fine, text)
+        Row::new(Urgency::Normal, text)
     };
-    seen.bundles.iter().rev().map(bundle).collect()
+    snapshot.bundles.iter().rev().map(bundle).collect()
 }
 
-fn audit(seen: &Seen) -> Vec<Row> {
-    let line = |it: &api::adapters::audit::Line| {
-        let (who, what, detail) = (visible(&it.who), visible(&it.what), visible(&it.detail));
-        Row::new(Mark::Fine, format!("{:>6}  {:20}  {who}  {what}  {detail}", it.number, it.time))
+fn audit(snapshot: &Snapshot) -> Vec<Row> {
+    let line = |it: &api::adapters::audit::AuditLine| {
+        let (principal, action, detail) =
+            (visible(&it.actor), visible(&it.action), visible(&it.detail));
+        Row::new(
+            Urgency::Normal,
+            format!("{:>6}  {:20}  {principal}  {action}  {detail}", it.number, it.time),
+        )
     };
-    seen.audit.iter().map(line).collect()
+    snapshot.audit.iter().map(line).collect()
 }

@@ -5,17 +5,17 @@ use detection::detectors::CATALOGUE;
 use detection::ensemble::voters;
 use detection::rules::RuleSet;
 use detection::rules::pack::{CASES, CASES_SUFFIX, Files, PACK};
-use intake::Format;
+use domain::{DetectorKind, EventClass};
+use parsers::Format;
 use std::collections::BTreeSet;
-use threat::{DetectorKind, EventClass};
 
 const DETECTORS: &str = "engine/detection/src/detectors/";
-const FORMATS: &str = "engine/intake/src/formats/";
+const FORMATS: &str = "engine/parsers/src/formats/";
 const RULES: &str = "engine/detection/rules/";
 
 /// Returns the names of the modules directly in `dir`. Their helpers live in subdirectories.
-fn modules(folder: &str) -> BTreeSet<String> {
-    let below = files().into_iter().filter_map(|f| f.strip_prefix(folder).map(str::to_owned));
+fn modules(dir: &str) -> BTreeSet<String> {
+    let below = files().into_iter().filter_map(|f| f.strip_prefix(dir).map(str::to_owned));
     below
         .filter_map(|f| f.split(['/', '.']).next().map(str::to_owned))
         .filter(|name| name != "mod" && name != "tests")
@@ -23,7 +23,7 @@ fn modules(folder: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn the_catalogue_has_every_kind_once_and_in_order() {
+fn catalogue_lists_each_detector_once_in_order() {
     let kinds: Vec<DetectorKind> = CATALOGUE.iter().map(|e| e.kind).collect();
     assert_eq!(kinds, DetectorKind::ALL);
     let names: BTreeSet<&str> = kinds.iter().map(|k| k.name()).collect();
@@ -34,7 +34,7 @@ fn the_catalogue_has_every_kind_once_and_in_order() {
 }
 
 #[test]
-fn an_artifact_is_read_by_its_own_detector_alone() {
+fn detectors_reject_invalid_artifacts() {
     for entry in CATALOGUE {
         for bytes in [&[][..], &[entry.format], &[entry.format.wrapping_add(1), 0, 0]] {
             assert!((entry.decode)(bytes).is_err(), "{} reads {bytes:?}", entry.kind.name());
@@ -43,7 +43,7 @@ fn an_artifact_is_read_by_its_own_detector_alone() {
 }
 
 #[test]
-fn every_class_has_three_voters_of_the_catalogue() {
+fn every_class_has_three_distinct_registered_voters() {
     for class in EventClass::ALL {
         let three: BTreeSet<DetectorKind> = voters(class).into_iter().collect();
         assert_eq!(three.len(), 3, "{} has a voter twice", class.name());
@@ -83,7 +83,7 @@ fn every_detector_file_is_in_the_catalogue() {
 }
 
 #[test]
-fn every_format_file_is_read_by_a_format() {
+fn every_format_module_is_registered() {
     let registered = text(&format!("{FORMATS}mod.rs"));
     let modules = modules(FORMATS);
     assert_eq!(modules.len(), Format::ALL.len());
@@ -93,14 +93,14 @@ fn every_format_file_is_read_by_a_format() {
 }
 
 #[test]
-fn every_format_knows_its_own_golden_file() {
+fn every_format_is_detected_in_its_golden_file() {
     for format in Format::ALL {
         let file = match format {
             Format::SuricataEve => "eve".to_owned(),
             Format::Csv => "csv_flows".to_owned(),
             other => other.name().replace('-', "_"),
         };
-        let path = root().join(format!("engine/intake/tests/golden/{file}.input"));
+        let path = root().join(format!("engine/parsers/tests/golden/{file}.input"));
         // Read bytes, because the files include malformed records that are not valid UTF-8.
         let bytes = std::fs::read(path).unwrap();
         assert_eq!(Format::sniff(&bytes), Some(format), "{file}");
@@ -109,10 +109,11 @@ fn every_format_knows_its_own_golden_file() {
 }
 
 #[test]
-fn every_shipped_rule_loads_under_an_id_of_its_own() {
+fn built_in_rules_load_with_unique_ids() {
     let (set, problems) = RuleSet::load(true, &[]);
-    let told: Vec<String> = problems.iter().map(|p| format!("{}: {}", p.file, p.reason)).collect();
-    assert!(told.is_empty(), "{told:#?}");
+    let messages: Vec<String> =
+        problems.iter().map(|p| format!("{}: {}", p.file, p.reason)).collect();
+    assert!(messages.is_empty(), "{messages:#?}");
     let rules: Vec<_> = set.rules().collect();
     let mut ids = BTreeSet::new();
     for rule in &rules {
@@ -126,18 +127,18 @@ fn every_shipped_rule_loads_under_an_id_of_its_own() {
 
 #[test]
 fn every_rule_file_is_in_the_pack() {
-    let there = files().into_iter().filter_map(|f| f.strip_prefix(RULES).map(str::to_owned));
-    let (cases, rules): (BTreeSet<String>, _) = there.partition(|f| f.ends_with(CASES_SUFFIX));
+    let on_disk = files().into_iter().filter_map(|f| f.strip_prefix(RULES).map(str::to_owned));
+    let (cases, rules): (BTreeSet<String>, _) = on_disk.partition(|f| f.ends_with(CASES_SUFFIX));
     let names = |files: Files| files.iter().map(|(name, _)| (*name).to_owned()).collect();
     let packed: BTreeSet<String> = names(PACK);
     assert_eq!(rules, packed);
     assert_eq!(cases, names(CASES));
     for case in &cases {
-        let of = case.replace(CASES_SUFFIX, ".yml");
-        assert!(packed.contains(&of), "{case} lies beside no rule file");
+        let counterpart = case.replace(CASES_SUFFIX, ".yml");
+        assert!(packed.contains(&counterpart), "{case} lies beside no rule file");
     }
     for file in packed.iter().filter(|file| file.contains('/')) {
-        let of = file.replace(".yml", CASES_SUFFIX);
-        assert!(cases.contains(&of), "{file} has no cases");
+        let counterpart = file.replace(".yml", CASES_SUFFIX);
+        assert!(cases.contains(&counterpart), "{file} has no cases");
     }
 }

@@ -3,28 +3,28 @@
 use crate::workspace::{files, root, text};
 
 #[test]
-fn links_lead_somewhere() {
-    let mut wrong = Vec::new();
-    let mut seen = 0;
+fn relative_links_resolve() {
+    let mut broken = Vec::new();
+    let mut checked = 0;
     for path in files().into_iter().filter(|f| f.ends_with(".md")) {
-        let folder = root().join(&path).parent().unwrap().to_path_buf();
+        let dir = root().join(&path).parent().unwrap().to_path_buf();
         for link in text(&path).split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
             let target = link.split('#').next().unwrap_or_default();
             if target.is_empty() || target.contains("://") || target.contains(' ') {
                 continue;
             }
-            seen += 1;
-            if !folder.join(target).exists() {
-                wrong.push(format!("{path}: {link}"));
+            checked += 1;
+            if !dir.join(target).exists() {
+                broken.push(format!("{path}: {link}"));
             }
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
-    assert!(seen > 10, "only {seen} links were found");
+    assert!(broken.is_empty(), "{broken:#?}");
+    assert!(checked > 10, "only {checked} links were found");
 }
 
 #[test]
-fn invariants_name_tests_that_exist() {
+fn invariants_refer_to_existing_tests() {
     let all = crate::workspace::sources();
     let architecture = text("ARCHITECTURE.md");
     let (_, table) = architecture.split_once("\n## Invariants").expect("the invariants");

@@ -1,16 +1,16 @@
 //! Checks that dependencies point only downward, and restricts the external crates that the engine
 //! may use.
 
-use crate::workspace::{Graph, is_test, root, shipped, sources};
+use crate::workspace::{DependencyGraph, is_test, root, shipped, sources};
 use cargo_metadata::DependencyKind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
 const LAYERS: &[&[&str]] = &[
-    &["threat", "unpacking"],
-    &["text", "traffic", "flow", "indicators", "regions", "forecast", "response"],
-    &["intake", "detection"],
+    &["domain", "unpacking"],
+    &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
+    &["parsers", "detection"],
     &["learning", "host"],
     &["store"],
     &["actors", "cluster"],
@@ -28,9 +28,9 @@ const LAYERS: &[&[&str]] = &[
 /// Dependencies that the layers would allow, but the design does not.
 const FORBIDDEN: &[(&str, &[&str])] = &[
     ("traffic", &["unpacking"]),
-    ("store", &["host", "regions"]),
-    ("actors", &["host", "regions"]),
-    ("cluster", &["host", "detection", "intake"]),
+    ("store", &["host", "coordination"]),
+    ("actors", &["host", "coordination"]),
+    ("cluster", &["host", "detection", "parsers"]),
     ("watchfire", &["actors"]),
 ];
 
@@ -40,14 +40,14 @@ const MAX_NODE_CRATE_LINES: usize = 10_000;
 
 /// The engine crates, which contain the decision logic and perform no I/O.
 const ENGINE: [&str; 10] = [
-    "threat",
+    "domain",
     "text",
     "flow",
-    "intake",
+    "parsers",
     "indicators",
     "detection",
     "learning",
-    "regions",
+    "coordination",
     "forecast",
     "response",
 ];
@@ -74,13 +74,13 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
         &[
-            "threat",
+            "domain",
             "flow",
-            "intake",
+            "parsers",
             "indicators",
             "detection",
             "learning",
-            "regions",
+            "coordination",
             "forecast",
             "response",
         ],
@@ -89,28 +89,28 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "thiserror",
         &[
-            "threat",
-            "intake",
+            "domain",
+            "parsers",
             "indicators",
             "detection",
             "learning",
-            "regions",
+            "coordination",
             "forecast",
             "response",
         ],
         "error enums without boilerplate",
     ),
-    ("bincode", &["threat"], "the codec of everything stored; used in one file"),
+    ("bincode", &["domain"], "the codec of everything stored; used in one file"),
     (
         "blake3",
-        &["threat", "detection", "regions", "response"],
+        &["domain", "detection", "coordination", "response"],
         "ids of threats, bundles and orders are hashes, digests keyed ones",
     ),
-    ("crdts", &["regions"], "last-writer registers; its maps and sets are not used"),
-    ("compact_str", &["threat"], "short texts of events without an allocation each"),
+    ("crdts", &["coordination"], "last-writer registers; its maps and sets are not used"),
+    ("compact_str", &["domain"], "short texts of events without an allocation each"),
     (
         "serde_json",
-        &["threat", "intake", "indicators", "detection", "response"],
+        &["domain", "parsers", "indicators", "detection", "response"],
         "JSON records and lists in, fields of rules, playbooks",
     ),
     ("base64", &["response"], "commands that playbooks hold in it"),
@@ -120,12 +120,12 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["indicators", "detection", "response"],
         "networks of indicators and exceptions, and what is protected",
     ),
-    ("memchr", &["intake"], "finds line ends at memory speed"),
-    ("roxmltree", &["intake"], "events in XML, as Sysmon writes them on Linux"),
+    ("memchr", &["parsers"], "finds line ends at memory speed"),
+    ("roxmltree", &["parsers"], "events in XML, as Sysmon writes them on Linux"),
     ("aho-corasick", &["detection"], "finds the texts of many rules in one pass"),
     (
         "jiff",
-        &["text", "intake", "indicators", "response"],
+        &["text", "parsers", "indicators", "response"],
         "calendar dates to timestamps; its clock and time zone files are off",
     ),
     ("ndarray", &["detection", "learning"], "matrices of features"),
@@ -146,8 +146,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
 ];
 
 #[test]
-fn members_use_only_what_is_below_them() {
-    let graph = Graph::read();
+fn members_depend_only_on_lower_layers() {
+    let graph = DependencyGraph::read();
     let members = graph.members();
     let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
     let known: BTreeSet<&str> = LAYERS.concat().into_iter().collect();
@@ -181,20 +181,23 @@ fn crates_stay_small() {
 }
 
 #[test]
-fn the_engine_has_no_runtime_and_no_storage() {
-    let graph = Graph::read();
+fn engine_has_no_runtime_or_storage_dependency() {
+    let graph = DependencyGraph::read();
     for name in ENGINE {
-        let reached = graph.reach(name);
+        let reached = graph.transitive_dependencies(name);
         for foreign in FOREIGN {
             assert!(!reached.contains(foreign), "{name} has {foreign} in its graph");
         }
     }
     // Sanity check: the traversal does find these crates where they are used.
-    assert!(graph.reach("node").contains("tokio") && graph.reach("store").contains("redb"));
+    assert!(
+        graph.transitive_dependencies("node").contains("tokio")
+            && graph.transitive_dependencies("store").contains("redb")
+    );
 }
 
 #[test]
-fn a_node_is_built_without_what_simulates() {
+fn production_build_excludes_simulation_code() {
     let tree = |features: &[&str]| {
         let arguments = ["tree", "--locked", "--package=watchfire", "--edges=normal,features"];
         let mut cargo = Command::new(env!("CARGO"));
@@ -203,14 +206,14 @@ fn a_node_is_built_without_what_simulates() {
     };
     let (all, production) = (tree(&[]), tree(&["--no-default-features"]));
     assert!(production.contains("openraft"));
-    for simulates in ["simulations v", "feature \"sim\"", "tokio feature \"test-util\""] {
-        assert!(all.contains(simulates) && !production.contains(simulates), "{simulates}");
+    for marker in ["simulations v", "feature \"sim\"", "tokio feature \"test-util\""] {
+        assert!(all.contains(marker) && !production.contains(marker), "{marker}");
     }
 }
 
 #[test]
-fn what_the_engine_uses_is_listed_with_its_reason() {
-    let graph = Graph::read();
+fn engine_dependencies_match_the_allowlist() {
+    let graph = DependencyGraph::read();
     let members = graph.members();
     let mut used = BTreeSet::new();
     for name in ENGINE {
@@ -219,14 +222,14 @@ fn what_the_engine_uses_is_listed_with_its_reason() {
             if dependency.kind == DependencyKind::Development || members.contains_key(other) {
                 continue;
             }
-            let listed = ALLOWED.iter().any(|(a, by, _)| *a == other && by.contains(&name));
+            let listed = ALLOWED.iter().any(|(a, users, _)| *a == other && users.contains(&name));
             assert!(listed, "{name} uses {other}, which is not listed with a reason");
             used.insert((other, name));
         }
     }
-    for (name, by, reason) in ALLOWED {
+    for (name, users, reason) in ALLOWED {
         assert!(!reason.is_empty());
-        for member in *by {
+        for member in *users {
             assert!(used.contains(&(*name, *member)), "{member} no longer uses {name}: unlist it");
         }
     }

@@ -4,11 +4,11 @@
 use crate::workspace::root;
 
 #[test]
-fn the_declared_tree_is_the_golden_one() {
+fn declared_tree_matches_golden_file() {
     let path = root().join("tests/golden/tree.txt");
-    let now = pipeline::supervision_tree::declared(2, true).to_string();
+    let actual = pipeline::supervision_tree::tree_spec(2, true).to_string();
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(&path, &now).unwrap();
+        std::fs::write(&path, &actual).unwrap();
     }
-    assert_eq!(now, std::fs::read_to_string(path).unwrap(), "UPDATE_GOLDEN=1 writes it anew");
+    assert_eq!(actual, std::fs::read_to_string(path).unwrap(), "UPDATE_GOLDEN=1 writes it anew");
 }

@@ -16,13 +16,13 @@ pub fn text(path: &str) -> String {
 
 /// Returns the sorted relative paths of all files, skipping hidden and generated directories.
 pub fn files() -> Vec<String> {
-    fn walk(folder: &Path, root: &Path, out: &mut Vec<String>) {
-        for entry in std::fs::read_dir(folder).unwrap() {
+    fn walk(dir: &Path, root: &Path, out: &mut Vec<String>) {
+        for entry in std::fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap().to_str().unwrap();
             if path.is_dir() {
-                let kept = name == ".ci" || name == ".cargo" || !name.starts_with('.');
-                if kept && !["target", "sample", "proptest-regressions"].contains(&name) {
+                let tracked = name == ".ci" || name == ".cargo" || !name.starts_with('.');
+                if tracked && !["target", "sample", "proptest-regressions"].contains(&name) {
                     walk(&path, root, out);
                 }
             } else {
@@ -43,12 +43,12 @@ pub fn sources() -> Vec<(String, String)> {
 }
 
 /// The dependency graph, resolved for the release platform.
-pub struct Graph {
+pub struct DependencyGraph {
     metadata: Metadata,
-    needs: BTreeMap<PackageId, Vec<PackageId>>,
+    dependencies: BTreeMap<PackageId, Vec<PackageId>>,
 }
 
-impl Graph {
+impl DependencyGraph {
     /// Runs `cargo metadata`.
     pub fn read() -> Self {
         let metadata = MetadataCommand::new()
@@ -60,7 +60,7 @@ impl Graph {
             .unwrap();
         let nodes = &metadata.resolve.as_ref().unwrap().nodes;
         let shipped = |kind| matches!(kind, DependencyKind::Normal | DependencyKind::Build);
-        let needs = nodes
+        let dependencies = nodes
             .iter()
             .map(|node| {
                 let kinds =
@@ -68,7 +68,7 @@ impl Graph {
                 (node.id.clone(), kinds.map(|d| d.pkg.clone()).collect())
             })
             .collect();
-        Self { metadata, needs }
+        Self { metadata, dependencies }
     }
 
     pub fn packages(&self) -> &[Package] {
@@ -83,15 +83,15 @@ impl Graph {
 
     /// Returns the names of a member's transitive dependencies, excluding dev-dependencies and the
     /// member itself.
-    pub fn reach(&self, member: &str) -> BTreeSet<&str> {
+    pub fn transitive_dependencies(&self, member: &str) -> BTreeSet<&str> {
         let names: BTreeMap<&PackageId, &str> =
             self.packages().iter().map(|p| (&p.id, p.name.as_str())).collect();
         let mut seen = BTreeSet::new();
-        let mut open = vec![&self.members()[member].id];
-        while let Some(id) = open.pop() {
-            for next in &self.needs[id] {
+        let mut pending = vec![&self.members()[member].id];
+        while let Some(id) = pending.pop() {
+            for next in &self.dependencies[id] {
                 if seen.insert(next) {
-                    open.push(next);
+                    pending.push(next);
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! Tests of the HTTP API on a multi-process cluster, as used by API clients and browsers.
 
-use crate::cluster::{Up, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, ports, processes, run, text, until};
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -9,73 +9,80 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 /// Offset from a node's port to its API port.
-pub const API: u16 = 500;
+pub const API_PORT_OFFSET: u16 = 500;
 
 /// Sends an HTTP request to a node. Returns the status, headers and JSON body, or `None` if the
 /// node does not respond.
-pub fn ask(node: u16, what: &str, shown: &str, body: &Value) -> Option<(u16, String, Value)> {
-    let mut stream = TcpStream::connect(("127.0.0.1", node + API)).ok()?;
+pub fn http_request(
+    node: u16,
+    request_line: &str,
+    headers: &str,
+    body: &Value,
+) -> Option<(u16, String, Value)> {
+    let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).ok()?;
     stream.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
     let body = if body.is_null() { String::new() } else { body.to_string() };
     let length = body.len();
-    let head = format!("{what} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{shown}\r\n");
+    let head =
+        format!("{request_line} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{headers}\r\n");
     let kind = "Content-Type: application/json\r\nContent-Length:";
     stream.write_all(format!("{head}{kind} {length}\r\n\r\n{body}").as_bytes()).ok()?;
-    let mut told = String::new();
-    stream.read_to_string(&mut told).ok()?;
-    let (head, body) = told.split_once("\r\n\r\n")?;
+    let mut response = String::new();
+    stream.read_to_string(&mut response).ok()?;
+    let (head, body) = response.split_once("\r\n\r\n")?;
     let status = head.split(' ').nth(1)?.parse().ok()?;
     Some((status, head.to_owned(), serde_json::from_str(body).unwrap_or_default()))
 }
 
 /// Checks that a region-scoped API key created on one node is enforced by another.
-fn orders_its_region_alone(admin: &str, second: u16, third: u16) {
+fn check_region_scoped_key(session: &str, second: u16, third: u16) {
     let key = json!({ "name": "drain", "role": "chaos-operator", "regions": ["eu"] });
-    let (_, _, made) = ask(second, "POST /api/v1/keys", admin, &key).unwrap();
-    let key = format!("Authorization: Bearer {}", made["key"].as_str().unwrap());
+    let (_, _, created) = http_request(second, "POST /api/v1/keys", session, &key).unwrap();
+    let key = format!("Authorization: Bearer {}", created["key"].as_str().unwrap());
     let order = json!({ "order": "drain", "plan": true });
     until("the third plans for its region", || {
-        let told = ask(third, "PUT /api/v1/regions/eu/order", &key, &order);
-        told.filter(|(status, ..)| *status == 200)
+        let response = http_request(third, "PUT /api/v1/regions/eu/order", &key, &order);
+        response.filter(|(status, ..)| *status == 200)
     });
-    let other = ask(third, "PUT /api/v1/regions/us/order", &key, &order).unwrap();
+    let other = http_request(third, "PUT /api/v1/regions/us/order", &key, &order).unwrap();
     assert_eq!(other.0, 403, "{}", other.2);
 }
 
 /// Returns the body of a GET response as text.
-fn read(node: u16, path: &str, shown: &str) -> String {
-    let mut stream = TcpStream::connect(("127.0.0.1", node + API)).unwrap();
-    let head = format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{shown}\r\n\r\n");
+fn get_text(node: u16, path: &str, headers: &str) -> String {
+    let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).unwrap();
+    let head =
+        format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{headers}\r\n\r\n");
     stream.write_all(head.as_bytes()).unwrap();
-    let mut told = String::new();
-    stream.read_to_string(&mut told).unwrap();
-    told.split_once("\r\n\r\n").unwrap().1.to_owned()
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response.split_once("\r\n\r\n").unwrap().1.to_owned()
 }
 
 /// Signs in with the link that `up` printed and returns the session's `Cookie` header.
-pub fn admin(at: &Path, first: u16) -> String {
+pub fn admin_session(dir: &Path, first: u16) -> String {
     let link = until("a link", || {
-        let said = std::fs::read_to_string(at.join("up.out")).unwrap();
-        let (_, link) = said.split_once("/sign-in#")?;
+        let output = std::fs::read_to_string(dir.join("up.out")).unwrap();
+        let (_, link) = output.split_once("/sign-in#")?;
         Some(link.lines().next()?.to_owned()).filter(|_| link.contains('\n'))
     });
     let sent = json!({ "link": link });
-    let (status, head, me) = ask(first, "POST /api/v1/sessions", "X: 1", &sent).unwrap();
+    let (status, head, me) = http_request(first, "POST /api/v1/sessions", "X: 1", &sent).unwrap();
     assert_eq!((status, &me["role"]), (201, &json!("admin")), "{head}");
     let cookie = head.split("set-cookie: ").nth(1).unwrap().split(';').next().unwrap();
     format!("Cookie: {cookie}")
 }
 
 /// Kills a node with SIGKILL.
-pub fn kill(at: &Path, node: &str) {
-    for id in processes(at, node) {
+pub fn kill(dir: &Path, node: &str) {
+    for id in processes(dir, node) {
         let killed = Command::new("kill").args(["-9", &id.to_string()]).status().unwrap();
         assert!(killed.success());
     }
 }
 
 /// Checks the metrics, using `promtool` if it is installed.
-fn prometheus_reads(metrics: &str) {
+fn check_metrics(metrics: &str) {
     assert!(metrics.contains("\nwatchfire_raft_is_leader "), "{metrics}");
     assert!(metrics.contains("watchfire_actor_up{actor=\"node\"} 1\n"), "{metrics}");
     let checked = Command::new("promtool").args(["check", "metrics"]).stdin(Stdio::piped()).spawn();
@@ -86,28 +93,29 @@ fn prometheus_reads(metrics: &str) {
 }
 
 #[test]
-fn any_node_answers_for_all_also_when_the_first_is_gone() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+fn any_node_serves_the_api_even_after_the_first_fails() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let first = ports(32);
-    let _up = Up::start(at, first, &[]);
-    let cookie = admin(at, first);
+    let _up = TestCluster::start(dir, first, &[]);
+    let cookie = admin_session(dir, first);
 
     // A session created on one node soon works on all of them.
     let (second, third) = (first + 1, first + 2);
     let key = json!({ "name": "nightly", "role": "analyst" });
-    let made = until("the second node knows who it is", || {
-        ask(second, "POST /api/v1/keys", &cookie, &key).filter(|(status, ..)| *status == 201)
+    let created = until("the second node knows who it is", || {
+        http_request(second, "POST /api/v1/keys", &cookie, &key)
+            .filter(|(status, ..)| *status == 201)
     });
-    let key = format!("Authorization: Bearer {}", made.2["key"].as_str().unwrap());
+    let key = format!("Authorization: Bearer {}", created.2["key"].as_str().unwrap());
     let excepted = json!({ "host": "10.0.0.5", "reason": "our own scanner" });
     until("the third knows the key", || {
-        let told = ask(third, "POST /api/v1/exceptions", &key, &excepted);
-        told.filter(|(status, ..)| *status == 201)
+        let response = http_request(third, "POST /api/v1/exceptions", &key, &excepted);
+        response.filter(|(status, ..)| *status == 201)
     });
-    let members = ask(third, "DELETE /api/v1/people/admin", &key, &Value::Null).unwrap();
+    let members = http_request(third, "DELETE /api/v1/people/admin", &key, &Value::Null).unwrap();
     assert_eq!(members.0, 403, "an analyst removes nobody");
-    orders_its_region_alone(&cookie, second, third);
+    check_region_scoped_key(&cookie, second, third);
 
     // A log's findings exist once the log is acknowledged.
     let cleared = json!({
@@ -115,43 +123,51 @@ fn any_node_answers_for_all_also_when_the_first_is_gone() {
         "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
         "SubjectUserName": "ann",
     });
-    let refused = ask(third, "POST /api/v1/logs", &key, &cleared).unwrap();
+    let refused = http_request(third, "POST /api/v1/logs", &key, &cleared).unwrap();
     assert_eq!(refused.0, 403, "an analyst sends no logs");
     let retried = format!("{cookie}\r\nIdempotency-Key: 1");
     for _ in 0..2 {
-        let (status, _, taken) = ask(second, "POST /api/v1/logs", &retried, &cleared).unwrap();
-        assert_eq!((status, &taken["events"], &taken["set_aside"]), (200, &json!(1), &json!(0)));
+        let (status, _, accepted) =
+            http_request(second, "POST /api/v1/logs", &retried, &cleared).unwrap();
+        assert_eq!(
+            (status, &accepted["events"], &accepted["set_aside"]),
+            (200, &json!(1), &json!(0))
+        );
     }
     // The response includes the findings and incidents, whichever node scored the events.
-    let (status, _, told) =
-        ask(second, "POST /api/threat/detect-realtime", &retried, &cleared).unwrap();
-    assert_eq!((status, &told["threats"][0]["entity"]["name"]), (200, &json!("ws1.corp.example")));
-    assert!(told["incidents"][0]["advice"].is_string(), "{told}");
-    let found = until("the third knows what it tells", || {
-        let told = ask(third, "GET /api/v1/findings", &key, &Value::Null)?.2;
-        told["threats"].get(0).cloned()
+    let (status, _, response) =
+        http_request(second, "POST /api/threat/detect-realtime", &retried, &cleared).unwrap();
+    assert_eq!(
+        (status, &response["threats"][0]["entity"]["name"]),
+        (200, &json!("ws1.corp.example"))
+    );
+    assert!(response["incidents"][0]["advice"].is_string(), "{response}");
+    let finding = until("the third knows what it tells", || {
+        let response = http_request(third, "GET /api/v1/findings", &key, &Value::Null)?.2;
+        response["threats"].get(0).cloned()
     });
     assert_eq!(
-        (&found["entity"]["name"], &found["verdicts"]),
+        (&finding["entity"]["name"], &finding["verdicts"]),
         (&json!("ws1.corp.example"), &json!(1))
     );
 
-    prometheus_reads(&read(third, "/metrics", &key));
+    check_metrics(&get_text(third, "/metrics", &key));
 
-    kill(at, "eu-1");
+    kill(dir, "eu-1");
     let all = until("the others go on", || {
-        let told = ask(second, "GET /api/v1/exceptions", &key, &Value::Null);
-        told.filter(|(status, ..)| *status == 200)
+        let response = http_request(second, "GET /api/v1/exceptions", &key, &Value::Null);
+        response.filter(|(status, ..)| *status == 200)
     });
     assert_eq!(all.2["exceptions"][0]["by"], "nightly", "{}", all.2);
     until("changes go on", || {
-        let gone = format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str()?);
-        ask(third, &gone, &key, &Value::Null).filter(|(status, ..)| *status == 204)
+        let delete =
+            format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str()?);
+        http_request(third, &delete, &key, &Value::Null).filter(|(status, ..)| *status == 204)
     });
-    assert!(run(at, &["cluster", "flag", "maintenance", "eu"]).status.success());
-    let verified = run(at, &["audit", "verify", "--file", "watchfire-cluster/us-1/audit.jsonl"]);
+    assert!(run(dir, &["cluster", "flag", "maintenance", "eu"]).status.success());
+    let verified = run(dir, &["audit", "verify", "--file", "watchfire-cluster/us-1/audit.jsonl"]);
     assert!(verified.status.success(), "{}{}", text(&verified.stdout), text(&verified.stderr));
-    let noted = text(&run(at, &["audit"]).stdout);
-    assert!(noted.contains("nightly  POST /api/v1/exceptions"), "{noted}");
-    assert!(noted.contains("SetFlag"), "what certificates change is noted: {noted}");
+    let audit_log = text(&run(dir, &["audit"]).stdout);
+    assert!(audit_log.contains("nightly  POST /api/v1/exceptions"), "{audit_log}");
+    assert!(audit_log.contains("SetFlag"), "what certificates change is noted: {audit_log}");
 }

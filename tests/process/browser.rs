@@ -10,7 +10,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 /// Flags for a headless Chromium that does not contact its vendor's servers.
-const QUIET: [&str; 8] = [
+const CHROMIUM_FLAGS: [&str; 8] = [
     "--headless",
     "--disable-gpu",
     "--disable-quic",
@@ -22,7 +22,7 @@ const QUIET: [&str; 8] = [
 ];
 
 /// The JSON key of a WebDriver element reference.
-const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
+const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 /// A `chromedriver` process that is killed on drop.
 pub struct Driver {
@@ -43,29 +43,29 @@ impl Driver {
         let mut command = Command::new("chromedriver");
         command.arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().ok()?;
-        let mut told = BufReader::new(child.stdout.take().unwrap()).lines();
-        let port = told.find_map(|line| {
+        let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+        let port = lines.find_map(|line| {
             let line = line.ok()?;
             line.split_once("successfully on port ")?.1.trim_end_matches('.').parse().ok()
         });
         // Drain the remaining output, so that the driver never blocks on a full pipe.
-        std::thread::spawn(move || told.for_each(drop));
+        std::thread::spawn(move || lines.for_each(drop));
         Some(Self { child, port: port.expect("chromedriver names its port") })
     }
 
-    fn ask(&self, what: &str, body: &Value) -> Result<Value, String> {
+    fn request(&self, request_line: &str, body: &Value) -> Result<Value, String> {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port)).unwrap();
         stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
         let body = if body.is_null() { String::new() } else { body.to_string() };
-        let head = format!("{what} HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n");
+        let head = format!("{request_line} HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n");
         let length = format!("Content-Length: {}\r\n\r\n", body.len());
         stream.write_all((head + &length + &body).as_bytes()).unwrap();
         // The driver may keep the connection open, so read only `Content-Length` bytes.
-        let mut told = BufReader::new(stream);
+        let mut reader = BufReader::new(stream);
         let mut length = 0;
         loop {
             let mut line = String::new();
-            told.read_line(&mut line).unwrap();
+            reader.read_line(&mut line).unwrap();
             if line.trim().is_empty() {
                 break;
             }
@@ -75,26 +75,28 @@ impl Driver {
                 length = value.trim().parse().unwrap();
             }
         }
-        let mut answer = vec![0; length];
-        told.read_exact(&mut answer).unwrap();
-        let answer: Value = serde_json::from_slice(&answer).unwrap();
-        match answer["value"]["error"].as_str() {
-            Some(error) => Err(format!("{what}: {error}: {}", answer["value"]["message"])),
-            None => Ok(answer["value"].clone()),
+        let mut response = vec![0; length];
+        reader.read_exact(&mut response).unwrap();
+        let response: Value = serde_json::from_slice(&response).unwrap();
+        match response["value"]["error"].as_str() {
+            Some(error) => {
+                Err(format!("{request_line}: {error}: {}", response["value"]["message"]))
+            }
+            None => Ok(response["value"].clone()),
         }
     }
 
     /// Starts a browser with a fresh profile.
-    pub fn browser(&self, folder: &Path) -> Browser<'_> {
-        let mut arguments: Vec<String> = QUIET.map(str::to_owned).to_vec();
+    pub fn browser(&self, dir: &Path) -> Browser<'_> {
+        let mut arguments: Vec<String> = CHROMIUM_FLAGS.map(str::to_owned).to_vec();
         // Only root needs `--no-sandbox`, which removes a layer of protection.
-        if std::fs::metadata(folder).unwrap().uid() == 0 {
+        if std::fs::metadata(dir).unwrap().uid() == 0 {
             arguments.push("--no-sandbox".into());
         }
         let options = json!({ "args": arguments });
-        let wanted =
+        let capabilities =
             json!({ "capabilities": { "alwaysMatch": { "goog:chromeOptions": options } } });
-        let session = self.ask("POST /session", &wanted).unwrap();
+        let session = self.request("POST /session", &capabilities).unwrap();
         Browser { driver: self, session: session["sessionId"].as_str().unwrap().to_owned() }
     }
 }
@@ -107,42 +109,42 @@ pub struct Browser<'a> {
 
 impl Drop for Browser<'_> {
     fn drop(&mut self) {
-        let _ = self.driver.ask(&format!("DELETE /session/{}", self.session), &Value::Null);
+        let _ = self.driver.request(&format!("DELETE /session/{}", self.session), &Value::Null);
     }
 }
 
 impl Browser<'_> {
-    fn ask(&self, what: &str, body: &Value) -> Result<Value, String> {
-        let (method, path) = what.split_once(' ').unwrap();
-        self.driver.ask(&format!("{method} /session/{}/{path}", self.session), body)
+    fn request(&self, request_line: &str, body: &Value) -> Result<Value, String> {
+        let (method, path) = request_line.split_once(' ').unwrap();
+        self.driver.request(&format!("{method} /session/{}/{path}", self.session), body)
     }
 
     /// Navigates to `url`.
     pub fn open(&self, url: &str) {
-        self.ask("POST url", &json!({ "url": url })).unwrap();
+        self.request("POST url", &json!({ "url": url })).unwrap();
     }
 
     /// Returns the current URL.
     pub fn url(&self) -> String {
-        self.ask("GET url", &Value::Null).unwrap().as_str().unwrap_or_default().to_owned()
+        self.request("GET url", &Value::Null).unwrap().as_str().unwrap_or_default().to_owned()
     }
 
     /// Returns the visible text of the first element that matches `css`, if any.
     pub fn text(&self, css: &str) -> Option<String> {
         let id = self.find(css)?;
-        let text = self.ask(&format!("GET element/{id}/text"), &Value::Null).ok()?;
+        let text = self.request(&format!("GET element/{id}/text"), &Value::Null).ok()?;
         text.as_str().map(str::to_owned)
     }
 
     fn find(&self, css: &str) -> Option<String> {
-        let wanted = json!({ "using": "css selector", "value": css });
-        self.ask("POST element", &wanted).ok()?[ELEMENT].as_str().map(str::to_owned)
+        let query = json!({ "using": "css selector", "value": css });
+        self.request("POST element", &query).ok()?[ELEMENT_KEY].as_str().map(str::to_owned)
     }
 
     /// Waits until an element contains the `expected` text.
-    pub fn sees(&self, css: &str, words: &str) {
-        until(&format!("{css} says {words}"), || {
-            self.text(css).filter(|text| text.contains(words))
+    pub fn wait_for_text(&self, css: &str, expected: &str) {
+        until(&format!("{css} says {expected}"), || {
+            self.text(css).filter(|text| text.contains(expected))
         });
     }
 
@@ -150,15 +152,15 @@ impl Browser<'_> {
     pub fn click(&self, css: &str) {
         until(&format!("{css} can be clicked"), || {
             let id = self.find(css)?;
-            self.ask(&format!("POST element/{id}/click"), &json!({})).ok()
+            self.request(&format!("POST element/{id}/click"), &json!({})).ok()
         });
     }
 
     /// Waits for an element and types `input` into it.
-    pub fn types(&self, css: &str, words: &str) {
-        until(&format!("{css} takes {words}"), || {
+    pub fn type_into(&self, css: &str, input: &str) {
+        until(&format!("{css} takes {input}"), || {
             let id = self.find(css)?;
-            self.ask(&format!("POST element/{id}/value"), &json!({ "text": words })).ok()
+            self.request(&format!("POST element/{id}/value"), &json!({ "text": input })).ok()
         });
     }
 }

@@ -1,33 +1,33 @@
 //! Tests of the outcomes of changes: concurrent triage, timeouts, and the limits and secrets of
 //! playbook runs.
 
-use crate::api::{ask, kill};
-use crate::cluster::{Up, leader, ports, run, text, until};
-use crate::limits::{key, lost, metrics, value, warnings};
+use crate::api::{http_request, kill};
+use crate::cluster::{TestCluster, leader, ports, run, text, until};
+use crate::limits::{key, loss_count, metrics, value, warnings};
 use serde_json::{Value, json};
 use std::path::Path;
 
-fn succeed(at: &Path, arguments: &[&str]) -> String {
-    let output = run(at, arguments);
+fn succeed(dir: &Path, arguments: &[&str]) -> String {
+    let output = run(dir, arguments);
     assert!(output.status.success(), "{arguments:?}: {output:?}");
     text(&output.stdout)
 }
 
 #[test]
 fn exactly_one_conditional_change_wins_across_nodes() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(17));
-    let _up = Up::start(at, port, &[]);
-    let auth = key(at, "analyst");
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(17));
+    let _up = TestCluster::start(dir, port, &[]);
+    let auth = key(dir, "analyst");
     let line = |n| {
         format!(
             "Jan 10 10:00:{:02} a sshd[{n}]: Failed password for root from 10.7.0.1 port 4 ssh2\n",
             n / 2
         )
     };
-    std::fs::write(at.join("auth.log"), (0..100).map(line).collect::<String>()).unwrap();
-    succeed(at, &["send", "auth.log"]);
-    let get = |node, path: &str| ask(node, &format!("GET {path}"), &auth, &Value::Null);
+    std::fs::write(dir.join("auth.log"), (0..100).map(line).collect::<String>()).unwrap();
+    succeed(dir, &["send", "auth.log"]);
+    let get = |node, path: &str| http_request(node, &format!("GET {path}"), &auth, &Value::Null);
     let path = until("a finding", || {
         let page = get(port, "/api/v1/findings")?.2;
         let first = page.as_object()?.values().find_map(|list| list.get(0))?;
@@ -41,7 +41,7 @@ fn exactly_one_conditional_change_wins_across_nodes() {
         let (request, headers) = (format!("PATCH {path}"), format!("{auth}\r\nIf-Match: {tag}"));
         let assign = |node| {
             let change = json!({ "assignee": format!("user-{round}-{node}") });
-            ask(node, &request, &headers, &change).unwrap().0
+            http_request(node, &request, &headers, &change).unwrap().0
         };
         let mut statuses = std::thread::scope(|scope| {
             [0, 1, 2].map(|n| scope.spawn(move || assign(port + n))).map(|it| it.join().unwrap())
@@ -52,9 +52,9 @@ fn exactly_one_conditional_change_wins_across_nodes() {
 }
 
 /// Writes `hook.json`, a playbook that posts to a secret path at a closed port of this machine.
-fn write_playbook(at: &Path, port: u16) {
+fn write_playbook(dir: &Path, port: u16) {
     let id = |kind| format!("{kind}--0b7f0c56-5a0c-4d0e-8c3d-1a2b3c4d5e6f");
-    let sample = succeed(at, &["playbook", "sample", "block-address"]);
+    let sample = succeed(dir, &["playbook", "sample", "block-address"]);
     let mut playbook: Value = serde_json::from_str(&sample).unwrap();
     playbook["name"] = json!("hook");
     playbook.as_object_mut().unwrap().remove("playbook_variables");
@@ -72,19 +72,19 @@ fn write_playbook(at: &Path, port: u16) {
     let address = json!({ "url": [format!("http://127.0.0.1:{port}")] });
     playbook["agent_definitions"] =
         json!({ id("http-api"): { "type": "http-api", "name": "chat", "address": address } });
-    std::fs::write(at.join("hook.json"), playbook.to_string()).unwrap();
+    std::fs::write(dir.join("hook.json"), playbook.to_string()).unwrap();
 }
 
 #[test]
 fn change_that_times_out_has_an_unknown_outcome() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (&folder.path().canonicalize().unwrap(), ports(18));
-    let _up = Up::start(at, port, &[]);
-    write_playbook(at, port);
-    std::fs::write(at.join("list.txt"), "203.0.113.9\n").unwrap();
-    let leader = until("a leader", || leader(at));
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (&temp.path().canonicalize().unwrap(), ports(18));
+    let _up = TestCluster::start(dir, port, &[]);
+    write_playbook(dir, port);
+    std::fs::write(dir.join("list.txt"), "203.0.113.9\n").unwrap();
+    let leader = until("a leader", || leader(dir));
     for name in ["eu-1", "us-1", "ap-1"].into_iter().filter(|name| *name != leader) {
-        kill(at, name);
+        kill(dir, name);
     }
     // The commands run together, so that all reach the leader before it notices the failures.
     std::thread::scope(|scope| {
@@ -95,7 +95,7 @@ fn change_that_times_out_has_an_unknown_outcome() {
             "cluster flag colour blue",
         ] {
             scope.spawn(move || {
-                let error = text(&run(at, &command.split(' ').collect::<Vec<_>>()).stderr);
+                let error = text(&run(dir, &command.split(' ').collect::<Vec<_>>()).stderr);
                 let is_unknown = error.contains("outcome unknown") && !error.contains("refused:");
                 assert!(is_unknown, "{command}: {error}");
             });
@@ -105,30 +105,32 @@ fn change_that_times_out_has_an_unknown_outcome() {
 
 #[test]
 fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(19));
-    let _up = Up::start(at, port, &["--regions", "eu"]);
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(19));
+    let _up = TestCluster::start(dir, port, &["--regions", "eu"]);
     // The single node leaves the second reserved port unused.
-    write_playbook(at, port + 1);
-    let setup = succeed(at, &["respond", "setup", "--example"]);
+    write_playbook(dir, port + 1);
+    let setup = succeed(dir, &["respond", "setup", "--example"]);
     std::fs::write(
-        at.join("response.toml"),
+        dir.join("response.toml"),
         setup.replace("operators = []", "operators = [\"192.0.2.1\"]"),
     )
     .unwrap();
-    succeed(at, &["respond", "setup", "response.toml"]);
-    succeed(at, &["playbook", "publish", "hook.json"]);
-    succeed(at, &["playbook", "activate", "hook", "1"]);
-    let (responder, viewer) = (key(at, "responder"), key(at, "viewer"));
+    succeed(dir, &["respond", "setup", "response.toml"]);
+    succeed(dir, &["playbook", "publish", "hook.json"]);
+    succeed(dir, &["playbook", "activate", "hook", "1"]);
+    let (responder, viewer) = (key(dir, "responder"), key(dir, "viewer"));
     let start = |id: &str, approval: bool| {
         let body = json!({ "id": id, "playbook": "hook", "approval": approval });
-        let response = || ask(port, "POST /api/v1/responses", &responder, &body);
+        let response = || http_request(port, "POST /api/v1/responses", &responder, &body);
         until("an answer", || response().filter(|(status, ..)| *status != 429))
     };
     until("the playbook is active", || (start("run-0", true).0 < 300).then_some(()));
-    let shown =
-        ask(port, "GET /api/v1/responses/run-0", &viewer, &Value::Null).unwrap().2.to_string();
-    assert!(shown.contains("POST http://127.0.0.1") && !shown.contains("SECRET"), "{shown}");
+    let details = http_request(port, "GET /api/v1/responses/run-0", &viewer, &Value::Null)
+        .unwrap()
+        .2
+        .to_string();
+    assert!(details.contains("POST http://127.0.0.1") && !details.contains("SECRET"), "{details}");
 
     for number in 1..192 {
         assert!(start(&format!("run-{number}"), true).0 < 300);
@@ -138,7 +140,7 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
     let exported = metrics(port, &viewer);
     assert_eq!(value(&exported, "watchfire_runs_unfinished"), Some(192.0));
     assert_eq!(value(&exported, "watchfire_api_keys"), Some(2.0));
-    assert_eq!(lost(&exported, "command_over_limit"), Some(1.0));
-    assert!(warnings(at).contains("192 of at most 256 playbook runs are unfinished"));
+    assert_eq!(loss_count(&exported, "command_over_limit"), Some(1.0));
+    assert!(warnings(dir).contains("192 of at most 256 playbook runs are unfinished"));
     assert!(start("urgent", false).0 < 300);
 }

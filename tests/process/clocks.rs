@@ -1,20 +1,20 @@
 //! Tests that wrong clocks and backfills neither hide attacks nor cause false ones.
 
-use crate::cluster::{Up, ports, until};
+use crate::cluster::{TestCluster, ports, until};
 use crate::floods::{entities, failure, findings, output, sshd};
-use crate::limits::{key, lost, metrics, warnings};
+use crate::limits::{key, loss_count, metrics, warnings};
 use std::path::Path;
 
 const DAY: i64 = 86_400;
 
-fn send(at: &Path, name: &str, lines: impl Iterator<Item = String>) {
-    std::fs::write(at.join(name), lines.collect::<String>()).unwrap();
-    output(at, &["send", name]);
+fn send(dir: &Path, name: &str, lines: impl Iterator<Item = String>) {
+    std::fs::write(dir.join(name), lines.collect::<String>()).unwrap();
+    output(dir, &["send", name]);
 }
 
 /// Returns a password-guessing attack on web1, mixed with logons on a host whose clock is `ahead`
 /// seconds fast.
-fn guessing_beside(ahead: i64, attacker: &str) -> impl Iterator<Item = String> {
+fn guessing_with_skewed_host(ahead: i64, attacker: &str) -> impl Iterator<Item = String> {
     // Use the same address and account, so that one node analyzes both hosts in the same windows.
     let logon = format!("Accepted publickey for root from {attacker}");
     (0..40).map(move |secs| match secs % 10 {
@@ -30,49 +30,49 @@ fn typos(day: i64, address: &str) -> impl Iterator<Item = String> {
 }
 
 #[test]
-fn three_nodes_find_exactly_the_real_attacks_whatever_the_clocks() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(16));
-    let _up = Up::start(at, port, &[]);
+fn cluster_finds_only_real_attacks_despite_clock_skew() {
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(16));
+    let _up = TestCluster::start(dir, port, &[]);
     let attackers = ["45.0.0.1", "45.0.0.2", "45.0.0.3", "45.0.0.4"];
     for (ahead, attacker) in [90, 7_200, 365 * DAY].into_iter().zip(attackers) {
-        send(at, &format!("{ahead}.log"), guessing_beside(ahead, attacker));
+        send(dir, &format!("{ahead}.log"), guessing_with_skewed_host(ahead, attacker));
     }
-    assert!(!warnings(at).contains("event_late"), "every host was in order");
+    assert!(!warnings(dir).contains("event_late"), "every host was in order");
 
-    send(at, "live.log", [failure(DAY, "45.1.0.5"), failure(DAY, attackers[3])].into_iter());
-    send(at, "backfill.log", typos(-30, "45.1.0.5"));
+    send(dir, "live.log", [failure(DAY, "45.1.0.5"), failure(DAY, attackers[3])].into_iter());
+    send(dir, "backfill.log", typos(-30, "45.1.0.5"));
     let future = std::iter::once(failure(365 * DAY, "45.1.0.6"));
-    send(at, "future.log", future.chain(typos(2, "45.1.0.6")));
+    send(dir, "future.log", future.chain(typos(2, "45.1.0.6")));
     // A real attack in old lines that follow a live one of the same host.
     let old_attack = (0..30).map(|secs| failure(secs - 9 * DAY, attackers[3]));
-    send(at, "mixed.log", std::iter::once(failure(DAY, attackers[3])).chain(old_attack));
+    send(dir, "mixed.log", std::iter::once(failure(DAY, attackers[3])).chain(old_attack));
 
     // The node that analyzed an event has its finding when `send` returns.
     for node in ["eu-1", "us-1", "ap-1"] {
         until("the node has the attackers and nobody else", || {
-            let found = findings(at, &["--node", node]);
+            let found = findings(dir, &["--node", node]);
             let mut names = entities(&found);
             names.dedup();
             (names == attackers).then_some(())
         });
     }
-    let auth = key(at, "viewer");
-    let late = (port..port + 3).filter_map(|node| lost(&metrics(node, &auth), "event_late"));
+    let auth = key(dir, "viewer");
+    let late = (port..port + 3).filter_map(|node| loss_count(&metrics(node, &auth), "event_late"));
     assert!(late.sum::<f64>() >= 30.0);
-    until("the status warns", || warnings(at).contains("event_late").then_some(()));
+    until("the status warns", || warnings(dir).contains("event_late").then_some(()));
 }
 
 #[test]
-fn detect_counts_late_events_of_a_stream_and_finds_their_attack() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+fn detect_counts_and_analyzes_late_stream_events() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let old_attack = (0..30).map(|secs| failure(secs - DAY, "45.0.0.1"));
     let log: String = std::iter::once(failure(0, "45.0.0.1")).chain(old_attack).collect();
-    std::fs::write(at.join("auth.log"), log).unwrap();
+    std::fs::write(dir.join("auth.log"), log).unwrap();
     // Standard input is analyzed in arrival order, whereas a file would be sorted first.
-    let stdin = std::fs::File::open(at.join("auth.log")).unwrap();
-    let mut detect = crate::command::watchfire(at);
+    let stdin = std::fs::File::open(dir.join("auth.log")).unwrap();
+    let mut detect = crate::command::watchfire(dir);
     let output =
         detect.args(["detect", "--no-state", "--json", "-"]).stdin(stdin).output().unwrap();
     let summary: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

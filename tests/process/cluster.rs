@@ -13,10 +13,10 @@ use std::sync::{Mutex, PoisonError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-pub const LONG: Duration = Duration::from_secs(60);
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub fn run(at: &Path, arguments: &[&str]) -> Output {
-    watchfire(at).args(arguments).output().unwrap()
+pub fn run(dir: &Path, arguments: &[&str]) -> Output {
+    watchfire(dir).args(arguments).output().unwrap()
 }
 
 pub fn text(bytes: &[u8]) -> String {
@@ -24,21 +24,21 @@ pub fn text(bytes: &[u8]) -> String {
 }
 
 /// Runs a `cluster` subcommand. Returns its standard output on success, or all output on failure.
-fn cluster(at: &Path, arguments: &[&str]) -> Result<String, String> {
+fn cluster(dir: &Path, arguments: &[&str]) -> Result<String, String> {
     let mut all = vec!["cluster"];
     all.extend(arguments);
-    let output = run(at, &all);
-    let said = text(&output.stdout);
-    if output.status.success() { Ok(said) } else { Err(said + &text(&output.stderr)) }
+    let output = run(dir, &all);
+    let printed = text(&output.stdout);
+    if output.status.success() { Ok(printed) } else { Err(printed + &text(&output.stderr)) }
 }
 
-pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
+pub fn until<T>(description: &str, mut poll: impl FnMut() -> Option<T>) -> T {
     let since = Instant::now();
     loop {
-        if let Some(found) = look() {
+        if let Some(found) = poll() {
             return found;
         }
-        assert!(since.elapsed() < LONG, "not within {LONG:?}: {what}");
+        assert!(since.elapsed() < WAIT_TIMEOUT, "not within {WAIT_TIMEOUT:?}: {description}");
         sleep(Duration::from_millis(50));
     }
 }
@@ -46,45 +46,45 @@ pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
 /// Reserves three consecutive free ports that no other test in this run has received. They should
 /// stay below 32,768, where the ephemeral port range starts.
 pub fn ports(thousand: u16) -> u16 {
-    static GIVEN: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
-    let mut given = GIVEN.lock().unwrap_or_else(PoisonError::into_inner);
+    static RESERVED: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
+    let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
     let first = thousand * 1_000 + (std::process::id() % 300) as u16 * 3;
     let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
     let mut all = (first..first + 999).step_by(3);
-    let found = all.find(|p| !given.contains(p) && (*p..p + 3).all(free));
+    let found = all.find(|p| !reserved.contains(p) && (*p..p + 3).all(free));
     let found = found.expect("there are three free ports");
-    given.insert(found);
+    reserved.insert(found);
     found
 }
 
 /// A `watchfire up` cluster that is killed on drop.
-pub struct Up {
+pub struct TestCluster {
     pub child: Child,
 }
 
-impl Up {
-    pub fn start(at: &Path, port: u16, more: &[&str]) -> Self {
-        let out = File::create(at.join("up.out")).unwrap();
+impl TestCluster {
+    pub fn start(dir: &Path, port: u16, extra_args: &[&str]) -> Self {
+        let out = File::create(dir.join("up.out")).unwrap();
         let error = out.try_clone().unwrap();
-        let child = watchfire(at)
+        let child = watchfire(dir)
             .args(["up", "--port", &port.to_string()])
-            .args(more)
+            .args(extra_args)
             .stdout(out)
             .stderr(error)
             .spawn()
             .unwrap();
         let mut up = Self { child };
         until("ready", || {
-            let mut said = String::new();
-            File::open(at.join("up.out")).unwrap().read_to_string(&mut said).unwrap();
-            assert!(up.child.try_wait().unwrap().is_none(), "it ended: {said}");
-            said.contains("ready.").then_some(())
+            let mut printed = String::new();
+            File::open(dir.join("up.out")).unwrap().read_to_string(&mut printed).unwrap();
+            assert!(up.child.try_wait().unwrap().is_none(), "it ended: {printed}");
+            printed.contains("ready.").then_some(())
         });
         up
     }
 }
 
-impl Drop for Up {
+impl Drop for TestCluster {
     fn drop(&mut self) {
         // The nodes exit when `up` does.
         let _ = self.child.kill();
@@ -93,13 +93,13 @@ impl Drop for Up {
 }
 
 /// Returns the IDs of the processes that run in `dir` with this node's configuration.
-pub fn processes(at: &Path, name: &str) -> Vec<u32> {
+pub fn processes(dir: &Path, name: &str) -> Vec<u32> {
     let config = format!("watchfire-cluster/{name}.toml");
     let mut found = Vec::new();
     for entry in std::fs::read_dir("/proc").unwrap().flatten() {
         let id = entry.file_name().to_str().and_then(|n| n.parse().ok());
         let line = std::fs::read(entry.path().join("cmdline")).unwrap_or_default();
-        let here = std::fs::read_link(entry.path().join("cwd")).is_ok_and(|cwd| cwd == at);
+        let here = std::fs::read_link(entry.path().join("cwd")).is_ok_and(|cwd| cwd == dir);
         if let (Some(id), true) = (id, here && text(&line).contains(&config)) {
             found.push(id);
         }
@@ -107,146 +107,146 @@ pub fn processes(at: &Path, name: &str) -> Vec<u32> {
     found
 }
 
-fn all_status(at: &Path) -> Value {
-    let output = run(at, &["cluster", "status", "--output", "json"]);
+fn all_status(dir: &Path) -> Value {
+    let output = run(dir, &["cluster", "status", "--output", "json"]);
     serde_json::from_slice(&output.stdout).unwrap_or_default()
 }
 
-pub fn leader(at: &Path) -> Option<String> {
-    let all = all_status(at);
+pub fn leader(dir: &Path) -> Option<String> {
+    let all = all_status(dir);
     let nodes = all.as_object()?;
     nodes.iter().find(|(_, n)| n["role"] == "leader").map(|(name, _)| name.clone())
 }
 
 #[test]
-fn a_cluster_survives_its_leader_and_an_end_of_all() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
+fn cluster_survives_leader_kill_and_full_restart() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
     let port = ports(21);
-    let up = Up::start(at, port, &[]);
+    let up = TestCluster::start(dir, port, &[]);
     // A second `up` reports the running process and changes nothing.
-    let config = || std::fs::read(at.join("watchfire-cluster/eu-1.toml")).unwrap();
+    let config = || std::fs::read(dir.join("watchfire-cluster/eu-1.toml")).unwrap();
     let before = config();
-    let again = run(at, &["up", "--port", "9"]);
-    let told = format!("watchfire-cluster already runs as process {}", up.child.id());
-    assert!(text(&again.stderr).contains(&told), "{again:?}");
+    let again = run(dir, &["up", "--port", "9"]);
+    let expected = format!("watchfire-cluster already runs as process {}", up.child.id());
+    assert!(text(&again.stderr).contains(&expected), "{again:?}");
     assert_eq!((again.status.code(), config()), (Some(1), before));
-    assert_eq!(cluster(at, &["flag", "first", "1"]).unwrap(), "done\n");
+    assert_eq!(cluster(dir, &["flag", "first", "1"]).unwrap(), "done\n");
     // Any node serves finding queries, and errors for unknown names are actionable.
-    let threats = |arguments: &[&str]| run(at, &[&["threats"], arguments].concat());
+    let threats = |arguments: &[&str]| run(dir, &[&["threats"], arguments].concat());
     assert_eq!(text(&threats(&["list"]).stdout), "0 of 0; eu-1 knows 0 threats\n");
     let unknown = threats(&["set", "abcdef", "--status", "closed", "--node", "us-1"]);
     assert!(text(&unknown.stderr).contains("no finding begins with abcdef; us-1 knows 0 threats"));
-    let nobody = threats(&["show", "abcdef", "--node", "xx"]);
-    assert!(text(&nobody.stderr).contains("no member is named xx; there are"));
-    let known = until("all have compared", || {
-        let all = all_status(at);
+    let unknown_node = threats(&["show", "abcdef", "--node", "xx"]);
+    assert!(text(&unknown_node.stderr).contains("no member is named xx; there are"));
+    let statuses = until("all have compared", || {
+        let all = all_status(dir);
         let peers = |n: &Value| n["threats"]["peers"].as_object().cloned().unwrap_or_default();
         let equal =
             |n: &Value| peers(n).len() == 2 && peers(n).values().all(|p| p["equal"] == true);
         all.as_object()?.values().all(equal).then_some(all)
     });
-    assert_eq!(known["ap-1"]["threats"]["digest"], "0000000000000000");
+    assert_eq!(statuses["ap-1"]["threats"]["digest"], "0000000000000000");
     // After the leader is killed, the others still commit and report the missing node.
-    let killed = leader(at).unwrap();
-    let [process] = processes(at, &killed)[..] else { panic!("which process is it?") };
+    let killed = leader(dir).unwrap();
+    let [process] = processes(dir, &killed)[..] else { panic!("which process is it?") };
     let kill = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
     assert!(kill.success());
-    until("the others agree", || cluster(at, &["flag", "second", "2"]).ok());
-    let said = cluster(at, &["status"]).unwrap_err();
-    assert!(said.contains(&format!("{killed:12} unreachable")), "{said}");
+    until("the others agree", || cluster(dir, &["flag", "second", "2"]).ok());
+    let printed = cluster(dir, &["status"]).unwrap_err();
+    assert!(printed.contains(&format!("{killed:12} unreachable")), "{printed}");
     // Demoting a voter would leave two, one of them dead, so there would be no quorum. Afterwards,
     // the killed node returns with its old identity and catches up on its own.
     let other = ["eu-1", "us-1", "ap-1"].into_iter().find(|name| *name != killed).unwrap();
     let refused = until("the leader misses it", || {
-        let plan = run(at, &["cluster", "demote", other, "--plan"]);
+        let plan = run(dir, &["cluster", "demote", other, "--plan"]);
         text(&plan.stdout).contains("NOTHING COULD BE AGREED ON").then_some(())?;
-        Some(run(at, &["cluster", "demote", other]))
+        Some(run(dir, &["cluster", "demote", other]))
     });
     assert!(text(&refused.stderr).contains(&format!("{killed} does not answer")));
-    assert!(cluster(at, &["flag", "second", "2"]).is_ok());
+    assert!(cluster(dir, &["flag", "second", "2"]).is_ok());
     let config = format!("watchfire-cluster/{killed}.toml");
-    let mut back = watchfire(at)
+    let mut restarted = watchfire(dir)
         .args(["node", "--while-stdin", "--config", &config])
         .stdin(Stdio::piped())
-        .stdout(File::create(at.join("back.out")).unwrap())
+        .stdout(File::create(dir.join("back.out")).unwrap())
         .stderr(Stdio::null())
         .spawn()
         .unwrap();
     until("equal logs on three members", || {
-        std::fs::read_to_string(at.join("back.out")).ok()?.find("ready: ")?;
-        let all = all_status(at);
+        std::fs::read_to_string(dir.join("back.out")).ok()?.find("ready: ")?;
+        let all = all_status(dir);
         let nodes: Vec<&Value> = all.as_object()?.values().collect();
         let digests: BTreeSet<&str> = nodes.iter().filter_map(|n| n["digest"].as_str()).collect();
         let there = nodes.iter().all(|n| n["digest"].is_string());
         (nodes.len() == 3 && there && digests.len() == 1).then_some(())
     });
-    assert!(cluster(at, &["status"]).is_ok());
-    signal(&back, "TERM");
-    assert!(back.wait().unwrap().success());
+    assert!(cluster(dir, &["status"]).is_ok());
+    signal(&restarted, "TERM");
+    assert!(restarted.wait().unwrap().success());
     // Committed state survives a shutdown of all nodes.
     signal(&up.child, "TERM");
     until("all ended", || {
         let names = ["eu-1", "us-1", "ap-1"];
-        names.iter().all(|n| processes(at, n).is_empty()).then_some(())
+        names.iter().all(|n| processes(dir, n).is_empty()).then_some(())
     });
     drop(up);
-    let up = Up::start(at, port, &[]);
-    let flags = cluster(at, &["flag"]).unwrap();
+    let up = TestCluster::start(dir, port, &[]);
+    let flags = cluster(dir, &["flag"]).unwrap();
     assert_eq!(flags, "first = 1\nsecond = 2\n");
     // No node outlives `up`, even when `up` is killed.
     drop(up);
-    until("no process is left", || processes(at, "us-1").is_empty().then_some(()));
+    until("no process is left", || processes(dir, "us-1").is_empty().then_some(()));
 }
 
 #[test]
-fn a_first_node_that_lost_its_disk_comes_back_to_its_cluster() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
+fn first_node_rejoins_after_losing_its_disk() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
     let port = ports(35);
-    let stop = |mut up: Up| {
+    let stop = |mut up: TestCluster| {
         signal(&up.child, "TERM");
         up.child.wait().unwrap();
     };
-    let up = Up::start(at, port, &[]);
-    cluster(at, &["flag", "kept", "1"]).unwrap();
+    let up = TestCluster::start(dir, port, &[]);
+    cluster(dir, &["flag", "kept", "1"]).unwrap();
     stop(up);
-    std::fs::remove_dir_all(at.join("watchfire-cluster/eu-1")).unwrap();
+    std::fs::remove_dir_all(dir.join("watchfire-cluster/eu-1")).unwrap();
     // The others continue without the node, so that it can be removed as its error message advises.
-    let up = Up::start(at, port, &[]);
+    let up = TestCluster::start(dir, port, &[]);
     until("it says what to do", || {
-        let said = std::fs::read_to_string(at.join("up.out")).unwrap();
-        said.contains("watchfire cluster remove eu-1").then_some(())
+        let printed = std::fs::read_to_string(dir.join("up.out")).unwrap();
+        printed.contains("watchfire cluster remove eu-1").then_some(())
     });
-    until("it is removed", || cluster(at, &["remove", "eu-1"]).ok());
+    until("it is removed", || cluster(dir, &["remove", "eu-1"]).ok());
     stop(up);
-    let _up = Up::start(at, port, &[]);
-    assert_eq!(cluster(at, &["flag"]).unwrap(), "kept = 1\n");
-    assert_eq!(all_status(at).as_object().unwrap().len(), 3);
+    let _up = TestCluster::start(dir, port, &[]);
+    assert_eq!(cluster(dir, &["flag"]).unwrap(), "kept = 1\n");
+    assert_eq!(all_status(dir).as_object().unwrap().len(), 3);
 }
 
 #[test]
-fn what_cannot_be_is_told_with_what_to_do() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    let fails = |arguments: &[&str], told: &str| {
-        let output = run(at, arguments);
+fn setup_errors_are_actionable() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let fails = |arguments: &[&str], expected: &str| {
+        let output = run(dir, arguments);
         let error = text(&output.stderr);
-        assert!(!output.status.success() && error.contains(told), "{arguments:?}: {error}");
+        assert!(!output.status.success() && error.contains(expected), "{arguments:?}: {error}");
     };
     let works = |arguments: &[&str]| {
-        let output = run(at, arguments);
+        let output = run(dir, arguments);
         assert!(output.status.success(), "{arguments:?}: {}", text(&output.stderr));
     };
     fails(&["ca", "issue", "eu-1", "--region", "eu"], "watchfire ca init");
     let json = |arguments: &[&str]| -> Value {
-        let output = run(at, &[arguments, &["--output", "json"]].concat());
+        let output = run(dir, &[arguments, &["--output", "json"]].concat());
         assert!(output.status.success(), "{arguments:?}: {output:?}");
         serde_json::from_slice(&output.stdout).unwrap()
     };
     let plan = json(&["ca", "init", "test", "--plan"]);
     assert_eq!(plan["plan"], "new certificate authority for test: ca/ca.pem and ca/ca.key");
-    assert!(!at.join("ca").exists(), "a plan does nothing");
+    assert!(!dir.join("ca").exists(), "a plan does nothing");
     fails(&["ca", "init", "Test", "--plan"], "lower-case");
     works(&["ca", "init", "test"]);
     fails(&["ca", "init", "test"], "already has a certificate authority");
@@ -254,7 +254,7 @@ fn what_cannot_be_is_told_with_what_to_do() {
     works(&["ca", "issue", "eu-1", "--region", "eu"]);
     let issue = ["ca", "issue", "us-1", "--region", "us"];
     assert!(json(&[&issue[..], &["--plan"]].concat())["plan"].is_string());
-    assert!(!at.join("ca/us-1.pem").exists(), "a plan does nothing");
+    assert!(!dir.join("ca/us-1.pem").exists(), "a plan does nothing");
     let issued = json(&issue);
     assert_eq!(
         (&issued["certificate"], &issued["key"]),
@@ -262,39 +262,39 @@ fn what_cannot_be_is_told_with_what_to_do() {
     );
     works(&["config", "template", "3-region", "--out", "etc", "--cluster", "test"]);
     fails(&["config", "template", "3-region", "--out", "etc"], "already exists");
-    let whole = json(&["config", "print", "etc/us-1.toml"]);
-    assert_eq!(whole["threats"]["retention_days"], 30, "with defaults: {whole}");
+    let effective = json(&["config", "print", "etc/us-1.toml"]);
+    assert_eq!(effective["threats"]["retention_days"], 30, "with defaults: {effective}");
     // Put the certificates next to the configurations and use a local address with no seeds.
     for file in ["ca.pem", "eu-1.pem", "eu-1.key"] {
-        std::fs::copy(at.join("ca").join(file), at.join("etc").join(file)).unwrap();
+        std::fs::copy(dir.join("ca").join(file), dir.join("etc").join(file)).unwrap();
     }
     let port = ports(23);
-    let config = std::fs::read_to_string(at.join("etc/eu-1.toml")).unwrap();
+    let config = std::fs::read_to_string(dir.join("etc/eu-1.toml")).unwrap();
     let config = config.replace("0.0.0.0:7800", &format!("127.0.0.1:{port}"));
     let seeds = config.lines().find(|line| line.starts_with("seeds")).unwrap();
-    std::fs::write(at.join("etc/eu-1.toml"), config.replace(seeds, "seeds = []")).unwrap();
+    std::fs::write(dir.join("etc/eu-1.toml"), config.replace(seeds, "seeds = []")).unwrap();
     fails(&["node", "--config", "etc/eu-1.toml"], "--found");
-    std::fs::write(at.join("etc/bad.toml"), config.replace("votes = true", "vote = 1")).unwrap();
+    std::fs::write(dir.join("etc/bad.toml"), config.replace("votes = true", "vote = 1")).unwrap();
     fails(&["config", "check", "etc/bad.toml"], "line 9");
     // The certificate belongs to another node.
     let other = config.replace("name = \"eu-1\"", "name = \"eu-2\"");
-    std::fs::write(at.join("etc/other.toml"), other.replace("\"eu-2.", "\"eu-1.")).unwrap();
+    std::fs::write(dir.join("etc/other.toml"), other.replace("\"eu-2.", "\"eu-1.")).unwrap();
     fails(&["node", "--config", "etc/other.toml", "--found"], "the certificate is of");
     // A node that has lost its log must not rejoin with its old identity.
-    std::fs::create_dir_all(at.join("etc/eu-1")).unwrap();
-    let who = r#"{"cluster":"test","name":"eu-1","id":1,"incarnation":3}"#;
-    std::fs::write(at.join("etc/eu-1/node.json"), who).unwrap();
+    std::fs::create_dir_all(dir.join("etc/eu-1")).unwrap();
+    let identity = r#"{"cluster":"test","name":"eu-1","id":1,"incarnation":3}"#;
+    std::fs::write(dir.join("etc/eu-1/node.json"), identity).unwrap();
     fails(&["node", "--config", "etc/eu-1.toml"], "watchfire cluster remove eu-1");
     fails(&["cluster", "status", "--cluster", "nowhere.toml"], "nowhere.toml");
     // CA rotation takes two steps.
     fails(&["ca", "rotate", "--finish"], "no rotation is in progress");
-    let before = std::fs::read(at.join("ca/ca.pem")).unwrap();
+    let before = std::fs::read(dir.join("ca/ca.pem")).unwrap();
     works(&["ca", "rotate", "--plan"]);
-    assert_eq!(std::fs::read(at.join("ca/ca.pem")).unwrap(), before, "a plan does nothing");
+    assert_eq!(std::fs::read(dir.join("ca/ca.pem")).unwrap(), before, "a plan does nothing");
     works(&["ca", "rotate"]);
     fails(&["ca", "rotate"], "--finish");
     works(&["ca", "issue", "eu-1", "--region", "eu"]);
     works(&["ca", "rotate", "--finish"]);
-    let believed = std::fs::read_to_string(at.join("ca/ca.pem")).unwrap();
-    assert_eq!(believed.matches("BEGIN CERTIFICATE").count(), 1);
+    let trusted = std::fs::read_to_string(dir.join("ca/ca.pem")).unwrap();
+    assert_eq!(trusted.matches("BEGIN CERTIFICATE").count(), 1);
 }

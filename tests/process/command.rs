@@ -10,9 +10,9 @@ use store::Store;
 
 /// Returns a command for the binary that keeps its state in `dir` and ignores the caller's
 /// `RUST_LOG`.
-pub fn watchfire(folder: &Path) -> Command {
+pub fn watchfire(dir: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
-    command.env_remove("RUST_LOG").env("XDG_STATE_HOME", folder).current_dir(folder);
+    command.env_remove("RUST_LOG").env("XDG_STATE_HOME", dir).current_dir(dir);
     command
 }
 
@@ -22,8 +22,8 @@ pub fn signal(child: &Child, name: &str) {
     assert!(sent.unwrap().success());
 }
 
-fn run(folder: &Path, arguments: &[&str]) -> Output {
-    watchfire(folder).args(arguments).output().unwrap()
+fn run(dir: &Path, arguments: &[&str]) -> Output {
+    watchfire(dir).args(arguments).output().unwrap()
 }
 
 fn code(output: &Output) -> i32 {
@@ -34,22 +34,22 @@ fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-fn file(folder: &Path, name: &str, content: &str) {
-    std::fs::write(folder.join(name), content).unwrap();
+fn write_file(dir: &Path, name: &str, content: &str) {
+    std::fs::write(dir.join(name), content).unwrap();
 }
 
 /// Creates a directory with one log that contains a scan and one benign log.
 fn logs() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    file(folder.path(), "scan.log", &Conn::log(7, 0.2, true, SCAN_EVERY + 200));
-    file(folder.path(), "good.log", &Conn::log(8, 0.2, false, 4_000));
-    folder
+    let temp = tempfile::tempdir().unwrap();
+    write_file(temp.path(), "scan.log", &Conn::log(7, 0.2, true, SCAN_EVERY + 200));
+    write_file(temp.path(), "good.log", &Conn::log(8, 0.2, false, 4_000));
+    temp
 }
 
 #[test]
-fn a_reader_that_left_is_no_error() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut child = watchfire(folder.path())
+fn closed_stdout_is_not_an_error() {
+    let temp = tempfile::tempdir().unwrap();
+    let mut child = watchfire(temp.path())
         .args(["generate", "--out", "made", "--hours", "0.1"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -61,25 +61,25 @@ fn a_reader_that_left_is_no_error() {
 }
 
 #[test]
-fn records_that_no_rule_is_about_are_told() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+fn unrecognized_records_are_reported() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let logon = "{\"time\":1767600000,\"who\":\"ana\",\"went\":\"wrong\"}\n";
-    file(at, "auth.json", &logon.repeat(43));
-    let output = run(at, &["detect", "--no-state", "auth.json"]);
-    let told = text(&output.stdout);
-    assert!(told.contains("43 of 43 records were not recognised"), "{told}");
+    write_file(dir, "auth.json", &logon.repeat(43));
+    let output = run(dir, &["detect", "--no-state", "auth.json"]);
+    let stdout = text(&output.stdout);
+    assert!(stdout.contains("43 of 43 records were not recognised"), "{stdout}");
     assert_eq!(code(&output), 1, "nothing was judged");
-    file(at, "conn.log", &Conn::log(8, 0.2, false, 40));
-    let both = run(at, &["detect", "--no-state", "auth.json", "conn.log"]);
+    write_file(dir, "conn.log", &Conn::log(8, 0.2, false, 40));
+    let both = run(dir, &["detect", "--no-state", "auth.json", "conn.log"]);
     assert_eq!(code(&both), 0, "{}", text(&both.stderr));
 }
 
 #[test]
-fn exit_codes_say_how_it_went() {
-    let folder = logs();
-    let at = folder.path();
-    let found = run(at, &["detect", "--no-state", "--json", "scan.log"]);
+fn exit_code_reflects_outcome() {
+    let temp = logs();
+    let dir = temp.path();
+    let found = run(dir, &["detect", "--no-state", "--json", "scan.log"]);
     assert_eq!(code(&found), 0, "{}", text(&found.stderr));
     let json: Value = serde_json::from_slice(&found.stdout).unwrap();
     assert_eq!(json["verdicts"]["total"], SCAN_EVERY + 200);
@@ -93,17 +93,17 @@ fn exit_codes_say_how_it_went() {
         (&["detect", "--no-state", "--follow", "-"], 1),
     ];
     for (arguments, expected) in cases {
-        let output = run(at, arguments);
+        let output = run(dir, arguments);
         assert_eq!(code(&output), expected, "{arguments:?}: {}", text(&output.stderr));
         assert!(expected == 0 || expected == 3 || !output.stderr.is_empty(), "{arguments:?}");
     }
 }
 
 #[test]
-fn a_file_that_cannot_be_read_is_told_and_costs_nothing_else() {
-    let folder = logs();
+fn unreadable_file_is_reported_without_failing_the_run() {
+    let temp = logs();
     let arguments = ["detect", "--no-state", "--json", "good.log", "absent.log"];
-    let output = run(folder.path(), &arguments);
+    let output = run(temp.path(), &arguments);
     assert_eq!(code(&output), 0);
     assert!(text(&output.stderr).contains("absent.log"));
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -113,14 +113,14 @@ fn a_file_that_cannot_be_read_is_told_and_costs_nothing_else() {
 
 #[test]
 fn standard_input_is_read_to_its_end() {
-    let folder = logs();
-    let mut child = watchfire(folder.path())
+    let temp = logs();
+    let mut child = watchfire(temp.path())
         .args(["detect", "--no-state", "--json", "-"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    let log = std::fs::read(folder.path().join("scan.log")).unwrap();
+    let log = std::fs::read(temp.path().join("scan.log")).unwrap();
     child.stdin.take().unwrap().write_all(&log).unwrap();
     let output = child.wait_with_output().unwrap();
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -128,15 +128,15 @@ fn standard_input_is_read_to_its_end() {
 }
 
 #[test]
-fn an_interrupted_run_tells_what_it_has_and_exits_130() {
-    let folder = logs();
-    let mut child = watchfire(folder.path())
+fn interrupted_run_prints_partial_results_and_exits_130() {
+    let temp = logs();
+    let mut child = watchfire(temp.path())
         .args(["detect", "--no-state", "--json", "-"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    let log = std::fs::read(folder.path().join("scan.log")).unwrap();
+    let log = std::fs::read(temp.path().join("scan.log")).unwrap();
     let mut stdin = child.stdin.take().unwrap();
     stdin.write_all(&log).unwrap();
     // The pipe stays open, so only the signal can end the run.
@@ -150,56 +150,56 @@ fn an_interrupted_run_tells_what_it_has_and_exits_130() {
 }
 
 #[test]
-fn a_finding_verifies_and_a_bundle_that_was_touched_is_refused() {
-    let folder = logs();
-    let at = folder.path();
+fn finding_verifies_unless_its_bundle_is_corrupt() {
+    let temp = logs();
+    let dir = temp.path();
     let arguments = ["--state", "state", "--output", "found.ndjson", "scan.log"];
-    let trained = run(at, &["train", "good.log", "--output", "good.bundle"]);
+    let trained = run(dir, &["train", "good.log", "--output", "good.bundle"]);
     assert_eq!(code(&trained), 0, "{}", text(&trained.stderr));
-    let output = run(at, &[&["detect", "--model", "good.bundle"], &arguments[..]].concat());
+    let output = run(dir, &[&["detect", "--model", "good.bundle"], &arguments[..]].concat());
     assert_eq!(code(&output), 0, "{}", text(&output.stderr));
-    let found = std::fs::read_to_string(at.join("found.ndjson")).unwrap();
+    let found = std::fs::read_to_string(dir.join("found.ndjson")).unwrap();
     let line: Value = serde_json::from_str(found.lines().next().unwrap()).unwrap();
     let id = line["finding_info"]["uid"].as_str().unwrap();
     let explain = ["explain", id, "--verify", "--state", "state"];
-    let verified = run(at, &explain);
+    let verified = run(dir, &explain);
     assert_eq!(code(&verified), 0, "{}", text(&verified.stderr));
-    let said = text(&verified.stdout);
-    assert!(said.contains("identical") && !said.contains("DIFFERENT"), "{said}");
+    let stdout = text(&verified.stdout);
+    assert!(stdout.contains("identical") && !stdout.contains("DIFFERENT"), "{stdout}");
 
-    let mut bytes = std::fs::read(at.join("good.bundle")).unwrap();
+    let mut bytes = std::fs::read(dir.join("good.bundle")).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
-    std::fs::write(at.join("bad.bundle"), &bytes).unwrap();
-    let refused = run(at, &["detect", "--no-state", "--model", "bad.bundle", "scan.log"]);
+    std::fs::write(dir.join("bad.bundle"), &bytes).unwrap();
+    let refused = run(dir, &["detect", "--no-state", "--model", "bad.bundle", "scan.log"]);
     assert_eq!(code(&refused), 1);
     assert!(text(&refused.stderr).contains("not a usable bundle"), "{}", text(&refused.stderr));
 
-    let store = Store::open(&at.join("state/state.redb")).unwrap();
+    let store = Store::open(&dir.join("state/state.redb")).unwrap();
     let stored = store.view().unwrap().bundles().unwrap().remove(0);
     assert!(store.remove_bundle(stored.version).unwrap());
     store.put_bundle(stored, &bytes).unwrap();
     drop(store);
-    let refused = run(at, &explain);
+    let refused = run(dir, &explain);
     assert_eq!(code(&refused), 1, "{}", text(&refused.stdout));
     assert!(!refused.stderr.is_empty());
 }
 
 #[test]
-fn a_second_process_on_the_same_state_names_the_first() {
-    let folder = logs();
-    let mut first = watchfire(folder.path())
+fn locked_state_error_names_the_holder() {
+    let temp = logs();
+    let mut first = watchfire(temp.path())
         .args(["detect", "--state", "state", "--follow", "good.log"])
         .stdout(Stdio::null())
         .spawn()
         .unwrap();
     std::thread::sleep(Duration::from_secs(1));
-    let second = run(folder.path(), &["detect", "--state", "state", "scan.log"]);
+    let second = run(temp.path(), &["detect", "--state", "state", "scan.log"]);
     assert_eq!(code(&second), 1);
     let pid = first.id().to_string();
     assert!(text(&second.stderr).contains(&pid), "{}", text(&second.stderr));
     first.kill().unwrap();
     first.wait().unwrap();
     // The lock is released when its holder dies.
-    assert_eq!(code(&run(folder.path(), &["detect", "--state", "state", "scan.log"])), 0);
+    assert_eq!(code(&run(temp.path(), &["detect", "--state", "state", "scan.log"])), 0);
 }

@@ -1,6 +1,6 @@
 //! Tests of the terminal console, driven by key presses through tmux.
 
-use crate::cluster::{Up, ports, run, text, until};
+use crate::cluster::{TestCluster, ports, run, text, until};
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
@@ -16,14 +16,14 @@ impl Terminal<'_> {
     }
 
     /// Presses a key and waits until the `expected` text appears.
-    fn press(&self, key: &str, shown: &str) {
+    fn press(&self, key: &str, expected: &str) {
         self.tmux(&["send-keys", key]);
-        self.shows(shown);
+        self.wait_for(expected);
     }
 
-    fn shows(&self, wanted: &str) {
-        let what = format!("{wanted:?} is shown");
-        until(&what, || self.tmux(&["capture-pane", "-p"]).contains(wanted).then_some(()));
+    fn wait_for(&self, expected: &str) {
+        let description = format!("{expected:?} is shown");
+        until(&description, || self.tmux(&["capture-pane", "-p"]).contains(expected).then_some(()));
     }
 }
 
@@ -34,28 +34,28 @@ impl Drop for Terminal<'_> {
 }
 
 #[test]
-fn an_incident_is_read_and_labelled_in_a_terminal() {
+fn incident_can_be_opened_and_labelled() {
     if Command::new("tmux").arg("-V").output().is_err() {
         println!("left out: there is no tmux");
         return;
     }
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    let _up = Up::start(at, ports(9), &[]);
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let _up = TestCluster::start(dir, ports(9), &[]);
     let cleared = serde_json::json!({
         "EventTime": "2026-12-22T05:00:00Z", "Hostname": "ws1.corp.example", "EventID": 1102,
         "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
         "SubjectUserName": "ann",
     });
-    std::fs::write(at.join("events.json"), format!("{cleared}\n")).unwrap();
-    assert!(run(at, &["send", "events.json"]).status.success());
+    std::fs::write(dir.join("events.json"), format!("{cleared}\n")).unwrap();
+    assert!(run(dir, &["send", "events.json"]).status.success());
 
-    let terminal = Terminal(at);
+    let terminal = Terminal(dir);
     let console = format!("{} console --record seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));
     terminal.tmux(&["new-session", "-d", "-x", "80", "-y", "24", &console]);
     let incidents = || -> Vec<Value> {
-        let told = run(at, &["threats", "incidents", "--output", "json"]);
-        serde_json::from_slice(&told.stdout).unwrap()
+        let output = run(dir, &["threats", "incidents", "--output", "json"]);
+        serde_json::from_slice(&output.stdout).unwrap()
     };
     let title = incidents()[0]["title"].as_str().unwrap().to_owned();
     terminal.press("2", &title[..30]);
@@ -66,9 +66,9 @@ fn an_incident_is_read_and_labelled_in_a_terminal() {
     assert_eq!(incidents().len(), 1);
     let exceptions = || {
         let cluster = "watchfire-cluster/operator.toml";
-        String::from_utf8(run(at, &["exceptions", "list", "--cluster", cluster]).stdout).unwrap()
+        String::from_utf8(run(dir, &["exceptions", "list", "--cluster", cluster]).stdout).unwrap()
     };
-    terminal.shows(&title[..30]);
+    terminal.wait_for(&title[..30]);
     terminal.press("e", "expected, closed: done");
     assert!(incidents().is_empty() && exceptions().contains("ws1.corp.example"));
     terminal.press("u", "open again, without a label: done");
@@ -78,6 +78,6 @@ fn an_incident_is_read_and_labelled_in_a_terminal() {
     until("it ends", || terminal.tmux(&["list-sessions"]).is_empty().then_some(()));
     let replay = format!("{} console --replay seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));
     terminal.tmux(&["new-session", "-d", "-x", "80", "-y", "24", &replay]);
-    terminal.shows("recorded at");
+    terminal.wait_for("recorded at");
     terminal.press("2", &title[..30]);
 }

@@ -1,8 +1,8 @@
 //! Tests that notifications survive recoverable rejections, and that delivery failures are visible.
 
-use crate::api::ask;
-use crate::cluster::{Up, ports, run, text, until};
-use crate::limits::{key, lost, metrics, value, warnings};
+use crate::api::http_request;
+use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::limits::{key, loss_count, metrics, value, warnings};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
@@ -15,13 +15,13 @@ use tempfile::TempDir;
 
 /// A mock service on loopback that can be broken and repaired.
 #[derive(Clone, Default)]
-struct Service {
+struct MockService {
     address: String,
     broken: Arc<AtomicBool>,
     accepted: Arc<Mutex<Vec<String>>>,
 }
 
-impl Service {
+impl MockService {
     fn start(serve: impl Fn(&Self, &TcpStream) -> io::Result<()> + Send + 'static) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let service =
@@ -73,7 +73,7 @@ impl Service {
 }
 
 /// Echoes the request line, which holds the secret path, and rejects one host permanently.
-fn webhook(service: &Service, head: &str, body: &str) -> (u16, String) {
+fn webhook(service: &MockService, head: &str, body: &str) -> (u16, String) {
     if service.is_broken() {
         return (400, format!("WorkflowTriggerIsNotEnabled\x1b\n{}", head.lines().next().unwrap()));
     }
@@ -84,7 +84,7 @@ fn webhook(service: &Service, head: &str, body: &str) -> (u16, String) {
     (200, String::new())
 }
 
-fn elastic(service: &Service, _: &str, body: &str) -> (u16, String) {
+fn elastic(service: &MockService, _: &str, body: &str) -> (u16, String) {
     let item = |document: &str| {
         if service.is_broken() {
             let error = json!({ "type": "index_closed_exception", "reason": "closed" });
@@ -98,7 +98,7 @@ fn elastic(service: &Service, _: &str, body: &str) -> (u16, String) {
 }
 
 /// While broken, treats any client without the new token as anonymous, as Jira Cloud does.
-fn jira(service: &Service, head: &str, body: &str) -> (u16, String) {
+fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
     let has_new_token = head.contains(&STANDARD.encode("ann@a.example:new-token"));
     let is_anonymous = service.is_broken() && !has_new_token;
     if head.starts_with("GET /rest/api/3/myself ") {
@@ -118,7 +118,7 @@ fn jira(service: &Service, head: &str, body: &str) -> (u16, String) {
     (201, "{}".into())
 }
 
-fn smtp(service: &Service, mut socket: &TcpStream) -> io::Result<()> {
+fn smtp(service: &MockService, mut socket: &TcpStream) -> io::Result<()> {
     let mut lines = BufReader::new(socket).lines().map_while(Result::ok);
     socket.write_all(b"220 here\r\n")?;
     while let Some(line) = lines.next() {
@@ -139,27 +139,27 @@ fn smtp(service: &Service, mut socket: &TcpStream) -> io::Result<()> {
 
 /// A three-node cluster and an API key for it.
 struct Cluster {
-    _up: Up,
-    folder: TempDir,
+    _up: TestCluster,
+    temp: TempDir,
     port: u16,
     auth: String,
 }
 
 impl Cluster {
     fn start() -> Self {
-        let (folder, port) = (tempfile::tempdir().unwrap(), ports(15));
-        let up = Up::start(folder.path(), port, &[]);
-        Self { _up: up, auth: key(folder.path(), "admin"), folder, port }
+        let (temp, port) = (tempfile::tempdir().unwrap(), ports(15));
+        let up = TestCluster::start(temp.path(), port, &[]);
+        Self { _up: up, auth: key(temp.path(), "admin"), temp, port }
     }
 
-    fn at(&self) -> &Path {
-        self.folder.path()
+    fn dir(&self) -> &Path {
+        self.temp.path()
     }
 
     /// Runs `notify` with space-separated arguments and returns all of its output.
     fn notify(&self, arguments: &str) -> String {
         let arguments: Vec<&str> = ["notify"].into_iter().chain(arguments.split(' ')).collect();
-        let output = run(self.at(), &arguments);
+        let output = run(self.dir(), &arguments);
         text(&output.stdout) + &text(&output.stderr)
     }
 
@@ -175,7 +175,8 @@ impl Cluster {
             "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
         });
         until("the log is accepted", || {
-            ask(self.port, "POST /api/v1/logs", &self.auth, &cleared).filter(|r| r.0 == 200)
+            http_request(self.port, "POST /api/v1/logs", &self.auth, &cleared)
+                .filter(|r| r.0 == 200)
         });
     }
 
@@ -193,9 +194,9 @@ impl Cluster {
 #[test]
 fn repairable_rejections_are_shown_and_retried() {
     let cluster = Cluster::start();
-    let services = [webhook, elastic, jira].map(Service::http);
+    let services = [webhook, elastic, jira].map(MockService::http);
     let [hook, index, tickets] = &services;
-    let mail = &Service::start(smtp);
+    let mail = &MockService::start(smtp);
     let all = [hook, index, tickets, mail];
     let add_jira = |token: &str| {
         let account = format!("--project SOC --user ann@a.example --token {token}");
@@ -217,11 +218,11 @@ fn repairable_rejections_are_shown_and_retried() {
         "the API token is invalid or expired",
         "SMTP 554: 5.7.1 Relay access denied",
     ];
-    let has_reasons = |shown: &str| reasons.iter().all(|reason| shown.contains(reason));
+    let has_reasons = |output: &str| reasons.iter().all(|reason| output.contains(reason));
     until("the list has all reasons", || has_reasons(&cluster.notify("list")).then_some(()));
-    let api = ask(cluster.port, "GET /api/v1/notify/targets", &cluster.auth, &Value::Null);
-    for shown in [warnings(cluster.at()), cluster.notify("log"), api.unwrap().2.to_string()] {
-        assert!(has_reasons(&shown) && !shown.contains("-secret"), "{shown}");
+    let api = http_request(cluster.port, "GET /api/v1/notify/targets", &cluster.auth, &Value::Null);
+    for output in [warnings(cluster.dir()), cluster.notify("log"), api.unwrap().2.to_string()] {
+        assert!(has_reasons(&output) && !output.contains("-secret"), "{output}");
     }
     assert!(cluster.notify("test hook").contains(reasons[0]));
     assert_eq!(cluster.failing("hook"), 1.0);
@@ -230,16 +231,16 @@ fn repairable_rejections_are_shown_and_retried() {
     [hook, index, mail].iter().for_each(|service| service.set_broken(false));
     add_jira("new-token");
     all.iter().for_each(|service| service.wait_for("second.example"));
-    until("no channel fails", || (!warnings(cluster.at()).contains("is failing")).then_some(()));
+    until("no channel fails", || (!warnings(cluster.dir()).contains("is failing")).then_some(()));
     assert_eq!(all.map(|service| service.count("second.example")), [1; 4]);
-    assert_eq!(cluster.sum(|metrics| lost(metrics, "notification_rejected")), 0.0);
-    assert_eq!(cluster.sum(|metrics| lost(metrics, "mail_recipient_rejected")), 2.0);
+    assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_rejected")), 0.0);
+    assert_eq!(cluster.sum(|metrics| loss_count(metrics, "mail_recipient_rejected")), 2.0);
     assert!(cluster.notify("log team").contains("not delivered to gone@a.example"));
 }
 
 #[test]
 fn incidents_over_the_rate_limit_are_counted() {
-    let (cluster, chat) = (Cluster::start(), Service::http(webhook));
+    let (cluster, chat) = (Cluster::start(), MockService::http(webhook));
     // While the channel is failing, incidents accumulate without consuming the rate limit.
     chat.set_broken(true);
     cluster.add(&format!("chat slack http://{}/path-secret", chat.address));
@@ -250,13 +251,13 @@ fn incidents_over_the_rate_limit_are_counted() {
     chat.set_broken(false);
     chat.wait_for("And 3 more");
     until("they are counted", || {
-        (cluster.sum(|metrics| lost(metrics, "notification_summarized")) == 3.0).then_some(())
+        (cluster.sum(|metrics| loss_count(metrics, "notification_summarized")) == 3.0).then_some(())
     });
 }
 
 #[test]
 fn faulty_message_is_dropped_visibly_without_blocking_others() {
-    let (cluster, hook) = (Cluster::start(), Service::http(webhook));
+    let (cluster, hook) = (Cluster::start(), MockService::http(webhook));
     cluster.add(&format!("hook webhook http://{}/path-secret", hook.address));
     cluster.attack("first.example");
     hook.wait_for("first.example");
@@ -268,8 +269,8 @@ fn faulty_message_is_dropped_visibly_without_blocking_others() {
     let log = cluster.notify("log");
     let dropped = log.lines().find(|line| line.contains("REFUSED")).unwrap();
     assert!(dropped.contains("poison.example (HTTP 400: cannot parse this one)"), "{log}");
-    assert!(warnings(cluster.at()).contains("(notification_rejected)"));
-    assert_eq!(cluster.sum(|metrics| lost(metrics, "notification_rejected")), 1.0);
+    assert!(warnings(cluster.dir()).contains("(notification_rejected)"));
+    assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_rejected")), 1.0);
     for (outcome, count) in [("sent", 2.0), ("refused", 1.0)] {
         let series =
             format!("watchfire_notifications_total{{channel=\"hook\",outcome=\"{outcome}\"}}");

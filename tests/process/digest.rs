@@ -19,33 +19,33 @@ pub fn log(device: &str, rows: usize) -> String {
     (0..rows).map(line).collect()
 }
 
-fn run(folder: &Path, arguments: &str) -> String {
+fn run(dir: &Path, arguments: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
-    command.current_dir(folder).env("COLUMNS", "200").env("XDG_STATE_HOME", folder);
-    let done = command.args(arguments.split(' ')).output().unwrap();
-    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
-    String::from_utf8(done.stdout).unwrap()
+    command.current_dir(dir).env("COLUMNS", "200").env("XDG_STATE_HOME", dir);
+    let output = command.args(arguments.split(' ')).output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
 }
 
 #[test]
-fn a_new_device_is_told_with_its_most_unusual_event_which_is_no_finding() {
-    let folder = tempfile::tempdir().unwrap();
-    let folder = folder.path();
-    std::fs::write(folder.join("good.log"), log("10.0.0.1", 2_400)).unwrap();
-    std::fs::write(folder.join("new.log"), log("10.0.0.2", 200)).unwrap();
-    run(folder, "train good.log --output site.bin");
+fn new_device_shows_unusual_event_without_a_finding() {
+    let dir = tempfile::tempdir().unwrap();
+    let dir = dir.path();
+    std::fs::write(dir.join("good.log"), log("10.0.0.1", 2_400)).unwrap();
+    std::fs::write(dir.join("new.log"), log("10.0.0.2", 200)).unwrap();
+    run(dir, "train good.log --output site.bin");
     let detect =
-        |more: &str| run(folder, &format!("detect --model site.bin --no-shipped-rules {more}"));
+        |more: &str| run(dir, &format!("detect --model site.bin --no-shipped-rules {more}"));
     let json =
         |log: &str| serde_json::from_str::<Value>(&detect(&format!("{log} --json"))).unwrap();
     assert_eq!(json("good.log")["new_devices"], serde_json::json!([]));
-    let told = json("new.log");
-    assert_eq!(told["findings"], 0, "{told}");
-    assert_eq!(told["new_devices"][0]["device"], "10.0.0.2");
-    assert_eq!(told["new_devices"][0]["unusual"].as_array().unwrap().len(), 1);
+    let report = json("new.log");
+    assert_eq!(report["findings"], 0, "{report}");
+    assert_eq!(report["new_devices"][0]["device"], "10.0.0.2");
+    assert_eq!(report["new_devices"][0]["unusual"].as_array().unwrap().len(), 1);
     let text = detect("new.log --report r.html --fail-on low");
-    for told in [text, std::fs::read_to_string(folder.join("r.html")).unwrap()] {
-        assert!(told.contains("this device is new: still learning"), "{told}");
-        assert!(told.contains("not confirmed") && told.contains("10.0.9.1:23"), "{told}");
+    for report in [text, std::fs::read_to_string(dir.join("r.html")).unwrap()] {
+        assert!(report.contains("this device is new: still learning"), "{report}");
+        assert!(report.contains("not confirmed") && report.contains("10.0.9.1:23"), "{report}");
     }
 }

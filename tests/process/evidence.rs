@@ -1,8 +1,8 @@
 //! Tests that every matched rule stays visible, and that every incident keeps its own host and
 //! severity.
 
-use crate::api::{API, admin, ask};
-use crate::cluster::{Up, ports, until};
+use crate::api::{API_PORT_OFFSET, admin_session, http_request};
+use crate::cluster::{TestCluster, ports, until};
 use crate::floods::{failure, findings, json, output, sshd};
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
@@ -33,12 +33,12 @@ fn windows(second: usize, host: &str, id: usize) -> String {
 /// Writes the logs and their rules. The log of ws0 is cleared four times before `RULES` other rules
 /// match on that host, every other host's log is cleared once, and a password-guessing attack
 /// finally succeeds.
-fn write_logs(at: &Path) {
+fn write_logs(dir: &Path) {
     let cleared = (0..3).map(|n| windows(n, "ws0", 1102));
     let hosts = (0..HOSTS).map(|n| windows(10 + n, &format!("ws{n}"), 1102));
     let attack = (0..RULES).map(|n| windows(100 + n, "ws0", 9_000 + n));
     let log: String = cleared.chain(hosts).chain(attack).collect();
-    std::fs::write(at.join("windows.json"), log).unwrap();
+    std::fs::write(dir.join("windows.json"), log).unwrap();
     let rule = |n| {
         format!(
             "---\ntitle: Step {n:02}\ntags: [attack.t1562.{n:03}]\nlevel: medium\n\
@@ -47,10 +47,10 @@ fn write_logs(at: &Path) {
             9_000 + n
         )
     };
-    std::fs::write(at.join("steps.yml"), (0..RULES).map(rule).collect::<String>()).unwrap();
+    std::fs::write(dir.join("steps.yml"), (0..RULES).map(rule).collect::<String>()).unwrap();
     let guesses: String = (0..100).map(|secs| failure(secs, "45.2.0.3")).collect();
     let success = sshd(100, "web1", "Accepted password for root from 45.2.0.3");
-    std::fs::write(at.join("auth.log"), guesses + &success).unwrap();
+    std::fs::write(dir.join("auth.log"), guesses + &success).unwrap();
 }
 
 fn assert_names_every_step(text: &str) {
@@ -60,9 +60,9 @@ fn assert_names_every_step(text: &str) {
     }
 }
 
-fn finding_id(at: &Path, entity: &str, place: &[&str]) -> String {
+fn finding_id(dir: &Path, entity: &str, store_args: &[&str]) -> String {
     until("the finding is listed", || {
-        let found = findings(at, &[&["--entity", entity], place].concat());
+        let found = findings(dir, &[&["--entity", entity], store_args].concat());
         Some(found.first()?["id"].as_str()?.to_owned())
     })
 }
@@ -76,33 +76,33 @@ fn assert_separate(incidents: &Value) {
 
 #[test]
 fn detect_shows_every_rule_and_every_incident() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    write_logs(at);
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write_logs(dir);
     let detect = ["detect", "--rules", "steps.yml", "windows.json", "auth.log"];
-    let summary = output(at, &[&detect[..], &["--output", "found.jsonl"]].concat());
+    let summary = output(dir, &[&detect[..], &["--output", "found.jsonl"]].concat());
     let summary = summary.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!((0..HOSTS).all(|n| summary.contains(&format!("Host ws{n}:"))), "{summary}");
     assert_names_every_step(&summary);
     assert!(summary.contains(SUCCESS), "{summary}");
-    assert_names_every_step(&std::fs::read_to_string(at.join("found.jsonl")).unwrap());
+    assert_names_every_step(&std::fs::read_to_string(dir.join("found.jsonl")).unwrap());
 
-    let id = finding_id(at, "ws0", &["--state"]);
-    assert_names_every_step(&output(at, &["explain", &id]));
-    assert_names_every_step(&output(at, &["threats", "show", &id, "--state"]));
-    assert_separate(&json(at, &["threats", "incidents", "--state", "--output", "json"]));
-    let page = output(at, &["threats", "incidents", "--state", "--limit", "5", "--offset", "20"]);
+    let id = finding_id(dir, "ws0", &["--state"]);
+    assert_names_every_step(&output(dir, &["explain", &id]));
+    assert_names_every_step(&output(dir, &["threats", "show", &id, "--state"]));
+    assert_separate(&json(dir, &["threats", "incidents", "--state", "--output", "json"]));
+    let page = output(dir, &["threats", "incidents", "--state", "--limit", "5", "--offset", "20"]);
     assert!(page.ends_with("5 of 31 incidents; next page: --offset 25\n"), "{page}");
 
     // A later run numbers its examples from the start, and must not replace the only ones of rules.
     let later: String = (0..3).map(|n| windows(200 + n, "ws0", 9_000)).collect();
-    std::fs::write(at.join("later.json"), later).unwrap();
-    output(at, &["detect", "--rules", "steps.yml", "later.json"]);
-    assert!(output(at, &["threats", "show", &id, "--state"]).contains("Security log cleared"));
+    std::fs::write(dir.join("later.json"), later).unwrap();
+    output(dir, &["detect", "--rules", "steps.yml", "later.json"]);
+    assert!(output(dir, &["threats", "show", &id, "--state"]).contains("Security log cleared"));
 }
 
 fn console_page(port: u16, path: &str, session: &str) -> String {
-    let mut stream = TcpStream::connect(("127.0.0.1", port + API)).unwrap();
+    let mut stream = TcpStream::connect(("127.0.0.1", port + API_PORT_OFFSET)).unwrap();
     let head = format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{session}");
     stream.write_all(format!("{head}\r\n\r\n").as_bytes()).unwrap();
     let mut page = String::new();
@@ -112,25 +112,28 @@ fn console_page(port: u16, path: &str, session: &str) -> String {
 
 #[test]
 fn three_nodes_show_every_rule_and_every_incident() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(17));
-    write_logs(at);
-    let _up = Up::start(at, port, &[]);
-    let (session, cluster) = (admin(at, port), ["--cluster", "watchfire-cluster/operator.toml"]);
-    output(at, &[&["rules", "add", "steps.yml"], &cluster[..]].concat());
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(17));
+    write_logs(dir);
+    let _up = TestCluster::start(dir, port, &[]);
+    let (session, cluster) =
+        (admin_session(dir, port), ["--cluster", "watchfire-cluster/operator.toml"]);
+    output(dir, &[&["rules", "add", "steps.yml"], &cluster[..]].concat());
     // Nodes adopt the rules one at a time. A log under a new name is analyzed again.
     let mut round = 0;
-    output(at, &["send", "auth.log"]);
+    output(dir, &["send", "auth.log"]);
     until("all nodes use the rules", || {
         round += 1;
         let name = format!("windows-{round}.json");
-        std::fs::copy(at.join("windows.json"), at.join(&name)).unwrap();
-        output(at, &["send", &name]);
-        let shown = output(at, &["threats", "show", &finding_id(at, "ws0", &[])]);
+        std::fs::copy(dir.join("windows.json"), dir.join(&name)).unwrap();
+        output(dir, &["send", &name]);
+        let shown = output(dir, &["threats", "show", &finding_id(dir, "ws0", &[])]);
         (0..RULES).all(|n| shown.contains(&format!("T1562.{n:03}"))).then_some(())
     });
 
-    let get = |node, path: &str| ask(node, &format!("GET {path}"), &session, &Value::Null).unwrap();
+    let get = |node, path: &str| {
+        http_request(node, &format!("GET {path}"), &session, &Value::Null).unwrap()
+    };
     for (node, name) in (port..).zip(["eu-1", "us-1", "ap-1"]) {
         let all = until("the node has all incidents", || {
             Some(get(node, "/api/v1/incidents").2).filter(|all| all.get(HOSTS).is_some())
@@ -140,13 +143,13 @@ fn three_nodes_show_every_rule_and_every_incident() {
         assert!(head.contains("x-total-count: 31"), "{head}");
         assert_eq!(page.as_array().unwrap().len(), 3);
 
-        let id = finding_id(at, "ws0", &["--node", name]);
-        assert_names_every_step(&output(at, &["threats", "show", &id, "--node", name]));
+        let id = finding_id(dir, "ws0", &["--node", name]);
+        assert_names_every_step(&output(dir, &["threats", "show", &id, "--node", name]));
         let explanation = get(node, &format!("/api/v1/findings/{id}/explanation")).2;
         assert_names_every_step(&explanation["matched_rules"].to_string());
         assert_names_every_step(&console_page(node, &format!("/threats/{id}"), &session));
     }
-    let id = finding_id(at, "45.2.0.3", &[]);
+    let id = finding_id(dir, "45.2.0.3", &[]);
     let page = console_page(port, &format!("/threats/{id}"), &session);
     assert!(page.contains(SUCCESS) && page.contains("Accepted password for root"), "{page}");
     assert!(console_page(port, "/?from=20", &session).contains("21 to 31 of 31"));

@@ -1,6 +1,6 @@
 //! Tests of `up --feed` and of logs that a node follows, including resuming after a restart.
 
-use crate::cluster::{Up, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, ports, processes, run, text, until};
 use crate::command::{signal, watchfire};
 use serde_json::Value;
 use std::fmt::Write as _;
@@ -25,74 +25,76 @@ fn log() -> String {
     text
 }
 
-fn said(at: &Path) -> String {
-    fs::read_to_string(at.join("up.out")).unwrap()
+fn up_output(dir: &Path) -> String {
+    fs::read_to_string(dir.join("up.out")).unwrap()
 }
 
 #[test]
-fn a_cluster_that_is_fed_shows_threats_and_takes_nothing_twice() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    fs::write(at.join("auth.log"), log()).unwrap();
+fn feed_resumes_after_restart_without_duplicates() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    fs::write(dir.join("auth.log"), log()).unwrap();
     let port = ports(13);
     // A missing log must not stop the feed of an existing one.
     let feed = ["--feed", "auth.log", "--feed", "missing.log"];
-    let up = Up::start(at, port, &feed);
+    let up = TestCluster::start(dir, port, &feed);
     until("all of it is acknowledged", || {
-        said(at).contains(&format!("{LOGONS} events acknowledged (region)")).then_some(())
+        up_output(dir).contains(&format!("{LOGONS} events acknowledged (region)")).then_some(())
     });
-    assert!(said(at).contains("missing.log"), "{}", said(at));
-    assert!(said(at).contains("watchfire threats list"), "{}", said(at));
-    let listed = run(at, &["threats", "list"]);
-    let threats = text(&listed.stdout);
-    assert!(listed.status.success() && threats.contains("10.1.2.3"), "{threats}");
+    assert!(up_output(dir).contains("missing.log"), "{}", up_output(dir));
+    assert!(up_output(dir).contains("watchfire threats list"), "{}", up_output(dir));
+    let listed = run(dir, &["threats", "list"]);
+    let listing = text(&listed.stdout);
+    assert!(listed.status.success() && listing.contains("10.1.2.3"), "{listing}");
     signal(&up.child, "TERM");
     until("all ended", || {
-        ["eu-1", "us-1", "ap-1"].iter().all(|n| processes(at, n).is_empty()).then_some(())
+        ["eu-1", "us-1", "ap-1"].iter().all(|n| processes(dir, n).is_empty()).then_some(())
     });
     drop(up);
-    let _up = Up::start(at, port, &feed);
-    until("it goes on where it was", || said(at).contains("judged now: nothing new").then_some(()));
-    assert_eq!(text(&run(at, &["threats", "list"]).stdout), threats);
+    let _up = TestCluster::start(dir, port, &feed);
+    until("it goes on where it was", || {
+        up_output(dir).contains("judged now: nothing new").then_some(())
+    });
+    assert_eq!(text(&run(dir, &["threats", "list"]).stdout), listing);
 }
 
 #[test]
-fn a_node_follows_the_logs_that_its_configuration_names() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    drop(Up::start(at, ports(11), &["--regions", "eu", "--nodes", "1"]));
-    until("it has ended", || processes(at, "eu-1").is_empty().then_some(()));
+fn node_follows_configured_logs() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    drop(TestCluster::start(dir, ports(11), &["--regions", "eu", "--nodes", "1"]));
+    until("it has ended", || processes(dir, "eu-1").is_empty().then_some(()));
     let config = "watchfire-cluster/eu-1.toml";
-    let told = fs::read_to_string(at.join(config)).unwrap();
-    fs::write(at.join(config), told + "\n[[logs]]\npath = \"../logs\"\n").unwrap();
+    let original = fs::read_to_string(dir.join(config)).unwrap();
+    fs::write(dir.join(config), original + "\n[[logs]]\npath = \"../logs\"\n").unwrap();
     let log = log();
     let (first, rest) = log.split_at(log.len() / 2);
-    let mut node = watchfire(at)
+    let mut node = watchfire(dir)
         .args(["node", "--while-stdin", "--config", config])
         .stdin(Stdio::piped())
         .stdout(Stdio::null())
-        .stderr(fs::File::create(at.join("node.err")).unwrap())
+        .stderr(fs::File::create(dir.join("node.err")).unwrap())
         .spawn()
         .unwrap();
     // The log directory is created after the node has started.
-    until("it runs", || fs::read_to_string(at.join("node.err")).ok()?.find("logs")?.into());
-    let logs = at.join("logs");
+    until("it runs", || fs::read_to_string(dir.join("node.err")).ok()?.find("logs")?.into());
+    let logs = dir.join("logs");
     fs::create_dir(&logs).unwrap();
     fs::write(logs.join("auth.log"), first).unwrap();
-    let judged = || {
-        let listed = run(at, &["threats", "list", "--output", "json"]);
+    let verdicts = || {
+        let listed = run(dir, &["threats", "list", "--output", "json"]);
         let all: Value = serde_json::from_slice(&listed.stdout).unwrap_or_default();
         let all = all["threats"].as_array().cloned().unwrap_or_default();
-        all.iter().filter_map(|threat| threat["verdicts"].as_u64()).sum::<u64>()
+        all.iter().filter_map(|finding| finding["verdicts"].as_u64()).sum::<u64>()
     };
     let all = LOGONS as u64;
-    until("what is there is judged", || (judged() > all / 3).then_some(()));
+    until("what is there is judged", || (verdicts() > all / 3).then_some(()));
     // The node keeps following across a rotation.
     fs::rename(logs.join("auth.log"), logs.join("auth.log.1")).unwrap();
     fs::write(logs.join("auth.log"), rest).unwrap();
-    until("what comes is judged", || (judged() > all * 9 / 10).then_some(()));
+    until("what comes is judged", || (verdicts() > all * 9 / 10).then_some(()));
     signal(&node, "TERM");
     assert!(node.wait().unwrap().success());
-    let said = fs::read_to_string(at.join("node.err")).unwrap();
-    assert!(said.contains("auth.log"), "{said}");
+    let stderr = fs::read_to_string(dir.join("node.err")).unwrap();
+    assert!(stderr.contains("auth.log"), "{stderr}");
 }

@@ -1,6 +1,6 @@
 //! Tests that a flood yields one finding about its target and does not hide other attacks.
 
-use crate::cluster::{Up, ports, run, text, until};
+use crate::cluster::{TestCluster, ports, run, text, until};
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
@@ -14,7 +14,7 @@ const CONN_HEADER: &str = "#separator \\x09\n#path\tconn\n\
 
 /// Returns an sshd syslog line from `host`, `secs` seconds after [`START`].
 pub fn sshd(secs: i64, host: &str, message: &str) -> String {
-    let time = text::time(threat::Timestamp::from_micros((START + secs) * 1_000_000));
+    let time = text::time(domain::Timestamp::from_micros((START + secs) * 1_000_000));
     format!("<38>1 {time} {host} sshd 7 - - {message} port 4000 ssh2\n")
 }
 
@@ -24,21 +24,21 @@ pub fn failure(secs: i64, address: &str) -> String {
 }
 
 /// Runs a command that must succeed, and returns its output.
-pub fn output(at: &Path, arguments: &[&str]) -> String {
-    let output = run(at, arguments);
+pub fn output(dir: &Path, arguments: &[&str]) -> String {
+    let output = run(dir, arguments);
     assert!(output.status.success(), "{arguments:?}: {}", text(&output.stderr));
     text(&output.stdout)
 }
 
 /// Runs a command that must succeed, and parses its output as JSON.
-pub fn json(at: &Path, arguments: &[&str]) -> Value {
-    serde_json::from_str(&output(at, arguments)).unwrap()
+pub fn json(dir: &Path, arguments: &[&str]) -> Value {
+    serde_json::from_str(&output(dir, arguments)).unwrap()
 }
 
 /// Returns the findings that `threats list` shows with these arguments.
-pub fn findings(at: &Path, arguments: &[&str]) -> Vec<Value> {
+pub fn findings(dir: &Path, arguments: &[&str]) -> Vec<Value> {
     let list = ["threats", "list", "--output", "json", "--limit", "1000"];
-    json(at, &[&list, arguments].concat())["threats"].as_array().unwrap().clone()
+    json(dir, &[&list, arguments].concat())["threats"].as_array().unwrap().clone()
 }
 
 /// Returns the entities of `findings`, sorted.
@@ -53,53 +53,54 @@ fn address(n: u32) -> String {
 }
 
 /// Writes unanswered connections from 2,000 addresses, followed by a password-guessing attack.
-fn write_logs(at: &Path) {
+fn write_logs(dir: &Path) {
     let mut flood = CONN_HEADER.to_owned();
     for n in 0..2_000 {
         let (time, source) = (START + i64::from(n / 100), address(n));
         writeln!(flood, "{time}.0\t{source}\t4000\t10.0.0.80\t443\ttcp\tS0").unwrap();
     }
-    std::fs::write(at.join("conn.log"), flood).unwrap();
+    std::fs::write(dir.join("conn.log"), flood).unwrap();
     let guesses: String = (60..90).map(|secs| failure(secs, "45.2.0.3")).collect();
-    std::fs::write(at.join("auth.log"), guesses).unwrap();
+    std::fs::write(dir.join("auth.log"), guesses).unwrap();
 }
 
 const EXPECTED: [&str; 2] = ["45.2.0.3", "many sources against 10.0.0.80"];
 
 #[test]
 fn detect_reports_a_flood_as_one_finding() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    write_logs(at);
-    let summary = output(at, &["detect", "conn.log", "auth.log"]);
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write_logs(dir);
+    let summary = output(dir, &["detect", "conn.log", "auth.log"]);
     assert!(summary.contains("Many sources scan 10.0.0.80"), "{summary}");
-    assert_eq!(entities(&findings(at, &["--state"])), EXPECTED);
+    assert_eq!(entities(&findings(dir, &["--state"])), EXPECTED);
 }
 
 #[test]
 fn detect_bounds_the_findings_of_distributed_guessing() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let guesses: String = (0..900).map(|n| failure(i64::from(n / 10), &address(n))).collect();
-    std::fs::write(at.join("auth.log"), guesses).unwrap();
-    let summary = json(at, &["detect", "--no-state", "--json", "auth.log"]);
+    std::fs::write(dir.join("auth.log"), guesses).unwrap();
+    let summary = json(dir, &["detect", "--no-state", "--json", "auth.log"]);
     assert_eq!(summary["findings"], 256 + 1);
     assert_eq!(summary["incidents"].as_array().unwrap().len(), 1);
 }
 
 #[test]
 fn three_nodes_report_a_flood_as_one_finding() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    write_logs(at);
-    let _up = Up::start(at, ports(15), &[]);
-    output(at, &["send", "conn.log"]);
-    output(at, &["send", "auth.log"]);
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write_logs(dir);
+    let _up = TestCluster::start(dir, ports(15), &[]);
+    output(dir, &["send", "conn.log"]);
+    output(dir, &["send", "auth.log"]);
     for node in ["eu-1", "us-1", "ap-1"] {
         until("the node has both findings, and the flood from all owners", || {
-            let found = findings(at, &["--node", node]);
-            let is_whole = found.iter().any(|finding| finding["verdicts"].as_u64() > Some(1_900));
-            (is_whole && entities(&found) == EXPECTED).then_some(())
+            let found = findings(dir, &["--node", node]);
+            let is_complete =
+                found.iter().any(|finding| finding["verdicts"].as_u64() > Some(1_900));
+            (is_complete && entities(&found) == EXPECTED).then_some(())
         });
     }
 }

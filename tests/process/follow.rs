@@ -16,20 +16,20 @@ use std::time::{Duration, Instant};
 use store::Store;
 
 /// Interval between rotations, chosen so that some occur between a kill and the next start.
-const ROTATE_EVERY: Duration = Duration::from_millis(2_300);
+const ROTATION_INTERVAL: Duration = Duration::from_millis(2_300);
 
 /// Maximum number of restarts to catch up before the remaining lines count as lost.
-const CATCH_UPS: usize = 6;
+const MAX_CATCH_UPS: usize = 6;
 
 /// The totals of the log writer.
-pub struct Written {
+pub struct WriterTotals {
     pub lines: u64,
     pub rotations: u64,
 }
 
 /// Appends to `conn.log` in uneven chunks until `stop` is set, rotating the file as logrotate does.
-pub fn writer(folder: PathBuf, stop: Arc<AtomicBool>) -> Written {
-    let path = folder.join("conn.log");
+pub fn writer(dir: PathBuf, stop: Arc<AtomicBool>) -> WriterTotals {
+    let path = dir.join("conn.log");
     let create = |path: &Path| {
         let mut file = File::create(path).unwrap();
         file.write_all(HEADER.as_bytes()).unwrap();
@@ -39,13 +39,13 @@ pub fn writer(folder: PathBuf, stop: Arc<AtomicBool>) -> Written {
     let (mut conn, mut file) = (Conn::new(5, 2.0, true), create(&path));
     let (mut lines, mut rotations, mut rotated) = (0, 0, Instant::now());
     while !stop.load(SeqCst) {
-        if rotated.elapsed() > ROTATE_EVERY {
+        if rotated.elapsed() > ROTATION_INTERVAL {
             (rotations, rotated) = (rotations + 1, Instant::now());
             for n in (1..rotations).rev() {
-                let name = |n| folder.join(format!("conn.log.{n}"));
+                let name = |n| dir.join(format!("conn.log.{n}"));
                 rename(name(n), name(n + 1)).unwrap();
             }
-            rename(&path, folder.join("conn.log.1")).unwrap();
+            rename(&path, dir.join("conn.log.1")).unwrap();
             file = create(&path);
         }
         let mut text = String::new();
@@ -58,12 +58,12 @@ pub fn writer(folder: PathBuf, stop: Arc<AtomicBool>) -> Written {
         thread::sleep(Duration::from_millis(10));
         file.write_all(rest.as_bytes()).unwrap();
     }
-    Written { lines, rotations }
+    WriterTotals { lines, rotations }
 }
 
-fn start(folder: &Path) -> Child {
-    let error = File::options().create(true).append(true).open(folder.join("stderr")).unwrap();
-    watchfire(folder)
+fn start(dir: &Path) -> Child {
+    let error = File::options().create(true).append(true).open(dir.join("stderr")).unwrap();
+    watchfire(dir)
         .args(["detect", "--follow", "--state", "state", "--output", "findings.ndjson"])
         .arg("conn.log")
         .stdout(Stdio::null())
@@ -73,64 +73,64 @@ fn start(folder: &Path) -> Child {
 }
 
 /// Waits for `child` to exit, and panics if that takes longer than `timeout`.
-pub fn wait(mut child: Child, limit: Duration) -> Output {
-    let begun = Instant::now();
+pub fn wait(mut child: Child, timeout: Duration) -> Output {
+    let started = Instant::now();
     while child.try_wait().unwrap().is_none() {
-        if begun.elapsed() > limit {
+        if started.elapsed() > timeout {
             child.kill().unwrap();
-            panic!("the process did not end within {limit:?}");
+            panic!("the process did not end within {timeout:?}");
         }
         thread::sleep(Duration::from_millis(20));
     }
     child.wait_with_output().unwrap()
 }
 
-fn judged(folder: &Path) -> u64 {
-    let store = Store::open(&folder.join("state/state.redb")).unwrap();
+fn scored_events(dir: &Path) -> u64 {
+    let store = Store::open(&dir.join("state/state.redb")).unwrap();
     let view = store.view().unwrap();
     let sources = view.ledger_sources().unwrap();
     sources.iter().map(|s| view.ledger(s).unwrap().events()).sum()
 }
 
-fn killed(kills: u32, seed: u64) {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+fn run_with_kills(kills: u32, seed: u64) {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let stop = Arc::new(AtomicBool::new(false));
     let writing = thread::spawn({
-        let (folder, stop) = (at.to_owned(), Arc::clone(&stop));
-        move || writer(folder, stop)
+        let (temp, stop) = (dir.to_owned(), Arc::clone(&stop));
+        move || writer(temp, stop)
     });
-    let mut random = threat::entropy::Rng::new(seed);
-    let said = || std::fs::read_to_string(at.join("stderr")).unwrap();
+    let mut random = domain::entropy::Rng::new(seed);
+    let stderr = || std::fs::read_to_string(dir.join("stderr")).unwrap();
     for kill in 0..kills {
-        let mut child = start(at);
+        let mut child = start(dir);
         thread::sleep(Duration::from_millis(300 + random.below(900) as u64));
-        assert!(child.try_wait().unwrap().is_none(), "ended before kill {kill}: {}", said());
+        assert!(child.try_wait().unwrap().is_none(), "ended before kill {kill}: {}", stderr());
         child.kill().unwrap();
         child.wait().unwrap();
     }
     stop.store(true, SeqCst);
     let written = writing.join().unwrap();
-    let mut seen = u64::MAX;
-    for _ in 0..CATCH_UPS {
-        let child = start(at);
+    let mut previous = u64::MAX;
+    for _ in 0..MAX_CATCH_UPS {
+        let child = start(dir);
         thread::sleep(Duration::from_secs(4));
         signal(&child, "TERM");
         let output = wait(child, Duration::from_secs(20));
-        assert!(output.status.success(), "{}", said());
-        let now = judged(at);
-        if now == seen || now >= written.lines {
+        assert!(output.status.success(), "{}", stderr());
+        let now = scored_events(dir);
+        if now == previous || now >= written.lines {
             break;
         }
-        seen = now;
+        previous = now;
     }
-    check(at, &written);
+    check(dir, &written);
 }
 
-fn check(folder: &Path, written: &Written) {
-    let store = Store::open(&folder.join("state/state.redb")).unwrap();
+fn check(dir: &Path, written: &WriterTotals) {
+    let store = Store::open(&dir.join("state/state.redb")).unwrap();
     let view = store.view().unwrap();
-    let (mut events, mut threats, mut segments) = (0, 0, 0);
+    let (mut events, mut flagged, mut segments) = (0, 0, 0);
     for source in view.ledger_sources().unwrap() {
         let ledger = view.ledger(&source).unwrap();
         segments += 1;
@@ -141,45 +141,45 @@ fn check(folder: &Path, written: &Written) {
             end = entry.end;
         }
         events += ledger.events();
-        threats += ledger.threats();
+        flagged += ledger.flagged();
     }
     assert_eq!(events, written.lines, "lines judged and lines written");
     assert_eq!(segments, written.rotations + 1);
     let mut counted = 0;
     let mut stored = Vec::new();
-    view.each_threat(|t| {
+    view.for_each_finding(|t| {
         counted += t.count;
         stored.push(t.id.to_string());
     })
     .unwrap();
-    assert_eq!(counted, threats, "every threat verdict is in one threat");
+    assert_eq!(counted, flagged, "every threat verdict is in one threat");
     assert!(!stored.is_empty(), "the scans were found");
-    let mut told: BTreeMap<(String, String), u32> = BTreeMap::new();
-    for line in std::fs::read_to_string(folder.join("findings.ndjson")).unwrap().lines() {
+    let mut reported: BTreeMap<(String, String), u32> = BTreeMap::new();
+    for line in std::fs::read_to_string(dir.join("findings.ndjson")).unwrap().lines() {
         let line: Value = serde_json::from_str(line).unwrap();
         let id = line["finding_info"]["uid"].as_str().unwrap().to_owned();
-        *told.entry((id, line["activity_name"].as_str().unwrap().to_owned())).or_default() += 1;
+        *reported.entry((id, line["activity_name"].as_str().unwrap().to_owned())).or_default() += 1;
     }
     for id in &stored {
-        assert_eq!(told.get(&(id.clone(), "Create".into())), Some(&1), "{id} was told of once");
+        assert_eq!(reported.get(&(id.clone(), "Create".into())), Some(&1), "{id} was told of once");
     }
-    for ((id, activity), times) in &told {
+    for ((id, activity), times) in &reported {
         assert!(*times == 1 || activity == "Update", "{id}: {activity} {times} times");
     }
     println!(
         "{events} events, {segments} files, {} threats, {told_n} lines",
         stored.len(),
-        told_n = told.len()
+        told_n = reported.len()
     );
 }
 
 #[test]
-fn ten_kills_lose_nothing_and_count_nothing_twice() {
-    killed(10, 1);
+fn lines_count_exactly_once_across_ten_kills() {
+    run_with_kills(10, 1);
 }
 
 #[test]
 #[ignore = "takes most of a minute"]
-fn fifty_kills_lose_nothing_and_count_nothing_twice() {
-    killed(50, 2);
+fn lines_count_exactly_once_across_fifty_kills() {
+    run_with_kills(50, 2);
 }

@@ -16,24 +16,24 @@ fn table(days: usize, name: &str) -> String {
     text
 }
 
-fn forecast(folder: &Path, arguments: &[&str]) -> Output {
+fn forecast(dir: &Path, arguments: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
-    command.current_dir(folder).arg("forecast").args(arguments).output().unwrap()
+    command.current_dir(dir).arg("forecast").args(arguments).output().unwrap()
 }
 
-fn told(output: &Output) -> String {
+fn stderr(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
 #[test]
-fn what_comes_is_written_with_its_intervals_and_the_same_each_time() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("in.csv"), table(21, "gate")).unwrap();
+fn forecast_is_deterministic_with_ordered_intervals() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("in.csv"), table(21, "gate")).unwrap();
     let arguments = ["--input", "in.csv", "--horizon", "48", "--output", "out.csv"];
     let page = ["--report", "r.html"];
-    let done = forecast(folder.path(), &[&arguments[..], &page].concat());
-    assert!(done.status.success(), "{}", told(&done));
-    let read = || std::fs::read_to_string(folder.path().join("out.csv")).unwrap();
+    let output = forecast(dir.path(), &[&arguments[..], &page].concat());
+    assert!(output.status.success(), "{}", stderr(&output));
+    let read = || std::fs::read_to_string(dir.path().join("out.csv")).unwrap();
     let first = read();
     let lines: Vec<&str> = first.lines().collect();
     assert_eq!(lines[0], "series,origin,t,mean,lo80,hi80,lo95,hi95");
@@ -44,51 +44,52 @@ fn what_comes_is_written_with_its_intervals_and_the_same_each_time() {
         let [mean, lo80, hi80, lo95, hi95] = numbers[..] else { panic!("{line}") };
         assert!(lo95 <= lo80 && lo80 <= mean && mean <= hi80 && hi80 <= hi95, "{line}");
     }
-    assert!(forecast(folder.path(), &arguments).status.success());
+    assert!(forecast(dir.path(), &arguments).status.success());
     assert_eq!(read(), first);
-    let page = std::fs::read_to_string(folder.path().join("r.html")).unwrap();
+    let page = std::fs::read_to_string(dir.path().join("r.html")).unwrap();
     assert!(page.contains("<svg") && page.contains("gate") && !page.contains("<script"));
 }
 
 #[test]
-fn a_table_of_people_and_standard_input_serve_too() {
-    let folder = tempfile::tempdir().unwrap();
+fn reads_stdin_and_prints_text_table() {
+    let dir = tempfile::tempdir().unwrap();
     let mut child = Command::new(env!("CARGO_BIN_EXE_watchfire"))
-        .current_dir(folder.path())
+        .current_dir(dir.path())
         .args(["forecast", "--input", "-", "--horizon", "24", "--above", "20"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
     child.stdin.take().unwrap().write_all(table(14, "gate").as_bytes()).unwrap();
-    let done = child.wait_with_output().unwrap();
-    assert!(done.status.success());
-    let text = String::from_utf8_lossy(&done.stdout).into_owned();
+    let output = child.wait_with_output().unwrap();
+    assert!(output.status.success());
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
     // Daytime counts exceed 20 per hour.
     assert!(text.contains("gate") && text.contains("critical"), "{text}");
 }
 
 #[test]
-fn a_table_serves_however_it_was_saved() {
-    let folder = tempfile::tempdir().unwrap();
+fn encoding_and_line_endings_do_not_affect_forecast() {
+    let dir = tempfile::tempdir().unwrap();
     let text = table(14, "gate");
-    let wide = |text: &str| -> Vec<u8> {
+    let utf16 = |text: &str| -> Vec<u8> {
         "\u{feff}".encode_utf16().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect()
     };
-    let saved = [text.clone().into_bytes(), wide(&text), text.replace('\n', "\r").into_bytes()];
-    let results = saved.map(|bytes| {
-        std::fs::write(folder.path().join("in.csv"), bytes).unwrap();
-        let done = forecast(folder.path(), &["--input", "in.csv", "--horizon", "24"]);
-        assert!(done.status.success(), "{}", told(&done));
-        done.stdout
+    let encodings =
+        [text.clone().into_bytes(), utf16(&text), text.replace('\n', "\r").into_bytes()];
+    let results = encodings.map(|bytes| {
+        std::fs::write(dir.path().join("in.csv"), bytes).unwrap();
+        let output = forecast(dir.path(), &["--input", "in.csv", "--horizon", "24"]);
+        assert!(output.status.success(), "{}", stderr(&output));
+        output.stdout
     });
     assert!(!results[0].is_empty());
     assert!(results.iter().all(|result| *result == results[0]));
 }
 
 #[test]
-fn wrong_rows_are_told_with_their_line() {
-    let folder = tempfile::tempdir().unwrap();
+fn invalid_rows_are_reported_with_line_number() {
+    let dir = tempfile::tempdir().unwrap();
     let good = table(14, "gate");
     let cases = [
         (good.replacen(",3\n", ",three\n", 1), "line 2: value: `three`"),
@@ -100,27 +101,27 @@ fn wrong_rows_are_told_with_their_line() {
         (good.replacen("value", "count", 1), "no column \"value\""),
         (String::new(), "no row"),
     ];
-    for (text, wanted) in cases {
-        std::fs::write(folder.path().join("in.csv"), text).unwrap();
-        let done = forecast(folder.path(), &["--input", "in.csv", "--horizon", "24"]);
-        assert_eq!(done.status.code(), Some(1), "{wanted}");
-        assert!(told(&done).contains(wanted), "{wanted}: {}", told(&done));
+    for (text, expected) in cases {
+        std::fs::write(dir.path().join("in.csv"), text).unwrap();
+        let output = forecast(dir.path(), &["--input", "in.csv", "--horizon", "24"]);
+        assert_eq!(output.status.code(), Some(1), "{expected}");
+        assert!(stderr(&output).contains(expected), "{expected}: {}", stderr(&output));
     }
-    let done = forecast(folder.path(), &["--input", "nowhere.csv"]);
-    assert_eq!(done.status.code(), Some(1));
-    assert!(told(&done).contains("nowhere.csv"), "{}", told(&done));
+    let output = forecast(dir.path(), &["--input", "nowhere.csv"]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stderr(&output).contains("nowhere.csv"), "{}", stderr(&output));
 }
 
 #[test]
-fn a_backtest_measures_past_forecasts_beside_simple_ones() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("in.csv"), table(28, "gate")).unwrap();
+fn backtest_reports_metrics_per_horizon() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("in.csv"), table(28, "gate")).unwrap();
     let arguments = ["--backtest", "in.csv", "--horizon", "36", "--origins", "4"];
-    let done = forecast(folder.path(), &arguments);
-    assert!(done.status.success(), "{}", told(&done));
-    let text = String::from_utf8_lossy(&done.stdout).into_owned();
+    let output = forecast(dir.path(), &arguments);
+    assert!(output.status.success(), "{}", stderr(&output));
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
     assert!(text.starts_with("4 forecasts of 1 series"), "{text}");
-    for wanted in [" 24 chosen", " 36 chosen", "MASE", "in 80%"] {
-        assert!(text.contains(wanted), "{wanted}: {text}");
+    for expected in [" 24 chosen", " 36 chosen", "MASE", "in 80%"] {
+        assert!(text.contains(expected), "{expected}: {text}");
     }
 }

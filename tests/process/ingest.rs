@@ -3,10 +3,10 @@
 mod accounting;
 mod nats;
 
-use crate::api::API;
-use crate::cluster::{Up, ports, run, until};
+use crate::api::API_PORT_OFFSET;
+use crate::cluster::{TestCluster, ports, run, until};
 use crate::conn::{Conn, HEADER};
-use crate::kills::Nodes;
+use crate::kills::NodeProcesses;
 use crate::limits::{key, metrics, value, warnings};
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -22,24 +22,24 @@ const HEC: &str = "/services/collector/event";
 /// The directory, ports and keys of a three-node cluster.
 struct Site {
     _directory: tempfile::TempDir,
-    at: PathBuf,
+    dir: PathBuf,
     port: u16,
     shipper: String,
     viewer: String,
 }
 
 impl Site {
-    fn start() -> (Self, Up) {
+    fn start() -> (Self, TestCluster) {
         let directory = tempfile::tempdir().unwrap();
-        let (at, port) = (directory.path().canonicalize().unwrap(), ports(3));
-        let up = Up::start(&at, port, &[]);
-        let (shipper, viewer) = (key(&at, "shipper"), key(&at, "viewer"));
-        (Self { _directory: directory, at, port, shipper, viewer }, up)
+        let (dir, port) = (directory.path().canonicalize().unwrap(), ports(3));
+        let up = TestCluster::start(&dir, port, &[]);
+        let (shipper, viewer) = (key(&dir, "shipper"), key(&dir, "viewer"));
+        (Self { _directory: directory, dir, port, shipper, viewer }, up)
     }
 
     /// Appends to the configuration of the first node.
     fn configure(&self, tables: &str) {
-        let path = self.at.join("watchfire-cluster/eu-1.toml");
+        let path = self.dir.join("watchfire-cluster/eu-1.toml");
         std::fs::write(&path, std::fs::read_to_string(&path).unwrap() + tables).unwrap();
     }
 
@@ -59,7 +59,7 @@ impl Site {
     /// Waits for brute-force findings about an address, and returns them.
     fn findings(&self, address: &str) -> Vec<Value> {
         until("the attack is found", || {
-            let found = findings(&self.at, address);
+            let found = findings(&self.dir, address);
             (!found.is_empty()).then_some(found)
         })
     }
@@ -74,8 +74,8 @@ impl Site {
     }
 }
 
-fn findings(at: &Path, address: &str) -> Vec<Value> {
-    let output = run(at, &["threats", "list", "--entity", address, "--output", "json"]);
+fn findings(dir: &Path, address: &str) -> Vec<Value> {
+    let output = run(dir, &["threats", "list", "--entity", address, "--output", "json"]);
     let list: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     let all = list["threats"].as_array().into_iter().flatten();
     all.filter(|finding| finding["class"] == "brute_force").cloned().collect()
@@ -83,7 +83,7 @@ fn findings(at: &Path, address: &str) -> Vec<Value> {
 
 /// Sends one request. Each line of `headers` ends with CRLF.
 fn post(node: u16, path: &str, headers: &str, body: &[u8]) -> Option<(u16, Value)> {
-    let mut stream = TcpStream::connect(("127.0.0.1", node + API)).ok()?;
+    let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).ok()?;
     stream.set_read_timeout(Some(Duration::from_secs(120))).unwrap();
     let head = format!("POST {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{headers}");
     stream.write_all(format!("{head}Content-Length: {}\r\n\r\n", body.len()).as_bytes()).ok()?;
@@ -129,7 +129,7 @@ fn identical_requests_without_a_key_are_all_analyzed() {
 #[test]
 fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
     let (site, up) = Site::start();
-    let mut nodes = Nodes::take_over(up, &site.at);
+    let mut nodes = NodeProcesses::take_over(up, &site.dir);
     let (log, first) = (attack("198.51.100.7", 100), "Idempotency-Key: 1\r\n");
     let document = json!({ "message": failure("198.51.100.8", 0) });
     let bulk = format!("{}\n{document}\n", json!({ "create": { "_id": "a" } }));
@@ -154,7 +154,7 @@ fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
 #[test]
 fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
     let (site, up) = Site::start();
-    let mut nodes = Nodes::take_over(up, &site.at);
+    let mut nodes = NodeProcesses::take_over(up, &site.dir);
     let address = "198.51.100.7";
     // Long lines make the request span many chunks, between which the node can be killed.
     let padded = |n: u32| failure(address, n / 10).replace('\n', &format!("{:2000}\n", ""));
@@ -179,13 +179,13 @@ fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
 #[test]
 fn zeek_header_applies_at_other_nodes_and_after_a_restart() {
     let (site, up) = Site::start();
-    let mut nodes = Nodes::take_over(up, &site.at);
+    let mut nodes = NodeProcesses::take_over(up, &site.dir);
     let log = Conn::log(7, 0.2, false, 50);
     let rows = log.strip_prefix(HEADER).unwrap().as_bytes();
     let (status, problem) = site.post(0, LOGS, "", rows);
     assert_eq!(status, 422);
     assert!(problem["detail"].as_str().unwrap().contains("without a #fields line"), "{problem}");
-    assert!(warnings(&site.at).contains("50 records rejected as missing_header"));
+    assert!(warnings(&site.dir).contains("50 records rejected as missing_header"));
 
     nodes.kill("ap-1");
     assert_eq!(site.post(0, LOGS, "", HEADER.as_bytes()).0, 200);
@@ -214,7 +214,7 @@ fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
 
     assert_eq!(site.post(0, LOGS, "", &gzip(&vec![b'\n'; 65 << 20])).0, 413);
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"http:shipper\"}"), 1);
-    assert!(warnings(&site.at).contains("exceeds 64 MiB"));
+    assert!(warnings(&site.dir).contains("exceeds 64 MiB"));
 }
 
 #[test]
@@ -240,17 +240,17 @@ fn each_protocol_names_the_cause_when_nothing_is_parsed() {
 }
 
 #[test]
-fn local_times_follow_the_zone_of_key_request_listener_and_file() {
+fn local_times_use_the_zone_configured_for_their_source() {
     let (site, up) = Site::start();
     let syslog = ports(2);
-    std::fs::write(site.at.join("auth.log"), attack("198.51.100.4", 100)).unwrap();
+    std::fs::write(site.dir.join("auth.log"), attack("198.51.100.4", 100)).unwrap();
     site.configure(&format!(
         "[api.timezones]\nshipper = \"-05:00\"\n\
          [[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\ntimezone = \"+03:00\"\n\
          [[logs]]\npath = {:?}\ntimezone = \"+04:00\"\n",
-        site.at.join("auth.log")
+        site.dir.join("auth.log")
     ));
-    let _nodes = Nodes::take_over(up, &site.at);
+    let _nodes = NodeProcesses::take_over(up, &site.dir);
     site.post(0, LOGS, "", attack("198.51.100.1", 100).as_bytes());
     site.post(0, "/api/v1/logs?timezone=+02:00", "", attack("198.51.100.2", 100).as_bytes());
     let mut stream = until("it listens", || TcpStream::connect(("127.0.0.1", syslog)).ok());
@@ -279,7 +279,7 @@ fn rate_limited_sender_is_counted_and_named() {
     let send = || post(site.port + 1, "/api/v1/logs?timezone=Mars", &headers, line.as_bytes());
     until("the rate limit applies", || (0..300).find(|_| send().is_some_and(|it| it.0 == 429)));
     assert_eq!(site.metric(1, "watchfire_losses_total{kind=\"api_rate_limited\"}"), 1);
-    let warnings = warnings(&site.at);
+    let warnings = warnings(&site.dir);
     assert!(warnings.contains("(api_rate_limited)"), "{warnings}");
     assert!(warnings.contains("http:shipper: a request was refused: too many"), "{warnings}");
 }

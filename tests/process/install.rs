@@ -26,13 +26,13 @@ fn on_machines(scripts: &[String]) -> Option<String> {
     };
     let needed = "ip link add lan type bridge\n\
         for tool in dpkg-shlibdeps systemd-analyze runuser; do command -v $tool; done";
-    let tried = unshare().args(["sh", "-ec", needed]).output();
-    if !tried.as_ref().is_ok_and(|tried| tried.status.success()) {
-        eprintln!("skipped: it takes root, iproute2, dpkg-dev and systemd's tools: {tried:?}");
+    let probe = unshare().args(["sh", "-ec", needed]).output();
+    if !probe.as_ref().is_ok_and(|probe| probe.status.success()) {
+        eprintln!("skipped: it takes root, iproute2, dpkg-dev and systemd's tools: {probe:?}");
         return None;
     }
-    let folder = tempfile::tempdir().unwrap();
-    let (steps, log) = (folder.path().join("steps"), folder.path().join("log"));
+    let temp = tempfile::tempdir().unwrap();
+    let (steps, log) = (temp.path().join("steps"), temp.path().join("log"));
     fs::create_dir(&steps).unwrap();
     for (n, script) in scripts.iter().enumerate() {
         fs::write(steps.join(format!("{n:02}")), script).unwrap();
@@ -45,13 +45,13 @@ fn on_machines(scripts: &[String]) -> Option<String> {
         .stdout(out)
         .status()
         .unwrap();
-    let said = fs::read_to_string(&log).unwrap();
-    assert!(status.success(), "{status}\n{said}");
-    Some(said)
+    let output = fs::read_to_string(&log).unwrap();
+    assert!(status.success(), "{status}\n{output}");
+    Some(output)
 }
 
 #[test]
-fn the_page_leads_from_an_empty_machine_to_services_in_three_regions() {
+fn install_guide_yields_a_three_region_cluster() {
     let mut steps = commands("docs/install.md");
     assert_eq!(steps.len(), 10, "{steps:#?}");
     // Finally, check that all nodes are members and that none runs as root.
@@ -62,15 +62,15 @@ fn the_page_leads_from_an_empty_machine_to_services_in_three_regions() {
          done\n"
             .into(),
     );
-    let Some(said) = on_machines(&steps) else { return };
+    let Some(output) = on_machines(&steps) else { return };
     let scan = |line: &str| line.contains(" open ") && line.ends_with(" scan");
-    assert!(said.lines().any(scan), "{said}");
-    let (_, end) = said.rsplit_once("watchfire cluster members").unwrap();
-    assert_eq!(end.lines().filter(|line| line.trim() == "watchfire").count(), 4, "{said}");
+    assert!(output.lines().any(scan), "{output}");
+    let (_, end) = output.rsplit_once("watchfire cluster members").unwrap();
+    assert_eq!(end.lines().filter(|line| line.trim() == "watchfire").count(), 4, "{output}");
 }
 
 #[test]
-fn the_unit_is_valid_and_lets_a_node_do_little() {
+fn systemd_unit_is_valid_and_hardened() {
     let script = "\
         install /run/built /usr/bin/watchfire\n\
         install -m 644 deploy/systemd/watchfire@.service /usr/lib/systemd/system/\n\

@@ -1,12 +1,14 @@
 //! Repeatedly kills followers, the leader or all nodes while clients write to the control log. No
 //! acknowledged write may be lost or applied twice, and all logs must be equal at the end.
 
-use crate::cluster::{Up, leader, ports, run, until};
+use crate::cluster::{TestCluster, leader, ports, run, until};
 use crate::command::{signal, watchfire};
 use admin::operator;
+use domain::entropy::Rng;
 use host::entropy::random;
 use node::bootstrap::{
-    Client, Command, ControlRequest, ControlResponse, Reply, Request, ask, ask_leader,
+    Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, call,
+    call_leader,
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +18,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
-use threat::entropy::Rng;
 
 /// Number of clients. Each writes increasing numbers to its own flag.
 const CLIENTS: usize = 8;
@@ -25,85 +26,85 @@ const CLIENTS: usize = 8;
 const READ_EVERY: u64 = 20;
 
 /// Time that a client waits for a response before retrying on another node.
-const PATIENCE: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Time that the cluster may take to accept writes again after its nodes restart.
-const BACK: Duration = Duration::from_secs(60);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[test]
-fn kills_of_nodes_and_of_all_lose_nothing_acknowledged() {
-    survives(ports(14), &["--nodes", "1"], 6);
+fn node_kills_lose_no_acknowledged_write() {
+    run_kill_cycles(ports(14), &["--nodes", "1"], 6);
 }
 
 #[test]
 #[ignore = "takes six minutes or more: nine nodes, two hundred kills"]
 fn two_hundred_kills_lose_nothing_acknowledged() {
-    survives(ports(15), &["--nodes", "3"], 200);
+    run_kill_cycles(ports(15), &["--nodes", "3"], 200);
 }
 
 /// State shared with the clients: their acknowledged writes and the stop flag.
 #[derive(Default)]
-struct Written {
+struct WriteProgress {
     acknowledged: [AtomicU64; CLIENTS],
-    over: AtomicBool,
+    stop: AtomicBool,
 }
 
-impl Written {
+impl WriteProgress {
     fn all(&self) -> [u64; CLIENTS] {
         std::array::from_fn(|n| self.acknowledged[n].load(Ordering::SeqCst))
     }
 }
 
 /// Clients that write to the control log until they are stopped.
-pub struct Load {
-    written: Arc<Written>,
+pub struct WriteLoad {
+    progress: Arc<WriteProgress>,
     clients: std::thread::JoinHandle<()>,
 }
 
-impl Load {
-    pub fn start(at: &Path) -> Self {
-        let written = Arc::new(Written::default());
-        let (own, config) = (Arc::clone(&written), at.join("watchfire-cluster/operator.toml"));
-        Self { written, clients: std::thread::spawn(move || write_all(&config, &own)) }
+impl WriteLoad {
+    pub fn start(dir: &Path) -> Self {
+        let progress = Arc::new(WriteProgress::default());
+        let (shared, config) = (Arc::clone(&progress), dir.join("watchfire-cluster/operator.toml"));
+        Self { progress, clients: std::thread::spawn(move || write_all(&config, &shared)) }
     }
 
     /// Returns each client's number of acknowledged writes.
     pub fn acknowledged(&self) -> [u64; CLIENTS] {
-        self.written.all()
+        self.progress.all()
     }
 
-    pub fn goes_on(&self) {
+    pub fn assert_running(&self) {
         assert!(!self.clients.is_finished(), "a client has ended");
     }
 
     /// Waits until every client has had a new write acknowledged.
-    pub fn advances(&self) {
+    pub fn wait_for_progress(&self) {
         let (before, since) = (self.acknowledged(), Instant::now());
         while !before.iter().zip(self.acknowledged()).all(|(before, now)| now > *before) {
-            self.goes_on();
-            assert!(since.elapsed() < BACK, "the nodes are back, and no writes are");
+            self.assert_running();
+            assert!(since.elapsed() < RECOVERY_TIMEOUT, "the nodes are back, and no writes are");
             sleep(Duration::from_millis(20));
         }
     }
 
     /// Stops the clients and asserts that all logs are equal and contain every acknowledged write.
     /// Returns the number of writes.
-    pub fn end(self, nodes: &Nodes) -> u64 {
-        self.written.over.store(true, Ordering::SeqCst);
+    pub fn finish(self, nodes: &NodeProcesses) -> u64 {
+        self.progress.stop.store(true, Ordering::SeqCst);
         self.clients.join().unwrap();
         let flags = nodes.settle();
-        for (n, acknowledged) in self.written.all().into_iter().enumerate() {
+        for (n, acknowledged) in self.progress.all().into_iter().enumerate() {
             assert_eq!(flags[&format!("client-{n}")], acknowledged.to_string());
         }
-        self.written.all().iter().sum()
+        self.progress.all().iter().sum()
     }
 }
 
-fn survives(port: u16, more: &[&str], cycles: usize) {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    let mut nodes = Nodes::take_over(Up::start(at, port, more), at);
-    let load = Load::start(at);
+fn run_kill_cycles(port: u16, more: &[&str], cycles: usize) {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, port, more), dir);
+    let load = WriteLoad::start(dir);
     let mut rng = Rng::fork(20, "kills");
     for cycle in 0..cycles {
         sleep(Duration::from_millis(rng.below(700) as u64));
@@ -116,33 +117,33 @@ fn survives(port: u16, more: &[&str], cycles: usize) {
             nodes.start(name);
         }
         let since = Instant::now();
-        load.advances();
+        load.wait_for_progress();
         println!("cycle {cycle}: {} killed, {:?} until all write", victims.len(), since.elapsed());
     }
-    println!("{} commands acknowledged", load.end(&nodes));
+    println!("{} commands acknowledged", load.finish(&nodes));
 }
 
 /// A cluster's node processes, which exit when this is dropped.
-pub struct Nodes {
-    at: PathBuf,
+pub struct NodeProcesses {
+    dir: PathBuf,
     running: BTreeMap<String, Child>,
     names: Vec<String>,
 }
 
-impl Nodes {
+impl NodeProcesses {
     /// Stops an `up` cluster and restarts its nodes as children of the test.
-    pub fn take_over(mut up: Up, at: &Path) -> Self {
+    pub fn take_over(mut up: TestCluster, dir: &Path) -> Self {
         signal(&up.child, "TERM");
         up.child.wait().unwrap();
-        let all = std::fs::read_dir(at.join("watchfire-cluster")).unwrap();
+        let all = std::fs::read_dir(dir.join("watchfire-cluster")).unwrap();
         let files = all.map(|entry| entry.unwrap().file_name().into_string().unwrap());
         let name = |file: String| file.strip_suffix(".log").map(str::to_owned);
         let names: Vec<String> = files.filter_map(name).collect();
-        let mut nodes = Self { at: at.to_owned(), running: BTreeMap::new(), names };
+        let mut nodes = Self { dir: dir.to_owned(), running: BTreeMap::new(), names };
         for name in nodes.names.clone() {
             nodes.start(&name);
         }
-        until("it has a leader", || leader(at));
+        until("it has a leader", || leader(dir));
         nodes
     }
 
@@ -153,9 +154,9 @@ impl Nodes {
     pub fn start(&mut self, name: &str) {
         let log = std::fs::File::options()
             .append(true)
-            .open(self.at.join(format!("watchfire-cluster/{name}.log")))
+            .open(self.dir.join(format!("watchfire-cluster/{name}.log")))
             .unwrap();
-        let child = watchfire(&self.at)
+        let child = watchfire(&self.dir)
             .args(["node", "--while-stdin", "--config"])
             .arg(format!("watchfire-cluster/{name}.toml"))
             .stdin(Stdio::piped())
@@ -179,7 +180,7 @@ impl Nodes {
         match rng.below(6) {
             0 => self.names.iter().cloned().collect(),
             1 | 2 => {
-                let leader = leader(&self.at);
+                let leader = leader(&self.dir);
                 BTreeSet::from([leader.unwrap_or_else(|| self.any(rng))])
             }
             _ => (0..=rng.below(3)).map(|_| self.any(rng)).collect(),
@@ -193,32 +194,35 @@ impl Nodes {
     /// Waits until all nodes have the same log, and returns the flags.
     fn settle(&self) -> BTreeMap<String, String> {
         until("all logs are equal", || {
-            let output = run(&self.at, &["cluster", "status", "--output", "json"]);
+            let output = run(&self.dir, &["cluster", "status", "--output", "json"]);
             let all: Value = serde_json::from_slice(&output.stdout).ok()?;
             let nodes = all.as_object()?;
             let digests: BTreeSet<&str> =
                 nodes.values().map(|n| n["digest"].as_str().unwrap_or_default()).collect();
-            let known = nodes.len() == self.names.len() && !digests.contains("");
-            (known && digests.len() == 1).then_some(())
+            let complete = nodes.len() == self.names.len() && !digests.contains("");
+            (complete && digests.len() == 1).then_some(())
         });
         let (links, addresses) =
-            operator(&self.at.join("watchfire-cluster/operator.toml")).unwrap();
+            operator(&self.dir.join("watchfire-cluster/operator.toml")).unwrap();
         let runtime = tokio::runtime::Runtime::new().unwrap();
-        let ask = ControlRequest::Flags { linearizable: true };
-        let told = runtime.block_on(async { ask_leader(&links, &addresses, &ask, BACK).await });
-        let Ok(ControlResponse::Flags(_, flags)) = told else { panic!("no flags: {told:?}") };
+        let request = ControlRequest::Flags { linearizable: true };
+        let response = runtime
+            .block_on(async { call_leader(&links, &addresses, &request, RECOVERY_TIMEOUT).await });
+        let Ok(ControlResponse::Flags(_, flags)) = response else {
+            panic!("no flags: {response:?}")
+        };
         flags
     }
 }
 
-fn write_all(config: &Path, written: &Arc<Written>) {
+fn write_all(config: &Path, progress: &Arc<WriteProgress>) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(async {
         let links = operator(config).unwrap();
         let links = Arc::new(links);
         let clients = (0..CLIENTS).map(|n| {
-            let (links, written) = (Arc::clone(&links), Arc::clone(written));
-            tokio::spawn(async move { write(&links.0, &links.1, n, &written).await })
+            let (links, progress) = (Arc::clone(&links), Arc::clone(progress));
+            tokio::spawn(async move { write(&links.0, &links.1, n, &progress).await })
         });
         for client in clients.collect::<Vec<_>>() {
             client.await.unwrap();
@@ -226,27 +230,32 @@ fn write_all(config: &Path, written: &Arc<Written>) {
     });
 }
 
-async fn write(links: &node::bootstrap::Links, nodes: &[String], n: usize, written: &Written) {
+async fn write(
+    links: &node::bootstrap::Links,
+    nodes: &[String],
+    n: usize,
+    progress: &WriteProgress,
+) {
     let name = format!("client-{n}");
     let id = Client { opened: 0, nonce: random() };
     let mut sequence = 0;
-    while !written.over.load(Ordering::SeqCst) {
+    while !progress.stop.load(Ordering::SeqCst) {
         sequence += 1;
         let value = Some(sequence.to_string().into());
         let command = Command::SetFlag { name: (&*name).into(), value };
-        let request = Request { client: id, sequence, command };
+        let request = CommandRequest { client: id, sequence, command };
         let proposal = ControlRequest::Propose(Box::new(request));
         for turn in n.. {
-            match ask(links, &nodes[turn % nodes.len()], &proposal, PATIENCE).await {
-                Ok(ControlResponse::Reply(Reply::Done)) => break,
+            match call(links, &nodes[turn % nodes.len()], &proposal, REQUEST_TIMEOUT).await {
+                Ok(ControlResponse::Reply(CommandReply::Done)) => break,
                 Ok(ControlResponse::Reply(other)) => panic!("{name}: {other:?}"),
                 _ => tokio::time::sleep(Duration::from_millis(20)).await,
             }
         }
-        written.acknowledged[n].store(sequence, Ordering::SeqCst);
+        progress.acknowledged[n].store(sequence, Ordering::SeqCst);
         if sequence % READ_EVERY == 0 {
-            let kept = read(links, nodes, &name).await;
-            assert_eq!(kept, sequence.to_string(), "{name}: lost, or one of old done again");
+            let stored = read(links, nodes, &name).await;
+            assert_eq!(stored, sequence.to_string(), "{name}: lost, or one of old done again");
         }
     }
 }
@@ -254,9 +263,9 @@ async fn write(links: &node::bootstrap::Links, nodes: &[String], n: usize, writt
 /// Reads a flag with a linearizable read.
 async fn read(links: &node::bootstrap::Links, nodes: &[String], name: &str) -> String {
     loop {
-        let asked = ControlRequest::Flags { linearizable: true };
+        let request = ControlRequest::Flags { linearizable: true };
         if let Ok(ControlResponse::Flags(_, flags)) =
-            ask_leader(links, nodes, &asked, PATIENCE).await
+            call_leader(links, nodes, &request, REQUEST_TIMEOUT).await
         {
             return flags.get(name).cloned().unwrap_or_default();
         }

@@ -1,9 +1,9 @@
 //! Tests that a multi-process cluster trains models for new event classes, even when nodes are
 //! killed along the way.
 
-use crate::api::{admin, ask, kill};
-use crate::bundle::{list, run, uses};
-use crate::cluster::{Up, leader, ports, processes, until};
+use crate::api::{admin_session, http_request, kill};
+use crate::bundle::{list, run, versions_in_use};
+use crate::cluster::{TestCluster, leader, ports, processes, until};
 use crate::command::watchfire;
 use crate::conn::Conn;
 use crate::digest;
@@ -17,30 +17,30 @@ use std::time::{Duration, Instant};
 const NODES: [&str; 3] = ["ap-1", "eu-1", "us-1"];
 
 /// Generous, because training gets only the CPU time that other tests leave.
-const PATIENCE: Duration = Duration::from_secs(300);
+const TRAINING_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Readers for the logs of all nodes. Some steps take milliseconds, too short to observe by polling
 /// the status.
 struct Logs([File; 3]);
 
 impl Logs {
-    fn from_now_on(at: &Path) -> Self {
+    fn tail(dir: &Path) -> Self {
         Self(NODES.map(|node| {
-            let mut log = File::open(at.join(format!("watchfire-cluster/{node}.log"))).unwrap();
+            let mut log = File::open(dir.join(format!("watchfire-cluster/{node}.log"))).unwrap();
             log.seek(SeekFrom::End(0)).unwrap();
             log
         }))
     }
 
-    fn first_to_say(&mut self, words: &str) -> &'static str {
-        let began = Instant::now();
+    fn first_to_log(&mut self, needle: &str) -> &'static str {
+        let since = Instant::now();
         loop {
             for (node, log) in NODES.into_iter().zip(&mut self.0) {
-                if std::io::read_to_string(log).unwrap().contains(words) {
+                if std::io::read_to_string(log).unwrap().contains(needle) {
                     return node;
                 }
             }
-            assert!(began.elapsed() < PATIENCE, "nobody says: {words}");
+            assert!(since.elapsed() < TRAINING_TIMEOUT, "nobody says: {needle}");
             std::thread::sleep(Duration::from_millis(2));
         }
     }
@@ -48,9 +48,9 @@ impl Logs {
 
 /// Kills a node and waits for its last thread to exit, which frees its ports and files. That can
 /// take a while, because a training thread yields to all other threads on the machine.
-fn end(at: &Path, node: &str) {
-    let ids = processes(at, node);
-    kill(at, node);
+fn kill_and_wait(dir: &Path, node: &str) {
+    let ids = processes(dir, node);
+    kill(dir, node);
     let threads =
         |id: &u32| std::fs::read_dir(format!("/proc/{id}/task")).map_or(0, Iterator::count);
     let is_gone = |id: &u32| {
@@ -61,170 +61,173 @@ fn end(at: &Path, node: &str) {
 }
 
 /// Kills a node and restarts it. The new process exits when its standard input closes.
-fn restart(at: &Path, node: &str) -> Child {
-    end(at, node);
-    let log = at.join(format!("watchfire-cluster/{node}.log"));
+fn restart(dir: &Path, node: &str) -> Child {
+    kill_and_wait(dir, node);
+    let log = dir.join(format!("watchfire-cluster/{node}.log"));
     let config = format!("watchfire-cluster/{node}.toml");
-    let mut again = watchfire(at);
-    again.args(["node", "--while-stdin", "--config", &config]).stdin(Stdio::piped());
-    again.stdout(Stdio::null()).stderr(File::options().append(true).open(log).unwrap());
-    again.spawn().unwrap()
+    let mut command = watchfire(dir);
+    command.args(["node", "--while-stdin", "--config", &config]).stdin(Stdio::piped());
+    command.stdout(Stdio::null()).stderr(File::options().append(true).open(log).unwrap());
+    command.spawn().unwrap()
 }
 
-fn said(at: &Path, line: &str) -> String {
-    run(at, &line.split(' ').collect::<Vec<_>>()).unwrap()
+fn run_line(dir: &Path, line: &str) -> String {
+    run(dir, &line.split(' ').collect::<Vec<_>>()).unwrap()
 }
 
-fn status(at: &Path) -> Value {
-    let said = run(at, &["learning", "status", "--output", "json"]);
-    serde_json::from_str(&said.unwrap_or_default()).unwrap_or_default()
+fn status(dir: &Path) -> Value {
+    let output = run(dir, &["learning", "status", "--output", "json"]);
+    serde_json::from_str(&output.unwrap_or_default()).unwrap_or_default()
 }
 
 /// Manually activates a bundle that has models only for flows.
-fn activate_by_hand(at: &Path) {
-    std::fs::write(at.join("good.log"), Conn::log(8, 0.2, false, 3_000)).unwrap();
-    said(at, "train good.log --output good.model");
-    said(at, "bundle register good.model");
-    said(at, "bundle shadow 1");
-    until("a node is ready", || run(at, &["bundle", "canary", "1", "--region", "eu"]).ok());
-    said(at, "bundle activate 1");
-    until("all use it", || (uses(at) == [Some(1); 3]).then_some(()));
+fn activate_manually(dir: &Path) {
+    std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 3_000)).unwrap();
+    run_line(dir, "train good.log --output good.model");
+    run_line(dir, "bundle register good.model");
+    run_line(dir, "bundle shadow 1");
+    until("a node is ready", || run(dir, &["bundle", "canary", "1", "--region", "eu"]).ok());
+    run_line(dir, "bundle activate 1");
+    until("all use it", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
 }
 
 #[test]
-fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (&folder.path().canonicalize().unwrap(), ports(4));
-    let up = Up::start(at, port, &[]);
-    let cookie = admin(at, port);
-    assert!(said(at, "learning run").contains("no class of events has enough"));
-    activate_by_hand(at);
-    assert_eq!(status(at)["mode"], "pinned", "what a person chose stays");
-    said(at, "learning resume");
-    run(at, &["learning", "set", "--percent", "0"]).unwrap_err();
-    said(at, "generate --out day --hours 6");
-    said(at, "send day/dns.log --quiet");
+fn retrained_bundle_rolls_out_despite_kills() {
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (&temp.path().canonicalize().unwrap(), ports(4));
+    let up = TestCluster::start(dir, port, &[]);
+    let cookie = admin_session(dir, port);
+    assert!(run_line(dir, "learning run").contains("no class of events has enough"));
+    activate_manually(dir);
+    assert_eq!(status(dir)["mode"], "pinned", "what a person chose stays");
+    run_line(dir, "learning resume");
+    run(dir, &["learning", "set", "--percent", "0"]).unwrap_err();
+    run_line(dir, "generate --out day --hours 6");
+    run_line(dir, "send day/dns.log --quiet");
 
-    let mut logs = Logs::from_now_on(at);
-    let asked = || ask(port, "POST /api/ml/retraining", &cookie, &Value::Null).unwrap().2;
-    assert_eq!([asked(), asked()], [json!({ "cycle": 2 }), json!({ "cycle": 2 })]);
+    let mut logs = Logs::tail(dir);
+    let trigger =
+        || http_request(port, "POST /api/ml/retraining", &cookie, &Value::Null).unwrap().2;
+    assert_eq!([trigger(), trigger()], [json!({ "cycle": 2 }), json!({ "cycle": 2 })]);
     let mut started = Vec::new();
     for step in ["gathering rows", "training on dns", "registering its bundle"] {
-        started.push(restart(at, logs.first_to_say(&format!("the learning cycle is {step}"))));
-        logs = Logs::from_now_on(at);
+        started.push(restart(dir, logs.first_to_log(&format!("the learning cycle is {step}"))));
+        logs = Logs::tail(dir);
     }
-    let began = Instant::now();
+    let since = Instant::now();
     // A bundle that was registered just before a kill may be abandoned.
     let version = loop {
-        if let Some(version) = status(at)["rollingOut"].as_u64() {
+        if let Some(version) = status(dir)["rollingOut"].as_u64() {
             break version;
         }
-        assert!(began.elapsed() < PATIENCE, "nobody goes on: {}", status(at));
+        assert!(since.elapsed() < TRAINING_TIMEOUT, "nobody goes on: {}", status(dir));
         std::thread::sleep(Duration::from_millis(500));
     };
-    assert_eq!(status(at)["active"], 1);
+    assert_eq!(status(dir)["active"], 1);
     for node in NODES {
-        end(at, node);
+        kill_and_wait(dir, node);
     }
     drop(up);
-    let _up = Up::start(at, port, &[]);
-    started.extend(reaches_all(at, version));
+    let _up = TestCluster::start(dir, port, &[]);
+    started.extend(drive_rollout(dir, version));
     let compare =
-        |more| said(at, &format!("bundle compare {version} {version} --on day/dns.log{more}"));
+        |more| run_line(dir, &format!("bundle compare {version} {version} --on day/dns.log{more}"));
     assert!(compare("").contains("0 go away and 0 come"));
     let looser = compare(" --budget-b 1%");
     assert!(looser.contains("B alone") && !looser.contains("A alone"), "{looser}");
-    answers_about_its_models(at, port, &cookie, version);
+    check_model_api(dir, port, &cookie, version);
 }
 
 /// Feeds the cluster until all nodes use the bundle, killing the leader at each further stage.
-fn reaches_all(at: &Path, version: u64) -> Vec<Child> {
-    let (began, mut stages, mut started) = (Instant::now(), vec!["canary", "active"], Vec::new());
+fn drive_rollout(dir: &Path, version: u64) -> Vec<Child> {
+    let (since, mut stages, mut started) = (Instant::now(), vec!["canary", "active"], Vec::new());
     for round in 0.. {
-        let stage = list(at)["bundles"][version.to_string()]["stage"].clone();
-        if let Some((place, node)) = stages.iter().position(|it| stage == *it).zip(leader(at)) {
-            if stages.remove(place) == "active" {
+        let stage = list(dir)["bundles"][version.to_string()]["stage"].clone();
+        if let Some((index, node)) = stages.iter().position(|it| stage == *it).zip(leader(dir)) {
+            if stages.remove(index) == "active" {
                 // Pin the bundle, because a cycle whose completion was not recorded would run
                 // again.
-                said(at, "learning pin");
+                run_line(dir, "learning pin");
             }
-            started.push(restart(at, &node));
+            started.push(restart(dir, &node));
         }
-        if !stages.contains(&"active") && uses(at) == [Some(version); 3] {
+        if !stages.contains(&"active") && versions_in_use(dir) == [Some(version); 3] {
             break;
         }
-        assert!(began.elapsed() < PATIENCE, "{}", list(at));
+        assert!(since.elapsed() < TRAINING_TIMEOUT, "{}", list(dir));
         let start = 1_767_690_000 + round * 86_400;
-        said(at, &format!("generate --out more --hours 1 --start {start}"));
-        said(at, &format!("send more/dns.log --quiet --source more{round}"));
+        run_line(dir, &format!("generate --out more --hours 1 --start {start}"));
+        run_line(dir, &format!("send more/dns.log --quiet --source more{round}"));
         std::thread::sleep(Duration::from_secs(5));
     }
     started
 }
 
-fn answers_about_its_models(at: &Path, port: u16, cookie: &str, version: u64) {
-    let get =
-        |route: &str| ask(port, &format!("GET /api/ml/{route}"), cookie, &Value::Null).unwrap().2;
+fn check_model_api(dir: &Path, port: u16, cookie: &str, version: u64) {
+    let get = |route: &str| {
+        http_request(port, &format!("GET /api/ml/{route}"), cookie, &Value::Null).unwrap().2
+    };
     assert_eq!(get("model-status")["nodes"]["us-1"]["version"], version);
     assert_eq!(get("drift-detection")["classes"][0]["class"], "dns");
     assert!(
         get("feature-importance")["classes"][0]["features"][0]["importance"].as_f64() > Some(0.0)
     );
-    let log = std::fs::read_to_string(at.join("day/dns.log")).unwrap();
+    let log = std::fs::read_to_string(dir.join("day/dns.log")).unwrap();
     let score = |bundle: u64| {
         let body = json!({ "records": log.lines().take(20).collect::<Vec<_>>(), "bundle": bundle });
-        ask(port, "POST /api/ml/custom-scoring", cookie, &body).unwrap()
+        http_request(port, "POST /api/ml/custom-scoring", cookie, &body).unwrap()
     };
     let [old, new] = [1, version].map(|bundle| score(bundle).2["scores"][0].clone());
     assert!(old["line"] == 9 && old["score"].is_null() && new["score"].is_number(), "{old} {new}");
     assert_eq!(score(99).0, 422);
     let key = json!({ "name": "platform", "role": "platform-operator" });
-    let key = ask(port, "POST /api/v1/keys", cookie, &key).unwrap().2;
+    let key = http_request(port, "POST /api/v1/keys", cookie, &key).unwrap().2;
     let key = format!("Authorization: Bearer {}", key["key"].as_str().unwrap());
     let clear = |flag: &str| {
-        ask(port, &format!("DELETE /api/v1/flags/{flag}"), &key, &Value::Null).unwrap().0
+        http_request(port, &format!("DELETE /api/v1/flags/{flag}"), &key, &Value::Null).unwrap().0
     };
     until("it may change flags", || (clear("any") == 204).then_some(()));
     assert_eq!(["learning.mode", "responses-stopped"].map(clear), [403; 2]);
 }
 
 #[test]
-fn time_and_labels_begin_cycles_and_new_devices_are_told() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (&folder.path().canonicalize().unwrap(), ports(5));
-    let _up = Up::start(at, port, &[]);
-    let cookie = admin(at, port);
-    let ask = |what: &str, body| ask(port, what, &cookie, &body).unwrap();
-    activate_by_hand(at);
-    std::fs::write(at.join("new.log"), digest::log("10.77.0.2", 200)).unwrap();
-    said(at, "send new.log --quiet");
-    let told = said(at, "learning inspect");
-    assert!(told.contains("10.77.0.2 (200 events): this device is new"), "{told}");
+fn schedule_and_labels_trigger_cycles() {
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (&temp.path().canonicalize().unwrap(), ports(5));
+    let _up = TestCluster::start(dir, port, &[]);
+    let cookie = admin_session(dir, port);
+    let ask = |request_line: &str, body| http_request(port, request_line, &cookie, &body).unwrap();
+    activate_manually(dir);
+    std::fs::write(dir.join("new.log"), digest::log("10.77.0.2", 200)).unwrap();
+    run_line(dir, "send new.log --quiet");
+    let printed = run_line(dir, "learning inspect");
+    assert!(printed.contains("10.77.0.2 (200 events): this device is new"), "{printed}");
 
     // Backdate the last cycle.
-    let begins_after = |hours: i64, cause: &str| {
-        let mut last = status(at)["cycles"][0].clone();
+    let expect_cycle_after = |hours: i64, cause: &str| {
+        let mut last = status(dir)["cycles"][0].clone();
         let number = last["number"].as_u64().unwrap();
         last["began"] = json!(last["began"].as_i64().unwrap() - hours * 3_600_000_000);
         let flag = format!("PUT /api/v1/flags/learning.cycle.{number}");
         assert!(ask(&flag, json!({ "value": last.to_string() })).0 < 300);
-        let next = || Some(status(at)["cycles"][0].clone()).filter(|it| it["number"] == number + 1);
+        let next =
+            || Some(status(dir)["cycles"][0].clone()).filter(|it| it["number"] == number + 1);
         assert_eq!(until("the next cycle", next)["cause"], cause);
     };
-    said(at, "learning run");
-    begins_after(25, "schedule");
-    said(at, "generate --out day --hours 0.2 --campaign scan");
-    said(at, "send day/conn.log --quiet");
+    run_line(dir, "learning run");
+    expect_cycle_after(25, "schedule");
+    run_line(dir, "generate --out day --hours 0.2 --campaign scan");
+    run_line(dir, "send day/conn.log --quiet");
     // Findings from other nodes may arrive first.
     let finding = until("the scan is known", || {
         let all = ask("GET /api/v1/findings", Value::Null).2;
         let is_scan = |it: &&Value| it.to_string().contains("T1046");
         all["threats"].as_array()?.iter().find(is_scan)?["id"].as_str().map(str::to_owned)
     });
-    said(at, &format!("label {finding} tp --cluster watchfire-cluster/operator.toml"));
-    said(at, "learning set --labels 1");
-    until("the label is known", || (status(at)["truePositives"] == 1).then_some(()));
-    begins_after(2, "labels");
+    run_line(dir, &format!("label {finding} tp --cluster watchfire-cluster/operator.toml"));
+    run_line(dir, "learning set --labels 1");
+    until("the label is known", || (status(dir)["truePositives"] == 1).then_some(()));
+    expect_cycle_after(2, "labels");
 
     let expected = |host| json!({ "finding": finding, "host": host, "reason": "our own" });
     assert_eq!(ask("POST /api/v1/exceptions", expected(Some("10.0.0.1"))).0, 422);
@@ -233,19 +236,22 @@ fn time_and_labels_begin_cycles_and_new_devices_are_told() {
 }
 
 #[test]
-fn the_first_day_of_a_month_ends_with_models() {
-    let told = said(tempfile::tempdir().unwrap().path(), "learning month --days 1");
-    assert!(told.contains("on schedule, flow: better"), "{told}");
+fn simulated_month_has_models_after_first_day() {
+    let printed = run_line(tempfile::tempdir().unwrap().path(), "learning month --days 1");
+    assert!(printed.contains("on schedule, flow: better"), "{printed}");
 }
 
 #[test]
-fn what_is_labelled_as_expected_is_not_told_again() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    said(at, "generate --out day --hours 0.2 --campaign scan");
-    let told = said(at, "detect day/conn.log --state state");
-    let finding = told.split_once("watchfire explain ").unwrap().1.split_whitespace().next();
-    said(at, &format!("label {} expected --state state", finding.unwrap()));
-    let again = said(at, "detect day/conn.log --state state");
-    assert!(told.contains("scans ports") && !again.contains("scans ports"), "{told}{again}");
+fn finding_labelled_expected_is_not_reported_again() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    run_line(dir, "generate --out day --hours 0.2 --campaign scan");
+    let printed = run_line(dir, "detect day/conn.log --state state");
+    let finding = printed.split_once("watchfire explain ").unwrap().1.split_whitespace().next();
+    run_line(dir, &format!("label {} expected --state state", finding.unwrap()));
+    let command = run_line(dir, "detect day/conn.log --state state");
+    assert!(
+        printed.contains("scans ports") && !command.contains("scans ports"),
+        "{printed}{command}"
+    );
 }

@@ -1,8 +1,8 @@
 //! Tests that losses and reached limits appear in `/metrics`, `cluster status` and the summary of
 //! `detect`.
 
-use crate::api::{API, ask};
-use crate::cluster::{Up, ports, run, text, until};
+use crate::api::{API_PORT_OFFSET, http_request};
+use crate::cluster::{TestCluster, ports, run, text, until};
 use crate::command::watchfire;
 use crate::floods::{failure, json as json_output, output, sshd};
 use actors::losses::Loss;
@@ -18,7 +18,7 @@ use std::process::Stdio;
 /// Returns the `/metrics` text of the node at `port`. `auth` is a whole header line.
 pub fn metrics(port: u16, auth: &str) -> String {
     until("the node serves its metrics", || {
-        let mut stream = TcpStream::connect(("127.0.0.1", port + API)).ok()?;
+        let mut stream = TcpStream::connect(("127.0.0.1", port + API_PORT_OFFSET)).ok()?;
         let head = "GET /metrics HTTP/1.1\r\nHost: node\r\nConnection: close";
         stream.write_all(format!("{head}\r\n{auth}\r\n\r\n").as_bytes()).ok()?;
         let mut response = String::new();
@@ -34,13 +34,13 @@ pub fn value(metrics: &str, series: &str) -> Option<f64> {
 }
 
 /// Returns the loss counter of a kind.
-pub fn lost(metrics: &str, kind: &str) -> Option<f64> {
+pub fn loss_count(metrics: &str, kind: &str) -> Option<f64> {
     value(metrics, &format!("watchfire_losses_total{{kind=\"{kind}\"}}"))
 }
 
 /// Returns the warnings of all nodes in `cluster status`, one per line.
-pub fn warnings(at: &Path) -> String {
-    let output = run(at, &["cluster", "status", "--output", "json"]);
+pub fn warnings(dir: &Path) -> String {
+    let output = run(dir, &["cluster", "status", "--output", "json"]);
     let status: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     let nodes = status.as_object().into_iter().flat_map(|nodes| nodes.values());
     let all = nodes.filter_map(|node| node["warnings"].as_array()).flatten();
@@ -48,8 +48,8 @@ pub fn warnings(at: &Path) -> String {
 }
 
 /// Creates an API key and returns its header line.
-pub fn key(at: &Path, role: &str) -> String {
-    let output = run(at, &["access", "key", role, "--role", role]);
+pub fn key(dir: &Path, role: &str) -> String {
+    let output = run(dir, &["access", "key", role, "--role", role]);
     format!("Authorization: Bearer {}", text(&output.stdout).lines().next().unwrap())
 }
 
@@ -65,25 +65,25 @@ fn limits_page_lists_exactly_the_kinds_of_loss() {
 
 #[test]
 fn new_cluster_exports_every_loss_counter_as_zero() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(14));
-    let _up = Up::start(at, port, &[]);
-    let auth = key(at, "viewer");
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(14));
+    let _up = TestCluster::start(dir, port, &[]);
+    let auth = key(dir, "viewer");
     for node in port..port + 3 {
         let metrics = metrics(node, &auth);
         for kind in Loss::ALL {
-            assert_eq!(lost(&metrics, kind.name()), Some(0.0), "{kind:?}");
+            assert_eq!(loss_count(&metrics, kind.name()), Some(0.0), "{kind:?}");
         }
     }
-    assert!(!warnings(at).contains("since start"));
+    assert!(!warnings(dir).contains("since start"));
 }
 
 #[test]
 fn losses_of_several_subsystems_reach_metrics_status_and_log() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(14));
-    let mut up = Up::start(at, port, &["--regions", "eu"]);
-    let auth = key(at, "admin");
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(14));
+    let mut up = TestCluster::start(dir, port, &["--regions", "eu"]);
+    let auth = key(dir, "admin");
     crate::command::signal(&up.child, "TERM");
     up.child.wait().unwrap();
 
@@ -91,19 +91,20 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     let collector = TcpListener::bind("127.0.0.1:0").unwrap();
     let traces = format!("[traces]\nendpoint = \"http://{}\"\n", collector.local_addr().unwrap());
     std::thread::spawn(move || collector.incoming().for_each(drop));
-    let file = |name: &str| at.join("watchfire-cluster").join(name);
+    let file = |name: &str| dir.join("watchfire-cluster").join(name);
     let config = std::fs::read_to_string(file("eu-1.toml")).unwrap();
     std::fs::write(file("eu-1.toml"), config + &traces).unwrap();
     std::fs::write(file("eu-1/audit.jsonl"), "damaged\nlines\n").unwrap();
-    let mut node = watchfire(at);
+    let mut node = watchfire(dir);
     node.args(["node", "--while-stdin", "--config"]).arg(file("eu-1.toml"));
     node.env("OTEL_BSP_MAX_QUEUE_SIZE", "1").stdin(Stdio::piped());
     let log = std::fs::File::create(file("eu-1.log")).unwrap();
-    let _node = Up { child: node.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap() };
+    let _node =
+        TestCluster { child: node.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap() };
     let automatic = "[[automatic]]\nplaybook = \"missing\"\nseverity = \"medium\"\n";
-    std::fs::write(at.join("response.toml"), automatic).unwrap();
+    std::fs::write(dir.join("response.toml"), automatic).unwrap();
     until("responses are set up", || {
-        run(at, &["respond", "setup", "response.toml"]).status.success().then_some(())
+        run(dir, &["respond", "setup", "response.toml"]).status.success().then_some(())
     });
 
     let kinds = ["trace_export_failed", "trace_span_dropped", "automatic_response_failed"];
@@ -112,11 +113,11 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
             "EventTime": jiff::Timestamp::now().to_string(), "Hostname": "ws1.example",
             "EventID": 1102, "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
         });
-        ask(port, "POST /api/v1/logs", &auth, &cleared)?;
+        http_request(port, "POST /api/v1/logs", &auth, &cleared)?;
         let metrics = metrics(port, &auth);
-        kinds.iter().all(|kind| lost(&metrics, kind) > Some(0.0)).then_some(())
+        kinds.iter().all(|kind| loss_count(&metrics, kind) > Some(0.0)).then_some(())
     });
-    let (warnings, log) = (warnings(at), std::fs::read_to_string(file("eu-1.log")).unwrap());
+    let (warnings, log) = (warnings(dir), std::fs::read_to_string(file("eu-1.log")).unwrap());
     assert!(warnings.contains("the audit file cannot be written"), "{warnings}");
     for kind in kinds {
         assert!(warnings.contains(&format!("({kind})")), "{warnings}");
@@ -126,13 +127,13 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
 
 #[test]
 fn refusals_at_limits_reach_metrics_and_status() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(14));
-    let _up = Up::start(at, port, &[]);
-    let auth = key(at, "admin");
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(14));
+    let _up = TestCluster::start(dir, port, &[]);
+    let auth = key(dir, "admin");
     let create_key = |number: u16| {
         let body = json!({ "name": format!("key-{number}"), "role": "viewer" });
-        let response = || ask(port + number % 3, "POST /api/v1/keys", &auth, &body);
+        let response = || http_request(port + number % 3, "POST /api/v1/keys", &auth, &body);
         until("an answer", || response().filter(|it| ![401, 429].contains(&it.0))).0
     };
     std::thread::scope(|scope| {
@@ -144,91 +145,92 @@ fn refusals_at_limits_reach_metrics_and_status() {
     assert_eq!(create_key(512), 409);
     let long = json!({ "password": "x".repeat(100_000) });
     until("a long body is refused", || {
-        ask(port, "POST /api/v1/sessions", &auth, &long).filter(|it| it.0 == 413)
+        http_request(port, "POST /api/v1/sessions", &auth, &long).filter(|it| it.0 == 413)
     });
     let idle: Vec<_> = (0..300).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
 
     let total = |kind| -> f64 {
-        (port..port + 3).filter_map(|node| lost(&metrics(node, &auth), kind)).sum()
+        (port..port + 3).filter_map(|node| loss_count(&metrics(node, &auth), kind)).sum()
     };
     let kinds = ["command_over_limit", "api_body_too_large", "peer_connection_dropped"];
     until("all are counted", || kinds.iter().all(|kind| total(kind) > 0.0).then_some(()));
     drop(idle);
     assert_eq!(total("command_over_limit"), 1.0);
-    let warnings = warnings(at);
+    let warnings = warnings(dir);
     assert!(kinds.iter().all(|kind| warnings.contains(kind)), "{warnings}");
     assert!(warnings.contains("512 of at most 512 API keys"), "{warnings}");
 }
 
 /// Writes `list.txt` with eleven addresses, and `many.log` with one record that has all of them.
-fn write_indicator_logs(at: &Path) {
+fn write_indicator_logs(dir: &Path) {
     let addresses: Vec<_> = (1..12).map(|host| format!("45.9.0.{host}")).collect();
-    std::fs::write(at.join("list.txt"), addresses.join("\n")).unwrap();
+    std::fs::write(dir.join("list.txt"), addresses.join("\n")).unwrap();
     let process = json!({
         "UtcTime": "2026-01-05 10:00:00.000", "Hostname": "ws1.example", "EventID": 1,
         "Channel": "Microsoft-Windows-Sysmon/Operational", "Image": "C:\\tool.exe",
         "CommandLine": addresses.join(" "),
     });
-    std::fs::write(at.join("many.log"), format!("{process}\n")).unwrap();
+    std::fs::write(dir.join("many.log"), format!("{process}\n")).unwrap();
 }
 
 #[test]
 fn detect_summary_counts_its_losses() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    write_indicator_logs(at);
-    output(at, &["indicators", "add", "feed", "list.txt"]);
-    let summary = json_output(at, &["detect", "--json", "many.log"]);
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write_indicator_logs(dir);
+    output(dir, &["indicators", "add", "feed", "list.txt"]);
+    let summary = json_output(dir, &["detect", "--json", "many.log"]);
     assert_eq!(summary["losses"], json!({ "indicator_hit_dropped": 3 }));
 
     // Each day opens another timeline for the same address, on a host with its own clock.
     let days = (0..8).map(|day| {
         sshd(-day * 86_400, &format!("web{day}"), "Failed password for root from 45.2.0.3")
     });
-    std::fs::write(at.join("days.log"), failure(0, "45.2.0.3") + &days.collect::<String>())
+    std::fs::write(dir.join("days.log"), failure(0, "45.2.0.3") + &days.collect::<String>())
         .unwrap();
-    let mut detect = watchfire(at);
+    let mut detect = watchfire(dir);
     detect.args(["detect", "--no-state", "-"]);
-    let summary = detect.stdin(std::fs::File::open(at.join("days.log")).unwrap()).output().unwrap();
+    let summary =
+        detect.stdin(std::fs::File::open(dir.join("days.log")).unwrap()).output().unwrap();
     assert!(text(&summary.stdout).contains("windows cleared"), "{summary:?}");
 }
 
 #[test]
 fn three_nodes_warn_of_dropped_hits_and_of_an_unusable_list() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(14));
-    write_indicator_logs(at);
-    let _up = Up::start(at, port, &[]);
-    let auth = key(at, "admin");
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(14));
+    write_indicator_logs(dir);
+    let _up = TestCluster::start(dir, port, &[]);
+    let auth = key(dir, "admin");
     let add = |name| {
         let cluster = "watchfire-cluster/operator.toml";
         let arguments = ["indicators", "add", name, "list.txt", "--cluster", cluster];
-        until("the list is added", || run(at, &arguments).status.success().then_some(()));
+        until("the list is added", || run(dir, &arguments).status.success().then_some(()));
     };
     add("feed");
-    let record = serde_json::from_slice(&std::fs::read(at.join("many.log")).unwrap()).unwrap();
+    let record = serde_json::from_slice(&std::fs::read(dir.join("many.log")).unwrap()).unwrap();
     until("the dropped hits are reported", || {
-        ask(port, "POST /api/v1/logs", &auth, &record)?;
-        warnings(at).contains("(indicator_hit_dropped)").then_some(())
+        http_request(port, "POST /api/v1/logs", &auth, &record)?;
+        warnings(dir).contains("(indicator_hit_dropped)").then_some(())
     });
 
-    let blocked = at.join("watchfire-cluster/ap-1/agreed/indicators/second.jsonl");
+    let blocked = dir.join("watchfire-cluster/ap-1/agreed/indicators/second.jsonl");
     std::fs::create_dir_all(blocked).unwrap();
     add("second");
     let expected = "this node does not use indicators/second.jsonl";
-    until("the list is reported", || warnings(at).contains(expected).then_some(()));
+    until("the list is reported", || warnings(dir).contains(expected).then_some(()));
 }
 
 #[test]
-fn options_of_a_command_may_follow_its_subcommand_or_precede_it() {
-    let folder = tempfile::tempdir().unwrap();
+fn global_options_work_before_or_after_subcommand() {
+    let temp = tempfile::tempdir().unwrap();
     for command in [
         "notify add a webhook https://a.example --cluster missing.toml --output json",
         "notify add a --cluster missing.toml webhook https://a.example",
         "audit verify --cluster missing.toml",
         "audit --cluster missing.toml verify",
     ] {
-        let output = run(folder.path(), &command.split(' ').collect::<Vec<_>>());
+        let output = run(temp.path(), &command.split(' ').collect::<Vec<_>>());
         let error = text(&output.stderr);
         assert!(error.starts_with("watchfire: missing.toml"), "{command}: {error}");
     }
@@ -236,8 +238,8 @@ fn options_of_a_command_may_follow_its_subcommand_or_precede_it() {
 
 #[test]
 fn indicator_list_without_indicators_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let gzip = |bytes: &[u8]| {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
         encoder.write_all(bytes).unwrap();
@@ -252,9 +254,9 @@ fn indicator_list_without_indicators_is_refused() {
         (b"# only a comment\n", "no usable indicator"),
         (b"10.0.0.1\n", "no usable indicator; left out: 1 private"),
     ] {
-        std::fs::write(at.join("list"), content).unwrap();
-        let output = run(at, &["indicators", "add", "feed", "list"]);
+        std::fs::write(dir.join("list"), content).unwrap();
+        let output = run(dir, &["indicators", "add", "feed", "list"]);
         assert!(!output.status.success() && text(&output.stderr).contains(reason), "{output:?}");
     }
-    assert!(text(&run(at, &["indicators", "list"]).stdout).starts_with("no lists"));
+    assert!(text(&run(dir, &["indicators", "list"]).stdout).starts_with("no lists"));
 }

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
 
-pub const NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
+pub const NODE_NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
 /// An `LD_PRELOAD` shim. It fails syncs with EIO while the file named by `FAULT` exists, and
 /// advances the wall clock by `AHEAD` seconds.
@@ -51,8 +51,8 @@ fn ports() -> u16 {
 }
 
 /// Three node processes in three regions.
-pub struct World {
-    folder: tempfile::TempDir,
+pub struct ThreeNodes {
+    temp: tempfile::TempDir,
     pub nodes: BTreeMap<&'static str, Child>,
     /// The compiled fault injection shim, if a C compiler is available.
     pub shim: Option<PathBuf>,
@@ -60,7 +60,7 @@ pub struct World {
     flags: BTreeSet<String>,
 }
 
-impl Drop for World {
+impl Drop for ThreeNodes {
     fn drop(&mut self) {
         for node in self.nodes.values_mut() {
             let _ = node.kill();
@@ -70,31 +70,31 @@ impl Drop for World {
 }
 
 /// Runs a command that must succeed, and returns all of its output.
-pub fn done(command: &mut Command) -> String {
+pub fn run_ok(command: &mut Command) -> String {
     let output = command.output().unwrap();
-    let said = text(&output.stdout) + &text(&output.stderr);
-    assert!(output.status.success(), "{command:?}\n{said}");
-    said
+    let printed = text(&output.stdout) + &text(&output.stderr);
+    assert!(output.status.success(), "{command:?}\n{printed}");
+    printed
 }
 
-impl World {
+impl ThreeNodes {
     pub fn start() -> Self {
         Self::start_at_level(None)
     }
 
     /// Starts nodes that support only the given feature level, as an older release does.
     pub fn start_at_level(level: Option<u32>) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let at = folder.path();
-        done(watchfire(at).args(["config", "template", "3-region", "--cluster", "prod"]));
-        done(watchfire(at).args(["ca", "init", "prod", "--folder", "."]));
+        let temp = tempfile::tempdir().unwrap();
+        let dir = temp.path();
+        run_ok(watchfire(dir).args(["config", "template", "3-region", "--cluster", "prod"]));
+        run_ok(watchfire(dir).args(["ca", "init", "prod", "--folder", "."]));
         let port = ports();
-        for name in NAMES {
+        for name in NODE_NAMES {
             let region = name.split('-').next().unwrap();
-            done(watchfire(at).args(["ca", "issue", name, "--region", region, "--folder", "."]));
-            let path = at.join(format!("{name}.toml"));
+            run_ok(watchfire(dir).args(["ca", "issue", name, "--region", region, "--folder", "."]));
+            let path = dir.join(format!("{name}.toml"));
             let mut config = fs::read_to_string(&path).unwrap();
-            for (here, other) in (port..).zip(NAMES) {
+            for (here, other) in (port..).zip(NODE_NAMES) {
                 let address = format!("127.0.0.1:{here}");
                 config = config.replace(&format!("{other}.example.net:7800"), &address);
                 if other == name {
@@ -108,52 +108,52 @@ impl World {
             let line = config.lines().find(|l| l.starts_with("seeds = ")).unwrap().to_owned();
             fs::write(&path, config.replace(&line, &seeds)).unwrap();
         }
-        done(watchfire(at).args(["ca", "issue", "me", "--operator", "--folder", "."]));
+        run_ok(watchfire(dir).args(["ca", "issue", "me", "--operator", "--folder", "."]));
         let nodes: Vec<String> = (port..port + 3).map(|p| format!("\"127.0.0.1:{p}\"")).collect();
         let operator = format!(
             "nodes = [{}]\n[tls]\nauthorities = \"ca.pem\"\ncertificate = \"me.pem\"\n\
              key = \"me.key\"\n",
             nodes.join(", ")
         );
-        fs::write(at.join("operator.toml"), operator).unwrap();
-        let shim = compile(at);
+        fs::write(dir.join("operator.toml"), operator).unwrap();
+        let shim = compile_shim(dir);
         let flags = BTreeSet::new();
-        let mut world = Self { folder, nodes: BTreeMap::new(), shim, flags };
-        for name in NAMES {
+        let mut world = Self { temp, nodes: BTreeMap::new(), shim, flags };
+        for name in NODE_NAMES {
             world.set_level(name, level);
         }
-        done(world.command("eu-1").args(["--found", "--end-when-ready"]));
-        for name in NAMES {
+        run_ok(world.command("eu-1").args(["--found", "--end-when-ready"]));
+        for name in NODE_NAMES {
             world.run(name);
         }
-        for name in NAMES {
-            world.ready(name);
+        for name in NODE_NAMES {
+            world.wait_ready(name);
         }
         world
     }
 
     /// Sets or clears `feature_level` for the next start of a node.
     pub fn set_level(&self, name: &str, level: Option<u32>) {
-        let path = self.at().join(format!("{name}.toml"));
+        let path = self.dir().join(format!("{name}.toml"));
         let config = fs::read_to_string(&path).unwrap();
         let rest = config.split_inclusive('\n').filter(|line| !line.starts_with("feature_level"));
         let first = level.map(|level| format!("feature_level = {level}\n")).unwrap_or_default();
         fs::write(path, first + &rest.collect::<String>()).unwrap();
     }
 
-    pub fn at(&self) -> &Path {
-        self.folder.path()
+    pub fn dir(&self) -> &Path {
+        self.temp.path()
     }
 
     pub fn data(&self, name: &str) -> PathBuf {
-        self.at().join(name)
+        self.dir().join(name)
     }
 
     pub fn command(&self, name: &str) -> Command {
-        let mut command = watchfire(self.at());
+        let mut command = watchfire(self.dir());
         command.args(["node", "--config", &format!("{name}.toml")]).stdin(Stdio::null());
         if let Some(shim) = &self.shim {
-            command.env("LD_PRELOAD", shim).env("FAULT", self.at().join(format!("{name}.fault")));
+            command.env("LD_PRELOAD", shim).env("FAULT", self.dir().join(format!("{name}.fault")));
         }
         command
     }
@@ -164,31 +164,31 @@ impl World {
     }
 
     pub fn spawn(&mut self, name: &'static str, mut command: Command) {
-        let out = File::create(self.at().join(format!("{name}.out"))).unwrap();
+        let out = File::create(self.dir().join(format!("{name}.out"))).unwrap();
         let error = out.try_clone().unwrap();
         self.nodes.insert(name, command.stdout(out).stderr(error).spawn().unwrap());
     }
 
-    pub fn said(&self, name: &str) -> String {
-        fs::read_to_string(self.at().join(format!("{name}.out"))).unwrap()
+    pub fn output(&self, name: &str) -> String {
+        fs::read_to_string(self.dir().join(format!("{name}.out"))).unwrap()
     }
 
-    pub fn ready(&mut self, name: &str) {
+    pub fn wait_ready(&mut self, name: &str) {
         until("ready", || {
-            let said = self.said(name);
+            let printed = self.output(name);
             let ended = self.nodes.get_mut(name).unwrap().try_wait().unwrap();
-            assert!(ended.is_none(), "{name} ended: {said}");
-            said.contains("ready: ").then_some(())
+            assert!(ended.is_none(), "{name} ended: {printed}");
+            printed.contains("ready: ").then_some(())
         });
     }
 
     /// Waits until a node exits with code 1 on its own, and returns its output.
-    pub fn ends(&mut self, name: &str) -> String {
+    pub fn wait_for_failure(&mut self, name: &str) -> String {
         let status =
             until("the node ends", || self.nodes.get_mut(name).unwrap().try_wait().unwrap());
-        let said = self.said(name);
-        assert_eq!(status.code(), Some(1), "{name}: {said}");
-        said
+        let printed = self.output(name);
+        assert_eq!(status.code(), Some(1), "{name}: {printed}");
+        printed
     }
 
     pub fn stop(&mut self, name: &str) {
@@ -198,28 +198,28 @@ impl World {
     }
 
     pub fn cluster(&self, arguments: &[&str]) -> Result<String, String> {
-        let mut command = watchfire(self.at());
+        let mut command = watchfire(self.dir());
         command.arg("cluster").args(arguments).args(["--cluster", "operator.toml"]);
         let output = command.output().unwrap();
-        let said = text(&output.stdout);
-        if output.status.success() { Ok(said) } else { Err(said + &text(&output.stderr)) }
+        let printed = text(&output.stdout);
+        if output.status.success() { Ok(printed) } else { Err(printed + &text(&output.stderr)) }
     }
 
     /// Sets a flag and waits until the write is acknowledged.
-    pub fn agree(&mut self, flag: &str) {
+    pub fn commit_flag(&mut self, flag: &str) {
         until("the others agree", || self.cluster(&["flag", flag, "1"]).ok());
         self.flags.insert(flag.to_owned());
     }
 
     pub fn status(&self) -> Value {
-        let mut command = watchfire(self.at());
+        let mut command = watchfire(self.dir());
         command.args(["cluster", "status", "--output", "json", "--cluster", "operator.toml"]);
         serde_json::from_slice(&command.output().unwrap().stdout).unwrap_or_default()
     }
 
     /// Waits until all three nodes have the same state, and asserts that it includes every
     /// acknowledged flag.
-    pub fn alike(&self) {
+    pub fn assert_converged(&self) {
         until("all know the same", || {
             let all = self.status();
             let all: Vec<&Value> = all.as_object()?.values().collect();
@@ -235,19 +235,19 @@ impl World {
         }
     }
 
-    pub fn who(&self, name: &str) -> (u64, u64) {
-        let who = fs::read(self.data(name).join("node.json")).unwrap();
-        let who: Value = serde_json::from_slice(&who).unwrap();
-        (who["id"].as_u64().unwrap(), who["incarnation"].as_u64().unwrap())
+    pub fn identity(&self, name: &str) -> (u64, u64) {
+        let stored = fs::read(self.data(name).join("node.json")).unwrap();
+        let stored: Value = serde_json::from_slice(&stored).unwrap();
+        (stored["id"].as_u64().unwrap(), stored["incarnation"].as_u64().unwrap())
     }
 }
 
 /// Compiles the shim, or returns `None` if there is no C compiler.
-fn compile(at: &Path) -> Option<PathBuf> {
-    let (source, shim) = (at.join("shim.c"), at.join("shim.so"));
+fn compile_shim(dir: &Path) -> Option<PathBuf> {
+    let (source, shim) = (dir.join("shim.c"), dir.join("shim.so"));
     fs::write(&source, SHIM).unwrap();
     let mut cc = Command::new("cc");
     cc.args(["-shared", "-fPIC", "-o"]).arg(&shim).arg(&source).arg("-ldl");
-    let made = cc.stderr(Stdio::null()).status().is_ok_and(|s| s.success());
-    made.then_some(shim)
+    let compiled = cc.stderr(Stdio::null()).status().is_ok_and(|s| s.success());
+    compiled.then_some(shim)
 }

@@ -1,33 +1,34 @@
 //! Tests that `deploy/package` builds complete, reproducible packages that run outside the
 //! checkout.
 
-use crate::deploy::{deploy, done};
+use crate::deploy::{deploy, run_ok};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 /// Builds the packages and returns the path and content of each.
-fn packed(out: &Path) -> Vec<(String, Vec<u8>)> {
-    let said =
-        done(Command::new(deploy().join("package")).arg(env!("CARGO_BIN_EXE_watchfire")).arg(out));
-    said.lines().map(|path| (path.to_owned(), fs::read(path).unwrap())).collect()
+fn build_packages(out: &Path) -> Vec<(String, Vec<u8>)> {
+    let printed = run_ok(
+        Command::new(deploy().join("package")).arg(env!("CARGO_BIN_EXE_watchfire")).arg(out),
+    );
+    printed.lines().map(|path| (path.to_owned(), fs::read(path).unwrap())).collect()
 }
 
 /// Checks an installation under `root`: the binary detects an attack from an empty directory, and
 /// all supporting files are present.
-fn works(root: &Path) {
-    let folder = tempfile::tempdir().unwrap();
+fn check_installation(root: &Path) {
+    let temp = tempfile::tempdir().unwrap();
     let run = |line: &str| {
         let mut command = Command::new(root.join("usr/bin/watchfire"));
-        done(command.args(line.split(' ')).current_dir(&folder).env_clear())
+        run_ok(command.args(line.split(' ')).current_dir(&temp).env_clear())
     };
     run("generate --out sample --hours 1 --campaign scan");
     assert!(run("detect sample --no-state").contains("scans ports"));
     let share = root.join("usr/share");
     run(&format!("config print {}", share.join("doc/watchfire/examples/us-1.toml").display()));
-    let manual = done(Command::new("gzip").arg("-dc").arg(share.join("man/man1/watchfire.1.gz")));
+    let manual = run_ok(Command::new("gzip").arg("-dc").arg(share.join("man/man1/watchfire.1.gz")));
     assert!(manual.contains("watchfire\\-detect"), "{manual}");
-    for (file, what) in [
+    for (file, expected) in [
         ("share/bash-completion/completions/watchfire", "complete -F"),
         ("share/zsh/vendor-completions/_watchfire", "#compdef watchfire"),
         ("share/fish/vendor_completions.d/watchfire.fish", "complete -c watchfire"),
@@ -37,7 +38,7 @@ fn works(root: &Path) {
         ("lib/tmpfiles.d/watchfire.conf", "/var/lib/watchfire"),
     ] {
         let text = fs::read_to_string(root.join("usr").join(file)).unwrap();
-        assert!(text.contains(what), "{file}: {text}");
+        assert!(text.contains(expected), "{file}: {text}");
     }
 }
 
@@ -47,20 +48,20 @@ fn packages_run_outside_of_the_checkout() {
         eprintln!("skipped: it takes dpkg-dev");
         return;
     }
-    let folder = tempfile::tempdir().unwrap();
-    let [first, again, tar, deb] = ["first", "again", "tar", "deb"].map(|n| folder.path().join(n));
-    let files = packed(&first);
+    let temp = tempfile::tempdir().unwrap();
+    let [first, again, tar, deb] = ["first", "again", "tar", "deb"].map(|n| temp.path().join(n));
+    let files = build_packages(&first);
     let names: Vec<&str> = files.iter().map(|(path, _)| path.rsplit('.').next().unwrap()).collect();
     assert_eq!(names, ["gz", "deb"]);
-    for ((path, bytes), (_, same)) in files.iter().zip(packed(&again)) {
+    for ((path, bytes), (_, same)) in files.iter().zip(build_packages(&again)) {
         assert!(*bytes == same, "{path} is not the same each time");
     }
     fs::create_dir_all(tar.join("usr")).unwrap();
     let strip = ["--strip-components=1", "-xzf", &files[0].0, "-C"];
-    done(Command::new("tar").args(strip).arg(tar.join("usr")));
-    works(&tar);
-    done(Command::new("dpkg-deb").args(["-x", &files[1].0]).arg(&deb));
-    works(&deb);
-    let needs = done(Command::new("dpkg-deb").args(["-f", &files[1].0, "Depends"]));
-    assert!(needs.contains("libc6 (>= "), "{needs}");
+    run_ok(Command::new("tar").args(strip).arg(tar.join("usr")));
+    check_installation(&tar);
+    run_ok(Command::new("dpkg-deb").args(["-x", &files[1].0]).arg(&deb));
+    check_installation(&deb);
+    let depends = run_ok(Command::new("dpkg-deb").args(["-f", &files[1].0, "Depends"]));
+    assert!(depends.contains("libc6 (>= "), "{depends}");
 }

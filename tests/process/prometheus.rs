@@ -1,7 +1,7 @@
 //! Tests that a real Prometheus can scrape a cluster using the configuration in `deploy`.
 
-use crate::api::{API, ask};
-use crate::cluster::{Up, ports, run, text, until};
+use crate::api::{API_PORT_OFFSET, http_request};
+use crate::cluster::{TestCluster, ports, run, text, until};
 use crate::conn::Conn;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -22,18 +22,18 @@ impl Drop for Prometheus {
 
 impl Prometheus {
     /// Starts Prometheus on an ephemeral port, with the configuration in `dir`.
-    fn start(at: &Path) -> Self {
+    fn start(dir: &Path) -> Self {
         let mut command = Command::new("prometheus");
         command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=samples"]);
-        command.arg("--web.listen-address=127.0.0.1:0").current_dir(at).stderr(Stdio::piped());
+        command.arg("--web.listen-address=127.0.0.1:0").current_dir(dir).stderr(Stdio::piped());
         let mut child = command.spawn().unwrap();
-        let mut told = BufReader::new(child.stderr.take().unwrap()).lines();
-        let port = told.find_map(|line| {
+        let mut lines = BufReader::new(child.stderr.take().unwrap()).lines();
+        let port = lines.find_map(|line| {
             let line = line.unwrap();
             let address = line.split_once("\"Listening on\" address=127.0.0.1:")?.1;
             address.split_whitespace().next()?.parse().ok()
         });
-        std::thread::spawn(move || told.for_each(drop));
+        std::thread::spawn(move || lines.for_each(drop));
         Self(child, port.expect("it says where it listens"))
     }
 
@@ -41,11 +41,12 @@ impl Prometheus {
     fn count(&self, expression: &str) -> Option<u64> {
         let query = format!("count({expression})");
         let query: String = query.bytes().map(|byte| format!("%{byte:02X}")).collect();
-        let what = format!("GET /api/v1/query?query={query}");
-        let (status, _, said) = ask(self.1 - API, &what, "", &Value::Null)?;
+        let request_line = format!("GET /api/v1/query?query={query}");
+        let (status, _, response) =
+            http_request(self.1 - API_PORT_OFFSET, &request_line, "", &Value::Null)?;
         // Prometheus responds with 503 while it starts.
         assert!([200, 503].contains(&status), "{expression}: {status}");
-        said["data"]["result"][0]["value"][1].as_str()?.parse().ok()
+        response["data"]["result"][0]["value"][1].as_str()?.parse().ok()
     }
 }
 
@@ -67,33 +68,33 @@ fn prometheus_has_data_for_each_panel_and_each_alert() {
     };
     assert!(tested.status.success(), "{}", text(&tested.stderr));
 
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
     let first = ports(6);
-    let _up = Up::start(at, first, &[]);
+    let _up = TestCluster::start(dir, first, &[]);
     // Delivery metrics exist per channel.
-    assert!(run(at, &["notify", "add", "archive", "file"]).status.success());
+    assert!(run(dir, &["notify", "add", "archive", "file"]).status.success());
     // Ingest metrics exist per source.
-    fs::write(at.join("conn.log"), Conn::log(7, 0.2, false, 10)).unwrap();
-    assert!(run(at, &["send", "conn.log"]).status.success());
-    let key = run(at, &["access", "key", "prometheus", "--role", "viewer"]);
-    fs::write(at.join("watchfire.key"), text(&key.stdout).lines().next().unwrap()).unwrap();
+    fs::write(dir.join("conn.log"), Conn::log(7, 0.2, false, 10)).unwrap();
+    assert!(run(dir, &["send", "conn.log"]).status.success());
+    let key = run(dir, &["access", "key", "prometheus", "--role", "viewer"]);
+    fs::write(dir.join("watchfire.key"), text(&key.stdout).lines().next().unwrap()).unwrap();
     let mut config = fs::read_to_string(alerts.join("prometheus.yml")).unwrap();
-    for (node, usual) in (first..).zip(["8300", "8301", "8302"]) {
-        config = config.replace(usual, &(node + API).to_string());
+    for (node, default_port) in (first..).zip(["8300", "8301", "8302"]) {
+        config = config.replace(default_port, &(node + API_PORT_OFFSET).to_string());
     }
-    fs::write(at.join("prometheus.yml"), config.replace("15s", "1s")).unwrap();
-    fs::copy(alerts.join("alerts.yml"), at.join("alerts.yml")).unwrap();
-    let prometheus = Prometheus::start(at);
+    fs::write(dir.join("prometheus.yml"), config.replace("15s", "1s")).unwrap();
+    fs::copy(alerts.join("alerts.yml"), dir.join("alerts.yml")).unwrap();
+    let prometheus = Prometheus::start(dir);
     until("all nodes are scraped", || (prometheus.count("up == 1") == Some(3)).then_some(()));
 
-    let alerts = fs::read_to_string(at.join("alerts.yml")).unwrap();
+    let alerts = fs::read_to_string(dir.join("alerts.yml")).unwrap();
     for name in metrics(&alerts) {
         until(&format!("there is {name}"), || prometheus.count(name));
     }
-    let board = fs::read_to_string(deploy.join("grafana/watchfire.json")).unwrap();
-    let board: Value = serde_json::from_str(&board).unwrap();
-    for panel in board["panels"].as_array().unwrap() {
+    let dashboard = fs::read_to_string(deploy.join("grafana/watchfire.json")).unwrap();
+    let dashboard: Value = serde_json::from_str(&dashboard).unwrap();
+    for panel in dashboard["panels"].as_array().unwrap() {
         for target in panel["targets"].as_array().unwrap() {
             let expression = target["expr"].as_str().unwrap().replace("$__rate_interval", "10s");
             until(&format!("{expression} has data"), || prometheus.count(&expression));

@@ -48,8 +48,8 @@ target = "all"
 "#;
 
 /// Returns whether this host can run real nodes, and prints the missing capability otherwise.
-fn can(at: &Path) -> bool {
-    let output = watchfire(at).args(["simulate", "probe", "--json"]).output().unwrap();
+fn can_run_real_nodes(dir: &Path) -> bool {
+    let output = watchfire(dir).args(["simulate", "probe", "--json"]).output().unwrap();
     assert!(output.status.success(), "{}", text(&output.stderr));
     let all: Vec<Value> = serde_json::from_slice(&output.stdout).unwrap();
     let needed = ["root", "network namespaces", "TUN devices"];
@@ -63,7 +63,7 @@ fn can(at: &Path) -> bool {
 }
 
 /// Counts the node processes whose configuration is under `below`.
-fn nodes(below: &Path) -> usize {
+fn count_nodes(below: &Path) -> usize {
     let below = below.to_str().unwrap();
     let all = fs::read_dir("/proc").unwrap().flatten();
     let lines = all.filter_map(|entry| fs::read(entry.path().join("cmdline")).ok());
@@ -71,60 +71,67 @@ fn nodes(below: &Path) -> usize {
 }
 
 #[test]
-fn a_kill_and_a_partition_of_real_nodes_break_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    if !can(at) {
+fn kill_and_partition_violate_no_invariant() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    if !can_run_real_nodes(dir) {
         return;
     }
-    let own = at.join("own");
-    fs::create_dir(&own).unwrap();
-    fs::write(at.join("short.toml"), EXPERIMENT).unwrap();
-    let mut run = watchfire(at);
-    run.args(["simulate", "run", "short.toml", "--seeds", "1", "--json"]).env("TMPDIR", &own);
+    let scratch = dir.join("own");
+    fs::create_dir(&scratch).unwrap();
+    fs::write(dir.join("short.toml"), EXPERIMENT).unwrap();
+    let mut run = watchfire(dir);
+    run.args(["simulate", "run", "short.toml", "--seeds", "1", "--json"]).env("TMPDIR", &scratch);
     let output = run.output().unwrap();
-    let said: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-    assert_eq!(output.status.code(), Some(0), "{said:#} {}", text(&output.stderr));
-    assert_eq!((&said["verdict"], &said["passed"]), (&"pass".into(), &1.into()), "{said:#}");
-    assert!(said["operations"]["ok"].as_u64() > Some(50), "{said:#}");
-    let report = fs::read(at.join("simulate-reports/short-1.json")).unwrap();
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    assert_eq!(output.status.code(), Some(0), "{result:#} {}", text(&output.stderr));
+    assert_eq!((&result["verdict"], &result["passed"]), (&"pass".into(), &1.into()), "{result:#}");
+    assert!(result["operations"]["ok"].as_u64() > Some(50), "{result:#}");
+    let report = fs::read(dir.join("simulate-reports/short-1.json")).unwrap();
     let report: Value = serde_json::from_slice(&report).unwrap();
-    let of = |id: &str| {
+    let invariant = |id: &str| {
         let all = report["invariants"].as_array().unwrap();
         all.iter().find(|i| i["id"] == id).unwrap().clone()
     };
     for id in ["R1", "R2", "R3", "E4", "A1", "X2"] {
-        assert!(of(id)["held"] == true && of(id)["checked"].as_u64() > Some(0), "{:#}", of(id));
+        assert!(
+            invariant(id)["held"] == true && invariant(id)["checked"].as_u64() > Some(0),
+            "{:#}",
+            invariant(id)
+        );
     }
-    assert_eq!((&of("D1")["held"], &of("D1")["not_judged"]), (&false.into(), &true.into()));
-    assert_eq!(fs::read_dir(&own).unwrap().count(), 0, "files are left");
-    assert_eq!(nodes(&own), 0, "processes are left");
+    assert_eq!(
+        (&invariant("D1")["held"], &invariant("D1")["not_judged"]),
+        (&false.into(), &true.into())
+    );
+    assert_eq!(fs::read_dir(&scratch).unwrap().count(), 0, "files are left");
+    assert_eq!(count_nodes(&scratch), 0, "processes are left");
     let shrunk =
-        watchfire(at).args(["simulate", "shrink", "simulate-reports/short-1.json"]).output();
+        watchfire(dir).args(["simulate", "shrink", "simulate-reports/short-1.json"]).output();
     let shrunk = shrunk.unwrap();
     assert_eq!(shrunk.status.code(), Some(3));
     assert!(text(&shrunk.stderr).contains("not shrunk"), "{}", text(&shrunk.stderr));
 }
 
 #[test]
-fn an_interrupted_run_leaves_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    if !can(at) {
+fn interrupted_run_leaves_no_processes() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    if !can_run_real_nodes(dir) {
         return;
     }
-    let own = at.join("own");
-    fs::create_dir(&own).unwrap();
-    fs::write(at.join("short.toml"), EXPERIMENT).unwrap();
-    for word in ["INT", "KILL"] {
-        let mut run = watchfire(at);
-        run.args(["simulate", "run", "short.toml", "--seeds", "1"]).env("TMPDIR", &own);
+    let scratch = dir.join("own");
+    fs::create_dir(&scratch).unwrap();
+    fs::write(dir.join("short.toml"), EXPERIMENT).unwrap();
+    for signal_name in ["INT", "KILL"] {
+        let mut run = watchfire(dir);
+        run.args(["simulate", "run", "short.toml", "--seeds", "1"]).env("TMPDIR", &scratch);
         let mut child = run.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
-        until("nodes run", || (nodes(&own) == 3).then_some(()));
-        signal(&child, word);
+        until("nodes run", || (count_nodes(&scratch) == 3).then_some(()));
+        signal(&child, signal_name);
         child.wait().unwrap();
-        until("no node is left", || (nodes(&own) == 0).then_some(()));
+        until("no node is left", || (count_nodes(&scratch) == 0).then_some(()));
         // A killed run leaves one directory behind, which the next run removes.
-        assert_eq!(fs::read_dir(&own).unwrap().count(), usize::from(word == "KILL"));
+        assert_eq!(fs::read_dir(&scratch).unwrap().count(), usize::from(signal_name == "KILL"));
     }
 }

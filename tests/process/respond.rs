@@ -12,9 +12,9 @@ const BINARY: &str = env!("CARGO_BIN_EXE_watchfire");
 /// A single-node cluster in a network namespace, where it may change the firewall.
 struct Site {
     name: String,
-    at: PathBuf,
+    dir: PathBuf,
     up: Option<Child>,
-    _folder: tempfile::TempDir,
+    _temp: tempfile::TempDir,
 }
 
 impl Drop for Site {
@@ -28,17 +28,17 @@ impl Site {
     /// Returns `None` if network namespaces or nftables are unavailable.
     fn new(number: u32) -> Option<Self> {
         let name = format!("watchfire-test-{}-{number}", std::process::id());
-        let is_there = |program: &str| Command::new(program).arg("-V").output().is_ok();
-        let made = is_there("nft")
-            && is_there("ip")
+        let is_installed = |program: &str| Command::new(program).arg("-V").output().is_ok();
+        let created = is_installed("nft")
+            && is_installed("ip")
             && Command::new("ip").args(["netns", "add", &name]).status().unwrap().success();
-        if !made {
+        if !created {
             println!("left out: there is no nft, or no namespace can be made");
             return None;
         }
-        let folder = tempfile::tempdir().unwrap();
-        let at = folder.path().canonicalize().unwrap();
-        let mut site = Self { name, at, up: None, _folder: folder };
+        let temp = tempfile::tempdir().unwrap();
+        let dir = temp.path().canonicalize().unwrap();
+        let mut site = Self { name, dir, up: None, _temp: temp };
         assert!(site.inside("ip").args(["link", "set", "lo", "up"]).status().unwrap().success());
         site.start();
         site.run(&["playbook", "publish", "block.json"]);
@@ -48,28 +48,28 @@ impl Site {
 
     fn inside(&self, program: &str) -> Command {
         let mut command = Command::new("ip");
-        command.args(["netns", "exec", &self.name, program]).current_dir(&self.at);
+        command.args(["netns", "exec", &self.name, program]).current_dir(&self.dir);
         command
     }
 
     fn start(&mut self) {
-        let out = File::create(self.at.join("up.out")).unwrap();
+        let out = File::create(self.dir.join("up.out")).unwrap();
         let mut up = self.inside(BINARY);
         up.args(["up", "--port", "7800", "--regions", "eu"]).stdout(out.try_clone().unwrap());
         self.up = Some(up.stderr(out).spawn().unwrap());
         until("ready", || {
-            let said = fs::read_to_string(self.at.join("up.out")).unwrap();
-            said.contains("ready.").then_some(())
+            let printed = fs::read_to_string(self.dir.join("up.out")).unwrap();
+            printed.contains("ready.").then_some(())
         });
-        if !self.at.join("block.json").exists() {
+        if !self.dir.join("block.json").exists() {
             let sample = self.try_run(&["playbook", "sample", "block-address"]);
-            fs::write(self.at.join("block.json"), sample.stdout).unwrap();
+            fs::write(self.dir.join("block.json"), sample.stdout).unwrap();
         }
     }
 
     /// Kills the node with SIGKILL.
     fn kill(&mut self) {
-        for id in crate::cluster::processes(&self.at, "eu-1") {
+        for id in crate::cluster::processes(&self.dir, "eu-1") {
             let _gone = Command::new("kill").args(["-9", &id.to_string()]).status();
         }
         if let Some(mut up) = self.up.take() {
@@ -83,47 +83,49 @@ impl Site {
 
     fn run(&self, arguments: &[&str]) -> String {
         let output = self.try_run(arguments);
-        let said = text(&output.stdout) + &text(&output.stderr);
-        assert!(output.status.success(), "{arguments:?}: {said}");
-        said
+        let printed = text(&output.stdout) + &text(&output.stderr);
+        assert!(output.status.success(), "{arguments:?}: {printed}");
+        printed
     }
 
     fn configure(&self, config: &str) {
-        fs::write(self.at.join("response.toml"), config).unwrap();
+        fs::write(self.dir.join("response.toml"), config).unwrap();
         self.run(&["respond", "setup", "response.toml"]);
     }
 
     /// Sends a password-guessing attack from `attacker`, timestamped in the last minute.
-    fn attack(&self, by: &str) {
+    fn attack(&self, attacker: &str) {
         let now = jiff::Timestamp::now().as_second();
         // An attack that spans the top of the hour would produce two findings.
         let now = if now % 3_600 < 60 { now - now % 3_600 } else { now };
         let line = |n: i64| {
             let time = jiff::Timestamp::from_second(now - 60 + n / 5).unwrap();
-            format!("{time} gate1 sshd[7]: Failed password for root from {by} port 4000 ssh2\n")
+            format!(
+                "{time} gate1 sshd[7]: Failed password for root from {attacker} port 4000 ssh2\n"
+            )
         };
-        fs::write(self.at.join("auth.log"), (0..300).map(line).collect::<String>()).unwrap();
-        self.run(&["send", "auth.log", "--source", by]);
+        fs::write(self.dir.join("auth.log"), (0..300).map(line).collect::<String>()).unwrap();
+        self.run(&["send", "auth.log", "--source", attacker]);
     }
 
-    fn finding(&self, by: &str) -> String {
+    fn finding(&self, attacker: &str) -> String {
         until("the attacker is found", || {
-            let told = self.run(&["threats", "list", "--entity", by, "--output", "json"]);
-            let told: Value = serde_json::from_str(&told).unwrap();
-            Some(told["threats"][0]["id"].as_str()?.to_owned())
+            let response = self.run(&["threats", "list", "--entity", attacker, "--output", "json"]);
+            let response: Value = serde_json::from_str(&response).unwrap();
+            Some(response["threats"][0]["id"].as_str()?.to_owned())
         })
     }
 
     /// Returns the number of actions that currently block `address`.
     fn blocks(&self, address: &str) -> usize {
         let list = ["list", "set", "inet", "watchfire", "owners"];
-        let told = self.inside("nft").args(list).output().unwrap();
-        text(&told.stdout).matches(&format!("\"deny {address}\"")).count()
+        let response = self.inside("nft").args(list).output().unwrap();
+        text(&response.stdout).matches(&format!("\"deny {address}\"")).count()
     }
 
     fn latest(&self) -> Value {
-        let told = self.run(&["respond", "list", "--output", "json"]);
-        serde_json::from_str::<Value>(&told).unwrap()["runs"][0].clone()
+        let response = self.run(&["respond", "list", "--output", "json"]);
+        serde_json::from_str::<Value>(&response).unwrap()["runs"][0].clone()
     }
 }
 
@@ -131,11 +133,11 @@ const EDGE: &str = "[site.actuators.edge]\ntype = \"nftables\"\n\
                     [site.categories]\nfirewall = [\"edge\"]\n";
 
 #[test]
-fn an_attacker_is_blocked_once_whatever_ends_and_let_in_again() {
+fn block_applies_once_despite_kill_and_can_be_undone() {
     let Some(mut site) = Site::new(1) else { return };
     let attacker = "198.51.100.7";
     // Use a slow firewall, so that the node is killed in the middle of a change.
-    let slow = site.at.join("slow-nft");
+    let slow = site.dir.join("slow-nft");
     fs::write(
         &slow,
         "#!/bin/sh\ncase \"$*\" in *-f*) touch changing; sleep 2;; esac\nexec nft \"$@\"\n",
@@ -151,7 +153,7 @@ fn an_attacker_is_blocked_once_whatever_ends_and_let_in_again() {
     assert_eq!(site.blocks(attacker), 0, "a plan changes nothing");
 
     site.run(&["respond", "run", "block address", "--finding", &finding]);
-    until("the firewall is being changed", || site.at.join("changing").exists().then_some(()));
+    until("the firewall is being changed", || site.dir.join("changing").exists().then_some(()));
     site.kill();
     site.start();
     until("the run goes on", || (site.latest()["status"] == "succeeded").then_some(()));
@@ -167,7 +169,7 @@ fn an_attacker_is_blocked_once_whatever_ends_and_let_in_again() {
 }
 
 #[test]
-fn people_are_asked_and_what_is_protected_stays_open() {
+fn approvals_and_protected_addresses_are_enforced() {
     let Some(site) = Site::new(2) else { return };
     let console = "console = \"https://soc.example/\"\n";
     site.configure(&format!("{console}[site.safety]\noperators = [\"198.51.100.8\"]\n{EDGE}"));
@@ -181,18 +183,18 @@ fn people_are_asked_and_what_is_protected_stays_open() {
     assert_eq!((site.blocks("198.51.100.7"), site.latest()), (0, Value::Null));
     let replayed = site.run(&["playbook", "replay", "block address", "--days", "0"]);
     assert!(replayed.contains("it meets 0 of 0 findings"), "{replayed}");
-    let begin = |by: &str, more: &[&str]| {
-        let finding = site.finding(by);
+    let start_run = |attacker: &str, more: &[&str]| {
+        let finding = site.finding(attacker);
         site.run(&[&["respond", "run", "block address", "--finding", &finding], more].concat());
         site.latest()["id"].as_str().unwrap().to_owned()
     };
-    let run = begin("198.51.100.8", &[]);
+    let run = start_run("198.51.100.8", &[]);
     until("it is refused", || (site.latest()["status"] == "failed").then_some(()));
-    let said = site.run(&["respond", "show", &run]);
-    assert!(said.contains("198.51.100.8 is protected"), "{said}");
-    assert!(said.contains(&format!("https://soc.example/responses?run={run}")), "{said}");
+    let printed = site.run(&["respond", "show", &run]);
+    assert!(printed.contains("198.51.100.8 is protected"), "{printed}");
+    assert!(printed.contains(&format!("https://soc.example/responses?run={run}")), "{printed}");
 
-    let run = begin("198.51.100.7", &["--approval"]);
+    let run = start_run("198.51.100.7", &["--approval"]);
     until("it waits", || (site.latest()["status"] == "waiting").then_some(()));
     assert!(!site.try_run(&["respond", "done", &run]).status.success(), "no such answer");
     assert_eq!(site.blocks("198.51.100.7"), 0);
@@ -201,7 +203,7 @@ fn people_are_asked_and_what_is_protected_stays_open() {
     std::thread::sleep(std::time::Duration::from_secs(1));
     assert_eq!(site.blocks("198.51.100.7"), 0, "all responses are stopped");
     // Undo does not wait for an action that was never dispatched.
-    let held = begin("198.51.100.7", &[]);
+    let held = start_run("198.51.100.7", &[]);
     site.run(&["respond", "undo", &held]);
     assert_eq!(site.latest()["status"], "stopped");
     site.run(&["respond", "resume"]);
@@ -210,7 +212,7 @@ fn people_are_asked_and_what_is_protected_stays_open() {
 }
 
 #[test]
-fn an_allowed_playbook_begins_by_itself_once() {
+fn automatic_playbook_runs_once_per_finding() {
     let Some(site) = Site::new(3) else { return };
     let automatic = "[[automatic]]\nplaybook = \"block address\"\nseverity = \"high\"\n\
                      classes = [\"brute_force\"]\napproval = false\n";
@@ -220,23 +222,23 @@ fn an_allowed_playbook_begins_by_itself_once() {
     // A continuing attack belongs to the same finding.
     site.attack("198.51.100.7");
     std::thread::sleep(std::time::Duration::from_secs(1));
-    let told = site.run(&["respond", "list", "--output", "json"]);
-    let told: Value = serde_json::from_str(&told).unwrap();
-    assert_eq!(told["runs"].as_array().unwrap().len(), 1, "{told}");
+    let response = site.run(&["respond", "list", "--output", "json"]);
+    let response: Value = serde_json::from_str(&response).unwrap();
+    assert_eq!(response["runs"].as_array().unwrap().len(), 1, "{response}");
     until("its outcome is known", || {
-        let said = site.run(&["playbook", "compare", "block address", "block address"]);
-        said.contains("1 of 1 runs succeeded\nneither").then_some(())
+        let printed = site.run(&["playbook", "compare", "block address", "block address"]);
+        printed.contains("1 of 1 runs succeeded\nneither").then_some(())
     });
 }
 
 #[test]
-fn a_playbook_is_read_however_it_was_saved() {
-    let folder = tempfile::tempdir().unwrap();
-    let run = |arguments: &[&str]| crate::bundle::run(folder.path(), arguments);
-    let marked = format!("\u{feff}{}", run(&["playbook", "sample", "block-address"]).unwrap());
-    let wide: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for bytes in [marked.as_bytes(), &wide] {
-        std::fs::write(folder.path().join("it.json"), bytes).unwrap();
+fn playbook_with_bom_or_utf16_is_accepted() {
+    let temp = tempfile::tempdir().unwrap();
+    let run = |arguments: &[&str]| crate::bundle::run(temp.path(), arguments);
+    let with_bom = format!("\u{feff}{}", run(&["playbook", "sample", "block-address"]).unwrap());
+    let utf16: Vec<u8> = with_bom.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for bytes in [with_bom.as_bytes(), &utf16] {
+        std::fs::write(temp.path().join("it.json"), bytes).unwrap();
         assert!(run(&["playbook", "check", "it.json"]).unwrap().contains("it can be run"));
     }
     let refused = run(&["bundle", "compare", "it.json", "it.json", "--on", "."]).unwrap_err();

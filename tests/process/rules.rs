@@ -44,9 +44,9 @@ fn zip(files: &[(&str, &str)]) -> Vec<u8> {
 
 /// Runs a command that must exit with `code`. Returns its standard output followed by its standard
 /// error.
-fn run(folder: &Path, code: i32, arguments: &[&str]) -> String {
-    let mut command = watchfire(folder);
-    let authority = folder.join("authority.pem");
+fn run(dir: &Path, code: i32, arguments: &[&str]) -> String {
+    let mut command = watchfire(dir);
+    let authority = dir.join("authority.pem");
     let output = command.args(arguments).env("SSL_CERT_FILE", authority).output().unwrap();
     let text = [output.stdout, output.stderr].concat();
     let text = String::from_utf8(text).unwrap();
@@ -55,82 +55,82 @@ fn run(folder: &Path, code: i32, arguments: &[&str]) -> String {
 }
 
 /// Returns the findings that `detect` reports for the start of `program`.
-fn found(folder: &Path, program: &str) -> String {
+fn findings_for(dir: &Path, program: &str) -> String {
     let record = format!(
         "{{\"timestamp\":1767225600,\"Channel\":\"Microsoft-Windows-Sysmon/Operational\",\
          \"EventID\":1,\"Computer\":\"a\",\"Image\":\"C:\\\\{program}.exe\"}}\n"
     );
-    std::fs::write(folder.join("log.json"), record).unwrap();
+    std::fs::write(dir.join("log.json"), record).unwrap();
     // `--output` appends, so remove the previous file.
-    let _ = std::fs::remove_file(folder.join("found.ndjson"));
-    run(folder, 0, &["detect", "log.json", "--output", "found.ndjson", "--no-state"]);
-    std::fs::read_to_string(folder.join("found.ndjson")).unwrap()
+    let _ = std::fs::remove_file(dir.join("found.ndjson"));
+    run(dir, 0, &["detect", "log.json", "--output", "found.ndjson", "--no-state"]);
+    std::fs::read_to_string(dir.join("found.ndjson")).unwrap()
 }
 
 #[test]
-fn added_rules_are_used_until_they_are_off_or_removed() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+fn added_rules_apply_until_disabled_or_removed() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let (one, two) = (rule(1, "zerilo"), rule(2, "quopta"));
     let archive =
-        |files: &[(&str, &str)]| std::fs::write(at.join("sigma.zip"), zip(files)).unwrap();
+        |files: &[(&str, &str)]| std::fs::write(dir.join("sigma.zip"), zip(files)).unwrap();
     archive(&[("rules/windows/one.yml", &one), ("../../two.yml", &two), ("rules/x.txt", "x")]);
-    assert!(!found(at, "zerilo").contains("Start of zerilo"));
-    let added = run(at, 0, &["rules", "add", "sigma.zip", "--license", "DRL 1.1"]);
+    assert!(!findings_for(dir, "zerilo").contains("Start of zerilo"));
+    let added = run(dir, 0, &["rules", "add", "sigma.zip", "--license", "DRL 1.1"]);
     assert!(added.contains("sigma: 2 rules"), "{added}");
-    assert!(!at.parent().unwrap().join("two.yml").exists());
-    let finding = found(at, "zerilo");
-    for told in ["Start of zerilo", "A. Author", "DRL 1.1", "rule_set"] {
-        assert!(finding.contains(told), "{told}: {finding}");
+    assert!(!dir.parent().unwrap().join("two.yml").exists());
+    let finding = findings_for(dir, "zerilo");
+    for expected in ["Start of zerilo", "A. Author", "DRL 1.1", "rule_set"] {
+        assert!(finding.contains(expected), "{expected}: {finding}");
     }
 
-    run(at, 0, &["rules", "off", "Start of zerilo"]);
-    let off = run(at, 0, &["rules", "list", "--off"]);
+    run(dir, 0, &["rules", "off", "Start of zerilo"]);
+    let off = run(dir, 0, &["rules", "list", "--off"]);
     assert!(off.contains("Start of zerilo") && !off.contains("quopta"), "{off}");
-    assert!(!found(at, "zerilo").contains("Start of zerilo"));
-    run(at, 0, &["rules", "on", "Start of zerilo"]);
-    assert!(found(at, "zerilo").contains("Start of zerilo"));
+    assert!(!findings_for(dir, "zerilo").contains("Start of zerilo"));
+    run(dir, 0, &["rules", "on", "Start of zerilo"]);
+    assert!(findings_for(dir, "zerilo").contains("Start of zerilo"));
 
     let (two, three) = (two.replace("high", "low"), rule(3, "vandel"));
     archive(&[("two.yml", &two), ("three.yml", &three)]);
-    let updated = run(at, 0, &["rules", "update"]);
+    let updated = run(dir, 0, &["rules", "update"]);
     assert!(updated.contains("1 new, 1 changed, 1 gone"), "{updated}");
-    assert!(found(at, "vandel").contains("Start of vandel"));
-    run(at, 0, &["rules", "remove", "sigma"]);
-    assert!(!found(at, "vandel").contains("Start of vandel"));
+    assert!(findings_for(dir, "vandel").contains("Start of vandel"));
+    run(dir, 0, &["rules", "remove", "sigma"]);
+    assert!(!findings_for(dir, "vandel").contains("Start of vandel"));
 }
 
 #[test]
 fn hostile_archives_are_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let long = "x".repeat(5 << 20);
     let broken = rule(1, "a").replace("selection:", "selection: [");
-    for (files, told) in [
+    for (files, expected) in [
         (&[("long.yml", long.as_str())][..], "more than"),
         (&[("no-rule.yml", "a: 1\n")][..], "no Sigma rules"),
         (&[("broken.yml", broken.as_str())][..], "none of its rules"),
     ] {
-        std::fs::write(at.join("bad.zip"), zip(files)).unwrap();
-        let refused = run(at, 1, &["rules", "add", "bad.zip"]);
-        assert!(refused.contains(told), "{refused}");
+        std::fs::write(dir.join("bad.zip"), zip(files)).unwrap();
+        let refused = run(dir, 1, &["rules", "add", "bad.zip"]);
+        assert!(refused.contains(expected), "{refused}");
     }
-    std::fs::write(at.join("bad.zip"), &zip(&[("a.yml", &rule(1, "a"))])[..90]).unwrap();
-    run(at, 1, &["rules", "add", "bad.zip"]);
+    std::fs::write(dir.join("bad.zip"), &zip(&[("a.yml", &rule(1, "a"))])[..90]).unwrap();
+    run(dir, 1, &["rules", "add", "bad.zip"]);
 }
 
 /// Starts an HTTPS server on which `/rules.zip` is an archive, `/moved` redirects to it, and
 /// `/plain` redirects to an HTTP URL. Writes the certificate to trust, and returns the port.
-fn server(folder: &Path) -> u16 {
-    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-    std::fs::write(folder.join("authority.pem"), made.cert.pem()).unwrap();
-    let key = PrivateKeyDer::try_from(made.signing_key.serialize_der()).unwrap();
+fn server(dir: &Path) -> u16 {
+    let certified = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+    std::fs::write(dir.join("authority.pem"), certified.cert.pem()).unwrap();
+    let key = PrivateKeyDer::try_from(certified.signing_key.serialize_der()).unwrap();
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_no_client_auth()
-        .with_single_cert(vec![made.cert.der().clone()], key)
+        .with_single_cert(vec![certified.cert.der().clone()], key)
         .unwrap();
     let config = Arc::new(config);
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -171,21 +171,21 @@ fn server(folder: &Path) -> u16 {
 }
 
 #[test]
-fn rules_are_fetched_over_tls_that_is_trusted_and_nothing_else() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = folder.path();
-    let port = server(at);
+fn rules_are_fetched_only_over_trusted_tls() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let port = server(dir);
     let address = |path: &str| format!("https://{}:{port}/{path}", "localhost");
-    let added = run(at, 0, &["rules", "add", &address("moved"), "--name", "far"]);
+    let added = run(dir, 0, &["rules", "add", &address("moved"), "--name", "far"]);
     assert!(added.contains("far: 1 rules"), "{added}");
-    assert!(found(at, "zerilo").contains("Start of zerilo"));
-    run(at, 1, &["rules", "add", &address("plain"), "--name", "plain"]);
+    assert!(findings_for(dir, "zerilo").contains("Start of zerilo"));
+    run(dir, 1, &["rules", "add", &address("plain"), "--name", "plain"]);
     let bare = format!("http://127.0.0.1:{port}/rules.zip");
-    let refused = run(at, 1, &["rules", "add", &bare]);
+    let refused = run(dir, 1, &["rules", "add", &bare]);
     assert!(refused.contains("https only"), "{refused}");
     let other = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-    std::fs::write(at.join("authority.pem"), other.cert.pem()).unwrap();
-    run(at, 1, &["rules", "add", &address("rules.zip"), "--name", "stranger"]);
-    let all = run(at, 0, &["rules", "list", "--source", "far"]);
+    std::fs::write(dir.join("authority.pem"), other.cert.pem()).unwrap();
+    run(dir, 1, &["rules", "add", &address("rules.zip"), "--name", "stranger"]);
+    let all = run(dir, 0, &["rules", "list", "--source", "far"]);
     assert!(all.contains("Start of zerilo"), "{all}");
 }

@@ -1,7 +1,7 @@
 //! Sends events to a multi-process cluster while nodes are killed, and checks that every
 //! acknowledged event has a verdict on the surviving nodes' disks.
 
-use crate::cluster::{Up, ports, processes, until};
+use crate::cluster::{TestCluster, ports, processes, until};
 use crate::command::watchfire;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -35,10 +35,10 @@ fn log(run: u64) -> String {
 }
 
 /// Counts the distinct events of the matching sources that have a verdict on the disks of `nodes`.
-pub fn judged(at: &Path, nodes: &[&str], is_one: impl Fn(&str) -> bool) -> u64 {
+pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -> bool) -> u64 {
     let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
     for node in nodes {
-        let path = at.join("watchfire-cluster").join(node).join("events.redb");
+        let path = dir.join("watchfire-cluster").join(node).join("events.redb");
         // An exiting process loses its command line before it releases its locks.
         let store = until("the node releases its store", || match Store::open(&path) {
             Err(store::Error::InUse { .. }) => None,
@@ -46,7 +46,7 @@ pub fn judged(at: &Path, nodes: &[&str], is_one: impl Fn(&str) -> bool) -> u64 {
         });
         let view = store.view().unwrap();
         for name in view.ledger_sources().unwrap() {
-            if !name.split_once('/').is_some_and(|(_, source)| is_one(source)) {
+            if !name.split_once('/').is_some_and(|(_, source)| matches_source(source)) {
                 continue;
             }
             let ledger = view.ledger(&name).unwrap();
@@ -60,22 +60,22 @@ pub fn judged(at: &Path, nodes: &[&str], is_one: impl Fn(&str) -> bool) -> u64 {
     entries.values().sum()
 }
 
-pub fn kill(at: &Path, node: &str) {
-    for process in processes(at, node) {
-        let done = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
-        assert!(done.success());
+pub fn kill(dir: &Path, node: &str) {
+    for process in processes(dir, node) {
+        let status = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
+        assert!(status.success());
     }
 }
 
 /// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
 /// if `after` is even. The surviving nodes must hold every acknowledged event.
-fn survives(port: u16, more: &[&str], names: &[&str], durability: &str, after: u64) {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    let up = Up::start(at, port, more);
-    fs::write(at.join("auth.log"), log(after)).unwrap();
+fn send_with_kill(port: u16, more: &[&str], names: &[&str], durability: &str, after: u64) {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let up = TestCluster::start(dir, port, more);
+    fs::write(dir.join("auth.log"), log(after)).unwrap();
     let send = || {
-        let mut command = watchfire(at);
+        let mut command = watchfire(dir);
         command.args(["send", "auth.log", "--source", "gate", "--to", "eu-1", "--output", "json"]);
         command.args(["--year", "2026", "--durability", durability]);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -84,7 +84,7 @@ fn survives(port: u16, more: &[&str], names: &[&str], durability: &str, after: u
     let mut first = send().spawn().unwrap();
     sleep(Duration::from_millis(after));
     let victim = names[1];
-    kill(at, victim);
+    kill(dir, victim);
     if after.is_multiple_of(2) {
         // Kill the sender too. It resumes from its stored position.
         let _ = first.kill();
@@ -92,30 +92,38 @@ fn survives(port: u16, more: &[&str], names: &[&str], durability: &str, after: u
         first = send().spawn().unwrap();
     }
     let output = first.wait_with_output().unwrap();
-    let said: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-    let told = &said["auth.log"];
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let log_result = &result["auth.log"];
     let errors = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(told["acknowledged"], true, "after {after} ms: {said} {errors}");
-    assert_eq!((&told["events"], &told["quarantined"]), (&EVENTS.into(), &0.into()), "{said}");
+    assert_eq!(log_result["acknowledged"], true, "after {after} ms: {result} {errors}");
+    assert_eq!(
+        (&log_result["events"], &log_result["quarantined"]),
+        (&EVENTS.into(), &0.into()),
+        "{result}"
+    );
     drop(up);
-    let left: Vec<&str> = names.iter().copied().filter(|n| *n != victim).collect();
+    let survivors: Vec<&str> = names.iter().copied().filter(|n| *n != victim).collect();
     until("all nodes have ended", || {
-        names.iter().all(|n| processes(at, n).is_empty()).then_some(())
+        names.iter().all(|n| processes(dir, n).is_empty()).then_some(())
     });
-    assert_eq!(judged(at, &left, |source| source == "gate"), EVENTS, "killed after {after} ms");
+    assert_eq!(
+        scored_events(dir, &survivors, |source| source == "gate"),
+        EVENTS,
+        "killed after {after} ms"
+    );
 }
 
 /// Runs `send` for one log, and returns its JSON result and whether it succeeded.
-fn sent(at: &Path, arguments: &[&str], input: &str) -> (Value, bool) {
-    let mut command = watchfire(at);
+fn run_send(dir: &Path, arguments: &[&str], input: &str) -> (Value, bool) {
+    let mut command = watchfire(dir);
     command.args(["send", "--output", "json", "--year", "2026"]).args(arguments);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
     // The process may reject the input before reading all of it.
     let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
     let output = child.wait_with_output().unwrap();
-    let said: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-    let one = said.as_object().and_then(|all| all.values().next()).cloned();
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let one = result.as_object().and_then(|all| all.values().next()).cloned();
     (one.unwrap_or_default(), output.status.success())
 }
 
@@ -132,18 +140,19 @@ fn logons(first: u32, count: u32) -> String {
 
 /// Events may be skipped only if the bytes before them are identical to those already sent.
 #[test]
-fn another_log_under_a_known_name_or_path_is_judged_whole() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    let _up = Up::start(at, ports(22), &["--regions", "eu", "--nodes", "1"]);
-    let counts = |said: &Value| {
-        let of = |name: &str| said[name].as_u64().unwrap_or(u64::MAX);
-        [of("events"), of("earlier"), of("judged"), of("left_out")]
+fn different_log_with_known_name_is_analyzed_in_full() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let _up = TestCluster::start(dir, ports(22), &["--regions", "eu", "--nodes", "1"]);
+    let counts = |result: &Value| {
+        let count = |name: &str| result[name].as_u64().unwrap_or(u64::MAX);
+        [count("events"), count("earlier"), count("judged"), count("left_out")]
     };
     let pipe = |input: &str, more: &[&str]| {
-        let (said, well) = sent(at, &[&["-", "--source", "gate"], more].concat(), input);
-        assert!(well, "{said}");
-        counts(&said)
+        let (result, succeeded) =
+            run_send(dir, &[&["-", "--source", "gate"], more].concat(), input);
+        assert!(succeeded, "{result}");
+        counts(&result)
     };
     let (one, other) = (logons(0, 900), logons(5_000, 1_000));
     assert_eq!(pipe(&one, &[]), [900, 0, 900, 0]);
@@ -154,11 +163,14 @@ fn another_log_under_a_known_name_or_path_is_judged_whole() {
     assert_eq!(pipe(&one, &["--again"]), [900, 0, 0, 900]);
     // Without the stored position, the sender cannot identify the log.
     let unknown = ["-", "--source", "gate", "--state", "elsewhere"];
-    let (said, well) = sent(at, &unknown, &one);
-    let told = said["error"].as_str().unwrap_or_default().to_owned();
-    assert!(!well && told.contains("--again") && told.contains("another --source"), "{said}");
-    let (said, _) = sent(at, &[&unknown[..], &["--again"]].concat(), &one);
-    assert_eq!(counts(&said), [900, 0, 0, 900]);
+    let (result, succeeded) = run_send(dir, &unknown, &one);
+    let error = result["error"].as_str().unwrap_or_default().to_owned();
+    assert!(
+        !succeeded && error.contains("--again") && error.contains("another --source"),
+        "{result}"
+    );
+    let (result, _) = run_send(dir, &[&unknown[..], &["--again"]].concat(), &one);
+    assert_eq!(counts(&result), [900, 0, 0, 900]);
     // A table with a long header that is replaced every day.
     let names: String = (0..200).map(|n| format!(",column_{n}")).collect();
     for day in 1..3 {
@@ -167,41 +179,41 @@ fn another_log_under_a_known_name_or_path_is_judged_whole() {
             format!("2026-01-{day:02}T10:{:02}:{:02}Z,10.4.5.{}{cells}\n", n / 60, n % 60, n % 99)
         };
         let rows: String = (0..500 + day).map(row).collect();
-        fs::write(at.join("day.csv"), format!("time,src_ip{names}\n{rows}")).unwrap();
-        let (said, well) = sent(at, &["day.csv"], "");
+        fs::write(dir.join("day.csv"), format!("time,src_ip{names}\n{rows}")).unwrap();
+        let (result, succeeded) = run_send(dir, &["day.csv"], "");
         // The file is new, and its last line is complete.
-        assert!(well, "{said}");
-        assert_eq!(counts(&said), [500 + day, 0, 500 + day, 0].map(u64::from), "day {day}");
+        assert!(succeeded, "{result}");
+        assert_eq!(counts(&result), [500 + day, 0, 500 + day, 0].map(u64::from), "day {day}");
     }
 }
 
 /// The timeout applies whatever the cause, and once for all logs rather than per log.
 #[test]
-fn who_gets_no_acknowledgement_gives_up_when_it_says() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
+fn send_times_out_without_acknowledgement() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
     let port = ports(31);
-    let up = Up::start(at, port, &["--regions", "eu", "--nodes", "1"]);
+    let up = TestCluster::start(dir, port, &["--regions", "eu", "--nodes", "1"]);
     let logs = ["1.log", "2.log", "3.log", "4.log", "5.log"];
     for (n, log) in (0..).zip(logs) {
-        fs::write(at.join(log), logons(n * 1_000, 100)).unwrap();
+        fs::write(dir.join(log), logons(n * 1_000, 100)).unwrap();
     }
     let gives_up = |durability: &str, reason: &str| {
-        let began = Instant::now();
+        let started = Instant::now();
         let arguments = [&["--patience", "3", "--durability", durability], &logs[..]].concat();
-        let (said, well) = sent(at, &arguments, "");
-        let took = began.elapsed();
-        assert!(!well && took < Duration::from_secs(9), "{reason}: {took:?} {said}");
-        took
+        let (result, succeeded) = run_send(dir, &arguments, "");
+        let elapsed = started.elapsed();
+        assert!(!succeeded && elapsed < Duration::from_secs(9), "{reason}: {elapsed:?} {result}");
+        elapsed
     };
     // Global durability is impossible, because there is no other region.
     gives_up("global", "nodes that do not acknowledge");
     drop(up);
-    until("it has ended", || processes(at, "eu-1").is_empty().then_some(()));
+    until("it has ended", || processes(dir, "eu-1").is_empty().then_some(()));
     gives_up("local", "nobody listens");
-    let door = std::net::TcpListener::bind(("127.0.0.1", port)).unwrap();
+    let listener = std::net::TcpListener::bind(("127.0.0.1", port)).unwrap();
     // The thread ends with the test process.
-    std::thread::spawn(move || door.incoming().for_each(drop));
+    std::thread::spawn(move || listener.incoming().for_each(drop));
     gives_up("local", "connections are dropped");
 }
 
@@ -209,22 +221,22 @@ const REGIONS: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 const NODES: [&str; 3] = ["eu-1", "eu-2", "eu-3"];
 
 #[test]
-fn what_was_acknowledged_globally_survives_a_region() {
-    survives(ports(24), &[], &REGIONS, "global", 700);
+fn global_durability_survives_region_loss() {
+    send_with_kill(ports(24), &[], &REGIONS, "global", 700);
 }
 
 #[test]
-fn what_a_region_acknowledged_survives_a_node() {
-    survives(ports(25), &["--regions", "eu", "--nodes", "3"], &NODES, "region", 451);
+fn region_durability_survives_node_loss() {
+    send_with_kill(ports(25), &["--regions", "eu", "--nodes", "3"], &NODES, "region", 451);
 }
 
 #[test]
 #[ignore = "takes half an hour: fifty regions and fifty nodes are killed"]
-fn fifty_regions_and_nodes_are_killed_and_nothing_acknowledged_is_lost() {
+fn fifty_regions_and_nodes_killed_without_losing_events() {
     for round in 0..50 {
         let after = 50 + round * 37;
-        survives(ports(26), &[], &REGIONS, "global", after);
-        survives(ports(27), &["--regions", "eu", "--nodes", "3"], &NODES, "region", after);
+        send_with_kill(ports(26), &[], &REGIONS, "global", after);
+        send_with_kill(ports(27), &["--regions", "eu", "--nodes", "3"], &NODES, "region", after);
         println!("round {round} held");
     }
 }

@@ -1,9 +1,9 @@
 //! Tests that a client of the findings event stream misses nothing when its node is killed and it
 //! reconnects to another.
 
-use crate::api::{API, ask};
-use crate::cluster::{Up, ports, run, text, until};
-use crate::kills::Nodes;
+use crate::api::{API_PORT_OFFSET, http_request};
+use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::kills::NodeProcesses;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead as _, BufReader, Write as _};
@@ -14,38 +14,38 @@ use std::thread::{sleep, spawn};
 use std::time::Duration;
 
 #[test]
-fn a_client_that_comes_back_to_another_node_misses_nothing() {
-    follows(ports(10), 4);
+fn client_misses_nothing_when_switching_nodes() {
+    follow_with_kills(ports(10), 4);
 }
 
 #[test]
 #[ignore = "takes five minutes: fifty kills"]
-fn a_client_misses_nothing_through_fifty_kills() {
-    follows(ports(33), 50);
+fn client_misses_nothing_across_fifty_kills() {
+    follow_with_kills(ports(33), 50);
 }
 
 /// An event stream client and the findings that it has received.
 #[derive(Default)]
-struct Client {
+struct StreamClient {
     /// Index of the node that the client is connected to.
-    at: AtomicUsize,
+    node_index: AtomicUsize,
     /// The hosts for which it has received a finding.
     hosts: Mutex<BTreeSet<String>>,
     /// The received findings, by ID and verdict count.
-    told: Mutex<BTreeMap<(String, u64), Value>>,
+    received: Mutex<BTreeMap<(String, u64), Value>>,
     resyncs: AtomicUsize,
-    over: AtomicBool,
+    stop: AtomicBool,
 }
 
-impl Client {
-    fn knows(&self) -> usize {
+impl StreamClient {
+    fn host_count(&self) -> usize {
         self.hosts.lock().unwrap().len()
     }
 
-    fn finding(&self, finding: &Value) {
+    fn record(&self, finding: &Value) {
         let id = finding["id"].as_str().unwrap().to_owned();
         let key = (id, finding["verdicts"].as_u64().unwrap());
-        let before = self.told.lock().unwrap().insert(key, finding.clone());
+        let before = self.received.lock().unwrap().insert(key, finding.clone());
         assert!(before.is_none_or(|before| before == *finding), "the same is told otherwise");
         let host = finding["entity"]["name"].as_str().unwrap().to_owned();
         self.hosts.lock().unwrap().insert(host);
@@ -54,17 +54,18 @@ impl Client {
     /// Follows the stream, moving to the next node whenever the current one fails.
     fn follow(&self, first: u16, key: &str) {
         let mut last = String::new();
-        while !self.over.load(Ordering::SeqCst) {
-            let node = first + self.at.load(Ordering::SeqCst) as u16;
+        while !self.stop.load(Ordering::SeqCst) {
+            let node = first + self.node_index.load(Ordering::SeqCst) as u16;
             if self.listen(node, key, &mut last).is_err() {
-                self.at.store((self.at.load(Ordering::SeqCst) + 1) % 3, Ordering::SeqCst);
+                self.node_index
+                    .store((self.node_index.load(Ordering::SeqCst) + 1) % 3, Ordering::SeqCst);
                 sleep(Duration::from_millis(50));
             }
         }
     }
 
     fn listen(&self, node: u16, key: &str, last: &mut String) -> std::io::Result<()> {
-        let mut stream = TcpStream::connect(("127.0.0.1", node + API))?;
+        let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET))?;
         stream.set_read_timeout(Some(Duration::from_secs(15)))?;
         let mut head = format!("GET /api/v1/events?unfold=true HTTP/1.1\r\nHost: n\r\n{key}\r\n");
         if !last.is_empty() {
@@ -80,8 +81,8 @@ impl Client {
                 Some(("data", value)) => data = value.to_owned(),
                 _ if line.is_empty() && !data.is_empty() => {
                     match &*event {
-                        "finding" => self.finding(&serde_json::from_str(&data).unwrap()),
-                        "resync" | "lagged" => self.look(node, key)?,
+                        "finding" => self.record(&serde_json::from_str(&data).unwrap()),
+                        "resync" | "lagged" => self.resync(node, key)?,
                         _ => {}
                     }
                     // Advance the ID only after processing, so that an unprocessed event is
@@ -91,7 +92,7 @@ impl Client {
                 }
                 _ => {}
             }
-            if self.over.load(Ordering::SeqCst) {
+            if self.stop.load(Ordering::SeqCst) {
                 return Ok(());
             }
         }
@@ -99,14 +100,15 @@ impl Client {
     }
 
     /// Resynchronizes by reading all findings.
-    fn look(&self, node: u16, key: &str) -> std::io::Result<()> {
+    fn resync(&self, node: u16, key: &str) -> std::io::Result<()> {
         self.resyncs.fetch_add(1, Ordering::SeqCst);
         let mut cursor = String::new();
         loop {
-            let what = format!("GET /api/v1/findings?limit=1000{cursor}");
-            let page = ask(node, &what, key, &Value::Null).filter(|(status, ..)| *status == 200);
+            let request_line = format!("GET /api/v1/findings?limit=1000{cursor}");
+            let page = http_request(node, &request_line, key, &Value::Null)
+                .filter(|(status, ..)| *status == 200);
             let page = page.ok_or(std::io::ErrorKind::UnexpectedEof)?.2;
-            page["threats"].as_array().unwrap().iter().for_each(|one| self.finding(one));
+            page["threats"].as_array().unwrap().iter().for_each(|one| self.record(one));
             match page["next_cursor"].as_str() {
                 Some(next) => cursor = format!("&cursor={next}"),
                 None => return Ok(()),
@@ -117,9 +119,9 @@ impl Client {
 
 /// Sends records that each cause a separate finding until `stop` is set. Returns the number
 /// acknowledged.
-fn tell(first: u16, key: &str, enough: &AtomicBool) -> usize {
+fn send_records(first: u16, key: &str, stop: &AtomicBool) -> usize {
     let mut sent = 0;
-    while !enough.load(Ordering::SeqCst) {
+    while !stop.load(Ordering::SeqCst) {
         let cleared = json!({
             "EventTime": "2026-12-22T05:00:00Z", "Hostname": format!("ws{sent}.corp.example"),
             "EventID": 1102, "Channel": "Security", "SubjectUserName": "ann",
@@ -127,8 +129,8 @@ fn tell(first: u16, key: &str, enough: &AtomicBool) -> usize {
         });
         until("a node takes it", || {
             (0..3).find(|node| {
-                let told = ask(first + node, "POST /api/v1/logs", key, &cleared);
-                told.is_some_and(|(status, ..)| status == 200)
+                let response = http_request(first + node, "POST /api/v1/logs", key, &cleared);
+                response.is_some_and(|(status, ..)| status == 200)
             })
         });
         sent += 1;
@@ -137,40 +139,40 @@ fn tell(first: u16, key: &str, enough: &AtomicBool) -> usize {
     sent
 }
 
-fn follows(first: u16, kills: usize) {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
-    let mut nodes = Nodes::take_over(Up::start(at, first, &[]), at);
-    let made = run(at, &["access", "key", "follower", "--role", "admin"]);
-    let key = format!("Authorization: Bearer {}", text(&made.stdout).lines().next().unwrap());
-    let client = Arc::new(Client::default());
-    let following = {
+fn follow_with_kills(first: u16, kills: usize) {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, first, &[]), dir);
+    let created = run(dir, &["access", "key", "follower", "--role", "admin"]);
+    let key = format!("Authorization: Bearer {}", text(&created.stdout).lines().next().unwrap());
+    let client = Arc::new(StreamClient::default());
+    let follower = {
         let (client, key) = (Arc::clone(&client), key.clone());
         spawn(move || client.follow(first, &key))
     };
-    let enough = Arc::new(AtomicBool::default());
-    let telling = {
-        let enough = Arc::clone(&enough);
-        spawn(move || tell(first, &key, &enough))
+    let stop = Arc::new(AtomicBool::default());
+    let sender = {
+        let stop = Arc::clone(&stop);
+        spawn(move || send_records(first, &key, &stop))
     };
     let names = ["eu-1", "us-1", "ap-1"];
     for _ in 0..kills {
-        let known = client.knows();
-        until("the client hears of more", || (client.knows() > known + 5).then_some(()));
-        let name = names[client.at.load(Ordering::SeqCst)];
+        let before = client.host_count();
+        until("the client hears of more", || (client.host_count() > before + 5).then_some(()));
+        let name = names[client.node_index.load(Ordering::SeqCst)];
         nodes.kill(name);
         sleep(Duration::from_secs(1));
         nodes.start(name);
     }
-    enough.store(true, Ordering::SeqCst);
-    let sent = telling.join().unwrap();
+    stop.store(true, Ordering::SeqCst);
+    let sent = sender.join().unwrap();
     until("the client knows all that was acknowledged", || {
-        assert!(!following.is_finished(), "it gave up");
-        (client.knows() >= sent).then_some(())
+        assert!(!follower.is_finished(), "it gave up");
+        (client.host_count() >= sent).then_some(())
     });
-    client.over.store(true, Ordering::SeqCst);
+    client.stop.store(true, Ordering::SeqCst);
     drop(nodes);
-    following.join().unwrap();
+    follower.join().unwrap();
     let resyncs = client.resyncs.load(Ordering::SeqCst);
     println!("{sent} findings, {kills} kills, {resyncs} times all was read anew");
 }

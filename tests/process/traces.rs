@@ -1,6 +1,6 @@
 //! Tests the cross-node traces that an OTLP collector receives.
 
-use crate::cluster::{Up, ports, run, until};
+use crate::cluster::{TestCluster, ports, run, until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
@@ -27,7 +27,7 @@ fn export(stream: TcpStream) -> Option<Vec<Span>> {
         reader.read_line(&mut line).ok()?;
         let line = line.trim().to_ascii_lowercase();
         match line.strip_prefix("content-length:") {
-            Some(told) => length = told.trim().parse().ok()?,
+            Some(content) => length = content.trim().parse().ok()?,
             None if line.is_empty() => break,
             None => {}
         }
@@ -36,10 +36,10 @@ fn export(stream: TcpStream) -> Option<Vec<Span>> {
     reader.read_exact(&mut body).ok()?;
     let mut stream = stream;
     stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n").ok()?;
-    let told = ExportTraceServiceRequest::decode(&body[..]).ok()?;
-    let spans = told.resource_spans.into_iter().flat_map(|of| {
-        let node = text(&of.resource.unwrap_or_default().attributes, "service.instance.id");
-        of.scope_spans.into_iter().flat_map(|scope| scope.spans).map(move |span| Span {
+    let content = ExportTraceServiceRequest::decode(&body[..]).ok()?;
+    let spans = content.resource_spans.into_iter().flat_map(|resource| {
+        let node = text(&resource.resource.unwrap_or_default().attributes, "service.instance.id");
+        resource.scope_spans.into_iter().flat_map(|scope| scope.spans).map(move |span| Span {
             node: node.clone(),
             trace: span.trace_id,
             id: span.span_id,
@@ -58,31 +58,31 @@ fn text(attributes: &[KeyValue], key: &str) -> String {
 }
 
 #[test]
-fn a_trace_follows_events_from_a_node_to_another_and_to_their_finding() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = &folder.path().canonicalize().unwrap();
+fn trace_spans_two_nodes_from_ingest_to_finding() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
     let first = ports(7);
     let two = ["--regions", "eu,us"];
-    drop(Up::start(at, first, &two));
+    drop(TestCluster::start(dir, first, &two));
     let collector = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = collector.local_addr().unwrap().port();
     for node in ["eu-1", "us-1"] {
-        let config = at.join(format!("watchfire-cluster/{node}.toml"));
-        let known = std::fs::read_to_string(&config).unwrap();
+        let config = dir.join(format!("watchfire-cluster/{node}.toml"));
+        let existing = std::fs::read_to_string(&config).unwrap();
         let traces = format!("\n[traces]\nendpoint = \"http://127.0.0.1:{port}\"\n");
-        std::fs::write(&config, known + &traces).unwrap();
+        std::fs::write(&config, existing + &traces).unwrap();
     }
     let spans = Arc::<Mutex<Vec<Span>>>::default();
-    let told = Arc::clone(&spans);
+    let reported = Arc::clone(&spans);
     // The thread ends with the test process.
     std::thread::spawn(move || {
         for stream in collector.incoming().flatten() {
-            told.lock().unwrap().extend(export(stream).unwrap_or_default());
+            reported.lock().unwrap().extend(export(stream).unwrap_or_default());
         }
     });
 
     // The edits to the configurations survive the restart.
-    let _up = Up::start(at, first, &two);
+    let _up = TestCluster::start(dir, first, &two);
     let line = |n: u32, first: u32| {
         format!(
             "Jan  5 10:{:02}:{:02} gate1 sshd[7]: Failed password for root from 198.51.100.{} \
@@ -95,22 +95,22 @@ fn a_trace_follows_events_from_a_node_to_another_and_to_their_finding() {
     // Send through both nodes, because this soon after startup one of them may own all entities.
     for (node, first) in [("eu-1", 7), ("us-1", 107)] {
         let (name, log) = (format!("{node}.log"), (0..1_800).map(|n| line(n, first)));
-        std::fs::write(at.join(&name), log.collect::<String>()).unwrap();
-        assert!(run(at, &["send", &name, "--to", node]).status.success());
+        std::fs::write(dir.join(&name), log.collect::<String>()).unwrap();
+        assert!(run(dir, &["send", &name, "--to", node]).status.success());
     }
 
-    let (judged, told, begun) = until("a trace has all steps over two nodes", || {
+    let (scored, reported, root) = until("a trace has all steps over two nodes", || {
         let spans = spans.lock().unwrap();
         let after = |span: &Span, name: &str| {
             let next = |s: &&Span| s.name == name && s.trace == span.trace && s.parent == span.id;
             spans.iter().filter(next).cloned().collect::<Vec<_>>()
         };
-        let begins = spans.iter().filter(|span| span.name == "ingest" && span.parent.is_empty());
-        begins.cloned().find_map(|begun| {
-            let judged = after(&begun, "judge").into_iter().find(|one| one.node != begun.node)?;
-            Some((judged, after(&begun, "tell").pop()?, begun))
+        let roots = spans.iter().filter(|span| span.name == "ingest" && span.parent.is_empty());
+        roots.cloned().find_map(|root| {
+            let scored = after(&root, "judge").into_iter().find(|one| one.node != root.node)?;
+            Some((scored, after(&root, "tell").pop()?, root))
         })
     });
-    assert_eq!((begun.trace.len(), begun.id.len()), (16, 8));
-    assert!(["eu-1", "us-1"].contains(&&*judged.node) && !told.node.is_empty());
+    assert_eq!((root.trace.len(), root.id.len()), (16, 8));
+    assert!(["eu-1", "us-1"].contains(&&*scored.node) && !reported.node.is_empty());
 }

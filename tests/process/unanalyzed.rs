@@ -25,15 +25,15 @@ Jan  5 10:00:02 mx1 dovecot: imap(ana): Logged out in=80 out=900
 #[test]
 fn syslog_of_unsupported_programs_is_not_reported_as_clean() {
     let directory = tempfile::tempdir().unwrap();
-    let at = directory.path();
-    std::fs::write(at.join("only.log"), UNSUPPORTED).unwrap();
-    let output = run(at, &["detect", "--no-state", "only.log"]);
+    let dir = directory.path();
+    std::fs::write(dir.join("only.log"), UNSUPPORTED).unwrap();
+    let output = run(dir, &["detect", "--no-state", "only.log"]);
     assert_eq!(output.status.code(), Some(1));
     assert!(text(&output.stdout).contains("3 of 3 events could not be analyzed"), "{output:?}");
 
     // Unsupported records are also reported when they are a minority.
-    std::fs::write(at.join("mixed.log"), logons("192.0.2.1", 9) + UNSUPPORTED).unwrap();
-    let summary = text(&run(at, &["detect", "--no-state", "mixed.log"]).stdout);
+    std::fs::write(dir.join("mixed.log"), logons("192.0.2.1", 9) + UNSUPPORTED).unwrap();
+    let summary = text(&run(dir, &["detect", "--no-state", "mixed.log"]).stdout);
     for program in ["filterlog", "qmgr", "dovecot"] {
         assert!(summary.contains(program), "{summary}");
     }
@@ -57,34 +57,34 @@ fn unknown_json_is_reported_after_the_models_have_learned_from_it() {
 }
 
 /// Returns the verdict count of the stored findings about an address.
-fn stored_verdicts(at: &Path, address: &str) -> u64 {
-    let store = store::Store::open(&at.join("state/state.redb")).unwrap();
-    let query = store::Query { limit: 100, ..store::Query::default() };
-    let findings = store.view().unwrap().threats(&query).unwrap();
-    let of_address = findings.iter().filter(|it| it.entity.to_string().contains(address));
-    of_address.map(|it| it.count).sum()
+fn stored_verdicts(dir: &Path, address: &str) -> u64 {
+    let store = store::Store::open(&dir.join("state/state.redb")).unwrap();
+    let query = store::FindingQuery { limit: 100, ..store::FindingQuery::default() };
+    let findings = store.view().unwrap().findings(&query).unwrap();
+    let matching = findings.iter().filter(|it| it.entity.to_string().contains(address));
+    matching.map(|it| it.count).sum()
 }
 
 #[test]
 fn follow_after_detect_reads_only_new_records() {
     let directory = tempfile::tempdir().unwrap();
-    let (at, log) = (directory.path(), directory.path().join("auth.log"));
+    let (dir, log) = (directory.path(), directory.path().join("auth.log"));
     std::fs::write(&log, logons("198.51.100.7", 100)).unwrap();
-    assert!(run(at, &["detect", "--state", "state", "./auth.log"]).status.success());
-    let before = stored_verdicts(at, "198.51.100.7");
+    assert!(run(dir, &["detect", "--state", "state", "./auth.log"]).status.success());
+    let before = stored_verdicts(dir, "198.51.100.7");
     assert!(before > 0);
 
     let mut file = std::fs::File::options().append(true).open(&log).unwrap();
     file.write_all(logons("198.51.100.8", 100).replace("T10:", "T11:").as_bytes()).unwrap();
     let arguments =
         ["detect", "--state", "state", "--follow", "--json", "--output", "out", "auth.log"];
-    let follower = watchfire(at).args(arguments).stdout(Stdio::piped()).spawn().unwrap();
+    let follower = watchfire(dir).args(arguments).stdout(Stdio::piped()).spawn().unwrap();
     until("the new attack is found", || {
-        std::fs::read_to_string(at.join("out")).ok().filter(|it| it.contains("198.51.100.8"))
+        std::fs::read_to_string(dir.join("out")).ok().filter(|it| it.contains("198.51.100.8"))
     });
     signal(&follower, "TERM");
     let output = crate::follow::wait(follower, Duration::from_secs(20));
     let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(summary["verdicts"]["total"].as_u64().unwrap() <= 100, "{summary}");
-    assert_eq!(stored_verdicts(at, "198.51.100.7"), before);
+    assert_eq!(stored_verdicts(dir, "198.51.100.7"), before);
 }

@@ -1,47 +1,49 @@
 //! Tests that `up` resumes a cluster with the user's edits and without removed nodes.
 
-use crate::cluster::{Up, leader, ports, run, text, until};
+use crate::cluster::{TestCluster, leader, ports, run, text, until};
 use crate::command::signal;
 use std::fs;
 
-fn stop(mut up: Up) {
+fn stop(mut up: TestCluster) {
     signal(&up.child, "TERM");
     up.child.wait().unwrap();
 }
 
 #[test]
 fn edits_survive_a_restart() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(16));
-    stop(Up::start(at, port, &["--regions", "eu"]));
-    let files = ["eu-1.toml", "operator.toml"].map(|name| at.join("watchfire-cluster").join(name));
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(16));
+    stop(TestCluster::start(dir, port, &["--regions", "eu"]));
+    let files = ["eu-1.toml", "operator.toml"].map(|name| dir.join("watchfire-cluster").join(name));
     let read = || files.each_ref().map(|path| fs::read_to_string(path).unwrap());
     let edited = read().map(|text| format!("# mine\n{}", text.replace("\"lan\"", "\"wan80\"")));
     files.iter().zip(&edited).for_each(|(path, text)| fs::write(path, text).unwrap());
-    stop(Up::start(at, port, &["--regions", "eu"]));
+    stop(TestCluster::start(dir, port, &["--regions", "eu"]));
     assert_eq!(read(), edited);
 
     // A changed option overrides an edit, and the override is reported.
-    let _up = Up::start(at, port, &["--regions", "eu", "--wan", "100ms"]);
+    let _up = TestCluster::start(dir, port, &["--regions", "eu", "--wan", "100ms"]);
     let [node, _] = read();
     assert!(node.contains("# mine\n") && node.contains("profile = \"wan150\""), "{node}");
-    let output = fs::read_to_string(at.join("up.out")).unwrap();
+    let output = fs::read_to_string(dir.join("up.out")).unwrap();
     assert!(output.contains("change `profile` from \"wan80\" to \"wan150\""), "{output}");
 }
 
 #[test]
 fn cluster_resumes_without_a_removed_node() {
-    let folder = tempfile::tempdir().unwrap();
-    let (at, port) = (folder.path(), ports(16));
-    let up = Up::start(at, port, &[]);
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, port) = (temp.path(), ports(16));
+    let up = TestCluster::start(dir, port, &[]);
     // A leader cannot be removed.
-    let leader = until("there is a leader", || leader(at));
+    let leader = until("there is a leader", || leader(dir));
     let name = if leader == "us-1" { "ap-1" } else { "us-1" };
-    until("it is removed", || run(at, &["cluster", "remove", name]).status.success().then_some(()));
+    until("it is removed", || {
+        run(dir, &["cluster", "remove", name]).status.success().then_some(())
+    });
     stop(up);
-    let _up = Up::start(at, port, &[]);
-    let output = fs::read_to_string(at.join("up.out")).unwrap();
+    let _up = TestCluster::start(dir, port, &[]);
+    let output = fs::read_to_string(dir.join("up.out")).unwrap();
     assert!(output.contains(&format!("{name} was removed from the cluster")), "{output}");
-    let status = run(at, &["cluster", "status"]);
+    let status = run(dir, &["cluster", "status"]);
     assert!(status.status.success() && !text(&status.stdout).contains(name), "{status:?}");
 }

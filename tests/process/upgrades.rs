@@ -4,40 +4,40 @@
 
 use crate::cluster::{text, until};
 use crate::command::watchfire;
-use crate::nodes::{NAMES, World};
+use crate::nodes::{NODE_NAMES, ThreeNodes};
 use serde_json::Value;
 
 /// Runs an operator command. Returns its standard output on success, or all output on failure.
-fn operator(world: &World, arguments: &[&str]) -> Result<String, String> {
-    let mut command = watchfire(world.at());
+fn operator(world: &ThreeNodes, arguments: &[&str]) -> Result<String, String> {
+    let mut command = watchfire(world.dir());
     let output = command.args(arguments).args(["--cluster", "operator.toml"]).output().unwrap();
     let printed = text(&output.stdout);
     if output.status.success() { Ok(printed) } else { Err(printed + &text(&output.stderr)) }
 }
 
-fn create_key(world: &World, role: &str) -> Result<String, String> {
+fn create_key(world: &ThreeNodes, role: &str) -> Result<String, String> {
     operator(world, &["access", "key", role, "--role", role])
 }
 
 /// Waits until creating a key is rejected with `reason`. Creation must not succeed in the meantime.
-fn expect_refusal(world: &World, role: &str, reason: &str) {
+fn expect_refusal(world: &ThreeNodes, role: &str, reason: &str) {
     until(reason, || create_key(world, role).unwrap_err().contains(reason).then_some(()));
 }
 
-fn restart(world: &mut World, name: &'static str, level: Option<u32>) {
+fn restart(world: &mut ThreeNodes, name: &'static str, level: Option<u32>) {
     world.stop(name);
     world.set_level(name, level);
     world.run(name);
 }
 
 /// Sends 60 events from different addresses, which reach all owners.
-fn assert_ingests(world: &World) {
+fn assert_ingests(world: &ThreeNodes) {
     let line = |n| {
         format!(
             "Jan 10 10:00:00 web sshd[7]: Accepted publickey for bob from 10.7.0.{n} port 4 ssh2\n"
         )
     };
-    std::fs::write(world.at().join("auth.log"), (1..=60).map(line).collect::<String>()).unwrap();
+    std::fs::write(world.dir().join("auth.log"), (1..=60).map(line).collect::<String>()).unwrap();
     let sent = operator(world, &["send", "auth.log", "--output", "json"]).unwrap();
     let sent = &serde_json::from_str::<Value>(&sent).unwrap()["auth.log"];
     assert_eq!((&sent["acknowledged"], &sent["events"]), (&true.into(), &60.into()), "{sent}");
@@ -45,32 +45,32 @@ fn assert_ingests(world: &World) {
 
 #[test]
 fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
-    let mut world = World::start_at_level(Some(1));
+    let mut world = ThreeNodes::start_at_level(Some(1));
     for name in ["eu-1", "us-1"] {
         restart(&mut world, name, None);
-        world.ready(name);
+        world.wait_ready(name);
     }
     expect_refusal(&world, "viewer", "API keys (feature level 2): ap-1 has level 1.");
     assert_ingests(&world);
     let status = until("all serve", || world.cluster(&["status"]).ok());
     assert!(status.contains("1  newer features wait for its upgrade"), "{status}");
-    assert_eq!(NAMES.map(|name| world.status()[name]["feature_level"].clone()), [3, 3, 1]);
+    assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [3, 3, 1]);
 
     world.stop("ap-1");
     expect_refusal(&world, "viewer", "ap-1 is unreachable and its level is unknown");
     world.set_level("ap-1", Some(2));
     world.run("ap-1");
-    world.ready("ap-1");
+    world.wait_ready("ap-1");
     until("level 2 is usable", || create_key(&world, "viewer").ok());
     expect_refusal(&world, "shipper", "the role shipper (feature level 3): ap-1 has level 2.");
 
     restart(&mut world, "ap-1", None);
     until("the leader records the level by itself", || {
-        let has_logged = |name: &&str| world.said(name).contains("a higher feature level");
-        NAMES.iter().any(has_logged).then_some(())
+        let has_logged = |name: &&str| world.output(name).contains("a higher feature level");
+        NODE_NAMES.iter().any(has_logged).then_some(())
     });
     // The level survives a restart of all nodes, and does not depend on a member that stays down.
-    for name in NAMES {
+    for name in NODE_NAMES {
         world.stop(name);
     }
     world.run("us-1");
@@ -80,8 +80,8 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
 
 #[test]
 fn member_that_cannot_apply_the_log_loses_its_workloads() {
-    let mut world = World::start();
-    let owned = |world: &World| {
+    let mut world = ThreeNodes::start();
+    let owned = |world: &ThreeNodes| {
         let status = operator(world, &["region", "status", "--output", "json"]);
         let status = status.unwrap_or_else(|printed| printed);
         let status = serde_json::Deserializer::from_str(&status).into_iter::<Value>().next()?;
@@ -95,17 +95,17 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
     world.run("ap-1");
     until("ap-1 is refused", || {
         let refusal = "ap-1 has feature level 2, but the cluster already uses level 3";
-        world.said("ap-1").contains(refusal).then_some(())
+        world.output("ap-1").contains(refusal).then_some(())
     });
     until("the leader notices", || {
-        let has_warned = |name: &&str| world.said(name).contains("no longer applies the control");
-        NAMES.iter().any(has_warned).then_some(())
+        let has_warned = |name: &&str| world.output(name).contains("no longer applies the control");
+        NODE_NAMES.iter().any(has_warned).then_some(())
     });
     until("ap-1 owns nothing", || owned(&world).filter(|count| *count == 0));
     assert_ingests(&world);
     let status = world.cluster(&["status"]).unwrap_err();
     assert!(status.contains("does not apply the control log: upgrade it"), "{status}");
-    assert_eq!(NAMES.map(|name| world.status()[name]["serving"].clone()), [true, true, false]);
+    assert_eq!(NODE_NAMES.map(|name| world.status()[name]["serving"].clone()), [true, true, false]);
 
     // It never became ready, so it does not exit with success.
     let stalled = world.nodes.get_mut("ap-1").unwrap();

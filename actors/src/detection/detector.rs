@@ -3,25 +3,25 @@
 use super::messages::{DetectorMessage, EnsembleMessage};
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
-use crate::ports::{Buggify, Clock, Threads};
-use crate::worker::{Abandoned, Outcome, ScoringThread, Settings, WorkerView};
+use crate::ports::{Buggify, Clock, ThreadMode};
+use crate::worker::{AbandonedThreads, JobOutcome, ScoringThread, WorkerConfig, WorkerStatus};
 use detection::detector::RowScore;
 use detection::features::FeatureBatch;
 use detection::scorers::{BatchScores, Scorers};
+use domain::DetectorKind;
+use domain::limits::SHARD_CREDITS;
+use domain::verdict::Absence;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::sync::Arc;
-use threat::DetectorKind;
-use threat::limits::SHARD_CREDITS;
-use threat::verdict::Absence;
 
 /// A ticket and the batch to score.
 type Job = (u64, Arc<FeatureBatch>);
 /// A ticket and the result of scoring its batch.
-type Answer = (u64, Result<BatchScores, Absence>);
+type JobResult = (u64, Result<BatchScores, Absence>);
 
 /// The actor that runs one detector.
 #[derive(Clone)]
-pub struct Detector {
+pub struct DetectorActor {
     pub kind: DetectorKind,
     /// The name of the scoring thread, made of the shard and the detector.
     pub name: String,
@@ -30,31 +30,31 @@ pub struct Detector {
     /// The clock for the thread's heartbeat.
     pub clock: Arc<dyn Clock>,
     /// The node-wide count of abandoned threads.
-    pub abandoned: Arc<Abandoned>,
+    pub abandoned: Arc<AbandonedThreads>,
     /// Fault injection.
     pub buggify: Arc<dyn Buggify>,
-    pub threads: Threads,
-    pub observed: Observed<Option<WorkerView>>,
+    pub threads: ThreadMode,
+    pub observed: Observed<Option<WorkerStatus>>,
 }
 
-impl Detector {
-    const fn stuck(&self) -> &'static str {
+impl DetectorActor {
+    const fn stuck_fault_point(&self) -> &'static str {
         fault_points(self.kind)[2]
     }
 
-    fn thread(
+    fn start_thread(
         &self,
         myself: &ActorRef<Envelope<DetectorMessage>>,
         inbox: Inbox<DetectorMessage>,
-    ) -> ScoringThread<Job, Answer> {
+    ) -> ScoringThread<Job, JobResult> {
         let (kind, buggify) = (self.kind, Arc::clone(&self.buggify));
         let ensemble = self.ensemble.clone();
         inbox.connect(myself.clone());
         let start = match self.threads {
-            Threads::Own => ScoringThread::start,
-            Threads::Caller => ScoringThread::inline,
+            ThreadMode::Dedicated => ScoringThread::start,
+            ThreadMode::Inline => ScoringThread::inline,
         };
-        start(Settings {
+        start(WorkerConfig {
             name: self.name.clone(),
             // Room for every in-flight batch of the shard, plus one while the first is being
             // scored.
@@ -70,10 +70,12 @@ impl Detector {
                 // A failed send is safe to ignore: a stopped ensemble or detector is restarted by
                 // its supervisor, or repeats the request.
                 let _gone = match outcome {
-                    Outcome::Done((ticket, answer)) => ensemble
-                        .send(EnsembleMessage::Answered { ticket, detector: kind, answer })
+                    JobOutcome::Done((ticket, result)) => ensemble
+                        .send(EnsembleMessage::Scored { ticket, detector: kind, result })
                         .is_err(),
-                    Outcome::Panicked(why) => inbox.send(DetectorMessage::Panicked(why)).is_err(),
+                    JobOutcome::Panicked(message) => {
+                        inbox.send(DetectorMessage::Panicked(message)).is_err()
+                    }
                 };
             }),
             clock: Arc::clone(&self.clock),
@@ -82,9 +84,9 @@ impl Detector {
     }
 }
 
-impl Actor for Detector {
+impl Actor for DetectorActor {
     type Msg = Envelope<DetectorMessage>;
-    type State = ScoringThread<Job, Answer>;
+    type State = ScoringThread<Job, JobResult>;
     type Arguments = ();
 
     async fn pre_start(
@@ -94,9 +96,9 @@ impl Actor for Detector {
     ) -> Result<Self::State, ActorProcessingErr> {
         // Requests to the previous incarnation are lost. On the first start the ensemble is not up
         // yet, so the send may fail.
-        let _first = self.ensemble.send(EnsembleMessage::Lost(self.kind)).is_err();
-        let thread = self.thread(&myself, Inbox::new());
-        self.observed.publish(Some(thread.view()));
+        let _first = self.ensemble.send(EnsembleMessage::DetectorLost(self.kind)).is_err();
+        let thread = self.start_thread(&myself, Inbox::new());
+        self.observed.publish(Some(thread.status()));
         Ok(thread)
     }
 
@@ -106,26 +108,29 @@ impl Actor for Detector {
         envelope: Self::Msg,
         thread: &mut Self::State,
     ) -> Result<(), ActorProcessingErr> {
-        let (message, _slip) = envelope.open();
+        let (message, _guard) = envelope.open();
         match message {
             // Inline mode has no thread that could hang, so simulate a hang by not responding.
             DetectorMessage::Score { .. }
-                if self.threads == Threads::Caller && self.buggify.fires(self.stuck()) => {}
+                if self.threads == ThreadMode::Inline
+                    && self.buggify.fires(self.stuck_fault_point()) => {}
             DetectorMessage::Score { ticket, features } => {
                 if thread.submit((ticket, features)).is_err() && !thread.revive() {
                     self.ensemble
-                        .send(EnsembleMessage::Lost(self.kind))
+                        .send(EnsembleMessage::DetectorLost(self.kind))
                         .map_err(|e| e.to_string())?;
                 }
             }
             DetectorMessage::Abandon => {
                 tracing::warn!(thread = self.name, "stuck: leaving its thread behind");
                 thread.abandon();
-                self.observed.publish(Some(thread.view()));
+                self.observed.publish(Some(thread.status()));
             }
             // The thread could continue, but failing the actor lets its supervisor count the panic
             // and apply its policy.
-            DetectorMessage::Panicked(why) => return Err(format!("scoring panicked: {why}").into()),
+            DetectorMessage::Panicked(message) => {
+                return Err(format!("scoring panicked: {message}").into());
+            }
         }
         Ok(())
     }

@@ -1,32 +1,32 @@
 //! The ensemble actor of a shard. It fans batches out to the detectors, waits for their scores up
 //! to a timeout, and produces the verdicts.
 
-use super::messages::{Decided, DetectorMessage, EnsembleMessage, Part};
-use super::threats::ThreatsMessage;
+use super::findings::FindingsMessage;
+use super::messages::{DecidedPart, DetectorMessage, EnsembleMessage, FeaturizedPart};
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
 use crate::ports::Clock;
 use detection::calibration::Budget;
-use detection::ensemble::{Answers, Ensemble, voters};
+use detection::ensemble::{DetectorResults, Ensemble, voters};
 use detection::scorers::BatchScores;
+use domain::DetectorKind;
 use flow::breaker;
-use flow::gather::{Effect, Gather, Input};
+use flow::gather::{Gather, GatherEffect, GatherInput};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
-use threat::DetectorKind;
 
 /// The interval between status updates, which only operators read.
-pub const SHOW_EVERY: Duration = Duration::from_millis(500);
+pub const PUBLISH_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The margin by which a deadline check follows the deadline: one tick of the timer's resolution.
-const AFTER: Duration = Duration::from_millis(1);
+const DEADLINE_MARGIN: Duration = Duration::from_millis(1);
 
 /// The published status of an ensemble actor.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct View {
+pub struct EnsembleStatus {
     /// Batch parts for which verdicts were produced.
     pub decided: u64,
     /// Batch parts waiting for scores.
@@ -34,7 +34,7 @@ pub struct View {
     /// Threads abandoned at this actor's request.
     pub abandoned: u64,
     /// The circuit breaker of each detector.
-    pub breakers: BTreeMap<DetectorKind, breaker::Metrics>,
+    pub breakers: BTreeMap<DetectorKind, breaker::BreakerMetrics>,
 }
 
 /// The actor that combines detector scores and rule matches into verdicts.
@@ -43,32 +43,32 @@ pub struct EnsembleActor {
     /// The false positive budget.
     pub budget: Budget,
     /// The longest time a detector may go without progress.
-    pub patience: Duration,
+    pub progress_timeout: Duration,
     /// The configuration of each detector's circuit breaker.
-    pub breaker: breaker::Settings,
+    pub breaker: breaker::BreakerConfig,
     pub detectors: BTreeMap<DetectorKind, Inbox<DetectorMessage>>,
     /// The recipient of the verdicts.
-    pub threats: Inbox<ThreatsMessage>,
+    pub findings: Inbox<FindingsMessage>,
     pub clock: Arc<dyn Clock>,
-    pub observed: Observed<View>,
+    pub observed: Observed<EnsembleStatus>,
 }
 
 /// The state of an [`EnsembleActor`].
-pub struct State {
+pub struct EnsembleState {
     gather: Gather<DetectorKind, BatchScores>,
     ensemble: Ensemble,
-    parts: BTreeMap<u64, Part>,
+    parts: BTreeMap<u64, FeaturizedPart>,
     /// The deadline for which a wake-up is scheduled, if any.
-    alarm: Option<Duration>,
+    next_wakeup: Option<Duration>,
     inbox: Inbox<EnsembleMessage>,
-    view: View,
+    status: EnsembleStatus,
 }
 
 impl EnsembleActor {
     fn step(
         &self,
-        state: &mut State,
-        input: Input<DetectorKind, BatchScores>,
+        state: &mut EnsembleState,
+        input: GatherInput<DetectorKind, BatchScores>,
     ) -> Result<(), ActorProcessingErr> {
         let mut inputs = vec![input];
         while let Some(input) = inputs.pop() {
@@ -76,20 +76,22 @@ impl EnsembleActor {
             state.gather.step(self.clock.now(), input, &mut effects);
             for effect in effects {
                 match effect {
-                    Effect::Call { ticket, voter } => {
+                    GatherEffect::Call { ticket, voter } => {
                         if !self.call(state, ticket, voter) {
-                            inputs.push(Input::Down { voter });
+                            inputs.push(GatherInput::Down { voter });
                         }
                     }
-                    Effect::Abandon { voter } => {
-                        state.view.abandoned += 1;
+                    GatherEffect::Abandon { voter } => {
+                        state.status.abandoned += 1;
                         // A detector that is down has no thread to abandon.
                         let _down = self
                             .detectors
                             .get(&voter)
                             .is_none_or(|d| d.send(DetectorMessage::Abandon).is_err());
                     }
-                    Effect::Done { ticket, answers } => self.decide(state, ticket, &answers)?,
+                    GatherEffect::Completed { ticket, results } => {
+                        self.decide(state, ticket, &results)?
+                    }
                 }
             }
         }
@@ -98,22 +100,22 @@ impl EnsembleActor {
 
     /// Schedules a wake-up for the next detector deadline. No timer runs while all detectors are
     /// idle.
-    fn wake(&self, state: &mut State) {
-        if state.alarm.is_some() {
+    fn schedule_wakeup(&self, state: &mut EnsembleState) {
+        if state.next_wakeup.is_some() {
             return;
         }
-        state.alarm = state.gather.due();
-        let Some(due) = state.alarm else { return };
-        let pause = due.saturating_sub(self.clock.now()) + AFTER;
+        state.next_wakeup = state.gather.next_deadline();
+        let Some(due) = state.next_wakeup else { return };
+        let delay = due.saturating_sub(self.clock.now()) + DEADLINE_MARGIN;
         let inbox = state.inbox.clone();
         tokio::spawn(async move {
-            tokio::time::sleep(pause).await;
+            tokio::time::sleep(delay).await;
             // A stopped ensemble has no deadlines to check.
-            let _gone = inbox.send(EnsembleMessage::Due);
+            let _gone = inbox.send(EnsembleMessage::CheckDeadlines);
         });
     }
 
-    fn call(&self, state: &State, ticket: u64, voter: DetectorKind) -> bool {
+    fn call(&self, state: &EnsembleState, ticket: u64, voter: DetectorKind) -> bool {
         let (Some(part), Some(detector)) = (state.parts.get(&ticket), self.detectors.get(&voter))
         else {
             return false;
@@ -124,31 +126,31 @@ impl EnsembleActor {
 
     fn decide(
         &self,
-        state: &mut State,
+        state: &mut EnsembleState,
         ticket: u64,
-        answers: &Answers,
+        answers: &DetectorResults,
     ) -> Result<(), ActorProcessingErr> {
         let Some(part) = state.parts.remove(&ticket) else { return Ok(()) };
         let (hits, correlations) =
             part.matched.into_iter().map(|m| (m.hits, m.correlation)).unzip();
         let verdicts = state.ensemble.decide(&part.features, answers, hits);
-        state.view.decided += 1;
-        let decided = Decided {
+        state.status.decided += 1;
+        let decided = DecidedPart {
             features: part.features,
             verdicts,
             correlations,
             parts: part.parts,
             read_at: part.read_at,
-            slip: part.slip,
+            guard: part.guard,
         };
-        let decided = ThreatsMessage::Decided(Box::new(decided));
-        Ok(self.threats.send(decided).map_err(|e| e.to_string())?)
+        let decided = FindingsMessage::Decided(Box::new(decided));
+        Ok(self.findings.send(decided).map_err(|e| e.to_string())?)
     }
 }
 
 /// Returns the detectors that vote on the event classes in `part`, or none if there is no model
 /// bundle.
-fn asked(part: &Part) -> Vec<DetectorKind> {
+fn required_detectors(part: &FeaturizedPart) -> Vec<DetectorKind> {
     if part.features.bundle.is_none() {
         return Vec::new();
     }
@@ -158,23 +160,23 @@ fn asked(part: &Part) -> Vec<DetectorKind> {
 
 impl Actor for EnsembleActor {
     type Msg = Envelope<EnsembleMessage>;
-    type State = State;
+    type State = EnsembleState;
     type Arguments = Inbox<EnsembleMessage>;
 
     async fn pre_start(
         &self,
         myself: ActorRef<Self::Msg>,
         inbox: Self::Arguments,
-    ) -> Result<State, ActorProcessingErr> {
+    ) -> Result<EnsembleState, ActorProcessingErr> {
         inbox.connect(myself);
-        inbox.tick(SHOW_EVERY, || EnsembleMessage::Show);
-        Ok(State {
-            gather: Gather::new(self.patience, self.breaker, 0),
+        inbox.tick(PUBLISH_INTERVAL, || EnsembleMessage::PublishStatus);
+        Ok(EnsembleState {
+            gather: Gather::new(self.progress_timeout, self.breaker, 0),
             ensemble: Ensemble::new(self.budget),
             parts: BTreeMap::new(),
-            alarm: None,
+            next_wakeup: None,
             inbox,
-            view: View::default(),
+            status: EnsembleStatus::default(),
         })
     }
 
@@ -182,33 +184,33 @@ impl Actor for EnsembleActor {
         &self,
         _: ActorRef<Self::Msg>,
         envelope: Self::Msg,
-        state: &mut State,
+        state: &mut EnsembleState,
     ) -> Result<(), ActorProcessingErr> {
-        let (message, _slip) = envelope.open();
+        let (message, _guard) = envelope.open();
         let input = match message {
             EnsembleMessage::Decide(part) => {
                 let ticket = part.features.batch.sequence;
-                let voters = asked(&part);
+                let voters = required_detectors(&part);
                 state.parts.insert(ticket, *part);
-                Input::Ask { ticket, voters }
+                GatherInput::Submit { ticket, voters }
             }
-            EnsembleMessage::Answered { ticket, detector, answer } => {
-                Input::Answered { ticket, voter: detector, answer }
+            EnsembleMessage::Scored { ticket, detector, result } => {
+                GatherInput::Responded { ticket, voter: detector, result }
             }
-            EnsembleMessage::Lost(detector) => Input::Down { voter: detector },
-            EnsembleMessage::Due => {
-                state.alarm = None;
-                Input::Tick
+            EnsembleMessage::DetectorLost(detector) => GatherInput::Down { voter: detector },
+            EnsembleMessage::CheckDeadlines => {
+                state.next_wakeup = None;
+                GatherInput::Tick
             }
-            EnsembleMessage::Show => {
-                state.view.waiting = state.gather.waiting();
-                state.view.breakers = state.gather.breakers(self.clock.now());
-                self.observed.publish(state.view.clone());
+            EnsembleMessage::PublishStatus => {
+                state.status.waiting = state.gather.waiting();
+                state.status.breakers = state.gather.breakers(self.clock.now());
+                self.observed.publish(state.status.clone());
                 return Ok(());
             }
         };
         self.step(state, input)?;
-        self.wake(state);
+        self.schedule_wakeup(state);
         Ok(())
     }
 }

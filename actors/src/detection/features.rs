@@ -4,14 +4,14 @@
 //! Rules run before any detector is called, so a failing detector cannot prevent them from running.
 //! A panic in the rule engine is reported and loses only the matches of that batch.
 
-use super::messages::{Deal, EnsembleMessage, FeaturesMessage, Part};
+use super::messages::{EnsembleMessage, FeaturesMessage, FeaturizedPart, ShardBatch};
 use crate::losses::{Loss, Losses};
-use crate::mailbox::{Envelope, Inbox, Slip};
+use crate::mailbox::{Envelope, Inbox, MessageGuard};
 use crate::observe::Observed;
-use detection::engine::matches;
-use detection::features::state::Piece;
-use detection::features::{Featurizer, Limits};
-use detection::rules::Matched;
+use detection::engine::match_rules;
+use detection::features::state::StateEntry;
+use detection::features::{FeatureLimits, Featurizer};
+use detection::rules::RuleMatches;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 /// The published status of a features actor.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
-pub struct View {
+pub struct FeaturesStatus {
     /// Batches processed.
     pub batches: u64,
     /// Events processed.
@@ -38,102 +38,117 @@ pub struct View {
 
 /// The actor that extracts features and matches rules.
 #[derive(Clone)]
-pub struct Features {
+pub struct FeaturesActor {
     /// The size limits of the entity state.
-    pub limits: Limits,
+    pub limits: FeatureLimits,
     pub ensemble: Inbox<EnsembleMessage>,
     pub losses: Losses,
-    pub observed: Observed<View>,
+    pub observed: Observed<FeaturesStatus>,
 }
 
 /// The state of a [`FeaturesActor`].
-pub struct State {
+pub struct FeaturesState {
     featurizer: Featurizer,
-    view: View,
+    status: FeaturesStatus,
 }
 
-impl Actor for Features {
+impl Actor for FeaturesActor {
     type Msg = Envelope<FeaturesMessage>;
-    type State = State;
+    type State = FeaturesState;
     type Arguments = ();
 
-    async fn pre_start(&self, _: ActorRef<Self::Msg>, (): ()) -> Result<State, ActorProcessingErr> {
-        Ok(State { featurizer: Featurizer::new(self.limits), view: View::default() })
+    async fn pre_start(
+        &self,
+        _: ActorRef<Self::Msg>,
+        (): (),
+    ) -> Result<FeaturesState, ActorProcessingErr> {
+        Ok(FeaturesState {
+            featurizer: Featurizer::new(self.limits),
+            status: FeaturesStatus::default(),
+        })
     }
 
     async fn handle(
         &self,
         _: ActorRef<Self::Msg>,
         envelope: Self::Msg,
-        state: &mut State,
+        state: &mut FeaturesState,
     ) -> Result<(), ActorProcessingErr> {
-        let (message, slip) = envelope.open();
+        let (message, guard) = envelope.open();
         match message {
-            FeaturesMessage::Deal(deal) => return self.describe(deal, slip, state),
-            FeaturesMessage::Take(tell) => {
-                // The caller may have stopped waiting.
-                let _gone = tell.send(state.featurizer.take_changed());
+            FeaturesMessage::Process(dispatched) => {
+                return self.process_batch(dispatched, guard, state);
             }
-            FeaturesMessage::Restore(pieces) => {
-                let before = state.view.not_restored;
-                state.restore(&pieces);
-                self.losses.record(Loss::EntityStateUnreadable, state.view.not_restored - before);
+            FeaturesMessage::TakeChanges(reply) => {
+                // The caller may have stopped waiting.
+                let _gone = reply.send(state.featurizer.take_changed());
+            }
+            FeaturesMessage::Restore(entries) => {
+                let before = state.status.not_restored;
+                state.restore(&entries);
+                self.losses.record(Loss::EntityStateUnreadable, state.status.not_restored - before);
             }
         }
-        self.observed.publish(state.view);
+        self.observed.publish(state.status);
         Ok(())
     }
 }
 
-impl State {
-    fn restore(&mut self, pieces: &[Piece]) {
-        for piece in pieces {
-            match self.featurizer.restore(piece) {
-                Ok(()) => self.view.restored += 1,
+impl FeaturesState {
+    fn restore(&mut self, entries: &[StateEntry]) {
+        for entry in entries {
+            match self.featurizer.restore(entry) {
+                Ok(()) => self.status.restored += 1,
                 Err(error) => {
-                    self.view.not_restored += 1;
+                    self.status.not_restored += 1;
                     tracing::debug!("an entity begins anew: {error}");
                 }
             }
         }
-        (self.view.hot, self.view.compact) = self.featurizer.entities();
+        (self.status.hot, self.status.compact) = self.featurizer.entities();
     }
 }
 
-impl Features {
-    fn describe(
+impl FeaturesActor {
+    fn process_batch(
         &self,
-        deal: Deal,
-        slip: Slip,
-        state: &mut State,
+        dispatched: ShardBatch,
+        guard: MessageGuard,
+        state: &mut FeaturesState,
     ) -> Result<(), ActorProcessingErr> {
-        let features = state.featurizer.extract(&deal.batch, deal.rows, &deal.around, deal.bundle);
-        let late = features.rows.iter().filter(|row| deal.around[**row as usize].late).count();
+        let features = state.featurizer.extract(
+            &dispatched.batch,
+            dispatched.rows,
+            &dispatched.contexts,
+            dispatched.bundle,
+        );
+        let late =
+            features.rows.iter().filter(|row| dispatched.contexts[**row as usize].late).count();
         self.losses.record(Loss::EventLate, late as u64);
-        for tables in [deal.discarded, state.featurizer.take_losses()] {
+        for tables in [dispatched.discarded, state.featurizer.take_losses()] {
             self.losses.record(Loss::EntityStateEvicted, tables.evicted);
             self.losses.record(Loss::WindowReset, tables.reset);
         }
-        let matching = AssertUnwindSafe(|| matches(&deal.rules, &features));
+        let matching = AssertUnwindSafe(|| match_rules(&dispatched.rules, &features));
         let matched = catch_unwind(matching).unwrap_or_else(|_| {
-            state.view.rule_panics += 1;
+            state.status.rule_panics += 1;
             self.losses.record(Loss::RuleEngineFailed, features.rows.len() as u64);
-            tracing::error!(batch = deal.batch.sequence, "the rule engine panicked");
-            vec![Matched::default(); features.rows.len()]
+            tracing::error!(batch = dispatched.batch.sequence, "the rule engine panicked");
+            vec![RuleMatches::default(); features.rows.len()]
         });
         let dropped_hits = matched.iter().map(|matched| matched.dropped_hits as u64).sum();
         self.losses.record(Loss::IndicatorHitDropped, dropped_hits);
-        let view = &mut state.view;
-        view.batches += 1;
-        view.events += features.rows.len() as u64;
-        (view.hot, view.compact) = state.featurizer.entities();
-        self.observed.publish(*view);
-        let part = Part {
+        let status = &mut state.status;
+        status.batches += 1;
+        status.events += features.rows.len() as u64;
+        (status.hot, status.compact) = state.featurizer.entities();
+        self.observed.publish(*status);
+        let part = FeaturizedPart {
             features: Arc::new(features),
             matched,
-            parts: deal.parts,
-            read_at: deal.read_at,
-            slip,
+            parts: dispatched.parts,
+            read_at: dispatched.read_at,
+            guard,
         };
         // Without the ensemble the batch gets no verdicts, so fail and let the shard restart.
         Ok(self

@@ -4,38 +4,38 @@
 //! travels with it to the findings actor. Dropping it there returns the shard's credit to the
 //! dispatcher.
 
-use crate::mailbox::Slip;
+use crate::mailbox::MessageGuard;
 use detection::bundle::Bundle;
-use detection::features::state::Piece;
-use detection::features::{Around, FeatureBatch, TableLosses};
-use detection::rules::{CorrelationInput, Matched, RuleSet};
+use detection::features::state::StateEntry;
+use detection::features::{EventContext, FeatureBatch, TableLosses};
+use detection::rules::{CorrelationInput, RuleMatches, RuleSet};
 use detection::scorers::BatchScores;
+use domain::verdict::Absence;
+use domain::{DetectorKind, EventBatch, Verdict};
 use std::sync::Arc;
 use std::time::Duration;
-use threat::verdict::Absence;
-use threat::{DetectorKind, EventBatch, Verdict};
 use tokio::sync::oneshot;
 
 /// A message to a shard's features actor.
 #[derive(Debug)]
 pub enum FeaturesMessage {
     /// Extracts features from a batch and matches rules.
-    Deal(Deal),
+    Process(ShardBatch),
     /// Requests the entity state that changed since the previous request. It is handled between
     /// batches, so the reply covers every earlier batch and no later one. The first request enables
     /// change tracking.
-    Take(oneshot::Sender<Vec<Piece>>),
+    TakeChanges(oneshot::Sender<Vec<StateEntry>>),
     /// Restores entity state checkpointed by another process.
-    Restore(Vec<Piece>),
+    Restore(Vec<StateEntry>),
 }
 
 /// A batch dispatched to one shard.
 #[derive(Debug)]
-pub struct Deal {
+pub struct ShardBatch {
     /// The batch, numbered in the node's dispatch order.
     pub batch: Arc<EventBatch>,
     /// The cross-shard context of each event.
-    pub around: Arc<Vec<Around>>,
+    pub contexts: Arc<Vec<EventContext>>,
     /// The losses of the node-wide tables since the last dispatch. Only one shard receives them, so
     /// they are counted once.
     pub discarded: TableLosses,
@@ -51,35 +51,35 @@ pub struct Deal {
 
 /// One shard's part of a batch, with its features and rule matches.
 #[derive(Debug)]
-pub struct Part {
+pub struct FeaturizedPart {
     pub features: Arc<FeatureBatch>,
     /// The rule matches of each row.
-    pub matched: Vec<Matched>,
+    pub matched: Vec<RuleMatches>,
     /// The number of shards that receive a part of this batch.
     pub parts: usize,
     /// The time at which the batch was read, on the node's monotonic clock.
     pub read_at: Duration,
     /// Holds the shard's credit.
-    pub slip: Slip,
+    pub guard: MessageGuard,
 }
 
 /// A message to a shard's ensemble actor.
 #[derive(Debug)]
 pub enum EnsembleMessage {
-    Decide(Box<Part>),
+    Decide(Box<FeaturizedPart>),
     /// A detector's response.
-    Answered {
+    Scored {
         /// The sequence number of the batch.
         ticket: u64,
         detector: DetectorKind,
-        answer: Result<BatchScores, Absence>,
+        result: Result<BatchScores, Absence>,
     },
     /// A detector stopped or restarted, so its pending requests are lost.
-    Lost(DetectorKind),
+    DetectorLost(DetectorKind),
     /// A deadline may have passed.
-    Due,
+    CheckDeadlines,
     /// Publishes the actor's status.
-    Show,
+    PublishStatus,
 }
 
 /// A message to a detector actor.
@@ -98,7 +98,7 @@ pub enum DetectorMessage {
 
 /// One shard's part of a batch with its verdicts, as sent to the findings actor.
 #[derive(Debug)]
-pub struct Decided {
+pub struct DecidedPart {
     /// The features, for explanations and learning.
     pub features: Arc<FeatureBatch>,
     /// One verdict per row.
@@ -110,5 +110,5 @@ pub struct Decided {
     /// The time at which the batch was read, on the node's monotonic clock.
     pub read_at: Duration,
     /// Holds the shard's credit.
-    pub slip: Slip,
+    pub guard: MessageGuard,
 }

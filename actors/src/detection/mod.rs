@@ -9,14 +9,16 @@
 //! The decision logic is in the `detection` and `flow` crates. This module only passes messages and
 //! executes effects.
 
-pub mod current;
 pub mod detector;
 pub mod ensemble;
 pub mod features;
+pub mod findings;
 pub mod messages;
 pub mod models;
+pub mod observer;
+pub mod provider;
 pub mod recorder;
-pub mod threats;
-pub mod watch;
 
-pub use messages::{Deal, Decided, DetectorMessage, EnsembleMessage, FeaturesMessage, Part};
+pub use messages::{
+    DecidedPart, DetectorMessage, EnsembleMessage, FeaturesMessage, FeaturizedPart, ShardBatch,
+};

@@ -7,17 +7,17 @@
 use crate::ports::{self, BoxFuture};
 use detection::block::Block;
 use detection::bundle::Bundle;
-use learning::Settings;
+use domain::EventClass;
+use domain::Label;
+use learning::TrainingConfig;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::EventClass;
-use threat::Label;
 use tokio::sync::watch;
 
 /// Stores bundles by hash, so that `watchfire explain` can load them later.
-pub trait BundleKeeper: Send + Sync {
+pub trait BundleStore: Send + Sync {
     /// Stores `bundle`, which is durable once the future resolves.
-    fn keep(&self, bundle: Arc<Bundle>) -> BoxFuture<'_, Result<(), ports::Error>>;
+    fn save(&self, bundle: Arc<Bundle>) -> BoxFuture<'_, Result<(), ports::Error>>;
 }
 
 /// The number of batches between the start of a training run and the adoption of its bundle.
@@ -25,20 +25,20 @@ pub trait BundleKeeper: Send + Sync {
 /// While training may start, a source that can wait also dispatches at most this many batches ahead
 /// of the verdicts. The adoption boundary is thus always in the future and independent of the shard
 /// count.
-pub const ADOPTION: u64 = 16;
+pub const ADOPTION_DELAY: u64 = 16;
 
 #[derive(Clone, Debug, Default)]
-struct State {
+struct HostState {
     current: Option<Arc<Bundle>>,
     /// The latest trained bundle, before labels were applied.
     trained: Option<Arc<Bundle>>,
     /// The bundle assigned by the cluster, which overrides `current`.
     assigned: Option<Arc<Bundle>>,
     /// The ID of a base bundle and the result of applying labels to it.
-    taught: Option<(u64, Arc<Bundle>)>,
+    labeled: Option<(u64, Arc<Bundle>)>,
     /// The batch from which the bundle in training is used.
     due: Option<u64>,
-    made: Option<Arc<Bundle>>,
+    finished: Option<Arc<Bundle>>,
     /// The number of settled batches, if online learning is enabled.
     settled: Option<u64>,
     /// No training starts before this many events have been scored.
@@ -46,38 +46,38 @@ struct State {
     failures: u64,
 }
 
-impl State {
+impl HostState {
     /// Returns whether the bundle for batch `sequence`, which follows `events` events, is
     /// determined and available.
     fn is_ready(&self, sequence: u64, events: u64) -> bool {
-        let near = self.settled.is_none_or(|next| sequence < next + ADOPTION);
-        let here = self.due.is_none_or(|due| sequence < due) || self.made.is_some();
-        (near || events < self.quiet_until) && here
+        let is_within_lead = self.settled.is_none_or(|next| sequence < next + ADOPTION_DELAY);
+        let is_available = self.due.is_none_or(|due| sequence < due) || self.finished.is_some();
+        (is_within_lead || events < self.quiet_until) && is_available
     }
 }
 
 /// The bundle state shared by the dispatcher and the trainer. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct ModelHost {
-    state: Arc<watch::Sender<State>>,
+    state: Arc<watch::Sender<HostState>>,
 }
 
 impl ModelHost {
     /// Creates a host with an optional initial bundle.
     pub fn new(bundle: Option<Arc<Bundle>>) -> Self {
-        let state = State { current: bundle, ..State::default() };
+        let state = HostState { current: bundle, ..HostState::default() };
         Self { state: Arc::new(watch::Sender::new(state)) }
     }
 
     /// Creates a host whose next bundle is trained on the scored batches.
-    pub fn learning(bundle: Option<Arc<Bundle>>) -> Self {
-        let state = State { current: bundle, settled: Some(0), ..State::default() };
+    pub fn with_learning(bundle: Option<Arc<Bundle>>) -> Self {
+        let state = HostState { current: bundle, settled: Some(0), ..HostState::default() };
         Self { state: Arc::new(watch::Sender::new(state)) }
     }
 
     /// Records that all batches before `next` are settled and that any training they trigger is
     /// announced. No further training starts before `quiet_until` events have been scored.
-    pub fn settled(&self, next: u64, quiet_until: u64) {
+    pub fn mark_settled(&self, next: u64, quiet_until: u64) {
         self.state.send_modify(|s| (s.settled, s.quiet_until) = (Some(next), quiet_until));
     }
 
@@ -88,40 +88,40 @@ impl ModelHost {
     }
 
     /// Sets the bundle from which the next training run continues.
-    pub fn train_after(&self, trained: Option<Arc<Bundle>>) {
+    pub fn set_trained(&self, trained: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| s.trained = trained);
     }
 
     /// Returns the active bundle.
     pub fn current(&self) -> Option<Arc<Bundle>> {
-        let untaught = self.untaught()?;
+        let base = self.base()?;
         let state = self.state.borrow();
-        let taught = state.taught.as_ref().filter(|(of, _)| *of == untaught.id());
-        Some(taught.map_or(untaught, |(_, taught)| Arc::clone(taught)))
+        let labeled = state.labeled.as_ref().filter(|(id, _)| *id == base.id());
+        Some(labeled.map_or(base, |(_, labeled)| Arc::clone(labeled)))
     }
 
     /// Returns the active bundle without the effect of [`Self::set_labeled`].
-    pub fn untaught(&self) -> Option<Arc<Bundle>> {
+    pub fn base(&self) -> Option<Arc<Bundle>> {
         let state = self.state.borrow();
         state.assigned.as_ref().or(state.current.as_ref()).cloned()
     }
 
     /// Returns the ID of the base bundle from which bundle `id` was derived by applying labels, or
     /// `id` itself.
-    pub fn untaught_id(&self, id: u64) -> u64 {
+    pub fn base_id(&self, id: u64) -> u64 {
         let state = self.state.borrow();
-        let taught = state.taught.as_ref().filter(|(_, taught)| taught.id() == id);
-        taught.map_or(id, |(of, _)| *of)
+        let labeled = state.labeled.as_ref().filter(|(_, labeled)| labeled.id() == id);
+        labeled.map_or(id, |(base_id, _)| *base_id)
     }
 
     /// Uses `labeled` in place of the bundle `base` from the next batch on. `None` reverts to the
     /// base bundle.
-    pub fn teach(&self, of: u64, taught: Option<Arc<Bundle>>) {
-        self.state.send_modify(|s| s.taught = taught.map(|taught| (of, taught)));
+    pub fn set_labeled(&self, base: u64, labeled: Option<Arc<Bundle>>) {
+        self.state.send_modify(|s| s.labeled = labeled.map(|labeled| (base, labeled)));
     }
 
     /// Returns the bundle that would be active if none were assigned.
-    pub fn own(&self) -> Option<Arc<Bundle>> {
+    pub fn local(&self) -> Option<Arc<Bundle>> {
         self.state.borrow().current.clone()
     }
 
@@ -144,9 +144,9 @@ impl ModelHost {
     }
 
     /// Returns whether a bundle is in training or awaiting adoption.
-    pub fn pending(&self) -> bool {
+    pub fn is_pending(&self) -> bool {
         let state = self.state.borrow();
-        state.due.is_some() || state.made.is_some()
+        state.due.is_some() || state.finished.is_some()
     }
 
     /// Announces that a bundle is in training and will be used from batch `due` on.
@@ -161,7 +161,7 @@ impl ModelHost {
             if bundle.is_none() {
                 s.due = None;
             }
-            s.made = bundle;
+            s.finished = bundle;
         });
     }
 
@@ -172,7 +172,7 @@ impl ModelHost {
     }
 
     /// Waits until [`Self::is_ready`] holds. All earlier batches must have been dispatched.
-    pub async fn ready(&self, sequence: u64, events: u64) {
+    pub async fn wait_ready(&self, sequence: u64, events: u64) {
         let mut changes = self.state.subscribe();
         // `self` owns the sender, so the wait can only end in a ready state.
         let _ended = changes.wait_for(|s| s.is_ready(sequence, events)).await.is_err();
@@ -180,14 +180,15 @@ impl ModelHost {
 
     /// Returns the bundle for batch `sequence`. A source that can wait adopts a new bundle at its
     /// announced boundary; other sources adopt it as soon as it is ready.
-    pub fn bundle_for(&self, sequence: u64, patient: bool) -> Option<Arc<Bundle>> {
+    pub fn bundle_for(&self, sequence: u64, can_wait: bool) -> Option<Arc<Bundle>> {
         self.state.send_if_modified(|s| {
-            let take = s.made.is_some() && s.due.is_none_or(|due| !patient || sequence >= due);
-            if take {
-                s.current = s.made.take();
+            let adopt =
+                s.finished.is_some() && s.due.is_none_or(|due| !can_wait || sequence >= due);
+            if adopt {
+                s.current = s.finished.take();
                 s.due = None;
             }
-            take
+            adopt
         });
         self.current()
     }
@@ -197,7 +198,7 @@ impl ModelHost {
 #[derive(Clone)]
 pub struct Learner {
     pub host: ModelHost,
-    pub keeper: Arc<dyn BundleKeeper>,
+    pub store: Arc<dyn BundleStore>,
     /// The random seed of every training run.
     pub seed: u64,
     /// Analyst labels, which are applied to every bundle.
@@ -205,19 +206,19 @@ pub struct Learner {
 }
 
 /// Trains a bundle on a blocking thread and passes the result to the host.
-pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Settings) {
-    let Learner { host, keeper, labels, .. } = learner;
-    let before = host.trained();
+pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: TrainingConfig) {
+    let Learner { host, store, labels, .. } = learner;
+    let previous = host.trained();
     tokio::spawn(async move {
-        let made = tokio::task::spawn_blocking(move || {
-            let bundle = learning::train(&blocks, &settings, before.as_deref())?;
+        let outcome = tokio::task::spawn_blocking(move || {
+            let bundle = learning::train(&blocks, &settings, previous.as_deref())?;
             // Use exactly the bundle that `explain` will load later: the decoded, self-tested
             // bytes.
             let bytes = bundle.encode().map_err(learning::Error::from)?;
             Bundle::decode(&bytes).map_err(learning::Error::from)
         })
         .await;
-        let bundle = match made {
+        let bundle = match outcome {
             Ok(Ok(bundle)) => Some(Arc::new(bundle)),
             Ok(Err(error)) => {
                 tracing::warn!(%error, "no bundle was made");
@@ -229,16 +230,16 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Se
             }
         };
         if bundle.is_some() {
-            host.train_after(bundle.clone());
+            host.set_trained(bundle.clone());
         }
-        let kept = match bundle {
-            Some(bundle) => keep(keeper.as_ref(), bundle, &labels).await.map(Some),
+        let saved = match bundle {
+            Some(bundle) => save_with_labels(store.as_ref(), bundle, &labels).await.map(Some),
             None => Ok(None),
         };
-        if let Err(error) = &kept {
+        if let Err(error) = &saved {
             tracing::error!(%error, "the bundle could not be kept and is not used");
         }
-        host.finish(kept.ok().flatten());
+        host.finish(saved.ok().flatten());
     });
 }
 
@@ -246,17 +247,17 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Se
 ///
 /// # Errors
 /// Fails if a bundle cannot be stored.
-pub async fn keep(
-    keeper: &dyn BundleKeeper,
+pub async fn save_with_labels(
+    store: &dyn BundleStore,
     bundle: Arc<Bundle>,
     labels: &[Label],
 ) -> Result<Arc<Bundle>, ports::Error> {
-    keeper.keep(Arc::clone(&bundle)).await?;
-    match detection::labels::teach(&bundle, labels) {
-        Ok(Some(taught)) => {
-            let taught = Arc::new(taught);
-            keeper.keep(Arc::clone(&taught)).await?;
-            Ok(taught)
+    store.save(Arc::clone(&bundle)).await?;
+    match detection::labels::apply_labels(&bundle, labels) {
+        Ok(Some(labeled)) => {
+            let labeled = Arc::new(labeled);
+            store.save(Arc::clone(&labeled)).await?;
+            Ok(labeled)
         }
         Ok(None) => Ok(bundle),
         Err(error) => {
@@ -271,13 +272,13 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_patient_source_waits_for_what_is_due_and_no_earlier() {
+    async fn waiting_source_blocks_only_at_adoption_boundary() {
         let host = ModelHost::new(None);
         host.announce(10);
         assert!(host.is_ready(9, 0));
         let waiting = tokio::spawn({
             let host = host.clone();
-            async move { host.ready(10, 0).await }
+            async move { host.wait_ready(10, 0).await }
         });
         tokio::task::yield_now().await;
         assert!(!waiting.is_finished());
@@ -287,10 +288,12 @@ mod tests {
     }
 
     #[test]
-    fn a_patient_source_runs_ahead_while_no_training_can_begin() {
-        let host = ModelHost::learning(None);
-        host.settled(4, 2_000);
+    fn waiting_source_runs_ahead_while_training_cannot_start() {
+        let host = ModelHost::with_learning(None);
+        host.mark_settled(4, 2_000);
         assert!(host.is_ready(500, 1_999) && !host.is_ready(500, 2_000));
-        assert!(host.is_ready(3 + ADOPTION, 9_000) && !host.is_ready(4 + ADOPTION, 9_000));
+        assert!(
+            host.is_ready(3 + ADOPTION_DELAY, 9_000) && !host.is_ready(4 + ADOPTION_DELAY, 9_000)
+        );
     }
 }

@@ -1,13 +1,13 @@
 //! The port through which scored batches are persisted and published.
 
 use crate::ports::{BoxFuture, Error};
+use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::{CounterKind, Example, Finding, FindingId, SourceId, Timestamp};
 use std::collections::BTreeMap;
-use threat::exception::{ExceptionId, Hidden};
-use threat::{Counted, Example, SourceId, Threat, ThreatId, Timestamp};
 
 /// The receipt for one scored batch, which proves that each of its events has a verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Accounted {
+pub struct BatchReceipt {
     pub source: SourceId,
     /// The segment of the source. A followed log is a chain of files, one per segment.
     pub segment: u64,
@@ -16,10 +16,10 @@ pub struct Accounted {
     /// The number of events scored.
     pub events: u64,
     /// The batch indices of the events that were flagged.
-    pub threats: Vec<u32>,
+    pub flagged: Vec<u32>,
     /// The finding that each flagged event was folded into, with the event's batch index. Events
     /// rejected by a full finding table are omitted.
-    pub folded: Vec<(ThreatId, u32)>,
+    pub folded: Vec<(FindingId, u32)>,
     /// The hash of all verdicts, in event order.
     pub verdicts: u64,
 }
@@ -27,31 +27,31 @@ pub struct Accounted {
 /// All results since the previous record. Source positions, counts and findings are committed
 /// atomically.
 #[derive(Clone, Debug, Default)]
-pub struct Record {
+pub struct DetectionRecord {
     /// The checkpoint of each source, by name.
     pub checkpoints: BTreeMap<String, Vec<u8>>,
     /// The batch receipts, in order.
-    pub accounted: Vec<Accounted>,
+    pub receipts: Vec<BatchReceipt>,
     /// The full state of each finding that changed, including those listed in `new`.
-    pub threats: Vec<Threat>,
+    pub findings: Vec<Finding>,
     /// The findings created since the previous record.
-    pub new: Vec<ThreatId>,
+    pub new: Vec<FindingId>,
     /// The full state of each finding that was closed because its hour ended.
-    pub closed: Vec<Threat>,
+    pub closed: Vec<Finding>,
     /// Example events, with their index within the finding.
-    pub examples: Vec<(ThreatId, u32, Example)>,
+    pub examples: Vec<(FindingId, u32, Example)>,
     /// Counts per source and hour of event time.
-    pub hours: BTreeMap<(SourceId, i64, Counted), u64>,
+    pub hours: BTreeMap<(SourceId, i64, CounterKind), u64>,
     /// The matches suppressed by each exception.
-    pub hidden: BTreeMap<ExceptionId, Hidden>,
+    pub suppressed: BTreeMap<ExceptionId, SuppressionCounts>,
     /// The event-time watermark, which determined the findings in `closed`.
-    pub newest: Option<Timestamp>,
+    pub watermark: Option<Timestamp>,
     /// Whether this is the last record of the run.
-    pub last: bool,
+    pub is_last: bool,
 }
 
 /// Persists records in order and publishes their contents.
 pub trait Recorder: Send + Sync {
     /// Persists `record`, which is durable once the future resolves. An error stops the node.
-    fn record(&self, record: Record) -> BoxFuture<'_, Result<(), Error>>;
+    fn record(&self, record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>>;
 }

@@ -1,19 +1,19 @@
 //! Credit-based backpressure for an [`Inbox`]. The sender takes a credit, and handling the message
 //! returns it.
 
-use super::{Inbox, Refused};
+use super::{Inbox, SendError};
 use flow::credits::Credits;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::Notify;
 
 #[derive(Debug)]
-struct Pool {
+struct CreditPool {
     credits: Mutex<Credits>,
     returned: Notify,
 }
 
-impl Pool {
+impl CreditPool {
     fn credits(&self) -> MutexGuard<'_, Credits> {
         self.credits.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -22,28 +22,28 @@ impl Pool {
 /// A credit taken from the pool. Dropping it returns it, counted as handled if its message was sent
 /// and as refused otherwise.
 #[derive(Debug)]
-pub(super) struct Taken {
-    pool: Arc<Pool>,
+pub(super) struct Permit {
+    pool: Arc<CreditPool>,
     sent: bool,
 }
 
-impl Taken {
-    pub(super) const fn sent(mut self) -> Self {
+impl Permit {
+    pub(super) const fn mark_sent(mut self) -> Self {
         self.sent = true;
         self
     }
 
-    pub(super) const fn unsent(mut self) -> Self {
+    pub(super) const fn mark_unsent(mut self) -> Self {
         self.sent = false;
         self
     }
 }
 
-impl Drop for Taken {
+impl Drop for Permit {
     fn drop(&mut self) {
         let mut credits = self.pool.credits();
         if self.sent {
-            credits.give_back();
+            credits.release();
         } else {
             credits.refuse_taken();
         }
@@ -58,26 +58,26 @@ impl Drop for Taken {
 #[must_use = "a credit that is dropped goes back"]
 pub struct Credit<M> {
     inbox: Inbox<M>,
-    taken: Taken,
+    permit: Permit,
 }
 
 impl<M: Send + 'static> Credit<M> {
     /// Sends `message`, or returns it if the actor is down.
-    pub fn send(self, message: M) -> Result<(), Refused<M>> {
-        let sent = self.inbox.send_with(message, Some(self.taken));
-        sent.map_err(|(message, _)| Refused::Down(message))
+    pub fn send(self, message: M) -> Result<(), SendError<M>> {
+        let sent = self.inbox.send_with(message, Some(self.permit));
+        sent.map_err(|(message, _)| SendError::Down(message))
     }
 
     /// Sends `message`, waiting while the actor is down. Never completes if the actor is not
     /// restarted.
     pub async fn send_when_up(self, mut message: M) {
         let mut incarnations = self.inbox.incarnations();
-        let mut taken = Some(self.taken);
+        let mut permit = Some(self.permit);
         loop {
             incarnations.mark_unchanged();
-            match self.inbox.send_with(message, taken) {
+            match self.inbox.send_with(message, permit) {
                 Ok(()) => return,
-                Err(back) => (message, taken) = back,
+                Err(returned) => (message, permit) = returned,
             }
             // Cannot fail, because `self.inbox` owns the sender.
             if incarnations.changed().await.is_err() {
@@ -91,7 +91,7 @@ impl<M: Send + 'static> Credit<M> {
 #[derive(Debug)]
 pub struct CreditedRef<M> {
     inbox: Inbox<M>,
-    pool: Arc<Pool>,
+    pool: Arc<CreditPool>,
 }
 
 impl<M> Clone for CreditedRef<M> {
@@ -103,19 +103,19 @@ impl<M> Clone for CreditedRef<M> {
 impl<M: Send + 'static> CreditedRef<M> {
     pub(super) fn new(inbox: Inbox<M>, limit: usize) -> Self {
         let credits = Mutex::new(Credits::new(limit));
-        Self { inbox, pool: Arc::new(Pool { credits, returned: Notify::new() }) }
+        Self { inbox, pool: Arc::new(CreditPool { credits, returned: Notify::new() }) }
     }
 
     fn credit(&self) -> Credit<M> {
-        let taken = Taken { pool: Arc::clone(&self.pool), sent: false };
-        Credit { inbox: self.inbox.clone(), taken }
+        let permit = Permit { pool: Arc::clone(&self.pool), sent: false };
+        Credit { inbox: self.inbox.clone(), permit }
     }
 
     /// Sends `message` if a credit is free. Otherwise returns it and counts the refusal.
-    pub fn try_send(&self, message: M) -> Result<(), Refused<M>> {
+    pub fn try_send(&self, message: M) -> Result<(), SendError<M>> {
         // A separate statement, so that the lock is released before a refused credit is returned.
         let free = self.pool.credits().try_take();
-        if free { self.credit().send(message) } else { Err(Refused::NoCredit(message)) }
+        if free { self.credit().send(message) } else { Err(SendError::NoCredit(message)) }
     }
 
     /// Waits for a credit, for senders that pause their source until they have one. Cancel safe.

@@ -7,10 +7,10 @@
 
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
-use crate::ports::{BoxFuture, Clock, Error, Threads};
-use forecast::forecaster::Effect;
-use forecast::forecasters::Kept;
-use forecast::{Forecasters, History, Outlook, Settings, Subject};
+use crate::ports::{BoxFuture, Clock, Error, ThreadMode};
+use forecast::forecaster::ForecasterEvent;
+use forecast::forecasters::ForecastersSnapshot;
+use forecast::{ForecastConfig, Forecasters, History, Outlook, Subject};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -19,34 +19,34 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 /// The interval at which the actor checks for a completed hour and fetches a peer's counts.
-pub const TICK: Duration = Duration::from_secs(60);
+pub const TICK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The delay between the end of an hour and its ingestion. By then its last events are scored and
 /// the counts of other nodes have propagated.
-pub const SETTLED: Duration = Duration::from_secs(15 * 60);
+pub const SETTLE_DELAY: Duration = Duration::from_secs(15 * 60);
 
 /// The maximum number of outlooks in a response. At about 60 KB each, they fit into one transport
 /// frame.
-pub const OUTLOOKS: usize = 48;
+pub const MAX_OUTLOOKS: usize = 48;
 
 /// The port for hourly counts and the forecaster's persisted state.
-pub trait Hours: Send + Sync {
+pub trait ForecastStore: Send + Sync {
     /// Fetches the counts of a peer node.
-    fn learn(&self) -> BoxFuture<'_, ()>;
+    fn sync_from_peer(&self) -> BoxFuture<'_, ()>;
 
     /// Returns the history from hour `from` on.
     fn read(&self, from: i64) -> BoxFuture<'_, Result<History, Error>>;
 
     /// Replaces the persisted forecaster state.
-    fn keep(&self, kept: Kept) -> BoxFuture<'_, Result<(), Error>>;
+    fn save_state(&self, saved: ForecastersSnapshot) -> BoxFuture<'_, Result<(), Error>>;
 
     /// Loads the persisted forecaster state.
-    fn kept(&self) -> BoxFuture<'_, Result<Kept, Error>>;
+    fn load_state(&self) -> BoxFuture<'_, Result<ForecastersSnapshot, Error>>;
 }
 
 /// A filter that selects outlooks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Wanted {
+pub struct OutlookQuery {
     /// The region, or `None` for the total of all regions.
     pub region: Option<String>,
     /// The source, or `None` for the total of all sources.
@@ -57,9 +57,9 @@ pub struct Wanted {
     pub until: Option<i64>,
 }
 
-impl Wanted {
+impl OutlookQuery {
     /// Returns whether the query selects `subject`.
-    pub fn has(&self, subject: &Subject) -> bool {
+    pub fn matches(&self, subject: &Subject) -> bool {
         subject.region == self.region
             && subject.source == self.source
             && (self.class.is_none() || self.class.as_deref() == subject.measure.class())
@@ -72,12 +72,12 @@ pub enum ForecasterMessage {
     /// Sent once per minute.
     Tick,
     /// Requests the outlooks that match a query.
-    Ask(Wanted, oneshot::Sender<Vec<Outlook>>),
+    Query(OutlookQuery, oneshot::Sender<Vec<Outlook>>),
 }
 
 /// The published status of the forecaster.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct View {
+pub struct ForecasterStatus {
     /// The first hour not yet ingested, in hours since the Unix epoch.
     pub end: Option<i64>,
     /// Series with a forecast.
@@ -94,48 +94,48 @@ pub struct View {
 
 /// The actor that maintains and serves forecasts.
 #[derive(Clone)]
-pub struct Forecaster {
-    pub hours: Arc<dyn Hours>,
+pub struct ForecasterActor {
+    pub store: Arc<dyn ForecastStore>,
     /// The forecast horizon and prediction intervals.
-    pub settings: Settings,
+    pub settings: ForecastConfig,
     pub clock: Arc<dyn Clock>,
     /// Runs the model fitting.
-    pub threads: Threads,
-    pub observed: Observed<View>,
+    pub threads: ThreadMode,
+    pub observed: Observed<ForecasterStatus>,
 }
 
 /// The state of a [`ForecasterActor`].
-pub struct State {
+pub struct ForecasterState {
     forecasters: Forecasters,
-    view: View,
+    status: ForecasterStatus,
 }
 
-impl Forecaster {
+impl ForecasterActor {
     /// Returns the first hour that has not settled yet.
-    fn end(&self) -> i64 {
-        self.clock.wall().plus_secs(-SETTLED.as_secs_f64()).hour()
+    fn settled_end(&self) -> i64 {
+        self.clock.wall().plus_secs(-SETTLE_DELAY.as_secs_f64()).hour()
     }
 
-    async fn tick(&self, state: &mut State) -> Result<(), ActorProcessingErr> {
-        self.hours.learn().await;
-        let end = self.end();
-        if state.forecasters.end().is_some_and(|known| end <= known) {
+    async fn tick(&self, state: &mut ForecasterState) -> Result<(), ActorProcessingErr> {
+        self.store.sync_from_peer().await;
+        let end = self.settled_end();
+        if state.forecasters.end().is_some_and(|ingested| end <= ingested) {
             return Ok(());
         }
         let effects = self.advance(&mut state.forecasters, end).await?;
-        self.hours.keep(state.forecasters.keep()).await?;
+        self.store.save_state(state.forecasters.snapshot()).await?;
         for (subject, effect) in &effects {
             match effect {
-                Effect::Fitted(why) => {
-                    state.view.fitted += 1;
+                ForecasterEvent::Fitted(why) => {
+                    state.status.fitted += 1;
                     tracing::debug!(%subject, ?why, "a model was fitted");
                 }
-                Effect::FellBack(day, kind) => {
-                    state.view.fell_back += 1;
+                ForecasterEvent::FellBack(day, kind) => {
+                    state.status.fell_back += 1;
                     let floor = kind.name();
                     tracing::info!(%subject, day = day + 1, floor, "a floor does better");
                 }
-                Effect::CameBack(day) => {
+                ForecasterEvent::Recovered(day) => {
                     tracing::info!(%subject, day = day + 1, "forecasts do better again");
                 }
             }
@@ -149,81 +149,83 @@ impl Forecaster {
         &self,
         forecasters: &mut Forecasters,
         end: i64,
-    ) -> Result<Vec<(Subject, Effect)>, ActorProcessingErr> {
-        let history = self.hours.read(end.saturating_sub(forecast::history::fitted())).await?;
+    ) -> Result<Vec<(Subject, ForecasterEvent)>, ActorProcessingErr> {
+        let history =
+            self.store.read(end.saturating_sub(forecast::history::fit_window_hours())).await?;
         let mut moved = std::mem::take(forecasters);
         let work = move || {
             let mut effects = Vec::new();
             moved.step(&history, end, &mut effects);
             (moved, effects)
         };
-        let (moved, effects) = self.threads.wait(work).await?;
+        let (moved, effects) = self.threads.run_blocking(work).await?;
         *forecasters = moved;
         Ok(effects)
     }
 
-    fn publish(&self, state: &mut State) {
-        let view = &mut state.view;
-        view.end = state.forecasters.end();
-        (view.series, view.short) = (0, 0);
-        view.coverage.clear();
-        for (subject, forecaster, error) in state.forecasters.each() {
+    fn publish(&self, state: &mut ForecasterState) {
+        let status = &mut state.status;
+        status.end = state.forecasters.end();
+        (status.series, status.short) = (0, 0);
+        status.coverage.clear();
+        for (subject, forecaster, error) in state.forecasters.iter() {
             if error.is_some() {
-                view.short += 1;
+                status.short += 1;
                 continue;
             }
-            view.series += 1;
-            let days = forecaster.judged();
+            status.series += 1;
+            let days = forecaster.accuracy();
             let shares =
                 days.iter().map(|d| d.online.coverage().iter().map(|c| c.share()).collect());
-            view.coverage.insert(subject.to_string(), shares.collect());
+            status.coverage.insert(subject.to_string(), shares.collect());
         }
-        self.observed.publish(view.clone());
+        self.observed.publish(status.clone());
     }
 
-    async fn tell(
+    async fn outlooks(
         &self,
-        state: &State,
-        wanted: &Wanted,
+        state: &ForecasterState,
+        query: &OutlookQuery,
     ) -> Result<Vec<Outlook>, ActorProcessingErr> {
-        let of = |forecasters: &Forecasters| forecasters.outlooks(|s| wanted.has(s), OUTLOOKS);
-        let Some(until) = wanted.until else { return Ok(of(&state.forecasters)) };
-        let mut then = Forecasters::new(self.settings.clone(), Kept::new());
-        self.advance(&mut then, until).await?;
-        Ok(of(&then))
+        let select =
+            |forecasters: &Forecasters| forecasters.outlooks(|s| query.matches(s), MAX_OUTLOOKS);
+        let Some(until) = query.until else { return Ok(select(&state.forecasters)) };
+        let mut past = Forecasters::new(self.settings.clone(), ForecastersSnapshot::new());
+        self.advance(&mut past, until).await?;
+        Ok(select(&past))
     }
 }
 
-impl Actor for Forecaster {
+impl Actor for ForecasterActor {
     type Msg = Envelope<ForecasterMessage>;
-    type State = State;
+    type State = ForecasterState;
     type Arguments = Inbox<ForecasterMessage>;
 
     async fn pre_start(
         &self,
         myself: ActorRef<Self::Msg>,
         inbox: Self::Arguments,
-    ) -> Result<State, ActorProcessingErr> {
+    ) -> Result<ForecasterState, ActorProcessingErr> {
         inbox.connect(myself);
-        inbox.tick(TICK, || ForecasterMessage::Tick);
-        let kept = self.hours.kept().await?;
-        let forecasters = Forecasters::new(self.settings.clone(), kept);
-        Ok(State { forecasters, view: View::default() })
+        inbox.tick(TICK_INTERVAL, || ForecasterMessage::Tick);
+        let saved = self.store.load_state().await?;
+        let forecasters = Forecasters::new(self.settings.clone(), saved);
+        Ok(ForecasterState { forecasters, status: ForecasterStatus::default() })
     }
 
     async fn handle(
         &self,
         _: ActorRef<Self::Msg>,
         envelope: Self::Msg,
-        state: &mut State,
+        state: &mut ForecasterState,
     ) -> Result<(), ActorProcessingErr> {
-        let (message, _slip) = envelope.open();
+        let (message, _guard) = envelope.open();
         match message {
             ForecasterMessage::Tick => self.tick(state).await?,
-            ForecasterMessage::Ask(wanted, reply) => {
-                let told = self.tell(state, &wanted).await?;
+            ForecasterMessage::Query(query, reply) => {
+                let outlooks = self.outlooks(state, &query).await?;
                 // The caller may have stopped waiting.
-                let _gone = reply.send(told).is_err();
+                let _gone = reply.send(outlooks).is_err();
             }
         }
         Ok(())

@@ -1,9 +1,9 @@
 //! Child specifications: a name, a restart rule and a factory.
 
-use super::{Arguments, Context, Supervisor};
+use super::{ActorContext, Supervisor, SupervisorArgs};
 use crate::mailbox::{Envelope, Inbox};
 use crate::ports::BoxFuture;
-use flow::supervision::{Policy, Restart};
+use flow::supervision::{Restart, SupervisorPolicy};
 use ractor::{Actor, ActorCell, SpawnErr};
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -11,29 +11,29 @@ use std::time::Duration;
 
 /// The time a stopping child has to drain its mailbox before it is killed. It is longer than any
 /// handler may run, and well below the 30 s allowed for redeploying a node.
-pub const DRAIN: Duration = Duration::from_secs(5);
+pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The context passed to a child's factory.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct ChildContext {
     /// The supervisor to which the child must be linked.
     pub supervisor: ActorCell,
     /// The child's path in the directory.
     pub path: String,
-    pub context: Context,
+    pub context: ActorContext,
 }
 
 /// A factory that starts an actor linked to the given supervisor.
-pub type Start =
-    Box<dyn Fn(Place) -> BoxFuture<'static, Result<ActorCell, SpawnErr>> + Send + Sync>;
+pub type ChildFactory =
+    Box<dyn Fn(ChildContext) -> BoxFuture<'static, Result<ActorCell, SpawnErr>> + Send + Sync>;
 
 /// The specification of a supervised child.
 pub struct Child {
     pub(super) name: String,
     pub(super) restart: Restart,
     pub(super) supervisor: bool,
-    pub(super) drain: Duration,
-    pub(super) start: Start,
+    pub(super) drain_timeout: Duration,
+    pub(super) start: ChildFactory,
 }
 
 impl fmt::Debug for Child {
@@ -44,10 +44,16 @@ impl fmt::Debug for Child {
 
 impl Child {
     /// Creates a permanent worker with a custom factory. `name` must not contain `/`.
-    pub fn new(name: impl Into<String>, start: Start) -> Self {
+    pub fn new(name: impl Into<String>, start: ChildFactory) -> Self {
         let name = name.into();
         debug_assert!(!name.contains('/'), "a name with a slash makes two of a path: {name}");
-        Self { name, restart: Restart::Permanent, supervisor: false, drain: DRAIN, start }
+        Self {
+            name,
+            restart: Restart::Permanent,
+            supervisor: false,
+            drain_timeout: DRAIN_TIMEOUT,
+            start,
+        }
     }
 
     /// Creates a permanent worker whose `inbox` is reconnected on each restart.
@@ -57,21 +63,21 @@ impl Child {
     pub fn worker<A, M>(
         name: impl Into<String>,
         inbox: &Inbox<M>,
-        make: impl Fn(&Place) -> (A, A::Arguments) + Send + Sync + 'static,
+        make: impl Fn(&ChildContext) -> (A, A::Arguments) + Send + Sync + 'static,
     ) -> Self
     where
         A: Actor<Msg = Envelope<M>>,
         M: Send + 'static,
     {
         let inbox = inbox.clone();
-        let start: Start = Box::new(move |place| {
-            let made = catch_unwind(AssertUnwindSafe(|| make(&place)));
+        let start: ChildFactory = Box::new(move |child| {
+            let built = catch_unwind(AssertUnwindSafe(|| make(&child)));
             let inbox = inbox.clone();
-            place.context.directory.count(&place.path, inbox.viewer());
-            place.context.directory.holds(&place.path, inbox.holder());
+            child.context.directory.attach_mailbox(&child.path, inbox.metrics_reader());
+            child.context.directory.attach_suspender(&child.path, inbox.suspender());
             Box::pin(async move {
-                let (actor, arguments) = made.map_err(startup_panic)?;
-                let (actor, _) = place.supervisor.spawn_linked(None, actor, arguments).await?;
+                let (actor, arguments) = built.map_err(startup_panic)?;
+                let (actor, _) = child.supervisor.spawn_linked(None, actor, arguments).await?;
                 inbox.connect(actor.clone());
                 Ok(actor.get_cell())
             })
@@ -82,19 +88,19 @@ impl Child {
     /// Creates a permanent supervisor. `children` is called once per incarnation.
     pub fn supervisor(
         name: impl Into<String>,
-        policy: Policy,
+        policy: SupervisorPolicy,
         children: impl Fn() -> Vec<Self> + Send + Sync + 'static,
     ) -> Self {
-        let start: Start = Box::new(move |place| {
+        let start: ChildFactory = Box::new(move |child| {
             let children = catch_unwind(AssertUnwindSafe(&children));
             Box::pin(async move {
-                let arguments = Arguments {
-                    path: place.path,
+                let arguments = SupervisorArgs {
+                    path: child.path,
                     policy,
                     children: children.map_err(startup_panic)?,
-                    context: place.context,
+                    context: child.context,
                 };
-                let (actor, _) = place.supervisor.spawn_linked(None, Supervisor, arguments).await?;
+                let (actor, _) = child.supervisor.spawn_linked(None, Supervisor, arguments).await?;
                 Ok(actor.get_cell())
             })
         });
@@ -110,12 +116,12 @@ impl Child {
 
     /// Overrides [`DRAIN_TIMEOUT`]. With a zero timeout, the child is killed immediately.
     #[must_use]
-    pub const fn drain(mut self, drain: Duration) -> Self {
-        self.drain = drain;
+    pub const fn drain_timeout(mut self, drain: Duration) -> Self {
+        self.drain_timeout = drain;
         self
     }
 }
 
 fn startup_panic(panic: Box<dyn std::any::Any + Send>) -> SpawnErr {
-    SpawnErr::StartupFailed(crate::worker::panic_text(panic.as_ref()).into())
+    SpawnErr::StartupFailed(crate::worker::panic_message(panic.as_ref()).into())
 }

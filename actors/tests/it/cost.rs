@@ -1,8 +1,8 @@
 //! Benchmarks of per-message overhead. Run them with:
 //! `cargo test --release -p actors --test it cost -- --ignored --nocapture`
 
-use crate::common::{Order, Strings, context, eventually, policy};
-use actors::supervise::root;
+use crate::common::{Command, PuppetHandle, context, eventually, policy};
+use actors::supervise::spawn_root;
 use flow::supervision::Strategy;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::sync::atomic::Ordering::SeqCst;
@@ -36,48 +36,49 @@ impl Actor for Plain {
     }
 }
 
-async fn per_round<F: Future<Output = ()>>(what: &str, mut round: impl FnMut() -> F) {
+async fn bench<F: Future<Output = ()>>(label: &str, mut round: impl FnMut() -> F) {
     for _ in 0..ROUNDS / 10 {
         round().await;
     }
     let mut times = Vec::new();
     for _ in 0..5 {
-        let began = Instant::now();
+        let started = Instant::now();
         for _ in 0..ROUNDS / 5 {
             round().await;
         }
-        times.push(began.elapsed() / (ROUNDS / 5));
+        times.push(started.elapsed() / (ROUNDS / 5));
     }
     times.sort();
-    println!("{what}: median {:?}, best {:?}", times[2], times[0]);
+    println!("{label}: median {:?}, best {:?}", times[2], times[0]);
 }
 
 async fn measure(runtime: &str) {
     let (plain, _) = Actor::spawn(None, Plain, ()).await.unwrap();
-    per_round(&format!("{runtime}: plain ractor round trip"), || async {
-        let (reply, answer) = oneshot::channel();
+    bench(&format!("{runtime}: plain ractor round trip"), || async {
+        let (reply, response) = oneshot::channel();
         plain.send_message(Some(reply)).unwrap();
-        answer.await.unwrap();
+        response.await.unwrap();
     })
     .await;
-    per_round(&format!("{runtime}: plain ractor cast"), || async {
+    bench(&format!("{runtime}: plain ractor cast"), || async {
         plain.send_message(None).unwrap();
     })
     .await;
 
-    let strings = Strings::new();
-    let all = vec![strings.child("c0")];
-    let (node, _) = root("node", policy(Strategy::OneForOne, 3), all, context()).await.unwrap();
-    let target = strings.inbox.credited(threat::limits::SHARD_CREDITS);
-    per_round(&format!("{runtime}: supervised credited round trip"), || async {
-        let (reply, answer) = oneshot::channel();
-        target.send(Order::Ping(reply)).await;
-        answer.await.unwrap();
+    let puppet = PuppetHandle::new();
+    let children = vec![puppet.child("c0")];
+    let (node, _) =
+        spawn_root("node", policy(Strategy::OneForOne, 3), children, context()).await.unwrap();
+    let target = puppet.inbox.credited(domain::limits::SHARD_CREDITS);
+    bench(&format!("{runtime}: supervised credited round trip"), || async {
+        let (reply, response) = oneshot::channel();
+        target.send(Command::Ping(reply)).await;
+        response.await.unwrap();
     })
     .await;
-    per_round(&format!("{runtime}: supervised credited cast"), || target.send(Order::Count)).await;
+    bench(&format!("{runtime}: supervised credited cast"), || target.send(Command::Count)).await;
     eventually("all credits back", || target.credits().in_flight() == 0).await;
-    assert!(strings.fate.counted.load(SeqCst) >= u64::from(ROUNDS));
+    assert!(puppet.stats.counted.load(SeqCst) >= u64::from(ROUNDS));
     node.stop(None);
     plain.stop(None);
 }

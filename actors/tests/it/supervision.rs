@@ -1,93 +1,100 @@
 //! Supervision tests with real actors: every kind of exit, restart storms, nested trees and
 //! shutdown.
 
-use crate::common::{MS, Order, Puppet, Strings, context, eventually, policy, settled};
-use actors::supervise::{Child, Context, Error, Message, SupervisorView, root};
-use flow::supervision::{Exit, Restart, Strategy};
-use flow::tree::{Spec, Status};
+use crate::common::{
+    Command, MS, Puppet, PuppetHandle, context, eventually, policy, wait_for_tree,
+};
+use actors::supervise::{
+    ActorContext, Child, Error, SupervisorMessage, SupervisorStatus, spawn_root,
+};
+use domain::entropy::Rng;
+use flow::supervision::{ExitReason, Restart, Strategy};
+use flow::tree::{LifecycleStatus, TreeSpec};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
-use threat::entropy::Rng;
 use tokio::sync::oneshot;
 
 const STRATEGIES: [Strategy; 3] = [Strategy::OneForOne, Strategy::RestForOne, Strategy::OneForAll];
 
-fn puppets<const N: usize>() -> [Strings; N] {
-    std::array::from_fn(|_| Strings::new())
+fn new_puppets<const N: usize>() -> [PuppetHandle; N] {
+    std::array::from_fn(|_| PuppetHandle::new())
 }
 
-fn children(strings: &[Strings]) -> Vec<Child> {
-    strings.iter().enumerate().map(|(i, s)| s.child(&format!("c{i}"))).collect()
+fn children(puppets: &[PuppetHandle]) -> Vec<Child> {
+    puppets.iter().enumerate().map(|(i, s)| s.child(&format!("c{i}"))).collect()
 }
 
-fn flat(strategy: Strategy, workers: usize) -> Spec {
-    let workers = (0..workers).map(|i| Spec::worker(format!("c{i}")));
-    Spec::supervisor("node", policy(strategy, 50), workers)
+fn flat(strategy: Strategy, workers: usize) -> TreeSpec {
+    let workers = (0..workers).map(|i| TreeSpec::worker(format!("c{i}")));
+    TreeSpec::supervisor("node", policy(strategy, 50), workers)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_exit_is_mended_under_every_strategy() {
+async fn every_exit_restarts_child_under_every_strategy() {
     for strategy in STRATEGIES {
-        for how in ["panic", "error", "stop", "kill"] {
-            let strings = puppets::<3>();
+        for exit_kind in ["panic", "error", "stop", "kill"] {
+            let puppets = new_puppets::<3>();
             let context = context();
             let directory = context.directory.clone();
             let (node, handle) =
-                root("node", policy(strategy, 50), children(&strings), context).await.unwrap();
-            settled(&directory, &flat(strategy, 3)).await;
-            match how {
-                "panic" => strings[1].inbox.send(Order::Panic).unwrap(),
-                "error" => strings[1].inbox.send(Order::Fail).unwrap(),
-                "stop" => strings[1].inbox.send(Order::Stop).unwrap(),
+                spawn_root("node", policy(strategy, 50), children(&puppets), context)
+                    .await
+                    .unwrap();
+            wait_for_tree(&directory, &flat(strategy, 3)).await;
+            match exit_kind {
+                "panic" => puppets[1].inbox.send(Command::Panic).unwrap(),
+                "error" => puppets[1].inbox.send(Command::Fail).unwrap(),
+                "stop" => puppets[1].inbox.send(Command::Stop).unwrap(),
                 _ => directory.actor("node/c1").unwrap().kill(),
             }
-            eventually("restart", || strings[1].starts() == 2).await;
-            settled(&directory, &flat(strategy, 3)).await;
-            let starts: Vec<u64> = strings.iter().map(Strings::starts).collect();
+            eventually("restart", || puppets[1].starts() == 2).await;
+            wait_for_tree(&directory, &flat(strategy, 3)).await;
+            let starts: Vec<u64> = puppets.iter().map(PuppetHandle::starts).collect();
             let expected = match strategy {
                 Strategy::OneForOne => [1, 2, 1],
                 Strategy::RestForOne => [1, 2, 2],
                 Strategy::OneForAll => [2, 2, 2],
             };
-            assert_eq!(starts, expected, "{strategy:?} after {how}");
+            assert_eq!(starts, expected, "{strategy:?} after {exit_kind}");
             // The existing inbox reaches the new incarnation.
-            let pong = strings[1].inbox.call(Duration::from_secs(5), Order::Ping).await;
+            let pong = puppets[1].inbox.call(Duration::from_secs(5), Command::Ping).await;
             assert_eq!(pong, Ok(2));
             let listing = directory.list().into_iter().find(|l| l.path == "node/c1").unwrap();
-            let reasons: Vec<Exit> = listing.failures.into_iter().map(|f| f.reason).collect();
-            let expected = match how {
-                "panic" => vec![Exit::Failed("a panic".into())],
-                "error" => vec![Exit::Failed("an error".into())],
-                "kill" => vec![Exit::Killed],
+            let reasons: Vec<ExitReason> = listing.failures.into_iter().map(|f| f.reason).collect();
+            let expected = match exit_kind {
+                "panic" => vec![ExitReason::Failed("a panic".into())],
+                "error" => vec![ExitReason::Failed("an error".into())],
+                "kill" => vec![ExitReason::Killed],
                 _ => vec![],
             };
             assert_eq!(reasons, expected);
             assert_eq!(listing.restarts, 1);
             node.stop(None);
             handle.await.unwrap();
-            let ended = strings.each_ref().map(|s| s.fate.ended.load(SeqCst));
+            let ended = puppets.each_ref().map(|s| s.stats.exit_order.load(SeqCst));
             assert!(ended[0] > ended[1] && ended[1] > ended[2], "not last first: {ended:?}");
-            for s in &strings {
-                assert_eq!((s.fate.alive.load(SeqCst), s.fate.most_alive.load(SeqCst)), (0, 1));
+            for s in &puppets {
+                assert_eq!((s.stats.alive.load(SeqCst), s.stats.max_alive.load(SeqCst)), (0, 1));
             }
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_aborted_task_and_a_failed_start_are_mended() {
-    let strings = Strings::new();
-    strings.fate.failing_starts.store(2, SeqCst);
+async fn child_restarts_after_abort_or_failed_start() {
+    let puppets = PuppetHandle::new();
+    puppets.stats.failing_starts.store(2, SeqCst);
     let task = Arc::new(Mutex::new(None));
-    let (fate, kept) = (Arc::clone(&strings.fate), Arc::clone(&task));
+    let (stats, task_slot) = (Arc::clone(&puppets.stats), Arc::clone(&task));
     let child = Child::new(
         "c0",
-        Box::new(move |place| {
-            let (fate, kept) = (Arc::clone(&fate), Arc::clone(&kept));
+        Box::new(move |child_context| {
+            let (stats, task_slot) = (Arc::clone(&stats), Arc::clone(&task_slot));
             Box::pin(async move {
-                let (actor, task) = place.supervisor.spawn_linked(None, Puppet, fate).await?;
-                *kept.lock().unwrap() = Some(task);
+                let (actor, task) =
+                    child_context.supervisor.spawn_linked(None, Puppet, stats).await?;
+                *task_slot.lock().unwrap() = Some(task);
                 Ok(actor.get_cell())
             })
         }),
@@ -95,72 +102,76 @@ async fn an_aborted_task_and_a_failed_start_are_mended() {
     let context = context();
     let directory = context.directory.clone();
     let policy = policy(Strategy::OneForOne, 5);
-    let (node, _) = root("node", policy, vec![child], context).await.unwrap();
-    settled(&directory, &flat(Strategy::OneForOne, 1)).await;
-    assert_eq!(strings.starts(), 3);
+    let (node, _) = spawn_root("node", policy, vec![child], context).await.unwrap();
+    wait_for_tree(&directory, &flat(Strategy::OneForOne, 1)).await;
+    assert_eq!(puppets.starts(), 3);
     task.lock().unwrap().take().unwrap().abort();
-    eventually("restart", || strings.starts() == 4).await;
-    settled(&directory, &flat(Strategy::OneForOne, 1)).await;
-    let (view, _) = directory.read::<SupervisorView>("node").unwrap();
-    let reasons: Vec<&Exit> = view.failures.iter().map(|f| &f.reason).collect();
-    let failed = Exit::StartupFailed("will not start".into());
-    assert_eq!(reasons, [&failed, &failed, &Exit::Cancelled]);
-    assert_eq!(view.recent_restarts, 3);
+    eventually("restart", || puppets.starts() == 4).await;
+    wait_for_tree(&directory, &flat(Strategy::OneForOne, 1)).await;
+    let (status, _) = directory.read::<SupervisorStatus>("node").unwrap();
+    let reasons: Vec<&ExitReason> = status.failures.iter().map(|f| &f.reason).collect();
+    let failed = ExitReason::StartupFailed("will not start".into());
+    assert_eq!(reasons, [&failed, &failed, &ExitReason::Cancelled]);
+    assert_eq!(status.recent_restarts, 3);
     node.stop(None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_failed_start_holds_back_those_that_rest_on_it() {
-    let strings = puppets::<3>();
-    strings[1].fate.failing_starts.store(1, SeqCst);
+async fn failed_start_delays_dependent_siblings() {
+    let puppets = new_puppets::<3>();
+    puppets[1].stats.failing_starts.store(1, SeqCst);
     let context = context();
     let directory = context.directory.clone();
     let policy = policy(Strategy::RestForOne, 5);
-    let (node, _) = root("node", policy, children(&strings), context).await.unwrap();
-    assert_eq!((strings[0].starts(), strings[2].starts()), (1, 0));
-    settled(&directory, &flat(Strategy::RestForOne, 3)).await;
-    assert_eq!(strings.each_ref().map(Strings::starts), [1, 2, 1]);
+    let (node, _) = spawn_root("node", policy, children(&puppets), context).await.unwrap();
+    assert_eq!((puppets[0].starts(), puppets[2].starts()), (1, 0));
+    wait_for_tree(&directory, &flat(Strategy::RestForOne, 3)).await;
+    assert_eq!(puppets.each_ref().map(PuppetHandle::starts), [1, 2, 1]);
     node.stop(None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn transient_and_temporary_children_end_as_declared() {
-    let strings = puppets::<3>();
+async fn transient_and_temporary_children_are_not_restarted() {
+    let puppets = new_puppets::<3>();
     let kinds = [Restart::Permanent, Restart::Transient, Restart::Temporary];
-    let named = children(&strings).into_iter().zip(kinds).map(|(c, kind)| c.restart(kind));
+    let named = children(&puppets).into_iter().zip(kinds).map(|(c, kind)| c.restart(kind));
     let context = context();
     let directory = context.directory.clone();
     let policy = policy(Strategy::OneForOne, 5);
-    let (node, _) = root("node", policy, named.collect(), context).await.unwrap();
-    strings[1].inbox.send(Order::Stop).unwrap();
-    strings[2].inbox.send(Order::Panic).unwrap();
+    let (node, _) = spawn_root("node", policy, named.collect(), context).await.unwrap();
+    puppets[1].inbox.send(Command::Stop).unwrap();
+    puppets[2].inbox.send(Command::Panic).unwrap();
     let status = |i: usize| directory.tree("node").unwrap().children[i].status.clone();
-    eventually("both end", || status(1) == Status::Finished && status(2) == Status::Finished).await;
+    eventually("both end", || {
+        status(1) == LifecycleStatus::Finished && status(2) == LifecycleStatus::Finished
+    })
+    .await;
     tokio::time::sleep(30 * MS).await;
-    assert_eq!(strings.each_ref().map(Strings::starts), [1, 1, 1]);
+    assert_eq!(puppets.each_ref().map(PuppetHandle::starts), [1, 1, 1]);
     node.stop(None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_storm_escalates_exactly_as_declared() {
-    let strings = Strings::new();
-    strings.fate.failing_starts.store(i64::MAX, SeqCst);
-    let sibling = Strings::new();
-    let inner = strings.clone();
+async fn restart_storm_escalates_at_intensity_limit() {
+    let puppets = PuppetHandle::new();
+    puppets.stats.failing_starts.store(i64::MAX, SeqCst);
+    let sibling = PuppetHandle::new();
+    let inner = puppets.clone();
     let branch = Child::supervisor("branch", policy(Strategy::OneForOne, 2), move || {
         vec![inner.child("bad")]
     });
     let context = context();
     let directory = context.directory.clone();
     let all = vec![sibling.child("good"), branch];
-    let (_, handle) = root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
+    let (_, handle) =
+        spawn_root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
     tokio::time::timeout(Duration::from_secs(10), handle).await.expect("gives up").unwrap();
     // Two restarts mean three starts in each of the branch's four incarnations.
-    assert_eq!(strings.starts(), 12);
-    assert_eq!((sibling.starts(), sibling.fate.alive.load(SeqCst)), (1, 0));
+    assert_eq!(puppets.starts(), 12);
+    assert_eq!((sibling.starts(), sibling.stats.alive.load(SeqCst)), (1, 0));
     let live = directory.tree("node").unwrap();
-    assert_eq!(live.status, Status::Down);
-    assert!(live.children.iter().all(|c| c.status == Status::Down), "{live}");
+    assert_eq!(live.status, LifecycleStatus::Down);
+    assert!(live.children.iter().all(|c| c.status == LifecycleStatus::Down), "{live}");
     let listing = directory.list().into_iter().find(|l| l.path == "node").unwrap();
     let reason = listing.failures.last().unwrap().reason.to_string();
     assert!(reason.contains("more than 3 restarts") && reason.contains("`branch`"), "{reason}");
@@ -168,8 +179,8 @@ async fn a_storm_escalates_exactly_as_declared() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_worker_that_keeps_failing_takes_its_branch_along_and_no_more() {
-    let (bad, other, outside) = (Strings::new(), Strings::new(), Strings::new());
+async fn failing_worker_restarts_only_its_subtree() {
+    let (bad, other, outside) = (PuppetHandle::new(), PuppetHandle::new(), PuppetHandle::new());
     let (inner_bad, inner_other) = (bad.clone(), other.clone());
     let branch = Child::supervisor("branch", policy(Strategy::OneForOne, 2), move || {
         vec![inner_bad.child("bad"), inner_other.child("other")]
@@ -177,92 +188,93 @@ async fn a_worker_that_keeps_failing_takes_its_branch_along_and_no_more() {
     let context = context();
     let directory = context.directory.clone();
     let all = vec![outside.child("outside"), branch];
-    let (node, _) = root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
+    let (node, _) = spawn_root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
     for round in 1..=3 {
         eventually("up", || bad.starts() == round).await;
-        eventually("taken", || bad.inbox.send(Order::Panic).is_ok()).await;
+        eventually("taken", || bad.inbox.send(Command::Panic).is_ok()).await;
     }
     eventually("the branch starts anew", || other.starts() == 2).await;
-    let declared = Spec::supervisor(
+    let declared = TreeSpec::supervisor(
         "node",
         policy(Strategy::OneForOne, 3),
         [
-            Spec::worker("outside"),
-            Spec::supervisor(
+            TreeSpec::worker("outside"),
+            TreeSpec::supervisor(
                 "branch",
                 policy(Strategy::OneForOne, 2),
-                [Spec::worker("bad"), Spec::worker("other")],
+                [TreeSpec::worker("bad"), TreeSpec::worker("other")],
             ),
         ],
     );
-    settled(&directory, &declared).await;
+    wait_for_tree(&directory, &declared).await;
     assert_eq!((bad.starts(), outside.starts()), (4, 1));
     assert_eq!(directory.tree("node").unwrap().children[1].restarts, 1);
     node.stop(None);
 }
 
 /// A three-level tree that uses every strategy.
-struct Grove {
-    strings: Vec<(String, Strings)>,
-    declared: Spec,
+struct TestTree {
+    puppets: Vec<(String, PuppetHandle)>,
+    declared: TreeSpec,
     children: Vec<Child>,
 }
 
-fn grove() -> Grove {
+fn test_tree() -> TestTree {
     let policy = |strategy| policy(strategy, 1_000);
-    let mut grove = Grove {
-        strings: Vec::new(),
-        declared: Spec::supervisor("node", policy(Strategy::OneForOne), []),
+    let mut tree = TestTree {
+        puppets: Vec::new(),
+        declared: TreeSpec::supervisor("node", policy(Strategy::OneForOne), []),
         children: Vec::new(),
     };
     let mut worker = |path: &str| {
-        let strings = Strings::new();
-        grove.strings.push((path.to_owned(), strings.clone()));
-        strings
+        let puppets = PuppetHandle::new();
+        tree.puppets.push((path.to_owned(), puppets.clone()));
+        puppets
     };
     let store = worker("node/store");
-    grove.children.push(store.child("store"));
-    grove.declared.children.push(Spec::worker("store"));
+    tree.children.push(store.child("store"));
+    tree.declared.children.push(TreeSpec::worker("store"));
     for (name, strategy) in [
         ("detection", Strategy::RestForOne),
         ("response", Strategy::OneForAll),
         ("edge", Strategy::OneForOne),
     ] {
-        let inner: Vec<Strings> = (0..3).map(|i| worker(&format!("node/{name}/c{i}"))).collect();
+        let inner: Vec<PuppetHandle> =
+            (0..3).map(|i| worker(&format!("node/{name}/c{i}"))).collect();
         let deep = worker(&format!("node/{name}/deep/c0"));
-        let workers = (0..3).map(|i| Spec::worker(format!("c{i}")));
-        let deep_spec = Spec::supervisor("deep", policy(strategy), [Spec::worker("c0")]);
+        let workers = (0..3).map(|i| TreeSpec::worker(format!("c{i}")));
+        let deep_spec = TreeSpec::supervisor("deep", policy(strategy), [TreeSpec::worker("c0")]);
         let specs = workers.chain([deep_spec]);
-        grove.declared.children.push(Spec::supervisor(name, policy(strategy), specs));
-        grove.children.push(Child::supervisor(name, policy(strategy), move || {
+        tree.declared.children.push(TreeSpec::supervisor(name, policy(strategy), specs));
+        tree.children.push(Child::supervisor(name, policy(strategy), move || {
             let deep = deep.clone();
             let mut all = children(&inner);
             all.push(Child::supervisor("deep", policy(strategy), move || vec![deep.child("c0")]));
             all
         }));
     }
-    grove
+    tree
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_live_tree_returns_to_the_declared_one_whatever_ends() {
-    let Grove { strings, declared, children } = grove();
+async fn tree_converges_to_spec_after_random_failures() {
+    let TestTree { puppets, declared, children } = test_tree();
     let context = context();
     let directory = context.directory.clone();
     let policy = policy(Strategy::OneForOne, 1_000);
-    let (node, handle) = root("node", policy, children, context).await.unwrap();
-    settled(&directory, &declared).await;
+    let (node, handle) = spawn_root("node", policy, children, context).await.unwrap();
+    wait_for_tree(&directory, &declared).await;
     let mut rng = Rng::new(11);
     let supervisors = ["node/detection", "node/response/deep", "node/edge", "node/response"];
     for _ in 0..80 {
         // Inject one or two random failures at once.
         for _ in 0..1 + rng.below(2) {
-            let (path, victim) = &strings[rng.below(strings.len())];
+            let (path, victim) = &puppets[rng.below(puppets.len())];
             let kill = |path: &str| directory.actor(path).map(|cell| cell.kill());
             match rng.below(5) {
-                0 => drop(victim.inbox.send(Order::Panic)),
-                1 => drop(victim.inbox.send(Order::Fail)),
-                2 => drop(victim.inbox.send(Order::Stop)),
+                0 => drop(victim.inbox.send(Command::Panic)),
+                1 => drop(victim.inbox.send(Command::Fail)),
+                2 => drop(victim.inbox.send(Command::Stop)),
                 3 => drop(kill(path)),
                 _ => drop(kill(supervisors[rng.below(supervisors.len())])),
             }
@@ -273,53 +285,55 @@ async fn the_live_tree_returns_to_the_declared_one_whatever_ends() {
     }
     // Let in-flight failures take effect first.
     tokio::time::sleep(50 * MS).await;
-    settled(&directory, &declared).await;
-    for (path, s) in &strings {
-        let most = s.fate.most_alive.load(SeqCst);
-        assert_eq!(most, 1, "{path} ran {most} times at once");
-        assert!(s.inbox.call(Duration::from_secs(5), Order::Ping).await.is_ok(), "{path}");
+    wait_for_tree(&directory, &declared).await;
+    for (path, s) in &puppets {
+        let peak = s.stats.max_alive.load(SeqCst);
+        assert_eq!(peak, 1, "{path} ran {peak} times at once");
+        assert!(s.inbox.call(Duration::from_secs(5), Command::Ping).await.is_ok(), "{path}");
     }
     node.stop(None);
     handle.await.unwrap();
-    assert!(strings.iter().all(|(_, s)| s.fate.alive.load(SeqCst) == 0));
+    assert!(puppets.iter().all(|(_, s)| s.stats.alive.load(SeqCst) == 0));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn shutdown_drains_mailboxes_and_kills_what_hangs() {
-    let (busy, stuck) = (Strings::new(), Strings::new());
+async fn shutdown_drains_mailboxes_and_kills_hung_actors() {
+    let (busy, stuck) = (PuppetHandle::new(), PuppetHandle::new());
     let inner = busy.clone();
     let branch =
         Child::supervisor("branch", policy(Strategy::OneForOne, 3), move || vec![inner.child("b")]);
-    let all = vec![branch, stuck.child("stuck").drain(50 * MS)];
+    let all = vec![branch, stuck.child("stuck").drain_timeout(50 * MS)];
     let context = context();
     let directory = context.directory.clone();
-    let (node, handle) = root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
-    stuck.inbox.send(Order::Hang).unwrap();
-    busy.inbox.send(Order::Sleep(20 * MS)).unwrap();
+    let (node, handle) =
+        spawn_root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
+    stuck.inbox.send(Command::Hang).unwrap();
+    busy.inbox.send(Command::Sleep(20 * MS)).unwrap();
     for _ in 0..100 {
-        busy.inbox.send(Order::Count).unwrap();
+        busy.inbox.send(Command::Count).unwrap();
     }
-    let began = Instant::now();
+    let started = Instant::now();
     node.stop(None);
     handle.await.unwrap();
-    assert_eq!(busy.fate.counted.load(SeqCst), 100, "drained, not dropped");
-    assert!(began.elapsed() < Duration::from_secs(2));
-    assert_eq!(stuck.fate.alive.load(SeqCst), 0);
-    assert_eq!(directory.tree("node").unwrap().status, Status::Finished);
-    assert!(busy.inbox.send(Order::Count).is_err());
+    assert_eq!(busy.stats.counted.load(SeqCst), 100, "drained, not dropped");
+    assert!(started.elapsed() < Duration::from_secs(2));
+    assert_eq!(stuck.stats.alive.load(SeqCst), 0);
+    assert_eq!(directory.tree("node").unwrap().status, LifecycleStatus::Finished);
+    assert!(busy.inbox.send(Command::Count).is_err());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn children_come_and_go_while_it_runs() {
-    let context: Context = context();
+async fn children_can_be_added_and_removed_at_runtime() {
+    let context: ActorContext = context();
     let directory = context.directory.clone();
-    let (node, _) = root("node", policy(Strategy::OneForOne, 5), vec![], context).await.unwrap();
+    let (node, _) =
+        spawn_root("node", policy(Strategy::OneForOne, 5), vec![], context).await.unwrap();
     let add = async |child: Child| {
-        let (reply, answer) = oneshot::channel();
-        node.send_message(Message::Add(child, reply)).unwrap();
-        answer.await.unwrap()
+        let (reply, response) = oneshot::channel();
+        node.send_message(SupervisorMessage::Add(child, reply)).unwrap();
+        response.await.unwrap()
     };
-    let runs = puppets::<2>();
+    let runs = new_puppets::<2>();
     assert_eq!(add(runs[0].child("run[0]")).await, Ok(()));
     let taken = add(runs[1].child("run[0]")).await;
     assert_eq!(taken, Err(Error::NameTaken("run[0]".into())));
@@ -330,32 +344,32 @@ async fn children_come_and_go_while_it_runs() {
         children.into_iter().map(|c| c.name).collect::<Vec<_>>()
     };
     assert_eq!(names(), ["run[0]", "run[1]"]);
-    runs[0].inbox.send(Order::Panic).unwrap();
+    runs[0].inbox.send(Command::Panic).unwrap();
     eventually("restart", || runs[0].starts() == 2).await;
-    runs[1].inbox.send(Order::Stop).unwrap();
+    runs[1].inbox.send(Command::Stop).unwrap();
     eventually("forgotten", || names() == ["run[0]"]).await;
     assert_eq!(add(runs[1].child("run[2]")).await, Ok(()));
     assert_eq!(names(), ["run[0]", "run[2]"]);
     let remove = async |name: &str| {
-        let (reply, answer) = oneshot::channel();
-        node.send_message(Message::Remove(name.to_owned(), reply)).unwrap();
-        answer.await.unwrap()
+        let (reply, response) = oneshot::channel();
+        node.send_message(SupervisorMessage::Remove(name.to_owned(), reply)).unwrap();
+        response.await.unwrap()
     };
     assert_eq!(remove("run[0]").await, Ok(()));
     assert_eq!(remove("run[0]").await, Err(Error::Unknown("run[0]".into())));
-    assert_eq!(runs[0].fate.alive.load(SeqCst), 0);
+    assert_eq!(runs[0].stats.alive.load(SeqCst), 0);
     node.stop(None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn observations_show_through_the_directory_without_asking_the_actor() {
-    let strings = Strings::new();
+async fn hung_actor_is_observable_through_directory() {
+    let puppets = PuppetHandle::new();
     let context = context();
     let directory = context.directory.clone();
-    let all = vec![strings.child("c0")];
+    let all = vec![puppets.child("c0")];
     let (node, _) =
-        root("node", policy(Strategy::OneForOne, 5), all, context.clone()).await.unwrap();
-    strings.inbox.send(Order::Hang).unwrap();
+        spawn_root("node", policy(Strategy::OneForOne, 5), all, context.clone()).await.unwrap();
+    puppets.inbox.send(Command::Hang).unwrap();
     let observed = actors::observe::Observed::new(context.clock.clone(), vec![1, 2]);
     directory.attach("node/c0", observed.clone());
     observed.publish(vec![3]);
@@ -372,19 +386,19 @@ async fn observations_show_through_the_directory_without_asking_the_actor() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_new_incarnation_waits_for_the_end_of_the_old_one() {
-    let strings = Strings::new();
-    let inner = strings.clone();
+async fn new_incarnation_waits_for_old_one_to_stop() {
+    let puppets = PuppetHandle::new();
+    let inner = puppets.clone();
     let branch =
         Child::supervisor("branch", policy(Strategy::OneForOne, 3), move || vec![inner.child("b")]);
     let context = context();
     let directory = context.directory.clone();
     let (node, _) =
-        root("node", policy(Strategy::OneForOne, 3), vec![branch], context).await.unwrap();
-    strings.inbox.send(Order::Block(200 * MS)).unwrap();
+        spawn_root("node", policy(Strategy::OneForOne, 3), vec![branch], context).await.unwrap();
+    puppets.inbox.send(Command::Block(200 * MS)).unwrap();
     tokio::time::sleep(20 * MS).await;
     directory.actor("node/branch").unwrap().kill();
-    eventually("a second incarnation", || strings.starts() == 2).await;
-    assert_eq!(strings.fate.most_alive.load(SeqCst), 1);
+    eventually("a second incarnation", || puppets.starts() == 2).await;
+    assert_eq!(puppets.stats.max_alive.load(SeqCst), 1);
     node.stop(None);
 }

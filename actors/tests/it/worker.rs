@@ -1,7 +1,9 @@
 //! Tests of scoring threads: job order, panics, abandonment and its limit.
 
 use crate::common::{MS, clock};
-use actors::worker::{ABANDONED_THREADS, Abandoned, Outcome, Refused, ScoringThread, Settings};
+use actors::worker::{
+    AbandonedThreads, JobOutcome, MAX_ABANDONED_THREADS, ScoringThread, SubmitError, WorkerConfig,
+};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
@@ -13,28 +15,28 @@ enum Job {
     Spin(Arc<AtomicBool>),
 }
 
-struct Rig {
+struct Harness {
     worker: ScoringThread<Job, u64>,
-    outcomes: Receiver<Outcome<u64>>,
-    abandoned: Arc<Abandoned>,
-    made: Arc<AtomicU64>,
+    outcomes: Receiver<JobOutcome<u64>>,
+    abandoned: Arc<AbandonedThreads>,
+    scorers_created: Arc<AtomicU64>,
 }
 
 /// Creates a worker whose state is the running sum of its jobs.
-fn rig(capacity: usize, abandoned: &Arc<Abandoned>) -> Rig {
-    rig_with(ScoringThread::start, capacity, abandoned)
+fn new_harness(capacity: usize, abandoned: &Arc<AbandonedThreads>) -> Harness {
+    new_harness_with(ScoringThread::start, capacity, abandoned)
 }
 
-fn rig_with(
-    start: fn(Settings<Job, u64>) -> ScoringThread<Job, u64>,
+fn new_harness_with(
+    start: fn(WorkerConfig<Job, u64>) -> ScoringThread<Job, u64>,
     capacity: usize,
-    abandoned: &Arc<Abandoned>,
-) -> Rig {
+    abandoned: &Arc<AbandonedThreads>,
+) -> Harness {
     let (send, outcomes) = channel();
     let send = Mutex::new(send);
-    let made = Arc::new(AtomicU64::new(0));
-    let count = Arc::clone(&made);
-    let worker = start(Settings {
+    let scorers_created = Arc::new(AtomicU64::new(0));
+    let count = Arc::clone(&scorers_created);
+    let worker = start(WorkerConfig {
         name: "adder".into(),
         capacity,
         factory: Arc::new(move || {
@@ -58,11 +60,11 @@ fn rig_with(
         clock: clock(),
         abandoned: Arc::clone(abandoned),
     });
-    Rig { worker, outcomes, abandoned: Arc::clone(abandoned), made }
+    Harness { worker, outcomes, abandoned: Arc::clone(abandoned), scorers_created }
 }
 
-impl Rig {
-    fn next(&self) -> Outcome<u64> {
+impl Harness {
+    fn next(&self) -> JobOutcome<u64> {
         self.outcomes.recv_timeout(Duration::from_secs(5)).expect("an outcome")
     }
 
@@ -72,115 +74,115 @@ impl Rig {
 
     fn spin(&self, stop: &Arc<AtomicBool>) {
         self.submit(Job::Spin(Arc::clone(stop)));
-        wait(|| self.worker.busy_since().is_some());
+        wait_until(|| self.worker.busy_since().is_some());
     }
 }
 
-fn wait(mut holds: impl FnMut() -> bool) {
-    let began = Instant::now();
-    while !holds() {
-        assert!(began.elapsed() < Duration::from_secs(10));
+fn wait_until(mut condition: impl FnMut() -> bool) {
+    let started = Instant::now();
+    while !condition() {
+        assert!(started.elapsed() < Duration::from_secs(10));
         std::thread::sleep(MS);
     }
 }
 
 #[test]
-fn jobs_are_done_in_order_with_state_and_a_panic_makes_it_fresh() {
-    let rig = rig(8, &Arc::default());
+fn jobs_run_in_order_and_panic_resets_state() {
+    let harness = new_harness(8, &Arc::default());
     for n in 1..=3 {
-        rig.submit(Job::Add(n));
+        harness.submit(Job::Add(n));
     }
-    rig.submit(Job::Panic);
-    rig.submit(Job::Add(5));
-    let got: Vec<_> = (0..5).map(|_| rig.next()).collect();
-    let panicked = Outcome::Panicked("bad job".into());
-    let done = Outcome::Done;
+    harness.submit(Job::Panic);
+    harness.submit(Job::Add(5));
+    let got: Vec<_> = (0..5).map(|_| harness.next()).collect();
+    let panicked = JobOutcome::Panicked("bad job".into());
+    let done = JobOutcome::Done;
     assert_eq!(got, [done(1), done(3), done(6), panicked, done(5)]);
-    assert_eq!(rig.made.load(SeqCst), 2);
-    assert_eq!(rig.worker.view().generation, 0);
+    assert_eq!(harness.scorers_created.load(SeqCst), 2);
+    assert_eq!(harness.worker.status().generation, 0);
 }
 
 #[test]
-fn the_queue_is_bounded() {
-    let rig = rig(2, &Arc::default());
+fn full_queue_refuses_jobs() {
+    let harness = new_harness(2, &Arc::default());
     let stop = Arc::new(AtomicBool::new(false));
-    rig.spin(&stop);
-    rig.submit(Job::Add(1));
-    rig.submit(Job::Add(1));
-    assert!(matches!(rig.worker.submit(Job::Add(1)), Err(Refused::Full(Job::Add(1)))));
+    harness.spin(&stop);
+    harness.submit(Job::Add(1));
+    harness.submit(Job::Add(1));
+    assert!(matches!(harness.worker.submit(Job::Add(1)), Err(SubmitError::Full(Job::Add(1)))));
     stop.store(true, SeqCst);
-    assert_eq!(rig.next(), Outcome::Done(666));
-    assert_eq!(rig.next(), Outcome::Done(667));
+    assert_eq!(harness.next(), JobOutcome::Done(666));
+    assert_eq!(harness.next(), JobOutcome::Done(667));
 }
 
 #[test]
-fn a_busy_loop_is_left_behind_and_its_late_result_dropped() {
-    let mut rig = rig(4, &Arc::default());
+fn abandoned_thread_result_is_discarded() {
+    let mut harness = new_harness(4, &Arc::default());
     let stop = Arc::new(AtomicBool::new(false));
-    rig.spin(&stop);
-    rig.submit(Job::Add(1_000));
-    let began = Instant::now();
-    assert!(rig.worker.abandon());
-    rig.submit(Job::Add(7));
-    assert_eq!(rig.next(), Outcome::Done(7));
-    assert!(began.elapsed() < 100 * MS, "{:?}", began.elapsed());
-    assert_eq!((rig.abandoned.alive(), rig.abandoned.ever()), (1, 1));
-    assert_eq!(rig.worker.view().generation, 1);
+    harness.spin(&stop);
+    harness.submit(Job::Add(1_000));
+    let started = Instant::now();
+    assert!(harness.worker.abandon());
+    harness.submit(Job::Add(7));
+    assert_eq!(harness.next(), JobOutcome::Done(7));
+    assert!(started.elapsed() < 100 * MS, "{:?}", started.elapsed());
+    assert_eq!((harness.abandoned.alive(), harness.abandoned.total()), (1, 1));
+    assert_eq!(harness.worker.status().generation, 1);
     stop.store(true, SeqCst);
-    wait(|| rig.abandoned.alive() == 0);
-    rig.submit(Job::Add(1));
-    assert_eq!(rig.next(), Outcome::Done(8), "neither 666 nor the job that was queued");
-    assert!(rig.outcomes.try_recv().is_err());
+    wait_until(|| harness.abandoned.alive() == 0);
+    harness.submit(Job::Add(1));
+    assert_eq!(harness.next(), JobOutcome::Done(8), "neither 666 nor the job that was queued");
+    assert!(harness.outcomes.try_recv().is_err());
 }
 
 #[test]
-fn too_many_abandoned_threads_leave_a_worker_down_until_one_ends() {
+fn worker_stays_down_at_abandoned_thread_limit() {
     let abandoned = Arc::default();
-    let mut rig = rig(1, &abandoned);
-    let stops: Vec<_> = (0..ABANDONED_THREADS)
+    let mut harness = new_harness(1, &abandoned);
+    let stops: Vec<_> = (0..MAX_ABANDONED_THREADS)
         .map(|i| {
             let stop = Arc::new(AtomicBool::new(false));
-            rig.spin(&stop);
-            assert_eq!(rig.worker.abandon(), i + 1 < ABANDONED_THREADS);
+            harness.spin(&stop);
+            assert_eq!(harness.worker.abandon(), i + 1 < MAX_ABANDONED_THREADS);
             stop
         })
         .collect();
-    assert!(matches!(rig.worker.submit(Job::Add(1)), Err(Refused::Dead(Job::Add(1)))));
-    assert_eq!((abandoned.alive(), abandoned.refused()), (ABANDONED_THREADS, 1));
-    assert!(!rig.worker.view().alive && !rig.worker.revive());
+    assert!(matches!(harness.worker.submit(Job::Add(1)), Err(SubmitError::Dead(Job::Add(1)))));
+    assert_eq!((abandoned.alive(), abandoned.refused()), (MAX_ABANDONED_THREADS, 1));
+    assert!(!harness.worker.status().alive && !harness.worker.revive());
     stops[0].store(true, SeqCst);
-    wait(|| rig.worker.revive());
-    rig.submit(Job::Add(3));
-    assert_eq!(rig.next(), Outcome::Done(3));
+    wait_until(|| harness.worker.revive());
+    harness.submit(Job::Add(3));
+    assert_eq!(harness.next(), JobOutcome::Done(3));
     stops.iter().for_each(|s| s.store(true, SeqCst));
-    wait(|| abandoned.alive() == 0);
+    wait_until(|| abandoned.alive() == 0);
 }
 
 #[test]
-fn dropped_workers_end_their_threads_and_idle_ones_are_not_counted() {
+fn dropped_worker_counts_as_abandoned_only_if_busy() {
     let abandoned = Arc::default();
-    let idle = rig(1, &abandoned);
+    let idle = new_harness(1, &abandoned);
     idle.submit(Job::Add(1));
-    assert_eq!(idle.next(), Outcome::Done(1));
-    wait(|| idle.worker.busy_since().is_none());
+    assert_eq!(idle.next(), JobOutcome::Done(1));
+    wait_until(|| idle.worker.busy_since().is_none());
     drop(idle.worker);
-    assert_eq!(abandoned.ever(), 0);
-    let busy = rig(1, &abandoned);
+    assert_eq!(abandoned.total(), 0);
+    let busy = new_harness(1, &abandoned);
     let stop = Arc::new(AtomicBool::new(false));
     busy.spin(&stop);
     drop(busy.worker);
     assert_eq!(abandoned.alive(), 1);
     stop.store(true, SeqCst);
-    wait(|| abandoned.alive() == 0);
+    wait_until(|| abandoned.alive() == 0);
     assert!(busy.outcomes.recv_timeout(20 * MS).is_err(), "nothing is delivered after the drop");
 }
 
 #[test]
-fn a_factory_that_panics_leaves_the_worker_dead_and_it_can_be_revived() {
+fn worker_can_be_revived_after_factory_panic() {
     let broken = Arc::new(AtomicBool::new(true));
     let (flag, (send, outcomes)) = (Arc::clone(&broken), channel());
     let send = Mutex::new(send);
-    let mut worker: ScoringThread<u64, u64> = ScoringThread::start(Settings {
+    let mut worker: ScoringThread<u64, u64> = ScoringThread::start(WorkerConfig {
         name: "broken".into(),
         capacity: 1,
         factory: Arc::new(move || {
@@ -191,23 +193,27 @@ fn a_factory_that_panics_leaves_the_worker_dead_and_it_can_be_revived() {
         clock: clock(),
         abandoned: Arc::default(),
     });
-    wait(|| !worker.view().alive);
-    wait(|| matches!(worker.submit(1), Err(Refused::Dead(1))));
+    wait_until(|| !worker.status().alive);
+    wait_until(|| matches!(worker.submit(1), Err(SubmitError::Dead(1))));
     broken.store(false, SeqCst);
     assert!(worker.revive());
     worker.submit(2).unwrap();
-    assert_eq!(outcomes.recv_timeout(Duration::from_secs(5)), Ok(Outcome::Done(2)));
+    assert_eq!(outcomes.recv_timeout(Duration::from_secs(5)), Ok(JobOutcome::Done(2)));
 }
 
 #[test]
-fn an_inline_worker_does_its_jobs_at_once_and_has_fresh_state_after_a_panic() {
-    let mut rig = rig_with(ScoringThread::inline, 1, &Arc::default());
+fn inline_worker_runs_jobs_on_submit_and_resets_on_panic() {
+    let mut harness = new_harness_with(ScoringThread::inline, 1, &Arc::default());
     for job in [Job::Add(1), Job::Add(2), Job::Panic, Job::Add(5)] {
-        rig.submit(job);
+        harness.submit(job);
     }
-    let got: Vec<_> = rig.outcomes.try_iter().collect();
-    let panicked = Outcome::Panicked("bad job".into());
-    let done = Outcome::Done;
+    let got: Vec<_> = harness.outcomes.try_iter().collect();
+    let panicked = JobOutcome::Panicked("bad job".into());
+    let done = JobOutcome::Done;
     assert_eq!(got, [done(1), done(3), panicked, done(5)]);
-    assert!(rig.worker.view().alive && rig.worker.busy_since().is_none() && rig.worker.revive());
+    assert!(
+        harness.worker.status().alive
+            && harness.worker.busy_since().is_none()
+            && harness.worker.revive()
+    );
 }

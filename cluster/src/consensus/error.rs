@@ -22,16 +22,13 @@ pub enum Error {
     /// A running operation still held the files at shutdown. No data is lost: the next start
     /// replays the log from the last checkpoint.
     #[error("the files are still in use: the last checkpoint was not stored")]
-    Held,
+    FilesInUse,
     /// The leader cannot reach a quorum.
     #[error("the leader has no contact with a majority")]
     NoMajority,
     /// The request exceeds the size limit and was not proposed.
     #[error("a request of {found} bytes is over the limit of {limit}")]
-    TooLarge {
-        found: usize,
-        limit: usize,
-    },
+    TooLarge { found: usize, limit: usize },
     /// The membership change is not currently possible.
     #[error("the members cannot be changed: {0}")]
     Members(String),
@@ -40,10 +37,7 @@ pub enum Error {
     Profile(String),
     /// The files belong to another node. Using them could cause double voting.
     #[error("the files are of node {owner}, not of node {id}")]
-    OtherNode {
-        owner: NodeId,
-        id: NodeId,
-    },
+    OtherNode { owner: NodeId, id: NodeId },
     /// The files could not be opened or closed.
     #[error(transparent)]
     Store(#[from] store::Error),

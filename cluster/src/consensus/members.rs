@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 impl Consensus {
     /// Returns whether an interrupted change left the cluster in joint consensus, which requires
     /// majorities of both the old and the new voters. [`Self::change_voters`] completes the change.
-    pub fn is_between_voters(&self) -> bool {
+    pub fn is_in_joint_consensus(&self) -> bool {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
         m.membership_config.membership().get_joint_config().len() > 1

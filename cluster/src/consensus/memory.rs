@@ -1,21 +1,21 @@
 //! An in-process Raft network with delay, loss and partitions, for tests and benchmarks.
 
-use super::network::Responder;
+use super::network::RaftHandler;
 use super::types::NodeId;
-use super::wire::{Answering, Peer, Wire, WireError};
+use super::wire::{RaftPeer, RaftTransport, RaftTransportError, ResponseFuture};
+use domain::entropy::Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use threat::entropy::Rng;
 use tokio::time::{sleep, timeout};
 
 #[derive(Debug)]
 struct Inner {
-    nodes: BTreeMap<NodeId, Responder>,
+    nodes: BTreeMap<NodeId, RaftHandler>,
     /// Directed `(from, to)` pairs that drop all messages.
     cut: BTreeSet<(NodeId, NodeId)>,
     loss: f64,
-    least: Duration,
+    latency: Duration,
     delay: Duration,
     rng: Rng,
 }
@@ -29,8 +29,8 @@ impl MemoryNet {
     pub fn new(seed: u64) -> Self {
         let (nodes, cut) = (BTreeMap::new(), BTreeSet::new());
         let rng = Rng::fork(seed, "net");
-        let (least, delay) = (Duration::ZERO, Duration::ZERO);
-        let inner = Inner { nodes, cut, loss: 0.0, least, delay, rng };
+        let (latency, delay) = (Duration::ZERO, Duration::ZERO);
+        let inner = Inner { nodes, cut, loss: 0.0, latency, delay, rng };
         Self(Arc::new(Mutex::new(inner)))
     }
 
@@ -40,13 +40,13 @@ impl MemoryNet {
     }
 
     /// Returns the transport for node `from`.
-    pub fn wire(&self, from: NodeId) -> Arc<dyn Wire> {
-        Arc::new(MemoryWire { net: self.clone(), from })
+    pub fn transport(&self, from: NodeId) -> Arc<dyn RaftTransport> {
+        Arc::new(MemoryRaftTransport { net: self.clone(), from })
     }
 
     /// Starts routing requests for `id` to its handler.
-    pub fn connect(&self, id: NodeId, responder: Responder) {
-        self.lock().nodes.insert(id, responder);
+    pub fn connect(&self, id: NodeId, handler: RaftHandler) {
+        self.lock().nodes.insert(id, handler);
     }
 
     /// Makes a node unreachable.
@@ -55,7 +55,7 @@ impl MemoryNet {
     }
 
     /// Silently partitions a node from `others`, or heals those links if `cut` is false.
-    pub fn cut_off(&self, id: NodeId, others: &[NodeId], cut: bool) {
+    pub fn set_partitioned(&self, id: NodeId, others: &[NodeId], cut: bool) {
         let mut inner = self.lock();
         for &other in others.iter().filter(|o| **o != id) {
             for pair in [(id, other), (other, id)] {
@@ -69,47 +69,48 @@ impl MemoryNet {
     }
 
     /// Sets the loss probability and the maximum random one-way delay.
-    pub fn weather(&self, loss: f64, delay: Duration) {
+    pub fn set_faults(&self, loss: f64, delay: Duration) {
         let mut inner = self.lock();
         (inner.loss, inner.delay) = (loss, delay);
     }
 
     /// Sets a fixed one-way latency that is added to the random delay.
-    pub fn apart(&self, least: Duration) {
-        self.lock().least = least;
+    pub fn set_latency(&self, latency: Duration) {
+        self.lock().latency = latency;
     }
 
     /// Draws a message's delay, or `None` if it is lost.
-    fn travel(&self, from: NodeId, to: NodeId) -> Option<Duration> {
+    fn draw_delay(&self, from: NodeId, to: NodeId) -> Option<Duration> {
         let inner = &mut *self.lock();
         let lost = inner.rng.chance(inner.loss) || inner.cut.contains(&(from, to));
-        (!lost).then(|| inner.least + inner.delay.mul_f64(inner.rng.unit()))
+        (!lost).then(|| inner.latency + inner.delay.mul_f64(inner.rng.unit()))
     }
 }
 
-struct MemoryWire {
+struct MemoryRaftTransport {
     net: MemoryNet,
     from: NodeId,
 }
 
-impl MemoryWire {
-    async fn carry(&self, to: NodeId, request: Vec<u8>) -> Result<Vec<u8>, WireError> {
+impl MemoryRaftTransport {
+    async fn deliver(&self, to: NodeId, request: Vec<u8>) -> Result<Vec<u8>, RaftTransportError> {
         let (net, from) = (self.net.clone(), self.from);
-        let responder = net.lock().nodes.get(&to).cloned();
-        let Some(responder) = responder else {
-            return Err(WireError::Unreachable(format!("node {to} is down")));
+        let handler = net.lock().nodes.get(&to).cloned();
+        let Some(handler) = handler else {
+            return Err(RaftTransportError::Unreachable(format!("node {to} is down")));
         };
-        let Some(there) = net.travel(from, to) else { return std::future::pending().await };
+        let Some(outbound) = net.draw_delay(from, to) else { return std::future::pending().await };
         // Use a separate task, so that a delivered request is processed even if the caller gives
         // up.
-        let answer = tokio::spawn(async move {
-            pause(there).await;
-            responder.answer(from, &request).await
+        let response = tokio::spawn(async move {
+            pause(outbound).await;
+            handler.handle_request(from, &request).await
         });
-        let answer = answer.await.map_err(|_| WireError::Unreachable("it panicked".into()))?;
-        let Some(back) = net.travel(to, from) else { return std::future::pending().await };
-        pause(back).await;
-        Ok(answer)
+        let response =
+            response.await.map_err(|_| RaftTransportError::Unreachable("it panicked".into()))?;
+        let Some(inbound) = net.draw_delay(to, from) else { return std::future::pending().await };
+        pause(inbound).await;
+        Ok(response)
     }
 }
 
@@ -120,11 +121,16 @@ async fn pause(time: Duration) {
     }
 }
 
-impl Wire for MemoryWire {
-    fn send<'a>(&'a self, to: &'a Peer, request: Vec<u8>, within: Duration) -> Answering<'a> {
+impl RaftTransport for MemoryRaftTransport {
+    fn send<'a>(
+        &'a self,
+        to: &'a RaftPeer,
+        request: Vec<u8>,
+        within: Duration,
+    ) -> ResponseFuture<'a> {
         Box::pin(async move {
-            let carried = timeout(within, self.carry(to.id, request)).await;
-            carried.unwrap_or(Err(WireError::Timeout))
+            let delivered = timeout(within, self.deliver(to.id, request)).await;
+            delivered.unwrap_or(Err(RaftTransportError::Timeout))
         })
     }
 }

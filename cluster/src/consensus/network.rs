@@ -1,11 +1,13 @@
 //! The openraft network implementation on top of a [`RaftTransport`].
 
-use super::beats::Beats;
-use super::participation::{Participates, Participation};
-use super::storage::{Promise, Stored, Watch};
+use super::heartbeats::HeartbeatPipeline;
+use super::participation::{Participation, SharedParticipation};
+use super::storage::{DurableLogId, Promise, RaftObserver};
 use super::types::{Entry, NodeId, Raft, Types};
-use super::wire::{Peer, Wire, WireError};
+use super::wire::{RaftPeer, RaftTransport, RaftTransportError};
 use crate::BoxFuture;
+use coordination::features::FeatureLevel;
+use domain::codec;
 use openraft::error::{
     InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, SnapshotMismatch,
     Unreachable,
@@ -16,26 +18,24 @@ use openraft::raft::{
     VoteRequest, VoteResponse,
 };
 use openraft::{BasicNode, EntryPayload};
-use regions::features::Level;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use threat::codec;
 use tokio::time::Instant;
 
 /// The version of the message encoding.
 const VERSION: u8 = 1;
 
 #[derive(Serialize, Deserialize)]
-enum Call {
+enum RaftRequest {
     Append(AppendEntriesRequest<Types>),
     Vote(VoteRequest<NodeId>),
     Snapshot(InstallSnapshotRequest<Types>),
 }
 
 #[derive(Serialize, Deserialize)]
-enum Answer {
+enum RaftResponse {
     Append(AppendEntriesResponse<NodeId>),
     Vote(VoteResponse<NodeId>),
     Snapshot(InstallSnapshotResponse<NodeId>),
@@ -53,27 +53,27 @@ enum Error {
     #[error("the node is shutting down")]
     Stopped,
     #[error("the answer does not fit the request")]
-    Other,
+    UnexpectedResponse,
 }
 
 /// The server side of the Raft RPCs that peers send through their [`RaftTransport`].
 #[derive(Clone)]
-pub struct Responder {
+pub struct RaftHandler {
     raft: Raft,
-    watch: Option<Arc<dyn Watch>>,
-    participates: Participates,
-    level: Level,
+    observer: Option<Arc<dyn RaftObserver>>,
+    participation: SharedParticipation,
+    level: FeatureLevel,
     is_rejecting: Arc<AtomicBool>,
 }
 
-impl Responder {
+impl RaftHandler {
     pub(super) fn new(
         raft: Raft,
-        watch: Option<Arc<dyn Watch>>,
-        participates: Participates,
-        level: Level,
+        observer: Option<Arc<dyn RaftObserver>>,
+        participation: SharedParticipation,
+        level: FeatureLevel,
     ) -> Self {
-        Self { raft, watch, participates, level, is_rejecting: Arc::default() }
+        Self { raft, observer, participation, level, is_rejecting: Arc::default() }
     }
 
     /// Returns whether this node is rejecting the leader's entries because it cannot decode or
@@ -83,7 +83,7 @@ impl Responder {
     }
 
     /// Decodes a request, unless it is malformed or has entries above this node's feature level.
-    fn decode(&self, from: NodeId, request: &[u8]) -> Option<Call> {
+    fn decode(&self, from: NodeId, request: &[u8]) -> Option<RaftRequest> {
         let is_supported = |entry: &Entry| match &entry.payload {
             EntryPayload::Normal(batch) => {
                 batch.0.iter().all(|request| request.command.feature().level() <= self.level)
@@ -91,14 +91,14 @@ impl Responder {
             EntryPayload::Blank | EntryPayload::Membership(_) => true,
         };
         let call = codec::decode(VERSION, request).ok().filter(|call| match call {
-            Call::Append(rpc) => rpc.entries.iter().all(is_supported),
-            Call::Vote(_) | Call::Snapshot(_) => true,
+            RaftRequest::Append(rpc) => rpc.entries.iter().all(is_supported),
+            RaftRequest::Vote(_) | RaftRequest::Snapshot(_) => true,
         });
         match &call {
             None if self.raft.metrics().borrow().current_leader == Some(from) => {
                 self.is_rejecting.store(true, Ordering::Relaxed);
             }
-            Some(Call::Append(rpc)) if !rpc.entries.is_empty() => {
+            Some(RaftRequest::Append(rpc)) if !rpc.entries.is_empty() => {
                 self.is_rejecting.store(false, Ordering::Relaxed);
             }
             _ => {}
@@ -106,67 +106,67 @@ impl Responder {
         call
     }
 
-    fn promises(&self, promise: Promise) {
-        if let Some(watch) = &self.watch {
-            watch.promises(promise);
+    fn report_promise(&self, promise: Promise) {
+        if let Some(observer) = &self.observer {
+            observer.on_promise(promise);
         }
     }
 
-    async fn append(&self, rpc: AppendEntriesRequest<Types>) -> Answer {
+    async fn append(&self, rpc: AppendEntriesRequest<Types>) -> RaftResponse {
         let term = rpc.vote.leader_id.term;
         let last = rpc.entries.last().map(|e| e.log_id).or(rpc.prev_log_id);
-        let Ok(answer) = self.raft.append_entries(rpc).await else { return Answer::Stopped };
-        if let (AppendEntriesResponse::Success, Some(last)) = (&answer, last) {
-            self.promises(Promise::Log { term, index: last.index });
+        let Ok(reply) = self.raft.append_entries(rpc).await else { return RaftResponse::Stopped };
+        if let (AppendEntriesResponse::Success, Some(last)) = (&reply, last) {
+            self.report_promise(Promise::Log { term, index: last.index });
         }
-        Answer::Append(answer)
+        RaftResponse::Append(reply)
     }
 
-    async fn vote(&self, rpc: VoteRequest<NodeId>) -> Answer {
+    async fn vote(&self, rpc: VoteRequest<NodeId>) -> RaftResponse {
         let leader = rpc.vote.leader_id;
-        let Ok(answer) = self.raft.vote(rpc).await else { return Answer::Stopped };
-        if answer.vote_granted {
+        let Ok(reply) = self.raft.vote(rpc).await else { return RaftResponse::Stopped };
+        if reply.vote_granted {
             let (term, candidate) = (leader.term, leader.node_id);
-            self.promises(Promise::Vote { term, candidate });
+            self.report_promise(Promise::Vote { term, candidate });
         }
-        Answer::Vote(answer)
+        RaftResponse::Vote(reply)
     }
 
     /// Serves a request from node `from`. Returns an empty response for malformed input, or if the
     /// request carries another node's vote: candidates and leaders send only their own.
-    pub fn answer<'a>(&'a self, from: NodeId, request: &'a [u8]) -> BoxFuture<'a, Vec<u8>> {
+    pub fn handle_request<'a>(&'a self, from: NodeId, request: &'a [u8]) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
             let Some(call) = self.decode(from, request) else { return Vec::new() };
             let vote = match &call {
-                Call::Append(rpc) => &rpc.vote,
-                Call::Vote(rpc) => &rpc.vote,
-                Call::Snapshot(rpc) => &rpc.vote,
+                RaftRequest::Append(rpc) => &rpc.vote,
+                RaftRequest::Vote(rpc) => &rpc.vote,
+                RaftRequest::Snapshot(rpc) => &rpc.vote,
             };
             if vote.leader_id.node_id != from {
                 return Vec::new();
             }
             let needed = match &call {
-                Call::Vote(_) => Participation::Votes,
-                Call::Append(_) | Call::Snapshot(_) => Participation::Follows,
+                RaftRequest::Vote(_) => Participation::Votes,
+                RaftRequest::Append(_) | RaftRequest::Snapshot(_) => Participation::Follows,
             };
-            let answer = match call {
-                _ if self.participates.now() < needed => Answer::Stopped,
-                Call::Append(rpc) => self.append(rpc).await,
-                Call::Vote(rpc) => self.vote(rpc).await,
-                Call::Snapshot(rpc) => match self.raft.install_snapshot(rpc).await {
-                    Ok(response) => Answer::Snapshot(response),
+            let reply = match call {
+                _ if self.participation.get() < needed => RaftResponse::Stopped,
+                RaftRequest::Append(rpc) => self.append(rpc).await,
+                RaftRequest::Vote(rpc) => self.vote(rpc).await,
+                RaftRequest::Snapshot(rpc) => match self.raft.install_snapshot(rpc).await {
+                    Ok(response) => RaftResponse::Snapshot(response),
                     Err(RaftError::APIError(InstallSnapshotError::SnapshotMismatch(m))) => {
-                        Answer::Mismatch(m)
+                        RaftResponse::Mismatch(m)
                     }
-                    Err(RaftError::Fatal(_)) => Answer::Stopped,
+                    Err(RaftError::Fatal(_)) => RaftResponse::Stopped,
                 },
             };
-            codec::encode(VERSION, &answer).unwrap_or_default()
+            codec::encode(VERSION, &reply).unwrap_or_default()
         })
     }
 }
 
-impl std::fmt::Debug for Responder {
+impl std::fmt::Debug for RaftHandler {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Responder")
     }
@@ -174,59 +174,59 @@ impl std::fmt::Debug for Responder {
 
 /// The factory of one [`PeerClient`] per peer.
 pub(super) struct Network {
-    pub wire: Arc<dyn Wire>,
+    pub transport: Arc<dyn RaftTransport>,
     pub heartbeat: Duration,
     /// The durable position of the local log, which caps the announced commit index.
-    pub stored: Stored,
+    pub durable: DurableLogId,
 }
 
 impl RaftNetworkFactory<Types> for Network {
-    type Network = Link;
+    type Network = PeerClient;
 
-    async fn new_client(&mut self, target: NodeId, node: &BasicNode) -> Link {
-        let peer = Peer { id: target, address: node.addr.clone() };
-        let way = Way { wire: Arc::clone(&self.wire), peer };
-        let (heartbeat, stored) = (self.heartbeat, self.stored.clone());
-        Link { way, heartbeat, stored, beats: Beats::new(heartbeat) }
+    async fn new_client(&mut self, target: NodeId, node: &BasicNode) -> PeerClient {
+        let peer = RaftPeer { id: target, address: node.addr.clone() };
+        let channel = RpcChannel { transport: Arc::clone(&self.transport), peer };
+        let (heartbeat, durable) = (self.heartbeat, self.durable.clone());
+        PeerClient { channel, heartbeat, durable, heartbeats: HeartbeatPipeline::new(heartbeat) }
     }
 }
 
 /// The openraft client for one peer.
-pub(super) struct Link {
-    way: Way,
+pub(super) struct PeerClient {
+    channel: RpcChannel,
     heartbeat: Duration,
-    stored: Stored,
-    beats: Beats,
+    durable: DurableLogId,
+    heartbeats: HeartbeatPipeline,
 }
 
 /// The typed RPC channel to one peer.
 #[derive(Clone)]
-struct Way {
-    wire: Arc<dyn Wire>,
-    peer: Peer,
+struct RpcChannel {
+    transport: Arc<dyn RaftTransport>,
+    peer: RaftPeer,
 }
 
-type Failed<E = RaftError<NodeId>> = RPCError<NodeId, BasicNode, E>;
+type RpcError<E = RaftError<NodeId>> = RPCError<NodeId, BasicNode, E>;
 
-fn network<E: std::error::Error>(error: &(impl std::error::Error + 'static)) -> Failed<E> {
+fn network_error<E: std::error::Error>(error: &(impl std::error::Error + 'static)) -> RpcError<E> {
     RPCError::Network(NetworkError::new(error))
 }
 
-impl Way {
+impl RpcChannel {
     async fn call<E: std::error::Error>(
         &self,
-        call: Call,
+        call: RaftRequest,
         option: &RPCOption,
-    ) -> Result<Answer, Failed<E>> {
-        let request = codec::encode(VERSION, &call).map_err(|e| network(&Error::from(e)))?;
-        let sent = self.wire.send(&self.peer, request, option.hard_ttl()).await;
-        let answer = sent.map_err(|e| match e {
-            WireError::Timeout => network(&e),
-            WireError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&e)),
+    ) -> Result<RaftResponse, RpcError<E>> {
+        let request = codec::encode(VERSION, &call).map_err(|e| network_error(&Error::from(e)))?;
+        let sent = self.transport.send(&self.peer, request, option.hard_ttl()).await;
+        let reply = sent.map_err(|e| match e {
+            RaftTransportError::Timeout => network_error(&e),
+            RaftTransportError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&e)),
         })?;
-        match codec::decode(VERSION, &answer).map_err(|e| network(&Error::from(e)))? {
-            Answer::Stopped => Err(RPCError::Unreachable(Unreachable::new(&Error::Stopped))),
-            answer => Ok(answer),
+        match codec::decode(VERSION, &reply).map_err(|e| network_error(&Error::from(e)))? {
+            RaftResponse::Stopped => Err(RPCError::Unreachable(Unreachable::new(&Error::Stopped))),
+            reply => Ok(reply),
         }
     }
 
@@ -234,35 +234,36 @@ impl Way {
         &self,
         rpc: AppendEntriesRequest<Types>,
         option: &RPCOption,
-    ) -> Result<AppendEntriesResponse<NodeId>, Failed> {
-        match self.call(Call::Append(rpc), option).await? {
-            Answer::Append(response) => Ok(response),
-            _ => Err(network(&Error::Other)),
+    ) -> Result<AppendEntriesResponse<NodeId>, RpcError> {
+        match self.call(RaftRequest::Append(rpc), option).await? {
+            RaftResponse::Append(response) => Ok(response),
+            _ => Err(network_error(&Error::UnexpectedResponse)),
         }
     }
 }
 
-impl RaftNetwork<Types> for Link {
+impl RaftNetwork<Types> for PeerClient {
     async fn append_entries(
         &mut self,
         mut rpc: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<NodeId>, Failed> {
+    ) -> Result<AppendEntriesResponse<NodeId>, RpcError> {
         let now = Instant::now();
         let committed = rpc.leader_commit;
-        rpc.leader_commit = self.stored.least(committed);
-        if self.beats.knows(&rpc, now) {
-            let (way, stored, patience) = (self.way.clone(), self.stored.clone(), self.heartbeat);
-            self.beats.fly(now, async move {
-                rpc.leader_commit = stored.least_within(committed, patience).await;
-                let sent = way.append(rpc, &option).await;
+        rpc.leader_commit = self.durable.cap(committed);
+        if self.heartbeats.can_predict(&rpc, now) {
+            let (channel, durable, max_wait) =
+                (self.channel.clone(), self.durable.clone(), self.heartbeat);
+            self.heartbeats.spawn(now, async move {
+                rpc.leader_commit = durable.cap_within(committed, max_wait).await;
+                let sent = channel.append(rpc, &option).await;
                 matches!(sent, Ok(AppendEntriesResponse::Success))
             });
             return Ok(AppendEntriesResponse::Success);
         }
         let (vote, last) = (rpc.vote, rpc.entries.last().map(|e| e.log_id).or(rpc.prev_log_id));
-        let sent = self.way.append(rpc, &option).await;
-        self.beats.answered(vote, last, now, sent.as_ref().ok());
+        let sent = self.channel.append(rpc, &option).await;
+        self.heartbeats.on_response(vote, last, now, sent.as_ref().ok());
         sent
     }
 
@@ -270,15 +271,15 @@ impl RaftNetwork<Types> for Link {
         &mut self,
         rpc: InstallSnapshotRequest<Types>,
         option: RPCOption,
-    ) -> Result<InstallSnapshotResponse<NodeId>, Failed<RaftError<NodeId, InstallSnapshotError>>>
+    ) -> Result<InstallSnapshotResponse<NodeId>, RpcError<RaftError<NodeId, InstallSnapshotError>>>
     {
-        match self.way.call(Call::Snapshot(rpc), &option).await? {
-            Answer::Snapshot(response) => Ok(response),
-            Answer::Mismatch(m) => {
+        match self.channel.call(RaftRequest::Snapshot(rpc), &option).await? {
+            RaftResponse::Snapshot(response) => Ok(response),
+            RaftResponse::Mismatch(m) => {
                 let error = RaftError::APIError(InstallSnapshotError::SnapshotMismatch(m));
-                Err(RPCError::RemoteError(RemoteError::new(self.way.peer.id, error)))
+                Err(RPCError::RemoteError(RemoteError::new(self.channel.peer.id, error)))
             }
-            _ => Err(network(&Error::Other)),
+            _ => Err(network_error(&Error::UnexpectedResponse)),
         }
     }
 
@@ -286,10 +287,10 @@ impl RaftNetwork<Types> for Link {
         &mut self,
         rpc: VoteRequest<NodeId>,
         option: RPCOption,
-    ) -> Result<VoteResponse<NodeId>, Failed> {
-        match self.way.call(Call::Vote(rpc), &option).await? {
-            Answer::Vote(response) => Ok(response),
-            _ => Err(network(&Error::Other)),
+    ) -> Result<VoteResponse<NodeId>, RpcError> {
+        match self.channel.call(RaftRequest::Vote(rpc), &option).await? {
+            RaftResponse::Vote(response) => Ok(response),
+            _ => Err(network_error(&Error::UnexpectedResponse)),
         }
     }
 
@@ -304,7 +305,7 @@ impl RaftNetwork<Types> for Link {
 mod tests {
     use super::*;
     use crate::consensus::types::{LogId, Vote};
-    use crate::consensus::wire::Answering;
+    use crate::consensus::wire::ResponseFuture;
     use openraft::CommittedLeaderId;
     use std::sync::Mutex;
     use tokio::time::sleep;
@@ -313,12 +314,17 @@ mod tests {
     #[derive(Default)]
     struct Follower(Mutex<Vec<Option<u64>>>);
 
-    impl Wire for Follower {
-        fn send<'a>(&'a self, _: &'a Peer, request: Vec<u8>, _: Duration) -> Answering<'a> {
-            let Ok(Call::Append(rpc)) = codec::decode(VERSION, &request) else { panic!() };
+    impl RaftTransport for Follower {
+        fn send<'a>(
+            &'a self,
+            _: &'a RaftPeer,
+            request: Vec<u8>,
+            _: Duration,
+        ) -> ResponseFuture<'a> {
+            let Ok(RaftRequest::Append(rpc)) = codec::decode(VERSION, &request) else { panic!() };
             self.0.lock().unwrap().push(rpc.leader_commit.map(|id| id.index));
-            let answer = Answer::Append(AppendEntriesResponse::Success);
-            Box::pin(async move { Ok(codec::encode(VERSION, &answer).unwrap()) })
+            let reply = RaftResponse::Append(AppendEntriesResponse::Success);
+            Box::pin(async move { Ok(codec::encode(VERSION, &reply).unwrap()) })
         }
     }
 
@@ -327,11 +333,12 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn no_more_is_told_to_be_committed_than_the_leader_has_stored() {
-        let (follower, stored) = (Arc::new(Follower::default()), Stored::new(Some(id(3))));
+    async fn announced_commit_never_exceeds_durable_index() {
+        let (follower, durable) = (Arc::new(Follower::default()), DurableLogId::new(Some(id(3))));
         let heartbeat = Duration::from_millis(50);
-        let mut network = Network { wire: follower.clone(), heartbeat, stored: stored.clone() };
-        let mut link = network.new_client(2, &BasicNode::new("n2")).await;
+        let mut network =
+            Network { transport: follower.clone(), heartbeat, durable: durable.clone() };
+        let mut client = network.new_client(2, &BasicNode::new("n2")).await;
         let rpc = |prev, entries: &[u64], committed| {
             let entry = |n: &u64| Entry { log_id: id(*n), payload: EntryPayload::Blank };
             AppendEntriesRequest {
@@ -341,21 +348,21 @@ mod tests {
                 leader_commit: Some(id(committed)),
             }
         };
-        let told = || follower.0.lock().unwrap().iter().flatten().copied().collect::<Vec<_>>();
+        let announced = || follower.0.lock().unwrap().iter().flatten().copied().collect::<Vec<_>>();
         let option = || RPCOption::new(heartbeat);
         let wait = |ms| sleep(Duration::from_millis(ms));
-        link.append_entries(rpc(3, &[4, 5], 5), option()).await.unwrap();
-        assert_eq!(told(), [3]);
+        client.append_entries(rpc(3, &[4, 5], 5), option()).await.unwrap();
+        assert_eq!(announced(), [3]);
         // A heartbeat waits in the background for the leader's disk.
-        link.append_entries(rpc(5, &[], 5), option()).await.unwrap();
+        client.append_entries(rpc(5, &[], 5), option()).await.unwrap();
         wait(10).await;
-        assert_eq!(told(), [3]);
-        stored.grow(Some(id(5)));
+        assert_eq!(announced(), [3]);
+        durable.advance(Some(id(5)));
         wait(5).await;
-        assert_eq!(told(), [3, 5]);
+        assert_eq!(announced(), [3, 5]);
         // A slow disk delays a heartbeat by at most one interval.
-        link.append_entries(rpc(5, &[], 6), option()).await.unwrap();
+        client.append_entries(rpc(5, &[], 6), option()).await.unwrap();
         wait(55).await;
-        assert_eq!(told(), [3, 5, 5]);
+        assert_eq!(announced(), [3, 5, 5]);
     }
 }

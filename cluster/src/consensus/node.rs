@@ -1,24 +1,25 @@
 //! The local Raft node.
 
+use super::election;
 use super::error::Error;
 use super::limits::{
-    APPEND_ENTRIES, CHECKPOINT_AT_LEAST, CHECKPOINT_EVERY, CHECKPOINT_PART, ENTRIES_KEPT,
-    REQUEST_BYTES, SNAPSHOT_EVERY, SNAPSHOT_PIECE, WAITING,
+    CHECKPOINT_PAUSE_FACTOR, ENTRIES_PER_SNAPSHOT, MAX_APPEND_ENTRIES, MAX_CHECKPOINT_INTERVAL,
+    MAX_QUEUED_PROPOSALS, MAX_REQUEST_BYTES, MIN_CHECKPOINT_INTERVAL, RETAINED_ENTRIES,
+    SNAPSHOT_CHUNK_BYTES,
 };
-use super::network::{Network, Responder};
-use super::participation::{Others, Participates, Participation};
-use super::profile::Profile;
+use super::network::{Network, RaftHandler};
+use super::participation::{MissingVoters, Participation, SharedParticipation};
+use super::profile::TimingProfile;
 use super::proposer::{self, Proposal, not_leader};
-use super::standing;
-use super::storage::{Closing, StateMachine, Storage};
+use super::storage::{CloseSignal, ConsensusStorage, StateMachine};
 use super::types::{LogId, NodeId, Raft, Vote};
-use super::wire::Wire;
+use super::wire::RaftTransport;
 use crate::BoxFuture;
+use coordination::control_log::{Client, CommandReply, CommandRequest, ControlLog};
+use coordination::features::FeatureLevel;
 use openraft::error::{CheckIsLeaderError, InitializeError, RaftError};
 use openraft::raft::VoteRequest;
 use openraft::{BasicNode, CommittedLeaderId, Config, SnapshotPolicy};
-use regions::control_log::{Client, ControlLog, Reply, Request};
-use regions::features::Level;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,24 +29,29 @@ use tokio::time::{Instant, sleep, timeout};
 
 /// The configuration of a Raft node.
 #[derive(Clone, Copy, Debug)]
-pub struct Options {
+pub struct ConsensusConfig {
     /// The node id. It must never be reused, not even by the same machine after losing its files.
     pub id: NodeId,
     /// Must be the same on all nodes.
-    pub profile: Profile,
+    pub profile: TimingProfile,
     /// Number of entries between snapshots.
     pub snapshot_every: u64,
     /// Number of entries retained behind a snapshot.
-    pub entries_kept: u64,
+    pub retained_entries: u64,
 }
 
-impl Options {
+impl ConsensusConfig {
     /// Creates a configuration with the default snapshot policy.
-    pub const fn new(id: NodeId, profile: Profile) -> Self {
-        Self { id, profile, snapshot_every: SNAPSHOT_EVERY, entries_kept: ENTRIES_KEPT }
+    pub const fn new(id: NodeId, profile: TimingProfile) -> Self {
+        Self {
+            id,
+            profile,
+            snapshot_every: ENTRIES_PER_SNAPSHOT,
+            retained_entries: RETAINED_ENTRIES,
+        }
     }
 
-    pub(super) fn config(&self) -> Result<Config, Error> {
+    pub(super) fn to_openraft(&self) -> Result<Config, Error> {
         let millis = |d: Duration| u64::try_from(d.as_millis()).unwrap_or(u64::MAX);
         let config = Config {
             cluster_name: "watchfire".into(),
@@ -53,14 +59,14 @@ impl Options {
             election_timeout_min: millis(self.profile.election_min),
             election_timeout_max: millis(self.profile.election_max),
             install_snapshot_timeout: millis(self.profile.install_snapshot),
-            max_payload_entries: APPEND_ENTRIES,
+            max_payload_entries: MAX_APPEND_ENTRIES,
             // The `election` module schedules elections instead.
             enable_elect: false,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
-            snapshot_max_chunk_size: SNAPSHOT_PIECE,
-            max_in_snapshot_log_to_keep: self.entries_kept,
+            snapshot_max_chunk_size: SNAPSHOT_CHUNK_BYTES,
+            max_in_snapshot_log_to_keep: self.retained_entries,
             // A follower that lags beyond the retained entries needs a snapshot.
-            replication_lag_threshold: self.snapshot_every + self.entries_kept,
+            replication_lag_threshold: self.snapshot_every + self.retained_entries,
             ..Config::default()
         };
         config.validate().map_err(|e| Error::Profile(e.to_string()))
@@ -69,7 +75,7 @@ impl Options {
 
 /// A node's role in Raft. The lowercased variant name appears in status output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Role {
+pub enum RaftRole {
     /// Replicates the log without voting.
     Learner,
     Follower,
@@ -82,8 +88,8 @@ pub enum Role {
 
 /// A node's view of the Raft state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Status {
-    pub role: Role,
+pub struct RaftStatus {
+    pub role: RaftRole,
     pub term: u64,
     pub leader: Option<NodeId>,
     pub last_log: u64,
@@ -96,21 +102,21 @@ pub struct Status {
     /// The addresses of all members, including learners.
     pub members: BTreeMap<NodeId, String>,
     /// Milliseconds since a quorum last acknowledged this node. Leader only.
-    pub majority_heard_ms: Option<u64>,
+    pub quorum_ack_age_ms: Option<u64>,
 }
 
 /// A running Raft node. Stop it with [`Self::shutdown`].
 pub struct Consensus {
     pub(super) raft: Raft,
     state: StateMachine,
-    asked: mpsc::Sender<Proposal>,
+    proposals: mpsc::Sender<Proposal>,
     proposer: JoinHandle<()>,
     checkpoints: JoinHandle<()>,
-    standing: JoinHandle<()>,
-    participates: Participates,
-    others: Others,
-    level: Level,
-    closing: Closing,
+    elections: JoinHandle<()>,
+    participation: SharedParticipation,
+    missing_voters: MissingVoters,
+    level: FeatureLevel,
+    closing: CloseSignal,
 }
 
 impl Consensus {
@@ -121,42 +127,42 @@ impl Consensus {
     /// Returns [`Error::Profile`] for invalid timeouts, [`Error::OtherNode`] if the storage belongs
     /// to another node, and [`Error::Store`] or [`Error::Stopped`] if the storage fails.
     pub fn start(
-        options: Options,
-        storage: Storage,
-        wire: Arc<dyn Wire>,
+        options: ConsensusConfig,
+        storage: ConsensusStorage,
+        transport: Arc<dyn RaftTransport>,
     ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
-            let config = Arc::new(options.config()?);
-            let Storage { log, state, closed, restored, level } = storage;
+            let config = Arc::new(options.to_openraft()?);
+            let ConsensusStorage { log, state, closed, restored, level } = storage;
             let heartbeat = options.profile.heartbeat;
-            let network = Network { wire, heartbeat, stored: log.stored() };
-            let owner = log.owner(options.id)?;
+            let network = Network { transport, heartbeat, durable: log.durable() };
+            let owner = log.claim(options.id)?;
             if owner != options.id {
                 return Err(Error::OtherNode { owner, id: options.id });
             }
             let raft = Raft::new(options.id, config, network, log, state.clone())
                 .await
                 .map_err(|_| Error::Stopped)?;
-            let (asked, queue) = mpsc::channel(WAITING);
+            let (proposals, queue) = mpsc::channel(MAX_QUEUED_PROPOSALS);
             let proposer = tokio::spawn(proposer::run(raft.clone(), options.profile, queue));
-            let participates = Participates::new(match restored {
+            let participation = SharedParticipation::new(match restored {
                 Some(_) => Participation::Silent,
                 None => Participation::Full,
             });
-            let others = restored.unwrap_or(Others::Awaited);
+            let missing_voters = restored.unwrap_or(MissingVoters::Awaited);
             let (id, profile) = (options.id, options.profile);
-            let standing =
-                tokio::spawn(standing::run(raft.clone(), id, profile, participates.clone()));
-            let checkpoints = tokio::spawn(checkpoint_on_and_on(state.clone()));
+            let elections =
+                tokio::spawn(election::run(raft.clone(), id, profile, participation.clone()));
+            let checkpoints = tokio::spawn(run_checkpoints(state.clone()));
             Ok(Self {
                 raft,
                 state,
-                asked,
+                proposals,
                 proposer,
                 checkpoints,
-                standing,
-                participates,
-                others,
+                elections,
+                participation,
+                missing_voters,
                 level,
                 closing: closed,
             })
@@ -164,7 +170,7 @@ impl Consensus {
     }
 
     /// Returns the feature level that this node supports.
-    pub const fn level(&self) -> Level {
+    pub const fn level(&self) -> FeatureLevel {
         self.level
     }
 
@@ -178,34 +184,34 @@ impl Consensus {
 
     /// Returns the current participation level.
     pub fn participation(&self) -> Participation {
-        self.participates.now()
+        self.participation.get()
     }
 
     /// Waits until the node participates fully.
-    pub fn participates(&self) -> BoxFuture<'_, ()> {
-        Box::pin(self.participates.full())
+    pub fn wait_full_participation(&self) -> BoxFuture<'_, ()> {
+        Box::pin(self.participation.wait_full())
     }
 
     /// Returns how a restored node treats unreachable voters.
-    pub const fn others(&self) -> Others {
-        self.others
+    pub const fn missing_voters(&self) -> MissingVoters {
+        self.missing_voters
     }
 
     /// Raises the participation level to at least `to`.
-    pub fn participate(&self, to: Participation) {
-        self.participates.raise(to);
+    pub fn raise_participation(&self, to: Participation) {
+        self.participation.raise(to);
     }
 
     /// Durably rejects all leaders of `term` and earlier, which forces a current leader to be
     /// re-elected. Returns `false` while the lease of the leader known at startup may still be
     /// valid.
-    pub fn follows_after(&self, term: u64) -> BoxFuture<'_, bool> {
+    pub fn fence_term(&self, term: u64) -> BoxFuture<'_, bool> {
         Box::pin(async move {
             // Vote for a fictitious candidate with the greatest possible id and log.
-            let most = u64::MAX;
-            let last_log_id = Some(LogId::new(CommittedLeaderId::new(most, most), most));
-            let vote = VoteRequest { vote: Vote::new(term, most), last_log_id };
-            self.raft.vote(vote).await.is_ok_and(|answer| answer.vote_granted)
+            let max = u64::MAX;
+            let last_log_id = Some(LogId::new(CommittedLeaderId::new(max, max), max));
+            let vote = VoteRequest { vote: Vote::new(term, max), last_log_id };
+            self.raft.vote(vote).await.is_ok_and(|response| response.vote_granted)
         })
     }
 
@@ -219,7 +225,7 @@ impl Consensus {
     ///
     /// # Errors
     /// Returns [`Error::Members`] if this node is not among the voters.
-    pub fn found(&self, voters: BTreeMap<NodeId, String>) -> BoxFuture<'_, Result<(), Error>> {
+    pub fn bootstrap(&self, voters: BTreeMap<NodeId, String>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let nodes: BTreeMap<_, _> =
                 voters.into_iter().map(|(id, addr)| (id, BasicNode { addr })).collect();
@@ -244,40 +250,40 @@ impl Consensus {
     /// A rejection by the control log is a reply, not an error.
     pub fn propose(
         &self,
-        request: Request,
+        request: CommandRequest,
         within: Duration,
-    ) -> BoxFuture<'static, Result<Reply, Error>> {
+    ) -> BoxFuture<'static, Result<CommandReply, Error>> {
         self.proposal(request, within)
     }
 
     /// Equivalent to [`Self::propose`]. The future is `'static` and can be spawned.
     pub fn proposal(
         &self,
-        request: Request,
+        request: CommandRequest,
         within: Duration,
-    ) -> BoxFuture<'static, Result<Reply, Error>> {
-        let asked = self.asked.clone();
+    ) -> BoxFuture<'static, Result<CommandReply, Error>> {
+        let proposals = self.proposals.clone();
         Box::pin(async move {
-            let encoded = threat::codec::encode(0, &request).map_err(store::Error::from)?;
+            let encoded = domain::codec::encode(0, &request).map_err(store::Error::from)?;
             let bytes = encoded.len();
-            if bytes > REQUEST_BYTES {
-                return Err(Error::TooLarge { found: bytes, limit: REQUEST_BYTES });
+            if bytes > MAX_REQUEST_BYTES {
+                return Err(Error::TooLarge { found: bytes, limit: MAX_REQUEST_BYTES });
             }
-            let (tell, told) = oneshot::channel();
-            let asking = async {
-                let proposal = Proposal { request, bytes, tell };
-                asked.send(proposal).await.map_err(|_| Error::Stopped)?;
-                told.await.map_err(|_| Error::Stopped)?
+            let (reply_tx, reply_rx) = oneshot::channel();
+            let submit = async {
+                let proposal = Proposal { request, bytes, reply_tx };
+                proposals.send(proposal).await.map_err(|_| Error::Stopped)?;
+                reply_rx.await.map_err(|_| Error::Stopped)?
             };
-            timeout(within, asking).await.unwrap_or(Err(Error::Timeout))
+            timeout(within, submit).await.unwrap_or(Err(Error::Timeout))
         })
     }
 
     /// Reads the locally applied state, which may be stale, and also returns the applied index. `f`
     /// blocks the state machine, so it must be quick.
-    pub fn read<R>(&self, look: impl FnOnce(&ControlLog) -> R) -> (u64, R) {
+    pub fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> (u64, R) {
         let applied = self.state.read();
-        (applied.last.map_or(0, |l| l.index), look(&applied.log))
+        (applied.last.map_or(0, |l| l.index), f(&applied.log))
     }
 
     /// Like [`Self::read`], but first confirms leadership with a quorum. Leader only.
@@ -288,13 +294,13 @@ impl Consensus {
     pub async fn read_linearizable<R>(
         &self,
         within: Duration,
-        look: impl FnOnce(&ControlLog) -> R,
+        f: impl FnOnce(&ControlLog) -> R,
     ) -> Result<(u64, R), Error> {
-        self.leads(within).await.map(|()| self.read(look))
+        self.confirm_leadership(within).await.map(|()| self.read(f))
     }
 
     /// Confirms leadership with a quorum.
-    fn leads(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
+    fn confirm_leadership(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             match timeout(within, self.raft.ensure_linearizable()).await {
                 Err(_) => Err(Error::Timeout),
@@ -313,7 +319,7 @@ impl Consensus {
     /// Returns the term in which this node leads, read directly from the Raft core;
     /// [`Self::status`] may lag behind it. Another leader may have been elected without this node's
     /// knowledge.
-    pub fn term_led(&self) -> BoxFuture<'_, Option<u64>> {
+    pub fn exact_leader_term(&self) -> BoxFuture<'_, Option<u64>> {
         Box::pin(async move {
             let vote = self.raft.with_raft_state(|state| *state.vote_ref()).await.ok()?;
             let metrics = self.raft.metrics();
@@ -334,41 +340,46 @@ impl Consensus {
     }
 
     /// Like [`Self::changes`], but only for commands that nodes react to
-    /// ([`regions::control_log::Command::is_watched`]).
-    pub fn followed(&self) -> watch::Receiver<u64> {
-        self.state.followed()
+    /// ([`coordination::control_log::Command::is_watched`]).
+    pub fn watched_changes(&self) -> watch::Receiver<u64> {
+        self.state.watched()
     }
 
     /// Returns a handler for RPCs from peers.
-    pub fn responder(&self) -> Responder {
-        Responder::new(self.raft.clone(), self.state.watch(), self.participates.clone(), self.level)
+    pub fn handler(&self) -> RaftHandler {
+        RaftHandler::new(
+            self.raft.clone(),
+            self.state.observer(),
+            self.participation.clone(),
+            self.level,
+        )
     }
 
     /// Returns the term in which this node leads, according to the same metrics as
     /// [`Self::status`].
-    pub fn leads_in(&self) -> Option<u64> {
+    pub fn leader_term(&self) -> Option<u64> {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
-        let leads = m.state == openraft::ServerState::Leader && m.running_state.is_ok();
-        leads.then_some(m.current_term)
+        let is_leader = m.state == openraft::ServerState::Leader && m.running_state.is_ok();
+        is_leader.then_some(m.current_term)
     }
 
-    pub fn status(&self) -> Status {
+    pub fn status(&self) -> RaftStatus {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
         let role = match m.state {
-            openraft::ServerState::Learner => Role::Learner,
-            openraft::ServerState::Follower => Role::Follower,
-            openraft::ServerState::Candidate => Role::Candidate,
-            openraft::ServerState::Leader => Role::Leader,
-            openraft::ServerState::Shutdown => Role::Stopped,
+            openraft::ServerState::Learner => RaftRole::Learner,
+            openraft::ServerState::Follower => RaftRole::Follower,
+            openraft::ServerState::Candidate => RaftRole::Candidate,
+            openraft::ServerState::Leader => RaftRole::Leader,
+            openraft::ServerState::Shutdown => RaftRole::Stopped,
         };
         let members = m.membership_config.nodes().map(|(id, n)| (*id, n.addr.clone()));
-        Status {
-            role: match self.participates.now() {
-                _ if m.running_state.is_err() => Role::Stopped,
+        RaftStatus {
+            role: match self.participation.get() {
+                _ if m.running_state.is_err() => RaftRole::Stopped,
                 Participation::Full => role,
-                _ => Role::Restored,
+                _ => RaftRole::Restored,
             },
             term: m.current_term,
             // The leader recorded in a backup may be long gone.
@@ -379,7 +390,7 @@ impl Consensus {
             purged: m.purged.map(|l| l.index),
             voters: m.membership_config.voter_ids().collect(),
             members: members.collect(),
-            majority_heard_ms: m.millis_since_quorum_ack,
+            quorum_ack_age_ms: m.millis_since_quorum_ack,
         }
     }
 
@@ -400,10 +411,10 @@ impl Consensus {
     }
 
     /// Stops the node without a checkpoint, to simulate a crash.
-    pub fn abandon(&self) -> BoxFuture<'_, ()> {
+    pub fn crash(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             self.checkpoints.abort();
-            self.standing.abort();
+            self.elections.abort();
             let _ = self.raft.shutdown().await;
         })
     }
@@ -416,13 +427,14 @@ impl Consensus {
     /// of the log.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
-            let Self { raft, state, asked, proposer, checkpoints, standing, closing, .. } = self;
-            drop(asked);
+            let Self { raft, state, proposals, proposer, checkpoints, elections, closing, .. } =
+                self;
+            drop(proposals);
             let _ = raft.shutdown().await;
             // Any panic in these tasks has already been reported, so their results are ignored.
             checkpoints.abort();
-            standing.abort();
-            let _ = (proposer.await, checkpoints.await, standing.await);
+            elections.abort();
+            let _ = (proposer.await, checkpoints.await, elections.await);
             let stored = state.checkpoint().await;
             drop((raft, state));
             closing.wait().await;
@@ -437,14 +449,15 @@ impl std::fmt::Debug for Consensus {
     }
 }
 
-async fn checkpoint_on_and_on(state: StateMachine) {
-    let mut pause = CHECKPOINT_EVERY;
+async fn run_checkpoints(state: StateMachine) {
+    let mut pause = MIN_CHECKPOINT_INTERVAL;
     loop {
         sleep(pause).await;
         let since = Instant::now();
         if state.checkpoint().await.is_err() {
             return;
         }
-        pause = (since.elapsed() * CHECKPOINT_PART).clamp(CHECKPOINT_EVERY, CHECKPOINT_AT_LEAST);
+        pause = (since.elapsed() * CHECKPOINT_PAUSE_FACTOR)
+            .clamp(MIN_CHECKPOINT_INTERVAL, MAX_CHECKPOINT_INTERVAL);
     }
 }

@@ -19,7 +19,7 @@ pub enum Participation {
 
 /// A restored node's policy for unreachable voters that it needs for a safe recovery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Others {
+pub enum MissingVoters {
     /// Wait for them.
     Awaited,
     /// Treat them as permanently lost, along with any entries that only they had.
@@ -28,25 +28,25 @@ pub enum Others {
 
 /// A shared, monotonically increasing participation level.
 #[derive(Clone, Debug)]
-pub(super) struct Participates(Arc<watch::Sender<Participation>>);
+pub(super) struct SharedParticipation(Arc<watch::Sender<Participation>>);
 
-impl Participates {
-    pub fn new(first: Participation) -> Self {
-        Self(Arc::new(watch::Sender::new(first)))
+impl SharedParticipation {
+    pub fn new(initial: Participation) -> Self {
+        Self(Arc::new(watch::Sender::new(initial)))
     }
 
-    pub fn now(&self) -> Participation {
+    pub fn get(&self) -> Participation {
         *self.0.borrow()
     }
 
     /// Waits for full participation.
-    pub async fn full(&self) {
+    pub async fn wait_full(&self) {
         // Cannot fail: `self` keeps the sender alive.
-        let _ = self.0.subscribe().wait_for(|now| *now == Participation::Full).await;
+        let _ = self.0.subscribe().wait_for(|level| *level == Participation::Full).await;
     }
 
     /// Raises the level to at least `to`.
     pub fn raise(&self, to: Participation) {
-        self.0.send_modify(|now| *now = to.max(*now));
+        self.0.send_modify(|level| *level = to.max(*level));
     }
 }

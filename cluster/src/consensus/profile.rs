@@ -5,7 +5,7 @@ use std::time::Duration;
 /// Raft timeouts. The heartbeat interval must be at least twice the p99 round-trip time, because an
 /// append times out after one interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Profile {
+pub struct TimingProfile {
     pub heartbeat: Duration,
     /// Minimum election timeout.
     pub election_min: Duration,
@@ -15,15 +15,15 @@ pub struct Profile {
     pub install_snapshot: Duration,
 }
 
-impl Profile {
+impl TimingProfile {
     /// Voters in one datacenter or city.
-    pub const LAN: Self = Self::of(50, 200, 400);
+    pub const LAN: Self = Self::from_millis(50, 200, 400);
     /// Voters up to 80 ms apart.
-    pub const WAN_80: Self = Self::of(250, 800, 1_500);
+    pub const WAN_80: Self = Self::from_millis(250, 800, 1_500);
     /// Voters up to 150 ms apart.
-    pub const WAN_150: Self = Self::of(400, 1_300, 2_500);
+    pub const WAN_150: Self = Self::from_millis(400, 1_300, 2_500);
 
-    const fn of(heartbeat: u64, election_min: u64, election_max: u64) -> Self {
+    const fn from_millis(heartbeat: u64, election_min: u64, election_max: u64) -> Self {
         Self {
             heartbeat: Duration::from_millis(heartbeat),
             election_min: Duration::from_millis(election_min),
@@ -38,7 +38,7 @@ impl Profile {
         [("lan", Self::LAN), ("wan80", Self::WAN_80), ("wan150", Self::WAN_150)];
 
     /// Looks up a profile by its configuration name: `lan`, `wan80` or `wan150`.
-    pub fn named(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::NAMED.iter().find(|(known, _)| *known == name).map(|(_, profile)| *profile)
     }
 

@@ -2,106 +2,110 @@
 //! batching needs no linger timer.
 
 use super::error::Error;
-use super::limits::{ENTRY_BYTES, ENTRY_EVERY, ENTRY_REQUESTS};
-use super::profile::Profile;
+use super::limits::{ENTRY_INTERVAL, MAX_ENTRY_BYTES, MAX_ENTRY_REQUESTS};
+use super::profile::TimingProfile;
 use super::types::{Batch, Raft, Replies, Types};
+use coordination::control_log::{CommandReply, CommandRequest};
 use openraft::error::{ClientWriteError, ForwardToLeader};
 use openraft::raft::ClientWriteResponse;
 use openraft::{BasicNode, RaftTypeConfig};
-use regions::control_log::{Reply, Request};
 use std::collections::VecDeque;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
 /// A request and the channel for its reply.
 pub(super) struct Proposal {
-    pub request: Request,
+    pub request: CommandRequest,
     pub bytes: usize,
-    pub tell: oneshot::Sender<Result<Reply, Error>>,
+    pub reply_tx: oneshot::Sender<Result<CommandReply, Error>>,
 }
 
-type Tells = Vec<oneshot::Sender<Result<Reply, Error>>>;
+type ReplySenders = Vec<oneshot::Sender<Result<CommandReply, Error>>>;
 
 /// Proposes batches until the queue is closed.
-pub(super) async fn run(raft: Raft, profile: Profile, mut asked: mpsc::Receiver<Proposal>) {
+pub(super) async fn run(
+    raft: Raft,
+    profile: TimingProfile,
+    mut proposals: mpsc::Receiver<Proposal>,
+) {
     let mut waiting = VecDeque::new();
-    let mut flying = JoinSet::new();
+    let mut pending = JoinSet::new();
     loop {
-        while flying.len() >= in_flight(&raft, profile) {
-            flying.join_next().await;
+        while pending.len() >= max_in_flight(&raft, profile) {
+            pending.join_next().await;
         }
         if waiting.is_empty() {
-            let Some(first) = asked.recv().await else { break };
+            let Some(first) = proposals.recv().await else { break };
             waiting.push_back(first);
         }
-        while waiting.len() < ENTRY_REQUESTS
-            && let Ok(next) = asked.try_recv()
+        while waiting.len() < MAX_ENTRY_REQUESTS
+            && let Ok(next) = proposals.try_recv()
         {
             waiting.push_back(next);
         }
-        let (batch, tells) = take(&mut waiting);
-        if tells.is_empty() {
+        let (batch, senders) = next_batch(&mut waiting);
+        if senders.is_empty() {
             continue;
         }
         match raft.client_write_ff(batch).await {
             Ok(receiver) => {
-                flying.spawn(answer(receiver, tells));
+                pending.spawn(forward_replies(receiver, senders));
             }
-            Err(_) => tells.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped)))),
+            Err(_) => senders.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped)))),
         }
     }
     // Deliver the replies that are still in flight.
-    while flying.join_next().await.is_some() {}
+    while pending.join_next().await.is_some() {}
 }
 
 /// Returns the maximum number of entries in flight. With several voters, a second entry overlaps
 /// with the replies to the first; on a single node it would only split one fsync into two. Slow
 /// links get more, because an entry that misses the next append waits a whole round trip.
-fn in_flight(raft: &Raft, profile: Profile) -> usize {
+fn max_in_flight(raft: &Raft, profile: TimingProfile) -> usize {
     let voters = raft.metrics().borrow().membership_config.voter_ids().count();
-    let far = profile.heartbeat.as_millis() / ENTRY_EVERY.as_millis();
-    if voters > 1 { far as usize } else { 1 }
+    let depth = profile.heartbeat.as_millis() / ENTRY_INTERVAL.as_millis();
+    if voters > 1 { depth as usize } else { 1 }
 }
 
 /// Takes the next batch. Proposals whose callers gave up are skipped, since they can be retried.
-fn take(waiting: &mut VecDeque<Proposal>) -> (Batch, Tells) {
-    let (mut batch, mut tells, mut bytes) = (Vec::new(), Vec::new(), 0);
-    while batch.len() < ENTRY_REQUESTS
+fn next_batch(waiting: &mut VecDeque<Proposal>) -> (Batch, ReplySenders) {
+    let (mut batch, mut senders, mut bytes) = (Vec::new(), Vec::new(), 0);
+    while batch.len() < MAX_ENTRY_REQUESTS
         && let Some(next) = waiting.pop_front()
     {
-        if next.tell.is_closed() {
+        if next.reply_tx.is_closed() {
             continue;
         }
-        if !batch.is_empty() && bytes + next.bytes > ENTRY_BYTES {
+        if !batch.is_empty() && bytes + next.bytes > MAX_ENTRY_BYTES {
             waiting.push_front(next);
             break;
         }
         bytes += next.bytes;
         batch.push(next.request);
-        tells.push(next.tell);
+        senders.push(next.reply_tx);
     }
-    (Batch(batch), tells)
+    (Batch(batch), senders)
 }
 
 type Receiver =
     <<Types as RaftTypeConfig>::Responder as openraft::raft::responder::Responder<Types>>::Receiver;
 
-async fn answer(receiver: Receiver, tells: Tells) {
+async fn forward_replies(receiver: Receiver, senders: ReplySenders) {
     match receiver.await {
-        Ok(Ok(ClientWriteResponse { data, .. })) => tell_all(tells, data),
+        Ok(Ok(ClientWriteResponse { data, .. })) => send_replies(senders, data),
         Ok(Err(ClientWriteError::ForwardToLeader(to))) => {
-            tells.into_iter().for_each(|t| drop(t.send(Err(not_leader(&to)))));
+            senders.into_iter().for_each(|t| drop(t.send(Err(not_leader(&to)))));
         }
         Ok(Err(ClientWriteError::ChangeMembershipError(_))) | Err(_) => {
-            tells.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped))));
+            senders.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped))));
         }
     }
 }
 
-fn tell_all(tells: Tells, replies: Replies) {
-    for (tell, reply) in tells.into_iter().zip(replies) {
+fn send_replies(senders: ReplySenders, replies: Replies) {
+    for (reply_tx, reply) in senders.into_iter().zip(replies) {
         // The caller may have given up.
-        let _ = tell.send(Ok(reply));
+        let _ = reply_tx.send(Ok(reply));
     }
 }
 
@@ -114,34 +118,34 @@ pub(super) fn not_leader(to: &ForwardToLeader<u64, BasicNode>) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use regions::control_log::{Client, Command};
+    use coordination::control_log::{Client, Command};
 
     fn proposal(
         sequence: u64,
         bytes: usize,
-    ) -> (Proposal, oneshot::Receiver<Result<Reply, Error>>) {
+    ) -> (Proposal, oneshot::Receiver<Result<CommandReply, Error>>) {
         let command = Command::DropKey { key: "k".into() };
-        let request = Request { client: Client::default(), sequence, command };
-        let (tell, told) = oneshot::channel();
-        (Proposal { request, bytes, tell }, told)
+        let request = CommandRequest { client: Client::default(), sequence, command };
+        let (reply_tx, reply_rx) = oneshot::channel();
+        (Proposal { request, bytes, reply_tx }, reply_rx)
     }
 
     #[test]
-    fn an_entry_is_bounded_by_count_and_bytes_and_keeps_the_order() {
-        let (mut waiting, told): (VecDeque<_>, Vec<_>) =
-            (0..ENTRY_REQUESTS as u64 + 3).map(|n| proposal(n, 1)).unzip();
-        let (batch, tells) = take(&mut waiting);
+    fn batch_is_ordered_and_bounded_by_count_and_bytes() {
+        let (mut waiting, reply_rx): (VecDeque<_>, Vec<_>) =
+            (0..MAX_ENTRY_REQUESTS as u64 + 3).map(|n| proposal(n, 1)).unzip();
+        let (batch, senders) = next_batch(&mut waiting);
         assert_eq!(
-            (batch.0.len(), tells.len(), waiting.len()),
-            (ENTRY_REQUESTS, ENTRY_REQUESTS, 3)
+            (batch.0.len(), senders.len(), waiting.len()),
+            (MAX_ENTRY_REQUESTS, MAX_ENTRY_REQUESTS, 3)
         );
         assert!(batch.0.windows(2).all(|w| w[0].sequence < w[1].sequence));
-        drop(told);
-        assert_eq!(take(&mut waiting).0.0.len(), 0, "nobody waits for these any more");
-        let sizes = [ENTRY_BYTES + 9, ENTRY_BYTES - 1, 1, 1];
-        let (mut waiting, _told): (VecDeque<_>, Vec<_>) =
+        drop(reply_rx);
+        assert_eq!(next_batch(&mut waiting).0.0.len(), 0, "nobody waits for these any more");
+        let sizes = [MAX_ENTRY_BYTES + 9, MAX_ENTRY_BYTES - 1, 1, 1];
+        let (mut waiting, _reply_rx): (VecDeque<_>, Vec<_>) =
             sizes.into_iter().zip(0..).map(|(bytes, n)| proposal(n, bytes)).unzip();
-        let counts: Vec<usize> = (0..3).map(|_| take(&mut waiting).0.0.len()).collect();
+        let counts: Vec<usize> = (0..3).map(|_| next_batch(&mut waiting).0.0.len()).collect();
         assert_eq!(counts, [1, 2, 1], "one that is too large goes alone");
     }
 }

@@ -1,6 +1,7 @@
 //! A tokio runtime adapter with seedable randomness. openraft draws its election timeouts from the
 //! runtime, and simulations must be reproducible.
 
+use domain::entropy::mix64;
 use openraft::{AsyncRuntime, TokioRuntime};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
@@ -8,7 +9,6 @@ use std::cell::Cell;
 use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use threat::entropy::mix64;
 
 /// The RNG state of threads without their own seed.
 static PROCESS: AtomicU64 = AtomicU64::new(0);
@@ -103,7 +103,7 @@ mod tests {
     use rand::RngCore;
 
     #[test]
-    fn a_seeded_thread_draws_the_same_again() {
+    fn seeded_thread_is_reproducible() {
         let draw = || (0..4).map(|_| Runtime::thread_rng().next_u64()).collect::<Vec<_>>();
         seed_thread(7);
         let first = draw();

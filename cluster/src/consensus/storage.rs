@@ -12,35 +12,35 @@
 
 #![allow(clippy::result_large_err, reason = "openraft's storage traits give this error by value")]
 
-mod folding;
+mod durable;
+mod flusher;
 mod frame;
 mod history;
-#[cfg(any(test, feature = "sim"))]
-mod kept;
 mod log_disk;
 mod log_store;
 mod log_writer;
+#[cfg(any(test, feature = "sim"))]
+mod recovered;
 mod state_disk;
 mod state_machine;
-mod stored;
 mod worker;
 
-pub use history::{History, Logged};
-#[cfg(any(test, feature = "sim"))]
-pub use kept::Kept;
+pub(super) use durable::DurableLogId;
+pub use history::{HistoryEntry, LogHistory};
 pub(super) use log_store::LogStore;
+#[cfg(any(test, feature = "sim"))]
+pub use recovered::RecoveredState;
 pub(super) use state_machine::StateMachine;
-pub(super) use stored::Stored;
 
-use super::limits::{JOURNAL_AREA, JOURNAL_AREA_SIMULATED};
-use super::participation::Others;
+use super::limits::{JOURNAL_AREA_BYTES, SIM_JOURNAL_AREA_BYTES};
+use super::participation::MissingVoters;
 use super::types::StorageError;
-use log_writer::Place;
-pub use log_writer::Slowest;
+use coordination::control_log::{CommandReply, CommandRequest, ControlLog};
+use coordination::features::FeatureLevel;
+pub use log_writer::SimulatedLatency;
+use log_writer::WriterMode;
 use openraft::{AnyError, ErrorSubject, ErrorVerb, StorageIOError};
 use redb::StorageBackend;
-use regions::control_log::{ControlLog, Reply, Request};
-use regions::features::Level;
 use std::path::Path;
 use std::sync::Arc;
 use store::journal::Journal;
@@ -49,27 +49,27 @@ use tokio::sync::mpsc;
 /// The callback that stops the process on a disk failure. Failed writes are never retried, because
 /// the disk's contents are unknown after a failed fsync.
 #[derive(Clone)]
-pub struct Fatal(Arc<dyn Fn(&store::Error) + Send + Sync>);
+pub struct FatalHandler(Arc<dyn Fn(&store::Error) + Send + Sync>);
 
-impl Fatal {
+impl FatalHandler {
     /// Wraps `on_failure`, which does not return in production.
-    pub fn new(end: impl Fn(&store::Error) + Send + Sync + 'static) -> Self {
-        Self(Arc::new(end))
+    pub fn new(on_failure: impl Fn(&store::Error) + Send + Sync + 'static) -> Self {
+        Self(Arc::new(on_failure))
     }
 
     /// Invokes the callback.
-    pub(crate) fn end(&self, error: &store::Error) {
+    pub(crate) fn invoke(&self, error: &store::Error) {
         (self.0)(error);
     }
 
     /// Invokes the callback and, if it returns, produces the error that stops openraft.
-    fn tell(&self, error: &store::Error) -> StorageError {
-        self.end(error);
-        broken(error)
+    fn abort(&self, error: &store::Error) -> StorageError {
+        self.invoke(error);
+        storage_error(error)
     }
 }
 
-impl std::fmt::Debug for Fatal {
+impl std::fmt::Debug for FatalHandler {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Fatal")
     }
@@ -77,35 +77,35 @@ impl std::fmt::Debug for Fatal {
 
 /// An observer of everything that a node applies, in order. Its methods block the state machine and
 /// must be quick.
-pub trait Watch: Send + Sync + 'static {
+pub trait RaftObserver: Send + Sync + 'static {
     /// Receives an applied entry's requests, their replies and the resulting state. Raft's own
     /// entries have no requests.
-    fn applied(&self, index: u64, requests: &[Request], replies: &[Reply], log: &ControlLog);
+    fn on_applied(
+        &self,
+        index: u64,
+        requests: &[CommandRequest],
+        replies: &[CommandReply],
+        log: &ControlLog,
+    );
 
     /// Receives a snapshot from the leader that replaced all entries up to `index`.
-    fn installed(&self, index: u64, log: &ControlLog);
+    fn on_snapshot_installed(&self, index: u64, log: &ControlLog);
 
     /// Receives a promise just before the response that carries it is sent.
-    fn promises(&self, _: Promise) {}
+    fn on_promise(&self, _: Promise) {}
 }
 
 /// A claim in a Raft response that peers rely on, so it must survive a power loss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Promise {
     /// The log matches that of the leader of `term` up to `index`.
-    Log {
-        term: u64,
-        index: u64,
-    },
+    Log { term: u64, index: u64 },
     /// The vote in `term` went to `candidate`.
-    Vote {
-        term: u64,
-        candidate: u64,
-    },
+    Vote { term: u64, candidate: u64 },
 }
 
 /// Wraps an error for openraft.
-fn broken(error: &(impl std::error::Error + 'static)) -> StorageError {
+fn storage_error(error: &(impl std::error::Error + 'static)) -> StorageError {
     StorageIOError::new(ErrorSubject::Store, ErrorVerb::Write, AnyError::new(error)).into()
 }
 
@@ -115,50 +115,50 @@ fn broken(error: &(impl std::error::Error + 'static)) -> StorageError {
 struct Closed;
 
 /// The open Raft log and state machine files.
-pub struct Storage {
+pub struct ConsensusStorage {
     pub(super) log: LogStore,
     pub(super) state: StateMachine,
-    pub(super) closed: Closing,
-    pub(super) restored: Option<Others>,
-    pub(super) level: Level,
+    pub(super) closed: CloseSignal,
+    pub(super) restored: Option<MissingVoters>,
+    pub(super) level: FeatureLevel,
 }
 
 /// A signal that all files are closed.
-pub(super) struct Closing(mpsc::Receiver<()>);
+pub(super) struct CloseSignal(mpsc::Receiver<()>);
 
 /// A guard held for each open file.
-type Alive = mpsc::Sender<()>;
+type OpenGuard = mpsc::Sender<()>;
 
-impl Closing {
+impl CloseSignal {
     /// Waits until all files are closed.
     pub async fn wait(mut self) {
         while self.0.recv().await.is_some() {}
     }
 }
 
-impl Storage {
+impl ConsensusStorage {
     /// Opens or creates the files in `dir`, with one writer thread per database.
     ///
     /// # Errors
     /// See [`store::database::Database::open`].
-    pub fn open(folder: &Path, fatal: Fatal) -> store::Result<Self> {
+    pub fn open(dir: &Path, fatal: FatalHandler) -> store::Result<Self> {
         let (alive, closed) = mpsc::channel(1);
-        let log = log_disk::LogDisk::open(&folder.join("raft.redb"), alive.clone())?;
-        let path = folder.join("raft.journal");
-        if log.journal()?.is_some() && !path.exists() {
-            return Err(store::Error::Corrupt { what: format!("{} is gone", path.display()) });
+        let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
+        let path = dir.join("raft.journal");
+        if log.journal_generation()?.is_some() && !path.exists() {
+            return Err(store::Error::Corrupt { detail: format!("{} is gone", path.display()) });
         }
-        let journal = Journal::open(&path, JOURNAL_AREA)?;
-        let state = state_disk::StateDisk::open(&folder.join("state.redb"), alive)?;
+        let journal = Journal::open(&path, JOURNAL_AREA_BYTES)?;
+        let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
         // All state passes through the journal and stays until it is overwritten, so a used node's
         // journal is never blank.
-        let found = log.find()?;
+        let loaded = log.read_metadata()?;
         let applied = state.checkpoint()?.and_then(|state| state.last);
-        let is_used = found.vote.is_some() || found.last.or(applied).is_some();
-        if is_used && log.journal()?.is_some() && journal.is_blank()? {
-            return Err(store::Error::Corrupt { what: format!("{} is empty", path.display()) });
+        let is_used = loaded.vote.is_some() || loaded.last.or(applied).is_some();
+        if is_used && log.journal_generation()?.is_some() && journal.is_blank()? {
+            return Err(store::Error::Corrupt { detail: format!("{} is empty", path.display()) });
         }
-        let log = LogStore::load(log, journal, Place::Thread, fatal.clone())?;
+        let log = LogStore::load(log, journal, WriterMode::Thread, fatal.clone())?;
         Self::new(log, worker::Worker::thread(state), fatal, closed)
     }
 
@@ -169,36 +169,36 @@ impl Storage {
     /// See [`store::database::Database::with_backend`].
     pub fn with_backends(
         [log, journal, state]: [impl StorageBackend; 3],
-        slowest: impl Into<Slowest>,
-        fatal: Fatal,
+        latency: impl Into<SimulatedLatency>,
+        fatal: FatalHandler,
     ) -> store::Result<Self> {
-        let slowest = slowest.into();
+        let latency = latency.into();
         let (alive, closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::with_backend(log, alive.clone())?;
         let state = state_disk::StateDisk::with_backend(state, alive)?;
-        let journal = Journal::with_backend(journal, JOURNAL_AREA_SIMULATED)?;
-        let log = LogStore::load(log, journal, Place::Task { slowest }, fatal.clone())?;
+        let journal = Journal::with_backend(journal, SIM_JOURNAL_AREA_BYTES)?;
+        let log = LogStore::load(log, journal, WriterMode::Task { latency }, fatal.clone())?;
         Self::new(log, worker::Worker::inline(state), fatal, closed)
     }
 
     /// Attaches an observer of applied entries.
     #[must_use]
-    pub fn watched_by(self, watch: Arc<dyn Watch>) -> Self {
-        self.state.watched_by(watch);
+    pub fn with_observer(self, observer: Arc<dyn RaftObserver>) -> Self {
+        self.state.set_observer(observer);
         self
     }
 
     /// Marks the files as restored from a backup. The node may have made promises that they lack,
     /// so it does not participate until it has consulted the other voters.
     #[must_use]
-    pub fn restored(self, others: Others) -> Self {
-        Self { restored: Some(others), ..self }
+    pub fn restored(self, missing_voters: MissingVoters) -> Self {
+        Self { restored: Some(missing_voters), ..self }
     }
 
     /// Limits the node to a lower feature level, which it then advertises. Like a node of the
     /// release with that level, it rejects log entries of higher levels.
     #[must_use]
-    pub fn limited_to(self, level: Option<Level>) -> Self {
+    pub fn limited_to(self, level: Option<FeatureLevel>) -> Self {
         Self { level: level.unwrap_or(self.level), ..self }
     }
 
@@ -210,12 +210,18 @@ impl Storage {
     fn new(
         log: LogStore,
         state: worker::Worker<state_disk::StateDisk>,
-        fatal: Fatal,
+        fatal: FatalHandler,
         closed: mpsc::Receiver<()>,
     ) -> store::Result<Self> {
-        let state = StateMachine::load(state, Some(log.stored()), fatal)?;
-        let log = log.kept_for(state.durable());
-        Ok(Self { log, state, closed: Closing(closed), restored: None, level: Level::CURRENT })
+        let state = StateMachine::load(state, Some(log.durable()), fatal)?;
+        let log = log.with_purge_limit(state.durable());
+        Ok(Self {
+            log,
+            state,
+            closed: CloseSignal(closed),
+            restored: None,
+            level: FeatureLevel::CURRENT,
+        })
     }
 }
 

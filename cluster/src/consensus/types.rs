@@ -1,6 +1,6 @@
 //! The openraft type configuration.
 
-use regions::control_log::{Reply, Request};
+use coordination::control_log::{CommandReply, CommandRequest};
 use serde::{Deserialize, Serialize};
 
 /// A node's id, which is never reused after the node leaves.
@@ -9,10 +9,10 @@ pub type NodeId = u64;
 /// The payload of one log entry. It holds several requests, because each entry costs the leader one
 /// disk wait.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Batch(pub Vec<Request>);
+pub struct Batch(pub Vec<CommandRequest>);
 
 /// The replies to a [`Batch`], in order. Empty for an entry without requests.
-pub type Replies = Vec<Reply>;
+pub type Replies = Vec<CommandReply>;
 
 openraft::declare_raft_types!(
     /// The openraft type configuration.

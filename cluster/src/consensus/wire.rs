@@ -8,7 +8,7 @@ use std::time::Duration;
 
 /// The destination of a Raft RPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Peer {
+pub struct RaftPeer {
     pub id: NodeId,
     /// The address with which the node was added.
     pub address: String,
@@ -16,7 +16,7 @@ pub struct Peer {
 
 /// A failure to get a response. The request may or may not have arrived.
 #[derive(Debug, thiserror::Error)]
-pub enum WireError {
+pub enum RaftTransportError {
     /// The response did not arrive in time.
     #[error("no answer in time")]
     Timeout,
@@ -26,11 +26,17 @@ pub enum WireError {
 }
 
 /// The future response to a Raft RPC.
-pub type Answering<'a> = Pin<Box<dyn Future<Output = Result<Vec<u8>, WireError>> + Send + 'a>>;
+pub type ResponseFuture<'a> =
+    Pin<Box<dyn Future<Output = Result<Vec<u8>, RaftTransportError>> + Send + 'a>>;
 
 /// The client side of Raft RPCs, which the peer's [`RaftHandler`](super::RaftHandler) serves.
-pub trait Wire: Send + Sync + 'static {
+pub trait RaftTransport: Send + Sync + 'static {
     /// Sends `request` and returns the response, or an error after `timeout`. Requests may be lost,
     /// duplicated or reordered.
-    fn send<'a>(&'a self, to: &'a Peer, request: Vec<u8>, timeout: Duration) -> Answering<'a>;
+    fn send<'a>(
+        &'a self,
+        to: &'a RaftPeer,
+        request: Vec<u8>,
+        timeout: Duration,
+    ) -> ResponseFuture<'a>;
 }

@@ -1,16 +1,18 @@
 //! Workload ownership and leases, for code that routes events or performs effects.
 
-use super::carried::Carried;
+use super::checkpoints::CheckpointTimes;
 use super::clock::Clock;
-use super::limits::{ASK_AGAIN, WORKLOADS};
-use super::table::{Owned, Table};
-use super::view::Held;
-use regions::control_log::{ControlLog, Workloads};
-use regions::lease::{Answer, Fence, Lease, RENEWALS, Refused, Renewal, Terms};
+use super::limits::{LEASE_RETRY_INTERVAL, MAX_WORKLOADS};
+use super::status::LeaseStatus;
+use super::table::{RoutingTable, WorkloadOwner};
+use coordination::control_log::{ControlLog, Workloads};
+use coordination::lease::{
+    Fence, FenceError, Lease, LeaseRenewal, LeaseTerms, MAX_PENDING_RENEWALS, RenewalDecision,
+};
+use domain::mutants::{Mutant, is_live};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 use std::time::Duration;
-use threat::mutants::{Mutant, is_live};
 use tokio::sync::watch;
 
 /// This node's view of workload ownership, and the leases that it holds. Cheap to clone.
@@ -20,23 +22,23 @@ pub struct Ownership(pub(super) Arc<Shared>);
 pub(super) struct Shared {
     me: u64,
     incarnation: u64,
-    terms: Terms,
+    terms: LeaseTerms,
     pub(super) clock: Arc<dyn Clock>,
-    table: RwLock<Table>,
-    leases: Mutex<BTreeMap<u32, Kept>>,
-    told: watch::Sender<u64>,
-    pub(super) carried: Mutex<Carried>,
+    table: RwLock<RoutingTable>,
+    leases: Mutex<BTreeMap<u32, LeaseEntry>>,
+    changes: watch::Sender<u64>,
+    pub(super) checkpoint_times: Mutex<CheckpointTimes>,
 }
 
 /// A lease of this node.
-struct Kept {
+struct LeaseEntry {
     lease: Lease,
-    asked: Option<Duration>,
+    last_request: Option<Duration>,
     /// Acknowledged renewals, each waiting for this node to apply the leader's log index. All are
     /// retained, because a node that always lags slightly would otherwise never activate one.
-    ahead: VecDeque<(u64, Renewal)>,
+    pending_acks: VecDeque<(u64, LeaseRenewal)>,
     /// Whether the lease was valid at the last notification.
-    acts: bool,
+    was_valid: bool,
 }
 
 impl Ownership {
@@ -45,17 +47,17 @@ impl Ownership {
         Self(Arc::new(Shared {
             me,
             incarnation,
-            terms: Terms::default(),
+            terms: LeaseTerms::default(),
             clock,
             table: RwLock::default(),
             leases: Mutex::default(),
-            told: watch::Sender::new(0),
-            carried: Mutex::default(),
+            changes: watch::Sender::new(0),
+            checkpoint_times: Mutex::default(),
         }))
     }
 
     /// Returns the owner of a shard's workload, if any.
-    pub fn of_shard(&self, shard: u32) -> Option<Arc<Owned>> {
+    pub fn owner_of(&self, shard: u32) -> Option<Arc<WorkloadOwner>> {
         // Nothing panics while holding this lock.
         let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
         table.owned.get(table.shards.get(&shard)?).cloned()
@@ -69,17 +71,17 @@ impl Ownership {
 
     /// Returns the fencing token if this node holds a valid lease on the workload. Call this
     /// immediately before each effect.
-    pub fn acts(&self, workload: u32) -> Option<u64> {
+    pub fn lease_epoch(&self, workload: u32) -> Option<u64> {
         let now = self.0.clock.now();
         let leases = self.leases();
-        let kept = leases.get(&workload)?;
-        kept.lease.may_act(now).then(|| kept.lease.epoch())
+        let entry = leases.get(&workload)?;
+        entry.lease.can_act(now).then(|| entry.lease.epoch())
     }
 
     /// Returns the epoch of each workload with a valid lease.
-    pub fn acting(&self) -> BTreeMap<u32, u64> {
+    pub fn active_leases(&self) -> BTreeMap<u32, u64> {
         let mut all = BTreeMap::new();
-        self.each_acting(|workload, epoch| {
+        self.for_each_lease(|workload, epoch| {
             all.insert(workload, epoch);
         });
         all
@@ -88,96 +90,100 @@ impl Ownership {
     /// Subscribes to changes of owners and of this node's leases. Expiry is signaled slightly late;
     /// [`Self::lease_epoch`] is always current.
     pub fn changes(&self) -> watch::Receiver<u64> {
-        self.0.told.subscribe()
+        self.0.changes.subscribe()
     }
 
     /// Calls `f` with the workload and epoch of each valid lease, in workload order.
-    pub fn each_acting(&self, mut tell: impl FnMut(u32, u64)) {
+    pub fn for_each_lease(&self, mut f: impl FnMut(u32, u64)) {
         let now = self.0.clock.now();
-        for (workload, kept) in self.leases().iter() {
-            if kept.lease.may_act(now) {
-                tell(*workload, kept.lease.epoch());
+        for (workload, entry) in self.leases().iter() {
+            if entry.lease.can_act(now) {
+                f(*workload, entry.lease.epoch());
             }
         }
     }
 
-    pub(super) fn leases_held(&self) -> BTreeMap<u32, Held> {
+    pub(super) fn lease_statuses(&self) -> BTreeMap<u32, LeaseStatus> {
         let now = self.0.clock.now();
-        let held = |(workload, kept): (&u32, &Kept)| {
-            let left = kept.lease.remaining(now);
+        let held = |(workload, entry): (&u32, &LeaseEntry)| {
+            let left = entry.lease.remaining(now);
             let left_ms = left.as_millis() as u64;
-            (!left.is_zero()).then(|| (*workload, Held { epoch: kept.lease.epoch(), left_ms }))
+            (!left.is_zero())
+                .then(|| (*workload, LeaseStatus { epoch: entry.lease.epoch(), left_ms }))
         };
         self.leases().iter().filter_map(held).collect()
     }
 
     /// Updates the view from the applied state. Returns the released leases, which the caller must
     /// report to the leader.
-    pub fn learn(&self, log: &ControlLog) -> Vec<(u32, u64)> {
+    pub fn observe(&self, log: &ControlLog) -> Vec<(u32, u64)> {
         let me = self.0.me;
         let changed = {
             let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
-            !table.is_of(log)
+            !table.is_current(log)
         };
-        let mut given_up = Vec::new();
+        let mut released = Vec::new();
         let mut leases = self.leases();
         let mine = |n: &u32, epoch: u64| {
             log.workloads().all().get(n).is_some_and(|w| w.owner == Some(me) && w.epoch == epoch)
         };
         // Fast path: usually all leases remain.
-        if !leases.iter().all(|(number, kept)| mine(number, kept.lease.epoch())) {
-            leases.retain(|number, kept| {
-                let stays = mine(number, kept.lease.epoch());
+        if !leases.iter().all(|(number, entry)| mine(number, entry.lease.epoch())) {
+            leases.retain(|number, entry| {
+                let stays = mine(number, entry.lease.epoch());
                 if !stays {
-                    given_up.push(kept.lease.give_up());
+                    released.push(entry.lease.release());
                 }
                 stays
             });
         }
-        let present = log.nodes().present().contains_key(&me);
-        let owned = log.workloads().all().iter().filter(|(_, w)| present && w.owner == Some(me));
+        let is_member = log.nodes().members().contains_key(&me);
+        let owned = log.workloads().all().iter().filter(|(_, w)| is_member && w.owner == Some(me));
         for (number, workload) in owned {
-            leases.entry(*number).or_insert_with(|| Kept {
+            leases.entry(*number).or_insert_with(|| LeaseEntry {
                 lease: Lease::new(*number, workload.epoch, self.0.incarnation, self.0.terms),
-                asked: None,
-                ahead: VecDeque::new(),
-                acts: false,
+                last_request: None,
+                pending_acks: VecDeque::new(),
+                was_valid: false,
             });
         }
         drop(leases);
-        self.caught_up(log.applied());
+        self.on_applied(log.applied());
         if changed {
-            self.0.table.write().unwrap_or_else(PoisonError::into_inner).follow(log);
+            self.0.table.write().unwrap_or_else(PoisonError::into_inner).update(log);
         }
-        if changed || !given_up.is_empty() {
-            self.tell();
+        if changed || !released.is_empty() {
+            self.notify();
         }
-        given_up
+        released
     }
 
     /// Activates the renewals that were waiting for `applied`. This suffices for commands that
     /// affect neither nodes nor owners; [`Self::observe`] also does it.
-    pub fn caught_up(&self, applied: u64) {
-        for kept in self.leases().values_mut() {
-            while let Some((_, renewal)) = kept.ahead.pop_front_if(|(index, _)| *index <= applied) {
-                kept.lease.acknowledged(renewal);
+    pub fn on_applied(&self, applied: u64) {
+        for entry in self.leases().values_mut() {
+            while let Some((_, renewal)) =
+                entry.pending_acks.pop_front_if(|(index, _)| *index <= applied)
+            {
+                entry.lease.on_ack(renewal);
             }
         }
     }
 
     /// Returns the renewals that are due. Send them immediately.
-    pub fn due(&self) -> Vec<Renewal> {
+    pub fn due_renewals(&self) -> Vec<LeaseRenewal> {
         let now = self.0.clock.now();
         let mut leases = self.leases();
         // Usually either all or none are due.
-        let (mut renewals, all) = (Vec::new(), leases.len().min(WORKLOADS));
-        for kept in leases.values_mut() {
-            let again = kept.asked.is_none_or(|at| now.saturating_sub(at) >= ASK_AGAIN);
-            let due = kept.lease.due(now) || (again && !kept.lease.may_act(now));
-            if due && renewals.len() < WORKLOADS {
+        let (mut renewals, all) = (Vec::new(), leases.len().min(MAX_WORKLOADS));
+        for entry in leases.values_mut() {
+            let can_retry =
+                entry.last_request.is_none_or(|at| now.saturating_sub(at) >= LEASE_RETRY_INTERVAL);
+            let due = entry.lease.is_renewal_due(now) || (can_retry && !entry.lease.can_act(now));
+            if due && renewals.len() < MAX_WORKLOADS {
                 renewals.reserve_exact(all - renewals.len());
-                kept.asked = Some(now);
-                renewals.extend(kept.lease.renew(now));
+                entry.last_request = Some(now);
+                renewals.extend(entry.lease.renew(now));
             }
         }
         renewals
@@ -186,45 +192,51 @@ impl Ownership {
     /// Handles the leader's decisions, made at log index `at`. They take effect only once this node
     /// has applied that index. Otherwise a node that receives acknowledgments but no entries could
     /// act on stale state forever.
-    pub fn answered(&self, applied: u64, at: u64, answers: Vec<(Renewal, Answer)>) {
+    pub fn on_decisions(
+        &self,
+        applied: u64,
+        at: u64,
+        decisions: Vec<(LeaseRenewal, RenewalDecision)>,
+    ) {
         let current = applied >= at || is_live(Mutant::StaleRenewalsCount);
         let mut leases = self.leases();
-        for (renewal, answer) in answers {
-            if let (Answer::Acknowledged, Some(kept)) = (answer, leases.get_mut(&renewal.workload))
+        for (renewal, decision) in decisions {
+            if let (RenewalDecision::Acknowledged, Some(entry)) =
+                (decision, leases.get_mut(&renewal.workload))
             {
                 if current {
-                    kept.lease.acknowledged(renewal);
+                    entry.lease.on_ack(renewal);
                 } else {
-                    if kept.ahead.len() >= RENEWALS {
-                        kept.ahead.pop_front();
+                    if entry.pending_acks.len() >= MAX_PENDING_RENEWALS {
+                        entry.pending_acks.pop_front();
                     }
-                    kept.ahead.push_back((at, renewal));
+                    entry.pending_acks.push_back((at, renewal));
                 }
             }
         }
         drop(leases);
-        self.notice();
+        self.poll_validity();
     }
 
     /// Notifies subscribers if any lease became valid or expired since the last call.
-    pub fn notice(&self) {
+    pub fn poll_validity(&self) {
         let now = self.0.clock.now();
         let mut changed = false;
-        for kept in self.leases().values_mut() {
-            let acts = kept.lease.may_act(now);
-            changed |= acts != kept.acts;
-            kept.acts = acts;
+        for entry in self.leases().values_mut() {
+            let is_valid = entry.lease.can_act(now);
+            changed |= is_valid != entry.was_valid;
+            entry.was_valid = is_valid;
         }
         if changed {
-            self.tell();
+            self.notify();
         }
     }
 
-    fn tell(&self) {
-        self.0.told.send_modify(|count| *count += 1);
+    fn notify(&self) {
+        self.0.changes.send_modify(|count| *count += 1);
     }
 
-    fn leases(&self) -> MutexGuard<'_, BTreeMap<u32, Kept>> {
+    fn leases(&self) -> MutexGuard<'_, BTreeMap<u32, LeaseEntry>> {
         // Nothing panics while holding this lock.
         self.0.leases.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -232,32 +244,32 @@ impl Ownership {
 
 impl std::fmt::Debug for Ownership {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Ownership").field(&self.acting()).finish()
+        f.debug_tuple("Ownership").field(&self.active_leases()).finish()
     }
 }
 
 /// A shared fence against former owners. Check it wherever a message with an epoch arrives. It also
 /// learns epochs from the control log. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub struct Fences(Arc<Mutex<Fence>>);
+pub struct SharedFence(Arc<Mutex<Fence>>);
 
-impl Fences {
+impl SharedFence {
     /// Admits or rejects a message that the workload's owner sent under `epoch`.
     ///
     /// # Errors
     /// Returns [`FenceError`] if a later epoch is known.
-    pub fn admit(&self, workload: u32, epoch: u64) -> Result<(), Refused> {
+    pub fn admit(&self, workload: u32, epoch: u64) -> Result<(), FenceError> {
         self.lock().admit(workload, epoch)
     }
 
     /// Returns the number of rejected messages.
-    pub fn refused(&self) -> u64 {
-        self.lock().refused()
+    pub fn rejected(&self) -> u64 {
+        self.lock().rejected()
     }
 
     /// Updates the epochs from the applied state.
-    pub fn learn(&self, log: &Workloads) {
-        self.lock().learn(log);
+    pub fn observe(&self, log: &Workloads) {
+        self.lock().observe(log);
     }
 
     fn lock(&self) -> MutexGuard<'_, Fence> {
@@ -269,11 +281,11 @@ impl Fences {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use regions::control_log::{Client, Command, Request};
+    use coordination::control_log::{Client, Command, CommandRequest};
 
-    struct Still;
+    struct FrozenClock;
 
-    impl Clock for Still {
+    impl Clock for FrozenClock {
         fn now(&self) -> Duration {
             Duration::from_secs(10)
         }
@@ -281,8 +293,8 @@ mod tests {
 
     fn apply(log: &mut ControlLog, command: Command) {
         let sequence = log.applied() + 1;
-        let request = Request { client: Client::default(), sequence, command };
-        assert_eq!(log.apply(sequence, &request).refusal(), None);
+        let request = CommandRequest { client: Client::default(), sequence, command };
+        assert_eq!(log.apply(sequence, &request).rejection(), None);
     }
 
     /// Returns a log in which node 1 owns workload 7.
@@ -302,55 +314,63 @@ mod tests {
     }
 
     #[test]
-    fn a_renewal_counts_once_all_that_the_leader_had_is_applied_here() {
-        let (mut log, ownership) = (log(), Ownership::new(1, 1, Arc::new(Still)));
-        ownership.learn(&log);
-        let renewal = ownership.due()[0];
+    fn ack_takes_effect_after_applying_leader_index() {
+        let (mut log, ownership) = (log(), Ownership::new(1, 1, Arc::new(FrozenClock)));
+        ownership.observe(&log);
+        let renewal = ownership.due_renewals()[0];
         let applied = log.applied();
-        ownership.answered(applied, applied + 1, vec![(renewal, Answer::Acknowledged)]);
-        assert_eq!(ownership.acts(7), None, "the leader knows of an entry that is not here");
-        ownership.learn(&log);
-        assert_eq!(ownership.acts(7), None);
+        ownership.on_decisions(
+            applied,
+            applied + 1,
+            vec![(renewal, RenewalDecision::Acknowledged)],
+        );
+        assert_eq!(ownership.lease_epoch(7), None, "the leader knows of an entry that is not here");
+        ownership.observe(&log);
+        assert_eq!(ownership.lease_epoch(7), None);
         apply(&mut log, Command::SetFlag { name: "a".into(), value: None });
-        ownership.learn(&log);
-        assert_eq!(ownership.acts(7), Some(1));
+        ownership.observe(&log);
+        assert_eq!(ownership.lease_epoch(7), Some(1));
     }
 
     /// A node that always lags by one entry can still act.
     #[test]
-    fn a_later_answer_does_not_take_the_place_of_one_that_is_about_to_count() {
-        let (mut log, ownership) = (log(), Ownership::new(1, 1, Arc::new(Still)));
-        ownership.learn(&log);
-        let renewal = ownership.due()[0];
-        let later = Renewal { sequence: renewal.sequence + 1, ..renewal };
+    fn later_ack_does_not_replace_pending_ack() {
+        let (mut log, ownership) = (log(), Ownership::new(1, 1, Arc::new(FrozenClock)));
+        ownership.observe(&log);
+        let renewal = ownership.due_renewals()[0];
+        let later = LeaseRenewal { sequence: renewal.sequence + 1, ..renewal };
         for (ahead, renewal) in [(1, renewal), (2, later)] {
             let applied = log.applied();
-            ownership.answered(applied, applied + ahead, vec![(renewal, Answer::Acknowledged)]);
+            ownership.on_decisions(
+                applied,
+                applied + ahead,
+                vec![(renewal, RenewalDecision::Acknowledged)],
+            );
         }
         apply(&mut log, Command::SetFlag { name: "a".into(), value: None });
-        ownership.learn(&log);
-        assert_eq!(ownership.acts(7), Some(1));
+        ownership.observe(&log);
+        assert_eq!(ownership.lease_epoch(7), Some(1));
     }
 
     #[test]
-    fn the_table_follows_the_log() {
-        let (mut log, ownership) = (log(), Ownership::new(2, 1, Arc::new(Still)));
-        ownership.learn(&log);
-        assert_eq!(ownership.of_shard(7).map(|o| (o.node, o.epoch)), Some((1, 1)));
+    fn ownership_table_tracks_control_log() {
+        let (mut log, ownership) = (log(), Ownership::new(2, 1, Arc::new(FrozenClock)));
+        ownership.observe(&log);
+        assert_eq!(ownership.owner_of(7).map(|o| (o.node, o.epoch)), Some((1, 1)));
         let changes = ownership.changes();
-        ownership.learn(&log);
+        ownership.observe(&log);
         assert!(!changes.has_changed().unwrap(), "nothing changed");
         let address = "h:2".into();
         let (name, region) = ("one".into(), "eu".into());
         apply(&mut log, Command::JoinNode { node: 1, name, region, address, incarnation: 2 });
-        ownership.learn(&log);
-        assert_eq!(ownership.of_shard(7).unwrap().address, "h:2");
+        ownership.observe(&log);
+        assert_eq!(ownership.owner_of(7).unwrap().address, "h:2");
         apply(&mut log, Command::AssignWorkload { workload: 7, owner: None, expected_epoch: 1 });
-        ownership.learn(&log);
-        assert_eq!(ownership.of_shard(7), None);
+        ownership.observe(&log);
+        assert_eq!(ownership.owner_of(7), None);
         assert_eq!(ownership.workload_of(7), Some(7));
         apply(&mut log, Command::RemoveWorkload { workload: 7, expected_epoch: 2 });
-        ownership.learn(&log);
+        ownership.observe(&log);
         assert_eq!((ownership.workload_of(7), changes.has_changed().unwrap()), (None, true));
     }
 }

@@ -46,7 +46,10 @@ impl Coordinator {
     /// `applied`. Silent members are left to the failure detector.
     pub fn track_replication(&mut self, now: Duration, applied: u64, all: &BTreeMap<u64, u64>) {
         let is_behind = |(id, index): &(u64, u64)| {
-            *id != self.me && *index < applied && self.heard.contains_key(id) && self.is_alive(*id)
+            *id != self.me
+                && *index < applied
+                && self.heartbeats.contains_key(id)
+                && self.is_alive(*id)
         };
         let behind: Vec<_> =
             all.iter().map(|(id, index)| (*id, *index)).filter(is_behind).collect();
@@ -59,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_member_without_progress_is_stalled() {
+    fn member_without_progress_is_stalled() {
         let mut progress = Progress::default();
         progress.update(Duration::ZERO, [(2, 10), (3, 10)].into_iter());
         assert!(progress.stalled().is_empty());

@@ -1,43 +1,45 @@
 //! The replication service: connects finding replication to the membership and the control log.
 
-use super::{Inner, Me};
-use crate::coordinator::limits::ROUND_TIME;
-use crate::fabric::Fabric;
-use crate::replication::{Around, Peer, Peers, Replication, Storage, Wall};
-use regions::clock::Replica;
-use regions::threats::collection::Floor;
+use super::{Inner, LocalNode};
+use crate::coordinator::limits::ROUND_TIMEOUT;
+use crate::replication::{
+    ClusterView, ClusterViewFn, GossipPeer, ReplicaStorage, Replication, WallClock,
+};
+use crate::transport::Transport;
+use coordination::clock::Replica;
+use coordination::findings::gc::GcFloor;
 use std::sync::{Arc, Weak};
 use tokio::time::sleep;
 
 /// Creates a node's replication.
-pub(super) fn replication_of(
-    me: &Me,
-    storage: Storage,
-    wall: Wall,
-    fabric: &Arc<Fabric>,
+pub(super) fn new_replication(
+    me: &LocalNode,
+    storage: ReplicaStorage,
+    wall: WallClock,
+    transport: &Arc<Transport>,
 ) -> Arc<Replication> {
     // A node that lost its findings file returns with a new incarnation, so its earlier writes are
     // never mistaken for newer ones.
     let incarnation = u32::try_from(me.incarnation).unwrap_or(u32::MAX);
     let replica = Replica { node: me.id, incarnation };
-    Replication::new(me.name.clone(), replica, storage, wall, Arc::clone(fabric))
+    Replication::new(me.name.clone(), replica, storage, wall, Arc::clone(transport))
 }
 
 /// Returns a callback that reads the members and the floor from the local control log.
-pub(super) fn peers(inner: Weak<Inner>) -> Peers {
+pub(super) fn cluster_view(inner: Weak<Inner>) -> ClusterViewFn {
     Box::new(move || {
         let Some(inner) = inner.upgrade() else { return Default::default() };
-        let (_, known) = inner.consensus.read(|log| {
+        let (_, view) = inner.consensus.read(|log| {
             // Skip ids that are only reserved.
-            let there = log.nodes().present().iter().filter(|(_, n)| n.incarnation > 0);
-            let peer = |n: &regions::control_log::Node| Peer {
+            let joined = log.nodes().members().iter().filter(|(_, n)| n.incarnation > 0);
+            let peer = |n: &coordination::control_log::Node| GossipPeer {
                 name: n.name.to_string(),
                 address: n.address.to_string(),
             };
-            let peers = there.map(|(id, n)| (*id, peer(n))).collect();
-            Around { peers, floor: Floor::of(log.settings()) }
+            let peers = joined.map(|(id, n)| (*id, peer(n))).collect();
+            ClusterView { peers, floor: GcFloor::from_settings(log.settings()) }
         });
-        known
+        view
     })
 }
 
@@ -46,30 +48,30 @@ pub(super) async fn run(inner: Arc<Inner>) {
     tokio::select! {
         biased;
         () = Arc::clone(&inner.replication).run(inner.nonce) => {}
-        () = collect(&inner) => {}
+        () = run_gc(&inner) => {}
     }
 }
 
 /// Periodically raises the garbage collection floor while this node leads.
-async fn collect(inner: &Inner) {
-    let every = inner.replication.collect_every();
+async fn run_gc(inner: &Inner) {
+    let interval = inner.replication.gc_interval();
     loop {
-        sleep(every).await;
+        sleep(interval).await;
         let (consensus, replication) = (&inner.consensus, &inner.replication);
-        if consensus.leads_in().is_none() || replication.raise_floor().is_none() {
+        if consensus.leader_term().is_none() || replication.next_floor_command().is_none() {
             continue;
         }
         // The leader must apply the latest floor before it lists the away members for the next.
-        if consensus.read_linearizable(ROUND_TIME, |_| ()).await.is_err() {
+        if consensus.read_linearizable(ROUND_TIMEOUT, |_| ()).await.is_err() {
             continue;
         }
-        let Some(command) = replication.raise_floor() else { continue };
+        let Some(command) = replication.next_floor_command() else { continue };
         // The result takes effect through the control log.
-        if let Ok(reply) = consensus.proposal(inner.request(command), ROUND_TIME).await
-            && !inner.is_forgotten(&reply)
-            && let Some(refusal) = reply.refusal()
+        if let Ok(reply) = consensus.proposal(inner.new_request(command), ROUND_TIMEOUT).await
+            && !inner.renew_if_evicted(&reply)
+            && let Some(rejection) = reply.rejection()
         {
-            tracing::info!("closed threats are not collected now: {refusal}");
+            tracing::info!("closed threats are not collected now: {rejection}");
         }
     }
 }

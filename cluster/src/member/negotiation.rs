@@ -1,12 +1,12 @@
 //! Feature negotiation: refuses commands that some member could not decode, records the cluster's
-//! feature level when it rises, and keeps older nodes from joining. See [`regions::features`].
+//! feature level when it rises, and keeps older nodes from joining. See [`coordination::features`].
 
-use super::answers::{Failure, RESERVED};
-use super::{AGREE_TIME, Inner, Me};
+use super::handlers::{HandlerError, RESERVED_INCARNATION};
+use super::{COMMIT_TIMEOUT, Inner, LocalNode};
 use crate::consensus::Error;
 use crate::control::{self, Capabilities};
-use regions::control_log::{Command, ControlLog, Node, Refusal};
-use regions::features::{Feature, Level};
+use coordination::control_log::{Command, ControlLog, Node, Rejection};
+use coordination::features::{Feature, FeatureLevel};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,11 +25,11 @@ const SURVEY_INTERVAL: Duration = Duration::from_secs(1);
 pub(super) const UNSUPPORTED: &str = "not every member supports";
 
 /// Each member by id, with its level or `None` if it did not respond.
-struct Survey(BTreeMap<u64, (Node, Option<Level>)>);
+struct Survey(BTreeMap<u64, (Node, Option<FeatureLevel>)>);
 
 impl Survey {
     /// Returns the lowest level, if all members answered.
-    fn lowest(&self) -> Option<Level> {
+    fn lowest(&self) -> Option<FeatureLevel> {
         self.0.values().map(|(_, level)| *level).min().flatten()
     }
 
@@ -41,9 +41,9 @@ impl Survey {
     }
 
     /// Returns a rejection that lists the members not known to support `feature`, if there are any.
-    fn refusal(&self, feature: Feature) -> Option<Refusal> {
+    fn rejection(&self, feature: Feature) -> Option<Rejection> {
         let needed = feature.level();
-        let describe = |(node, level): &(Node, Option<Level>)| match level {
+        let describe = |(node, level): &(Node, Option<FeatureLevel>)| match level {
             Some(level) if *level >= needed => None,
             Some(level) => Some(format!("{} has level {level}", node.name)),
             None => Some(format!("{} is unreachable and its level is unknown", node.name)),
@@ -54,23 +54,24 @@ impl Survey {
              members named here, then try again",
             lagging.join(", ")
         );
-        (!lagging.is_empty()).then(|| Refusal::Unsupported(reason.into()))
+        (!lagging.is_empty()).then(|| Rejection::Unsupported(reason.into()))
     }
 }
 
 /// Returns the nodes that receive the log. One that only reserved an id is checked when it arrives.
 fn members(log: &ControlLog) -> BTreeMap<u64, Node> {
-    let arrived = log.nodes().present().iter().filter(|(_, node)| node.incarnation != RESERVED);
+    let arrived =
+        log.nodes().members().iter().filter(|(_, node)| node.incarnation != RESERVED_INCARNATION);
     arrived.map(|(id, node)| (*id, node.clone())).collect()
 }
 
 /// Raises the cluster's level whenever this node leads and all members allow it. Runs until
 /// consensus ends.
 pub(super) async fn run(inner: &Inner) {
-    let mut changes = inner.consensus.followed();
+    let mut changes = inner.consensus.watched_changes();
     loop {
         let is_pending = inner.cluster_level() < inner.consensus.level();
-        if is_pending && inner.consensus.leads_in().is_some() {
+        if is_pending && inner.consensus.leader_term().is_some() {
             // A failed attempt is repeated below.
             let _ = inner.raise_level(&inner.survey().await).await;
         }
@@ -87,7 +88,7 @@ impl Inner {
         Capabilities { release, level: self.consensus.level() }
     }
 
-    fn cluster_level(&self) -> Level {
+    fn cluster_level(&self) -> FeatureLevel {
         self.consensus.read(ControlLog::level).1
     }
 
@@ -98,32 +99,33 @@ impl Inner {
     async fn survey(&self) -> Survey {
         let mut probes = JoinSet::new();
         for (id, node) in self.consensus.read(members).1 {
-            let fabric = Arc::clone(&self.fabric);
+            let transport = Arc::clone(&self.transport);
             let own = (id == self.me.id).then(|| self.consensus.level());
             probes.spawn(async move {
                 if own.is_some() {
                     return (id, (node, own));
                 }
-                let answer = control::capabilities(&fabric, &node.address, id, PROBE_TIMEOUT).await;
-                (id, (node, answer.ok().map(|capabilities| capabilities.level)))
+                let response =
+                    control::capabilities(&transport, &node.address, id, PROBE_TIMEOUT).await;
+                (id, (node, response.ok().map(|capabilities| capabilities.level)))
             });
         }
         Survey(probes.join_all().await.into_iter().collect())
     }
 
     /// Records the lowest level of a survey if it is higher than the cluster's. On the leader only.
-    /// Levels up to [`Level::LEGACY`] are not recorded, because such nodes cannot decode the entry.
+    /// Levels up to [`FeatureLevel::LEGACY`] are not recorded, because such nodes cannot decode the entry.
     async fn raise_level(&self, survey: &Survey) -> Result<(), Error> {
-        let recorded = self.cluster_level().max(Level::LEGACY);
+        let recorded = self.cluster_level().max(FeatureLevel::LEGACY);
         let Some(level) = survey.lowest().filter(|level| *level > recorded) else { return Ok(()) };
         // No node is admitted between the check and the entry.
-        let _one = self.changing.lock().await;
+        let _guard = self.membership_lock.lock().await;
         let is_due = |log: &ControlLog| survey.is_current(log) && log.level() < level;
-        if self.consensus.read_linearizable(AGREE_TIME, is_due).await?.1 {
+        if self.consensus.read_linearizable(COMMIT_TIMEOUT, is_due).await?.1 {
             // Never forwarded: another leader may have admitted an older node.
-            let request = self.request(Command::RaiseLevel(level));
-            let reply = self.consensus.propose(request, AGREE_TIME).await?;
-            if !self.is_forgotten(&reply) {
+            let request = self.new_request(Command::RaiseLevel(level));
+            let reply = self.consensus.propose(request, COMMIT_TIMEOUT).await?;
+            if !self.renew_if_evicted(&reply) {
                 tracing::info!(target: "audit", %level, "members support a higher feature level");
             }
         }
@@ -135,25 +137,29 @@ impl Inner {
     ///
     /// # Errors
     /// [`Error::NotLeader`] when the command has to be forwarded, or retried.
-    pub(super) async fn gate(&self, feature: Feature) -> Result<Option<Refusal>, Error> {
+    pub(super) async fn check_feature(&self, feature: Feature) -> Result<Option<Rejection>, Error> {
         if self.supports(feature) {
             return Ok(None);
         }
         // A new leader may not have applied the recorded level yet.
-        match self.consensus.read_linearizable(AGREE_TIME, |log| log.supports(feature)).await {
+        match self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| log.supports(feature)).await {
             Ok((_, true)) => return Ok(None),
             Ok((_, false)) => {}
             Err(redirect @ Error::NotLeader { leader: Some(leader), .. }) => {
-                return self.gate_for(leader, feature).await.map(Some).ok_or(redirect);
+                return self
+                    .check_feature_for_leader(leader, feature)
+                    .await
+                    .map(Some)
+                    .ok_or(redirect);
             }
             Err(error) => return Err(error),
         }
         let survey = self.survey().await;
-        if let Some(refusal) = survey.refusal(feature) {
-            return Ok(Some(refusal));
+        if let Some(rejection) = survey.rejection(feature) {
+            return Ok(Some(rejection));
         }
         self.raise_level(&survey).await?;
-        if feature.level() <= Level::LEGACY || self.supports(feature) {
+        if feature.level() <= FeatureLevel::LEGACY || self.supports(feature) {
             return Ok(None);
         }
         // The members changed during the survey.
@@ -161,19 +167,25 @@ impl Inner {
     }
 
     /// Checks the members in place of a leader whose release does not.
-    async fn gate_for(&self, leader: u64, feature: Feature) -> Option<Refusal> {
+    async fn check_feature_for_leader(&self, leader: u64, feature: Feature) -> Option<Rejection> {
         let survey = self.survey().await;
         let level = survey.0.get(&leader).and_then(|(_, level)| *level);
-        survey.refusal(feature).filter(|_| level.is_some_and(|level| level <= Level::LEGACY))
+        survey
+            .rejection(feature)
+            .filter(|_| level.is_some_and(|level| level <= FeatureLevel::LEGACY))
     }
 
     /// Refuses a node whose level is below the cluster's.
-    pub(super) fn check_level(&self, node: &Me, level: Level) -> Result<(), Failure> {
+    pub(super) fn check_level(
+        &self,
+        node: &LocalNode,
+        level: FeatureLevel,
+    ) -> Result<(), HandlerError> {
         let needed = self.cluster_level();
         if level >= needed {
             return Ok(());
         }
-        Err(Failure::Refused(format!(
+        Err(HandlerError::Refused(format!(
             "{} has feature level {level}, but the cluster already uses level {needed}. Upgrade \
              it to the release of the other nodes",
             node.name

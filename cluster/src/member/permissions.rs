@@ -1,12 +1,12 @@
 //! The permission that each control request requires, and the attribution of commands to operators.
 
 use crate::control::ControlRequest;
-use crate::fabric::{Permission, Resource};
-use regions::control_log::Command;
-use regions::control_log::limits::EVIDENCE_BYTES;
+use crate::transport::{Permission, Resource};
+use coordination::control_log::Command;
+use coordination::control_log::limits::MAX_EVIDENCE_BYTES;
 
 /// Returns the permission that a request requires.
-pub(super) fn needed(request: &ControlRequest) -> Permission {
+pub(super) fn required(request: &ControlRequest) -> Permission {
     Permission::Write(match request {
         ControlRequest::Propose(request) => resource(&request.command),
         ControlRequest::Promote(_)
@@ -45,7 +45,7 @@ fn resource(command: &Command) -> Resource {
         | Command::ActivatePlaybook { .. }
         | Command::WithdrawPlaybook { .. }
         | Command::PutDocument { .. } => Resource::Playbooks,
-        Command::SetFlag { name, .. } => Resource::of_flag(name),
+        Command::SetFlag { name, .. } => Resource::for_flag(name),
         Command::AddException(_) | Command::RemoveException(_) => Resource::Threats,
         Command::PutPerson { .. }
         | Command::PutPersonIn { .. }
@@ -70,21 +70,23 @@ fn resource(command: &Command) -> Resource {
 
 /// Writes the authenticated operator's name into a command, overriding any name that the command
 /// claims.
-pub(super) fn sign(command: &mut Command, name: &str) {
+pub(super) fn attribute(command: &mut Command, name: &str) {
     match command {
         Command::RequestApproval { requester, .. } => *requester = name.into(),
-        Command::Decide { person, .. } => *person = name.into(),
+        Command::Decide { person: user, .. } => *user = name.into(),
         Command::AddException(exception) => exception.by = name.into(),
-        Command::AddPass { pass, .. } | Command::AddPassIn { pass, .. } => pass.by = name.into(),
-        Command::Note(entry) => entry.who = name.into(),
+        Command::AddPass { pass: token, .. } | Command::AddPassIn { pass: token, .. } => {
+            token.by = name.into()
+        }
+        Command::Note(entry) => entry.actor = name.into(),
         Command::PutDocument { by, .. } => *by = name.into(),
         Command::RegisterBundle { evidence, .. }
         | Command::ShadowBundle { evidence, .. }
         | Command::CanaryBundle { evidence, .. }
         | Command::ActivateBundle { evidence, .. }
         | Command::RollbackBundle { evidence, .. } => {
-            let signed = format!("{name}: {evidence}");
-            *evidence = signed[..signed.floor_char_boundary(EVIDENCE_BYTES)].into();
+            let attributed = format!("{name}: {evidence}");
+            *evidence = attributed[..attributed.floor_char_boundary(MAX_EVIDENCE_BYTES)].into();
         }
         _ => {}
     }

@@ -1,26 +1,26 @@
 //! A member's background loops. The caller runs them; in a node, the supervision tree does and
 //! restarts them on failure. Their state lives in the member, so a restart loses nothing.
 
-use super::{Inner, Member, arriving, coordination, gossip};
+use super::{Inner, Member, coordinator_service, gossip, join};
 use crate::BoxFuture;
 use std::future::pending;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 
 /// A named, restartable background loop.
-pub struct Service {
+pub struct MemberService {
     /// Unique within a member.
     pub name: &'static str,
-    begin: Begin,
+    start: StartFn,
 }
 
 /// Starts a loop that returns only when it cannot continue.
-type Begin = Arc<dyn Fn() -> BoxFuture<'static, ()> + Send + Sync>;
+type StartFn = Arc<dyn Fn() -> BoxFuture<'static, ()> + Send + Sync>;
 
-impl Service {
+impl MemberService {
     /// Starts the loop. Any previous run must have ended.
-    pub fn begin(&self) -> BoxFuture<'static, ()> {
-        (self.begin)()
+    pub fn start(&self) -> BoxFuture<'static, ()> {
+        (self.start)()
     }
 }
 
@@ -30,11 +30,11 @@ impl Member {
     /// - `membership` joins the cluster and tracks peer addresses;
     /// - `replication` replicates findings;
     /// - `coordinator` detects failures, renews leases and, on the leader, moves workloads.
-    pub fn services(&self) -> [Service; 3] {
+    pub fn services(&self) -> [MemberService; 3] {
         [
-            self.service("membership", |inner| Box::pin(arriving::run(inner))),
+            self.service("membership", |inner| Box::pin(join::run(inner))),
             self.service("replication", |inner| Box::pin(gossip::run(inner))),
-            self.service("coordinator", |inner| Box::pin(coordination::run(inner))),
+            self.service("coordinator", |inner| Box::pin(coordinator_service::run(inner))),
         ]
     }
 
@@ -42,9 +42,9 @@ impl Member {
         &self,
         name: &'static str,
         run: fn(Arc<Inner>) -> BoxFuture<'static, ()>,
-    ) -> Service {
+    ) -> MemberService {
         let (inner, open) = (Arc::downgrade(&self.inner), self.open.subscribe());
-        let begin: Begin = Arc::new(move || {
+        let start: StartFn = Arc::new(move || {
             let (inner, mut open) = (inner.clone(), open.clone());
             Box::pin(async move {
                 if let Some(inner) = inner.upgrade() {
@@ -59,12 +59,12 @@ impl Member {
                 pending().await
             })
         });
-        Service { name, begin }
+        MemberService { name, start }
     }
 
     /// Runs all services without supervision until the returned set is dropped. Failed ones are not
     /// restarted.
-    pub fn attend(&self) -> JoinSet<()> {
-        self.services().iter().map(Service::begin).collect()
+    pub fn spawn_services(&self) -> JoinSet<()> {
+        self.services().iter().map(MemberService::start).collect()
     }
 }

@@ -1,21 +1,21 @@
 //! In-process tests of complete members: bootstrap, join, removal and restart.
 
-mod cuts;
+mod findings;
 mod identity;
-mod restored;
-mod threats;
+mod partitions;
+mod recovery;
 
 use super::*;
-use crate::fabric::Identity;
-use ::regions::control_log::limits::CLIENTS;
-use ::regions::control_log::{Client, ControlLog, Refusal, Request};
-use ::regions::spread::WORKLOADS;
+use crate::transport::Identity;
+use ::coordination::control_log::limits::MAX_CLIENTS;
+use ::coordination::control_log::{Client, CommandRequest, ControlLog, Rejection};
+use ::coordination::spread::WORKLOADS;
+pub use findings::record;
 use std::sync::atomic::Ordering;
-pub use threats::record;
 use tokio::time::timeout;
-use world::{LONG, World, until};
+use world::{TIMEOUT, World, until};
 
-mod regions;
+mod placement;
 mod roles;
 mod world;
 
@@ -24,10 +24,10 @@ fn flag(name: &str) -> Command {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
+async fn cluster_forms_and_survives_leader_restart() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     let us = world.join("us-1", "eu-1").await;
     let ap = world.join("ap-1", "us-1").await;
     assert_eq!((us.status().id, ap.status().id), (2, 3));
@@ -35,11 +35,15 @@ async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
     // Any node accepts commands, and operators may query any node.
     for member in [&eu, &us, &ap] {
         let reply = member.propose(flag(&member.status().name)).await.unwrap();
-        assert_eq!(reply, Reply::Done);
+        assert_eq!(reply, CommandReply::Done);
     }
-    let Ok(ControlResponse::Status(status)) =
-        control::ask(&world.operator(), "us-1", &ControlRequest::Status { digest: false }, LONG)
-            .await
+    let Ok(ControlResponse::Status(status)) = control::call(
+        &world.operator(),
+        "us-1",
+        &ControlRequest::Status { digest: false },
+        TIMEOUT,
+    )
+    .await
     else {
         panic!("no status")
     };
@@ -51,12 +55,12 @@ async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
     })
     .await;
     // The leader stops. The others continue with all committed state, and it rejoins on restart.
-    let leads = eu.status().leader.unwrap();
-    assert_eq!(leads, 1);
+    let leader = eu.status().leader.unwrap();
+    assert_eq!(leader, 1);
     eu.shutdown().await.unwrap();
-    assert_eq!(us.propose(flag("after")).await.unwrap(), Reply::Done);
+    assert_eq!(us.propose(flag("after")).await.unwrap(), CommandReply::Done);
     let eu = world.node("eu-1", 1, 2, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     until("it has caught up", || eu.status().digest == us.status().digest).await;
     assert!(eu.read(|log| log.settings().flags().contains_key("after")).1);
     assert_eq!(eu.status().incarnation, 2);
@@ -64,27 +68,27 @@ async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
 
 /// An unreachable voter would weaken every quorum.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_cannot_be_reached_is_not_taken_in_and_costs_nobody_the_majority() {
+async fn unreachable_node_is_not_admitted() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
-    world.cuts.cut_way("eu-1", "us-1");
-    let fabric = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
-    let id = ask_for_id(&fabric, &["eu-1".to_owned()], "us-1", LONG).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
+    world.partitions.cut_one_way("eu-1", "us-1");
+    let transport = world.transport(&Identity::node("acme", "us", "us-1").unwrap());
+    let id = reserve_node_id(&transport, &["eu-1".to_owned()], "us-1", TIMEOUT).await.unwrap();
     let us = world.node("us-1", id, 1, &["eu-1"]).await;
-    sleep(AGREE_TIME).await;
-    let agreed = timeout(AGREE_TIME, eu.propose(flag("on"))).await;
-    assert_eq!(agreed.unwrap().unwrap(), Reply::Done);
-    world.cuts.heal();
-    timeout(LONG, us.admitted()).await.unwrap();
+    sleep(COMMIT_TIMEOUT).await;
+    let committed = timeout(COMMIT_TIMEOUT, eu.propose(flag("on"))).await;
+    assert_eq!(committed.unwrap().unwrap(), CommandReply::Done);
+    world.partitions.heal();
+    timeout(TIMEOUT, us.wait_admitted()).await.unwrap();
 }
 
 /// Each operator command is a separate client, and the reply cache is bounded.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_the_log_has_forgotten_still_proposes() {
+async fn node_with_evicted_client_can_still_propose() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     // Until then the node keeps proposing, so it would not be the longest idle client.
     until("all work has an owner", || {
         let owned = |log: &ControlLog| {
@@ -94,62 +98,62 @@ async fn a_node_that_the_log_has_forgotten_still_proposes() {
         eu.read(owned).1
     })
     .await;
-    for nonce in 0..=CLIENTS as u64 {
+    for nonce in 0..=MAX_CLIENTS as u64 {
         let client = Client { opened: eu.status().applied, nonce };
-        let request = Request { client, sequence: 1, command: flag("operator") };
+        let request = CommandRequest { client, sequence: 1, command: flag("operator") };
         let reply = eu.inner.propose(request).await.unwrap();
-        assert!(reply.refusal().is_none(), "{reply:?}");
+        assert!(reply.rejection().is_none(), "{reply:?}");
     }
-    let known = eu.inner.request(flag("node"));
+    let known = eu.inner.new_request(flag("node"));
     let refused = eu.inner.propose(known).await.unwrap();
-    assert!(matches!(refused, Reply::Refused(Refusal::ForgottenClient(_))), "{refused:?}");
-    assert_eq!(eu.propose(flag("node")).await.unwrap(), Reply::Done);
+    assert!(matches!(refused, CommandReply::Refused(Rejection::ForgottenClient(_))), "{refused:?}");
+    assert_eq!(eu.propose(flag("node")).await.unwrap(), CommandReply::Done);
     // A new node starts with an empty log, so its first client is already too old.
     let us = world.join("us-1", "eu-1").await;
-    assert_eq!(us.propose(flag("new")).await.unwrap(), Reply::Done);
+    assert_eq!(us.propose(flag("new")).await.unwrap(), CommandReply::Done);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn members_are_promoted_demoted_and_removed_by_name() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     let us = world.join("us-1", "eu-1").await;
     // An existing member's name does not get another id.
-    let again = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
-    let refused = ask_for_id(&again, &["eu-1".into()], "x", LONG).await;
+    let again = world.transport(&Identity::node("acme", "us", "us-1").unwrap());
+    let refused = reserve_node_id(&again, &["eu-1".into()], "x", TIMEOUT).await;
     assert!(matches!(&refused, Err(Error::Refused(r)) if r.contains("cluster remove us-1")));
     // An operator cannot join. The error for an unknown name lists the members.
     assert!(matches!(
-        world.ask(&["us-1"], ControlRequest::Id { address: "x".into() }).await,
+        world.call_leader(&["us-1"], ControlRequest::Id { address: "x".into() }).await,
         ControlResponse::Refused(_)
     ));
     let ControlResponse::Refused(reason) =
-        world.ask(&["us-1"], ControlRequest::Promote("xx".into())).await
+        world.call_leader(&["us-1"], ControlRequest::Promote("xx".into())).await
     else {
         panic!("promoted nobody")
     };
     assert!(reason.contains("eu-1, us-1"), "{reason}");
     assert!(matches!(
-        world.ask(&["us-1"], ControlRequest::Demote("us-1".into())).await,
+        world.call_leader(&["us-1"], ControlRequest::Demote("us-1".into())).await,
         ControlResponse::Done
     ));
     until("one votes", || eu.status().voters.len() == 1).await;
     assert!(matches!(
-        world.ask(&["us-1"], ControlRequest::Promote("us-1".into())).await,
+        world.call_leader(&["us-1"], ControlRequest::Promote("us-1".into())).await,
         ControlResponse::Done
     ));
     until("two vote", || eu.status().voters.len() == 2).await;
     assert!(matches!(
-        world.ask(&["us-1"], ControlRequest::Remove("eu-1".into())).await,
+        world.call_leader(&["us-1"], ControlRequest::Remove("eu-1".into())).await,
         ControlResponse::Refused(_)
     ));
     assert!(matches!(
-        world.ask(&["us-1"], ControlRequest::Remove("us-1".into())).await,
+        world.call_leader(&["us-1"], ControlRequest::Remove("us-1".into())).await,
         ControlResponse::Done
     ));
     until("one is left", || eu.status().members.len() == 1).await;
-    assert_eq!(eu.propose(flag("alone")).await.unwrap(), Reply::Done);
+    assert_eq!(eu.propose(flag("alone")).await.unwrap(), CommandReply::Done);
     us.shutdown().await.unwrap();
     // After losing its files, the node joins under a new id.
     std::fs::remove_dir_all(world.path("us-1")).unwrap();
@@ -158,14 +162,14 @@ async fn members_are_promoted_demoted_and_removed_by_name() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_that_join_at_once_get_ids_of_their_own() {
+async fn concurrent_joins_get_distinct_ids() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     // A retry after a lost response gets the same id.
-    let us = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
+    let us = world.transport(&Identity::node("acme", "us", "us-1").unwrap());
     for _ in 0..2 {
-        assert_eq!(ask_for_id(&us, &["eu-1".into()], "us-1", LONG).await.unwrap(), 2);
+        assert_eq!(reserve_node_id(&us, &["eu-1".into()], "us-1", TIMEOUT).await.unwrap(), 2);
     }
     let (us, ap, sa) = tokio::join!(
         world.join("us-1", "eu-1"),
@@ -178,42 +182,43 @@ async fn nodes_that_join_at_once_get_ids_of_their_own() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_founds_has_its_id_before_others_ask_for_one() {
+async fn bootstrap_node_claims_id_before_serving() {
     let world = World::new();
-    let us = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
+    let us = world.transport(&Identity::node("acme", "us", "us-1").unwrap());
     let seeds = ["eu-1".to_owned()];
-    let asking = ask_for_id(&us, &seeds, "us-1", LONG);
-    let founding = async {
+    let reservation = reserve_node_id(&us, &seeds, "us-1", TIMEOUT);
+    let bootstrap = async {
         sleep(Duration::from_millis(50)).await;
-        let member = world.found("eu-1").await;
+        let member = world.bootstrap("eu-1").await;
         // Simulate the time that a node takes to open its detection state.
         sleep(Duration::from_millis(500)).await;
         member
     };
-    let (id, eu) = tokio::join!(asking, founding);
+    let (id, eu) = tokio::join!(reservation, bootstrap);
     assert_eq!((id.unwrap(), eu.status().members[&1].name.as_str()), (2, "eu-1"));
 }
 
 /// A node without known peers may look for a leader before it notices that it leads.
 #[tokio::test]
-async fn who_knows_no_address_is_told_so_at_once() {
+async fn leader_call_without_addresses_fails_immediately() {
     let world = World::new();
-    let fabric = world.fabric(&Identity::operator("acme", "me").unwrap());
-    let asked = control::ask_leader(&fabric, &[], &ControlRequest::Status { digest: false }, LONG);
-    let told = timeout(LONG / 2, asked).await.unwrap();
-    assert!(matches!(told, Err(control::Error::Unreachable(_))), "{told:?}");
+    let transport = world.transport(&Identity::operator("acme", "me").unwrap());
+    let call =
+        control::call_leader(&transport, &[], &ControlRequest::Status { digest: false }, TIMEOUT);
+    let response = timeout(TIMEOUT / 2, call).await.unwrap();
+    assert!(matches!(response, Err(control::Error::Unreachable(_))), "{response:?}");
 }
 
 #[tokio::test]
-async fn garbage_on_the_control_lane_is_refused_with_a_word() {
+async fn garbage_on_control_lane_is_rejected() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
     let operator = world.operator();
-    let lane = crate::fabric::Lane::Control;
+    let lane = crate::transport::Lane::Control;
     for garbage in [&b""[..], &[1, 9, 9, 9], &[0xff; 100]] {
-        let answer = operator.ask("eu-1", 0, lane, garbage.to_vec(), LONG).await.unwrap();
-        let told: ControlResponse = control::decode(&answer).unwrap();
-        assert!(matches!(told, ControlResponse::Refused(_)), "{told:?}");
+        let bytes = operator.call("eu-1", 0, lane, garbage.to_vec(), TIMEOUT).await.unwrap();
+        let response: ControlResponse = control::decode(&bytes).unwrap();
+        assert!(matches!(response, ControlResponse::Refused(_)), "{response:?}");
     }
     eu.shutdown().await.unwrap();
 }

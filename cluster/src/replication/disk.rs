@@ -3,24 +3,24 @@
 
 use super::Error;
 use super::limits::CACHE_BYTES;
+use coordination::clock::Stamp;
+use coordination::findings::gc::{GcMetadata, TombstoneChanges};
+use coordination::findings::{FindingReplica, ReplicatedFinding, TriageState};
+use domain::FindingId;
 use redb::{ReadableTable, StorageBackend, TableDefinition, WriteTransaction};
-use regions::clock::Stamp;
-use regions::threats::collection::{Marks, Tombstones};
-use regions::threats::{Handling, Record, ThreatState};
 use std::path::Path;
 use store::database::{Database, Schema};
 use store::{Result, record};
-use threat::ThreatId;
 
-const THREATS: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
+const FINDINGS: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
 /// The garbage collection metadata, stored under [`GC_METADATA_KEY`].
-const MARKS: TableDefinition<u8, &[u8]> = TableDefinition::new("marks");
-const MARKS_KEY: u8 = 0;
-const MARKS_VERSION: u8 = 1;
+const GC_METADATA: TableDefinition<u8, &[u8]> = TableDefinition::new("marks");
+const GC_METADATA_KEY: u8 = 0;
+const GC_METADATA_VERSION: u8 = 1;
 /// The closing stamp of each collected finding, by id.
 const TOMBSTONES: TableDefinition<u128, &[u8]> = TableDefinition::new("tombstones");
 const TOMBSTONE_VERSION: u8 = 1;
-const SCHEMA: Schema = Schema { first: 1, steps: &[number, remember], create };
+const SCHEMA: Schema = Schema { first: 1, steps: &[add_sequence_numbers, add_tombstones], create };
 
 /// The record version with a sequence number.
 const VERSION: u8 = 2;
@@ -28,34 +28,34 @@ const VERSION: u8 = 2;
 const UNNUMBERED: u8 = 1;
 
 fn create(txn: &WriteTransaction) -> Result<()> {
-    txn.open_table(THREATS)?;
-    txn.open_table(MARKS)?;
+    txn.open_table(FINDINGS)?;
+    txn.open_table(GC_METADATA)?;
     txn.open_table(TOMBSTONES)?;
     Ok(())
 }
 
 /// Migrates schema 1 to 2: gives each record sequence number 0. No peer has acknowledged any of
 /// them.
-fn number(txn: &WriteTransaction) -> Result<()> {
-    let mut table = txn.open_table(THREATS)?;
+fn add_sequence_numbers(txn: &WriteTransaction) -> Result<()> {
+    let mut table = txn.open_table(FINDINGS)?;
     let mut keys = Vec::new();
     for entry in table.iter()? {
         keys.push(entry?.0.value());
     }
     for key in keys {
-        let Some(threat) = table.get(key)?.map(|stored| {
-            let threat = record::open("threats", UNNUMBERED, &key.to_be_bytes(), stored.value());
-            threat.and_then(|threat: Record| seal(&threat, 0))
+        let Some(finding) = table.get(key)?.map(|stored| {
+            let finding = record::open("threats", UNNUMBERED, &key.to_be_bytes(), stored.value());
+            finding.and_then(|finding: ReplicatedFinding| seal(&finding, 0))
         }) else {
             continue;
         };
-        table.insert(key, threat?.1.as_slice())?;
+        table.insert(key, finding?.1.as_slice())?;
     }
     Ok(())
 }
 
 /// Migrates schema 2 to 3: adds the tombstone table.
-fn remember(txn: &WriteTransaction) -> Result<()> {
+fn add_tombstones(txn: &WriteTransaction) -> Result<()> {
     txn.open_table(TOMBSTONES)?;
     Ok(())
 }
@@ -67,27 +67,27 @@ pub(super) type Sealed = (u128, Vec<u8>);
 #[derive(Default)]
 pub(super) struct Changes {
     /// Tombstone changes. Their records are deleted before `records` are written.
-    pub buried: Tombstones,
+    pub tombstones: TombstoneChanges,
     pub records: Vec<Sealed>,
-    pub marks: Option<Marks>,
+    pub gc_metadata: Option<GcMetadata>,
 }
 
 impl Changes {
     pub fn is_empty(&self) -> bool {
-        self.buried.is_empty() && self.records.is_empty() && self.marks.is_none()
+        self.tombstones.is_empty() && self.records.is_empty() && self.gc_metadata.is_none()
     }
 }
 
 /// Seals a record with its sequence number.
-pub(super) fn seal(threat: &Record, sequence: u64) -> Result<Sealed> {
-    let key = threat.id.0;
-    Ok((key, record::seal(VERSION, &key.to_be_bytes(), &(sequence, threat))?))
+pub(super) fn seal(finding: &ReplicatedFinding, sequence: u64) -> Result<Sealed> {
+    let key = finding.id.0;
+    Ok((key, record::seal(VERSION, &key.to_be_bytes(), &(sequence, finding))?))
 }
 
 /// The findings database.
-pub(super) struct ThreatDisk(Database);
+pub(super) struct FindingDisk(Database);
 
-impl ThreatDisk {
+impl FindingDisk {
     pub fn open(path: &Path) -> Result<Self> {
         Ok(Self(Database::open(path, &SCHEMA, CACHE_BYTES)?))
     }
@@ -99,10 +99,10 @@ impl ThreatDisk {
     /// Commits the changes atomically and durably.
     pub fn store(&self, changes: &Changes) -> Result<()> {
         self.0.write(true, |txn| {
-            let mut table = txn.open_table(THREATS)?;
-            if !changes.buried.is_empty() {
+            let mut table = txn.open_table(FINDINGS)?;
+            if !changes.tombstones.is_empty() {
                 let mut tombstones = txn.open_table(TOMBSTONES)?;
-                for (id, closed) in &changes.buried {
+                for (id, closed) in &changes.tombstones {
                     table.remove(id.0)?;
                     let Some(closed) = closed else {
                         tombstones.remove(id.0)?;
@@ -115,23 +115,25 @@ impl ThreatDisk {
             for (key, sealed) in &changes.records {
                 table.insert(key, sealed.as_slice())?;
             }
-            if let Some(marks) = &changes.marks {
-                let sealed = record::seal(MARKS_VERSION, &[MARKS_KEY], marks)?;
-                txn.open_table(MARKS)?.insert(MARKS_KEY, sealed.as_slice())?;
+            if let Some(gc_metadata) = &changes.gc_metadata {
+                let sealed = record::seal(GC_METADATA_VERSION, &[GC_METADATA_KEY], gc_metadata)?;
+                txn.open_table(GC_METADATA)?.insert(GC_METADATA_KEY, sealed.as_slice())?;
             }
             Ok(())
         })
     }
 
     /// Loads everything into `state` and returns the latest stamp.
-    pub fn load(&self, state: &mut ThreatState) -> std::result::Result<Stamp, Error> {
-        let corrupt = |what: String| store::Error::Corrupt { what };
+    pub fn load(&self, state: &mut FindingReplica) -> std::result::Result<Stamp, Error> {
+        let corrupt = |reason: String| store::Error::Corrupt { detail: reason };
         let mut read = || -> Result<Stamp> {
             let txn = self.0.read()?;
             let mut last = Stamp::default();
-            let marks = match txn.open_table(MARKS)?.get(MARKS_KEY)? {
-                Some(stored) => record::open("marks", MARKS_VERSION, &[MARKS_KEY], stored.value())?,
-                None => Marks::default(),
+            let gc_metadata = match txn.open_table(GC_METADATA)?.get(GC_METADATA_KEY)? {
+                Some(stored) => {
+                    record::open("marks", GC_METADATA_VERSION, &[GC_METADATA_KEY], stored.value())?
+                }
+                None => GcMetadata::default(),
             };
             // Collect first and build in bulk: inserting in order leaves B-tree nodes half empty.
             let mut tombstones = Vec::new();
@@ -140,15 +142,16 @@ impl ThreatDisk {
                 let (id, stored) = (key.value(), stored.value());
                 let closed =
                     record::open("tombstones", TOMBSTONE_VERSION, &id.to_be_bytes(), stored)?;
-                tombstones.push((ThreatId(id), closed));
+                tombstones.push((FindingId(id), closed));
             }
-            state.resume(marks, tombstones.into_iter().collect());
-            for entry in txn.open_table(THREATS)?.iter()? {
+            state.resume(gc_metadata, tombstones.into_iter().collect());
+            for entry in txn.open_table(FINDINGS)?.iter()? {
                 let (key, stored) = entry?;
                 let key = key.value();
-                let (sequence, record): (u64, Record) =
+                let (sequence, record): (u64, ReplicatedFinding) =
                     record::open("threats", VERSION, &key.to_be_bytes(), stored.value())?;
-                last = last.max(record.handling().and_then(Handling::last).unwrap_or_default());
+                last =
+                    last.max(record.triage().and_then(TriageState::last_stamp).unwrap_or_default());
                 state.restore(record, sequence).map_err(|e| corrupt(e.to_string()))?;
             }
             Ok(last)
@@ -161,13 +164,13 @@ impl ThreatDisk {
 mod tests {
     use super::*;
     use crate::member::tests::record as threat;
-    use ::threat::Timestamp;
-    use regions::threats::Count;
+    use ::domain::Timestamp;
+    use coordination::findings::SourceCount;
     use store::sim::SimDisk;
 
     /// Creates schema 1, which has no sequence numbers or metadata.
-    fn first(txn: &WriteTransaction) -> Result<()> {
-        let mut table = txn.open_table(THREATS)?;
+    fn create_v1(txn: &WriteTransaction) -> Result<()> {
+        let mut table = txn.open_table(FINDINGS)?;
         for n in 0..3 {
             let (key, record) = (threat(n).id.0, threat(n));
             let sealed = record::seal(UNNUMBERED, &key.to_be_bytes(), &record)?;
@@ -177,32 +180,32 @@ mod tests {
     }
 
     #[test]
-    fn records_without_numbers_get_one_and_what_others_have_is_kept() {
+    fn schema_1_migrates_and_acks_persist() {
         let disk = SimDisk::new(1);
-        let old = Schema { first: 1, steps: &[], create: first };
+        let old = Schema { first: 1, steps: &[], create: create_v1 };
         drop(Database::with_backend(disk.backend(), &old).unwrap());
         let open = || {
-            let disk = ThreatDisk::with_backend(disk.backend()).unwrap();
-            let mut state = ThreatState::new([1; 32]);
+            let disk = FindingDisk::with_backend(disk.backend()).unwrap();
+            let mut state = FindingReplica::new([1; 32]);
             disk.load(&mut state).unwrap();
             (disk, state)
         };
         let (file, mut state) = open();
         assert_eq!((state.len(), state.get(threat(2).id)), (3, Some(&threat(2))));
         // No peer has acknowledged anything until a sync completes.
-        state.told(2, state.mark(Timestamp::from_micros(9)), Timestamp::from_micros(9));
-        let mut grown = threat(1);
-        grown.count(Count { source: 9, segment: 0, offset: 1, verdicts: 1 });
-        state.take(grown.clone()).unwrap();
-        let mut changes = Changes { marks: state.take_marks(), ..Changes::default() };
-        assert!(changes.marks.is_some());
-        state.take_unstored(|r, sequence| changes.records.push(seal(r, sequence).unwrap()));
-        changes.buried.insert(threat(0).id, Some(Stamp::default()));
+        state.record_ack(2, state.mark(Timestamp::from_micros(9)), Timestamp::from_micros(9));
+        let mut updated = threat(1);
+        updated.merge_count(SourceCount { source: 9, segment: 0, offset: 1, verdicts: 1 });
+        state.merge_local(updated.clone()).unwrap();
+        let mut changes = Changes { gc_metadata: state.take_gc_metadata(), ..Changes::default() };
+        assert!(changes.gc_metadata.is_some());
+        state.take_dirty(|r, sequence| changes.records.push(seal(r, sequence).unwrap()));
+        changes.tombstones.insert(threat(0).id, Some(Stamp::default()));
         file.store(&changes).unwrap();
         drop(file);
-        let (_file, mut again) = open();
-        assert_eq!((again.len(), again.get(grown.id)), (2, Some(&grown)));
-        again.told(3, again.mark(Timestamp::from_micros(9)), Timestamp::from_micros(9));
-        assert_ne!(again.take_marks(), Some(Marks::default()));
+        let (_file, mut reloaded) = open();
+        assert_eq!((reloaded.len(), reloaded.get(updated.id)), (2, Some(&updated)));
+        reloaded.record_ack(3, reloaded.mark(Timestamp::from_micros(9)), Timestamp::from_micros(9));
+        assert_ne!(reloaded.take_gc_metadata(), Some(GcMetadata::default()));
     }
 }

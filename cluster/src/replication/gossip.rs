@@ -1,71 +1,78 @@
-//! The gossip loop: pushes changes and runs anti-entropy as [`regions::gossip`] schedules them.
+//! The gossip loop: pushes changes and runs anti-entropy as [`coordination::gossip`] schedules them.
 
 use super::limits::{
-    ASK_TIME, BATCHES, REPAIR_BYTES_A_SECOND, TELL_EVERY, TOLD_BYTES, TOLD_RECORDS,
+    MAX_PUSH_BYTES, MAX_PUSH_RECORDS, MAX_PUSHES_PER_TICK, PUSH_INTERVAL, REPAIR_BYTES_PER_SEC,
+    RPC_TIMEOUT,
 };
-use super::peers::Peer;
-use super::wire::{self, Gossip, Heard};
+use super::peers::GossipPeer;
+use super::wire::{self, GossipRequest, GossipResponse};
 use super::{Error, Replication};
-use crate::fabric::Lane;
-use regions::anti_entropy::{self, Message};
-use regions::gossip::{Comparison, Links, Reply};
+use crate::transport::Lane;
+use coordination::anti_entropy::{self, SyncMessage};
+use coordination::gossip::{GossipLinks, SyncReply, SyncSession};
+use domain::entropy::Rng;
+use domain::{Timestamp, lock};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-use threat::entropy::Rng;
-use threat::{Timestamp, lock};
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
 /// Runs the loop. `seed` determines the timing and peers of random syncs.
-pub(super) async fn run(own: Arc<Replication>, seed: u64) {
+pub(super) async fn run(replication: Arc<Replication>, seed: u64) {
     let mut rng = Rng::fork(seed, "gossip");
     // A previous run's in-flight messages are lost, so sync with every peer again.
-    *lock(&own.links) = Links::default();
+    *lock(&replication.links) = GossipLinks::default();
     let mut tasks = JoinSet::new();
-    let mut tick = interval(TELL_EVERY);
+    let mut tick = interval(PUSH_INTERVAL);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tick.tick().await;
         while tasks.try_join_next().is_some() {}
-        let around = own.around();
+        let view = replication.cluster_view();
         // A disk failure stops the node through the fatal handler.
-        if own.settle(&around) && own.writer.stored().await.is_err() {
+        if replication.apply_floor(&view) && replication.writer.flush().await.is_err() {
             return;
         }
-        lock(&own.links).know(&around.members());
-        let peers = around.peers;
-        lock(&own.times).keep(|id| peers.contains_key(&id));
-        own.tell(&peers, &mut tasks);
-        let with = lock(&own.links).begin(own.steady(), own.compare_every, &mut rng);
-        for (id, peer) in peers.into_iter().filter(|(id, _)| with.contains(id)) {
-            tasks.spawn(Arc::clone(&own).compare(id, peer.address));
+        lock(&replication.links).set_members(&view.members());
+        let peers = view.peers;
+        lock(&replication.peer_time).retain(|id| peers.contains_key(&id));
+        replication.push_changes(&peers, &mut tasks);
+        let due = lock(&replication.links).start_syncs(
+            replication.uptime(),
+            replication.sync_interval,
+            &mut rng,
+        );
+        for (id, peer) in peers.into_iter().filter(|(id, _)| due.contains(id)) {
+            tasks.spawn(Arc::clone(&replication).sync_with(id, peer.address));
         }
     }
 }
 
 impl Replication {
     /// Pushes changed records to every reachable peer that has a free slot.
-    fn tell(self: &Arc<Self>, peers: &BTreeMap<u64, Peer>, tasks: &mut JoinSet<()>) {
-        for _ in 0..BATCHES {
+    fn push_changes(self: &Arc<Self>, peers: &BTreeMap<u64, GossipPeer>, tasks: &mut JoinSet<()>) {
+        for _ in 0..MAX_PUSHES_PER_TICK {
             let (floor, records) = {
-                let state = &mut lock(&self.held).state;
-                (state.floor(), state.take_changed(TOLD_RECORDS, TOLD_BYTES))
+                let state = &mut lock(&self.shared).state;
+                (state.floor(), state.take_unsent(MAX_PUSH_RECORDS, MAX_PUSH_BYTES))
             };
             if records.is_empty() {
                 return;
             }
             // Cannot fail for records within their limits.
-            let Ok(body) = wire::encode(&Gossip::Records { floor, records }) else { return };
+            let Ok(body) = wire::encode(&GossipRequest::Records { floor, records }) else { return };
             for (&id, peer) in peers {
-                if lock(&self.links).may_send(id) {
-                    let (own, body) = (Arc::clone(self), body.clone());
+                if lock(&self.links).try_reserve(id) {
+                    let (replication, body) = (Arc::clone(self), body.clone());
                     let address = peer.address.clone();
                     tasks.spawn(async move {
-                        match own.push(id, &address, body, ASK_TIME).await {
-                            Ok(()) | Err(Error::Answer) => lock(&own.links).arrived(id),
-                            Err(error) => lock(&own.links).lost(id, error.to_string()),
+                        match replication.push(id, &address, body, RPC_TIMEOUT).await {
+                            Ok(()) | Err(Error::UnexpectedResponse) => {
+                                lock(&replication.links).on_delivered(id)
+                            }
+                            Err(error) => lock(&replication.links).on_lost(id, error.to_string()),
                         }
                     });
                 }
@@ -74,85 +81,88 @@ impl Replication {
     }
 
     /// Runs an anti-entropy session with one peer.
-    async fn compare(self: Arc<Self>, id: u64, address: String) {
-        let mut comparison = Comparison::new(self.id(), id);
+    async fn sync_with(self: Arc<Self>, id: u64, address: String) {
+        let mut session = SyncSession::new(self.id(), id);
         loop {
-            match self.round(&mut comparison, &address).await {
+            match self.round(&mut session, &address).await {
                 Ok(Some(pause)) => sleep(pause).await,
                 Ok(None) => break,
                 Err(error) => {
-                    lock(&self.links).failed(id, error.to_string());
+                    lock(&self.links).on_failure(id, error.to_string());
                     break;
                 }
             }
         }
-        lock(&self.links).end(id, self.steady());
+        lock(&self.links).finish_sync(id, self.uptime());
     }
 
     /// Runs one round. Returns the rate-limiting pause before the next, or `None` if the session is
     /// over.
     async fn round(
         &self,
-        comparison: &mut Comparison,
+        session: &mut SyncSession,
         address: &str,
     ) -> Result<Option<Duration>, Error> {
-        let (now, id) = (self.time(), comparison.with());
+        let (now, id) = (self.time(), session.peer());
         let floor = {
-            let state = &lock(&self.held).state;
-            comparison.begin(state, now);
+            let state = &lock(&self.shared).state;
+            session.start_round(state, now);
             state.floor()
         };
         let (mut bytes, mut repairs) = (0, None);
-        while let Some(message) = comparison.message() {
-            let body = wire::encode(&Gossip::Compare { floor, message })?;
+        while let Some(message) = session.next_message() {
+            let body = wire::encode(&GossipRequest::Compare { floor, message })?;
             bytes += body.len();
-            let answer = self.ask_bytes(id, address, body, ASK_TIME).await?;
-            bytes += answer.len();
-            let reply = match wire::decode(&answer)? {
-                Heard::Compared(reply) => reply,
-                Heard::Refused(reason) => return Err(Error::Refused(reason)),
-                Heard::OtherFloor => return Err(Error::OtherFloor),
-                Heard::Stored { .. } => return Err(Error::Answer),
+            let response = self.call(id, address, body, RPC_TIMEOUT).await?;
+            bytes += response.len();
+            let reply = match wire::decode(&response)? {
+                GossipResponse::Compared(reply) => reply,
+                GossipResponse::Refused(reason) => return Err(Error::Refused(reason)),
+                GossipResponse::OtherFloor => return Err(Error::FloorMismatch),
+                GossipResponse::Stored { .. } => return Err(Error::UnexpectedResponse),
             };
-            let steady = self.steady();
-            lock(&self.times).heard(id, reply.now, steady);
-            let replied = comparison.replied(&mut lock(&self.links), reply, steady);
+            let uptime = self.uptime();
+            lock(&self.peer_time).record(id, reply.now, uptime);
+            let replied = session.on_peer_reply(&mut lock(&self.links), reply, uptime);
             let Some(messages) = replied else { return Ok(None) };
             if repairs.is_none() && !messages.is_empty() {
                 // The semaphore is never closed.
                 repairs = self.repairs.acquire().await.ok();
             }
             for message in messages {
-                comparison.took(self.step(floor, message).await?);
+                session.on_local_reply(self.process_sync_message(floor, message).await?);
             }
         }
-        let mut held = lock(&self.held);
-        let again = comparison.end(&mut held.state, &mut lock(&self.links), self.steady());
-        let pause = Duration::from_secs_f64(bytes as f64 / REPAIR_BYTES_A_SECOND as f64);
+        let mut shared = lock(&self.shared);
+        let again = session.finish_round(&mut shared.state, &mut lock(&self.links), self.uptime());
+        let pause = Duration::from_secs_f64(bytes as f64 / REPAIR_BYTES_PER_SEC as f64);
         Ok(again.then_some(pause))
     }
 
     /// Processes one anti-entropy message. It replies only once the local state is durable, because
     /// the peer treats the reply as an acknowledgment.
-    pub(super) async fn step(
+    pub(super) async fn process_sync_message(
         &self,
         floor: Option<Timestamp>,
-        message: Message,
-    ) -> Result<Reply, Error> {
+        message: SyncMessage,
+    ) -> Result<SyncReply, Error> {
         let (wall, now) = ((self.wall)(), self.time());
-        let answer = {
-            let mut held = lock(&self.held);
-            Self::same_floor(floor, &held)?;
-            let super::Held { state, clock, .. } = &mut *held;
-            anti_entropy::answer(state, clock, now, message)
+        let outcome = {
+            let mut shared = lock(&self.shared);
+            Self::check_floor(floor, &shared)?;
+            let super::ReplicaState { state, clock, .. } = &mut *shared;
+            anti_entropy::respond(state, clock, now, message)
         };
-        self.count_invalid(answer.refused.len() as u64);
-        self.counters.taken.fetch_add(answer.repaired as u64, Ordering::Relaxed);
-        if let Some(error) = answer.refused.first() {
-            tracing::warn!("{} records of another node are refused: {error}", answer.refused.len());
+        self.count_invalid(outcome.rejected.len() as u64);
+        self.counters.merged.fetch_add(outcome.repaired as u64, Ordering::Relaxed);
+        if let Some(error) = outcome.rejected.first() {
+            tracing::warn!(
+                "{} records of another node are refused: {error}",
+                outcome.rejected.len()
+            );
         }
-        self.writer.stored().await?;
-        Ok(Reply::new(answer, wall))
+        self.writer.flush().await?;
+        Ok(SyncReply::new(outcome, wall))
     }
 
     /// Pushes records to a peer and waits until they are durable there.
@@ -163,16 +173,18 @@ impl Replication {
         body: Vec<u8>,
         within: Duration,
     ) -> Result<(), Error> {
-        match wire::decode(&self.ask_bytes(id, address, body, within).await?)? {
-            Heard::Stored { no_room: 0, refused: 0 } => Ok(()),
-            Heard::Refused(reason) => Err(Error::Refused(reason)),
-            Heard::OtherFloor => Err(Error::OtherFloor),
-            Heard::Stored { .. } | Heard::Compared(_) => Err(Error::Answer),
+        match wire::decode(&self.call(id, address, body, within).await?)? {
+            GossipResponse::Stored { no_room: 0, refused: 0 } => Ok(()),
+            GossipResponse::Refused(reason) => Err(Error::Refused(reason)),
+            GossipResponse::OtherFloor => Err(Error::FloorMismatch),
+            GossipResponse::Stored { .. } | GossipResponse::Compared(_) => {
+                Err(Error::UnexpectedResponse)
+            }
         }
     }
 
     /// Sends a request and returns the raw response.
-    async fn ask_bytes(
+    async fn call(
         &self,
         id: u64,
         address: &str,
@@ -180,6 +192,6 @@ impl Replication {
         within: Duration,
     ) -> Result<Vec<u8>, Error> {
         self.counters.sent.fetch_add(body.len() as u64, Ordering::Relaxed);
-        Ok(self.fabric.ask(address, id, Lane::Gossip, body, within).await?)
+        Ok(self.transport.call(address, id, Lane::Gossip, body, within).await?)
     }
 }

@@ -4,33 +4,33 @@ use std::time::Duration;
 
 /// The interval between pushes. Peers learn of a finding within 100 ms plus the network delay, and
 /// a busy second produces ten messages per peer instead of thousands.
-pub const TELL_EVERY: Duration = Duration::from_millis(100);
+pub const PUSH_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Maximum bytes of records per push, well below the frame limit. The first record is always
 /// included.
-pub const TOLD_BYTES: usize = 1 << 20;
+pub const MAX_PUSH_BYTES: usize = 1 << 20;
 
 /// Maximum records per push. Merging them takes about 10 ms.
-pub const TOLD_RECORDS: usize = 4_096;
+pub const MAX_PUSH_RECORDS: usize = 4_096;
 
 /// Maximum pushes per tick. Further changes wait for the next.
-pub const BATCHES: usize = 4;
+pub const MAX_PUSHES_PER_TICK: usize = 4;
 
 /// The timeout of one gossip RPC. It allows for the slowest links and a busy disk.
-pub const ASK_TIME: Duration = Duration::from_secs(5);
+pub const RPC_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The range of the interval between syncs with a random peer, which repair lost pushes.
-pub const COMPARE_EVERY: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(10));
+pub const SYNC_INTERVAL: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(10));
 
 /// Maximum number of concurrent repairs.
-pub const REPAIRS: usize = 4;
+pub const MAX_CONCURRENT_REPAIRS: usize = 4;
 
 /// The rate limit of one repair, counting both directions. After a long partition, a million
 /// findings transfer in about ten seconds while the link still carries new changes.
-pub const REPAIR_BYTES_A_SECOND: usize = 32 << 20;
+pub const REPAIR_BYTES_PER_SEC: usize = 32 << 20;
 
 /// Capacity of the writer's queue. One commit serves all queued callers.
-pub const WAITING: usize = 1_024;
+pub const MAX_QUEUED_JOBS: usize = 1_024;
 
 /// The redb page cache. Commits write pages that were read recently.
 pub const CACHE_BYTES: usize = 64 << 20;
@@ -40,12 +40,12 @@ pub const CACHE_BYTES: usize = 64 << 20;
 pub const RETENTION: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// Minimum interval between garbage collection checks, each of which scans all records.
-pub const COLLECT_AT_LEAST: Duration = Duration::from_millis(200);
+pub const MIN_GC_INTERVAL: Duration = Duration::from_millis(200);
 /// Maximum interval between garbage collection checks.
-pub const COLLECT_AT_MOST: Duration = Duration::from_secs(3_600);
+pub const MAX_GC_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Maximum findings per page.
-pub const PAGE: usize = 1_000;
+pub const MAX_PAGE_RECORDS: usize = 1_000;
 
 /// Maximum bytes of records per page. The first record is always included.
-pub const PAGE_BYTES: usize = 1 << 20;
+pub const MAX_PAGE_BYTES: usize = 1 << 20;

@@ -1,14 +1,14 @@
 //! The peers of a replica.
 
 use super::status::PeerStatus;
-use regions::gossip::Link;
-use regions::threats::collection::Floor;
+use coordination::findings::gc::GcFloor;
+use coordination::gossip::GossipLink;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// The name and address of another member.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Peer {
+pub struct GossipPeer {
     /// Must match the peer's certificate.
     pub name: String,
     pub address: String,
@@ -16,12 +16,12 @@ pub struct Peer {
 
 /// The members and the garbage collection floor, as recorded in the control log.
 #[derive(Clone, Debug, Default)]
-pub struct Around {
-    pub peers: BTreeMap<u64, Peer>,
-    pub floor: Option<Floor>,
+pub struct ClusterView {
+    pub peers: BTreeMap<u64, GossipPeer>,
+    pub floor: Option<GcFloor>,
 }
 
-impl Around {
+impl ClusterView {
     /// Returns the ids of the peers.
     pub(super) fn members(&self) -> BTreeSet<u64> {
         self.peers.keys().copied().collect()
@@ -29,12 +29,12 @@ impl Around {
 }
 
 /// Summarizes a link for operators.
-pub(super) fn status(link: &Link, now: Duration) -> PeerStatus {
+pub(super) fn status(link: &GossipLink, now: Duration) -> PeerStatus {
     PeerStatus {
-        answers: link.answers,
-        compared_ms_ago: link.compared.map(|at| now.saturating_sub(at).as_millis() as u64),
+        reachable: link.reachable,
+        compared_ms_ago: link.last_sync.map(|at| now.saturating_sub(at).as_millis() as u64),
         equal: link.equal,
-        untold_batches: link.missed,
-        trouble: link.trouble.clone(),
+        missed_batches: link.missed,
+        error: link.error.clone(),
     }
 }

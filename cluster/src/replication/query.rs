@@ -1,36 +1,38 @@
 //! Queries over the replicated findings.
 
 use super::Replication;
-use super::limits::{PAGE, PAGE_BYTES};
+use super::limits::{MAX_PAGE_BYTES, MAX_PAGE_RECORDS};
 use crate::BoxFuture;
-use regions::digest::Place;
-use regions::threats::{Count, Record, Status};
+use coordination::digest::BucketId;
+use coordination::findings::{ReplicatedFinding, SourceCount, TriageStatus};
+use domain::lock;
+use domain::{Classification, FindingId, Severity, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use threat::lock;
-use threat::{Classification, Severity, ThreatId, Timestamp};
 
 /// The sort key of a listing: most severe first, then most recent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Rank {
-    gravity: Reverse<Severity>,
+pub struct FindingRank {
+    #[serde(rename = "gravity")]
+    severity: Reverse<Severity>,
     last_seen: Reverse<Timestamp>,
-    id: ThreatId,
+    id: FindingId,
 }
 
-impl Rank {
-    pub fn of(record: &Record) -> Self {
-        let (gravity, last_seen) = (Reverse(record.gravity()), Reverse(record.last_seen));
-        Self { gravity, last_seen, id: record.id }
+impl FindingRank {
+    pub fn from_record(record: &ReplicatedFinding) -> Self {
+        let (severity, last_seen) =
+            (Reverse(record.effective_severity()), Reverse(record.last_seen));
+        Self { severity, last_seen, id: record.id }
     }
 }
 
 /// The filter and page position of a listing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Query {
+pub struct FindingQuery {
     /// An inclusive id range.
-    pub ids: (ThreatId, ThreatId),
+    pub ids: (FindingId, FindingId),
     /// The minimum effective severity.
     pub severity: Option<Severity>,
     /// Whether to exclude closed findings.
@@ -38,35 +40,43 @@ pub struct Query {
     /// A substring of the entity's text.
     pub entity: Option<String>,
     /// The rank of the last record on the previous page.
-    pub after: Option<Rank>,
+    pub after: Option<FindingRank>,
     /// Maximum number of records to return.
-    pub most: u32,
+    #[serde(rename = "most")]
+    pub limit: u32,
 }
 
-impl Default for Query {
+impl Default for FindingQuery {
     fn default() -> Self {
-        let ids = (ThreatId(0), ThreatId(u128::MAX));
-        Self { ids, severity: None, open: false, entity: None, after: None, most: PAGE as u32 }
+        let ids = (FindingId(0), FindingId(u128::MAX));
+        Self {
+            ids,
+            severity: None,
+            open: false,
+            entity: None,
+            after: None,
+            limit: MAX_PAGE_RECORDS as u32,
+        }
     }
 }
 
-impl Query {
+impl FindingQuery {
     /// Returns whether a record matches the filter, ignoring the page position.
-    pub fn holds(&self, record: &Record) -> bool {
+    pub fn matches(&self, record: &ReplicatedFinding) -> bool {
         (self.ids.0..=self.ids.1).contains(&record.id)
-            && self.severity.is_none_or(|least| record.gravity() >= least)
-            && (!self.open || record.status() != Status::Closed)
+            && self.severity.is_none_or(|min| record.effective_severity() >= min)
+            && (!self.open || record.status() != TriageStatus::Closed)
             && self.entity.as_ref().is_none_or(|e| record.entity.to_string().contains(&**e))
     }
 }
 
 /// One page of findings.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Page {
+pub struct FindingPage {
     /// The name of the responding node.
     pub node: String,
     /// Sorted by rank.
-    pub records: Vec<Record>,
+    pub records: Vec<ReplicatedFinding>,
     /// Number of matches on this and all later pages.
     pub matching: u64,
     /// Total number of findings in the replica.
@@ -76,17 +86,17 @@ pub struct Page {
 impl Replication {
     /// Returns each finding whose classification was set or cleared, with the time of that change.
     /// It scans incrementally, like [`Self::list`].
-    pub fn classified(&self) -> BoxFuture<'_, Vec<(ThreatId, Option<Classification>, Timestamp)>> {
+    pub fn classified(&self) -> BoxFuture<'_, Vec<(FindingId, Option<Classification>, Timestamp)>> {
         Box::pin(async move {
             let mut all = Vec::new();
             for partition in 0..=u8::MAX {
-                let first = Place { partition, bucket: 0 }.first();
-                let last = Place { partition, bucket: u8::MAX }.last();
+                let first = BucketId { partition, bucket: 0 }.first();
+                let last = BucketId { partition, bucket: u8::MAX }.last();
                 {
-                    let held = lock(&self.held);
-                    all.extend(held.state.range(first, last).filter_map(|record| {
-                        let word = &record.handling()?.classification;
-                        Some((record.id, *word.get()?, word.stamp()?.wall))
+                    let shared = lock(&self.shared);
+                    all.extend(shared.state.range(first, last).filter_map(|record| {
+                        let classification = &record.triage()?.classification;
+                        Some((record.id, *classification.get()?, classification.stamp()?.wall))
                     }));
                 }
                 tokio::task::yield_now().await;
@@ -96,12 +106,15 @@ impl Replication {
     }
 
     /// Calls `f` for every finding, releasing the lock between partitions.
-    pub fn each<'a>(&'a self, mut look: impl FnMut(&Record) + Send + 'a) -> BoxFuture<'a, ()> {
+    pub fn for_each<'a>(
+        &'a self,
+        mut f: impl FnMut(&ReplicatedFinding) + Send + 'a,
+    ) -> BoxFuture<'a, ()> {
         Box::pin(async move {
             for partition in 0..=u8::MAX {
-                let first = Place { partition, bucket: 0 }.first();
-                let last = Place { partition, bucket: u8::MAX }.last();
-                lock(&self.held).state.range(first, last).for_each(&mut look);
+                let first = BucketId { partition, bucket: 0 }.first();
+                let last = BucketId { partition, bucket: u8::MAX }.last();
+                lock(&self.shared).state.range(first, last).for_each(&mut f);
                 tokio::task::yield_now().await;
             }
         })
@@ -109,20 +122,21 @@ impl Replication {
 
     /// Returns a digest that changes whenever a finding does.
     pub fn digest(&self) -> u64 {
-        lock(&self.held).state.digests().all()
+        lock(&self.shared).state.digests().root()
     }
 
     /// Returns the first page of matches. The lock is released between partitions, so a
     /// concurrently changed finding appears in either version.
-    pub fn list<'a>(&'a self, query: &'a Query) -> BoxFuture<'a, Page> {
+    pub fn list<'a>(&'a self, query: &'a FindingQuery) -> BoxFuture<'a, FindingPage> {
         self.page(query, |_| true)
     }
 
     /// Like [`Self::list`], but only for classified findings.
-    pub fn labelled<'a>(&'a self, query: &'a Query) -> BoxFuture<'a, Page> {
-        let word =
-            |r: &Record| r.handling().and_then(|h| h.classification.get()).copied().flatten();
-        self.page(query, move |record| word(record).is_some())
+    pub fn labelled<'a>(&'a self, query: &'a FindingQuery) -> BoxFuture<'a, FindingPage> {
+        let classification = |r: &ReplicatedFinding| {
+            r.triage().and_then(|h| h.classification.get()).copied().flatten()
+        };
+        self.page(query, move |record| classification(record).is_some())
     }
 
     /// Like [`Self::list`], but only for findings that log `source` contributed to from offset
@@ -131,39 +145,39 @@ impl Replication {
         &'a self,
         source: u64,
         start: u64,
-        query: &'a Query,
-    ) -> BoxFuture<'a, Page> {
-        let counted = move |count: &Count| count.source == source && count.offset > start;
+        query: &'a FindingQuery,
+    ) -> BoxFuture<'a, FindingPage> {
+        let counted = move |count: &SourceCount| count.source == source && count.offset > start;
         self.page(query, move |record| record.counts().iter().any(counted))
     }
 
     fn page<'a>(
         &'a self,
-        query: &'a Query,
-        also: impl Fn(&Record) -> bool + Send + 'a,
-    ) -> BoxFuture<'a, Page> {
+        query: &'a FindingQuery,
+        filter: impl Fn(&ReplicatedFinding) -> bool + Send + 'a,
+    ) -> BoxFuture<'a, FindingPage> {
         Box::pin(async move {
-            let most = PAGE.min(query.most as usize);
+            let limit = MAX_PAGE_RECORDS.min(query.limit as usize);
             let (mut best, mut matching) = (BTreeMap::new(), 0u64);
-            let (first, last) = (Place::of(query.ids.0), Place::of(query.ids.1));
+            let (first, last) = (BucketId::from_id(query.ids.0), BucketId::from_id(query.ids.1));
             for partition in first.partition..=last.partition {
-                let least = Place { partition, bucket: 0 }.first().max(query.ids.0);
-                let greatest = Place { partition, bucket: u8::MAX }.last().min(query.ids.1);
+                let min = BucketId { partition, bucket: 0 }.first().max(query.ids.0);
+                let max = BucketId { partition, bucket: u8::MAX }.last().min(query.ids.1);
                 {
-                    let held = lock(&self.held);
-                    let wanted = |r: &&Record| query.holds(r) && also(r);
-                    for record in held.state.range(least, greatest).filter(wanted) {
-                        let rank = Rank::of(record);
+                    let shared = lock(&self.shared);
+                    let wanted = |r: &&ReplicatedFinding| query.matches(r) && filter(r);
+                    for record in shared.state.range(min, max).filter(wanted) {
+                        let rank = FindingRank::from_record(record);
                         if query.after.is_some_and(|after| rank <= after) {
                             continue;
                         }
                         matching += 1;
                         // Clone only the records that may end up on the page.
-                        if best.len() < most
+                        if best.len() < limit
                             || best.last_key_value().is_some_and(|(l, _)| rank < *l)
                         {
                             best.insert(rank, record.clone());
-                            if best.len() > most {
+                            if best.len() > limit {
                                 best.pop_last();
                             }
                         }
@@ -172,15 +186,15 @@ impl Replication {
                 tokio::task::yield_now().await;
             }
             let mut bytes = 0;
-            let fits = |record: &Record| {
-                bytes += record.encode().map_or(PAGE_BYTES, |e| e.len());
-                bytes <= PAGE_BYTES
+            let fits = |record: &ReplicatedFinding| {
+                bytes += record.encode().map_or(MAX_PAGE_BYTES, |e| e.len());
+                bytes <= MAX_PAGE_BYTES
             };
-            let all: Vec<Record> = best.into_values().collect();
+            let all: Vec<ReplicatedFinding> = best.into_values().collect();
             let count = all.iter().map(fits).take_while(|fits| *fits).count().max(1);
             let records = all.into_iter().take(count).collect();
-            let known = lock(&self.held).state.len() as u64;
-            Page { node: self.name.clone(), records, matching, known }
+            let known = lock(&self.shared).state.len() as u64;
+            FindingPage { node: self.name.clone(), records, matching, known }
         })
     }
 }

@@ -1,12 +1,12 @@
 //! Replication status, for operators.
 
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use threat::Timestamp;
 
 /// The status of one node's replica of the findings. Counters run from startup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ThreatsStatus {
+pub struct ReplicationStatus {
     /// Number of findings.
     pub records: u64,
     /// Their total encoded size.
@@ -30,7 +30,8 @@ pub struct ThreatsStatus {
     /// Messages rejected for a different floor.
     pub other_floor: u64,
     /// Local changes not yet pushed to peers.
-    pub untold: u64,
+    #[serde(rename = "untold")]
+    pub unsent: u64,
     /// Changes not yet persisted.
     pub unstored: u64,
     /// Records from peers that were new or changed an existing record.
@@ -45,13 +46,16 @@ pub struct ThreatsStatus {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerStatus {
     /// Whether the peer responded to the last request.
-    pub answers: bool,
+    #[serde(rename = "answers")]
+    pub reachable: bool,
     /// Milliseconds since the last sync, or `None` before the first.
     pub compared_ms_ago: Option<u64>,
     /// Whether that sync found the replicas equal.
     pub equal: bool,
     /// Pushes that were skipped or lost. Anti-entropy repairs them.
-    pub untold_batches: u64,
+    #[serde(rename = "untold_batches")]
+    pub missed_batches: u64,
     /// The error that made the peer unreachable.
-    pub trouble: Option<String>,
+    #[serde(rename = "trouble")]
+    pub error: Option<String>,
 }

@@ -1,32 +1,37 @@
-use super::fold::parts;
-use super::limits::{PAGE, TOLD_BYTES, TOLD_RECORDS};
+use super::limits::{MAX_PAGE_RECORDS, MAX_PUSH_BYTES, MAX_PUSH_RECORDS};
+use super::writes::split_batches;
 use super::*;
-use crate::fabric::{Credentials, Identity, MemoryTransport, authority};
 use crate::member::tests::record;
-use ::threat::Severity;
-use ::threat::entropy::Rng;
-use regions::threats::Status;
+use crate::transport::{Credentials, Identity, MemoryConnector, authority};
+use ::domain::Severity;
+use ::domain::entropy::Rng;
+use coordination::findings::TriageStatus;
 use std::sync::atomic::AtomicBool;
 use std::time::SystemTime;
 use store::sim::SimDisk;
 
-fn fabric() -> Arc<Fabric> {
-    let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
-    let made = authority::found("acme", now).unwrap();
+fn transport() -> Arc<Transport> {
+    let (now, lifetime) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
+    let ca = authority::create("acme", now).unwrap();
     let identity = Identity::node("acme", "eu", "eu-1").unwrap();
-    let own = authority::issue(&made.key, &identity, now, life).unwrap();
-    let shown = Credentials::of_pem(&made.certificate, &own.certificate, &own.key).unwrap();
-    Arc::new(Fabric::new(shown, Arc::new(MemoryTransport::default()), None, 1))
+    let issued = authority::issue(&ca.key, &identity, now, lifetime).unwrap();
+    let credentials =
+        Credentials::from_pem(&ca.certificate, &issued.certificate, &issued.key).unwrap();
+    Arc::new(Transport::new(credentials, Arc::new(MemoryConnector::default()), None, 1))
 }
 
-fn replication(storage: Storage, fabric: &Arc<Fabric>, life: u32) -> Arc<Replication> {
-    let replica = Replica { node: 1, incarnation: life };
-    let wall: Wall = Arc::new(|| Timestamp::from_micros(1_000_000));
-    Replication::new("eu-1".into(), replica, storage, wall, Arc::clone(fabric))
+fn replication(
+    storage: ReplicaStorage,
+    transport: &Arc<Transport>,
+    incarnation: u32,
+) -> Arc<Replication> {
+    let replica = Replica { node: 1, incarnation };
+    let wall: WallClock = Arc::new(|| Timestamp::from_micros(1_000_000));
+    Replication::new("eu-1".into(), replica, storage, wall, Arc::clone(transport))
 }
 
-fn on_disk(folder: &Path) -> Result<Storage, Error> {
-    Storage::open(folder, "acme", Fatal::new(|e| panic!("{e}")))
+fn on_disk(dir: &Path) -> Result<ReplicaStorage, Error> {
+    ReplicaStorage::open(dir, "acme", FatalHandler::new(|e| panic!("{e}")))
 }
 
 fn run<T>(future: impl Future<Output = T>) -> T {
@@ -36,29 +41,39 @@ fn run<T>(future: impl Future<Output = T>) -> T {
 /// After a power loss at any point, all acknowledged records exist, and no others than those
 /// written.
 #[test]
-fn what_a_fold_acknowledged_survives_power_cuts() {
-    let fabric = fabric();
+fn acknowledged_writes_survive_power_loss() {
+    let transport = transport();
     let mut acknowledged = 0;
     for seed in 0..30 {
         let disk = SimDisk::new(seed);
         let mut rng = Rng::fork(seed, "folds");
-        let open =
-            || Storage::with_backend(disk.backend(), Duration::ZERO, "acme", Fatal::new(|_| {}));
-        let (mut sure, mut next) = (BTreeMap::new(), 0);
+        let open = || {
+            ReplicaStorage::with_backend(
+                disk.backend(),
+                Duration::ZERO,
+                "acme",
+                FatalHandler::new(|_| {}),
+            )
+        };
+        let (mut acked, mut next) = (BTreeMap::new(), 0);
         drop(open().unwrap());
-        for life in 1..8 {
-            let own = replication(open().unwrap(), &fabric, life);
-            for (id, record) in &sure {
-                assert_eq!(own.get(*id).as_ref(), Some(record), "seed {seed}, life {life}");
+        for incarnation in 1..8 {
+            let replica = replication(open().unwrap(), &transport, incarnation);
+            for (id, record) in &acked {
+                assert_eq!(
+                    replica.get(*id).as_ref(),
+                    Some(record),
+                    "seed {seed}, life {incarnation}"
+                );
             }
-            assert!(own.status().records <= u64::from(next));
+            assert!(replica.status().records <= u64::from(next));
             disk.cut_after(rng.below(60) as u64);
             loop {
                 let count = 1 + rng.below(20) as u32;
-                let folded: Vec<Record> = (next..next + count).map(record).collect();
+                let batch: Vec<ReplicatedFinding> = (next..next + count).map(record).collect();
                 next += count;
-                match run(own.fold(folded.clone())) {
-                    Ok(()) => sure.extend(folded.into_iter().map(|r| (r.id, r))),
+                match run(replica.merge(batch.clone())) {
+                    Ok(()) => acked.extend(batch.into_iter().map(|r| (r.id, r))),
                     Err(error) => {
                         assert!(matches!(error, Error::Stopped), "{error}");
                         break;
@@ -67,8 +82,8 @@ fn what_a_fold_acknowledged_survives_power_cuts() {
                 acknowledged += u64::from(count);
             }
             // A failed replica rejects further writes.
-            assert!(run(own.fold(vec![record(0)])).is_err());
-            drop(own);
+            assert!(run(replica.merge(vec![record(0)])).is_err());
+            drop(replica);
             disk.power_cut();
         }
     }
@@ -76,30 +91,31 @@ fn what_a_fold_acknowledged_survives_power_cuts() {
 }
 
 #[test]
-fn a_failed_disk_ends_the_node_and_acknowledges_nothing() {
+fn disk_failure_is_fatal_and_fails_writes() {
     let disk = SimDisk::new(1);
-    let told = Arc::new(AtomicBool::new(false));
-    let tell = Arc::clone(&told);
-    let fatal = Fatal::new(move |_| tell.store(true, Ordering::SeqCst));
-    let storage = Storage::with_backend(disk.backend(), Duration::ZERO, "acme", fatal).unwrap();
-    let own = replication(storage, &fabric(), 1);
-    run(own.fold(vec![record(1)])).unwrap();
+    let fatal_called = Arc::new(AtomicBool::new(false));
+    let flag = Arc::clone(&fatal_called);
+    let fatal = FatalHandler::new(move |_| flag.store(true, Ordering::SeqCst));
+    let storage =
+        ReplicaStorage::with_backend(disk.backend(), Duration::ZERO, "acme", fatal).unwrap();
+    let replica = replication(storage, &transport(), 1);
+    run(replica.merge(vec![record(1)])).unwrap();
     disk.fail_next_sync();
-    assert!(matches!(run(own.fold(vec![record(2)])), Err(Error::Stopped)));
-    assert!(told.load(Ordering::SeqCst));
-    assert!(matches!(run(own.fold(vec![record(1)])), Err(Error::Stopped)));
+    assert!(matches!(run(replica.merge(vec![record(2)])), Err(Error::Stopped)));
+    assert!(fatal_called.load(Ordering::SeqCst));
+    assert!(matches!(run(replica.merge(vec![record(1)])), Err(Error::Stopped)));
 }
 
 #[test]
-fn a_corrupt_file_is_refused_with_what_to_do() {
-    let folder = tempfile::tempdir().unwrap();
+fn corrupt_file_is_rejected_with_advice() {
+    let dir = tempfile::tempdir().unwrap();
     run(async {
-        let own = replication(on_disk(folder.path()).unwrap(), &fabric(), 1);
-        own.fold((0..500).map(record).collect()).await.unwrap();
-        own.close().await.unwrap();
-        assert!(matches!(own.fold(vec![record(1)]).await, Err(Error::Stopped)));
+        let replica = replication(on_disk(dir.path()).unwrap(), &transport(), 1);
+        replica.merge((0..500).map(record).collect()).await.unwrap();
+        replica.close().await.unwrap();
+        assert!(matches!(replica.merge(vec![record(1)]).await, Err(Error::Stopped)));
     });
-    let path = folder.path().join(FILE);
+    let path = dir.path().join(FILE_NAME);
     let whole = std::fs::read(&path).unwrap();
     // Skip the version byte to get the entity as it appears inside the record.
     let entity = &codec::encode(0, &record(77).entity).unwrap()[1..];
@@ -107,89 +123,92 @@ fn a_corrupt_file_is_refused_with_what_to_do() {
     let mut bytes = whole.clone();
     bytes[at] ^= 1;
     std::fs::write(&path, bytes).unwrap();
-    let error = on_disk(folder.path()).err().unwrap();
+    let error = on_disk(dir.path()).err().unwrap();
     assert!(matches!(&error, Error::Corrupt { .. }), "{error}");
     let text = error.to_string();
-    assert!(text.contains(FILE) && text.contains("Move it away"), "{text}");
+    assert!(text.contains(FILE_NAME) && text.contains("Move it away"), "{text}");
     std::fs::write(&path, whole).unwrap();
-    assert_eq!(on_disk(folder.path()).unwrap().state.len(), 500);
+    assert_eq!(on_disk(dir.path()).unwrap().state.len(), 500);
 }
 
 #[tokio::test]
-async fn one_bad_record_keeps_none_of_the_others_out() {
-    let folder = tempfile::tempdir().unwrap();
-    let own = replication(on_disk(folder.path()).unwrap(), &fabric(), 1);
+async fn invalid_record_does_not_block_its_batch() {
+    let dir = tempfile::tempdir().unwrap();
+    let replica = replication(on_disk(dir.path()).unwrap(), &transport(), 1);
     let mut bad = record(1);
     bad.score = f32::NAN;
-    let error = own.fold(vec![record(0), bad, record(2)]).await.unwrap_err();
-    assert!(matches!(error, Error::NotTaken { no_room: 0, refused: 1, first: Some(_) }));
+    let error = replica.merge(vec![record(0), bad, record(2)]).await.unwrap_err();
+    assert!(matches!(error, Error::NotAccepted { no_room: 0, refused: 1, first: Some(_) }));
     assert!(error.to_string().contains("score"), "{error}");
-    assert_eq!((own.status().records, own.status().unstored), (2, 0));
+    assert_eq!((replica.status().records, replica.status().unstored), (2, 0));
     // Without known peers, a replicated write fails immediately.
-    let none = own.fold_replicated(vec![record(3)], &[2, 3], 1, Duration::from_secs(60)).await;
-    assert!(matches!(none, Err(Error::NotEnough { need: 1, .. })), "{none:?}");
-    assert_eq!(own.status().records, 3);
-    own.close().await.unwrap();
+    let none = replica.merge_replicated(vec![record(3)], &[2, 3], 1, Duration::from_secs(60)).await;
+    assert!(matches!(none, Err(Error::TooFewReplicas { need: 1, .. })), "{none:?}");
+    assert_eq!(replica.status().records, 3);
+    replica.close().await.unwrap();
 }
 
 #[tokio::test]
-async fn what_people_say_is_there_after_a_restart_and_the_clock_goes_on() {
-    let folder = tempfile::tempdir().unwrap();
-    let (fabric, id) = (fabric(), record(5).id);
-    let own = replication(on_disk(folder.path()).unwrap(), &fabric, 1);
-    own.fold(vec![record(5)]).await.unwrap();
-    let said = |status| Said { status: Some(status), ..Said::default() };
-    let closed = own.handle(id, &said(Status::Closed)).await.unwrap();
-    own.close().await.unwrap();
-    let own = replication(on_disk(folder.path()).unwrap(), &fabric, 2);
-    assert_eq!(own.get(id), Some(closed.clone()));
+async fn triage_and_clock_survive_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let (transport, id) = (transport(), record(5).id);
+    let replica = replication(on_disk(dir.path()).unwrap(), &transport, 1);
+    replica.merge(vec![record(5)]).await.unwrap();
+    let update = |status| TriageUpdate { status: Some(status), ..TriageUpdate::default() };
+    let closed = replica.apply_triage(id, &update(TriageStatus::Closed)).await.unwrap();
+    replica.close().await.unwrap();
+    let replica = replication(on_disk(dir.path()).unwrap(), &transport, 2);
+    assert_eq!(replica.get(id), Some(closed.clone()));
     // The new stamp is later even though the wall clock is frozen.
-    let open = own.handle(id, &said(Status::Open)).await.unwrap();
-    let stamp = |r: &Record| r.handling().unwrap().status.stamp().unwrap();
+    let open = replica.apply_triage(id, &update(TriageStatus::Open)).await.unwrap();
+    let stamp = |r: &ReplicatedFinding| r.triage().unwrap().status.stamp().unwrap();
     assert!(stamp(&open) > stamp(&closed));
-    assert_eq!(open.status(), Status::Open);
-    own.close().await.unwrap();
+    assert_eq!(open.status(), TriageStatus::Open);
+    replica.close().await.unwrap();
 }
 
 #[tokio::test]
-async fn pages_give_every_threat_once_in_order() {
-    let folder = tempfile::tempdir().unwrap();
-    let own = replication(on_disk(folder.path()).unwrap(), &fabric(), 1);
-    own.fold((0..2_500).map(record).collect()).await.unwrap();
+async fn paging_returns_every_finding_once_in_order() {
+    let dir = tempfile::tempdir().unwrap();
+    let replica = replication(on_disk(dir.path()).unwrap(), &transport(), 1);
+    replica.merge((0..2_500).map(record).collect()).await.unwrap();
     let mut all = Vec::new();
-    let mut query = Query { most: u32::MAX, ..Query::default() };
+    let mut query = FindingQuery { limit: u32::MAX, ..FindingQuery::default() };
     loop {
-        let page = own.list(&query).await;
-        assert!(page.records.len() <= PAGE && page.known == 2_500);
+        let page = replica.list(&query).await;
+        assert!(page.records.len() <= MAX_PAGE_RECORDS && page.known == 2_500);
         assert_eq!(page.matching, 2_500 - all.len() as u64);
         if page.records.is_empty() {
             break;
         }
-        query.after = page.records.last().map(Rank::of);
+        query.after = page.records.last().map(FindingRank::from_record);
         all.extend(page.records);
     }
-    assert!(all.windows(2).all(|w| Rank::of(&w[0]) < Rank::of(&w[1])));
+    assert!(
+        all.windows(2).all(|w| FindingRank::from_record(&w[0]) < FindingRank::from_record(&w[1]))
+    );
     assert_eq!(all.len(), 2_500);
-    assert_eq!(all[0].gravity(), Severity::Critical);
+    assert_eq!(all[0].effective_severity(), Severity::Critical);
     // Filter by id, by entity text, and by a reversed id range.
     let id = record(9).id;
-    let one = Query { ids: (id, id), ..Query::default() };
-    assert_eq!(own.list(&one).await.records, [record(9)]);
-    let named = Query { entity: Some("10.0.9.19".into()), ..Query::default() };
+    let one = FindingQuery { ids: (id, id), ..FindingQuery::default() };
+    assert_eq!(replica.list(&one).await.records, [record(9)]);
+    let named = FindingQuery { entity: Some("10.0.9.19".into()), ..FindingQuery::default() };
     // Matches 19, and 190 to 195, where the 2,500 hosts end.
-    assert_eq!(own.list(&named).await.matching, 7);
-    let none = Query { ids: (id, ThreatId(id.0 - 1)), ..Query::default() };
-    assert_eq!(own.list(&none).await.matching, 0);
-    own.close().await.unwrap();
+    assert_eq!(replica.list(&named).await.matching, 7);
+    let none = FindingQuery { ids: (id, FindingId(id.0 - 1)), ..FindingQuery::default() };
+    assert_eq!(replica.list(&none).await.matching, 0);
+    replica.close().await.unwrap();
 }
 
 #[test]
-fn what_is_pushed_is_cut_into_messages_within_limits() {
-    let all: Vec<Record> = (0..10_000).map(record).collect();
-    let cut = parts(&all);
-    assert_eq!(cut.concat(), all);
-    assert!(cut.len() > 1 && cut.iter().all(|p| p.len() <= TOLD_RECORDS));
-    let size = |p: &&[Record]| p.iter().map(|r| r.encode().unwrap().len()).sum::<usize>();
-    assert!(cut.iter().all(|p| size(p) <= TOLD_BYTES));
-    assert!(parts(&[]).is_empty());
+fn batches_respect_message_limits() {
+    let all: Vec<ReplicatedFinding> = (0..10_000).map(record).collect();
+    let batches = split_batches(&all);
+    assert_eq!(batches.concat(), all);
+    assert!(batches.len() > 1 && batches.iter().all(|p| p.len() <= MAX_PUSH_RECORDS));
+    let size =
+        |p: &&[ReplicatedFinding]| p.iter().map(|r| r.encode().unwrap().len()).sum::<usize>();
+    assert!(batches.iter().all(|p| size(p) <= MAX_PUSH_BYTES));
+    assert!(split_batches(&[]).is_empty());
 }

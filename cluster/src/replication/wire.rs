@@ -1,34 +1,34 @@
-//! The messages of [`Lane::Gossip`](crate::transport::Lane::Gossip).
+//! The messages of [`Lane::GossipRequest`](crate::transport::Lane::GossipRequest).
 
-use regions::anti_entropy::Message;
-use regions::gossip::Reply;
-use regions::threats::Record;
+use coordination::anti_entropy::SyncMessage;
+use coordination::findings::ReplicatedFinding;
+use coordination::gossip::SyncReply;
+use domain::{Timestamp, codec};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use threat::{Timestamp, codec};
 
 /// The version of the message encoding.
 const VERSION: u8 = 3;
 
 /// A gossip request. Requests may be lost, duplicated or reordered.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Gossip {
+pub(super) enum GossipRequest {
     /// Pushes records to merge. The response is sent once they are durable.
     Records {
         /// The sender's garbage collection floor.
         floor: Option<Timestamp>,
-        records: Vec<Record>,
+        records: Vec<ReplicatedFinding>,
     },
     /// One anti-entropy message. The response is sent once the receiver's state is durable.
     Compare {
         /// The sender's garbage collection floor.
         floor: Option<Timestamp>,
-        message: Message,
+        message: SyncMessage,
     },
 }
 
 /// A gossip response.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Heard {
+pub(super) enum GossipResponse {
     /// The records are durable, except for those counted here.
     Stored {
         /// Records dropped because the replica is full.
@@ -37,7 +37,7 @@ pub(super) enum Heard {
         refused: u64,
     },
     /// The reply to an anti-entropy message.
-    Compared(Reply),
+    Compared(SyncReply),
     /// The request was rejected for this reason.
     Refused(String),
     /// The request was rejected because the floors differ. The node with the lower one lags behind
@@ -46,9 +46,9 @@ pub(super) enum Heard {
 }
 
 pub(super) fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {
-    codec::encode_narrow(VERSION, message)
+    codec::encode_varint(VERSION, message)
 }
 
 pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, codec::Error> {
-    codec::decode_narrow(VERSION, bytes)
+    codec::decode_varint(VERSION, bytes)
 }

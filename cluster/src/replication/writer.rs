@@ -2,13 +2,13 @@
 //! every caller that arrived during the previous one (group commit). In simulations, the first
 //! caller to finish its simulated wait commits instead.
 
-use super::disk::{self, Changes, ThreatDisk};
-use super::limits::WAITING;
-use super::{Changed, Error, Held};
-use crate::consensus::{Fatal, Slowest};
+use super::disk::{self, Changes, FindingDisk};
+use super::limits::MAX_QUEUED_JOBS;
+use super::{ChangeListener, Error, ReplicaState};
+use crate::consensus::{FatalHandler, SimulatedLatency};
+use domain::lock;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::thread;
-use threat::lock;
 use tokio::sync::{mpsc, oneshot};
 
 /// A request to the writer thread.
@@ -20,24 +20,24 @@ pub(super) enum Job {
 }
 
 /// A handle that persists the replica's changes.
-pub(super) enum Writer {
+pub(super) enum ReplicaWriter {
     Thread(mpsc::Sender<Job>),
     /// Commits on the caller's task after a simulated delay. Concurrent callers find their changes
     /// already committed.
-    Caller(Mutex<Option<Commits>>, Slowest),
+    Inline(Mutex<Option<Committer>>, SimulatedLatency),
 }
 
 /// The state needed to commit changes.
-pub(super) struct Commits {
-    pub disk: ThreatDisk,
-    pub held: Arc<Mutex<Held>>,
-    pub fatal: Fatal,
-    pub told: Arc<OnceLock<Changed>>,
+pub(super) struct Committer {
+    pub disk: FindingDisk,
+    pub shared: Arc<Mutex<ReplicaState>>,
+    pub fatal: FatalHandler,
+    pub listener: Arc<OnceLock<ChangeListener>>,
 }
 
-impl Writer {
-    pub fn thread(commits: Commits) -> Self {
-        let (jobs, mut queue) = mpsc::channel::<Job>(WAITING);
+impl ReplicaWriter {
+    pub fn thread(committer: Committer) -> Self {
+        let (jobs, mut queue) = mpsc::channel::<Job>(MAX_QUEUED_JOBS);
         thread::spawn(move || {
             let mut waiting = Vec::new();
             while let Some(first) = queue.blocking_recv() {
@@ -45,19 +45,19 @@ impl Writer {
                 let mut next = Some(first);
                 while let Some(job) = next {
                     match job {
-                        Job::Store(tell) => waiting.push(tell),
-                        Job::Close(tell) => close = Some(tell),
+                        Job::Store(done_tx) => waiting.push(done_tx),
+                        Job::Close(done_tx) => close = Some(done_tx),
                     }
                     next = queue.try_recv().ok();
                 }
                 // On failure, the waiting callers see their channels close.
-                if commits.commit().is_err() {
+                if committer.commit().is_err() {
                     return;
                 }
-                waiting.drain(..).for_each(|tell| _ = tell.send(()));
-                if let Some(tell) = close {
-                    drop(commits);
-                    let _ = tell.send(());
+                waiting.drain(..).for_each(|done_tx| _ = done_tx.send(()));
+                if let Some(done_tx) = close {
+                    drop(committer);
+                    let _ = done_tx.send(());
                     return;
                 }
             }
@@ -65,12 +65,12 @@ impl Writer {
         Self::Thread(jobs)
     }
 
-    pub fn caller(commits: Commits, slowest: Slowest) -> Self {
-        Self::Caller(Mutex::new(Some(commits)), slowest)
+    pub fn inline(committer: Committer, latency: SimulatedLatency) -> Self {
+        Self::Inline(Mutex::new(Some(committer)), latency)
     }
 
     /// Waits until all earlier changes are durable.
-    pub async fn stored(&self) -> Result<(), Error> {
+    pub async fn flush(&self) -> Result<(), Error> {
         self.run(Job::Store).await
     }
 
@@ -80,19 +80,19 @@ impl Writer {
     }
 
     async fn run(&self, job: fn(oneshot::Sender<()>) -> Job) -> Result<(), Error> {
-        let (tell, told) = oneshot::channel();
-        let job = job(tell);
+        let (done_tx, done_rx) = oneshot::channel();
+        let job = job(done_tx);
         match self {
             Self::Thread(jobs) => {
                 jobs.send(job).await.map_err(|_| Error::Stopped)?;
-                told.await.map_err(|_| Error::Stopped)
+                done_rx.await.map_err(|_| Error::Stopped)
             }
-            Self::Caller(commits, slowest) => {
-                slowest.wait().await;
-                let mut commits = lock(commits);
-                let done = commits.as_ref().ok_or(Error::Stopped)?.commit();
+            Self::Inline(committer, latency) => {
+                latency.wait().await;
+                let mut committer = lock(committer);
+                let done = committer.as_ref().ok_or(Error::Stopped)?.commit();
                 if done.is_err() || matches!(job, Job::Close(_)) {
-                    *commits = None;
+                    *committer = None;
                 }
                 done
             }
@@ -100,27 +100,27 @@ impl Writer {
     }
 }
 
-impl Commits {
+impl Committer {
     /// Persists the pending changes. After an error nothing more may be committed, because the lost
     /// changes are not retried.
     fn commit(&self) -> Result<(), Error> {
         let (mut changes, mut failed) = (Changes::default(), None);
-        let (told, mut changed) = (self.told.get(), Vec::new());
+        let (listener, mut changed) = (self.listener.get(), Vec::new());
         {
             // Take everything under one lock, so that acknowledgments are never persisted before
             // their records.
-            let state = &mut lock(&self.held).state;
-            changes.buried = state.take_buried();
-            state.take_unstored(|record, sequence| {
-                if told.is_some() {
+            let state = &mut lock(&self.shared).state;
+            changes.tombstones = state.take_tombstone_changes();
+            state.take_dirty(|record, sequence| {
+                if listener.is_some() {
                     changed.push(record.clone());
                 }
                 match disk::seal(record, sequence) {
-                    Ok(one) => changes.records.push(one),
+                    Ok(sealed) => changes.records.push(sealed),
                     Err(error) => failed = Some(error),
                 }
             });
-            changes.marks = state.take_marks();
+            changes.gc_metadata = state.take_gc_metadata();
         }
         let stored = match failed {
             Some(error) => Err(error),
@@ -128,11 +128,11 @@ impl Commits {
             None => self.disk.store(&changes),
         };
         if let Err(error) = stored {
-            self.fatal.end(&error);
+            self.fatal.invoke(&error);
             return Err(Error::Stopped);
         }
-        if let Some(told) = told.filter(|_| !changed.is_empty()) {
-            told(changed);
+        if let Some(listener) = listener.filter(|_| !changed.is_empty()) {
+            listener(changed);
         }
         Ok(())
     }

@@ -6,7 +6,7 @@
 use super::Error;
 use crate::control::{ControlRequest, ControlResponse};
 use crate::framing;
-use threat::codec;
+use domain::codec;
 
 /// The format version of both envelopes.
 const VERSION: u8 = 1;

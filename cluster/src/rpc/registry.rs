@@ -2,10 +2,10 @@
 
 use super::{Error, Message as _, Service};
 use crate::BoxFuture;
-use crate::fabric::Caller;
+use crate::transport::Caller;
+use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
-use threat::lock;
 
 /// The services of a node, by name. A node joins its cluster before its services exist, so they
 /// are added while the registry is in use.
@@ -46,7 +46,7 @@ impl<S: Service> Handler for S {
             let change = request.as_ref().ok().and_then(S::audit);
             let result = async {
                 let request = request?;
-                caller.may(S::permission(&request)).map_err(Error::Rejected)?;
+                caller.authorize(S::permission(&request)).map_err(Error::Rejected)?;
                 self.handle(caller, request).await?.encode()
             };
             Handled { change, result: result.await }

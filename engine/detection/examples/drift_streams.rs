@@ -10,14 +10,14 @@
     reason = "an example takes a folder, writes to it, tells what failed and ends"
 )]
 
-use detection::drift::{RUN_LENGTH, Watch};
+use detection::drift::{DriftDetector, RUN_LENGTH};
+use domain::entropy::Rng;
 use std::fmt::Write as _;
-use threat::entropy::Rng;
 
 /// Number of known-good values at the start of a stream.
 const REFERENCE: usize = 1_000;
 /// Number of monitored values after the reference.
-const WATCHED: usize = 10_000;
+const MONITORED: usize = 10_000;
 /// Position of the shift, counted from the end of the reference.
 const SHIFT: usize = 2_000;
 /// Number of streams per kind.
@@ -34,12 +34,13 @@ const KINDS: [(&str, f64, f64); 7] = [
 ];
 
 fn stream(kind: usize, seed: u64) -> Vec<f64> {
-    let (name, moved, wider) = KINDS[kind];
+    let (name, shifted_mean, shifted_deviation) = KINDS[kind];
     let mut rng = Rng::fork(seed, name);
-    (0..REFERENCE + WATCHED)
+    (0..REFERENCE + MONITORED)
         .map(|i| {
             let shifted = i >= REFERENCE + SHIFT;
-            let (mean, deviation) = if shifted { (moved, wider) } else { (0.0, 1.0) };
+            let (mean, deviation) =
+                if shifted { (shifted_mean, shifted_deviation) } else { (0.0, 1.0) };
             let x = mean + deviation * rng.normal();
             if name.ends_with("log-normal") { x.exp() } else { x }
         })
@@ -48,44 +49,44 @@ fn stream(kind: usize, seed: u64) -> Vec<f64> {
 
 /// Returns the alarm positions, counted from the end of the reference.
 fn alarms(values: &[f64], seed: u64) -> Vec<usize> {
-    let (reference, watched) = values.split_at(REFERENCE);
+    let (reference, monitored) = values.split_at(REFERENCE);
     let mut sorted = reference.to_vec();
     sorted.sort_by(f64::total_cmp);
     let mut rng = Rng::fork(seed, "ties");
-    let mut watch = Watch::new(RUN_LENGTH);
-    let found = watched.iter().enumerate().filter(|(_, x)| {
+    let mut detector = DriftDetector::new(RUN_LENGTH);
+    let found = monitored.iter().enumerate().filter(|(_, x)| {
         let higher = sorted.len() - sorted.partition_point(|r| r < x);
         let p = (higher as f64 + rng.unit()) / (sorted.len() + 1) as f64;
-        watch.observe(p).is_some()
+        detector.observe(p).is_some()
     });
-    found.map(|(place, _)| place).collect()
+    found.map(|(position, _)| position).collect()
 }
 
 fn main() {
-    let folder = std::env::args().nth(1).expect("a folder to write streams.csv to");
+    let dir = std::env::args().nth(1).expect("a folder to write streams.csv to");
     let mut csv = String::new();
     println!("{:32} {:>12} {:>8} {:>12}", "shift", "false alarms", "found", "median delay");
     for (kind, (name, ..)) in KINDS.iter().enumerate() {
         let shifts = !name.starts_with("nothing");
-        let (mut false_alarms, mut delays, mut watched) = (0, Vec::new(), 0);
+        let (mut false_alarms, mut delays, mut monitored) = (0, Vec::new(), 0);
         for seed in 0..STREAMS {
             let values = stream(kind, seed);
-            let place = if shifts { SHIFT as i64 } else { -1 };
-            let _ = write!(csv, "{name};{seed};{place}");
+            let position = if shifts { SHIFT as i64 } else { -1 };
+            let _ = write!(csv, "{name};{seed};{position}");
             for value in &values {
                 let _ = write!(csv, ";{value:.5}");
             }
             csv.push('\n');
             let at = alarms(&values, seed);
-            let end = if shifts { SHIFT } else { WATCHED };
-            watched += end;
+            let end = if shifts { SHIFT } else { MONITORED };
+            monitored += end;
             false_alarms += at.iter().filter(|&&a| a < end).count();
             delays.extend(at.iter().find(|&&a| shifts && a >= SHIFT).map(|a| a - SHIFT));
         }
         delays.sort_unstable();
         let median = delays.get(delays.len() / 2).map_or("-".to_owned(), ToString::to_string);
-        let rate = false_alarms as f64 * 1e6 / watched as f64;
+        let rate = false_alarms as f64 * 1e6 / monitored as f64;
         println!("{name:32} {false_alarms:4} ({rate:.0}/M) {:>8} {median:>12}", delays.len());
     }
-    std::fs::write(std::path::Path::new(&folder).join("streams.csv"), csv).expect("written");
+    std::fs::write(std::path::Path::new(&dir).join("streams.csv"), csv).expect("written");
 }

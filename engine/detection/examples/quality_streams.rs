@@ -4,10 +4,10 @@
 //!
 //! `cargo run --release -p detection --example quality_streams`
 
-use detection::quality::{Note, Quality};
-use threat::entropy::Rng;
-use threat::event::{Body, ConnState, Flow, Origin, Protocol};
-use threat::{Endpoint, Event, EventBatch, Host, IntakeCounts, Text, Timestamp};
+use detection::quality::{QualityIssue, QualityMonitor};
+use domain::entropy::Rng;
+use domain::event::{Body, ConnState, Flow, Origin, Protocol};
+use domain::{Endpoint, Event, EventBatch, Host, IntakeCounts, Text, Timestamp};
 
 /// Number of records before the corruption: the reference, plus all records that are inspected
 /// without sampling.
@@ -53,13 +53,13 @@ const KINDS: [(&str, Corruption); 5] = [
 
 /// Returns the number of records from the start of the corruption to the first report, the reported
 /// issues, and the number of observations compared.
-fn watch(
+fn run_stream(
     seed: u64,
     (clean, corrupt): (usize, usize),
     share: f64,
-    with: Corruption,
-) -> (Option<usize>, Vec<Note>, u64) {
-    let (mut rng, mut quality) = (Rng::new(seed), Quality::default());
+    corruption: Corruption,
+) -> (Option<usize>, Vec<QualityIssue>, u64) {
+    let (mut rng, mut quality) = (Rng::new(seed), QualityMonitor::default());
     let mut counts = IntakeCounts::default();
     let mut time = Timestamp::from_micros(1_767_600_000_000_000);
     let mut delay = None;
@@ -67,37 +67,37 @@ fn watch(
         time = time.plus_secs(rng.exponential(0.1));
         let mut event = flow(&mut rng, time);
         if let (true, Body::Flow(f)) = (i >= clean && rng.chance(share), &mut event.body) {
-            with(f, &mut rng);
+            corruption(f, &mut rng);
         }
         counts.add(&IntakeCounts { read: 1, events: 1, ..IntakeCounts::default() });
         quality.observe(&EventBatch { events: vec![event], counts, ..EventBatch::default() });
-        if i >= clean && delay.is_none() && !quality.notes().is_empty() {
+        if i >= clean && delay.is_none() && !quality.issues().is_empty() {
             delay = Some(i - clean);
             break;
         }
     }
     let compared = quality.compared().values().sum();
-    (delay, quality.notes(), compared)
+    (delay, quality.issues(), compared)
 }
 
 fn main() {
     println!("{:26} {:>6} {:>8} {:>24}", "corruption", "share", "told", "records until: median");
-    for (name, with) in KINDS {
+    for (name, corruption) in KINDS {
         for share in [0.05, 0.2, 1.0] {
             let mut delays: Vec<usize> = (0..STREAMS)
-                .filter_map(|seed| watch(seed, (CLEAN, CORRUPT), share, with).0)
+                .filter_map(|seed| run_stream(seed, (CLEAN, CORRUPT), share, corruption).0)
                 .collect();
             delays.sort_unstable();
             let median = delays.get(delays.len() / 2).map_or("-".to_owned(), ToString::to_string);
-            let told = format!("{}/{STREAMS}", delays.len());
-            println!("{name:26} {:>5.0}% {told:>8} {median:>24}", share * 100.0);
+            let reported = format!("{}/{STREAMS}", delays.len());
+            println!("{name:26} {:>5.0}% {reported:>8} {median:>24}", share * 100.0);
         }
     }
-    let (mut told, mut compared) = (0, 0);
+    let (mut reported, mut compared) = (0, 0);
     for seed in 0..STATIONARY.0 {
-        let (_, notes, seen) = watch(1_000 + seed, (STATIONARY.1, 0), 0.0, |_, _| {});
-        told += notes.len();
+        let (_, notes, seen) = run_stream(1_000 + seed, (STATIONARY.1, 0), 0.0, |_, _| {});
+        reported += notes.len();
         compared += seen;
     }
-    println!("clean: {told} notes in {} streams, {compared} observations", STATIONARY.0);
+    println!("clean: {reported} notes in {} streams, {compared} observations", STATIONARY.0);
 }

@@ -14,46 +14,47 @@
 #[path = "../tests/it/support/days.rs"]
 mod days;
 
-use days::{Told, tell, tell_logs};
+use days::{RunReport, run_logs, run_scenario};
 use detection::rules::RuleSet;
 use detection::rules::pack::CASES_SUFFIX;
+use domain::Severity;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
-use threat::Severity;
 use traffic::Scenario;
 
-fn print(name: &str, told: &Told) {
-    let loud = told.incidents.iter().filter(|i| i.severity >= Severity::Medium).count();
-    println!("{name}: {} events, {loud} incidents of medium or above", told.events);
-    for incident in &told.incidents {
+fn print(name: &str, report: &RunReport) {
+    let significant = report.incidents.iter().filter(|i| i.severity >= Severity::Medium).count();
+    println!("{name}: {} events, {significant} incidents of medium or above", report.events);
+    for incident in &report.incidents {
         println!("  {:?}: {} ({})", incident.severity, incident.title, incident.count);
     }
     let mut rules: BTreeMap<(String, String), u64> = BTreeMap::new();
-    for threat in &told.threats {
-        for (rule, count) in &threat.rules.kept {
-            *rules.entry((threat.entity.to_string(), rule.to_string())).or_default() += count;
+    for finding in &report.findings {
+        for (rule, count) in &finding.rules.counts {
+            *rules.entry((finding.entity.to_string(), rule.to_string())).or_default() += count;
         }
     }
     for ((entity, rule), count) in rules.into_iter().take(40) {
         println!("    {entity}: {rule} ({count})");
     }
-    for label in &told.labels {
-        let found = told.finds(label);
+    for label in &report.labels {
+        let found = report.detects(label);
         let actors: Vec<String> = label.actors.iter().map(ToString::to_string).collect();
         let found = if found { "found" } else { "MISSED" };
         println!("  {} by {}: {found}", label.kind.name(), actors.join(", "));
     }
 }
 
-fn is_rules(path: &str) -> bool {
+fn is_rule_file(path: &str) -> bool {
     path.ends_with(".yml") && !path.ends_with(CASES_SUFFIX)
 }
 
 fn rules() -> RuleSet {
-    let Some(folder) = std::env::var_os("RULES") else { return RuleSet::load(true, &[]).0 };
-    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let mut paths: Vec<PathBuf> = paths.filter(|path| is_rules(&path.to_string_lossy())).collect();
+    let Some(dir) = std::env::var_os("RULES") else { return RuleSet::load(true, &[]).0 };
+    let paths = std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
+    let mut paths: Vec<PathBuf> =
+        paths.filter(|path| is_rule_file(&path.to_string_lossy())).collect();
     paths.sort();
     let read =
         |path: &PathBuf| (path.display().to_string(), std::fs::read_to_string(path).unwrap());
@@ -72,14 +73,14 @@ fn main() {
         for seed in 1..=seeds {
             let mut scenario = Scenario::parse(settings()).unwrap();
             scenario.seed += seed - 1;
-            print(&format!("seed {}", scenario.seed), &tell(&rules, &scenario));
+            print(&format!("seed {}", scenario.seed), &run_scenario(&rules, &scenario));
         }
         return;
     }
-    for folder in &arguments {
-        let files = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    for dir in &arguments {
+        let files = std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
         let mut files: Vec<PathBuf> = files.filter(|file| file.is_file()).collect();
         files.sort();
-        print(folder, &tell_logs(&rules, &files));
+        print(dir, &run_logs(&rules, &files));
     }
 }

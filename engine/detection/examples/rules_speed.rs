@@ -12,18 +12,18 @@
 )]
 
 use detection::rules::{EventView, RuleSet, WindowField, WindowValues};
-use intake::{Decoder, Options};
+use domain::event::{ConnState, Flow, Origin, Protocol, Value};
+use domain::{Body, Endpoint, Event, EventClass, Host, SourceId, Text, Timestamp};
+use parsers::{Decoder, DecoderOptions};
 use rsigma_eval::Engine;
 use rsigma_parser::SigmaRule;
 use std::collections::BTreeMap;
 use std::hint::black_box;
 use std::path::Path;
 use std::time::Instant;
-use threat::event::{ConnState, Flow, Origin, Protocol, Value};
-use threat::{Body, Endpoint, Event, EventClass, Host, SourceId, Text, Timestamp};
 
-fn rule_files(folder: &Path, out: &mut Vec<(String, String)>) {
-    for entry in std::fs::read_dir(folder).expect("a folder of rules") {
+fn rule_files(dir: &Path, out: &mut Vec<(String, String)>) {
+    for entry in std::fs::read_dir(dir).expect("a folder of rules") {
         let path = entry.unwrap().path();
         if path.is_dir() {
             rule_files(&path, out);
@@ -90,7 +90,7 @@ fn measure(name: &str, set: &RuleSet, event: &Event, rounds: u32) {
         }
         best = best.min(start.elapsed().as_secs_f64() * 1e9 / f64::from(rounds));
     }
-    println!("{name}: {best:.0} ns/event, {} rules routed, {hits} hits", set.routed(event));
+    println!("{name}: {best:.0} ns/event, {} rules routed, {hits} hits", set.routed_count(event));
 }
 
 /// Returns the Sigma log source of an event: product, service and category. Rules for other log
@@ -108,34 +108,37 @@ fn source(event: &Event) -> [&str; 3] {
 fn engine(rules: &[SigmaRule], source: [&str; 3], bloom: bool) -> Engine {
     let mut engine = Engine::new();
     engine.set_bloom_prefilter(bloom);
-    let meets = |rule: &&SigmaRule| {
-        let asked = [&rule.logsource.product, &rule.logsource.service, &rule.logsource.category];
-        asked.iter().zip(source).all(|(asked, is)| asked.as_deref().is_none_or(|it| it == is))
+    let applies = |rule: &&SigmaRule| {
+        let required = [&rule.logsource.product, &rule.logsource.service, &rule.logsource.category];
+        required
+            .iter()
+            .zip(source)
+            .all(|(required, is)| required.as_deref().is_none_or(|it| it == is))
     };
-    assert!(engine.add_rules(rules.iter().filter(meets)).is_empty());
+    assert!(engine.add_rules(rules.iter().filter(applies)).is_empty());
     engine
 }
 
 /// Returns the event count, and the seconds and hits for Watchfire, the bare engine, and the engine
 /// with its Bloom filter. All timings exclude parsing and include rule compilation.
 fn measure_log(set: &RuleSet, rules: &[SigmaRule], log: &str) -> (usize, [(f64, usize); 3]) {
-    let mut decoder = Decoder::new(SourceId(0), Options::default());
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     decoder.push(&std::fs::read(log).unwrap());
     decoder.finish();
     let (window, mut engines) = (WindowValues::default(), BTreeMap::new());
     let (mut events, mut all) = (0, [(0.0, 0); 3]);
     while let Some(batch) = decoder.next_batch(true) {
         events += batch.events.len();
-        for (way, (seconds, hits)) in all.iter_mut().enumerate() {
+        for (variant, (seconds, hits)) in all.iter_mut().enumerate() {
             let start = Instant::now();
             for event in &batch.events {
                 let view = EventView::new(event, &window, batch.raw(event));
-                if way == 0 {
+                if variant == 0 {
                     *hits += set.matches(&view).len();
                     continue;
                 }
-                let known = engines.entry((way, source(event).map(Text::from)));
-                let engine = known.or_insert_with(|| engine(rules, source(event), way == 2));
+                let entry = engines.entry((variant, source(event).map(Text::from)));
+                let engine = entry.or_insert_with(|| engine(rules, source(event), variant == 2));
                 *hits += engine.evaluate(&view).len();
             }
             *seconds += start.elapsed().as_secs_f64();
@@ -148,9 +151,9 @@ fn main() {
     let (pack, problems) = RuleSet::load(true, &[]);
     assert!(problems.is_empty(), "{problems:?}");
     measure("flow, pack", &pack, &flow(), 200_000);
-    let Some(folder) = std::env::args().nth(1) else { return };
+    let Some(dir) = std::env::args().nth(1) else { return };
     let mut files = Vec::new();
-    rule_files(Path::new(&folder), &mut files);
+    rule_files(Path::new(&dir), &mut files);
     let start = Instant::now();
     let (all, problems) = RuleSet::load(true, &files);
     println!(
@@ -163,9 +166,9 @@ fn main() {
     measure("process, pack and folder", &all, &process(), 500);
     let parsed = files.iter().map(|(_, yaml)| rsigma_parser::parse_sigma_yaml(yaml).unwrap());
     let rules: Vec<SigmaRule> = parsed.flat_map(|it| it.rules).collect();
-    let (folder, _) = RuleSet::load(false, &files);
+    let (dir, _) = RuleSet::load(false, &files);
     for log in std::env::args().skip(2) {
-        let (events, all) = measure_log(&folder, &rules, &log);
+        let (events, all) = measure_log(&dir, &rules, &log);
         println!("{log}: {events} events");
         for (name, (seconds, hits)) in ["watchfire", "engine", "engine, bloom"].iter().zip(all) {
             println!(

@@ -9,14 +9,14 @@ use detection::detectors::bayes::Bayes;
 use detection::detectors::labelled::Labelled;
 use detection::detectors::{forest, neighbours};
 use detection::encoder::Encoder;
-use detection::schema::{Category, Group, Numeric, Schema};
+use detection::schema::{CategoricalFeature, FeatureGroup, NumericFeature, Schema};
+use domain::entropy::Rng;
+use domain::limits::MAX_BATCH_EVENTS;
+use domain::{EntityId, Timestamp};
 use ndarray::Array2;
 use std::hint::black_box;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::entropy::Rng;
-use threat::limits::BATCH_EVENTS;
-use threat::{EntityId, Timestamp};
 
 const NUMERIC: usize = 16;
 const CATEGORIES: usize = 6;
@@ -30,27 +30,27 @@ fn main() -> Result<(), Error> {
         b.encoded = encoder.encode(b.raw.view(), b.categories.view());
         b
     };
-    let (train, asked) = (encoded(train), encoded(block(BATCH_EVENTS, 2)));
-    println!("{NUMERIC} numbers and {CATEGORIES} categories, blocks of {BATCH_EVENTS} rows");
+    let (train, queries) = (encoded(train), encoded(block(MAX_BATCH_EVENTS, 2)));
+    println!("{NUMERIC} numbers and {CATEGORIES} categories, blocks of {MAX_BATCH_EVENTS} rows");
     time("encoder", || {
-        black_box(encoder.encode(asked.raw.view(), asked.categories.view()));
+        black_box(encoder.encode(queries.raw.view(), queries.categories.view()));
         Ok(())
     })?;
     let options = TrainOptions { seed: 7 };
     // Label every third row as an attack if it is large, so that there is a signal to learn.
     let attack: Vec<bool> =
         (0..train.len()).map(|r| r % 3 == 0 && train.encoded[(r, 0)] > 0.0).collect();
-    type Learn<'a> = &'a dyn Fn() -> Result<Arc<dyn Model>, Error>;
-    let learn: [(&str, Learn<'_>); 4] = [
+    type TrainFn<'a> = &'a dyn Fn() -> Result<Arc<dyn Model>, Error>;
+    let learn: [(&str, TrainFn<'_>); 4] = [
         ("forest", &|| forest::train(&train, &options)),
         ("bayes", &|| Ok(Arc::new(Bayes::train(&train, &options)?))),
         ("neighbours", &|| neighbours::train(&train, &options)),
         ("labelled", &|| Ok(Arc::new(Labelled::train(&train, &attack)?))),
     ];
     for (name, learn) in learn {
-        let mut learnt = None;
+        let mut trained = None;
         let took = elapsed(&mut || {
-            learnt = Some(learn()?);
+            trained = Some(learn()?);
             Ok(())
         })?;
         println!(
@@ -58,14 +58,14 @@ fn main() -> Result<(), Error> {
             format!("{name}, learn"),
             took.as_secs_f64()
         );
-        let Some(model) = learnt else { continue };
+        let Some(model) = trained else { continue };
         let mut scorer = Arc::clone(&model).scorer();
         let mut out = Vec::new();
-        time(name, || scorer.score(black_box(&asked), &mut out))?;
+        time(name, || scorer.score(black_box(&queries), &mut out))?;
         let explain = format!("{name}, explain");
         time(&explain, || {
-            for row in 0..BATCH_EVENTS {
-                black_box(model.explain(&asked, row));
+            for row in 0..MAX_BATCH_EVENTS {
+                black_box(model.explain(&queries, row));
             }
             Ok(())
         })?;
@@ -81,7 +81,7 @@ fn time(name: &str, mut work: impl FnMut() -> Result<(), Error>) -> Result<(), E
         rounds.push(elapsed(&mut work)?);
     }
     rounds.sort();
-    let per_row = |d: Duration| d.as_nanos() as f64 / BATCH_EVENTS as f64;
+    let per_row = |d: Duration| d.as_nanos() as f64 / MAX_BATCH_EVENTS as f64;
     let (median, best) = (per_row(rounds[ROUNDS / 2]), per_row(rounds[0]));
     println!("{name:>20} {median:>9.0} ns a row (best {best:.0})");
     Ok(())
@@ -97,14 +97,14 @@ fn elapsed(work: &mut impl FnMut() -> Result<(), Error>) -> Result<Duration, Err
 /// Generates rows with log-normal numeric features and skewed categories.
 fn block(rows: usize, seed: u64) -> Block {
     let mut rng = Rng::new(seed);
-    let numeric = (0..NUMERIC).map(|i| Numeric {
+    let numeric = (0..NUMERIC).map(|i| NumericFeature {
         name: format!("n{i}"),
-        group: Group::Core,
+        group: FeatureGroup::Core,
         unit: "bytes".into(),
         volume: true,
     });
-    let categories =
-        (0..CATEGORIES).map(|i| Category { name: format!("c{i}"), group: Group::Core });
+    let categories = (0..CATEGORIES)
+        .map(|i| CategoricalFeature { name: format!("c{i}"), group: FeatureGroup::Core });
     let schema = Schema {
         name: "speed".into(),
         version: 1,
@@ -116,7 +116,7 @@ fn block(rows: usize, seed: u64) -> Block {
         schema: Arc::new(schema),
         raw: Array2::from_shape_fn((rows, NUMERIC), |_| (2.0 * rng.normal()).exp() as f32),
         categories: Array2::from_shape_fn((rows, CATEGORIES), |_| {
-            threat::entropy::mix64(rng.exponential(10.0) as u64)
+            domain::entropy::mix64(rng.exponential(10.0) as u64)
         }),
         encoded: Array2::zeros((rows, 0)),
         entity: vec![EntityId(1); rows],

@@ -7,21 +7,21 @@
 //! held-out rows, the supervised detector's tail contributes to both statistics.
 
 use crate::calibration::{Calibrator, Error};
+use domain::DetectorKind;
+use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
-use threat::DetectorKind;
-use threat::mutants::{Mutant, is_live};
 
 /// Maximum relative distance from the threshold for a score that is moved to agree with its vote.
 /// Large enough to preserve the order of such rows, too small to suggest a real difference.
-const ASIDE: f32 = 1e-3;
+const THRESHOLD_MARGIN: f32 = 1e-3;
 
 /// Cap on the supervised detector's tail in the ranking: one benign row in 200. A new kind of
 /// benign traffic can resemble the labelled attacks as much as real attacks do, so the voters rank
 /// the rows above the cap. This is the lowest value that cost nothing on the training tables.
-const LABELS_RANK: f32 = 2.3;
+const MAX_LABELLED_RANK_TAIL: f32 = 2.3;
 
 /// Cap on the supervised detector's weight in the ranking, so that the voters always contribute.
-const LABELS_RANK_SHARE: f32 = 0.9;
+const MAX_LABELLED_RANK_WEIGHT: f32 = 0.9;
 
 /// The weights and calibrators that combine a class's tails into one decision.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -48,16 +48,16 @@ pub struct Tails {
 
 /// The ensemble's decision for one row.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Answer {
+pub struct BlendDecision {
     /// Whether two voters, or the blend with the supervised detector, reach the threshold.
-    pub threat: bool,
+    pub flagged: bool,
     /// Calibrated tail. It is at least the threshold exactly when `flagged` is set.
     pub score: f32,
 }
 
 impl Tails {
     /// Returns the second-highest voter tail, or `None` if fewer than two voted.
-    pub fn second(&self) -> Option<f32> {
+    pub fn second_highest(&self) -> Option<f32> {
         let (mut first, mut second) = (None, None);
         for &(_, tail) in &self.voters {
             let beats = |other: Option<f32>| other.is_none_or(|it| tail.total_cmp(&it).is_gt());
@@ -83,17 +83,23 @@ impl Tails {
     }
 
     /// Returns the uncalibrated decision statistic, or `None` if fewer than two voted.
-    pub fn decisive(&self, labels: f32) -> Option<f32> {
-        Some(self.with_labels(self.second()?, labels, f32::INFINITY))
+    pub fn decision_statistic(&self, labels: f32) -> Option<f32> {
+        Some(self.with_labels(self.second_highest()?, labels, f32::INFINITY))
     }
 
-    fn ranking(&self, weights: &[(DetectorKind, f32)], labels: f32) -> Option<f32> {
-        Some(self.with_labels(self.mean(weights)?, labels.min(LABELS_RANK_SHARE), LABELS_RANK))
+    fn ranking_statistic(&self, weights: &[(DetectorKind, f32)], labels: f32) -> Option<f32> {
+        Some(self.with_labels(
+            self.mean(weights)?,
+            labels.min(MAX_LABELLED_RANK_WEIGHT),
+            MAX_LABELLED_RANK_TAIL,
+        ))
     }
 
-    fn with_labels(&self, tail: f32, labels: f32, most: f32) -> f32 {
+    fn with_labels(&self, tail: f32, labels: f32, max_tail: f32) -> f32 {
         match self.labelled {
-            Some(labelled) if labels > 0.0 => (1.0 - labels) * tail + labels * labelled.min(most),
+            Some(labelled) if labels > 0.0 => {
+                (1.0 - labels) * tail + labels * labelled.min(max_tail)
+            }
             _ => tail,
         }
     }
@@ -110,29 +116,31 @@ impl Blend {
         labels: f32,
         held_out: &[Tails],
     ) -> Result<Self, Error> {
-        let decisive: Vec<f32> = held_out.iter().filter_map(|t| t.decisive(labels)).collect();
+        let decisive: Vec<f32> =
+            held_out.iter().filter_map(|t| t.decision_statistic(labels)).collect();
         let full = held_out.iter().filter(|t| t.voters.len() > 1);
-        let ranking: Vec<f32> = full.filter_map(|t| t.ranking(&weights, labels)).collect();
+        let ranking: Vec<f32> =
+            full.filter_map(|t| t.ranking_statistic(&weights, labels)).collect();
         let (decision, rank) = (Calibrator::fit(&decisive)?, Calibrator::fit(&ranking)?);
         Ok(Self { weights, labels, decision, rank })
     }
 
     /// Returns this blend recalibrated with analyst-labelled rows; see [`Calibrator::with_benign`].
     /// The lowest-scoring attack bounds the range that benign rows can affect.
-    pub fn taught(&self, benign: &[Tails], threats: &[Tails]) -> Self {
+    pub fn with_feedback(&self, benign: &[Tails], attacks: &[Tails]) -> Self {
         let decisive = |tails: &[Tails]| -> Vec<f32> {
-            tails.iter().filter_map(|t| t.decisive(self.labels)).collect()
+            tails.iter().filter_map(|t| t.decision_statistic(self.labels)).collect()
         };
         let ranking = |tails: &[Tails]| -> Vec<f32> {
             let full = tails.iter().filter(|t| t.voters.len() > 1);
-            full.filter_map(|t| t.ranking(&self.weights, self.labels)).collect()
+            full.filter_map(|t| t.ranking_statistic(&self.weights, self.labels)).collect()
         };
-        let least = |all: Vec<f32>| all.into_iter().fold(f32::INFINITY, f32::min);
+        let min = |all: Vec<f32>| all.into_iter().fold(f32::INFINITY, f32::min);
         Self {
             weights: self.weights.clone(),
             labels: self.labels,
-            decision: self.decision.with_benign(&decisive(benign), least(decisive(threats))),
-            rank: self.rank.with_benign(&ranking(benign), least(ranking(threats))),
+            decision: self.decision.with_benign(&decisive(benign), min(decisive(attacks))),
+            rank: self.rank.with_benign(&ranking(benign), min(ranking(attacks))),
         }
     }
 
@@ -146,18 +154,19 @@ impl Blend {
 
     /// Decides one row against a threshold, given both as an uncalibrated decision statistic and as
     /// a calibrated tail. Returns `None` if fewer than two voted.
-    pub fn answer(&self, tails: &Tails, (raw, calibrated): (f32, f32)) -> Option<Answer> {
-        let threat = tails.decisive(self.labels)? >= raw;
-        let tail = self.rank.tail(tails.ranking(&self.weights, self.labels)?);
+    pub fn decide(&self, tails: &Tails, (raw, calibrated): (f32, f32)) -> Option<BlendDecision> {
+        let flagged = tails.decision_statistic(self.labels)? >= raw;
+        let tail = self.rank.tail(tails.ranking_statistic(&self.weights, self.labels)?);
         // The lowest tail that a flagged row keeps unchanged, and the highest that a benign row
         // keeps.
-        let (over, under) = (calibrated * (1.0 + ASIDE), calibrated * (1.0 - ASIDE));
-        let score = match threat {
+        let (over, under) =
+            (calibrated * (1.0 + THRESHOLD_MARGIN), calibrated * (1.0 - THRESHOLD_MARGIN));
+        let score = match flagged {
             true if tail < over => calibrated + (over - calibrated) * (tail / over),
             false if tail > under => calibrated - (calibrated - under) * (under / tail),
             _ => tail,
         };
-        Some(Answer { threat, score })
+        Some(BlendDecision { flagged, score })
     }
 }
 
@@ -185,7 +194,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn score_and_vote_never_disagree(
+        fn score_always_agrees_with_vote(
             v in prop::array::uniform3(0f32..9.0),
             l in 0f32..9.0,
             labels in prop::sample::select(vec![0.0f32, 0.5, 1.0]),
@@ -193,43 +202,44 @@ mod tests {
         ) {
             let blend = blend(labels);
             let limits = (blend.decision.score_at(budget), budget);
-            let answer = blend.answer(&tails(v, Some(l)), limits).unwrap();
-            prop_assert_eq!(answer.score >= budget, answer.threat);
-            prop_assert!(answer.score.is_finite() && answer.score >= 0.0);
+            let decision = blend.decide(&tails(v, Some(l)), limits).unwrap();
+            prop_assert_eq!(decision.score >= budget, decision.flagged);
+            prop_assert!(decision.score.is_finite() && decision.score >= 0.0);
             if labels == 0.0 {
                 let yes = v.iter().filter(|t| **t >= limits.0).count();
-                prop_assert_eq!(answer.threat, yes >= 2);
+                prop_assert_eq!(decision.flagged, yes >= 2);
             }
         }
 
         #[test]
-        fn of_equal_votes_the_higher_mean_ranks_higher(
+        fn equal_votes_rank_by_weighted_mean(
             a in prop::array::uniform3(0f32..9.0),
             b in prop::array::uniform3(0f32..9.0),
         ) {
             let blend = blend(0.0);
             let limits = (blend.decision.score_at(2.0), 2.0);
             let (x, y) = (tails(a, None), tails(b, None));
-            let (p, q) = (blend.answer(&x, limits).unwrap(), blend.answer(&y, limits).unwrap());
-            if p.threat == q.threat && x.mean(&blend.weights) <= y.mean(&blend.weights) {
+            let (p, q) = (blend.decide(&x, limits).unwrap(), blend.decide(&y, limits).unwrap());
+            if p.flagged == q.flagged && x.mean(&blend.weights) <= y.mean(&blend.weights) {
                 prop_assert!(p.score <= q.score, "{p:?} {q:?}");
             }
         }
     }
 
     #[test]
-    fn labels_decide_and_among_rows_that_are_like_them_the_voters_rank() {
+    fn voters_rank_rows_flagged_by_labels() {
         let blend = blend(1.0);
         let limits = (blend.decision.score_at(3.0), 3.0);
-        let answer = |voters, like| blend.answer(&tails([voters; 3], Some(like)), limits).unwrap();
-        let (usual, odd) = (answer(0.5, 9.0), answer(3.0, 6.0));
-        assert!(usual.threat && odd.threat && odd.score > usual.score, "{usual:?} {odd:?}");
+        let decision =
+            |voters, like| blend.decide(&tails([voters; 3], Some(like)), limits).unwrap();
+        let (usual, odd) = (decision(0.5, 9.0), decision(3.0, 6.0));
+        assert!(usual.flagged && odd.flagged && odd.score > usual.score, "{usual:?} {odd:?}");
     }
 
     #[test]
-    fn one_voter_decides_nothing_and_no_weight_counts_equally() {
+    fn single_voter_and_degenerate_weights_are_handled() {
         let one = Tails { voters: vec![(DetectorKind::Bayes, 9.0)], labelled: Some(9.0) };
-        assert_eq!(blend(0.0).answer(&one, (1.0, 1.0)), None);
+        assert_eq!(blend(0.0).decide(&one, (1.0, 1.0)), None);
         assert_eq!(tails([1.0, 2.0, 6.0], None).mean(&[]), Some(3.0));
         let mut bad = blend(0.0);
         bad.labels = 2.0;

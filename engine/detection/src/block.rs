@@ -1,10 +1,10 @@
 //! Column-oriented rows of one event class: the detectors' input for scoring and training.
 
 use crate::schema::Schema;
+use domain::{EntityId, Timestamp};
 use ndarray::Array2;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use threat::{EntityId, Timestamp};
 
 /// A token in an entity's event sequence. Always less than [`Schema::tokens`].
 pub type Token = u16;
@@ -75,12 +75,12 @@ impl Block {
     }
 
     /// Returns the categories of `row` that the bundle uses. An older bundle may use only a prefix.
-    pub fn categories_read(&self, row: usize) -> impl Iterator<Item = u64> {
-        let read = match self.encoded.ncols() {
+    pub fn used_categories(&self, row: usize) -> impl Iterator<Item = u64> {
+        let used = match self.encoded.ncols() {
             0 => usize::MAX,
             width => width.saturating_sub(self.raw.ncols()),
         };
-        self.categories.row(row).into_iter().copied().take(read)
+        self.categories.row(row).into_iter().copied().take(used)
     }
 
     /// Concatenates blocks that share a schema. Returns `None` if there are no blocks or their

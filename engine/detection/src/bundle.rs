@@ -12,14 +12,14 @@ use crate::detector::{self, Model};
 use crate::detectors::CATALOGUE;
 use crate::encoder::Encoder;
 use crate::schema::Schema;
+use domain::{DetectorKind, EntityId, EventClass, Timestamp, codec};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use threat::{DetectorKind, EntityId, EventClass, Timestamp, codec};
 
 mod class;
 mod reference;
-pub use reference::{REFERENCE_ROWS, Reference, ReferenceRow};
+pub use reference::{REFERENCE_ROWS, ReferenceRow, ReferenceSet};
 
 /// Format version of the sealed frame and its payload.
 const FORMAT: u8 = 2;
@@ -29,7 +29,7 @@ const FORMAT: u8 = 2;
 const ENTITIES_FORMAT: u8 = 3;
 
 /// Maximum size of the training data description, which is meant to be one line.
-pub const DESCRIPTION_BYTES: usize = 1_024;
+pub const MAX_DESCRIPTION_BYTES: usize = 1_024;
 
 /// An error from building or loading a bundle.
 #[derive(Debug, thiserror::Error)]
@@ -41,31 +41,20 @@ pub enum Error {
     #[error("{0} does not match its hash")]
     Hash(String),
     /// The training data description is too long.
-    #[error("description of {0} bytes is over the limit of {DESCRIPTION_BYTES}")]
+    #[error("description of {0} bytes is over the limit of {MAX_DESCRIPTION_BYTES}")]
     Description(usize),
     /// The components of a class are inconsistent.
     #[error("class {class}: {reason}")]
-    Class {
-        class: &'static str,
-        reason: String,
-    },
+    Class { class: &'static str, reason: String },
     /// No detector in this build can decode the artifact.
     #[error(
         "class {class}: this build has no detector {detector} of format {format}; another release \
          wrote the bundle"
     )]
-    Unknown {
-        class: &'static str,
-        detector: &'static str,
-        format: u8,
-    },
+    UnknownDetector { class: &'static str, detector: &'static str, format: u8 },
     /// A detector rejected its artifact or the reference rows.
     #[error("class {class}, detector {detector}: {source}")]
-    Model {
-        class: &'static str,
-        detector: &'static str,
-        source: detector::Error,
-    },
+    Model { class: &'static str, detector: &'static str, source: detector::Error },
     /// A reference row scores differently here than on the node that built the bundle.
     #[error(
         "class {class}, detector {detector}: reference row {row} scores {got}, expected {expected}"
@@ -113,7 +102,7 @@ impl Artifact {
             .iter()
             .find(|e| e.kind == self.kind && self.format <= e.format)
             .filter(|_| self.bytes.first() == Some(&self.format))
-            .ok_or(Error::Unknown { class, detector, format: self.format })?;
+            .ok_or(Error::UnknownDetector { class, detector, format: self.format })?;
         let model = (entry.decode)(&self.bytes);
         let model = model.map_err(|source| Error::Model { class, detector, source })?;
         if model.kind() == self.kind {
@@ -140,7 +129,7 @@ pub struct ClassModels {
     /// Combines the tails into one decision.
     pub ensemble: Blend,
     /// Rows with their expected scores.
-    pub reference: Reference,
+    pub reference: ReferenceSet,
     /// Number of training rows. For a learning cycle, the number of events that those rows
     /// represent.
     pub rows: u64,
@@ -178,16 +167,16 @@ pub struct Bundle {
 
 /// A bundle's canonical content.
 #[derive(Serialize, Deserialize)]
-struct Stored {
+struct BundleContent {
     version: u32,
     seed: u64,
     created_from: String,
-    classes: BTreeMap<EventClass, class::Stored>,
+    classes: BTreeMap<EventClass, class::StoredClass>,
 }
 
 /// The outer frame of a bundle: the encoded content and its hash.
 #[derive(Serialize, Deserialize)]
-struct Sealed {
+struct SealedBundle {
     hash: [u8; 32],
     content: Vec<u8>,
 }
@@ -202,7 +191,7 @@ impl Bundle {
     ) -> Result<Self, Error> {
         let mut bundle =
             Self { version, hash: [0; 32], classes, created_from: created_from.into(), seed };
-        bundle.check()?;
+        bundle.validate()?;
         bundle.hash = *blake3::hash(&bundle.content()?).as_bytes();
         Ok(bundle)
     }
@@ -214,7 +203,7 @@ impl Bundle {
     }
 
     /// Returns `true` if `entity` is known to be absent from all training data.
-    pub fn is_new(&self, entity: EntityId) -> bool {
+    pub fn is_unseen_entity(&self, entity: EntityId) -> bool {
         self.classes.values().all(|m| !m.entities.is_empty() && !m.entities.contains(&entity))
     }
 
@@ -225,24 +214,25 @@ impl Bundle {
         if blake3::hash(&content) != self.hash {
             return Err(Error::Hash("bundle".into()));
         }
-        Ok(codec::encode(FORMAT, &Sealed { hash: self.hash, content })?)
+        Ok(codec::encode(FORMAT, &SealedBundle { hash: self.hash, content })?)
     }
 
     /// Loads a bundle: verifies every hash, decodes every model, validates the classes and runs the
     /// self-test.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let Sealed { hash, content } = codec::decode(FORMAT, bytes)?;
+        let SealedBundle { hash, content } = codec::decode(FORMAT, bytes)?;
         if blake3::hash(&content) != hash {
             return Err(Error::Hash("bundle".into()));
         }
-        let (stored, mut entities): (Stored, BTreeMap<EventClass, _>) = match content.first() {
+        let (stored, mut entities): (BundleContent, BTreeMap<EventClass, _>) = match content.first()
+        {
             Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new()),
             _ => codec::decode(ENTITIES_FORMAT, &content)?,
         };
         let classes = stored.classes.into_iter();
         let classes = classes.map(|(class, s)| {
             let entities = entities.remove(&class).unwrap_or_default();
-            Ok((class, ClassModels::load(class, s, stored.seed, entities)?))
+            Ok((class, ClassModels::from_stored(class, s, stored.seed, entities)?))
         });
         let bundle = Self {
             version: stored.version,
@@ -251,7 +241,7 @@ impl Bundle {
             created_from: stored.created_from,
             seed: stored.seed,
         };
-        bundle.check()?;
+        bundle.validate()?;
         Ok(bundle)
     }
 
@@ -260,18 +250,18 @@ impl Bundle {
         self.classes.iter().try_for_each(|(&class, models)| models.self_test(class))
     }
 
-    fn check(&self) -> Result<(), Error> {
-        if self.created_from.len() > DESCRIPTION_BYTES {
+    fn validate(&self) -> Result<(), Error> {
+        if self.created_from.len() > MAX_DESCRIPTION_BYTES {
             return Err(Error::Description(self.created_from.len()));
         }
-        self.classes.iter().try_for_each(|(&class, models)| models.check(class))?;
+        self.classes.iter().try_for_each(|(&class, models)| models.validate(class))?;
         self.self_test()
     }
 
     fn content(&self) -> Result<Vec<u8>, Error> {
         let classes = self.classes.iter();
-        let classes = classes.map(|(&class, m)| Ok((class, m.store(class, self.seed)?)));
-        let stored = Stored {
+        let classes = classes.map(|(&class, m)| Ok((class, m.to_stored(class, self.seed)?)));
+        let stored = BundleContent {
             version: self.version,
             seed: self.seed,
             created_from: self.created_from.clone(),

@@ -10,66 +10,60 @@
 use serde::{Deserialize, Serialize};
 
 mod budget;
-mod taught;
-pub use budget::{Budget, EVENTS_PER_DAY};
+mod feedback;
+pub use budget::{Budget, DEFAULT_EVENTS_PER_DAY};
 
 /// Minimum number of held-out scores. With fewer, less than three lie above the 95th percentile and
 /// their mean excess is meaningless.
-pub const CALIBRATION_ROWS: usize = 60;
+pub const MIN_CALIBRATION_ROWS: usize = 60;
 
 /// Number of quantiles retained for the empirical part. Each step covers a thousandth of the rows,
 /// far finer than any budget, and a lookup touches only a few cache lines.
-pub const QUANTILES_KEPT: usize = 1_024;
+pub const MAX_QUANTILES: usize = 1_024;
 
 /// Maximum tail score. No sample supports less than one event in 10^100, and sums stay finite.
-pub const TAIL_MAX: f32 = 100.0;
+pub const MAX_TAIL: f32 = 100.0;
 
 /// The quantile at which the parametric tail starts.
-const EMPIRICAL_SHARE: f64 = 0.95;
+const EMPIRICAL_QUANTILE: f64 = 0.95;
 
 /// An error from fitting a calibrator or parsing a budget.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
     /// Too few held-out scores.
-    #[error("calibration needs {CALIBRATION_ROWS} held-out benign scores, got {0}")]
+    #[error("calibration needs {MIN_CALIBRATION_ROWS} held-out benign scores, got {0}")]
     TooFew(usize),
     /// A score is NaN or infinite.
     #[error("score {index} of the held-out benign scores is {value}")]
-    NotFinite {
-        index: usize,
-        value: f32,
-    },
+    NotFinite { index: usize, value: f32 },
     /// A budget could not be parsed.
     #[error("`{text}` is no budget: {reason}; write 5/day, 10/million or 1%")]
-    Budget {
-        text: String,
-        reason: &'static str,
-    },
+    Budget { text: String, reason: &'static str },
 }
 
 /// Minimum number of excesses for estimating the shape. With fewer, the prior dominates.
-const SHAPE_ROWS: usize = 20;
+const MIN_SHAPE_ROWS: usize = 20;
 
 /// Typical shape of benign excesses on the evaluation data sets: between exponential (0) and
 /// infinite variance (0.5).
 const SHAPE_PRIOR: f64 = 0.25;
 
 /// Above this shape the excesses barely have a mean, and no threshold would ever be reached.
-const SHAPE_MAX: f64 = 0.8;
+const MAX_SHAPE: f64 = 0.8;
 
 /// Below this shape the distribution is exponential to within `f64` precision.
-const EXPONENTIAL: f64 = 1e-6;
+const EXPONENTIAL_SHAPE: f64 = 1e-6;
 
 /// Maps raw scores to tail scores.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(try_from = "Parts", into = "Parts")]
+#[serde(try_from = "CalibratorParams", into = "CalibratorParams")]
 pub struct Calibrator {
-    parts: Parts,
+    params: CalibratorParams,
 }
 
 /// The serialized form of a calibrator.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Parts {
+struct CalibratorParams {
     /// Number of held-out scores.
     rows: u64,
     /// `(score, tail)` pairs in strictly ascending order. The last is the 95th percentile.
@@ -82,39 +76,39 @@ struct Parts {
     shape: f64,
 }
 
-impl From<Calibrator> for Parts {
+impl From<Calibrator> for CalibratorParams {
     fn from(c: Calibrator) -> Self {
-        c.parts
+        c.params
     }
 }
 
-impl TryFrom<Parts> for Calibrator {
+impl TryFrom<CalibratorParams> for Calibrator {
     type Error = &'static str;
 
-    fn try_from(parts: Parts) -> Result<Self, &'static str> {
-        let finite = parts.knots.iter().all(|k| k.0.is_finite() && k.1.is_finite() && k.1 >= 0.0);
-        let ascending = parts.knots.is_sorted_by(|a, b| a.0 < b.0 && a.1 <= b.1);
-        let last = parts.knots.last().map_or(f64::INFINITY, |k| f64::from(k.1));
-        if !finite || !ascending || parts.knots.len() > 2 * QUANTILES_KEPT {
+    fn try_from(params: CalibratorParams) -> Result<Self, &'static str> {
+        let finite = params.knots.iter().all(|k| k.0.is_finite() && k.1.is_finite() && k.1 >= 0.0);
+        let ascending = params.knots.is_sorted_by(|a, b| a.0 < b.0 && a.1 <= b.1);
+        let last = params.knots.last().map_or(f64::INFINITY, |k| f64::from(k.1));
+        if !finite || !ascending || params.knots.len() > 2 * MAX_QUANTILES {
             return Err("calibration knots out of order");
         }
-        if !(parts.beyond.is_finite() && parts.beyond >= last) {
+        if !(params.beyond.is_finite() && params.beyond >= last) {
             return Err("calibration tail falls");
         }
-        if !(parts.scale.is_finite() && parts.scale > 0.0) {
+        if !(params.scale.is_finite() && params.scale > 0.0) {
             return Err("calibration without a scale");
         }
-        if !(0.0..=SHAPE_MAX).contains(&parts.shape) {
+        if !(0.0..=MAX_SHAPE).contains(&params.shape) {
             return Err("calibration shape out of range");
         }
-        Ok(Self { parts })
+        Ok(Self { params })
     }
 }
 
 impl Calibrator {
     /// Fits a calibrator to the scores of held-out benign rows, in any order.
     pub fn fit(scores: &[f32]) -> Result<Self, Error> {
-        if scores.len() < CALIBRATION_ROWS {
+        if scores.len() < MIN_CALIBRATION_ROWS {
             return Err(Error::TooFew(scores.len()));
         }
         if let Some(index) = scores.iter().position(|s| !s.is_finite()) {
@@ -124,54 +118,54 @@ impl Calibrator {
         let mut sorted: Vec<f32> = scores.iter().map(|&s| s + 0.0).collect();
         sorted.sort_unstable_by(f32::total_cmp);
         let n = sorted.len();
-        let last = sorted[(n as f64 * EMPIRICAL_SHARE).ceil() as usize - 1];
+        let last = sorted[(n as f64 * EMPIRICAL_QUANTILE).ceil() as usize - 1];
         let above = sorted.partition_point(|&s| s <= last);
         let count = n - above;
         let beyond = ((n + 1) as f64 / count.max(1) as f64).log10();
-        let (scale, shape) = excesses(&sorted, above, last);
-        let knots = knots(&sorted[..above], n);
-        let parts = Parts { rows: n as u64, knots, beyond, scale, shape };
-        Ok(Self { parts })
+        let (scale, shape) = fit_pareto(&sorted, above, last);
+        let knots = select_knots(&sorted[..above], n);
+        let params = CalibratorParams { rows: n as u64, knots, beyond, scale, shape };
+        Ok(Self { params })
     }
 
     /// Returns the number of held-out scores used for fitting.
     pub fn rows(&self) -> u64 {
-        self.parts.rows
+        self.params.rows
     }
 
     /// Returns −log10 of the probability that a benign event scores at least `score`. The result is
     /// monotonic and lies between 0 and [`MAX_TAIL`]. NaN maps to 0.
     pub fn tail(&self, score: f32) -> f32 {
-        let knots = &self.parts.knots;
+        let knots = &self.params.knots;
         let at = knots.partition_point(|k| k.0 < score);
         if let Some(knot) = knots.get(at) {
-            return knot.1.min(TAIL_MAX);
+            return knot.1.min(MAX_TAIL);
         }
         if score.is_nan() {
             return 0.0;
         }
         let last = knots.last().map_or(0.0, |k| f64::from(k.0));
-        let Parts { beyond, scale, shape, .. } = self.parts;
+        let CalibratorParams { beyond, scale, shape, .. } = self.params;
         let excess = (f64::from(score) - last) / scale;
-        let decades = if shape < EXPONENTIAL {
+        let decades = if shape < EXPONENTIAL_SHAPE {
             excess * std::f64::consts::LOG10_E
         } else {
             (1.0 + shape * excess).log10() / shape
         };
-        (beyond + decades).min(f64::from(TAIL_MAX)) as f32
+        (beyond + decades).min(f64::from(MAX_TAIL)) as f32
     }
 
     /// Returns a score whose tail is at least `tail`: the lowest such knot up to the 95th
     /// percentile, and above it the lowest such `f32`.
     pub fn score_at(&self, tail: f32) -> f32 {
-        let knots = &self.parts.knots;
+        let knots = &self.params.knots;
         if let Some(knot) = knots.get(knots.partition_point(|k| k.1 < tail)) {
             return knot.0;
         }
         let last = knots.last().map_or(0.0, |k| k.0);
-        let over = (f64::from(tail.min(TAIL_MAX)) - self.parts.beyond).max(0.0);
-        let Parts { scale, shape, .. } = self.parts;
-        let excess = if shape < EXPONENTIAL {
+        let over = (f64::from(tail.min(MAX_TAIL)) - self.params.beyond).max(0.0);
+        let CalibratorParams { scale, shape, .. } = self.params;
+        let excess = if shape < EXPONENTIAL_SHAPE {
             over / std::f64::consts::LOG10_E
         } else {
             (10f64.powf(over * shape) - 1.0) / shape
@@ -186,10 +180,10 @@ impl Calibrator {
 /// estimation for the generalized Pareto distribution", Technometrics 1987). Benign scores are
 /// heavier-tailed than an exponential, and the shape stops a few hundred rows from supporting a
 /// one-in-a-billion claim.
-fn excesses(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
+fn fit_pareto(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     let mean = mean_excess(sorted, above, last);
     let beyond = &sorted[above..];
-    if beyond.len() < SHAPE_ROWS {
+    if beyond.len() < MIN_SHAPE_ROWS {
         return (mean * (1.0 - SHAPE_PRIOR), SHAPE_PRIOR);
     }
     let n = beyond.len() as f64;
@@ -200,8 +194,8 @@ fn excesses(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     let second = weighted.sum::<f64>() / n;
     let raw = 2.0 - mean / (mean - 2.0 * second).max(mean * 1e-6);
     // Shrink the estimate toward the prior, because a few excesses barely constrain the shape.
-    let drawn = (raw * n + SHAPE_PRIOR * SHAPE_ROWS as f64) / (n + SHAPE_ROWS as f64);
-    let shape = drawn.clamp(0.0, SHAPE_MAX);
+    let shrunk = (raw * n + SHAPE_PRIOR * MIN_SHAPE_ROWS as f64) / (n + MIN_SHAPE_ROWS as f64);
+    let shape = shrunk.clamp(0.0, MAX_SHAPE);
     (mean * (1.0 - shape), shape)
 }
 
@@ -220,22 +214,22 @@ fn mean_excess(sorted: &[f32], above: usize, last: f32) -> f64 {
 /// Selects about [`MAX_QUANTILES`] distinct scores at most from `body`, each with its tail among
 /// `n` scores, from p = (#{≥ s} + 1)/(n + 1). A score is dropped only if the next retained score is
 /// within a thousandth of the rows, so heavily tied values are always retained.
-fn knots(body: &[f32], n: usize) -> Vec<(f32, f32)> {
-    let step = n.div_ceil(QUANTILES_KEPT);
-    let exact = body.chunk_by(|a, b| a == b).count() <= QUANTILES_KEPT;
-    let mut kept: Vec<(f32, f32)> = Vec::new();
+fn select_knots(body: &[f32], n: usize) -> Vec<(f32, f32)> {
+    let step = n.div_ceil(MAX_QUANTILES);
+    let exact = body.chunk_by(|a, b| a == b).count() <= MAX_QUANTILES;
+    let mut retained: Vec<(f32, f32)> = Vec::new();
     let mut start = body.len();
-    let mut kept_start = None;
+    let mut retained_start = None;
     for same in body.chunk_by(|a, b| a == b).rev() {
         start -= same.len();
-        if exact || kept_start.is_none_or(|k| k - start >= step) {
+        if exact || retained_start.is_none_or(|k| k - start >= step) {
             let p = (n - start + 1) as f64 / (n + 1) as f64;
-            kept.push((same[0], -p.log10() as f32 + 0.0));
-            kept_start = Some(start);
+            retained.push((same[0], -p.log10() as f32 + 0.0));
+            retained_start = Some(start);
         }
     }
-    kept.reverse();
-    kept
+    retained.reverse();
+    retained
 }
 
 #[cfg(test)]

@@ -13,16 +13,16 @@ use serde::{Deserialize, Serialize};
 
 /// Evaluation budget of one search. Each evaluation scores one row with all voters in about 10 µs,
 /// and a schema of 100 columns needs about two per column.
-pub const EVALUATIONS: usize = 256;
+pub const MAX_EVALUATIONS: usize = 256;
 
 /// Number of bisection steps toward the boundary. Five reach about 1/30 of the encoded distance;
 /// more would suggest a precision that no reader needs.
-const HALVINGS: usize = 5;
+const BISECTION_STEPS: usize = 5;
 
 /// The value of one feature.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Value {
+pub enum FeatureValue {
     /// A numeric value in the column's native unit.
     Number(f32),
     /// The hash of a categorical value.
@@ -31,13 +31,13 @@ pub enum Value {
 
 /// A change to one feature.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Change {
+pub struct FeatureChange {
     /// Index of the encoded column. Numeric columns come first, then categories.
     pub column: usize,
     /// The observed value.
-    pub from: Value,
+    pub from: FeatureValue,
     /// The counterfactual value.
-    pub to: Value,
+    pub to: FeatureValue,
 }
 
 /// Finds changes that make the event benign, largest contributors first.
@@ -53,34 +53,35 @@ pub fn search(
     raw: &[f32],
     categories: &[u64],
     order: &[usize],
-    mut threat: impl FnMut(&[f32], &[u64]) -> bool,
-) -> Option<Vec<Change>> {
+    mut classify: impl FnMut(&[f32], &[u64]) -> bool,
+) -> Option<Vec<FeatureChange>> {
     let mut row = Row { raw: raw.to_vec(), categories: categories.to_vec() };
-    let mut left = EVALUATIONS;
-    let mut is_threat = |row: &Row| {
-        left = left.checked_sub(1)?;
-        Some(threat(&row.raw, &row.categories))
+    let mut remaining = MAX_EVALUATIONS;
+    let mut is_flagged = |row: &Row| {
+        remaining = remaining.checked_sub(1)?;
+        Some(classify(&row.raw, &row.categories))
     };
-    if !is_threat(&row)? {
+    if !is_flagged(&row)? {
         return Some(Vec::new());
     }
     let width = raw.len() + categories.len();
     let mut tried = vec![false; width];
-    let mut changes: Vec<Change> = Vec::new();
+    let mut changes: Vec<FeatureChange> = Vec::new();
     let mut benign = false;
     for column in order.iter().copied().filter(|&c| c < width).chain(0..width) {
         if std::mem::replace(&mut tried[column], true) {
             continue;
         }
-        let (Some(from), Some(to)) = (row.get(column), ordinary(encoder, raw.len(), column)) else {
+        let (Some(from), Some(to)) = (row.get(column), typical_value(encoder, raw.len(), column))
+        else {
             continue;
         };
         if from == to {
             continue;
         }
         row.set(column, to);
-        changes.push(Change { column, from, to });
-        if !is_threat(&row)? {
+        changes.push(FeatureChange { column, from, to });
+        if !is_flagged(&row)? {
             benign = true;
             break;
         }
@@ -88,22 +89,26 @@ pub fn search(
     if !benign {
         return None;
     }
-    prune(&mut row, &mut changes, &mut is_threat);
+    prune(&mut row, &mut changes, &mut is_flagged);
     for change in &mut changes {
-        retreat(encoder, &mut row, change, &mut is_threat);
+        bisect_boundary(encoder, &mut row, change, &mut is_flagged);
     }
     Some(changes)
 }
 
 /// Repeatedly reverts unnecessary changes, smallest contributors first. If the evaluation budget
 /// runs out, the remaining changes still flip the verdict.
-fn prune(row: &mut Row, changes: &mut Vec<Change>, threat: &mut impl FnMut(&Row) -> Option<bool>) {
+fn prune(
+    row: &mut Row,
+    changes: &mut Vec<FeatureChange>,
+    is_flagged: &mut impl FnMut(&Row) -> Option<bool>,
+) {
     loop {
         let before = changes.len();
         for at in (0..before).rev() {
-            let Change { column, from, to } = changes[at];
+            let FeatureChange { column, from, to } = changes[at];
             row.set(column, from);
-            if threat(row) == Some(false) {
+            if is_flagged(row) == Some(false) {
                 changes.remove(at);
             } else {
                 row.set(column, to);
@@ -117,23 +122,23 @@ fn prune(row: &mut Row, changes: &mut Vec<Change>, threat: &mut impl FnMut(&Row)
 
 /// Bisects a numeric change toward the observed value, and keeps the last value at which the row is
 /// benign.
-fn retreat(
+fn bisect_boundary(
     encoder: &Encoder,
     row: &mut Row,
-    change: &mut Change,
-    threat: &mut impl FnMut(&Row) -> Option<bool>,
+    change: &mut FeatureChange,
+    is_flagged: &mut impl FnMut(&Row) -> Option<bool>,
 ) {
-    let (Value::Number(from), Value::Number(to)) = (change.from, change.to) else {
+    let (FeatureValue::Number(from), FeatureValue::Number(to)) = (change.from, change.to) else {
         return;
     };
     let column = change.column;
     let mut far = encoder.encode_numeric(column, from);
     let mut near = encoder.encode_numeric(column, to);
-    for _ in 0..HALVINGS {
+    for _ in 0..BISECTION_STEPS {
         let middle = (far + near) / 2.0;
-        let value = Value::Number(encoder.decode_numeric(column, middle));
+        let value = FeatureValue::Number(encoder.decode_numeric(column, middle));
         row.set(column, value);
-        match threat(row) {
+        match is_flagged(row) {
             Some(false) if near != far => (near, change.to) = (middle, value),
             Some(true) => far = middle,
             _ => break,
@@ -143,10 +148,10 @@ fn retreat(
 }
 
 /// Returns the median or most frequent benign value of an encoded column.
-pub fn ordinary(encoder: &Encoder, numeric: usize, column: usize) -> Option<Value> {
+pub fn typical_value(encoder: &Encoder, numeric: usize, column: usize) -> Option<FeatureValue> {
     match column.checked_sub(numeric) {
-        None => Some(Value::Number(encoder.baseline(column)[1])),
-        Some(category) => encoder.most_frequent(category).map(Value::Category),
+        None => Some(FeatureValue::Number(encoder.baseline(column)[1])),
+        Some(category) => encoder.most_frequent(category).map(FeatureValue::Category),
     }
 }
 
@@ -157,18 +162,18 @@ struct Row {
 }
 
 impl Row {
-    fn get(&self, column: usize) -> Option<Value> {
+    fn get(&self, column: usize) -> Option<FeatureValue> {
         match column.checked_sub(self.raw.len()) {
-            None => self.raw.get(column).copied().map(Value::Number),
-            Some(c) => self.categories.get(c).copied().map(Value::Category),
+            None => self.raw.get(column).copied().map(FeatureValue::Number),
+            Some(c) => self.categories.get(c).copied().map(FeatureValue::Category),
         }
     }
 
-    fn set(&mut self, column: usize, value: Value) {
+    fn set(&mut self, column: usize, value: FeatureValue) {
         let numeric = self.raw.len();
         match value {
-            Value::Number(x) => self.raw[column] = x,
-            Value::Category(hash) => self.categories[column - numeric] = hash,
+            FeatureValue::Number(x) => self.raw[column] = x,
+            FeatureValue::Category(hash) => self.categories[column - numeric] = hash,
         }
     }
 }
@@ -176,7 +181,7 @@ impl Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::schema::{Category, Group, Numeric, Schema};
+    use crate::schema::{CategoricalFeature, FeatureGroup, NumericFeature, Schema};
     use ndarray::Array2;
     use proptest::prelude::{any, prop, prop_assert, proptest};
 
@@ -184,13 +189,14 @@ mod tests {
 
     /// Returns an encoder with medians of 50 and a most frequent category of 7.
     fn encoder() -> Encoder {
-        let numeric = (0..NUMERIC).map(|i| Numeric {
+        let numeric = (0..NUMERIC).map(|i| NumericFeature {
             name: format!("n{i}"),
-            group: Group::Core,
+            group: FeatureGroup::Core,
             unit: "count".into(),
             volume: true,
         });
-        let categories = (0..2).map(|i| Category { name: format!("c{i}"), group: Group::Core });
+        let categories =
+            (0..2).map(|i| CategoricalFeature { name: format!("c{i}"), group: FeatureGroup::Core });
         let schema = Schema {
             name: "test".into(),
             version: 1,
@@ -206,44 +212,51 @@ mod tests {
     const KINDS: [u64; 2] = [3, 7];
 
     #[test]
-    fn only_what_is_needed_is_changed() {
+    fn only_necessary_columns_change() {
         // Flagged while column 2 is large and the first category is unusual.
         let rule = |raw: &[f32], kinds: &[u64]| raw[2] > 100.0 && kinds[0] == 3;
         let found = search(&encoder(), &RAW, &KINDS, &[0, 1, 2, 4], rule).unwrap();
         assert_eq!((found.len(), found[0].column), (1, 2));
-        assert_eq!(found[0].from, Value::Number(800.0));
+        assert_eq!(found[0].from, FeatureValue::Number(800.0));
         // The result lies at the boundary, not at the median.
-        let Value::Number(to) = found[0].to else { panic!("{found:?}") };
+        let FeatureValue::Number(to) = found[0].to else { panic!("{found:?}") };
         assert!((85.0..=100.0).contains(&to), "{to}");
         // Only the category changes if it is the largest contributor.
         let found = search(&encoder(), &RAW, &KINDS, &[4, 0], rule).unwrap();
-        assert_eq!(found, [Change { column: 4, from: Value::Category(3), to: Value::Category(7) }]);
+        assert_eq!(
+            found,
+            [FeatureChange {
+                column: 4,
+                from: FeatureValue::Category(3),
+                to: FeatureValue::Category(7)
+            }]
+        );
     }
 
     #[test]
-    fn several_changes_and_columns_beyond_the_order() {
+    fn unlisted_columns_are_tried_last() {
         let rule = |raw: &[f32], kinds: &[u64]| raw[0] > 100.0 || kinds[0] == 3;
         let found = search(&encoder(), &RAW, &KINDS, &[0, 99, 0], rule).unwrap();
         assert_eq!(found.iter().map(|c| c.column).collect::<Vec<_>>(), [0, 4]);
     }
 
     #[test]
-    fn benign_rows_need_nothing_and_stubborn_ones_get_no_answer() {
+    fn benign_row_is_empty_and_unflippable_row_is_none() {
         assert_eq!(search(&encoder(), &RAW, &KINDS, &[0], |_, _| false), Some(vec![]));
         assert_eq!(search(&encoder(), &RAW, &KINDS, &[0], |_, _| true), None);
     }
 
     #[test]
     fn evaluations_are_bounded() {
-        let mut asked = 0;
+        let mut evaluations = 0;
         let wide = vec![1.0f32; 2_000];
         let schema = Schema {
             name: "wide".into(),
             version: 1,
             numeric: (0..2_000)
-                .map(|i| Numeric {
+                .map(|i| NumericFeature {
                     name: format!("n{i}"),
-                    group: Group::Core,
+                    group: FeatureGroup::Core,
                     unit: "count".into(),
                     volume: false,
                 })
@@ -252,24 +265,24 @@ mod tests {
             tokens: 0,
         };
         let encoder = Encoder::fit(&schema, &Array2::zeros((70, 2_000)), &Array2::zeros((70, 0)));
-        let answer = search(&encoder, &wide, &[], &[], |_, _| {
-            asked += 1;
+        let result = search(&encoder, &wide, &[], &[], |_, _| {
+            evaluations += 1;
             true
         });
-        assert_eq!((answer, asked), (None, EVALUATIONS));
+        assert_eq!((result, evaluations), (None, MAX_EVALUATIONS));
     }
 
     proptest! {
         #[test]
-        fn an_answer_flips_the_verdict_and_no_change_of_it_is_idle(
+        fn result_flips_verdict_and_is_minimal(
             need in any::<[bool; 6]>(),
-            least in 1usize..4,
+            min_typical in 1usize..4,
             order in prop::collection::vec(0usize..8, 0..9),
         ) {
             // Flagged while fewer than `min_typical` of the needed columns are typical.
             let rule = |raw: &[f32], kinds: &[u64]| {
                 let ordinary = raw.iter().map(|&x| x == 50.0).chain(kinds.iter().map(|&k| k == 7));
-                ordinary.zip(need).filter(|&(o, n)| o && n).count() < least
+                ordinary.zip(need).filter(|&(o, n)| o && n).count() < min_typical
             };
             if let Some(found) = search(&encoder(), &RAW, &KINDS, &order, rule) {
                 for left_out in 0..=found.len() {
@@ -279,8 +292,8 @@ mod tests {
                             row.set(c.column, c.to);
                         }
                     }
-                    let threat = rule(&row.raw, &row.categories);
-                    prop_assert!(threat == (left_out < found.len()), "{found:?}");
+                    let flagged = rule(&row.raw, &row.categories);
+                    prop_assert!(flagged == (left_out < found.len()), "{found:?}");
                 }
             }
         }

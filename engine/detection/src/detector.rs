@@ -5,37 +5,27 @@
 //! and add an entry to [`CATALOGUE`](crate::detectors::CATALOGUE).
 
 use crate::block::Block;
-use crate::observed::Observed;
+use crate::observed::ObservedRow;
+use domain::DetectorKind;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::DetectorKind;
 
 /// An error from training, loading or running a detector.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// There are too few training rows.
     #[error("{detector} needs {needed} rows to learn, got {got}")]
-    TooFewRows {
-        detector: &'static str,
-        needed: usize,
-        got: usize,
-    },
+    TooFewRows { detector: &'static str, needed: usize, got: usize },
     /// The block's columns differ from those that the model was trained on.
     #[error("the model reads {expected} columns, the block has {got}")]
-    Width {
-        expected: usize,
-        got: usize,
-    },
+    Width { expected: usize, got: usize },
     /// The artifact cannot be decoded.
     #[error("artifact: {0}")]
-    Codec(#[from] threat::codec::Error),
+    Codec(#[from] domain::codec::Error),
     /// The artifact decodes but violates the model's invariants.
     #[error("artifact is not a valid {detector}: {reason}")]
-    Invalid {
-        detector: &'static str,
-        reason: String,
-    },
+    Invalid { detector: &'static str, reason: String },
     /// A fault injected by a test or a chaos experiment.
     #[error("injected: {0}")]
     Injected(String),
@@ -68,7 +58,7 @@ pub trait Model: Send + Sync + std::fmt::Debug {
     fn explain(&self, block: &Block, row: usize) -> Explanation;
 
     /// Describes the steps that led to the score, in terms that need no knowledge of the model.
-    fn path(&self, row: &Observed<'_>) -> Vec<String>;
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String>;
 
     /// Returns the canonical encoding: equal models have equal bytes.
     fn encode(&self) -> Result<Vec<u8>, Error>;
@@ -93,46 +83,47 @@ pub struct Explanation {
     pub unattributed: f32,
     /// For each encoded column that was compared with the account's own history, the fraction of
     /// its rows that had this row's value.
-    pub usual: BTreeMap<usize, f32>,
+    #[serde(rename = "usual")]
+    pub account_frequency: BTreeMap<usize, f32>,
 }
 
 impl Explanation {
     /// Builds an explanation from each column's share of `score - base`. Sorts the shares, drops
     /// zeros, and leaves the rounding error unattributed.
-    pub fn of_shares(score: f32, base: f32, shares: &[f64]) -> Self {
+    pub fn from_shares(score: f32, base: f32, shares: &[f64]) -> Self {
         let mut contributions: Vec<(usize, f32)> =
             shares.iter().map(|&s| s as f32).enumerate().filter(|c| c.1 != 0.0).collect();
         contributions.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
         let sum: f64 = contributions.iter().map(|c| f64::from(c.1)).sum();
         let unattributed = (f64::from(score) - f64::from(base) - sum) as f32;
-        Self { score, base, contributions, unattributed, usual: BTreeMap::new() }
+        Self { score, base, contributions, unattributed, account_frequency: BTreeMap::new() }
     }
 }
 
 /// A function that trains on encoded benign rows in event order.
-pub type Benign = fn(&Block, &TrainOptions) -> Result<Arc<dyn Model>, Error>;
+pub type UnsupervisedTrainFn = fn(&Block, &TrainOptions) -> Result<Arc<dyn Model>, Error>;
 
 /// A function that trains on encoded benign and attack rows. The second argument marks the attacks.
-pub type WithAttacks = fn(&Block, &[bool], &TrainOptions) -> Result<Arc<dyn Model>, Error>;
+pub type SupervisedTrainFn = fn(&Block, &[bool], &TrainOptions) -> Result<Arc<dyn Model>, Error>;
 
 /// A detector's training function.
 #[derive(Clone, Copy)]
-pub enum Train {
+pub enum Trainer {
     /// Trains on benign rows only.
-    Benign(Benign),
+    Benign(UnsupervisedTrainFn),
     /// Trains on labelled rows.
-    Labelled(WithAttacks),
+    Labelled(SupervisedTrainFn),
 }
 
 /// An entry in the detector catalogue.
-pub struct Entry {
+pub struct CatalogueEntry {
     pub kind: DetectorKind,
     /// One-sentence description of the detector.
     pub summary: &'static str,
     /// The latest artifact format version. An artifact starts with its version byte, and earlier
     /// versions remain readable.
     pub format: u8,
-    pub train: Train,
+    pub train: Trainer,
     /// Loads and validates an artifact.
     pub decode: fn(&[u8]) -> Result<Arc<dyn Model>, Error>,
 }

@@ -1,25 +1,25 @@
 //! The full explanation of a stored verdict: the voters' decision paths, the nearest benign rows,
 //! and a counterfactual. It is computed on demand, because it costs about a thousand scorings.
 
-use crate::blend::{Answer, Tails};
+use crate::blend::{BlendDecision, Tails};
 use crate::block::Block;
 use crate::bundle::{Bundle, ClassModels};
 use crate::calibration::Budget;
-use crate::counterfactual::{self, Change};
+use crate::counterfactual::{self, FeatureChange};
 use crate::detector::RowScore;
-use crate::ensemble::{asked, thresholds, voters};
-use crate::explain::{Error, block_of, rescore};
-use crate::observed::Observed;
+use crate::ensemble::{detectors_for, thresholds, voters};
+use crate::explain::{Error, replay_block, rescore};
+use crate::observed::ObservedRow;
+use domain::verdict::Ballot;
+use domain::{DetectorKind, EventClass, Replay, Verdict};
 use serde::{Deserialize, Serialize};
-use threat::verdict::Ballot;
-use threat::{DetectorKind, EventClass, Replay, Verdict};
 
 /// Number of nearest benign rows shown.
 pub const NEAREST: usize = 3;
 
 /// The steps by which a voter reached its score.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Path {
+pub struct DecisionPath {
     pub detector: DetectorKind,
     /// Human-readable steps.
     pub steps: Vec<String>,
@@ -31,7 +31,7 @@ pub struct Path {
 
 /// A benign reference row from the bundle, compared with the explained row.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Near {
+pub struct NearestRow {
     /// Mean absolute difference over the encoded columns.
     pub distance: f32,
     /// The features that differ most, as `(name, observed value, benign value)`.
@@ -42,28 +42,28 @@ pub struct Near {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Dossier {
     /// One decision path per voter.
-    pub paths: Vec<Path>,
+    pub paths: Vec<DecisionPath>,
     /// The nearest benign rows.
-    pub nearest: Vec<Near>,
+    pub nearest: Vec<NearestRow>,
     /// The changes that flip the voters' verdict. `None` if the search found none within its
     /// budget, and empty if the voters already consider the row benign.
-    pub counterfactual: Option<Vec<Change>>,
+    pub counterfactual: Option<Vec<FeatureChange>>,
     /// Names of the encoded columns, for the counterfactual.
     pub columns: Vec<String>,
 }
 
 /// The result of re-scoring a stored verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Verified {
+pub struct Verification {
     /// `(voter, stored score, recomputed score, bits are equal)`.
     pub scores: Vec<(DetectorKind, f32, Option<f32>, bool)>,
     /// Whether the inputs match the hash in the verdict.
     pub inputs: bool,
 }
 
-impl Verified {
+impl Verification {
     /// Returns `true` if the inputs and all scores match bit for bit.
-    pub fn holds(&self) -> bool {
+    pub fn is_exact(&self) -> bool {
         self.inputs && self.scores.iter().all(|s| s.3)
     }
 }
@@ -77,9 +77,9 @@ pub fn verify(
     class: EventClass,
     verdict: &Verdict,
     replay: &Replay,
-) -> Result<Verified, Error> {
+) -> Result<Verification, Error> {
     let (scores, inputs) = rescore(bundle, class, replay)?;
-    let now = |kind| {
+    let recomputed = |kind| {
         scores.iter().find(|(k, _)| *k == kind).and_then(|(_, s)| match s {
             RowScore::Score(s) => Some(*s),
             RowScore::Abstain => None,
@@ -90,12 +90,12 @@ pub fn verify(
         .iter()
         .filter_map(|vote| {
             let Ballot::Voted { score, .. } = vote.ballot else { return None };
-            let again = now(vote.detector);
+            let again = recomputed(vote.detector);
             let same = again.is_some_and(|a| a.to_bits() == score.to_bits());
             Some((vote.detector, score, again, same))
         })
         .collect();
-    Ok(Verified { scores, inputs: inputs == verdict.inputs })
+    Ok(Verification { scores, inputs: inputs == verdict.inputs })
 }
 
 /// Builds the dossier of a stored verdict under `budget`.
@@ -109,23 +109,23 @@ pub fn dossier(
     budget: &Budget,
 ) -> Result<Dossier, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
-    let block = block_of(bundle, class, replay)?;
-    let observed = Observed { block: &block, row: 0, encoder: &models.encoder };
-    let paths: Vec<Path> = asked(class)
+    let block = replay_block(bundle, class, replay)?;
+    let observed = ObservedRow { block: &block, row: 0, encoder: &models.encoder };
+    let paths: Vec<DecisionPath> = detectors_for(class)
         .into_iter()
         .filter_map(|detector| {
             let (model, _) = models.model(detector)?;
             let e = model.explain(&block, 0);
             let name = |(column, c): &(usize, f32)| (block.schema.column(*column).to_owned(), *c);
-            Some(Path {
+            Some(DecisionPath {
                 detector,
-                steps: model.path(&observed),
+                steps: model.decision_path(&observed),
                 contributions: e.contributions.iter().map(name).collect(),
                 unattributed: e.unattributed,
             })
         })
         .collect();
-    let order = order(models, &block, class);
+    let order = columns_by_contribution(models, &block, class);
     let counterfactual = counterfactual::search(
         &models.encoder,
         &replay.numeric,
@@ -138,21 +138,21 @@ pub fn dossier(
                 ..replay.clone()
             };
             // Treat a row that cannot be scored as not flagged.
-            answer(bundle, class, &changed, budget).is_ok_and(|a| a.is_some_and(|a| a.threat))
+            decide(bundle, class, &changed, budget).is_ok_and(|a| a.is_some_and(|a| a.flagged))
         },
     );
     Ok(Dossier {
         paths,
-        nearest: nearest(models, &block),
+        nearest: nearest_rows(models, &block),
         counterfactual,
         columns: (0..block.schema.width()).map(|c| block.schema.column(c).to_owned()).collect(),
     })
 }
 
 /// Returns all columns, ordered by descending contribution to the voters' scores.
-fn order(models: &ClassModels, block: &Block, class: EventClass) -> Vec<usize> {
+fn columns_by_contribution(models: &ClassModels, block: &Block, class: EventClass) -> Vec<usize> {
     let mut shares = vec![0.0f32; block.schema.width()];
-    for detector in asked(class) {
+    for detector in detectors_for(class) {
         let Some((model, _)) = models.model(detector) else { continue };
         let reasons = model.explain(block, 0).contributions;
         let total: f32 = reasons.iter().map(|r| r.1.max(0.0)).sum();
@@ -170,15 +170,15 @@ fn order(models: &ClassModels, block: &Block, class: EventClass) -> Vec<usize> {
 ///
 /// # Errors
 /// Fails if the bundle is incompatible with the inputs.
-pub fn answer(
+pub fn decide(
     bundle: &Bundle,
     class: EventClass,
     replay: &Replay,
     budget: &Budget,
-) -> Result<Option<Answer>, Error> {
+) -> Result<Option<BlendDecision>, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let tails = tails(bundle, class, replay)?;
-    Ok(models.ensemble.answer(&tails, thresholds(models, budget)))
+    Ok(models.ensemble.decide(&tails, thresholds(models, budget)))
 }
 
 /// Returns each detector's tail score for stored inputs.
@@ -197,26 +197,27 @@ pub fn tails(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Tail
     Ok(Tails { voters: voters.collect(), labelled: tail(DetectorKind::Labelled) })
 }
 
-fn nearest(models: &ClassModels, block: &Block) -> Vec<Near> {
-    let here = block.encoded.row(0);
-    let mut all: Vec<Near> = models
+fn nearest_rows(models: &ClassModels, block: &Block) -> Vec<NearestRow> {
+    let observed = block.encoded.row(0);
+    let mut all: Vec<NearestRow> = models
         .reference
         .rows
         .iter()
         .filter_map(|row| {
-            let mut there = vec![0.0; models.encoder.width()];
+            let mut reference = vec![0.0; models.encoder.width()];
             let fits = row.raw.len() == block.raw.ncols();
-            fits.then(|| models.encoder.encode_row(&row.raw, &row.categories, &mut there))?;
-            let apart = |c: usize| (here[c] - there[c]).abs();
-            let distance = (0..there.len()).map(apart).sum::<f32>() / there.len().max(1) as f32;
+            fits.then(|| models.encoder.encode_row(&row.raw, &row.categories, &mut reference))?;
+            let difference = |c: usize| (observed[c] - reference[c]).abs();
+            let distance =
+                (0..reference.len()).map(difference).sum::<f32>() / reference.len().max(1) as f32;
             let mut columns: Vec<usize> = (0..row.raw.len()).collect();
-            columns.sort_by(|&a, &b| apart(b).total_cmp(&apart(a)).then(a.cmp(&b)));
+            columns.sort_by(|&a, &b| difference(b).total_cmp(&difference(a)).then(a.cmp(&b)));
             let differences = columns
                 .into_iter()
                 .take(3)
                 .map(|c| (block.schema.column(c).to_owned(), block.raw[(0, c)], row.raw[c]))
                 .collect();
-            Some(Near { distance, differences })
+            Some(NearestRow { distance, differences })
         })
         .collect();
     all.sort_by(|a, b| a.distance.total_cmp(&b.distance));

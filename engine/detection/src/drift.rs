@@ -11,7 +11,7 @@
 //! Observations must be nearly independent, so feed a burst from one entity only once.
 
 mod monitor;
-pub use monitor::{Drift, Monitor};
+pub use monitor::{DriftMonitor, DriftStatus};
 
 use serde::{Deserialize, Serialize};
 
@@ -25,7 +25,7 @@ const STAKES: [f64; 3] = [0.5, 0.7, 0.9];
 const BETS: usize = 4 * STAKES.len() + 1;
 
 /// Floor on p-values, so that one extreme score cannot raise an alarm alone.
-const LEAST: f64 = 1e-4;
+const MIN_P_VALUE: f64 = 1e-4;
 
 /// Average run length between false alarms. At 1,000 observations per hour, that is one false alarm
 /// in 40 days.
@@ -34,7 +34,7 @@ pub const RUN_LENGTH: f64 = 1e6;
 /// The kind of change in the score distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Change {
+pub enum DriftKind {
     /// Higher than in training.
     Higher,
     /// Lower than in training.
@@ -49,11 +49,11 @@ pub enum Change {
 
 /// A detected change in the score distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Alarm {
+pub struct DriftAlarm {
     /// Number of observations since the detector was created or last reset.
     pub observations: u64,
     /// The most likely kind of change, taken from the wealthiest bet.
-    pub change: Change,
+    pub change: DriftKind,
     /// Estimated number of observations since the change: the time since the winning bet was last
     /// near its initial wealth.
     pub since: u64,
@@ -61,32 +61,32 @@ pub struct Alarm {
 
 /// A change detector for one stream of p-values.
 #[derive(Clone, Debug)]
-pub struct Watch {
+pub struct DriftDetector {
     run_length: f64,
     wealth: [f64; BETS],
     /// For each bet, the last observation at which its wealth was no higher than that of a new bet.
-    poor: [u64; BETS],
+    last_low: [u64; BETS],
     observations: u64,
 }
 
-impl Watch {
+impl DriftDetector {
     /// Creates a detector with the given average run length between false alarms, at least 1.
     pub fn new(run_length: f64) -> Self {
         let run_length = run_length.max(1.0);
-        Self { run_length, wealth: [0.0; BETS], poor: [0; BETS], observations: 0 }
+        Self { run_length, wealth: [0.0; BETS], last_low: [0; BETS], observations: 0 }
     }
 
     /// Observes a p-value and resets after an alarm. NaN is ignored.
-    pub fn observe(&mut self, p: f64) -> Option<Alarm> {
+    pub fn observe(&mut self, p: f64) -> Option<DriftAlarm> {
         if p.is_nan() {
             return None;
         }
-        let p = p.clamp(LEAST, 1.0);
+        let p = p.clamp(MIN_P_VALUE, 1.0);
         self.observations += 1;
-        for (bet, factor) in factors(p).into_iter().enumerate() {
-            self.wealth[bet] = (self.wealth[bet] + 1.0) * factor;
+        for (bet, payoff) in payoffs(p).into_iter().enumerate() {
+            self.wealth[bet] = (self.wealth[bet] + 1.0) * payoff;
             if self.wealth[bet] <= 2.0 {
-                self.poor[bet] = self.observations;
+                self.last_low[bet] = self.observations;
             }
         }
         let mean = self.wealth.iter().sum::<f64>() / BETS as f64;
@@ -95,10 +95,10 @@ impl Watch {
         }
         let best = (0..BETS).max_by(|&a, &b| self.wealth[a].total_cmp(&self.wealth[b]));
         let best = best.unwrap_or(0);
-        let alarm = Alarm {
+        let alarm = DriftAlarm {
             observations: self.observations,
-            change: change(best),
-            since: self.observations - self.poor[best],
+            change: drift_kind(best),
+            since: self.observations - self.last_low[best],
         };
         *self = Self::new(self.run_length);
         Some(alarm)
@@ -106,13 +106,13 @@ impl Watch {
 }
 
 /// Returns each bet's payoff for `p`. Every payoff has mean 1 under a uniform `p`.
-fn factors(p: f64) -> [f64; BETS] {
+fn payoffs(p: f64) -> [f64; BETS] {
     // Both have a mean of 0 over a uniform p, and lie between -1 and 1.
-    let (place, spread) = (1.0 - 2.0 * p, 4.0 * (p - 0.5).abs() - 1.0);
+    let (location, spread) = (1.0 - 2.0 * p, 4.0 * (p - 0.5).abs() - 1.0);
     let mut all = [1.0; BETS];
     for (i, stake) in STAKES.into_iter().enumerate() {
-        all[4 * i] = 1.0 + stake * place;
-        all[4 * i + 1] = 1.0 - stake * place;
+        all[4 * i] = 1.0 + stake * location;
+        all[4 * i + 1] = 1.0 - stake * location;
         all[4 * i + 2] = 1.0 + stake * spread;
         all[4 * i + 3] = 1.0 - stake * spread;
     }
@@ -121,30 +121,30 @@ fn factors(p: f64) -> [f64; BETS] {
     all
 }
 
-fn change(bet: usize) -> Change {
+fn drift_kind(bet: usize) -> DriftKind {
     match bet % 4 {
-        _ if bet == BETS - 1 => Change::HeavierTail,
-        0 => Change::Higher,
-        1 => Change::Lower,
-        2 => Change::Wider,
-        _ => Change::Narrower,
+        _ if bet == BETS - 1 => DriftKind::HeavierTail,
+        0 => DriftKind::Higher,
+        1 => DriftKind::Lower,
+        2 => DriftKind::Wider,
+        _ => DriftKind::Narrower,
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     /// Returns the first alarm within `limit` observations.
-    fn first(
+    fn first_alarm(
         seed: u64,
         run_length: f64,
-        most: u64,
+        limit: u64,
         draw: impl Fn(&mut Rng) -> f64,
-    ) -> Option<Alarm> {
-        let (mut rng, mut watch) = (Rng::new(seed), Watch::new(run_length));
-        (0..most).find_map(|_| watch.observe(draw(&mut rng)))
+    ) -> Option<DriftAlarm> {
+        let (mut rng, mut detector) = (Rng::new(seed), DriftDetector::new(run_length));
+        (0..limit).find_map(|_| detector.observe(draw(&mut rng)))
     }
 
     #[test]
@@ -153,7 +153,7 @@ mod tests {
         let mut sums = [0.0; BETS];
         for i in 0..steps {
             let p = (i as f64 + 0.5) / steps as f64;
-            factors(p.max(LEAST)).iter().zip(&mut sums).for_each(|(f, s)| *s += f);
+            payoffs(p.max(MIN_P_VALUE)).iter().zip(&mut sums).for_each(|(f, s)| *s += f);
         }
         for sum in sums {
             let mean = sum / steps as f64;
@@ -162,20 +162,21 @@ mod tests {
     }
 
     #[test]
-    fn false_alarms_are_rarer_than_stated() {
-        let (runs, most, stated) = (200, 2_000, 10_000.0);
-        let alarms = (0..runs).filter(|&s| first(s, stated, most, Rng::unit).is_some()).count();
+    fn false_alarm_rate_is_within_bound() {
+        let (runs, limit, stated) = (200, 2_000, 10_000.0);
+        let alarms =
+            (0..runs).filter(|&s| first_alarm(s, stated, limit, Rng::unit).is_some()).count();
         // At most a fifth of the runs may alarm within a fifth of the run length.
         assert!(alarms <= 40, "{alarms} of {runs}");
     }
 
     #[test]
-    fn each_kind_of_change_is_found_and_named() {
-        let cases: [(Change, fn(&mut Rng) -> f64); 4] = [
-            (Change::Higher, |r| 1.0 - r.unit().sqrt()),
-            (Change::Lower, |r| r.unit().sqrt()),
-            (Change::Narrower, |r| 0.5 + (r.unit() - 0.5) * 0.7),
-            (Change::Wider, |r| {
+    fn each_drift_kind_is_detected_and_classified() {
+        let cases: [(DriftKind, fn(&mut Rng) -> f64); 4] = [
+            (DriftKind::Higher, |r| 1.0 - r.unit().sqrt()),
+            (DriftKind::Lower, |r| r.unit().sqrt()),
+            (DriftKind::Narrower, |r| 0.5 + (r.unit() - 0.5) * 0.7),
+            (DriftKind::Wider, |r| {
                 let u = r.unit();
                 match r.chance(0.3) {
                     true if u < 0.5 => 0.2 * u,
@@ -185,23 +186,24 @@ mod tests {
             }),
         ];
         for (expected, draw) in cases {
-            let alarms: Vec<Alarm> =
-                (0..20).filter_map(|seed| first(seed, RUN_LENGTH, 5_000, draw)).collect();
+            let alarms: Vec<DriftAlarm> =
+                (0..20).filter_map(|seed| first_alarm(seed, RUN_LENGTH, 5_000, draw)).collect();
             assert_eq!(alarms.len(), 20, "each is found");
             let named = alarms.iter().filter(|a| a.change == expected).count();
             assert!(named >= 15, "{expected:?}: {alarms:?}");
             assert!(alarms.iter().all(|a| a.since <= a.observations));
         }
-        let alarm = first(1, RUN_LENGTH, 5_000, |r| if r.chance(0.1) { 1e-5 } else { r.unit() });
-        assert_eq!(alarm.map(|a| a.change), Some(Change::HeavierTail));
+        let alarm =
+            first_alarm(1, RUN_LENGTH, 5_000, |r| if r.chance(0.1) { 1e-5 } else { r.unit() });
+        assert_eq!(alarm.map(|a| a.change), Some(DriftKind::HeavierTail));
     }
 
     #[test]
-    fn it_starts_over_after_an_alarm_and_takes_no_number_for_one() {
-        let mut watch = Watch::new(100.0);
-        let alarms = (0..2_000).filter(|_| watch.observe(0.01).is_some()).count();
+    fn resets_after_alarm_and_ignores_nan() {
+        let mut detector = DriftDetector::new(100.0);
+        let alarms = (0..2_000).filter(|_| detector.observe(0.01).is_some()).count();
         assert!(alarms > 10, "{alarms}");
-        let mut watch = Watch::new(100.0);
-        assert!((0..2_000).all(|_| watch.observe(f64::NAN).is_none()));
+        let mut detector = DriftDetector::new(100.0);
+        assert!((0..2_000).all(|_| detector.observe(f64::NAN).is_none()));
     }
 }

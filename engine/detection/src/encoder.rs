@@ -7,54 +7,54 @@
 //! and in a matrix. Logarithms use only basic IEEE operations, so the bits are also identical on
 //! every machine.
 
-use crate::schema::{Group, Schema};
+use crate::schema::{FeatureGroup, Schema};
 use ndarray::{Array2, ArrayView2};
 use serde::{Deserialize, Serialize};
 
-mod amount;
+mod numeric;
 mod table;
-use amount::NumericCode;
-pub use amount::{BASELINE, CLIP, DEVIATION_FLOOR};
-pub use table::CATEGORY_VALUES;
-use table::CategoryCode;
+use numeric::NumericEncoder;
+pub use numeric::{BASELINE, CLIP, DEVIATION_FLOOR};
+use table::CategoryEncoder;
+pub use table::MAX_CATEGORY_VALUES;
 
 /// Per-column statistics for one schema, fitted to benign rows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(try_from = "Parts", into = "Parts")]
+#[serde(try_from = "StoredEncoder", into = "StoredEncoder")]
 pub struct Encoder {
-    numeric: Vec<NumericCode>,
-    categories: Vec<CategoryCode>,
+    numeric: Vec<NumericEncoder>,
+    categories: Vec<CategoryEncoder>,
     rows: u64,
 }
 
 /// The serialized form: columns in schema order, category values sorted by hash.
 #[derive(Serialize, Deserialize)]
-struct Parts {
+struct StoredEncoder {
     rows: u64,
-    numeric: Vec<NumericCode>,
-    categories: Vec<table::Parts>,
+    numeric: Vec<NumericEncoder>,
+    categories: Vec<table::CategoryStats>,
 }
 
-impl From<Encoder> for Parts {
+impl From<Encoder> for StoredEncoder {
     fn from(e: Encoder) -> Self {
-        let categories = e.categories.into_iter().map(CategoryCode::into_parts).collect();
+        let categories = e.categories.into_iter().map(CategoryEncoder::into_parts).collect();
         Self { rows: e.rows, numeric: e.numeric, categories }
     }
 }
 
-impl TryFrom<Parts> for Encoder {
+impl TryFrom<StoredEncoder> for Encoder {
     type Error = String;
 
-    fn try_from(parts: Parts) -> Result<Self, String> {
-        if let Some(bad) = parts.numeric.iter().find(|n| !n.is_valid()) {
+    fn try_from(stored: StoredEncoder) -> Result<Self, String> {
+        if let Some(bad) = stored.numeric.iter().find(|n| !n.is_valid()) {
             return Err(format!("numeric column out of its rules: {bad:?}"));
         }
-        let categories = parts
+        let categories = stored
             .categories
             .into_iter()
-            .map(|c| CategoryCode::from_parts(c, parts.rows))
+            .map(|c| CategoryEncoder::from_parts(c, stored.rows))
             .collect::<Result<_, _>>()?;
-        Ok(Self { numeric: parts.numeric, categories, rows: parts.rows })
+        Ok(Self { numeric: stored.numeric, categories, rows: stored.rows })
     }
 }
 
@@ -65,13 +65,13 @@ impl Encoder {
     pub fn fit(schema: &Schema, raw: &Array2<f32>, categories: &Array2<u64>) -> Self {
         debug_assert_eq!(raw.ncols(), schema.numeric.len());
         debug_assert_eq!(categories.ncols(), schema.categories.len());
-        let numeric = raw.columns().into_iter().map(|c| NumericCode::fit(c.to_vec())).collect();
+        let numeric = raw.columns().into_iter().map(|c| NumericEncoder::fit(c.to_vec())).collect();
         let rows = raw.nrows() as u64;
         let categories = categories.columns().into_iter().zip(&schema.categories);
         let categories = categories.map(|(values, c)| match c.group {
             // With no counts, every value encodes to 0.
-            Group::Identity => CategoryCode::fit(Vec::new()),
-            _ => CategoryCode::fit(values.to_vec()),
+            FeatureGroup::Identity => CategoryEncoder::fit(Vec::new()),
+            _ => CategoryEncoder::fit(values.to_vec()),
         });
         let categories = categories.collect();
         Self { numeric, categories, rows }
@@ -127,7 +127,7 @@ impl Encoder {
     }
 
     /// Returns `true` if the column counts match `schema`.
-    pub fn fits(&self, schema: &Schema) -> bool {
+    pub fn is_compatible(&self, schema: &Schema) -> bool {
         self.numeric.len() == schema.numeric.len()
             && self.categories.len() == schema.categories.len()
     }
@@ -148,7 +148,7 @@ impl Encoder {
     /// Returns the most frequent training value, or `None` if there were no rows. Ties go to the
     /// smaller hash. `column` counts from the first category.
     pub fn most_frequent(&self, column: usize) -> Option<u64> {
-        self.categories.get(column).and_then(CategoryCode::most_frequent)
+        self.categories.get(column).and_then(CategoryEncoder::most_frequent)
     }
 
     /// Returns the native value that encodes to `encoded` in a numeric column. Returns the constant

@@ -3,14 +3,14 @@
 
 use crate::bundle::Bundle;
 use crate::calibration::Budget;
-use crate::ensemble::{Answers, Ensemble};
-use crate::features::state::{self, Piece};
-use crate::features::{Around, FeatureBatch, Featurizer, Limits};
-use crate::rules::{CorrelationInput, EventView, Matched, RuleSet};
+use crate::ensemble::{DetectorResults, Ensemble};
+use crate::features::state::{self, StateEntry};
+use crate::features::{EventContext, FeatureBatch, FeatureLimits, Featurizer};
+use crate::rules::{CorrelationInput, EventView, RuleMatches, RuleSet};
 use crate::scorers::Scorers;
+use domain::verdict::Absence;
+use domain::{DetectorKind, EventBatch, Verdict};
 use std::sync::Arc;
-use threat::verdict::Absence;
-use threat::{DetectorKind, EventBatch, Verdict};
 
 /// A detection shard that runs without actors.
 pub struct Engine {
@@ -22,7 +22,7 @@ pub struct Engine {
 
 impl Engine {
     /// Creates an engine with empty state, bounded by `limits`.
-    pub fn new(limits: Limits, rules: Arc<RuleSet>, budget: Budget) -> Self {
+    pub fn new(limits: FeatureLimits, rules: Arc<RuleSet>, budget: Budget) -> Self {
         Self {
             featurizer: Featurizer::new(limits),
             scorers: DetectorKind::ALL.into_iter().map(Scorers::new).collect(),
@@ -33,7 +33,7 @@ impl Engine {
 
     /// Returns the entity state that changed since the last call; see [`Featurizer::take_changed`].
     /// Detectors have no state to add, because a sequence state is a function of the tokens.
-    pub fn take_changed(&mut self) -> Vec<Piece> {
+    pub fn take_changed(&mut self) -> Vec<StateEntry> {
         self.featurizer.take_changed()
     }
 
@@ -41,8 +41,8 @@ impl Engine {
     ///
     /// # Errors
     /// Fails without changing anything if the entry is invalid.
-    pub fn restore(&mut self, piece: &Piece) -> Result<(), state::Error> {
-        self.featurizer.restore(piece)
+    pub fn restore(&mut self, entry: &StateEntry) -> Result<(), state::Error> {
+        self.featurizer.restore(entry)
     }
 
     /// Returns the features, verdicts and correlation inputs for the given rows of a batch, in
@@ -51,24 +51,26 @@ impl Engine {
         &mut self,
         batch: &Arc<EventBatch>,
         rows: Vec<u32>,
-        around: &[Around],
+        contexts: &[EventContext],
         bundle: Option<Arc<Bundle>>,
     ) -> (FeatureBatch, Vec<Verdict>, Vec<Option<CorrelationInput>>) {
-        let features = self.featurizer.extract(batch, rows, around, bundle);
-        let (hits, correlations) =
-            matches(&self.rules, &features).into_iter().map(|m| (m.hits, m.correlation)).unzip();
-        let answers: Answers = self
+        let features = self.featurizer.extract(batch, rows, contexts, bundle);
+        let (hits, correlations) = match_rules(&self.rules, &features)
+            .into_iter()
+            .map(|m| (m.hits, m.correlation))
+            .unzip();
+        let results: DetectorResults = self
             .scorers
             .iter_mut()
             .map(|s| (s.kind(), s.score(&features).map_err(|_| Absence::Failed)))
             .collect();
-        let verdicts = self.ensemble.decide(&features, &answers, hits);
+        let verdicts = self.ensemble.decide(&features, &results, hits);
         (features, verdicts, correlations)
     }
 }
 
 /// Evaluates `rules` on each row.
-pub fn matches(rules: &RuleSet, features: &FeatureBatch) -> Vec<Matched> {
+pub fn match_rules(rules: &RuleSet, features: &FeatureBatch) -> Vec<RuleMatches> {
     features
         .rows
         .iter()

@@ -10,16 +10,16 @@ use crate::bundle::{Bundle, ClassModels};
 use crate::calibration::Budget;
 use crate::detector::RowScore;
 use crate::features::FeatureBatch;
-use crate::features::company::Role;
+use crate::features::population::HostRole;
 use crate::rules::window_fields::{WindowField, WindowValues};
 use crate::scorers::BatchScores;
-use std::collections::BTreeMap;
-use threat::entropy::mix64;
-use threat::mutants::{Mutant, is_live};
-use threat::verdict::{Absence, Abstention};
-use threat::{
+use domain::entropy::mix64;
+use domain::mutants::{Mutant, is_live};
+use domain::verdict::{Absence, Abstention};
+use domain::{
     Ballot, DetectorKind, Event, EventClass, RuleHit, Severity, Verdict, VerdictSource, Vote,
 };
+use std::collections::BTreeMap;
 
 /// Number of similar events from one source after which further ones count as repeats. A repeat's
 /// tails are capped below the threshold for any budget, and at [`MAX_REPEAT_TAIL`], so a flood
@@ -28,17 +28,17 @@ pub const REPEAT_LIMIT: u32 = 20;
 
 /// Maximum tail of a repeated event: one in 50. All voters reach it together less often than that,
 /// so a flood still ranks near the top, below events that are both rare and anomalous.
-pub const REPEAT_TAIL: f32 = 1.7;
+pub const MAX_REPEAT_TAIL: f32 = 1.7;
 
 /// A rule of at least this severity flags an event without the voters.
-pub const RULE_THREAT: Severity = Severity::Medium;
+pub const MIN_RULE_SEVERITY: Severity = Severity::Medium;
 
 /// Returns the minimum rule severity that flags `event`. It is [`Severity::Low`] for host logs: a
 /// single match may be an administrator, but most intrusions appear as several such matches on one
 /// host. The same applies to the daily activity of an in-house vulnerability scanner.
-pub fn rule_threat(event: &Event, window: &WindowValues) -> Severity {
-    let scans = Role::of(window.get(WindowField::SrcRole)) == Role::Scanner;
-    if event.is_by_host() || scans { Severity::Low } else { RULE_THREAT }
+pub fn min_rule_severity(event: &Event, window: &WindowValues) -> Severity {
+    let scans = HostRole::from_value(window.get(WindowField::SrcRole)) == HostRole::Scanner;
+    if event.is_from_host_log() || scans { Severity::Low } else { MIN_RULE_SEVERITY }
 }
 
 /// Returns the three voters of an event class.
@@ -58,13 +58,13 @@ pub const fn voters(class: EventClass) -> [DetectorKind; 3] {
 }
 
 /// Returns the detectors that score an event class: its voters and the supervised detector.
-pub const fn asked(class: EventClass) -> [DetectorKind; 4] {
+pub const fn detectors_for(class: EventClass) -> [DetectorKind; 4] {
     let [a, b, c] = voters(class);
     [a, b, c, DetectorKind::Labelled]
 }
 
 /// Each detector's result for one feature batch.
-pub type Answers = BTreeMap<DetectorKind, Result<BatchScores, Absence>>;
+pub type DetectorResults = BTreeMap<DetectorKind, Result<BatchScores, Absence>>;
 
 /// Turns detector scores and rule hits into verdicts for one shard.
 pub struct Ensemble {
@@ -79,7 +79,7 @@ impl Ensemble {
         Self { budget, bundle: 0, thresholds: BTreeMap::new() }
     }
 
-    fn adopt(&mut self, bundle: &Bundle) {
+    fn refresh_thresholds(&mut self, bundle: &Bundle) {
         if self.bundle == bundle.id() {
             return;
         }
@@ -96,44 +96,45 @@ impl Ensemble {
     pub fn decide(
         &mut self,
         features: &FeatureBatch,
-        answers: &Answers,
+        results: &DetectorResults,
         mut hits: Vec<Vec<RuleHit>>,
     ) -> Vec<Verdict> {
         hits.resize(features.rows.len(), Vec::new());
         if let Some(bundle) = &features.bundle {
-            self.adopt(bundle);
+            self.refresh_thresholds(bundle);
         }
         let mut verdicts: Vec<Option<Verdict>> = vec![None; features.rows.len()];
-        for (index, (class, block, places)) in features.blocks.iter().enumerate() {
+        for (index, (class, block, positions)) in features.blocks.iter().enumerate() {
             let models = features.bundle.as_ref().and_then(|b| b.classes.get(class));
             let limits = self.thresholds.get(class).copied();
-            for (row, &place) in places.iter().enumerate() {
-                let at = place as usize;
+            for (row, &position) in positions.iter().enumerate() {
+                let at = position as usize;
                 let repeats = features.repeats[at];
                 let votes = voters(*class).map(|detector| Vote {
                     detector,
                     ballot: match (&features.bundle, models, limits) {
                         (None, ..) => Ballot::Missing(Absence::Learning),
                         (_, Some(models), Some((raw, _))) => {
-                            ballot(detector, models, answers, (index, row), repeats, raw)
+                            ballot(detector, models, results, (index, row), repeats, raw)
                         }
                         _ => Ballot::Abstained(Abstention::NoModel),
                     },
                 });
                 let labelled = models.zip(limits).and_then(|(models, (raw, _))| {
-                    labelled(models, answers, (index, row), repeats, raw)
+                    labelled_tail(models, results, (index, row), repeats, raw)
                 });
                 // Rows from a table have no events, so no rules apply.
                 let event = features.batch.events.get(features.rows[at] as usize);
-                let least =
-                    event.map_or(RULE_THREAT, |event| rule_threat(event, &features.windows[at]));
-                verdicts[at] = Some(verdict(
-                    (features.rows[at], least),
+                let min_severity = event.map_or(MIN_RULE_SEVERITY, |event| {
+                    min_rule_severity(event, &features.windows[at])
+                });
+                verdicts[at] = Some(build_verdict(
+                    (features.rows[at], min_severity),
                     votes,
                     labelled,
                     std::mem::take(&mut hits[at]),
                     models.zip(limits),
-                    self.bundle_of(features),
+                    self.bundle_id(features),
                     inputs_hash(block, row),
                 ));
             }
@@ -142,7 +143,7 @@ impl Ensemble {
         verdicts.into_iter().flatten().collect()
     }
 
-    fn bundle_of(&self, features: &FeatureBatch) -> u64 {
+    fn bundle_id(&self, features: &FeatureBatch) -> u64 {
         features.bundle.as_ref().map_or(0, |b| b.id())
     }
 }
@@ -156,14 +157,14 @@ pub fn thresholds(models: &ClassModels, budget: &Budget) -> (f32, f32) {
 fn ballot(
     detector: DetectorKind,
     models: &ClassModels,
-    answers: &Answers,
+    results: &DetectorResults,
     (block, row): (usize, usize),
     repeats: u32,
     threshold: f32,
 ) -> Ballot {
-    let scores = match answers.get(&detector) {
+    let scores = match results.get(&detector) {
         None => return Ballot::Missing(Absence::Down),
-        Some(Err(why)) => return Ballot::Missing(*why),
+        Some(Err(reason)) => return Ballot::Missing(*reason),
         Some(Ok(scores)) => scores,
     };
     let Some((_, calibrator)) = models.model(detector) else {
@@ -171,23 +172,23 @@ fn ballot(
     };
     match scores.get(block).and_then(Option::as_ref).and_then(|s| s.get(row)) {
         None => Ballot::Missing(Absence::Failed),
-        Some(RowScore::Abstain) => Ballot::Abstained(Abstention::NothingToSay),
+        Some(RowScore::Abstain) => Ballot::Abstained(Abstention::NotApplicable),
         Some(RowScore::Score(score)) if !score.is_finite() => Ballot::Missing(Absence::NotANumber),
         Some(&RowScore::Score(score)) => {
-            let tail = capped(calibrator.tail(score), repeats, threshold);
-            Ballot::Voted { score, tail, threat: tail >= threshold }
+            let tail = cap_repeat(calibrator.tail(score), repeats, threshold);
+            Ballot::Voted { score, tail, flagged: tail >= threshold }
         }
     }
 }
 
-fn capped(tail: f32, repeats: u32, threshold: f32) -> f32 {
-    if repeats < REPEAT_LIMIT { tail } else { tail.min(REPEAT_TAIL).min(threshold.next_down()) }
+fn cap_repeat(tail: f32, repeats: u32, threshold: f32) -> f32 {
+    if repeats < REPEAT_LIMIT { tail } else { tail.min(MAX_REPEAT_TAIL).min(threshold.next_down()) }
 }
 
 /// Returns the supervised detector's tail, if it produced a score and has a nonzero weight.
-fn labelled(
+fn labelled_tail(
     models: &ClassModels,
-    answers: &Answers,
+    results: &DetectorResults,
     (block, row): (usize, usize),
     repeats: u32,
     threshold: f32,
@@ -196,17 +197,17 @@ fn labelled(
         return None;
     }
     let (_, calibrator) = models.model(DetectorKind::Labelled)?;
-    let scores = answers.get(&DetectorKind::Labelled)?.as_ref().ok()?;
+    let scores = results.get(&DetectorKind::Labelled)?.as_ref().ok()?;
     match scores.get(block)?.as_ref()?.get(row)? {
         RowScore::Score(score) if score.is_finite() => {
-            Some(capped(calibrator.tail(*score), repeats, threshold))
+            Some(cap_repeat(calibrator.tail(*score), repeats, threshold))
         }
         _ => None,
     }
 }
 
-fn verdict(
-    (event, least): (u32, Severity),
+fn build_verdict(
+    (event, min_severity): (u32, Severity),
     votes: [Vote; 3],
     labelled: Option<f32>,
     rules: Vec<RuleHit>,
@@ -216,7 +217,7 @@ fn verdict(
 ) -> Verdict {
     let mut verdict = Verdict {
         event,
-        threat: false,
+        flagged: false,
         score: 0.0,
         severity: Severity::Informational,
         source: VerdictSource::Rules,
@@ -227,14 +228,14 @@ fn verdict(
     };
     let mut threshold = f32::INFINITY;
     if let Some((models, limits)) = limits
-        && let Some(answer) = models.ensemble.answer(&tails(&votes, labelled), limits)
+        && let Some(decision) = models.ensemble.decide(&tails(&votes, labelled), limits)
     {
         verdict.source = VerdictSource::Ml;
-        verdict.score = answer.score;
-        verdict.threat = answer.threat;
+        verdict.score = decision.score;
+        verdict.flagged = decision.flagged;
         threshold = limits.1;
     }
-    settle(&mut verdict, threshold, least);
+    finalize_verdict(&mut verdict, threshold, min_severity);
     verdict
 }
 
@@ -249,8 +250,8 @@ pub fn tails(votes: &[Vote; 3], labelled: Option<f32>) -> Tails {
 
 /// Sets the verdict's severity, and flags it if a rule reaches `min_severity` (see
 /// [`min_rule_severity`]). Called again when a correlation adds a hit.
-pub fn settle(verdict: &mut Verdict, threshold: f32, least: Severity) {
-    let by_voters = verdict.source == VerdictSource::Ml && verdict.threat;
+pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Severity) {
+    let by_voters = verdict.source == VerdictSource::Ml && verdict.flagged;
     let ml = match verdict.score - threshold {
         _ if !by_voters => Severity::Informational,
         over if over < 1.0 => Severity::Low,
@@ -260,10 +261,10 @@ pub fn settle(verdict: &mut Verdict, threshold: f32, least: Severity) {
     let off = verdict.source == VerdictSource::Rules && is_live(Mutant::RulesFallbackOff);
     let rules = verdict.rules.iter().map(|h| h.severity).filter(|_| !off);
     let rules = rules.max().unwrap_or_default();
-    verdict.threat |= rules >= least;
+    verdict.flagged |= rules >= min_severity;
     verdict.severity = verdict.severity.max(match (ml, rules) {
         // Agreement between the voters and a rule raises the severity by one level.
-        (m, r) if m > Severity::Informational && r >= RULE_THREAT => raise(m.max(r)),
+        (m, r) if m > Severity::Informational && r >= MIN_RULE_SEVERITY => raise(m.max(r)),
         (m, r) => m.max(r),
     });
 }
@@ -278,7 +279,7 @@ pub fn inputs_hash(block: &Block, row: usize) -> u64 {
     for v in block.raw.row(row) {
         h = mix64(h ^ u64::from(v.to_bits()));
     }
-    for c in block.categories_read(row) {
+    for c in block.used_categories(row) {
         h = mix64(h ^ c);
     }
     for t in block.history[row].as_slice().chunks(4) {
@@ -298,13 +299,13 @@ mod tests {
             ballot: tails[i].map_or(Ballot::Missing(Absence::Down), |tail| Ballot::Voted {
                 score: tail,
                 tail,
-                threat: tail >= 3.0,
+                flagged: tail >= 3.0,
             }),
         })
     }
 
     #[test]
-    fn the_table_of_votes() {
+    fn two_voters_are_required_to_flag() {
         // Two of three or two of two flag an event, one never does, and the score always agrees
         // with the vote.
         let cases = [
@@ -320,28 +321,28 @@ mod tests {
             let votes = votes(given);
             let yes = votes
                 .iter()
-                .filter(|v| matches!(v.ballot, Ballot::Voted { threat: true, .. }))
+                .filter(|v| matches!(v.ballot, Ballot::Voted { flagged: true, .. }))
                 .count();
-            let decided = tails(&votes, None).decisive(0.0).map(|s| s >= 3.0);
+            let decided = tails(&votes, None).decision_statistic(0.0).map(|s| s >= 3.0);
             assert_eq!(decided, expected, "{given:?}");
-            if let Some(threat) = decided {
-                assert_eq!(threat, yes >= 2, "{given:?}");
+            if let Some(flagged) = decided {
+                assert_eq!(flagged, yes >= 2, "{given:?}");
             }
         }
     }
 
     #[test]
-    fn a_repeat_is_under_every_threshold() {
+    fn repeat_stays_below_every_threshold() {
         for threshold in [0.5, 1.24, 1.7, 2.0, 5.0] {
-            let tail = capped(9.0, REPEAT_LIMIT, threshold);
-            assert!(tail < threshold && tail <= REPEAT_TAIL, "{tail} {threshold}");
-            assert_eq!(capped(0.1, REPEAT_LIMIT, threshold), 0.1);
-            assert_eq!(capped(9.0, REPEAT_LIMIT - 1, threshold), 9.0);
+            let tail = cap_repeat(9.0, REPEAT_LIMIT, threshold);
+            assert!(tail < threshold && tail <= MAX_REPEAT_TAIL, "{tail} {threshold}");
+            assert_eq!(cap_repeat(0.1, REPEAT_LIMIT, threshold), 0.1);
+            assert_eq!(cap_repeat(9.0, REPEAT_LIMIT - 1, threshold), 9.0);
         }
     }
 
     #[test]
-    fn a_rule_of_medium_level_is_enough_and_agreement_raises() {
+    fn medium_rule_flags_and_agreement_raises_severity() {
         let hit = |severity| RuleHit {
             id: "r".into(),
             title: "r".into(),
@@ -350,10 +351,10 @@ mod tests {
             fields: Vec::new(),
             correlation: false,
         };
-        let settled_from = |least, rules: Vec<RuleHit>, source, threat, score| {
+        let finalize_from = |min_severity, rules: Vec<RuleHit>, source, flagged, score| {
             let mut v = Verdict {
                 event: 0,
-                threat,
+                flagged,
                 score,
                 severity: Severity::Informational,
                 source,
@@ -362,19 +363,20 @@ mod tests {
                 bundle: 0,
                 inputs: 0,
             };
-            settle(&mut v, 5.0, least);
-            (v.threat, v.severity)
+            finalize_verdict(&mut v, 5.0, min_severity);
+            (v.flagged, v.severity)
         };
         use Severity::{Critical, High, Informational, Low, Medium};
-        let settled =
-            |rules, source, threat, score| settled_from(RULE_THREAT, rules, source, threat, score);
-        let on_host = settled_from(Low, vec![hit(Low)], VerdictSource::Rules, false, 0.0);
+        let finalize = |rules, source, flagged, score| {
+            finalize_from(MIN_RULE_SEVERITY, rules, source, flagged, score)
+        };
+        let on_host = finalize_from(Low, vec![hit(Low)], VerdictSource::Rules, false, 0.0);
         assert_eq!(on_host, (true, Low));
-        assert_eq!(settled(vec![hit(Low)], VerdictSource::Rules, false, 0.0), (false, Low));
-        assert_eq!(settled(vec![hit(Medium)], VerdictSource::Rules, false, 0.0), (true, Medium));
-        assert_eq!(settled(vec![], VerdictSource::Ml, false, 2.0), (false, Informational));
-        assert_eq!(settled(vec![], VerdictSource::Ml, true, 5.5), (true, Low));
-        assert_eq!(settled(vec![], VerdictSource::Ml, true, 9.0), (true, High));
-        assert_eq!(settled(vec![hit(High)], VerdictSource::Ml, true, 5.5), (true, Critical));
+        assert_eq!(finalize(vec![hit(Low)], VerdictSource::Rules, false, 0.0), (false, Low));
+        assert_eq!(finalize(vec![hit(Medium)], VerdictSource::Rules, false, 0.0), (true, Medium));
+        assert_eq!(finalize(vec![], VerdictSource::Ml, false, 2.0), (false, Informational));
+        assert_eq!(finalize(vec![], VerdictSource::Ml, true, 5.5), (true, Low));
+        assert_eq!(finalize(vec![], VerdictSource::Ml, true, 9.0), (true, High));
+        assert_eq!(finalize(vec![hit(High)], VerdictSource::Ml, true, 5.5), (true, Critical));
     }
 }

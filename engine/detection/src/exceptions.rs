@@ -6,35 +6,35 @@
 
 mod finding;
 
-pub use finding::{hides, proposed};
+pub use finding::{propose, suppresses};
 
-use crate::ensemble::settle;
-use crate::folding::blamed;
+use crate::aggregation::finding_entity;
+use crate::ensemble::finalize_verdict;
+use domain::entity::Entity;
+use domain::exception::{Exception, ExceptionId, MODELS};
+use domain::{Event, Host, Severity, Text, Verdict, VerdictSource};
 use ipnet::IpNet;
 use std::net::IpAddr;
-use threat::entity::Entity;
-use threat::exception::{Exception, ExceptionId, MODELS};
-use threat::{Event, Host, Severity, Text, Verdict, VerdictSource};
 
 /// Matches a host by name or by network.
 #[derive(Clone, Debug, PartialEq)]
-enum Place {
+enum HostPattern {
     Name(Text),
     Net(IpNet),
 }
 
 /// Parses a CIDR network, or an address as a single-host network.
-pub fn network(text: &str) -> Option<IpNet> {
+pub fn parse_network(text: &str) -> Option<IpNet> {
     let net = text.parse::<IpNet>().map(|net| net.trunc()).ok();
     net.or_else(|| text.parse::<IpAddr>().ok().map(|a| IpNet::from(a.to_canonical())))
 }
 
-impl Place {
-    fn of(text: &Text) -> Self {
-        network(text).map_or_else(|| Self::Name(text.clone()), Self::Net)
+impl HostPattern {
+    fn parse(text: &Text) -> Self {
+        parse_network(text).map_or_else(|| Self::Name(text.clone()), Self::Net)
     }
 
-    fn holds(&self, host: &Host) -> bool {
+    fn matches(&self, host: &Host) -> bool {
         match (self, host) {
             (Self::Name(name), Host::Name(host)) => name.eq_ignore_ascii_case(host),
             (Self::Net(net), Host::Ip(address)) => net.contains(address),
@@ -44,21 +44,21 @@ impl Place {
 }
 
 #[derive(Clone, Debug)]
-struct One {
+struct CompiledException {
     id: ExceptionId,
-    host: Option<Place>,
-    address: Option<Place>,
+    host: Option<HostPattern>,
+    address: Option<HostPattern>,
     exception: Exception,
 }
 
-impl One {
+impl CompiledException {
     /// Returns `true` if the exception's scope covers this event, ignoring its rule list.
-    fn is_for(&self, event: &Event, blamed: &Entity) -> bool {
-        let host = |place: &Place| match blamed {
-            Entity::Host(host) => place.holds(host),
+    fn covers_event(&self, event: &Event, subject: &Entity) -> bool {
+        let host = |pattern: &HostPattern| match subject {
+            Entity::Host(host) => pattern.matches(host),
             // A log that names no entity stands for its host.
-            Entity::Source(name) => place.holds(&Host::Name(name.clone())),
-            Entity::User(_) => event.src.as_ref().is_some_and(|src| place.holds(&src.host)),
+            Entity::Source(name) => pattern.matches(&Host::Name(name.clone())),
+            Entity::User(_) => event.src.as_ref().is_some_and(|src| pattern.matches(&src.host)),
         };
         let ends = || event.src.iter().chain(&event.dst);
         let account = |account: &Text| {
@@ -67,10 +67,13 @@ impl One {
         event.time < self.exception.until
             && self.host.as_ref().is_none_or(host)
             && self.exception.account.as_ref().is_none_or(account)
-            && self.address.as_ref().is_none_or(|place| ends().any(|end| place.holds(&end.host)))
+            && self
+                .address
+                .as_ref()
+                .is_none_or(|pattern| ends().any(|end| pattern.matches(&end.host)))
     }
 
-    fn names(&self, rule: &str) -> bool {
+    fn covers_rule(&self, rule: &str) -> bool {
         let rules = &self.exception.rules;
         rules.is_empty() || rules.iter().any(|named| named.eq_ignore_ascii_case(rule))
     }
@@ -78,75 +81,81 @@ impl One {
 
 /// A flagged verdict after exceptions have been applied.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Left {
+pub struct SuppressedVerdict {
     /// The verdict without the suppressed rules and votes. It stays flagged if the remainder
     /// suffices.
     pub verdict: Verdict,
     /// The exceptions that suppressed something.
-    pub by: Vec<ExceptionId>,
+    pub suppressed_by: Vec<ExceptionId>,
 }
 
 /// The set of active exceptions.
 #[derive(Clone, Debug, Default)]
-pub struct Exceptions(Vec<One>);
+pub struct Exceptions(Vec<CompiledException>);
 
 impl Exceptions {
     pub fn new(exceptions: impl IntoIterator<Item = Exception>) -> Self {
-        let one = |exception: Exception| One {
+        let compiled = |exception: Exception| CompiledException {
             id: exception.id(),
-            host: exception.host.as_ref().map(Place::of),
-            address: exception.address.as_ref().map(Place::of),
+            host: exception.host.as_ref().map(HostPattern::parse),
+            address: exception.address.as_ref().map(HostPattern::parse),
             exception,
         };
-        Self(exceptions.into_iter().map(one).collect())
+        Self(exceptions.into_iter().map(compiled).collect())
     }
 
     /// Returns each exception with its ID.
     pub fn all(&self) -> impl Iterator<Item = (ExceptionId, &Exception)> {
-        self.0.iter().map(|one| (one.id, &one.exception))
+        self.0.iter().map(|compiled| (compiled.id, &compiled.exception))
     }
 
     /// Returns `true` if an exception suppresses the models' vote on this event.
-    pub fn hide_models(&self, event: &Event, verdict: &Verdict) -> bool {
-        self.0.iter().any(|one| one.names(MODELS) && one.is_for(event, &blamed(event, verdict)))
+    pub fn suppresses_models(&self, event: &Event, verdict: &Verdict) -> bool {
+        self.0.iter().any(|compiled| {
+            compiled.covers_rule(MODELS)
+                && compiled.covers_event(event, &finding_entity(event, verdict))
+        })
     }
 
     /// Applies the exceptions to a verdict. Returns `None` if nothing is suppressed.
     ///
     /// Rules of at least `min_severity` flag the event, as in [`finalize_verdict`]. `threshold`
     /// returns the calibrated threshold for the models' vote on the event's class.
-    pub fn left(
+    pub fn apply(
         &self,
         event: &Event,
-        (verdict, least): (&Verdict, Severity),
+        (verdict, min_severity): (&Verdict, Severity),
         threshold: impl FnOnce() -> f32,
-    ) -> Option<Left> {
-        if !verdict.threat || self.0.is_empty() {
+    ) -> Option<SuppressedVerdict> {
+        if !verdict.flagged || self.0.is_empty() {
             return None;
         }
-        let blamed = blamed(event, verdict);
-        let mut those = self.0.iter().filter(|one| one.is_for(event, &blamed)).peekable();
-        those.peek()?;
+        let subject = finding_entity(event, verdict);
+        let mut matching =
+            self.0.iter().filter(|compiled| compiled.covers_event(event, &subject)).peekable();
+        matching.peek()?;
         let threshold = threshold();
-        let mut left = verdict.clone();
+        let mut remaining = verdict.clone();
         // The score and the vote never disagree.
         let mut voted = verdict.source == VerdictSource::Ml && verdict.score >= threshold;
-        let mut by = Vec::new();
-        for one in those {
-            let hits = left.rules.len();
-            left.rules.retain(|hit| !(one.names(&hit.id) || one.names(&hit.title)));
-            let hides_vote = voted && one.names(MODELS);
-            voted &= !hides_vote;
-            if hides_vote || left.rules.len() < hits {
-                by.push(one.id);
+        let mut suppressed_by = Vec::new();
+        for compiled in matching {
+            let hits = remaining.rules.len();
+            remaining
+                .rules
+                .retain(|hit| !(compiled.covers_rule(&hit.id) || compiled.covers_rule(&hit.title)));
+            let suppresses_vote = voted && compiled.covers_rule(MODELS);
+            voted &= !suppresses_vote;
+            if suppresses_vote || remaining.rules.len() < hits {
+                suppressed_by.push(compiled.id);
             }
         }
-        if by.is_empty() {
+        if suppressed_by.is_empty() {
             return None;
         }
-        (left.threat, left.severity) = (voted, Severity::default());
-        settle(&mut left, threshold, least);
-        Some(Left { verdict: left, by })
+        (remaining.flagged, remaining.severity) = (voted, Severity::default());
+        finalize_verdict(&mut remaining, threshold, min_severity);
+        Some(SuppressedVerdict { verdict: remaining, suppressed_by })
     }
 }
 

@@ -4,25 +4,25 @@
 use crate::block::{Block, History};
 use crate::bundle::{Bundle, ClassModels};
 use crate::detector::RowScore;
-use crate::ensemble::{asked, inputs_hash};
+use crate::ensemble::{detectors_for, inputs_hash};
 use crate::features::FeatureBatch;
-use crate::features::rows::{self, Row};
+use crate::features::rows::{self, FeatureRow};
 use crate::lineage::Lineage;
 use crate::schema::HABITS;
-use crate::summary::summary;
+use crate::summary::summarize;
+use domain::verdict::Ballot;
+use domain::{
+    Contribution, DetectorKind, EntityId, EventClass, Example, Replay, Text, Timestamp, Verdict,
+};
 use ndarray::Array2;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::verdict::Ballot;
-use threat::{
-    Contribution, DetectorKind, EntityId, EventClass, Example, Replay, Text, Timestamp, Verdict,
-};
 
 /// Maximum number of contributions stored with an example. Further ones are too small to matter.
-pub const CONTRIBUTIONS: usize = 8;
+pub const MAX_CONTRIBUTIONS: usize = 8;
 
 /// Maximum number of bytes of the raw record stored with an example.
-pub const RAW_BYTES: usize = 2_048;
+pub const MAX_RAW_BYTES: usize = 2_048;
 
 /// An error from re-scoring stored inputs.
 #[derive(Debug, thiserror::Error)]
@@ -32,50 +32,47 @@ pub enum Error {
     NoModels(EventClass),
     /// The stored inputs do not match the bundle's schema.
     #[error("stored inputs have {got} columns, the schema has {expected}")]
-    Shape {
-        expected: usize,
-        got: usize,
-    },
+    Shape { expected: usize, got: usize },
     /// A detector failed.
     #[error(transparent)]
     Detector(#[from] crate::detector::Error),
 }
 
 /// Truncates `text` to the raw record limit, because the examples of open findings stay in memory.
-pub(crate) fn cut(text: &str) -> &str {
-    &text[..text.floor_char_boundary(RAW_BYTES)]
+pub(crate) fn truncate(text: &str) -> &str {
+    &text[..text.floor_char_boundary(MAX_RAW_BYTES)]
 }
 
 /// Builds the example for row `position` of a feature batch.
 pub fn example(
     features: &FeatureBatch,
-    place: usize,
+    position: usize,
     verdict: &Verdict,
     source: &str,
     lineage: &Lineage,
 ) -> Example {
-    let event = &features.batch.events[features.rows[place] as usize];
+    let event = &features.batch.events[features.rows[position] as usize];
     let class = event.class();
     let raw = features.batch.raw(event);
-    let shown = &raw[..raw.len().min(RAW_BYTES)];
-    let row = features.blocks.iter().find_map(|(_, block, places)| {
-        places.iter().position(|&p| p as usize == place).map(|row| (block, row))
+    let shown = &raw[..raw.len().min(MAX_RAW_BYTES)];
+    let row = features.blocks.iter().find_map(|(_, block, positions)| {
+        positions.iter().position(|&p| p as usize == position).map(|row| (block, row))
     });
     let models = features.bundle.as_ref().and_then(|b| b.classes.get(&class));
-    let mut row_words = Row { words: Some(Vec::new()), ..Row::default() };
-    rows::fill(event, raw.len(), &features.windows[place], &mut row_words);
-    let words = row_words.words.unwrap_or_default();
+    let mut labelled_row = FeatureRow { labels: Some(Vec::new()), ..FeatureRow::default() };
+    rows::fill(event, raw.len(), &features.windows[position], &mut labelled_row);
+    let labels = labelled_row.labels.unwrap_or_default();
     Example {
         time: event.time,
         source: source.into(),
         position: event.position,
         raw: String::from_utf8_lossy(shown).into_owned(),
         class,
-        summary: cut(&summary(event, lineage)).to_owned(),
+        summary: truncate(&summarize(event, lineage)).to_owned(),
         verdict: verdict.clone(),
         contributions: match (row, models) {
             (Some((block, row)), Some(models)) => {
-                contributions(models, block, row, verdict, &words)
+                contributions(models, block, row, verdict, &labels)
             }
             _ => Vec::new(),
         },
@@ -87,7 +84,7 @@ pub fn example(
 pub fn replay(block: &Block, row: usize) -> Replay {
     Replay {
         numeric: block.raw.row(row).to_vec(),
-        categories: block.categories_read(row).collect(),
+        categories: block.used_categories(row).collect(),
         token: block.token[row],
         history: block.history[row].as_slice().to_vec(),
     }
@@ -100,19 +97,19 @@ pub fn contributions(
     block: &Block,
     row: usize,
     verdict: &Verdict,
-    words: &[Text],
+    labels: &[Text],
 ) -> Vec<Contribution> {
-    let any = verdict.votes.iter().any(|v| matches!(v.ballot, Ballot::Voted { threat: true, .. }));
+    let any = verdict.votes.iter().any(|v| matches!(v.ballot, Ballot::Voted { flagged: true, .. }));
     let mut shares: BTreeMap<usize, f32> = BTreeMap::new();
-    let mut usual: BTreeMap<usize, f32> = BTreeMap::new();
+    let mut account_frequency: BTreeMap<usize, f32> = BTreeMap::new();
     for vote in &verdict.votes {
         let counted = match vote.ballot {
-            Ballot::Voted { threat, .. } => threat || !any,
+            Ballot::Voted { flagged, .. } => flagged || !any,
             _ => false,
         };
         let Some((model, _)) = models.model(vote.detector).filter(|_| counted) else { continue };
         let explanation = model.explain(block, row);
-        usual.extend(&explanation.usual);
+        account_frequency.extend(&explanation.account_frequency);
         let reasons = explanation.contributions;
         let total: f32 = reasons.iter().map(|(_, c)| c.max(0.0)).sum();
         for (column, c) in reasons.into_iter().filter(|&(_, c)| c > 0.0 && total > 0.0) {
@@ -124,12 +121,12 @@ pub fn contributions(
     sorted.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
     sorted
         .into_iter()
-        .take(CONTRIBUTIONS)
+        .take(MAX_CONTRIBUTIONS)
         .map(|(column, share)| {
-            let mut told = contribution(models, block, row, column, share / sum, words);
+            let mut entry = contribution(models, block, row, column, share / sum, labels);
             // The account's own frequency is more informative than the global one.
-            told.frequency = usual.get(&column).copied().or(told.frequency);
-            told
+            entry.frequency = account_frequency.get(&column).copied().or(entry.frequency);
+            entry
         })
         .collect()
 }
@@ -140,7 +137,7 @@ fn contribution(
     row: usize,
     column: usize,
     share: f32,
-    words: &[Text],
+    labels: &[Text],
 ) -> Contribution {
     let feature = block.schema.column(column).into();
     match column.checked_sub(block.schema.numeric.len()) {
@@ -158,7 +155,7 @@ fn contribution(
         Some(category) => Contribution {
             feature,
             share,
-            observed: words.get(category).map_or("?", |word| cut(word)).into(),
+            observed: labels.get(category).map_or("?", |word| truncate(word)).into(),
             value: None,
             baseline: None,
             frequency: Some(models.encoder.frequency(category, block.categories[(row, category)])),
@@ -170,7 +167,7 @@ fn contribution(
 ///
 /// # Errors
 /// Fails if the bundle has no models for the class or uses a different schema.
-pub fn block_of(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Block, Error> {
+pub fn replay_block(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Block, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let schema = Arc::clone(&models.schema);
     let got = replay.numeric.len() + replay.categories.len();
@@ -209,10 +206,10 @@ pub fn rescore(
     class: EventClass,
     replay: &Replay,
 ) -> Result<(Vec<(DetectorKind, RowScore)>, u64), Error> {
-    let block = block_of(bundle, class, replay)?;
+    let block = replay_block(bundle, class, replay)?;
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let mut scores = Vec::new();
-    for kind in asked(class) {
+    for kind in detectors_for(class) {
         if let Some((model, _)) = models.model(kind) {
             let mut out = Vec::new();
             Arc::clone(model).scorer().score(&block, &mut out)?;

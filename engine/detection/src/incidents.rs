@@ -14,32 +14,32 @@
 //!
 //! Grouping is pure and independent of input order. Titles and advice are in [`text`].
 
-mod words;
+mod text;
 
-use crate::tally::{Names, plain_name};
+use crate::tally::{HostNames, short_name};
+use domain::entity::Entity;
+use domain::limits::MAX_FINDING_INDICATORS;
+use domain::{Finding, FindingClass, Host, Incident, Severity, Text};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use threat::entity::Entity;
-use threat::limits::THREAT_INDICATORS;
-use threat::{Host, Incident, Severity, Text, Threat, ThreatClass};
 
 /// Minimum number of internal hosts that an external entity must reach to get its own incident.
 /// Fewer is Internet background noise.
-const SWEEP_HOSTS: usize = 3;
+const MIN_SWEEP_HOSTS: usize = 3;
 
 /// Minimum number of verdicts for such an entity. A handful of probes is noise.
-const SWEEP_COUNT: u64 = 20;
+const MIN_SWEEP_VERDICTS: u64 = 20;
 
 /// Maximum number of sweepers with their own incident, most active first. The rest are listed as
 /// actors.
-const SWEEPERS_NAMED: usize = 5;
+const MAX_SWEEPERS: usize = 5;
 
 /// Number of low-severity tactics on one host within an hour that exceeds normal administration.
-const LOW_TACTICS: usize = 4;
+const LOW_SEVERITY_TACTICS: usize = 4;
 
 /// A set of finding classes that call for the same response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Family {
+enum ClassFamily {
     Reconnaissance,
     Credentials,
     Compromise,
@@ -49,28 +49,28 @@ enum Family {
     Intrusion,
 }
 
-impl Family {
-    const fn of(class: ThreatClass) -> Self {
+impl ClassFamily {
+    const fn from_class(class: FindingClass) -> Self {
         match class {
-            ThreatClass::Scan => Self::Reconnaissance,
-            ThreatClass::BruteForce => Self::Credentials,
-            ThreatClass::CommandAndControl
-            | ThreatClass::DomainGeneration
-            | ThreatClass::DnsTunnel
-            | ThreatClass::Exfiltration
-            | ThreatClass::LateralMovement => Self::Compromise,
-            ThreatClass::InsiderMisuse => Self::Misuse,
-            ThreatClass::Signature => Self::Signature,
-            ThreatClass::Anomaly => Self::Unusual,
-            ThreatClass::InitialAccess
-            | ThreatClass::Execution
-            | ThreatClass::Persistence
-            | ThreatClass::PrivilegeEscalation
-            | ThreatClass::DefenceEvasion
-            | ThreatClass::CredentialTheft
-            | ThreatClass::Discovery
-            | ThreatClass::Collection
-            | ThreatClass::Impact => Self::Intrusion,
+            FindingClass::Scan => Self::Reconnaissance,
+            FindingClass::BruteForce => Self::Credentials,
+            FindingClass::CommandAndControl
+            | FindingClass::DomainGeneration
+            | FindingClass::DnsTunnel
+            | FindingClass::Exfiltration
+            | FindingClass::LateralMovement => Self::Compromise,
+            FindingClass::InsiderMisuse => Self::Misuse,
+            FindingClass::Signature => Self::Signature,
+            FindingClass::Anomaly => Self::Unusual,
+            FindingClass::InitialAccess
+            | FindingClass::Execution
+            | FindingClass::Persistence
+            | FindingClass::PrivilegeEscalation
+            | FindingClass::DefenceEvasion
+            | FindingClass::CredentialTheft
+            | FindingClass::Discovery
+            | FindingClass::Collection
+            | FindingClass::Impact => Self::Intrusion,
         }
     }
 
@@ -89,20 +89,20 @@ impl Family {
 
 /// The grouping key of an incident. The incident ID is derived from its canonical text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Key {
+enum IncidentKey {
     /// An internal entity and all of its activity.
-    Own(Entity),
+    Internal(Entity),
     /// An external entity that reaches many internal hosts.
     Sweep(Entity),
     /// External entities with one kind of activity against one host, if the log names it.
-    Attack(Family, Option<Host>),
+    Attack(ClassFamily, Option<Host>),
 }
 
-impl Key {
+impl IncidentKey {
     /// Returns the canonical text. It must never change, because incident IDs depend on it.
     fn text(&self) -> String {
         match self {
-            Self::Own(e) => format!("own/{}/{e}", e.kind()),
+            Self::Internal(e) => format!("own/{}/{e}", e.kind()),
             Self::Sweep(e) => format!("sweep/{}/{e}", e.kind()),
             Self::Attack(f, Some(v)) => format!("attack/{}/{v}", f.name()),
             Self::Attack(f, None) => format!("attack/{}", f.name()),
@@ -111,9 +111,9 @@ impl Key {
 }
 
 /// The findings that share a key.
-struct Group<'a> {
-    key: Key,
-    threats: Vec<&'a Threat>,
+struct FindingGroup<'a> {
+    key: IncidentKey,
+    findings: Vec<&'a Finding>,
 }
 
 /// Parses the host and port from a target indicator such as `host:port/proto` or an address.
@@ -135,7 +135,7 @@ pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
 }
 
 /// Returns `true` for an internal host, an account, or a log that names no entity.
-fn is_inside(entity: &Entity) -> bool {
+fn is_internal(entity: &Entity) -> bool {
     match entity {
         Entity::Host(h) => h.is_internal(),
         Entity::User(_) | Entity::Source(_) => true,
@@ -144,18 +144,18 @@ fn is_inside(entity: &Entity) -> bool {
 
 /// Returns `true` if the finding comes from a host's own log. Such a host is its own target, and is
 /// internal regardless of its name.
-fn is_told_by_itself(threat: &Threat) -> bool {
-    match &threat.entity {
-        Entity::Host(Host::Name(name)) => threat.targets.kept.contains_key(name),
+fn is_self_reported(finding: &Finding) -> bool {
+    match &finding.entity {
+        Entity::Host(Host::Name(name)) => finding.targets.counts.contains_key(name),
         _ => false,
     }
 }
 
 /// Returns the number of events per target host.
-fn hosts<'a>(threats: impl IntoIterator<Item = &'a Threat>) -> BTreeMap<Host, u64> {
+fn target_counts<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> BTreeMap<Host, u64> {
     let mut seen = BTreeMap::new();
-    for t in threats {
-        for (target, &n) in &t.targets.kept {
+    for t in findings {
+        for (target, &n) in &t.targets.counts {
             if let Some((host, _)) = target_host(target) {
                 *seen.entry(host).or_insert(0) += n;
             }
@@ -165,8 +165,8 @@ fn hosts<'a>(threats: impl IntoIterator<Item = &'a Threat>) -> BTreeMap<Host, u6
 }
 
 /// Returns the most targeted host, preferring internal hosts. Ties go to the smallest host.
-fn victim(threat: &Threat) -> Option<Host> {
-    let seen = hosts([threat]);
+fn victim(finding: &Finding) -> Option<Host> {
+    let seen = target_counts([finding]);
     seen.into_iter()
         .max_by(|a, b| {
             let rank = |(h, n): &(Host, u64)| (h.is_internal(), *n);
@@ -177,95 +177,105 @@ fn victim(threat: &Threat) -> Option<Host> {
 
 /// Returns the most active external entities that qualify for their own incident.
 fn sweepers(
-    by_entity: &BTreeMap<&Entity, Vec<&Threat>>,
-    own: &BTreeSet<&Entity>,
+    by_entity: &BTreeMap<&Entity, Vec<&Finding>>,
+    internal: &BTreeSet<&Entity>,
 ) -> BTreeSet<Entity> {
     let mut all: Vec<(u64, &Entity)> = by_entity
         .iter()
-        .filter(|(e, _)| !own.contains(*e))
+        .filter(|(e, _)| !internal.contains(*e))
         .filter_map(|(&e, ts)| {
             let count = ts.iter().map(|t| t.count).sum();
-            let reached = hosts(ts.iter().copied()).keys().filter(|h| h.is_internal()).count();
-            (count >= SWEEP_COUNT && reached >= SWEEP_HOSTS).then_some((count, e))
+            let reached =
+                target_counts(ts.iter().copied()).keys().filter(|h| h.is_internal()).count();
+            (count >= MIN_SWEEP_VERDICTS && reached >= MIN_SWEEP_HOSTS).then_some((count, e))
         })
         .collect();
     all.sort_by(|a, b| b.0.cmp(&a.0).then(a.1.cmp(b.1)));
-    all.into_iter().take(SWEEPERS_NAMED).map(|(_, e)| e.clone()).collect()
+    all.into_iter().take(MAX_SWEEPERS).map(|(_, e)| e.clone()).collect()
 }
 
 /// Run-wide facts about entities, used to choose keys.
-struct Known<'a> {
+struct GroupingContext<'a> {
     /// Internal entities that have a finding.
-    own: BTreeSet<&'a Entity>,
+    internal: BTreeSet<&'a Entity>,
     /// External entities that get their own incident.
     sweepers: BTreeSet<Entity>,
 }
 
 /// Returns `true` for classes in which an external entity is the remote peer of an infected host.
-const fn is_far_end(class: ThreatClass) -> bool {
+const fn is_remote_peer_class(class: FindingClass) -> bool {
     matches!(
         class,
-        ThreatClass::CommandAndControl
-            | ThreatClass::DomainGeneration
-            | ThreatClass::DnsTunnel
-            | ThreatClass::Exfiltration
+        FindingClass::CommandAndControl
+            | FindingClass::DomainGeneration
+            | FindingClass::DnsTunnel
+            | FindingClass::Exfiltration
     )
 }
 
 /// Returns the key of a finding. `classified` is its entity's most severe finding that is not an
 /// anomaly.
-fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
-    let told = match threat.class {
-        ThreatClass::Anomaly => named.unwrap_or(threat),
-        _ => threat,
+fn incident_key(
+    finding: &Finding,
+    classified: Option<&Finding>,
+    context: &GroupingContext<'_>,
+) -> IncidentKey {
+    let primary = match finding.class {
+        FindingClass::Anomaly => classified.unwrap_or(finding),
+        _ => finding,
     };
-    let family = Family::of(told.class);
-    if threat.entity.is_crowd() {
+    let family = ClassFamily::from_class(primary.class);
+    if finding.entity.is_crowd() {
         // A flood joins the named attackers of its target. An overflow finding has no single
         // target.
-        return Key::Attack(family, threat.entity.crowd_target().and_then(|_| victim(threat)));
+        return IncidentKey::Attack(
+            family,
+            finding.entity.crowd_target().and_then(|_| victim(finding)),
+        );
     }
-    let guessed = matches!(threat.entity, Entity::User(_)) && family == Family::Credentials;
-    if known.own.contains(&threat.entity) && !guessed {
-        return Key::Own(threat.entity.clone());
+    let guessed = matches!(finding.entity, Entity::User(_)) && family == ClassFamily::Credentials;
+    if context.internal.contains(&finding.entity) && !guessed {
+        return IncidentKey::Internal(finding.entity.clone());
     }
-    let victim = victim(told);
-    if is_far_end(told.class) {
+    let victim = victim(primary);
+    if is_remote_peer_class(primary.class) {
         match victim.clone().map(Entity::Host) {
-            Some(infected) if known.own.contains(&infected) => return Key::Own(infected),
-            Some(infected) if is_inside(&infected) => {}
+            Some(infected) if context.internal.contains(&infected) => {
+                return IncidentKey::Internal(infected);
+            }
+            Some(infected) if is_internal(&infected) => {}
             // On a site with public addresses, the flagged end is the infected one.
-            _ => return Key::Own(threat.entity.clone()),
+            _ => return IncidentKey::Internal(finding.entity.clone()),
         }
     }
-    if known.sweepers.contains(&threat.entity) {
-        return Key::Sweep(threat.entity.clone());
+    if context.sweepers.contains(&finding.entity) {
+        return IncidentKey::Sweep(finding.entity.clone());
     }
-    Key::Attack(family, victim)
+    IncidentKey::Attack(family, victim)
 }
 
 /// Groups the findings by key.
-fn assign(threats: &[Threat]) -> Vec<Group<'_>> {
-    let mut by_entity: BTreeMap<&Entity, Vec<&Threat>> = BTreeMap::new();
-    for t in threats {
+fn assign(findings: &[Finding]) -> Vec<FindingGroup<'_>> {
+    let mut by_entity: BTreeMap<&Entity, Vec<&Finding>> = BTreeMap::new();
+    for t in findings {
         by_entity.entry(&t.entity).or_default().push(t);
     }
-    let is_own = |(e, ts): &(&&Entity, &Vec<&Threat>)| {
-        is_inside(e) || ts.iter().any(|t| is_told_by_itself(t))
+    let has_internal_entity = |(e, ts): &(&&Entity, &Vec<&Finding>)| {
+        is_internal(e) || ts.iter().any(|t| is_self_reported(t))
     };
-    let own = by_entity.iter().filter(is_own).map(|(e, _)| *e).collect();
-    let known = Known { sweepers: sweepers(&by_entity, &own), own };
-    let mut groups: BTreeMap<Key, Vec<&Threat>> = BTreeMap::new();
+    let internal = by_entity.iter().filter(has_internal_entity).map(|(e, _)| *e).collect();
+    let context = GroupingContext { sweepers: sweepers(&by_entity, &internal), internal };
+    let mut groups: BTreeMap<IncidentKey, Vec<&Finding>> = BTreeMap::new();
     for ts in by_entity.values() {
-        let named = ts
+        let classified = ts
             .iter()
-            .filter(|t| t.class != ThreatClass::Anomaly)
+            .filter(|t| t.class != FindingClass::Anomaly)
             .max_by(|a, b| (a.severity, a.count, b.id).cmp(&(b.severity, b.count, a.id)));
         for &t in ts {
-            groups.entry(key(t, named.copied(), &known)).or_default().push(t);
+            groups.entry(incident_key(t, classified.copied(), &context)).or_default().push(t);
         }
     }
-    groups.into_iter().map(|(key, threats)| Group { key, threats }).collect()
+    groups.into_iter().map(|(key, findings)| FindingGroup { key, findings }).collect()
 }
 
 /// Returns an incident's severity: that of its most severe finding, raised by one level if an
@@ -273,41 +283,41 @@ fn assign(threats: &[Threat]) -> Vec<Group<'_>> {
 /// suggest an attack chain. Low-severity findings count only if there are [`LOW_SEVERITY_TACTICS`]
 /// classes within an hour. Adding a finding never lowers the result, and it is capped at
 /// `Critical`.
-fn severity(key: &Key, threats: &[&Threat]) -> Severity {
-    let most = threats.iter().map(|t| t.severity).max().unwrap_or_default();
+fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
+    let max = findings.iter().map(|t| t.severity).max().unwrap_or_default();
     match key {
-        Key::Own(_) => {
-            let named = threats.iter().filter(|t| t.class != ThreatClass::Anomaly);
-            let (faint, clear): (Vec<&&Threat>, Vec<&&Threat>) =
+        IncidentKey::Internal(_) => {
+            let named = findings.iter().filter(|t| t.class != FindingClass::Anomaly);
+            let (low, significant): (Vec<&&Finding>, Vec<&&Finding>) =
                 named.partition(|t| t.severity <= Severity::Low);
-            let clear: BTreeSet<ThreatClass> = clear.iter().map(|t| t.class).collect();
-            let mut by_hour: BTreeMap<i64, BTreeSet<ThreatClass>> = BTreeMap::new();
-            for threat in faint {
-                by_hour.entry(threat.first_seen.hour()).or_default().insert(threat.class);
+            let significant: BTreeSet<FindingClass> = significant.iter().map(|t| t.class).collect();
+            let mut by_hour: BTreeMap<i64, BTreeSet<FindingClass>> = BTreeMap::new();
+            for finding in low {
+                by_hour.entry(finding.first_seen.hour()).or_default().insert(finding.class);
             }
-            let crowded = by_hour.values().any(|tactics| tactics.len() >= LOW_TACTICS);
-            let many = clear.len() > 1 || (most <= Severity::Low && crowded);
-            let raised = usize::from(most.id()) - 1 + usize::from(many);
+            let crowded = by_hour.values().any(|tactics| tactics.len() >= LOW_SEVERITY_TACTICS);
+            let many = significant.len() > 1 || (max <= Severity::Low && crowded);
+            let raised = usize::from(max.id()) - 1 + usize::from(many);
             Severity::ALL[raised.min(Severity::ALL.len() - 1)]
         }
-        _ => most,
+        _ => max,
     }
 }
 
 /// Merges the group of an address into the group of the named host that has that address.
-fn join_hosts<'a>(groups: Vec<Group<'a>>, names: &Names) -> Vec<Group<'a>> {
-    fn host<'g>(group: &'g Group<'_>) -> Option<&'g Host> {
-        if let Key::Own(Entity::Host(host)) = &group.key { Some(host) } else { None }
+fn join_hosts<'a>(groups: Vec<FindingGroup<'a>>, names: &HostNames) -> Vec<FindingGroup<'a>> {
+    fn host<'g>(group: &'g FindingGroup<'_>) -> Option<&'g Host> {
+        if let IncidentKey::Internal(Entity::Host(host)) = &group.key { Some(host) } else { None }
     }
     let (addresses, mut others): (Vec<_>, Vec<_>) =
-        groups.into_iter().partition(|group| host(group).is_some_and(|h| names.of(h).is_some()));
+        groups.into_iter().partition(|group| host(group).is_some_and(|h| names.get(h).is_some()));
     let named = others.iter().enumerate();
-    let places: BTreeMap<Text, usize> =
-        named.filter_map(|(place, group)| Some((plain_name(host(group)?)?, place))).collect();
+    let indices: BTreeMap<Text, usize> =
+        named.filter_map(|(index, group)| Some((short_name(host(group)?)?, index))).collect();
     for group in addresses {
-        let place = host(&group).and_then(|h| names.of(h)).and_then(|name| places.get(name));
-        match place {
-            Some(&place) => others[place].threats.extend(group.threats),
+        let index = host(&group).and_then(|h| names.get(h)).and_then(|name| indices.get(name));
+        match index {
+            Some(&index) => others[index].findings.extend(group.findings),
             None => others.push(group),
         }
     }
@@ -315,9 +325,9 @@ fn join_hosts<'a>(groups: Vec<Group<'a>>, names: &Names) -> Vec<Group<'a>> {
 }
 
 /// Builds the incident for a non-empty group.
-fn incident(group: &Group<'_>) -> Incident {
-    let ts = &group.threats;
-    let main = words::main_threat(ts);
+fn build_incident(group: &FindingGroup<'_>) -> Incident {
+    let ts = &group.findings;
+    let main = text::primary_finding(ts);
     let mut by_actor: BTreeMap<&Entity, u64> = BTreeMap::new();
     for t in ts {
         *by_actor.entry(&t.entity).or_default() += t.count;
@@ -331,10 +341,10 @@ fn incident(group: &Group<'_>) -> Incident {
     let hash = blake3::hash(group.key.text().as_bytes()).to_hex();
     Incident {
         id: compact_id(&hash),
-        title: words::title(group, &actors),
+        title: text::title(group, &actors),
         entity: match &group.key {
-            Key::Own(e) | Key::Sweep(e) => e.clone(),
-            Key::Attack(_, Some(v)) => Entity::Host(v.clone()),
+            IncidentKey::Internal(e) | IncidentKey::Sweep(e) => e.clone(),
+            IncidentKey::Attack(_, Some(v)) => Entity::Host(v.clone()),
             _ => main.entity.clone(),
         },
         class: main.class,
@@ -344,12 +354,12 @@ fn incident(group: &Group<'_>) -> Incident {
         first_seen: ts.iter().map(|t| t.first_seen).min().unwrap_or_default(),
         last_seen: ts.iter().map(|t| t.last_seen).max().unwrap_or_default(),
         count: ts.iter().map(|t| t.count).sum(),
-        threats: ids.into_iter().map(|(_, id)| id).collect(),
+        findings: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
-        advice: words::advice(group, main),
+        advice: text::advice(group, main),
         actors: actors
             .into_iter()
-            .take(THREAT_INDICATORS)
+            .take(MAX_FINDING_INDICATORS)
             .map(|(e, n)| (e.to_string().into(), n))
             .collect(),
     }
@@ -364,15 +374,15 @@ fn compact_id(hash: &str) -> Text {
 
 /// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
 /// Each finding is in exactly one incident.
-pub fn group(threats: &[Threat], names: &Names) -> Vec<Incident> {
-    let mut out = attacks(threats, names);
-    out.sort_by_cached_key(words::rank);
+pub fn group(findings: &[Finding], names: &HostNames) -> Vec<Incident> {
+    let mut out = group_unsorted(findings, names);
+    out.sort_by_cached_key(text::rank);
     out
 }
 
 /// Returns the incidents of [`group`], unsorted.
-pub fn attacks(threats: &[Threat], names: &Names) -> Vec<Incident> {
-    join_hosts(assign(threats), names).iter().map(incident).collect()
+pub fn group_unsorted(findings: &[Finding], names: &HostNames) -> Vec<Incident> {
+    join_hosts(assign(findings), names).iter().map(build_incident).collect()
 }
 
 #[cfg(test)]

@@ -11,13 +11,13 @@ use crate::bundle::{Bundle, ClassModels};
 use crate::detector::{self, Model};
 use crate::detectors::bayes::Bayes;
 use crate::dossier::tails;
-use crate::explain::{self, block_of};
+use crate::explain::{self, replay_block};
+use domain::verdict::Ballot;
+use domain::{Classification, DetectorKind, EventClass, Example, Label};
 use std::sync::Arc;
-use threat::verdict::Ballot;
-use threat::{Classification, DetectorKind, EventClass, Example, Label};
 
 /// Name of the Bayes metric that counts the absorbed feedback rows.
-const TAUGHT: &str = "taught";
+const FEEDBACK_METRIC: &str = "taught";
 
 /// An error from applying labels to a bundle.
 #[derive(Debug, thiserror::Error)]
@@ -34,9 +34,11 @@ pub enum Error {
 }
 
 /// Returns `true` if `bundle` was produced by [`apply_labels`].
-pub fn is_taught(bundle: &Bundle) -> bool {
+pub fn has_feedback(bundle: &Bundle) -> bool {
     bundle.classes.values().any(|m| {
-        m.metrics.get(&DetectorKind::Bayes).is_some_and(|metrics| metrics.contains_key(TAUGHT))
+        m.metrics
+            .get(&DetectorKind::Bayes)
+            .is_some_and(|metrics| metrics.contains_key(FEEDBACK_METRIC))
     })
 }
 
@@ -45,34 +47,36 @@ pub fn is_taught(bundle: &Bundle) -> bool {
 ///
 /// # Errors
 /// Fails if a model rejects a row that matches its schema.
-pub fn teach(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>, Error> {
+pub fn apply_labels(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>, Error> {
     let mut classes = bundle.classes.clone();
     for (&class, models) in &mut classes {
-        let benign = rows(bundle, class, labels, Classification::FalsePositive);
+        let benign = labelled_examples(bundle, class, labels, Classification::FalsePositive);
         if !benign.is_empty() {
             absorb(bundle, class, models, &benign)?;
         }
     }
-    let made = |classes| Bundle::new(bundle.version, bundle.seed, &*bundle.created_from, classes);
-    let absorbed = made(classes.clone())?;
+    let rebuild =
+        |classes| Bundle::new(bundle.version, bundle.seed, &*bundle.created_from, classes);
+    let absorbed = rebuild(classes.clone())?;
     if absorbed.hash == bundle.hash {
         return Ok(None);
     }
     for (&class, models) in &mut classes {
-        let said = |examples: Vec<&Example>| {
+        let tails_of = |examples: Vec<&Example>| {
             let tails = examples.into_iter().map(|e| tails(&absorbed, class, &e.replay));
             tails.collect::<Result<Vec<_>, _>>()
         };
-        let benign = said(rows(&absorbed, class, labels, Classification::FalsePositive))?;
-        let mut told = rows(&absorbed, class, labels, Classification::TruePositive);
-        told.retain(|e| voted(e));
-        models.ensemble = models.ensemble.taught(&benign, &said(told)?);
+        let benign =
+            tails_of(labelled_examples(&absorbed, class, labels, Classification::FalsePositive))?;
+        let mut attacks = labelled_examples(&absorbed, class, labels, Classification::TruePositive);
+        attacks.retain(|e| is_flagged_by_voters(e));
+        models.ensemble = models.ensemble.with_feedback(&benign, &tails_of(attacks)?);
     }
-    Ok(Some(made(classes)?))
+    Ok(Some(rebuild(classes)?))
 }
 
 /// Returns the examples of `class` with the given classification that match the bundle's schema.
-fn rows<'a>(
+fn labelled_examples<'a>(
     bundle: &Bundle,
     class: EventClass,
     labels: &'a [Label],
@@ -80,13 +84,13 @@ fn rows<'a>(
 ) -> Vec<&'a Example> {
     let labels = labels.iter().filter(|l| l.classification == classification);
     let examples = labels.flat_map(|l| &l.examples).filter(|e| e.class == class);
-    examples.filter(|e| block_of(bundle, class, &e.replay).is_ok()).collect()
+    examples.filter(|e| replay_block(bundle, class, &e.replay).is_ok()).collect()
 }
 
 /// Returns `true` if at least two voters flagged the example.
-fn voted(example: &Example) -> bool {
-    let threat = |b: &Ballot| matches!(b, Ballot::Voted { threat: true, .. });
-    example.verdict.votes.iter().filter(|v| threat(&v.ballot)).count() > 1
+fn is_flagged_by_voters(example: &Example) -> bool {
+    let is_flagged = |b: &Ballot| matches!(b, Ballot::Voted { flagged: true, .. });
+    example.verdict.votes.iter().filter(|v| is_flagged(&v.ballot)).count() > 1
 }
 
 fn absorb(
@@ -95,17 +99,17 @@ fn absorb(
     models: &mut ClassModels,
     benign: &[&Example],
 ) -> Result<(), Error> {
-    let place = models.models.iter().position(|m| m.0 == DetectorKind::Bayes);
-    let Some(model) = place.and_then(|at| models.models.get_mut(at)) else { return Ok(()) };
+    let index = models.models.iter().position(|m| m.0 == DetectorKind::Bayes);
+    let Some(model) = index.and_then(|at| models.models.get_mut(at)) else { return Ok(()) };
     let mut bayes = Bayes::decode(&model.1.encode()?)?;
     for example in benign {
-        bayes = bayes.absorb(&block_of(bundle, class, &example.replay)?, 1.0)?;
+        bayes = bayes.absorb(&replay_block(bundle, class, &example.replay)?, 1.0)?;
     }
     let bayes: Arc<dyn Model> = Arc::new(bayes);
     model.1 = Arc::clone(&bayes);
     let shape = (&models.schema, &models.encoder);
-    models.reference.renew(DetectorKind::Bayes, shape, &bayes)?;
+    models.reference.update_expected(DetectorKind::Bayes, shape, &bayes)?;
     let metrics = models.metrics.entry(DetectorKind::Bayes).or_default();
-    metrics.insert(TAUGHT.into(), benign.len() as f64);
+    metrics.insert(FEEDBACK_METRIC.into(), benign.len() as f64);
     Ok(())
 }

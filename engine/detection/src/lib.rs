@@ -10,6 +10,7 @@
 //! order. Start reading at [`engine`], which runs one shard's stages sequentially. The actors call
 //! the same stages from several threads.
 
+pub mod aggregation;
 pub mod blend;
 pub mod block;
 pub mod bundle;
@@ -25,12 +26,11 @@ pub mod ensemble;
 pub mod exceptions;
 pub mod explain;
 pub mod features;
-pub mod folding;
 pub mod incidents;
-pub mod judgement;
 pub mod labels;
 pub mod lineage;
 pub mod observed;
+pub mod processor;
 pub mod quality;
 pub mod rules;
 pub mod schema;

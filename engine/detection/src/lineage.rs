@@ -3,17 +3,17 @@
 //! The most recent processes of all hosts are tracked by host and process ID. If logs are read in
 //! time order, nearly all parents are found. Unknown ancestors are omitted.
 
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
+use domain::event::{Process, Value, file_name};
+use domain::{Event, Text};
 use std::collections::{BTreeMap, VecDeque};
-use threat::entity::hash_bytes;
-use threat::entropy::mix64;
-use threat::event::{Process, Value, file_name};
-use threat::{Event, Text};
 
 /// Maximum number of tracked processes: a few hours of 100 busy hosts, in 6 MB.
-const PROCESSES: usize = 65_536;
+const MAX_PROCESSES: usize = 65_536;
 
 /// Maximum number of ancestors reported, enough to reach from a user's application to its payload.
-const GENERATIONS: usize = 6;
+const MAX_GENERATIONS: usize = 6;
 
 /// Recent processes and their parents.
 #[derive(Debug, Default)]
@@ -42,7 +42,7 @@ impl Lineage {
         if self.started.insert(own, (file_name(process.program).into(), parent)).is_none() {
             self.order.push_back(own);
         }
-        if self.order.len() > PROCESSES
+        if self.order.len() > MAX_PROCESSES
             && let Some(oldest) = self.order.pop_front()
         {
             self.started.remove(&oldest);
@@ -50,28 +50,28 @@ impl Lineage {
     }
 
     /// Returns the programs of a process's ancestors, oldest first.
-    pub fn of(&self, event: &Event, process: &Process<'_>) -> Vec<Text> {
-        let mut found = Vec::new();
+    pub fn ancestors(&self, event: &Event, process: &Process<'_>) -> Vec<Text> {
+        let mut programs = Vec::new();
         let mut next = process.parent_id.and_then(|id| key(event, id));
         while let Some((program, parent)) = next.and_then(|id| self.started.get(&id))
-            && found.len() < GENERATIONS
+            && programs.len() < MAX_GENERATIONS
         {
-            found.push(program.clone());
+            programs.push(program.clone());
             next = *parent;
         }
-        if found.is_empty() && !process.parent.is_empty() {
-            found.push(file_name(process.parent).into());
+        if programs.is_empty() && !process.parent.is_empty() {
+            programs.push(file_name(process.parent).into());
         }
-        found.reverse();
-        found
+        programs.reverse();
+        programs
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::event::Origin;
-    use threat::{Body, Endpoint, Host, Timestamp};
+    use domain::event::Origin;
+    use domain::{Body, Endpoint, Host, Timestamp};
 
     fn start(host: &str, id: i64, parent: i64, program: &str) -> Event {
         let mut event =
@@ -88,32 +88,32 @@ mod tests {
         event
     }
 
-    fn way(lineage: &Lineage, event: &Event) -> Vec<Text> {
-        lineage.of(event, &event.process().unwrap())
+    fn ancestry(lineage: &Lineage, event: &Event) -> Vec<Text> {
+        lineage.ancestors(event, &event.process().unwrap())
     }
 
     #[test]
-    fn the_way_to_a_process_is_told_by_host() {
+    fn ancestry_is_tracked_per_host() {
         let mut lineage = Lineage::default();
         lineage.observe(&start("ws1", 10, 1, "winword.exe"));
         lineage.observe(&start("ws1", 11, 10, "cmd.exe"));
         lineage.observe(&start("ws2", 11, 10, "other.exe"));
         let last = start("ws1", 12, 11, "powershell.exe");
-        assert_eq!(way(&lineage, &last), ["winword.exe", "cmd.exe"]);
-        assert_eq!(way(&lineage, &start("ws3", 12, 11, "a.exe")), ["explorer.exe"]);
+        assert_eq!(ancestry(&lineage, &last), ["winword.exe", "cmd.exe"]);
+        assert_eq!(ancestry(&lineage, &start("ws3", 12, 11, "a.exe")), ["explorer.exe"]);
         // Self-parenting and cycles must terminate.
         lineage.observe(&start("ws1", 20, 20, "a.exe"));
         lineage.observe(&start("ws1", 21, 22, "b.exe"));
         lineage.observe(&start("ws1", 22, 21, "c.exe"));
-        assert_eq!(way(&lineage, &start("ws1", 23, 22, "d.exe")).len(), GENERATIONS);
+        assert_eq!(ancestry(&lineage, &start("ws1", 23, 22, "d.exe")).len(), MAX_GENERATIONS);
     }
 
     #[test]
-    fn what_is_remembered_is_bounded() {
+    fn lineage_is_bounded() {
         let mut lineage = Lineage::default();
-        for id in 0..PROCESSES as i64 + 100 {
+        for id in 0..MAX_PROCESSES as i64 + 100 {
             lineage.observe(&start("ws1", id, -1, "a.exe"));
         }
-        assert_eq!((lineage.started.len(), lineage.order.len()), (PROCESSES, PROCESSES));
+        assert_eq!((lineage.started.len(), lineage.order.len()), (MAX_PROCESSES, MAX_PROCESSES));
     }
 }

@@ -2,26 +2,26 @@
 
 use crate::block::Block;
 use crate::encoder::Encoder;
-use crate::features::words;
+use crate::features::descriptions;
 use text::{share, value};
 
 /// A row together with the encoder that produced its encoded columns.
 #[derive(Clone, Copy, Debug)]
-pub struct Observed<'a> {
+pub struct ObservedRow<'a> {
     pub block: &'a Block,
     pub row: usize,
     pub encoder: &'a Encoder,
 }
 
-impl Observed<'_> {
+impl ObservedRow<'_> {
     /// Returns a column's description, or its name if it has none.
     pub fn name(&self, column: usize) -> &str {
         let name = self.block.schema.column(column);
-        words::column(name).unwrap_or(name)
+        descriptions::describe_column(name).unwrap_or(name)
     }
 
     /// Formats the row's value: a number, or the benign frequency of its category.
-    pub fn here(&self, column: usize) -> String {
+    pub fn format_value(&self, column: usize) -> String {
         match self.category(column) {
             None => value(self.block.raw[(self.row, column)]),
             Some(category) => share(self.frequency(category)),
@@ -35,20 +35,20 @@ impl Observed<'_> {
     }
 
     /// Decodes an encoded value and formats it like [`format_value`](Self::format_value).
-    pub fn meaning(&self, column: usize, code: f32) -> String {
+    pub fn format_encoded(&self, column: usize, code: f32) -> String {
         if self.category(column).is_some() {
             return share(f64::from(-code).exp());
         }
         let amount = self.encoder.decode_numeric(column, code);
         // Clamp values just below the minimum, which would otherwise read as negative byte counts.
-        let least = if self.encoder.baseline(column)[0] < 0.0 { f32::MIN } else { 0.0 };
-        value(if amount.abs() < 1e-6 { 0.0 } else { amount.max(least) })
+        let min = if self.encoder.baseline(column)[0] < 0.0 { f32::MIN } else { 0.0 };
+        value(if amount.abs() < 1e-6 { 0.0 } else { amount.max(min) })
     }
 
     /// Formats another event's encoded value next to the row's own.
-    pub fn beside(&self, column: usize, code: f32) -> String {
-        let (name, there) = (self.name(column), self.meaning(column, code));
-        let here = self.here(column);
+    pub fn format_comparison(&self, column: usize, code: f32) -> String {
+        let (name, there) = (self.name(column), self.format_encoded(column, code));
+        let here = self.format_value(column);
         match self.category(column) {
             None => format!("{name} {there} (here {here})"),
             Some(_) => format!("{name} as in {there} of benign events (here {here})"),
@@ -56,9 +56,9 @@ impl Observed<'_> {
     }
 
     /// Describes the side of a split that the row falls on.
-    pub fn side(&self, column: usize, split: f32, above: bool) -> String {
-        let (name, here) = (self.name(column), self.here(column));
-        let split = self.meaning(column, split);
+    pub fn format_split(&self, column: usize, split: f32, above: bool) -> String {
+        let (name, here) = (self.name(column), self.format_value(column));
+        let split = self.format_encoded(column, split);
         match (self.category(column), above) {
             (None, true) => format!("{name} at least {split} (here {here})"),
             (None, false) => format!("{name} below {split} (here {here})"),

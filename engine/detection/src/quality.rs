@@ -22,59 +22,59 @@ mod check;
 mod class;
 mod fields;
 mod freshness;
-mod note;
+mod issue;
 mod rate;
 mod reference;
 #[cfg(test)]
 mod tests;
 
-pub use note::{Change, Note};
+pub use issue::{QualityChange, QualityIssue};
 
-use check::Notes;
-use class::{ClassWatch, tell_gap};
-use freshness::{Course, Step};
-use rate::{Rate, at_most};
+use check::IssueLog;
+use class::{ClassMonitor, report_gap};
+use domain::{EventBatch, EventClass, IntakeCounts, Timestamp};
+use freshness::{EventClock, TimeStep};
+use rate::{RateDetector, rate_upper_bound};
 use std::collections::BTreeMap;
-use threat::{EventBatch, EventClass, IntakeCounts, Timestamp};
 
 /// Number of observations in a class's baseline. A thousand bound the rate of anything unseen at
 /// 0.6%, below the reporting floor, and arrive within minutes.
-pub const REFERENCE: usize = 1_000;
+pub const REFERENCE_SIZE: usize = 1_000;
 
 /// Average number of observations per class between false alarms.
-pub const FALSE_ALARM_EVERY: f64 = 1e6;
+pub const FALSE_ALARM_RUN_LENGTH: f64 = 1e6;
 
 /// Rate of malformed records or stray timestamps that is always tolerated.
-const TOLERATED: f64 = 0.01;
+const MIN_TOLERATED_RATE: f64 = 0.01;
 
 /// Multiple of the baseline malformed rate that is tolerated.
-const TIMES: f64 = 3.0;
+const TOLERANCE_FACTOR: f64 = 3.0;
 
 /// The data quality monitor of one source.
 #[derive(Clone, Debug)]
-pub struct Quality {
-    classes: [Option<Box<ClassWatch>>; EventClass::ALL.len()],
-    course: Course,
+pub struct QualityMonitor {
+    classes: [Option<Box<ClassMonitor>>; EventClass::ALL.len()],
+    clock: EventClock,
     gap: Option<usize>,
-    strays: Watched,
+    strays: RateCheck,
     furthest: f64,
-    malformed: Watched,
+    malformed: RateCheck,
     counts: Option<IntakeCounts>,
     /// Number of baseline records, and how many of them were malformed.
-    before: (usize, usize),
-    notes: Notes,
+    baseline: (usize, usize),
+    issues: IssueLog,
 }
 
 /// A rate detector and the index of its issue.
 #[derive(Clone, Debug)]
-struct Watched {
-    rate: Rate,
-    note: Option<usize>,
+struct RateCheck {
+    rate: RateDetector,
+    issue: Option<usize>,
 }
 
-impl Watched {
+impl RateCheck {
     fn new(tolerated: f64) -> Self {
-        Self { rate: Rate::new(tolerated, FALSE_ALARM_EVERY, 1), note: None }
+        Self { rate: RateDetector::new(tolerated, FALSE_ALARM_RUN_LENGTH, 1), issue: None }
     }
 
     /// Observes `seen` records at one time, of which `cases` are violations.
@@ -82,110 +82,112 @@ impl Watched {
         &mut self,
         (seen, cases): (u64, u64),
         time: Timestamp,
-        change: Change,
-        notes: &mut Notes,
+        change: QualityChange,
+        issues: &mut IssueLog,
     ) {
-        if cases == 0 && self.rate.calm() {
+        if cases == 0 && self.rate.is_idle() {
             return;
         }
         for i in 0..seen {
             let case = i < cases;
             let outcome = self.rate.observe(case, 0, time, true);
-            notes.follow(&mut self.note, (None, None), change, outcome, (case, time));
+            issues.apply_outcome(&mut self.issue, (None, None), change, outcome, (case, time));
         }
     }
 }
 
 /// Returns `true` if change `a` makes change `b` redundant.
-const fn plainer(a: &Change, b: &Change) -> bool {
+const fn subsumes(a: &QualityChange, b: &QualityChange) -> bool {
     matches!(
         (a, b),
-        (Change::Missing { .. }, Change::Vanished { .. })
-            | (Change::Outside { .. }, Change::Shifted { .. })
-            | (Change::Varied { .. }, Change::Replaced { .. })
+        (QualityChange::Missing { .. }, QualityChange::Vanished { .. })
+            | (QualityChange::Outside { .. }, QualityChange::Shifted { .. })
+            | (QualityChange::Varied { .. }, QualityChange::Replaced { .. })
     )
 }
 
-impl Default for Quality {
+impl Default for QualityMonitor {
     fn default() -> Self {
         Self {
             classes: Default::default(),
-            course: Course::default(),
+            clock: EventClock::default(),
             gap: None,
-            strays: Watched::new(TOLERATED),
+            strays: RateCheck::new(MIN_TOLERATED_RATE),
             furthest: 0.0,
-            malformed: Watched::new(TOLERATED),
+            malformed: RateCheck::new(MIN_TOLERATED_RATE),
             counts: None,
-            before: (0, 0),
-            notes: Notes::default(),
+            baseline: (0, 0),
+            issues: IssueLog::default(),
         }
     }
 }
 
-impl Quality {
+impl QualityMonitor {
     /// Observes the source's next batch.
     pub fn observe(&mut self, batch: &EventBatch) {
         for event in &batch.events {
-            let number = self.course.records;
-            self.go_on(event.time);
-            let place = event.class() as usize;
-            self.classes[place]
-                .get_or_insert_with(|| Box::new(ClassWatch::new(event.class())))
-                .observe(event, number, &mut self.notes);
+            let number = self.clock.records;
+            self.advance_time(event.time);
+            let index = event.class() as usize;
+            self.classes[index]
+                .get_or_insert_with(|| Box::new(ClassMonitor::new(event.class())))
+                .observe(event, number, &mut self.issues);
         }
-        self.unreadable(batch.counts);
+        self.observe_malformed(batch.counts);
     }
 
-    fn go_on(&mut self, time: Timestamp) {
-        let astray = match self.course.step(time) {
-            Step::Gap(from, to) => {
-                let usual = self.course.longest;
-                tell_gap(None, (from, to), usual, &mut self.gap, &mut self.notes);
+    fn advance_time(&mut self, time: Timestamp) {
+        let stray_count = match self.clock.step(time) {
+            TimeStep::Gap(from, to) => {
+                let usual = self.clock.longest;
+                report_gap(None, (from, to), usual, &mut self.gap, &mut self.issues);
                 0
             }
-            Step::Astray(strays, by) => {
+            TimeStep::Strays(strays, by) => {
                 self.furthest = self.furthest.max(by);
                 u64::from(strays)
             }
-            Step::Behind(_) | Step::Waiting => 0,
+            TimeStep::Behind(_) | TimeStep::Waiting => 0,
         };
-        let now = self.course.latest.unwrap_or(time);
-        let change = Change::Ahead { seconds: self.furthest };
-        self.strays.observe((astray.max(1), astray), now, change, &mut self.notes);
+        let now = self.clock.latest.unwrap_or(time);
+        let change = QualityChange::Ahead { seconds: self.furthest };
+        self.strays.observe((stray_count.max(1), stray_count), now, change, &mut self.issues);
     }
 
     /// Tracks the malformed rate. Counts are cumulative within a file and restart when a followed
     /// log rotates.
-    fn unreadable(&mut self, counts: IntakeCounts) {
+    fn observe_malformed(&mut self, counts: IntakeCounts) {
         let last = self.counts.replace(counts);
         let last = last.filter(|l| l.read <= counts.read).unwrap_or_default();
         let cases = counts.quarantined.saturating_sub(last.quarantined);
         let seen = counts.events.saturating_sub(last.events) + cases;
-        let (records, malformed) = self.before;
-        if records < REFERENCE {
-            self.before = (records + seen as usize, malformed + cases as usize);
-            if self.before.0 >= REFERENCE {
-                let most = TIMES * at_most(self.before.1, self.before.0);
-                self.malformed = Watched::new(most.max(TOLERATED));
+        let (records, malformed) = self.baseline;
+        if records < REFERENCE_SIZE {
+            self.baseline = (records + seen as usize, malformed + cases as usize);
+            if self.baseline.0 >= REFERENCE_SIZE {
+                let tolerated =
+                    TOLERANCE_FACTOR * rate_upper_bound(self.baseline.1, self.baseline.0);
+                self.malformed = RateCheck::new(tolerated.max(MIN_TOLERATED_RATE));
             }
             return;
         }
-        let Some(time) = self.course.latest else { return };
-        let change = Change::Malformed { before: malformed as f64 / records as f64 };
-        self.malformed.observe((seen, cases), time, change, &mut self.notes);
+        let Some(time) = self.clock.latest else { return };
+        let change = QualityChange::Malformed { before: malformed as f64 / records as f64 };
+        self.malformed.observe((seen, cases), time, change, &mut self.issues);
     }
 
     /// Returns the source's issues so far, in time order.
-    pub fn notes(&self) -> Vec<Note> {
-        let mut all = self.notes.told.clone();
+    pub fn issues(&self) -> Vec<QualityIssue> {
+        let mut all = self.issues.reported.clone();
         // For each field, drop issues that a more specific one subsumes.
-        all.retain(|note| {
-            let about = |other: &&Note| (other.class, &other.field) == (note.class, &note.field);
-            !self.notes.told.iter().filter(about).any(|o| plainer(&o.change, &note.change))
+        all.retain(|issue| {
+            let about =
+                |other: &&QualityIssue| (other.class, &other.field) == (issue.class, &issue.field);
+            !self.issues.reported.iter().filter(about).any(|o| subsumes(&o.change, &issue.change))
         });
-        if let Some(latest) = self.course.latest {
+        if let Some(latest) = self.clock.latest {
             let classes = self.classes.iter().flatten();
-            all.extend(classes.filter_map(|c| c.silent(self.course.records, latest)));
+            all.extend(classes.filter_map(|c| c.silence_issue(self.clock.records, latest)));
         }
         all.sort_by_key(|n| (n.since, n.class.map(EventClass::class_uid)));
         all
@@ -195,11 +197,11 @@ impl Quality {
     /// while the baseline is being learned.
     pub fn compared(&self) -> BTreeMap<EventClass, u64> {
         let all = EventClass::ALL.into_iter().zip(&self.classes);
-        all.filter_map(|(class, watch)| Some((class, watch.as_ref()?.compared))).collect()
+        all.filter_map(|(class, monitor)| Some((class, monitor.as_ref()?.compared))).collect()
     }
 
     /// Returns the number of issues dropped because the list was full.
-    pub const fn turned_away(&self) -> u64 {
-        self.notes.turned_away
+    pub const fn dropped_issues(&self) -> u64 {
+        self.issues.dropped
     }
 }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// The feature group that a column belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Group {
+pub enum FeatureGroup {
     /// The event's own values and categories.
     Core,
     /// Time of day, intervals and regularity.
@@ -38,10 +38,10 @@ pub const RISK: &str = "account_risk";
 
 /// A numeric feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Numeric {
+pub struct NumericFeature {
     /// A `snake_case` name, unique within the schema.
     pub name: String,
-    pub group: Group,
+    pub group: FeatureGroup,
     /// The unit, such as `bytes`, `seconds`, `count` or `ratio`.
     pub unit: String,
     /// Whether this is a per-event quantity that is modelled as a density. Window features are not,
@@ -51,10 +51,10 @@ pub struct Numeric {
 
 /// A categorical feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Category {
+pub struct CategoricalFeature {
     /// A `snake_case` name, unique within the schema.
     pub name: String,
-    pub group: Group,
+    pub group: FeatureGroup,
 }
 
 /// The features of one event class, in column order.
@@ -64,8 +64,8 @@ pub struct Schema {
     pub name: String,
     /// Increases whenever a column's meaning or position changes.
     pub version: u32,
-    pub numeric: Vec<Numeric>,
-    pub categories: Vec<Category>,
+    pub numeric: Vec<NumericFeature>,
+    pub categories: Vec<CategoricalFeature>,
     /// Size of the token alphabet, or 0 if the events have no sequence.
     pub tokens: u16,
 }

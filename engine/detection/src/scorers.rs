@@ -3,10 +3,10 @@
 
 use crate::bundle::Bundle;
 use crate::detector::{Error, RowScore, Scorer};
-use crate::ensemble::asked;
+use crate::ensemble::detectors_for;
 use crate::features::FeatureBatch;
+use domain::{DetectorKind, EventClass};
 use std::collections::BTreeMap;
-use threat::{DetectorKind, EventClass};
 
 /// A detector's scores for a feature batch: per block, one score per row, or `None` if the detector
 /// does not apply to the block's class or has no model for it.
@@ -29,7 +29,7 @@ impl Scorers {
         self.kind
     }
 
-    fn adopt(&mut self, bundle: &Bundle) {
+    fn sync_bundle(&mut self, bundle: &Bundle) {
         if self.bundle == bundle.id() {
             return;
         }
@@ -52,12 +52,12 @@ impl Scorers {
         let Some(bundle) = &features.bundle else {
             return Ok(vec![None; features.blocks.len()]);
         };
-        self.adopt(bundle);
+        self.sync_bundle(bundle);
         features
             .blocks
             .iter()
             .map(|(class, block, _)| {
-                if !asked(*class).contains(&self.kind) {
+                if !detectors_for(*class).contains(&self.kind) {
                     return Ok(None);
                 }
                 let Some(scorer) = self.by_class.get_mut(class) else { return Ok(None) };

@@ -4,21 +4,21 @@
 use crate::block::Block;
 use crate::bundle::Bundle;
 use crate::calibration::Budget;
-use crate::ensemble::{Answers, Ensemble};
+use crate::ensemble::{DetectorResults, Ensemble};
 use crate::features::FeatureBatch;
 use crate::scorers::Scorers;
+use domain::verdict::Absence;
+use domain::{Ballot, DetectorKind, EventClass, Severity, Verdict, VerdictSource};
 use ndarray::Array2;
 use std::sync::Arc;
-use threat::verdict::Absence;
-use threat::{Ballot, DetectorKind, EventClass, Severity, Verdict, VerdictSource};
 
 /// A shadow scorer. It keeps its scorer state for as long as the bundle stays the same.
-pub struct Shadow {
+pub struct ShadowScorer {
     scorers: Vec<Scorers>,
     ensemble: Ensemble,
 }
 
-impl Shadow {
+impl ShadowScorer {
     pub fn new(budget: Budget) -> Self {
         let scorers = DetectorKind::ALL.into_iter().map(Scorers::new).collect();
         Self { scorers, ensemble: Ensemble::new(budget) }
@@ -26,32 +26,32 @@ impl Shadow {
 
     /// Returns the verdicts that `bundle` gives a batch's rows, reusing the rule hits from
     /// `verdicts`.
-    pub fn judge(
+    pub fn score(
         &mut self,
         features: &FeatureBatch,
         verdicts: &[Verdict],
         bundle: Option<&Arc<Bundle>>,
     ) -> Vec<Verdict> {
-        let features = under(features, bundle);
-        let answers: Answers = self
+        let features = reencode(features, bundle);
+        let results: DetectorResults = self
             .scorers
             .iter_mut()
             .map(|s| (s.kind(), s.score(&features).map_err(|_| Absence::Failed)))
             .collect();
         let hits = verdicts.iter().map(|v| v.rules.clone()).collect();
-        self.ensemble.decide(&features, &answers, hits)
+        self.ensemble.decide(&features, &results, hits)
     }
 }
 
 /// Re-encodes a batch's rows for another bundle.
-fn under(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
-    let block = |(class, block, places): &(EventClass, Block, Vec<u32>)| {
+fn reencode(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
+    let block = |(class, block, positions): &(EventClass, Block, Vec<u32>)| {
         let models = bundle.and_then(|b| b.classes.get(class));
         let encoded = models.map_or_else(
             || Array2::zeros((block.len(), 0)),
             |m| m.encoder.encode(block.raw.view(), block.categories.view()),
         );
-        (*class, Block { encoded, ..block.clone() }, places.clone())
+        (*class, Block { encoded, ..block.clone() }, positions.clone())
     };
     FeatureBatch {
         batch: Arc::clone(&features.batch),
@@ -64,12 +64,12 @@ fn under(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBatch 
 }
 
 /// Returns `true` if the models flagged the event and no rule could have flagged it.
-pub fn alarms(verdict: &Verdict) -> bool {
-    verdict.threat && verdict.rules.iter().all(|r| r.severity < Severity::Low)
+pub fn is_model_alarm(verdict: &Verdict) -> bool {
+    verdict.flagged && verdict.rules.iter().all(|r| r.severity < Severity::Low)
 }
 
 /// Returns `true` if a voter is missing or the rules decided alone.
-pub fn lacks_votes(verdict: &Verdict) -> bool {
+pub fn has_missing_votes(verdict: &Verdict) -> bool {
     let missing = |b: Ballot| matches!(b, Ballot::Missing(_));
     verdict.source == VerdictSource::Rules || verdict.votes.iter().any(|v| missing(v.ballot))
 }

@@ -1,11 +1,11 @@
 //! One-line event summaries.
 
 use crate::lineage::Lineage;
-use threat::event::{Process, Value, file_name};
-use threat::{Body, Event, Text};
+use domain::event::{Process, Value, file_name};
+use domain::{Body, Event, Text};
 
 /// Descriptive fields of host logs, most informative first.
-const TELLING: [&str; 29] = [
+const SUMMARY_FIELDS: [&str; 29] = [
     "TargetObject",
     "Details",
     "TargetFilename",
@@ -38,26 +38,26 @@ const TELLING: [&str; 29] = [
 ];
 
 /// Maximum number of such fields in a summary. More would obscure the first.
-const TOLD: usize = 3;
+const MAX_SUMMARY_FIELDS: usize = 3;
 
 /// Maximum number of characters per field.
-const VALUE_CHARS: usize = 160;
+const MAX_VALUE_CHARS: usize = 160;
 
 /// Maximum number of characters of a command line.
-const COMMAND_CHARS: usize = 400;
+const MAX_COMMAND_CHARS: usize = 400;
 
 /// Summarizes an event in one line: source, target and action.
-pub fn summary(event: &Event, lineage: &Lineage) -> String {
+pub fn summarize(event: &Event, lineage: &Lineage) -> String {
     if let Some(process) = event.process() {
-        return started(event, &process, &lineage.of(event, &process));
+        return summarize_process(event, &process, &lineage.ancestors(event, &process));
     }
-    let side = |e: &Option<threat::Endpoint>| match e {
+    let side = |e: &Option<domain::Endpoint>| match e {
         None => "?".to_owned(),
-        Some(threat::Endpoint { host, port: None }) => host.to_string(),
-        Some(threat::Endpoint { host, port: Some(port) }) => format!("{host}:{port}"),
+        Some(domain::Endpoint { host, port: None }) => host.to_string(),
+        Some(domain::Endpoint { host, port: Some(port) }) => format!("{host}:{port}"),
     };
     let text = |t: &Option<Text>| t.as_deref().unwrap_or("-").to_owned();
-    let what = match &event.body {
+    let action = match &event.body {
         Body::Flow(f) => format!(
             "{} {} {}, {} bytes out, {} in",
             f.protocol.name(),
@@ -78,21 +78,21 @@ pub fn summary(event: &Event, lineage: &Lineage) -> String {
         Body::Finding(f) => format!("alert: {}", f.name),
         Body::File(f) => format!("file {} ({})", text(&f.name), text(&f.mime)),
         Body::Anomaly(a) => format!("oddity: {}", a.name),
-        Body::Generic if event.is_of_host() => told(event),
+        Body::Generic if event.is_host_activity() => summarize_host_record(event),
         Body::Generic => event.origin.service.to_string(),
     };
     match (&event.src, &event.dst) {
-        (None, None) => what,
-        (None, Some(own)) if event.is_of_host() => format!("{}: {what}", own.host),
-        _ => format!("{} -> {} {what}", side(&event.src), side(&event.dst)),
+        (None, None) => action,
+        (None, Some(own)) if event.is_host_activity() => format!("{}: {action}", own.host),
+        _ => format!("{} -> {} {action}", side(&event.src), side(&event.dst)),
     }
 }
 
 /// Summarizes a process start: `ws1: winword.exe > cmd.exe > powershell.exe, as ann: powershell
 /// -enc ...`
-fn started(event: &Event, process: &Process<'_>, way: &[Text]) -> String {
+fn summarize_process(event: &Event, process: &Process<'_>, ancestors: &[Text]) -> String {
     let mut line = event.dst.as_ref().map_or_else(String::new, |dst| format!("{}: ", dst.host));
-    for program in way {
+    for program in ancestors {
         line.push_str(program);
         line.push_str(" > ");
     }
@@ -103,26 +103,27 @@ fn started(event: &Event, process: &Process<'_>, way: &[Text]) -> String {
     }
     if !process.command_line.is_empty() {
         line.push_str(": ");
-        line.push_str(&short(process.command_line, COMMAND_CHARS));
+        line.push_str(&abbreviate(process.command_line, MAX_COMMAND_CHARS));
     }
     line
 }
 
 /// Summarizes a host log record by its log, event ID and most informative fields.
-fn told(event: &Event) -> String {
+fn summarize_host_record(event: &Event) -> String {
     let mut line = event.origin.service.to_string();
     if let Some(Value::Int(id)) = event.extra("EventID") {
         line.push_str(&format!(" {id}"));
     }
-    let told = TELLING.iter().filter_map(|name| Some((name, event.extra(name)?.as_str()?)));
-    for (name, value) in told.filter(|(_, value)| !value.is_empty()).take(TOLD) {
-        line.push_str(&format!(", {name} {}", short(value, VALUE_CHARS)));
+    let fields =
+        SUMMARY_FIELDS.iter().filter_map(|name| Some((name, event.extra(name)?.as_str()?)));
+    for (name, value) in fields.filter(|(_, value)| !value.is_empty()).take(MAX_SUMMARY_FIELDS) {
+        line.push_str(&format!(", {name} {}", abbreviate(value, MAX_VALUE_CHARS)));
     }
     line
 }
 
 /// Collapses whitespace and truncates `text` to `chars` characters.
-fn short(text: &str, chars: usize) -> String {
+fn abbreviate(text: &str, chars: usize) -> String {
     let flat = text.split_whitespace().collect::<Vec<_>>().join(" ");
     match flat.char_indices().nth(chars) {
         None => flat,

@@ -4,20 +4,20 @@
 mod accounts;
 mod digest;
 mod names;
-pub use accounts::{AccountRisk, Accounts, RiskLevel};
-pub use digest::{Digest, NewDevice, Unusual};
-pub use names::{Names, plain_name};
+pub use accounts::{AccountRisk, RiskLevel, RiskyAccounts};
+pub use digest::{NewDevice, NewDeviceDigest, UnusualEvent};
+pub use names::{HostNames, short_name};
 
-use crate::drift::Monitor;
+use crate::drift::DriftMonitor;
 use crate::features::table::StateTable;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use threat::entity::Entity;
-use threat::exception::{ExceptionId, Hidden};
-use threat::verdict::Absence;
-use threat::{
+use domain::entity::Entity;
+use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::verdict::Absence;
+use domain::{
     Ballot, DetectorKind, Event, EventClass, Severity, Text, Timestamp, Verdict, VerdictSource,
 };
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Width of a histogram bin, in decades of tail probability.
 pub const BIN_WIDTH: f32 = 0.25;
@@ -25,18 +25,19 @@ pub const BIN_WIDTH: f32 = 0.25;
 pub const BINS: usize = 41;
 /// Maximum number of timeline buckets. On overflow, adjacent buckets are merged and the width
 /// doubles.
-pub const BUCKETS: usize = 240;
+pub const MAX_BUCKETS: usize = 240;
 /// Maximum number of entities counted individually. The least recently seen are evicted.
-pub const ENTITIES: usize = 20_000;
+pub const MAX_ENTITIES: usize = 20_000;
 /// Maximum number of ground-truth labels. Captures have a few dozen.
-pub const LABELS: usize = 256;
+pub const MAX_LABELS: usize = 256;
 
 /// The counts of one event-time bucket.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Stretch {
+pub struct TimeBucket {
     pub events: u64,
     /// Flagged verdicts by severity.
-    pub threats: BTreeMap<Severity, u64>,
+    #[serde(rename = "threats")]
+    pub flagged: BTreeMap<Severity, u64>,
 }
 
 /// Event counts over time, in at most [`MAX_BUCKETS`] buckets of equal width.
@@ -45,19 +46,19 @@ pub struct Timeline {
     /// Bucket width in seconds, always a power of two.
     pub seconds: i64,
     /// Buckets by index since the epoch.
-    pub stretches: BTreeMap<i64, Stretch>,
+    pub stretches: BTreeMap<i64, TimeBucket>,
 }
 
 impl Timeline {
-    fn add(&mut self, time: Timestamp, threat: Option<Severity>) {
+    fn add(&mut self, time: Timestamp, flagged: Option<Severity>) {
         let width = self.seconds.max(1);
-        let stretch = self.stretches.entry(time.secs().div_euclid(width)).or_default();
-        stretch.events += 1;
-        if let Some(severity) = threat {
-            *stretch.threats.entry(severity).or_default() += 1;
+        let bucket = self.stretches.entry(time.secs().div_euclid(width)).or_default();
+        bucket.events += 1;
+        if let Some(severity) = flagged {
+            *bucket.flagged.entry(severity).or_default() += 1;
         }
-        let is_new = stretch.events == 1;
-        while is_new && self.span() > BUCKETS as i64 {
+        let is_new = bucket.events == 1;
+        while is_new && self.span() > MAX_BUCKETS as i64 {
             self.widen();
         }
     }
@@ -70,11 +71,11 @@ impl Timeline {
 
     fn widen(&mut self) {
         self.seconds = self.seconds.max(1) * 2;
-        for (number, stretch) in std::mem::take(&mut self.stretches) {
+        for (number, bucket) in std::mem::take(&mut self.stretches) {
             let wider = self.stretches.entry(number.div_euclid(2)).or_default();
-            wider.events += stretch.events;
-            for (severity, n) in stretch.threats {
-                *wider.threats.entry(severity).or_default() += n;
+            wider.events += bucket.events;
+            for (severity, n) in bucket.flagged {
+                *wider.flagged.entry(severity).or_default() += n;
             }
         }
     }
@@ -82,21 +83,22 @@ impl Timeline {
 
 /// Histograms of the tail scores of benign and flagged verdicts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Bins {
+pub struct ScoreHistogram {
     pub benign: Vec<u64>,
-    pub threats: Vec<u64>,
+    #[serde(rename = "threats")]
+    pub flagged: Vec<u64>,
 }
 
-impl Default for Bins {
+impl Default for ScoreHistogram {
     fn default() -> Self {
-        Self { benign: vec![0; BINS], threats: vec![0; BINS] }
+        Self { benign: vec![0; BINS], flagged: vec![0; BINS] }
     }
 }
 
-impl Bins {
-    fn add(&mut self, tail: f32, threat: bool) {
+impl ScoreHistogram {
+    fn add(&mut self, tail: f32, flagged: bool) {
         let bin = ((tail.max(0.0) / BIN_WIDTH) as usize).min(BINS - 1);
-        let bins = if threat { &mut self.threats } else { &mut self.benign };
+        let bins = if flagged { &mut self.flagged } else { &mut self.benign };
         bins[bin] += 1;
     }
 }
@@ -108,7 +110,8 @@ pub struct EntityCount {
     pub entity: Option<Entity>,
     pub events: u64,
     /// Number of flagged events.
-    pub threats: u64,
+    #[serde(rename = "threats")]
+    pub flagged: u64,
     /// The highest score.
     pub max_score: f32,
 }
@@ -128,26 +131,26 @@ pub struct Tally {
     /// Number of verdicts decided by the voters.
     pub by_voters: u64,
     /// Flagged verdicts by severity.
-    pub threats: BTreeMap<Severity, u64>,
+    pub flagged: BTreeMap<Severity, u64>,
     /// Missing votes by detector and reason.
     pub missing: BTreeMap<(DetectorKind, &'static str), (Absence, u64)>,
     pub timeline: Timeline,
     /// Score histograms by class and detector. `None` is the ensemble.
-    pub scores: BTreeMap<(EventClass, Option<DetectorKind>), Bins>,
+    pub scores: BTreeMap<(EventClass, Option<DetectorKind>), ScoreHistogram>,
     /// Counts by ground-truth label.
     pub labels: BTreeMap<Text, LabelCount>,
     /// Score drift per voter.
-    pub drift: Monitor,
+    pub drift: DriftMonitor,
     /// Accounts with risky logons.
-    pub accounts: Accounts,
+    pub accounts: RiskyAccounts,
     /// The most unusual events of new devices.
-    pub digest: Digest,
+    pub digest: NewDeviceDigest,
     /// Host names by address.
-    pub names: Names,
+    pub names: HostNames,
     /// Number of verdicts suppressed by exceptions. The other counters treat them as benign.
     pub hidden_verdicts: u64,
     /// Suppression counts per exception. Several exceptions may count the same verdict.
-    pub hidden: BTreeMap<ExceptionId, Hidden>,
+    pub hidden: BTreeMap<ExceptionId, SuppressionCounts>,
     pub first: Option<Timestamp>,
     pub last: Option<Timestamp>,
     entities: StateTable<EntityCount>,
@@ -159,20 +162,20 @@ impl Default for Tally {
         Self {
             total: 0,
             by_voters: 0,
-            threats: BTreeMap::new(),
+            flagged: BTreeMap::new(),
             missing: BTreeMap::new(),
             timeline: Timeline::default(),
             scores: BTreeMap::new(),
             labels: BTreeMap::new(),
-            drift: Monitor::default(),
-            accounts: Accounts::default(),
-            digest: Digest::default(),
-            names: Names::default(),
+            drift: DriftMonitor::default(),
+            accounts: RiskyAccounts::default(),
+            digest: NewDeviceDigest::default(),
+            names: HostNames::default(),
             hidden_verdicts: 0,
             hidden: BTreeMap::new(),
             first: None,
             last: None,
-            entities: StateTable::new(ENTITIES),
+            entities: StateTable::new(MAX_ENTITIES),
             entity_ids: Vec::new(),
         }
     }
@@ -195,59 +198,59 @@ impl Tally {
         self.total += 1;
         self.first = Some(self.first.map_or(event.time, |t| t.min(event.time)));
         self.last = Some(self.last.map_or(event.time, |t| t.max(event.time)));
-        let threat = verdict.threat.then_some(verdict.severity);
-        if let Some(severity) = threat {
-            *self.threats.entry(severity).or_default() += 1;
+        let flagged = verdict.flagged.then_some(verdict.severity);
+        if let Some(severity) = flagged {
+            *self.flagged.entry(severity).or_default() += 1;
         }
-        self.timeline.add(event.time, threat);
-        self.votes(event.class(), verdict);
+        self.timeline.add(event.time, flagged);
+        self.count_votes(event.class(), verdict);
         self.drift.observe(event.class(), event.entity_id(), event.time, verdict);
         if let Some(label) = &event.label {
-            self.label(label, verdict.threat);
+            self.count_label(label, verdict.flagged);
         }
         self.names.observe(event);
-        self.entity(event, verdict);
+        self.count_entity(event, verdict);
     }
 
-    fn votes(&mut self, class: EventClass, verdict: &Verdict) {
+    fn count_votes(&mut self, class: EventClass, verdict: &Verdict) {
         if verdict.source == VerdictSource::Ml {
             self.by_voters += 1;
             let bins = self.scores.entry((class, None)).or_default();
-            bins.add(verdict.score, verdict.threat);
+            bins.add(verdict.score, verdict.flagged);
         }
         for vote in &verdict.votes {
             match vote.ballot {
                 Ballot::Voted { tail, .. } => {
                     let bins = self.scores.entry((class, Some(vote.detector))).or_default();
-                    bins.add(tail, verdict.threat);
+                    bins.add(tail, verdict.flagged);
                 }
-                Ballot::Missing(why) => {
-                    let key = (vote.detector, absence_name(why));
-                    self.missing.entry(key).or_insert((why, 0)).1 += 1;
+                Ballot::Missing(reason) => {
+                    let key = (vote.detector, absence_name(reason));
+                    self.missing.entry(key).or_insert((reason, 0)).1 += 1;
                 }
                 Ballot::Abstained(_) => {}
             }
         }
     }
 
-    fn label(&mut self, label: &Text, found: bool) {
-        if self.labels.len() < LABELS || self.labels.contains_key(label) {
+    fn count_label(&mut self, label: &Text, found: bool) {
+        if self.labels.len() < MAX_LABELS || self.labels.contains_key(label) {
             let count = self.labels.entry(label.clone()).or_default();
             count.rows += 1;
             count.found += u64::from(found);
         }
     }
 
-    fn entity(&mut self, event: &Event, verdict: &Verdict) {
+    fn count_entity(&mut self, event: &Event, verdict: &Verdict) {
         // Key by ID, because building an `Entity` allocates for users and host names.
         let id = event.entity_id().0;
         let count = self.entities.touch(id);
         if count.entity.is_none() {
             count.entity = Some(event.entity());
-            self.entity_ids.extend((self.entity_ids.len() < ENTITIES).then_some(id));
+            self.entity_ids.extend((self.entity_ids.len() < MAX_ENTITIES).then_some(id));
         }
         count.events += 1;
-        count.threats += u64::from(verdict.threat);
+        count.flagged += u64::from(verdict.flagged);
         count.max_score = count.max_score.max(verdict.score);
     }
 
@@ -256,7 +259,7 @@ impl Tally {
         let mut all: Vec<EntityCount> =
             self.entity_ids.iter().filter_map(|&id| self.entities.get(id).cloned()).collect();
         all.sort_by(|a, b| {
-            (b.threats.cmp(&a.threats)).then(b.events.cmp(&a.events)).then(a.entity.cmp(&b.entity))
+            (b.flagged.cmp(&a.flagged)).then(b.events.cmp(&a.events)).then(a.entity.cmp(&b.entity))
         });
         all.truncate(n);
         all
@@ -268,21 +271,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_timeline_keeps_every_event_and_its_bound() {
+    fn timeline_is_bounded_and_loses_no_events() {
         let mut t = Timeline::default();
         for i in 0..50_000i64 {
             let severity = (i % 100 == 0).then_some(Severity::High);
             t.add(Timestamp::from_micros(i * 7_000_000), severity);
         }
-        assert!(t.span() <= BUCKETS as i64);
+        assert!(t.span() <= MAX_BUCKETS as i64);
         assert_eq!(t.stretches.values().map(|s| s.events).sum::<u64>(), 50_000);
-        let threats: u64 = t.stretches.values().flat_map(|s| s.threats.values()).sum();
-        assert_eq!(threats, 500);
+        let flagged: u64 = t.stretches.values().flat_map(|s| s.flagged.values()).sum();
+        assert_eq!(flagged, 500);
     }
 
     #[test]
-    fn tails_beyond_the_last_bin_stay_in_it() {
-        let mut b = Bins::default();
+    fn out_of_range_tails_are_clamped() {
+        let mut b = ScoreHistogram::default();
         for tail in [0.0, 0.3, 9.99, 10.0, 300.0, -1.0] {
             b.add(tail, false);
         }

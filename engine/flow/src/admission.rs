@@ -5,8 +5,8 @@
 //! first and counted by priority and reason. The invariant `offered = accepted + shed` always holds
 //! for each priority. The caller assigns the priorities.
 
+use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
-use threat::mutants::{Mutant, is_live};
 
 /// The priority of a batch of events. Greater is more urgent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -35,7 +35,7 @@ impl Priority {
 /// The reason events were shed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Reason {
+pub enum ShedReason {
     /// The queue was full.
     Full,
     /// The remaining capacity was reserved for higher priorities.
@@ -44,32 +44,32 @@ pub enum Reason {
     Draining,
 }
 
-impl Reason {
+impl ShedReason {
     pub const ALL: [Self; 3] = [Self::Full, Self::Reserved, Self::Draining];
 }
 
 /// The behavior of a source when the queue is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Patience {
+pub enum OverflowPolicy {
     /// The source is not read until there is capacity.
-    Waits,
+    Wait,
     /// The source cannot pause, so excess events are shed.
-    Cannot,
+    Shed,
 }
 
 /// The result of offering a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision {
+pub enum AdmissionDecision {
     Accept,
     /// Offer the batch again after capacity is released.
     Wait,
     /// Drop the batch. It has been counted.
-    Shed(Reason),
+    Shed(ShedReason),
 }
 
 /// The event counts of one priority.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Tally {
+pub struct AdmissionCounts {
     /// Events offered, excluding offers that had to wait.
     pub offered: u64,
     pub accepted: u64,
@@ -77,9 +77,9 @@ pub struct Tally {
     pub shed: [u64; 3],
 }
 
-impl Tally {
+impl AdmissionCounts {
     /// Returns whether `offered = accepted + shed`.
-    pub fn balanced(&self) -> bool {
+    pub fn is_balanced(&self) -> bool {
         self.offered == self.accepted + self.shed.iter().sum::<u64>()
     }
 }
@@ -87,49 +87,55 @@ impl Tally {
 /// The admission controller for a queue with a fixed capacity in batches.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Admission {
-    room: usize,
+    #[serde(rename = "room")]
+    capacity: usize,
     used: usize,
     draining: bool,
     waits: u64,
-    tallies: [Tally; 4],
+    tallies: [AdmissionCounts; 4],
 }
 
 impl Admission {
     /// Creates a controller for `capacity` batches.
-    pub fn new(room: usize) -> Self {
-        Self { room, used: 0, draining: false, waits: 0, tallies: Default::default() }
+    pub fn new(capacity: usize) -> Self {
+        Self { capacity, used: 0, draining: false, waits: 0, tallies: Default::default() }
     }
 
     /// Decides whether to admit a batch of `events` events. An accepted batch occupies one slot
     /// until [`release`](Self::release).
-    pub fn offer(&mut self, priority: Priority, events: u64, patience: Patience) -> Decision {
+    pub fn offer(
+        &mut self,
+        priority: Priority,
+        events: u64,
+        policy: OverflowPolicy,
+    ) -> AdmissionDecision {
         let reason = if self.draining {
-            Some(Reason::Draining)
-        } else if self.used >= self.room && !is_live(Mutant::QueueWithoutBound) {
-            Some(Reason::Full)
-        } else if patience == Patience::Cannot && self.used >= self.share(priority) {
-            Some(Reason::Reserved)
+            Some(ShedReason::Draining)
+        } else if self.used >= self.capacity && !is_live(Mutant::QueueWithoutBound) {
+            Some(ShedReason::Full)
+        } else if policy == OverflowPolicy::Shed && self.used >= self.share(priority) {
+            Some(ShedReason::Reserved)
         } else {
             None
         };
-        let tally = &mut self.tallies[priority as usize];
+        let counts = &mut self.tallies[priority as usize];
         match reason {
-            Some(_) if patience == Patience::Waits => {
+            Some(_) if policy == OverflowPolicy::Wait => {
                 self.waits += 1;
-                Decision::Wait
+                AdmissionDecision::Wait
             }
             Some(reason) => {
-                tally.offered += events;
+                counts.offered += events;
                 if !is_live(Mutant::SheddingNotCounted) {
-                    tally.shed[reason as usize] += events;
+                    counts.shed[reason as usize] += events;
                 }
-                Decision::Shed(reason)
+                AdmissionDecision::Shed(reason)
             }
             None => {
-                tally.offered += events;
-                tally.accepted += events;
+                counts.offered += events;
+                counts.accepted += events;
                 self.used += 1;
-                Decision::Accept
+                AdmissionDecision::Accept
             }
         }
     }
@@ -137,7 +143,7 @@ impl Admission {
     /// Returns the number of slots that `priority` may fill, which is at least one unless the
     /// capacity is zero.
     fn share(&self, priority: Priority) -> usize {
-        (self.room * priority.quarters()).div_ceil(4)
+        (self.capacity * priority.quarters()).div_ceil(4)
     }
 
     /// Frees the slot of a batch that was handled, or lost with its actor.
@@ -165,7 +171,7 @@ impl Admission {
     }
 
     /// Returns the event counts of `priority`.
-    pub const fn tally(&self, priority: Priority) -> &Tally {
+    pub const fn counts(&self, priority: Priority) -> &AdmissionCounts {
         &self.tallies[priority as usize]
     }
 }
@@ -177,11 +183,11 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_event_is_accepted_or_shed_and_the_less_urgent_first(
-            room in 0usize..12,
+        fn counts_balance_and_lower_priorities_are_shed_first(
+            capacity in 0usize..12,
             ops in proptest::collection::vec((0usize..6, 0u64..300, any::<bool>()), 0..300),
         ) {
-            let mut admission = Admission::new(room);
+            let mut admission = Admission::new(capacity);
             let (mut offered, mut accepted, mut held) = (0, 0, 0usize);
             for (op, events, waits) in ops {
                 let Some(&priority) = Priority::ALL.get(op) else {
@@ -189,23 +195,23 @@ mod tests {
                     held = held.saturating_sub(1);
                     continue;
                 };
-                let patience = if waits { Patience::Waits } else { Patience::Cannot };
+                let policy = if waits { OverflowPolicy::Wait } else { OverflowPolicy::Shed };
                 // A priority is only shed if all lower ones are shed too.
-                let would = |p| {
-                    let decision = admission.clone().offer(p, 1, Patience::Cannot);
-                    decision == Decision::Accept
+                let is_accepted = |p| {
+                    let decision = admission.clone().offer(p, 1, OverflowPolicy::Shed);
+                    decision == AdmissionDecision::Accept
                 };
-                prop_assert!(Priority::ALL.map(would).is_sorted());
-                match admission.offer(priority, events, patience) {
-                    Decision::Accept => { offered += events; accepted += events; held += 1 }
-                    Decision::Shed(_) => { prop_assert!(!waits); offered += events }
-                    Decision::Wait => prop_assert!(waits),
+                prop_assert!(Priority::ALL.map(is_accepted).is_sorted());
+                match admission.offer(priority, events, policy) {
+                    AdmissionDecision::Accept => { offered += events; accepted += events; held += 1 }
+                    AdmissionDecision::Shed(_) => { prop_assert!(!waits); offered += events }
+                    AdmissionDecision::Wait => prop_assert!(waits),
                 }
-                prop_assert!(held <= room);
+                prop_assert!(held <= capacity);
                 prop_assert_eq!(admission.used(), held);
-                prop_assert!(Priority::ALL.iter().all(|&p| admission.tally(p).balanced()));
-                let sum = |f: fn(&Tally) -> u64| -> u64 {
-                    Priority::ALL.iter().map(|&p| f(admission.tally(p))).sum()
+                prop_assert!(Priority::ALL.iter().all(|&p| admission.counts(p).is_balanced()));
+                let sum = |f: fn(&AdmissionCounts) -> u64| -> u64 {
+                    Priority::ALL.iter().map(|&p| f(admission.counts(p))).sum()
                 };
                 prop_assert_eq!((sum(|t| t.offered), sum(|t| t.accepted)), (offered, accepted));
             }
@@ -213,21 +219,21 @@ mod tests {
     }
 
     #[test]
-    fn a_flood_of_low_leaves_room_for_critical() {
+    fn low_priority_flood_leaves_capacity_for_critical() {
         let mut admission = Admission::new(8);
         for _ in 0..100 {
-            admission.offer(Priority::Low, 10, Patience::Cannot);
+            admission.offer(Priority::Low, 10, OverflowPolicy::Shed);
         }
-        assert_eq!(admission.tally(Priority::Low).accepted, 20);
-        assert_eq!(admission.tally(Priority::Low).shed, [0, 980, 0]);
+        assert_eq!(admission.counts(Priority::Low).accepted, 20);
+        assert_eq!(admission.counts(Priority::Low).shed, [0, 980, 0]);
         for _ in 0..6 {
-            let decision = admission.offer(Priority::Critical, 1, Patience::Cannot);
-            assert_eq!(decision, Decision::Accept);
+            let decision = admission.offer(Priority::Critical, 1, OverflowPolicy::Shed);
+            assert_eq!(decision, AdmissionDecision::Accept);
         }
-        let decision = admission.offer(Priority::Critical, 1, Patience::Cannot);
-        assert_eq!(decision, Decision::Shed(Reason::Full));
+        let decision = admission.offer(Priority::Critical, 1, OverflowPolicy::Shed);
+        assert_eq!(decision, AdmissionDecision::Shed(ShedReason::Full));
         admission.drain();
-        let decision = admission.offer(Priority::Critical, 1, Patience::Cannot);
-        assert_eq!(decision, Decision::Shed(Reason::Draining));
+        let decision = admission.offer(Priority::Critical, 1, OverflowPolicy::Shed);
+        assert_eq!(decision, AdmissionDecision::Shed(ShedReason::Draining));
     }
 }

@@ -4,21 +4,21 @@
 //! rolling time window. The window is a ring of ten buckets, so its size is constant. The breaker
 //! does not cancel calls: record a timed-out call as a failure, with the time waited.
 
+use domain::entropy::Rng;
+use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::time::Duration;
-use threat::entropy::Rng;
-use threat::mutants::{Mutant, is_live};
 
 /// The number of buckets in the rolling window, which slides by one bucket at a time.
 pub const BUCKETS: usize = 10;
 
 /// The number of transitions retained for display: one screenful for a flapping breaker.
-pub const TRANSITIONS_KEPT: usize = 16;
+pub const MAX_RECENT_TRANSITIONS: usize = 16;
 
 /// The thresholds and timeouts of a [`CircuitBreaker`].
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Settings {
+pub struct BreakerConfig {
     /// Length of the rolling window.
     pub window: Duration,
     /// The minimum number of calls in the window before the rates can open the breaker.
@@ -41,7 +41,7 @@ pub struct Settings {
     pub probe_timeout: Duration,
 }
 
-impl Default for Settings {
+impl Default for BreakerConfig {
     /// Suits a detector that is called once per batch. Opens when half of at least ten calls within
     /// 5 s fail or take over 50 ms, and probes after 1 to 1.2 s.
     fn default() -> Self {
@@ -62,7 +62,7 @@ impl Default for Settings {
 /// The state of a circuit breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum State {
+pub enum BreakerState {
     /// Calls are allowed.
     Closed,
     /// Calls are rejected.
@@ -73,7 +73,7 @@ pub enum State {
 
 /// The outcome of a call. Slowness is derived separately from its duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum CallOutcome {
     Success,
     /// The call returned an error, panicked or timed out.
     Failure,
@@ -90,14 +90,14 @@ pub struct Permit(u64);
 pub struct Transition {
     /// The time since the node started.
     pub at: Duration,
-    pub from: State,
-    pub to: State,
+    pub from: BreakerState,
+    pub to: BreakerState,
 }
 
 /// A snapshot of a breaker's state and statistics.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Metrics {
-    pub state: State,
+pub struct BreakerMetrics {
+    pub state: BreakerState,
     /// Calls in the window.
     pub calls: u64,
     /// The fraction of calls in the window that failed, or 0 without calls.
@@ -126,14 +126,14 @@ struct Bucket {
 
 /// A circuit breaker for one detector or external dependency.
 #[derive(Clone, Debug)]
-pub struct Breaker {
-    settings: Settings,
-    state: State,
+pub struct CircuitBreaker {
+    config: BreakerConfig,
+    state: BreakerState,
     /// Incremented on every transition, which invalidates older permits.
     generation: u64,
     /// The time at which an open breaker becomes half-open, or the pending probes of a half-open
     /// breaker time out.
-    until: Duration,
+    deadline: Duration,
     issued: u32,
     succeeded: u32,
     buckets: [Bucket; BUCKETS],
@@ -145,14 +145,14 @@ pub struct Breaker {
     rng: Rng,
 }
 
-impl Breaker {
+impl CircuitBreaker {
     /// Creates a closed breaker. `seed` seeds the jitter.
-    pub fn new(settings: Settings, seed: u64) -> Self {
+    pub fn new(config: BreakerConfig, seed: u64) -> Self {
         Self {
-            settings,
-            state: State::Closed,
+            config,
+            state: BreakerState::Closed,
             generation: 0,
-            until: Duration::ZERO,
+            deadline: Duration::ZERO,
             issued: 0,
             succeeded: 0,
             buckets: Default::default(),
@@ -168,12 +168,12 @@ impl Breaker {
     pub fn allow(&mut self, now: Duration) -> Option<Permit> {
         self.advance(now);
         let allowed = match self.state {
-            State::Closed => true,
-            State::Open => false,
-            State::HalfOpen => {
-                let free = self.issued < self.settings.probes.max(1);
+            BreakerState::Closed => true,
+            BreakerState::Open => false,
+            BreakerState::HalfOpen => {
+                let free = self.issued < self.config.probes.max(1);
                 if free && self.issued == self.succeeded {
-                    self.until = now + self.settings.probe_timeout;
+                    self.deadline = now + self.config.probe_timeout;
                 }
                 self.issued += u32::from(free);
                 free
@@ -186,59 +186,65 @@ impl Breaker {
     }
 
     /// Records the outcome of a permitted call.
-    pub fn record(&mut self, now: Duration, permit: Permit, outcome: Outcome, took: Duration) {
+    pub fn record(
+        &mut self,
+        now: Duration,
+        permit: Permit,
+        outcome: CallOutcome,
+        elapsed: Duration,
+    ) {
         self.advance(now);
-        if outcome == Outcome::Failure {
+        if outcome == CallOutcome::Failure {
             self.last_failure = Some(now);
         }
         if permit.0 != self.generation {
             return;
         }
-        let slow = took > self.settings.slow_call;
+        let slow = elapsed > self.config.slow_call;
         match self.state {
-            State::Closed => {
+            BreakerState::Closed => {
                 let bucket = &mut self.buckets[(self.newest % BUCKETS as u64) as usize];
                 bucket.calls += 1;
-                bucket.failures += u64::from(outcome == Outcome::Failure);
+                bucket.failures += u64::from(outcome == CallOutcome::Failure);
                 bucket.slow += u64::from(slow);
-                bucket.time = bucket.time.saturating_add(took);
-                if self.trips() {
+                bucket.time = bucket.time.saturating_add(elapsed);
+                if self.should_open() {
                     self.open(now);
                 }
             }
-            State::HalfOpen if outcome == Outcome::Failure || slow => self.open(now),
-            State::HalfOpen => {
+            BreakerState::HalfOpen if outcome == CallOutcome::Failure || slow => self.open(now),
+            BreakerState::HalfOpen => {
                 self.succeeded += 1;
                 // Any probes still in flight were sent later, so restart their timeout.
-                self.until = now + self.settings.probe_timeout;
-                if self.succeeded >= self.settings.probes.max(1) {
+                self.deadline = now + self.config.probe_timeout;
+                if self.succeeded >= self.config.probes.max(1) {
                     self.buckets = Default::default();
-                    self.enter(now, State::Closed);
+                    self.transition(now, BreakerState::Closed);
                 }
             }
-            State::Open => {}
+            BreakerState::Open => {}
         }
     }
 
     /// Opens a closed breaker regardless of its rates, for failures too costly to let accumulate.
     pub fn trip(&mut self, now: Duration) {
         self.advance(now);
-        if self.state == State::Closed {
+        if self.state == BreakerState::Closed {
             self.open(now);
         }
     }
 
     /// Returns the state as of the last update.
-    pub const fn state(&self) -> State {
+    pub const fn state(&self) -> BreakerState {
         self.state
     }
 
     /// Advances the breaker to `now` and returns its metrics.
-    pub fn metrics(&mut self, now: Duration) -> Metrics {
+    pub fn metrics(&mut self, now: Duration) -> BreakerMetrics {
         self.advance(now);
         let sum = self.sum();
         let share = |part: u64| if sum.calls == 0 { 0.0 } else { part as f64 / sum.calls as f64 };
-        Metrics {
+        BreakerMetrics {
             state: self.state,
             calls: sum.calls,
             failure_rate: share(sum.failures),
@@ -255,23 +261,23 @@ impl Breaker {
 
     /// Slides the window and applies time-based transitions.
     fn advance(&mut self, now: Duration) {
-        let width = (nanos(self.settings.window) / BUCKETS as u64).max(1);
+        let width = (nanos(self.config.window) / BUCKETS as u64).max(1);
         let bucket = nanos(now) / width;
         // An open breaker makes no calls, so it retains the rates that opened it.
-        if self.state == State::Closed && bucket > self.newest {
+        if self.state == BreakerState::Closed && bucket > self.newest {
             for passed in (self.newest + 1..=bucket).take(BUCKETS) {
                 self.buckets[(passed % BUCKETS as u64) as usize] = Bucket::default();
             }
         }
         self.newest = self.newest.max(bucket);
         match self.state {
-            State::Open if now >= self.until && !is_live(Mutant::BreakerStaysOpen) => {
+            BreakerState::Open if now >= self.deadline && !is_live(Mutant::BreakerStaysOpen) => {
                 (self.issued, self.succeeded) = (0, 0);
-                self.enter(now, State::HalfOpen);
+                self.transition(now, BreakerState::HalfOpen);
             }
             // Only a pending probe can time out. Idle time between infrequent probes is not a
             // failure.
-            State::HalfOpen if self.issued > self.succeeded && now >= self.until => {
+            BreakerState::HalfOpen if self.issued > self.succeeded && now >= self.deadline => {
                 self.last_failure = Some(now);
                 self.open(now);
             }
@@ -288,22 +294,22 @@ impl Breaker {
         })
     }
 
-    fn trips(&self) -> bool {
+    fn should_open(&self) -> bool {
         let sum = self.sum();
         let calls = sum.calls as f64;
-        sum.calls >= self.settings.minimum_calls.max(1)
-            && (sum.failures as f64 >= self.settings.failure_rate * calls && sum.failures > 0
-                || sum.slow as f64 >= self.settings.slow_rate * calls && sum.slow > 0)
+        sum.calls >= self.config.minimum_calls.max(1)
+            && (sum.failures as f64 >= self.config.failure_rate * calls && sum.failures > 0
+                || sum.slow as f64 >= self.config.slow_rate * calls && sum.slow > 0)
     }
 
     fn open(&mut self, now: Duration) {
-        let extra = self.settings.jitter.clamp(0.0, 1.0) * self.rng.unit();
-        self.until = now + self.settings.open_for.mul_f64(1.0 + extra);
-        self.enter(now, State::Open);
+        let extra = self.config.jitter.clamp(0.0, 1.0) * self.rng.unit();
+        self.deadline = now + self.config.open_for.mul_f64(1.0 + extra);
+        self.transition(now, BreakerState::Open);
     }
 
-    fn enter(&mut self, now: Duration, to: State) {
-        if self.recent.len() == TRANSITIONS_KEPT {
+    fn transition(&mut self, now: Duration, to: BreakerState) {
+        if self.recent.len() == MAX_RECENT_TRANSITIONS {
             self.recent.pop_front();
         }
         self.recent.push_back(Transition { at: now, from: self.state, to });

@@ -58,13 +58,13 @@ impl Credits {
 
     /// Returns a credit to the account. If none is in flight, does nothing and returns `false`, so
     /// that a bug cannot raise the limit.
-    pub fn give_back(&mut self) -> bool {
-        let known = self.in_flight > 0;
-        if known {
+    pub fn release(&mut self) -> bool {
+        let was_in_flight = self.in_flight > 0;
+        if was_in_flight {
             self.in_flight -= 1;
             self.returned += 1;
         }
-        known
+        was_in_flight
     }
 
     /// Returns the credit of a message that could not be sent, and counts the message as refused.
@@ -114,7 +114,7 @@ impl Credits {
     }
 
     /// Returns whether the invariants hold.
-    pub const fn balanced(&self) -> bool {
+    pub const fn is_balanced(&self) -> bool {
         self.accepted() == self.returned + self.in_flight as u64 && self.in_flight <= self.limit
     }
 }
@@ -126,7 +126,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn nothing_is_lost_under_any_interleaving(limit in 0usize..6, ops: Vec<u8>) {
+        fn credits_balance_under_any_interleaving(limit in 0usize..6, ops: Vec<u8>) {
             let mut credits = Credits::new(limit);
             let (mut out, mut accepted, mut refused) = (0usize, 0u64, 0u64);
             for op in ops {
@@ -138,11 +138,11 @@ mod tests {
                         if out > 0 { out -= 1; accepted -= 1; refused += 1 }
                     }
                     _ => {
-                        prop_assert_eq!(credits.give_back(), out > 0);
+                        prop_assert_eq!(credits.release(), out > 0);
                         out = out.saturating_sub(1);
                     }
                 }
-                prop_assert!(credits.balanced());
+                prop_assert!(credits.is_balanced());
                 prop_assert!(out <= limit);
                 prop_assert_eq!(credits.in_flight(), out);
                 prop_assert_eq!(credits.offered(), accepted + refused);

@@ -9,92 +9,81 @@
 //! Each voter has a circuit breaker, so batches do not wait for a voter that keeps failing. A voter
 //! that is late twice in a row is not called until its breaker probes it.
 
-use crate::breaker::{Breaker, Metrics, Outcome, Permit, Settings};
+use crate::breaker::{BreakerConfig, BreakerMetrics, CallOutcome, CircuitBreaker, Permit};
+use domain::mutants::{Mutant, is_live};
+use domain::verdict::Absence;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
-use threat::mutants::{Mutant, is_live};
-use threat::verdict::Absence;
 
 /// The number of consecutive timeouts that trips a voter's breaker. Each one delays batches and
 /// abandons a thread that may keep using a CPU. A single timeout may be the host's fault.
-const LATE_IN_A_ROW: u32 = 2;
+const MAX_CONSECUTIVE_TIMEOUTS: u32 = 2;
 
 /// An input to a [`Gather`].
 #[derive(Debug)]
-pub enum Input<K, T> {
+pub enum GatherInput<K, T> {
     /// Sends a batch to the given voters.
-    Ask {
+    Submit {
         /// The batch's ID, which must increase.
         ticket: u64,
         voters: Vec<K>,
     },
     /// A voter returned a result or an error.
-    Answered {
-        ticket: u64,
-        voter: K,
-        answer: Result<T, Absence>,
-    },
+    Responded { ticket: u64, voter: K, result: Result<T, Absence> },
     /// A voter is down, so its pending requests will get no response.
-    Down {
-        voter: K,
-    },
+    Down { voter: K },
     /// Checks for late voters.
     Tick,
 }
 
 /// An effect that the caller must execute for a [`Gather`].
 #[derive(Debug, PartialEq)]
-pub enum Effect<K, T> {
+pub enum GatherEffect<K, T> {
     /// Send the batch to the voter, and report [`GatherInput::Down`] if that fails.
-    Call {
-        ticket: u64,
-        voter: K,
-    },
+    Call { ticket: u64, voter: K },
     /// Abandon the voter's stuck thread and start a new one.
-    Abandon {
-        voter: K,
-    },
+    Abandon { voter: K },
     /// A batch is complete.
-    Done {
+    Completed {
         ticket: u64,
         /// The result of each voter, or the reason it is missing.
-        answers: BTreeMap<K, Result<T, Absence>>,
+        results: BTreeMap<K, Result<T, Absence>>,
     },
 }
 
 #[derive(Debug)]
-struct Pending<K, T> {
+struct PendingBatch<K, T> {
     ticket: u64,
-    asked: Duration,
-    answers: BTreeMap<K, Result<T, Absence>>,
+    submitted_at: Duration,
+    results: BTreeMap<K, Result<T, Absence>>,
     outstanding: BTreeMap<K, Permit>,
 }
 
 /// The scatter-gather state machine. `K` identifies a voter and `T` is its result.
 #[derive(Debug)]
 pub struct Gather<K, T> {
-    patience: Duration,
-    settings: Settings,
+    progress_timeout: Duration,
+    config: BreakerConfig,
     seed: u64,
-    pending: VecDeque<Pending<K, T>>,
-    breakers: BTreeMap<K, Breaker>,
-    progress: BTreeMap<K, Duration>,
+    pending: VecDeque<PendingBatch<K, T>>,
+    breakers: BTreeMap<K, CircuitBreaker>,
+    last_progress: BTreeMap<K, Duration>,
     /// The number of timeouts of each voter since its last response.
-    late: BTreeMap<K, u32>,
+    timeouts: BTreeMap<K, u32>,
 }
 
 impl<K: Copy + Ord, T> Gather<K, T> {
     /// Creates a machine in which a voter is late after `progress_timeout` without progress.
     /// `config` applies to every breaker.
-    pub const fn new(patience: Duration, settings: Settings, seed: u64) -> Self {
+    pub const fn new(progress_timeout: Duration, config: BreakerConfig, seed: u64) -> Self {
         Self {
-            patience,
-            settings,
+            progress_timeout,
+            config,
             seed,
             pending: VecDeque::new(),
             breakers: BTreeMap::new(),
-            progress: BTreeMap::new(),
-            late: BTreeMap::new(),
+            last_progress: BTreeMap::new(),
+            timeouts: BTreeMap::new(),
         }
     }
 
@@ -105,108 +94,134 @@ impl<K: Copy + Ord, T> Gather<K, T> {
 
     /// Returns the earliest time at which a voter can be late, or `None` if all are idle. A
     /// [`GatherInput::Tick`] before then has no effect.
-    pub fn due(&self) -> Option<Duration> {
-        let since = |pending: &Pending<K, T>| {
-            let moved = |voter| self.progress.get(voter).copied().unwrap_or_default();
-            pending.outstanding.keys().map(moved).min().map(|moved| moved.max(pending.asked))
+    pub fn next_deadline(&self) -> Option<Duration> {
+        let since = |pending: &PendingBatch<K, T>| {
+            let progress = |voter| self.last_progress.get(voter).copied().unwrap_or_default();
+            pending
+                .outstanding
+                .keys()
+                .map(progress)
+                .min()
+                .map(|progress| progress.max(pending.submitted_at))
         };
-        Some(self.pending.iter().filter_map(since).min()? + self.patience)
+        Some(self.pending.iter().filter_map(since).min()? + self.progress_timeout)
     }
 
     /// Returns the breaker metrics of each voter called so far.
-    pub fn breakers(&mut self, now: Duration) -> BTreeMap<K, Metrics> {
+    pub fn breakers(&mut self, now: Duration) -> BTreeMap<K, BreakerMetrics> {
         self.breakers.iter_mut().map(|(&k, b)| (k, b.metrics(now))).collect()
     }
 
     /// Applies `input` and appends the resulting effects to `out`.
-    pub fn step(&mut self, now: Duration, input: Input<K, T>, out: &mut Vec<Effect<K, T>>) {
+    pub fn step(
+        &mut self,
+        now: Duration,
+        input: GatherInput<K, T>,
+        out: &mut Vec<GatherEffect<K, T>>,
+    ) {
         match input {
-            Input::Ask { ticket, voters } => self.ask(now, ticket, voters, out),
-            Input::Answered { ticket, voter, answer } => self.answered(now, ticket, voter, answer),
-            Input::Down { voter } => self.lose(now, voter, Absence::Down),
-            Input::Tick => self.tick(now, out),
+            GatherInput::Submit { ticket, voters } => self.submit(now, ticket, voters, out),
+            GatherInput::Responded { ticket, voter, result } => {
+                self.on_response(now, ticket, voter, result)
+            }
+            GatherInput::Down { voter } => self.fail_pending(now, voter, Absence::Down),
+            GatherInput::Tick => self.tick(now, out),
         }
         while self.pending.front().is_some_and(|p| p.outstanding.is_empty()) {
             if let Some(done) = self.pending.pop_front() {
-                out.push(Effect::Done { ticket: done.ticket, answers: done.answers });
+                out.push(GatherEffect::Completed { ticket: done.ticket, results: done.results });
             }
         }
     }
 
-    fn ask(&mut self, now: Duration, ticket: u64, voters: Vec<K>, out: &mut Vec<Effect<K, T>>) {
-        let mut pending =
-            Pending { ticket, asked: now, answers: BTreeMap::new(), outstanding: BTreeMap::new() };
+    fn submit(
+        &mut self,
+        now: Duration,
+        ticket: u64,
+        voters: Vec<K>,
+        out: &mut Vec<GatherEffect<K, T>>,
+    ) {
+        let mut pending = PendingBatch {
+            ticket,
+            submitted_at: now,
+            results: BTreeMap::new(),
+            outstanding: BTreeMap::new(),
+        };
         for voter in voters {
             let idle = !self.pending.iter().any(|p| p.outstanding.contains_key(&voter));
             if idle {
-                self.progress.insert(voter, now);
+                self.last_progress.insert(voter, now);
             }
-            let (settings, seed) = (self.settings, self.seed);
+            let (config, seed) = (self.config, self.seed);
             let breaker =
-                self.breakers.entry(voter).or_insert_with(|| Breaker::new(settings, seed));
+                self.breakers.entry(voter).or_insert_with(|| CircuitBreaker::new(config, seed));
             if let Some(permit) = breaker.allow(now) {
                 pending.outstanding.insert(voter, permit);
-                out.push(Effect::Call { ticket, voter });
+                out.push(GatherEffect::Call { ticket, voter });
             } else {
-                pending.answers.insert(voter, Err(Absence::BreakerOpen));
+                pending.results.insert(voter, Err(Absence::BreakerOpen));
             }
         }
         self.pending.push_back(pending);
     }
 
-    fn answered(&mut self, now: Duration, ticket: u64, voter: K, answer: Result<T, Absence>) {
+    fn on_response(&mut self, now: Duration, ticket: u64, voter: K, result: Result<T, Absence>) {
         let Some(pending) = self.pending.iter_mut().find(|p| p.ticket == ticket) else { return };
         let Some(permit) = pending.outstanding.remove(&voter) else {
             if is_live(Mutant::FormerAnswerCounts) {
-                pending.answers.insert(voter, answer);
+                pending.results.insert(voter, result);
             }
             return;
         };
-        self.late.remove(&voter);
-        let outcome = if answer.is_ok() { Outcome::Success } else { Outcome::Failure };
-        let since = self.progress.insert(voter, now).unwrap_or(pending.asked).max(pending.asked);
+        self.timeouts.remove(&voter);
+        let outcome = if result.is_ok() { CallOutcome::Success } else { CallOutcome::Failure };
+        let since = self
+            .last_progress
+            .insert(voter, now)
+            .unwrap_or(pending.submitted_at)
+            .max(pending.submitted_at);
         if let Some(breaker) = self.breakers.get_mut(&voter) {
             breaker.record(now, permit, outcome, now.saturating_sub(since));
         }
-        pending.answers.insert(voter, answer);
+        pending.results.insert(voter, result);
     }
 
-    fn lose(&mut self, now: Duration, voter: K, why: Absence) {
+    fn fail_pending(&mut self, now: Duration, voter: K, reason: Absence) {
         for pending in &mut self.pending {
             if let Some(permit) = pending.outstanding.remove(&voter) {
-                pending.answers.insert(voter, Err(why));
+                pending.results.insert(voter, Err(reason));
                 if let Some(breaker) = self.breakers.get_mut(&voter) {
-                    breaker.record(now, permit, Outcome::Failure, Duration::ZERO);
+                    breaker.record(now, permit, CallOutcome::Failure, Duration::ZERO);
                 }
             }
         }
-        self.progress.insert(voter, now);
+        self.last_progress.insert(voter, now);
     }
 
-    fn tick(&mut self, now: Duration, out: &mut Vec<Effect<K, T>>) {
+    fn tick(&mut self, now: Duration, out: &mut Vec<GatherEffect<K, T>>) {
         let mut late: Vec<K> = Vec::new();
         if is_live(Mutant::LateVotersWaitedFor) {
             return;
         }
         for pending in &self.pending {
             for &voter in pending.outstanding.keys() {
-                let moved = self.progress.get(&voter).copied().unwrap_or_default();
-                let waits = now.saturating_sub(moved.max(pending.asked));
-                if waits > self.patience && !late.contains(&voter) {
+                let progress = self.last_progress.get(&voter).copied().unwrap_or_default();
+                let waited = now.saturating_sub(progress.max(pending.submitted_at));
+                if waited > self.progress_timeout && !late.contains(&voter) {
                     late.push(voter);
                 }
             }
         }
         for voter in late {
-            self.lose(now, voter, Absence::Late);
-            let times = self.late.entry(voter).or_default();
+            self.fail_pending(now, voter, Absence::Late);
+            let times = self.timeouts.entry(voter).or_default();
             *times += 1;
-            if *times >= LATE_IN_A_ROW
+            if *times >= MAX_CONSECUTIVE_TIMEOUTS
                 && let Some(breaker) = self.breakers.get_mut(&voter)
             {
                 breaker.trip(now);
             }
-            out.push(Effect::Abandon { voter });
+            out.push(GatherEffect::Abandon { voter });
         }
     }
 }
@@ -216,133 +231,143 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const PATIENCE: Duration = Duration::from_millis(80);
+    const TIMEOUT: Duration = Duration::from_millis(80);
 
     fn gather() -> Gather<u8, u32> {
-        Gather::new(PATIENCE, Settings::default(), 1)
+        Gather::new(TIMEOUT, BreakerConfig::default(), 1)
     }
 
     fn ms(ms: u64) -> Duration {
         Duration::from_millis(ms)
     }
 
-    fn done(out: &[Effect<u8, u32>]) -> Vec<u64> {
+    fn completed(out: &[GatherEffect<u8, u32>]) -> Vec<u64> {
         out.iter()
-            .filter_map(|e| if let Effect::Done { ticket, .. } = e { Some(*ticket) } else { None })
+            .filter_map(|e| {
+                if let GatherEffect::Completed { ticket, .. } = e { Some(*ticket) } else { None }
+            })
             .collect()
     }
 
     #[test]
-    fn batches_complete_in_order_whoever_answers_first() {
+    fn batches_complete_in_submission_order() {
         let (mut g, mut out) = (gather(), Vec::new());
         for ticket in [1, 2] {
-            g.step(ms(0), Input::Ask { ticket, voters: vec![1, 2] }, &mut out);
+            g.step(ms(0), GatherInput::Submit { ticket, voters: vec![1, 2] }, &mut out);
         }
         for (ticket, voter) in [(2, 1), (2, 2), (1, 2), (1, 1)] {
-            g.step(ms(1), Input::Answered { ticket, voter, answer: Ok(7) }, &mut out);
+            g.step(ms(1), GatherInput::Responded { ticket, voter, result: Ok(7) }, &mut out);
         }
-        assert_eq!(done(&out), [1, 2]);
+        assert_eq!(completed(&out), [1, 2]);
     }
 
     #[test]
-    fn a_stuck_voter_costs_one_patience_and_is_named() {
+    fn stuck_voter_is_abandoned_after_one_timeout() {
         let (mut g, mut out) = (gather(), Vec::new());
         for ticket in 0..8 {
-            g.step(ms(0), Input::Ask { ticket, voters: vec![1, 2] }, &mut out);
-            g.step(ms(1), Input::Answered { ticket, voter: 1, answer: Ok(1) }, &mut out);
+            g.step(ms(0), GatherInput::Submit { ticket, voters: vec![1, 2] }, &mut out);
+            g.step(ms(1), GatherInput::Responded { ticket, voter: 1, result: Ok(1) }, &mut out);
         }
-        assert_eq!(g.due(), Some(ms(80)));
-        g.step(ms(80), Input::Tick, &mut out);
-        assert!(done(&out).is_empty());
-        g.step(ms(82), Input::Tick, &mut out);
-        assert_eq!(g.due(), None);
-        assert_eq!(done(&out), (0..8).collect::<Vec<_>>());
-        assert!(out.contains(&Effect::Abandon { voter: 2 }));
-        let Some(Effect::Done { answers, .. }) = out.last() else { panic!("no answer") };
-        assert_eq!(answers[&1], Ok(1));
-        assert_eq!(answers[&2], Err(Absence::Late));
+        assert_eq!(g.next_deadline(), Some(ms(80)));
+        g.step(ms(80), GatherInput::Tick, &mut out);
+        assert!(completed(&out).is_empty());
+        g.step(ms(82), GatherInput::Tick, &mut out);
+        assert_eq!(g.next_deadline(), None);
+        assert_eq!(completed(&out), (0..8).collect::<Vec<_>>());
+        assert!(out.contains(&GatherEffect::Abandon { voter: 2 }));
+        let Some(GatherEffect::Completed { results, .. }) = out.last() else { panic!("no answer") };
+        assert_eq!(results[&1], Ok(1));
+        assert_eq!(results[&2], Err(Absence::Late));
     }
 
     #[test]
-    fn a_voter_late_twice_in_a_row_is_left_alone_until_it_is_probed() {
+    fn two_consecutive_timeouts_trip_breaker() {
         let (mut g, mut out) = (gather(), Vec::new());
         // After many successes, the failure rate alone would not open the breaker.
         for ticket in 0..100 {
-            g.step(ms(ticket), Input::Ask { ticket, voters: vec![1] }, &mut out);
-            g.step(ms(ticket), Input::Answered { ticket, voter: 1, answer: Ok(1) }, &mut out);
+            g.step(ms(ticket), GatherInput::Submit { ticket, voters: vec![1] }, &mut out);
+            g.step(
+                ms(ticket),
+                GatherInput::Responded { ticket, voter: 1, result: Ok(1) },
+                &mut out,
+            );
         }
         for ticket in 100..110 {
-            g.step(ms(100 * ticket), Input::Ask { ticket, voters: vec![1] }, &mut out);
-            g.step(ms(100 * ticket + 90), Input::Tick, &mut out);
+            g.step(ms(100 * ticket), GatherInput::Submit { ticket, voters: vec![1] }, &mut out);
+            g.step(ms(100 * ticket + 90), GatherInput::Tick, &mut out);
         }
-        let abandoned = out.iter().filter(|e| matches!(e, Effect::Abandon { .. })).count();
+        let abandoned = out.iter().filter(|e| matches!(e, GatherEffect::Abandon { .. })).count();
         assert_eq!(abandoned, 2);
-        g.step(ms(20_000), Input::Ask { ticket: 110, voters: vec![1] }, &mut out);
-        g.step(ms(20_001), Input::Answered { ticket: 110, voter: 1, answer: Ok(3) }, &mut out);
-        let Some(Effect::Done { answers, .. }) = out.last() else { panic!("no answer") };
-        assert_eq!(answers[&1], Ok(3));
+        g.step(ms(20_000), GatherInput::Submit { ticket: 110, voters: vec![1] }, &mut out);
+        g.step(
+            ms(20_001),
+            GatherInput::Responded { ticket: 110, voter: 1, result: Ok(3) },
+            &mut out,
+        );
+        let Some(GatherEffect::Completed { results, .. }) = out.last() else { panic!("no answer") };
+        assert_eq!(results[&1], Ok(3));
     }
 
     #[test]
-    fn slow_but_moving_is_not_late() {
+    fn slow_voter_with_progress_is_not_late() {
         let (mut g, mut out) = (gather(), Vec::new());
         for ticket in 0..10 {
-            g.step(ms(0), Input::Ask { ticket, voters: vec![1] }, &mut out);
+            g.step(ms(0), GatherInput::Submit { ticket, voters: vec![1] }, &mut out);
         }
         for ticket in 0..10 {
             let now = ms(40 * (ticket + 1));
-            g.step(now, Input::Tick, &mut out);
-            g.step(now, Input::Answered { ticket, voter: 1, answer: Ok(0) }, &mut out);
+            g.step(now, GatherInput::Tick, &mut out);
+            g.step(now, GatherInput::Responded { ticket, voter: 1, result: Ok(0) }, &mut out);
         }
-        assert!(!out.iter().any(|e| matches!(e, Effect::Abandon { .. })));
-        assert_eq!(done(&out).len(), 10);
+        assert!(!out.iter().any(|e| matches!(e, GatherEffect::Abandon { .. })));
+        assert_eq!(completed(&out).len(), 10);
     }
 
     #[test]
-    fn a_voter_that_keeps_failing_is_not_waited_for_and_comes_back() {
+    fn failing_voter_is_skipped_until_it_recovers() {
         let (mut g, mut out) = (gather(), Vec::new());
         for ticket in 0..20 {
-            g.step(ms(ticket), Input::Ask { ticket, voters: vec![1] }, &mut out);
-            g.step(ms(ticket), Input::Down { voter: 1 }, &mut out);
+            g.step(ms(ticket), GatherInput::Submit { ticket, voters: vec![1] }, &mut out);
+            g.step(ms(ticket), GatherInput::Down { voter: 1 }, &mut out);
         }
         let open = out.iter().any(|e| {
-            matches!(e, Effect::Done { answers, .. } if answers[&1] == Err(Absence::BreakerOpen))
+            matches!(e, GatherEffect::Completed { results, .. } if results[&1] == Err(Absence::BreakerOpen))
         });
         assert!(open);
         for ticket in 20..40 {
             let now = ms(2_000 + ticket);
-            g.step(now, Input::Ask { ticket, voters: vec![1] }, &mut out);
-            g.step(now, Input::Answered { ticket, voter: 1, answer: Ok(3) }, &mut out);
+            g.step(now, GatherInput::Submit { ticket, voters: vec![1] }, &mut out);
+            g.step(now, GatherInput::Responded { ticket, voter: 1, result: Ok(3) }, &mut out);
         }
-        let Some(Effect::Done { answers, .. }) = out.last() else { panic!("no answer") };
-        assert_eq!(answers[&1], Ok(3));
+        let Some(GatherEffect::Completed { results, .. }) = out.last() else { panic!("no answer") };
+        assert_eq!(results[&1], Ok(3));
     }
 
     proptest! {
         #[test]
-        fn every_batch_is_answered_once_and_in_order(
+        fn every_batch_completes_once_in_order(
             steps in prop::collection::vec((0u8..5, 0u8..3, 0u64..30), 1..300),
         ) {
             let (mut g, mut out) = (gather(), Vec::new());
             let (mut now, mut next) = (0u64, 0u64);
-            for (what, voter, by) in steps {
-                now += by;
-                let input = match what {
+            for (op, voter, step) in steps {
+                now += step;
+                let input = match op {
                     0 | 1 => {
                         next += 1;
-                        Input::Ask { ticket: next - 1, voters: vec![0, 1, 2] }
+                        GatherInput::Submit { ticket: next - 1, voters: vec![0, 1, 2] }
                     }
-                    2 => Input::Answered { ticket: by % next.max(1), voter, answer: Ok(1) },
-                    3 => Input::Down { voter },
-                    _ => Input::Tick,
+                    2 => GatherInput::Responded { ticket: step % next.max(1), voter, result: Ok(1) },
+                    3 => GatherInput::Down { voter },
+                    _ => GatherInput::Tick,
                 };
                 g.step(ms(now), input, &mut out);
             }
-            g.step(ms(now + 1_000), Input::Tick, &mut out);
-            prop_assert_eq!(done(&out), (0..next).collect::<Vec<_>>());
+            g.step(ms(now + 1_000), GatherInput::Tick, &mut out);
+            prop_assert_eq!(completed(&out), (0..next).collect::<Vec<_>>());
             for effect in &out {
-                if let Effect::Done { answers, .. } = effect {
-                    prop_assert_eq!(answers.len(), 3);
+                if let GatherEffect::Completed { results, .. } = effect {
+                    prop_assert_eq!(results.len(), 3);
                 }
             }
         }

@@ -10,6 +10,6 @@ pub mod admission;
 pub mod breaker;
 pub mod credits;
 pub mod gather;
-pub mod order;
+pub mod reorder;
 pub mod supervision;
 pub mod tree;

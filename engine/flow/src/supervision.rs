@@ -7,26 +7,26 @@
 
 mod policy;
 
-pub use policy::{Backoff, Intensity, Policy, Restart, Strategy};
+pub use policy::{Backoff, Restart, RestartIntensity, Strategy, SupervisorPolicy};
 
+use domain::entropy::Rng;
+use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::fmt;
 use std::time::Duration;
-use threat::entropy::Rng;
-use threat::mutants::{Mutant, is_live};
 
 /// The number of failures retained for display: enough to show a pattern, few enough for one
 /// screen.
-pub const FAILURES_KEPT: usize = 16;
+pub const MAX_RECENT_FAILURES: usize = 16;
 
 /// The length limit of a failure message, because a panic message may contain a whole record.
-pub const REASON_CHARS: usize = 400;
+pub const MAX_REASON_CHARS: usize = 400;
 
 /// The reason a child exited.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Exit {
+pub enum ExitReason {
     /// The child stopped or was drained.
     Normal,
     /// A handler returned an error or panicked.
@@ -40,50 +40,50 @@ pub enum Exit {
     Fatal(String),
 }
 
-impl Exit {
+impl ExitReason {
     /// Truncates the message to [`MAX_REASON_CHARS`].
-    fn shortened(self) -> Self {
-        let cut = |s: String| match s.char_indices().nth(REASON_CHARS) {
+    fn truncated(self) -> Self {
+        let truncate = |s: String| match s.char_indices().nth(MAX_REASON_CHARS) {
             Some((at, _)) => format!("{}…", &s[..at]),
             None => s,
         };
         match self {
-            Self::Failed(s) => Self::Failed(cut(s)),
-            Self::StartupFailed(s) => Self::StartupFailed(cut(s)),
-            Self::Fatal(s) => Self::Fatal(cut(s)),
+            Self::Failed(s) => Self::Failed(truncate(s)),
+            Self::StartupFailed(s) => Self::StartupFailed(truncate(s)),
+            Self::Fatal(s) => Self::Fatal(truncate(s)),
             other => other,
         }
     }
 }
 
-impl fmt::Display for Exit {
+impl fmt::Display for ExitReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Normal => f.write_str("stopped"),
-            Self::Failed(why) | Self::Fatal(why) => write!(f, "failed: {why}"),
+            Self::Failed(message) | Self::Fatal(message) => write!(f, "failed: {message}"),
             Self::Killed => f.write_str("killed"),
             Self::Cancelled => f.write_str("cancelled"),
-            Self::StartupFailed(why) => write!(f, "did not start: {why}"),
+            Self::StartupFailed(message) => write!(f, "did not start: {message}"),
         }
     }
 }
 
 /// A child lifecycle event reported to a [`Supervision`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Input {
+pub enum SupervisionInput {
     /// The child at this index started.
     ChildStarted(usize),
     /// A child exited without being stopped by the supervisor.
     ChildExited {
         /// The child's index.
         child: usize,
-        reason: Exit,
+        reason: ExitReason,
     },
 }
 
 /// An action that the supervisor must execute. Actions are executed in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Action {
+pub enum SupervisionAction {
     /// Stop these children one at a time.
     Stop {
         /// Child indices, in reverse declaration order.
@@ -106,17 +106,17 @@ pub enum Action {
 
 /// A recorded child failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Failure {
+pub struct ChildFailure {
     /// The time since the node started.
     pub at: Duration,
     pub child: String,
-    pub reason: Exit,
+    pub reason: ExitReason,
 }
 
 /// The state of a child as tracked by its supervisor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum ChildState {
     /// Running since this time.
     Up(Duration),
     /// Scheduled to start at this time, or starting.
@@ -129,18 +129,18 @@ pub enum Standing {
 struct Child {
     name: String,
     restart: Restart,
-    standing: Standing,
-    exits_in_a_row: u32,
+    state: ChildState,
+    consecutive_exits: u32,
     exits: u64,
 }
 
 /// The state machine of one supervisor. Report every start and every unrequested exit to it.
 #[derive(Clone, Debug)]
 pub struct Supervision {
-    policy: Policy,
+    policy: SupervisorPolicy,
     children: Vec<Child>,
     restarts: VecDeque<Duration>,
-    failures: VecDeque<Failure>,
+    failures: VecDeque<ChildFailure>,
     escalated: bool,
     rng: Rng,
 }
@@ -148,15 +148,15 @@ pub struct Supervision {
 impl Supervision {
     /// Creates a machine whose children are all about to start. `seed` seeds the backoff jitter.
     pub fn new(
-        policy: Policy,
+        policy: SupervisorPolicy,
         children: impl IntoIterator<Item = (String, Restart)>,
         seed: u64,
     ) -> Self {
         let child = |(name, restart)| Child {
             name,
             restart,
-            standing: Standing::Pending(Duration::ZERO),
-            exits_in_a_row: 0,
+            state: ChildState::Pending(Duration::ZERO),
+            consecutive_exits: 0,
             exits: 0,
         };
         Self {
@@ -171,12 +171,12 @@ impl Supervision {
 
     /// Adds a child that is about to start, either at the end or in place of a permanently stopped
     /// child. An `index` beyond the end is ignored.
-    pub fn put(&mut self, now: Duration, place: usize, name: String, restart: Restart) {
-        let standing = Standing::Pending(now);
-        let child = Child { name, restart, standing, exits_in_a_row: 0, exits: 0 };
-        if let Some(old) = self.children.get_mut(place) {
+    pub fn insert(&mut self, now: Duration, index: usize, name: String, restart: Restart) {
+        let state = ChildState::Pending(now);
+        let child = Child { name, restart, state, consecutive_exits: 0, exits: 0 };
+        if let Some(old) = self.children.get_mut(index) {
             *old = child;
-        } else if place == self.children.len() {
+        } else if index == self.children.len() {
             self.children.push(child);
         }
     }
@@ -184,64 +184,77 @@ impl Supervision {
     /// Records that a child was stopped permanently.
     pub fn retire(&mut self, child: usize) {
         if let Some(c) = self.children.get_mut(child) {
-            c.standing = Standing::Down;
+            c.state = ChildState::Down;
         }
     }
 
     /// Applies `input` and appends the resulting actions to `out`. Emits nothing after an
     /// escalation.
-    pub fn step(&mut self, now: Duration, input: Input, out: &mut Vec<Action>) {
+    pub fn step(
+        &mut self,
+        now: Duration,
+        input: SupervisionInput,
+        out: &mut Vec<SupervisionAction>,
+    ) {
         match input {
-            Input::ChildStarted(child) => {
+            SupervisionInput::ChildStarted(child) => {
                 if let Some(c) = self.children.get_mut(child) {
-                    c.standing = Standing::Up(now);
+                    c.state = ChildState::Up(now);
                 }
             }
-            Input::ChildExited { child, reason } if child < self.children.len() => {
-                self.exited(now, child, reason.shortened(), out);
+            SupervisionInput::ChildExited { child, reason } if child < self.children.len() => {
+                self.on_exit(now, child, reason.truncated(), out);
             }
-            Input::ChildExited { .. } => {}
+            SupervisionInput::ChildExited { .. } => {}
         }
     }
 
-    fn exited(&mut self, now: Duration, child: usize, reason: Exit, out: &mut Vec<Action>) {
+    fn on_exit(
+        &mut self,
+        now: Duration,
+        child: usize,
+        reason: ExitReason,
+        out: &mut Vec<SupervisionAction>,
+    ) {
         let c = &mut self.children[child];
-        if self.escalated || c.standing == Standing::Down {
+        if self.escalated || c.state == ChildState::Down {
             return;
         }
-        let healthy = matches!(c.standing, Standing::Up(since)
+        let healthy = matches!(c.state, ChildState::Up(since)
             if now.saturating_sub(since) >= self.policy.backoff.healthy);
-        c.exits_in_a_row = if healthy { 1 } else { c.exits_in_a_row.saturating_add(1) };
+        c.consecutive_exits = if healthy { 1 } else { c.consecutive_exits.saturating_add(1) };
         c.exits += 1;
-        c.standing = Standing::Down;
-        let mend = match c.restart {
+        c.state = ChildState::Down;
+        let should_restart = match c.restart {
             Restart::Permanent => true,
-            Restart::Transient => reason != Exit::Normal,
+            Restart::Transient => reason != ExitReason::Normal,
             Restart::Temporary => false,
         };
-        let (name, exits_in_a_row) = (c.name.clone(), c.exits_in_a_row);
-        if reason != Exit::Normal {
-            if self.failures.len() == FAILURES_KEPT {
+        let (name, consecutive_exits) = (c.name.clone(), c.consecutive_exits);
+        if reason != ExitReason::Normal {
+            if self.failures.len() == MAX_RECENT_FAILURES {
                 self.failures.pop_front();
             }
-            self.failures.push_back(Failure {
+            self.failures.push_back(ChildFailure {
                 at: now,
                 child: name.clone(),
                 reason: reason.clone(),
             });
         }
-        if let Exit::Fatal(_) = reason {
+        if let ExitReason::Fatal(_) = reason {
             self.escalated = true;
-            out.push(Action::Escalate { reason: format!("`{name}` {reason}") });
+            out.push(SupervisionAction::Escalate { reason: format!("`{name}` {reason}") });
             return;
         }
-        if !mend || (is_live(Mutant::SecondCrashForgotten) && self.children[child].exits == 2) {
+        if !should_restart
+            || (is_live(Mutant::SecondCrashForgotten) && self.children[child].exits == 2)
+        {
             return;
         }
-        if self.too_many(now) {
+        if self.exceeds_intensity(now) {
             self.escalated = true;
-            let Intensity { restarts, window } = self.policy.intensity;
-            out.push(Action::Escalate {
+            let RestartIntensity { restarts, window } = self.policy.intensity;
+            out.push(SupervisionAction::Escalate {
                 reason: format!(
                     "more than {restarts} restarts in {window:?}; the last was of `{name}`, \
                      which {reason}"
@@ -249,13 +262,13 @@ impl Supervision {
             });
             return;
         }
-        let after = self.policy.backoff.pause(exits_in_a_row, &mut self.rng);
+        let after = self.policy.backoff.delay(consecutive_exits, &mut self.rng);
         self.restart(now, child, after, out);
     }
 
     /// Counts a restart and returns whether it exceeds the restart intensity.
-    fn too_many(&mut self, now: Duration) -> bool {
-        let Intensity { restarts, window } = self.policy.intensity;
+    fn exceeds_intensity(&mut self, now: Duration) -> bool {
+        let RestartIntensity { restarts, window } = self.policy.intensity;
         while self.restarts.front().is_some_and(|&at| now.saturating_sub(at) > window) {
             self.restarts.pop_front();
         }
@@ -263,44 +276,50 @@ impl Supervision {
         self.restarts.len() > restarts as usize
     }
 
-    fn restart(&mut self, now: Duration, child: usize, after: Duration, out: &mut Vec<Action>) {
-        let with = match self.policy.strategy {
+    fn restart(
+        &mut self,
+        now: Duration,
+        child: usize,
+        after: Duration,
+        out: &mut Vec<SupervisionAction>,
+    ) {
+        let affected = match self.policy.strategy {
             Strategy::OneForOne => child..child + 1,
             Strategy::RestForOne => child..self.children.len(),
             Strategy::OneForAll => 0..self.children.len(),
         };
         let mut due = now + after;
         let (mut stop, mut start) = (Vec::new(), Vec::new());
-        for place in with {
-            let c = &mut self.children[place];
-            match c.standing {
-                Standing::Up(_) => stop.push(place),
-                Standing::Pending(at) => due = due.max(at),
-                Standing::Down if place != child => continue,
-                Standing::Down => {}
+        for index in affected {
+            let c = &mut self.children[index];
+            match c.state {
+                ChildState::Up(_) => stop.push(index),
+                ChildState::Pending(at) => due = due.max(at),
+                ChildState::Down if index != child => continue,
+                ChildState::Down => {}
             }
-            if place == child || c.restart != Restart::Temporary {
-                start.push(place);
+            if index == child || c.restart != Restart::Temporary {
+                start.push(index);
             } else {
-                c.standing = Standing::Down;
+                c.state = ChildState::Down;
             }
         }
-        for &place in &start {
-            self.children[place].standing = Standing::Pending(due);
+        for &index in &start {
+            self.children[index].state = ChildState::Pending(due);
         }
         if !stop.is_empty() {
             stop.reverse();
-            out.push(Action::Stop { children: stop });
+            out.push(SupervisionAction::Stop { children: stop });
         }
-        out.push(Action::Restart { children: start, after: due.saturating_sub(now) });
+        out.push(SupervisionAction::Restart { children: start, after: due.saturating_sub(now) });
     }
 
-    pub const fn policy(&self) -> &Policy {
+    pub const fn policy(&self) -> &SupervisorPolicy {
         &self.policy
     }
 
-    pub fn standing(&self, child: usize) -> Option<Standing> {
-        self.children.get(child).map(|c| c.standing)
+    pub fn child_state(&self, child: usize) -> Option<ChildState> {
+        self.children.get(child).map(|c| c.state)
     }
 
     /// Returns the number of unrequested exits of `child`.
@@ -315,11 +334,11 @@ impl Supervision {
     }
 
     /// Returns the most recent failures, oldest first.
-    pub fn failures(&self) -> impl ExactSizeIterator<Item = &Failure> {
+    pub fn failures(&self) -> impl ExactSizeIterator<Item = &ChildFailure> {
         self.failures.iter()
     }
 
-    pub const fn escalated(&self) -> bool {
+    pub const fn has_escalated(&self) -> bool {
         self.escalated
     }
 }

@@ -2,25 +2,25 @@
 //!
 //! Every node lists its children in start order. Nothing here starts an actor.
 
-use crate::supervision::{Policy, Restart, Strategy};
+use crate::supervision::{Restart, Strategy, SupervisorPolicy};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The kind of a tree node.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Kind {
+pub enum NodeKind {
     /// Starts, monitors and restarts its children.
-    Supervisor(Policy),
+    Supervisor(SupervisorPolicy),
     Worker,
 }
 
 /// The specification of a node in the supervision tree.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Spec {
+pub struct TreeSpec {
     /// Unique among siblings. For a dynamic node, the prefix before the bracket.
     pub name: String,
-    pub kind: Kind,
+    pub kind: NodeKind,
     /// The restart rule.
     pub restart: Restart,
     /// Whether this spec matches any number of live nodes named `name[..]`.
@@ -29,15 +29,15 @@ pub struct Spec {
     pub children: Vec<Self>,
 }
 
-impl Spec {
+impl TreeSpec {
     pub fn supervisor(
         name: impl Into<String>,
-        policy: Policy,
+        policy: SupervisorPolicy,
         children: impl IntoIterator<Item = Self>,
     ) -> Self {
         Self {
             name: name.into(),
-            kind: Kind::Supervisor(policy),
+            kind: NodeKind::Supervisor(policy),
             restart: Restart::Permanent,
             many: false,
             children: children.into_iter().collect(),
@@ -47,7 +47,7 @@ impl Spec {
     pub fn worker(name: impl Into<String>) -> Self {
         Self {
             name: name.into(),
-            kind: Kind::Worker,
+            kind: NodeKind::Worker,
             restart: Restart::Permanent,
             many: false,
             children: Vec::new(),
@@ -68,7 +68,7 @@ impl Spec {
         self
     }
 
-    fn describes(&self, name: &str) -> bool {
+    fn matches(&self, name: &str) -> bool {
         match name.strip_prefix(self.name.as_str()) {
             Some("") => !self.many,
             Some(rest) => self.many && rest.starts_with('[') && rest.ends_with(']'),
@@ -80,7 +80,7 @@ impl Spec {
 /// The lifecycle status of a live node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Status {
+pub enum LifecycleStatus {
     Starting,
     Up,
     /// Waiting to be restarted.
@@ -95,7 +95,7 @@ pub enum Status {
     Stopped,
 }
 
-impl Status {
+impl LifecycleStatus {
     /// Returns the lowercase name.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -112,12 +112,12 @@ impl Status {
 
 /// A node of the live supervision tree.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Live {
+pub struct LiveTree {
     /// Unique among siblings.
     pub name: String,
     /// Whether the node is a supervisor.
     pub supervisor: bool,
-    pub status: Status,
+    pub status: LifecycleStatus,
     /// The number of restarts.
     pub restarts: u64,
     /// The children, in start order.
@@ -127,7 +127,7 @@ pub struct Live {
 /// A difference between the live tree and its specification. Path segments are joined by `/`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Difference {
+pub enum TreeDifference {
     /// Declared but not live.
     Missing(String),
     /// Live but not declared.
@@ -135,15 +135,12 @@ pub enum Difference {
     /// A worker where a supervisor is declared, or the reverse.
     OtherKind(String),
     /// Present but not up.
-    NotUp {
-        path: String,
-        status: Status,
-    },
+    NotUp { path: String, status: LifecycleStatus },
     /// The node's children are not in the declared order.
     OtherOrder(String),
 }
 
-impl fmt::Display for Difference {
+impl fmt::Display for TreeDifference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Missing(path) => write!(f, "{path} is declared and missing"),
@@ -157,52 +154,53 @@ impl fmt::Display for Difference {
 
 /// Returns the differences between `declared` and `live`. Temporary and transient children may be
 /// absent or finished.
-pub fn diff(declared: &Spec, live: &Live) -> Vec<Difference> {
+pub fn diff(declared: &TreeSpec, live: &LiveTree) -> Vec<TreeDifference> {
     let mut out = Vec::new();
-    if declared.describes(&live.name) {
+    if declared.matches(&live.name) {
         compare(declared, live, &live.name, &mut out);
     } else {
-        out.push(Difference::Missing(declared.name.clone()));
-        out.push(Difference::Undeclared(live.name.clone()));
+        out.push(TreeDifference::Missing(declared.name.clone()));
+        out.push(TreeDifference::Undeclared(live.name.clone()));
     }
     out
 }
 
-fn compare(declared: &Spec, live: &Live, path: &str, out: &mut Vec<Difference>) {
-    if matches!(declared.kind, Kind::Supervisor(_)) != live.supervisor {
-        out.push(Difference::OtherKind(path.to_owned()));
+fn compare(declared: &TreeSpec, live: &LiveTree, path: &str, out: &mut Vec<TreeDifference>) {
+    if matches!(declared.kind, NodeKind::Supervisor(_)) != live.supervisor {
+        out.push(TreeDifference::OtherKind(path.to_owned()));
     }
-    let may_end = declared.restart != Restart::Permanent && live.status == Status::Finished;
-    if live.status != Status::Up && !may_end {
-        out.push(Difference::NotUp { path: path.to_owned(), status: live.status.clone() });
+    let may_finish =
+        declared.restart != Restart::Permanent && live.status == LifecycleStatus::Finished;
+    if live.status != LifecycleStatus::Up && !may_finish {
+        out.push(TreeDifference::NotUp { path: path.to_owned(), status: live.status.clone() });
     }
     let mut order = Vec::new();
     for child in &live.children {
         let path = format!("{path}/{}", child.name);
-        match declared.children.iter().position(|spec| spec.describes(&child.name)) {
-            Some(place) => {
-                order.push(place);
-                compare(&declared.children[place], child, &path, out);
+        match declared.children.iter().position(|spec| spec.matches(&child.name)) {
+            Some(index) => {
+                order.push(index);
+                compare(&declared.children[index], child, &path, out);
             }
-            None => out.push(Difference::Undeclared(path)),
+            None => out.push(TreeDifference::Undeclared(path)),
         }
     }
-    for (place, spec) in declared.children.iter().enumerate() {
-        if !spec.many && spec.restart == Restart::Permanent && !order.contains(&place) {
-            out.push(Difference::Missing(format!("{path}/{}", spec.name)));
+    for (index, spec) in declared.children.iter().enumerate() {
+        if !spec.many && spec.restart == Restart::Permanent && !order.contains(&index) {
+            out.push(TreeDifference::Missing(format!("{path}/{}", spec.name)));
         }
     }
     if !order.is_sorted() {
-        out.push(Difference::OtherOrder(path.to_owned()));
+        out.push(TreeDifference::OtherOrder(path.to_owned()));
     }
 }
 
-impl fmt::Display for Spec {
+impl fmt::Display for TreeSpec {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fn line(f: &mut fmt::Formatter<'_>, spec: &Spec, depth: usize) -> fmt::Result {
+        fn line(f: &mut fmt::Formatter<'_>, spec: &TreeSpec, depth: usize) -> fmt::Result {
             let many = if spec.many { "[..]" } else { "" };
             write!(f, "{:indent$}{}{many}", "", spec.name, indent = 2 * depth)?;
-            if let Kind::Supervisor(policy) = spec.kind {
+            if let NodeKind::Supervisor(policy) = spec.kind {
                 let strategy = match policy.strategy {
                     Strategy::OneForOne => "one for one",
                     Strategy::RestForOne => "rest for one",
@@ -223,9 +221,9 @@ impl fmt::Display for Spec {
     }
 }
 
-impl fmt::Display for Live {
+impl fmt::Display for LiveTree {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fn line(f: &mut fmt::Formatter<'_>, live: &Live, depth: usize) -> fmt::Result {
+        fn line(f: &mut fmt::Formatter<'_>, live: &LiveTree, depth: usize) -> fmt::Result {
             write!(f, "{:indent$}{}", "", live.name, indent = 2 * depth)?;
             write!(f, " {}", live.status.name())?;
             if live.restarts > 0 {
@@ -242,44 +240,50 @@ impl fmt::Display for Live {
 mod tests {
     use super::*;
 
-    fn declared() -> Spec {
-        Spec::supervisor(
+    fn declared() -> TreeSpec {
+        TreeSpec::supervisor(
             "node",
-            Policy::new(Strategy::RestForOne),
+            SupervisorPolicy::new(Strategy::RestForOne),
             [
-                Spec::worker("store"),
-                Spec::supervisor(
+                TreeSpec::worker("store"),
+                TreeSpec::supervisor(
                     "detection",
-                    Policy::new(Strategy::OneForOne),
+                    SupervisorPolicy::new(Strategy::OneForOne),
                     [
-                        Spec::worker("shard").many(),
-                        Spec::worker("tuner").restart(Restart::Transient),
+                        TreeSpec::worker("shard").many(),
+                        TreeSpec::worker("tuner").restart(Restart::Transient),
                     ],
                 ),
             ],
         )
     }
 
-    fn up(name: &str, children: Vec<Live>) -> Live {
+    fn up(name: &str, children: Vec<LiveTree>) -> LiveTree {
         let supervisor = !children.is_empty();
-        Live { name: name.to_owned(), supervisor, status: Status::Up, restarts: 0, children }
+        LiveTree {
+            name: name.to_owned(),
+            supervisor,
+            status: LifecycleStatus::Up,
+            restarts: 0,
+            children,
+        }
     }
 
-    fn live() -> Live {
+    fn live() -> LiveTree {
         let shards = vec![up("shard[0]", vec![]), up("shard[1]", vec![])];
         up("node", vec![up("store", vec![]), up("detection", shards)])
     }
 
     #[test]
-    fn a_tree_as_declared_does_not_differ() {
+    fn matching_tree_has_no_differences() {
         assert_eq!(diff(&declared(), &live()), []);
     }
 
     #[test]
-    fn every_difference_is_named() {
+    fn diff_reports_every_kind_of_difference() {
         let mut tree = live();
         tree.children[1].children[0].name = "shard".to_owned();
-        tree.children[1].children[1].status = Status::Restarting;
+        tree.children[1].children[1].status = LifecycleStatus::Restarting;
         tree.children[0].supervisor = true;
         let got: Vec<String> = diff(&declared(), &tree).iter().map(ToString::to_string).collect();
         assert_eq!(
@@ -292,24 +296,24 @@ mod tests {
         );
         let mut tree = live();
         tree.children.reverse();
-        assert_eq!(diff(&declared(), &tree), [Difference::OtherOrder("node".to_owned())]);
+        assert_eq!(diff(&declared(), &tree), [TreeDifference::OtherOrder("node".to_owned())]);
         tree.children.pop();
-        assert_eq!(diff(&declared(), &tree), [Difference::Missing("node/store".to_owned())]);
+        assert_eq!(diff(&declared(), &tree), [TreeDifference::Missing("node/store".to_owned())]);
     }
 
     #[test]
-    fn a_finished_child_is_a_difference_only_when_permanent() {
+    fn finished_child_differs_only_if_permanent() {
         let mut tree = live();
         let mut tuner = up("tuner", vec![]);
-        tuner.status = Status::Finished;
+        tuner.status = LifecycleStatus::Finished;
         tree.children[1].children.push(tuner);
         assert_eq!(diff(&declared(), &tree), []);
-        tree.children[0].status = Status::Finished;
+        tree.children[0].status = LifecycleStatus::Finished;
         assert_eq!(diff(&declared(), &tree).len(), 1);
     }
 
     #[test]
-    fn a_declaration_prints_as_an_indented_tree() {
+    fn spec_displays_as_indented_tree() {
         assert_eq!(
             declared().to_string(),
             "node (rest for one, 5 in 10s)\n  store\n  detection (one for one, 5 in 10s)\n    \

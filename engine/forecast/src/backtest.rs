@@ -6,15 +6,15 @@
 //! windows are scored over the full horizon and compared with the same hour of the previous week.
 
 use crate::forecast::Forecast;
-use crate::model::{Error, Model, Settings};
+use crate::model::{Error, ForecastConfig, Model};
 use crate::series::Series;
 use crate::stats::mean;
-use crate::windows::Rule;
-use crate::windows::score::Scores;
+use crate::windows::WindowRule;
+use crate::windows::score::WindowScores;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of origins in a backtest: one per week for a year.
-pub const ORIGINS: usize = 53;
+pub const MAX_ORIGINS: usize = 53;
 
 /// The forecast origins of a backtest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,7 +29,7 @@ pub struct Origins {
 /// Accuracy metrics over the first `horizon` steps of all windows. Lower is better, except for
 /// coverage.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Measures {
+pub struct AccuracyMetrics {
     /// Steps scored from each origin.
     pub horizon: usize,
     /// Mean absolute error.
@@ -40,12 +40,12 @@ pub struct Measures {
     /// Mean of 200·|y − f| / (|y| + |f|), in percent; 0 where both are 0.
     pub smape: f64,
     /// Coverage and scaled interval score per level. Empty for baselines, which have no intervals.
-    pub intervals: Vec<Interval>,
+    pub intervals: Vec<IntervalMetrics>,
 }
 
 /// Accuracy of the prediction intervals at one level.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Interval {
+pub struct IntervalMetrics {
     /// Nominal coverage.
     pub level: f64,
     /// Fraction of observations inside the interval.
@@ -57,26 +57,26 @@ pub struct Interval {
 
 /// The metrics of one method, per horizon.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Line {
+pub struct MethodMetrics {
     /// `chosen` for the selected model, otherwise the name of the baseline.
     pub name: String,
     /// One entry per horizon.
-    pub measures: Vec<Measures>,
+    pub measures: Vec<AccuracyMetrics>,
 }
 
 /// The result of a backtest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Report {
+pub struct BacktestReport {
     /// Number of forecast windows.
     pub windows: usize,
     /// The selected model first, then the baselines.
-    pub lines: Vec<Line>,
+    pub lines: Vec<MethodMetrics>,
     /// Critical window scores over all steps of all windows.
-    pub critical: Scores,
+    pub critical: WindowScores,
 }
 
 /// One backtest window: the forecast, the actual values (`None` if unobserved) and the error scale.
-struct Scored {
+struct ScoredWindow {
     forecast: Forecast,
     actual: Vec<Option<f64>>,
     scale: f64,
@@ -89,11 +89,11 @@ struct Scored {
 /// See [`with_rule`].
 pub fn backtest(
     series: &Series,
-    settings: &Settings,
+    settings: &ForecastConfig,
     origins: Origins,
     horizons: &[usize],
-) -> Result<Report, Error> {
-    with_rule(series, settings, origins, horizons, &Rule::default())
+) -> Result<BacktestReport, Error> {
+    with_rule(series, settings, origins, horizons, &WindowRule::default())
 }
 
 /// Runs [`backtest`] with a custom rule for critical windows.
@@ -103,111 +103,118 @@ pub fn backtest(
 /// before it and a full horizon after it.
 pub fn with_rule(
     series: &Series,
-    settings: &Settings,
+    settings: &ForecastConfig,
     origins: Origins,
     horizons: &[usize],
-    rule: &Rule,
-) -> Result<Report, Error> {
-    let least = 2 * series.grid().seasons().short;
+    rule: &WindowRule,
+) -> Result<BacktestReport, Error> {
+    let min_len = 2 * series.grid().seasons().short;
     let every = origins.every.max(1);
-    let count = origins.count.clamp(1, ORIGINS);
+    let count = origins.count.clamp(1, MAX_ORIGINS);
     let last = series.len().saturating_sub(settings.horizon);
-    let places = (0..count).filter_map(|k| last.checked_sub(k * every)).filter(|at| *at >= least);
-    let (mut scored, mut critical) = (Vec::new(), Scores::default());
-    for place in places {
-        let one = score(series, settings, place)?;
-        critical.add(&Scores::of(&one.forecast, &series.until(place), &one.actual, rule));
-        scored.push(one);
+    let positions =
+        (0..count).filter_map(|k| last.checked_sub(k * every)).filter(|at| *at >= min_len);
+    let (mut scored, mut critical) = (Vec::new(), WindowScores::default());
+    for origin in positions {
+        let window = score(series, settings, origin)?;
+        critical.add(&WindowScores::from_origin(
+            &window.forecast,
+            &series.until(origin),
+            &window.actual,
+            rule,
+        ));
+        scored.push(window);
     }
     let Some(first) = scored.first() else {
-        return Err(Error::Short { found: series.len(), least: least + settings.horizon });
+        return Err(Error::Short { found: series.len(), min: min_len + settings.horizon });
     };
     let horizons: Vec<usize> = horizons.iter().map(|h| (*h).clamp(1, settings.horizon)).collect();
-    let measures = |floor: Option<usize>| -> Vec<Measures> {
-        horizons.iter().map(|h| measure(&scored, *h, floor)).collect()
+    let measures = |baseline: Option<usize>| -> Vec<AccuracyMetrics> {
+        horizons.iter().map(|h| measure(&scored, *h, baseline)).collect()
     };
-    let mut lines = vec![Line { name: "chosen".into(), measures: measures(None) }];
-    for (i, (kind, _)) in first.forecast.floors.iter().enumerate() {
-        lines.push(Line { name: kind.name().into(), measures: measures(Some(i)) });
+    let mut lines = vec![MethodMetrics { name: "chosen".into(), measures: measures(None) }];
+    for (i, (kind, _)) in first.forecast.baselines.iter().enumerate() {
+        lines.push(MethodMetrics { name: kind.name().into(), measures: measures(Some(i)) });
     }
-    Ok(Report { windows: scored.len(), lines, critical })
+    Ok(BacktestReport { windows: scored.len(), lines, critical })
 }
 
-fn score(series: &Series, settings: &Settings, place: usize) -> Result<Scored, Error> {
-    let known = series.until(place);
-    let forecast = Model::fit(&known, settings)?.forecast(&known)?;
+fn score(series: &Series, settings: &ForecastConfig, origin: usize) -> Result<ScoredWindow, Error> {
+    let history = series.until(origin);
+    let forecast = Model::fit(&history, settings)?.forecast(&history)?;
     let observed = |at: usize| series.filled().binary_search(&at).is_err();
-    let actual = (place..place + settings.horizon)
+    let actual = (origin..origin + settings.horizon)
         .map(|at| series.values().get(at).copied().filter(|_| observed(at)))
         .collect();
     let season = series.grid().seasons().short;
-    let values = known.values();
+    let values = history.values();
     let steps: Vec<f64> =
         values.iter().skip(season).zip(values).map(|(now, before)| (now - before).abs()).collect();
-    Ok(Scored { forecast, actual, scale: mean(&steps) })
+    Ok(ScoredWindow { forecast, actual, scale: mean(&steps) })
 }
 
-impl Scored {
+impl ScoredWindow {
     /// Returns the observed `(step, value)` pairs within `horizon`.
     fn pairs(&self, horizon: usize) -> impl Iterator<Item = (usize, f64)> + '_ {
         let first = self.actual.iter().take(horizon).enumerate();
         first.filter_map(|(step, actual)| Some((step, (*actual)?)))
     }
 
-    fn points(&self, floor: Option<usize>) -> &[f64] {
-        match floor.and_then(|i| self.forecast.floors.get(i)) {
+    fn points(&self, baseline: Option<usize>) -> &[f64] {
+        match baseline.and_then(|i| self.forecast.baselines.get(i)) {
             Some((_, points)) => points,
             None => &self.forecast.mean,
         }
     }
 
-    fn mean_of(&self, horizon: usize, of: impl Fn(usize, f64) -> f64) -> f64 {
-        mean(&self.pairs(horizon).map(|(step, y)| of(step, y)).collect::<Vec<f64>>())
+    fn mean_of(&self, horizon: usize, metric: impl Fn(usize, f64) -> f64) -> f64 {
+        mean(&self.pairs(horizon).map(|(step, y)| metric(step, y)).collect::<Vec<f64>>())
     }
 }
 
 /// Returns the mean, or `None` if `values` is empty.
-fn over(values: impl Iterator<Item = f64>) -> Option<f64> {
+fn mean_if_any(values: impl Iterator<Item = f64>) -> Option<f64> {
     let values: Vec<f64> = values.collect();
     (!values.is_empty()).then(|| mean(&values))
 }
 
-fn measure(scored: &[Scored], horizon: usize, floor: Option<usize>) -> Measures {
-    let error = |s: &Scored| s.mean_of(horizon, |step, y| (y - s.points(floor)[step]).abs());
-    let percent = |s: &Scored| {
+fn measure(scored: &[ScoredWindow], horizon: usize, baseline: Option<usize>) -> AccuracyMetrics {
+    let error =
+        |s: &ScoredWindow| s.mean_of(horizon, |step, y| (y - s.points(baseline)[step]).abs());
+    let percent = |s: &ScoredWindow| {
         s.mean_of(horizon, |step, y| {
-            let f = s.points(floor)[step];
+            let f = s.points(baseline)[step];
             let both = y.abs() + f.abs();
             if both > 0.0 { 200.0 * (y - f).abs() / both } else { 0.0 }
         })
     };
     let with_scale = || scored.iter().filter(|s| s.scale > 0.0);
-    let levels = if floor.is_none() { scored[0].forecast.bands.len() } else { 0 };
+    let levels = if baseline.is_none() { scored[0].forecast.bands.len() } else { 0 };
     let interval = |i: usize| {
         let level = scored[0].forecast.bands[i].level;
-        let inside = |s: &Scored| {
+        let inside = |s: &ScoredWindow| {
             let band = &s.forecast.bands[i];
             let within = |step: usize, y: f64| band.low[step] <= y && y <= band.high[step];
             s.mean_of(horizon, |step, y| f64::from(u8::from(within(step, y))))
         };
-        let penalty = |s: &Scored| {
+        let penalty = |s: &ScoredWindow| {
             let band = &s.forecast.bands[i];
             s.mean_of(horizon, |step, y| {
                 let (low, high) = (band.low[step], band.high[step]);
                 high - low + 2.0 / (1.0 - level) * ((low - y).max(0.0) + (y - high).max(0.0))
             })
         };
-        Interval {
+        IntervalMetrics {
             level,
-            coverage: over(scored.iter().map(inside)).unwrap_or(0.0),
-            msis: over(with_scale().map(|s| penalty(s) / s.scale)),
+            coverage: mean_if_any(scored.iter().map(inside)).unwrap_or(0.0),
+            msis: mean_if_any(with_scale().map(|s| penalty(s) / s.scale)),
         }
     };
-    Measures {
+    AccuracyMetrics {
         horizon,
-        mae: over(scored.iter().map(error)).unwrap_or(0.0),
-        mase: over(with_scale().map(|s| error(s) / s.scale)),
-        smape: over(scored.iter().map(percent)).unwrap_or(0.0),
+        mae: mean_if_any(scored.iter().map(error)).unwrap_or(0.0),
+        mase: mean_if_any(with_scale().map(|s| error(s) / s.scale)),
+        smape: mean_if_any(scored.iter().map(percent)).unwrap_or(0.0),
         intervals: (0..levels).map(interval).collect(),
     }
 }

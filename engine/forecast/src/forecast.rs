@@ -2,11 +2,11 @@
 
 use crate::members::Kind;
 use crate::shift::Shift;
-use crate::spread::Spread;
+use crate::spread::Residuals;
 use crate::stats::{mean, quantile};
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
-use threat::Timestamp;
 
 /// A prediction interval at one level, with bounds per step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -21,21 +21,21 @@ pub struct Band {
 
 impl Band {
     /// Builds the interval at `level` around `points`.
-    pub(crate) fn of(spread: &Spread, points: &[f64], level: f64) -> Self {
+    pub(crate) fn from_residuals(spread: &Residuals, points: &[f64], level: f64) -> Self {
         let at = |(step, point): (usize, &f64)| spread.interval(step, *point, level);
         let (low, high) = points.iter().enumerate().map(at).unzip();
         Self { level, low, high }
     }
 
     /// Builds one interval per level.
-    pub(crate) fn all(spread: &Spread, points: &[f64], levels: &[f64]) -> Vec<Self> {
-        levels.iter().map(|level| Self::of(spread, points, *level)).collect()
+    pub(crate) fn all(spread: &Residuals, points: &[f64], levels: &[f64]) -> Vec<Self> {
+        levels.iter().map(|level| Self::from_residuals(spread, points, *level)).collect()
     }
 }
 
 /// A method and its weight in a forecast.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Method {
+pub struct WeightedMethod {
     pub kind: Kind,
     /// The weights of a forecast sum to 1.
     pub weight: f64,
@@ -43,7 +43,7 @@ pub struct Method {
 
 /// The forecast total over a range of steps.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Sum {
+pub struct ForecastSum {
     /// Expected value. This is a mean, unlike the point forecasts, which are medians and therefore
     /// 0 for rare events.
     pub expected: f64,
@@ -64,11 +64,12 @@ pub struct Forecast {
     /// Prediction intervals at the requested levels.
     pub bands: Vec<Band>,
     /// Baseline forecasts, for comparison.
-    pub floors: Vec<(Kind, Vec<f64>)>,
+    #[serde(rename = "floors")]
+    pub baselines: Vec<(Kind, Vec<f64>)>,
     /// The methods that produced the point forecast.
-    pub methods: Vec<Method>,
+    pub methods: Vec<WeightedMethod>,
     /// Residual distribution, used for probabilities and for intervals at other levels.
-    pub spread: Spread,
+    pub spread: Residuals,
     /// The latest level shift. Earlier data was not used.
     pub shift: Option<Shift>,
     /// Whether the series was too short for full validation, so that the intervals rest on fewer
@@ -85,19 +86,19 @@ impl Forecast {
     /// Drops the residuals and baselines, leaving the points and the existing intervals for
     /// display. Intervals at other levels cannot be computed afterwards.
     #[must_use]
-    pub fn shown(mut self) -> Self {
-        self.spread.forget();
-        self.floors = Vec::new();
+    pub fn into_display(mut self) -> Self {
+        self.spread.clear();
+        self.baselines = Vec::new();
         self
     }
 
     /// Truncates the forecast to `steps` steps (at least one).
     #[must_use]
-    pub fn first(mut self, steps: usize) -> Self {
+    pub fn truncated(mut self, steps: usize) -> Self {
         let steps = steps.max(1);
         let bounds = self.bands.iter_mut().flat_map(|band| [&mut band.low, &mut band.high]);
-        let floors = self.floors.iter_mut().map(|(_, values)| values);
-        bounds.chain(floors).for_each(|values| values.truncate(steps));
+        let baselines = self.baselines.iter_mut().map(|(_, values)| values);
+        bounds.chain(baselines).for_each(|values| values.truncate(steps));
         self.mean.truncate(steps);
         self
     }
@@ -105,18 +106,18 @@ impl Forecast {
     /// Returns the step that contains `time`, or `None` if it is outside the forecast.
     pub fn step_of(&self, time: Timestamp) -> Option<usize> {
         let step = (time.since(self.start) / f64::from(self.step_secs.max(1))).floor();
-        let known = step >= 0.0 && step < self.mean.len() as f64;
-        known.then_some(step as usize)
+        let in_range = step >= 0.0 && step < self.mean.len() as f64;
+        in_range.then_some(step as usize)
     }
 
     /// Returns the interval at any `level` between 0 and 1, in the units of the series.
     pub fn band(&self, level: f64) -> Band {
-        Band::of(&self.spread, &self.mean, level.clamp(0.0, 1.0))
+        Band::from_residuals(&self.spread, &self.mean, level.clamp(0.0, 1.0))
     }
 
     /// Returns the total over `steps` with its interval at `level`. Steps beyond the forecast are
     /// ignored.
-    pub fn sum(&self, steps: Range<usize>, level: f64) -> Sum {
+    pub fn sum(&self, steps: Range<usize>, level: f64) -> ForecastSum {
         let (first, last) = (steps.start.min(self.mean.len()), steps.end.min(self.mean.len()));
         let points = &self.mean[first..last.max(first)];
         let sums = self.spread.sums(first, points);
@@ -127,12 +128,12 @@ impl Forecast {
             let each = points.iter().enumerate();
             let expected = each.map(|(i, point)| self.spread.expected(first + i, *point)).sum();
             let (low, high): (f64, f64) = (over(&band.low), over(&band.high));
-            return Sum { expected, low: low.min(expected), high: high.max(expected) };
+            return ForecastSum { expected, low: low.min(expected), high: high.max(expected) };
         }
         let tail = (1.0 - level.clamp(0.0, 1.0)) / 2.0;
         let expected = mean(&sums);
         let at = |share: f64| quantile(&sums, share);
-        Sum { expected, low: at(tail).min(expected), high: at(1.0 - tail).max(expected) }
+        ForecastSum { expected, low: at(tail).min(expected), high: at(1.0 - tail).max(expected) }
     }
 
     /// Returns the probability that the value at `step` exceeds `threshold`.

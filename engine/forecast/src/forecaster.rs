@@ -6,20 +6,20 @@
 
 use crate::forecast::{Band, Forecast};
 use crate::members::Kind;
-use crate::model::{self, Model, Settings};
-use crate::online::Online;
+use crate::model::{self, ForecastConfig, Model};
+use crate::online::OnlineCalibration;
 use crate::series::Series;
 use crate::shift::{self, Shift};
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
-use threat::Timestamp;
 
 /// Number of fully evaluated forecasts retained for display: one per day for a week.
-pub const PAST: usize = 7;
+pub const RETAINED_FORECASTS: usize = 7;
 
 /// The reason for fitting a model.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Why {
+pub enum FitReason {
     /// No model existed.
     First,
     /// A day has passed.
@@ -32,34 +32,36 @@ pub enum Why {
 
 /// An event emitted by [`Forecaster::step`].
 #[derive(Clone, Debug, PartialEq)]
-pub enum Effect {
+pub enum ForecasterEvent {
     /// A model was fitted and produced a forecast.
-    Fitted(Why),
+    Fitted(FitReason),
     /// The given zero-based lead day fell back to a baseline that performs better.
     FellBack(usize, Kind),
     /// The given lead day switched back to the model's forecast.
-    CameBack(usize),
+    Recovered(usize),
 }
 
 /// Forecast accuracy for one lead day.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct LeadAccuracy {
     /// One-based lead day: 1 is the first 24 steps of an hourly series.
     pub day: usize,
     /// Interval coverage and running errors.
-    pub online: Online,
+    pub online: OnlineCalibration,
 }
 
 /// The forecaster of one series. All state is serializable except the model, which is refitted
 /// after a restart.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Forecaster {
-    settings: Settings,
-    days: Vec<Online>,
+    settings: ForecastConfig,
+    days: Vec<OnlineCalibration>,
     /// Issued forecasts, newest first.
-    said: VecDeque<Forecast>,
+    #[serde(rename = "said")]
+    issued: VecDeque<Forecast>,
     /// End of the observations that have been evaluated.
-    seen: Option<Timestamp>,
+    #[serde(rename = "seen")]
+    evaluated_until: Option<Timestamp>,
     fits: u64,
     #[serde(skip)]
     model: Option<Model>,
@@ -70,9 +72,16 @@ impl Forecaster {
     ///
     /// # Errors
     /// Returns [`model::Error::Level`] or [`model::Error::Levels`] if the levels are invalid.
-    pub fn new(settings: Settings) -> Result<Self, model::Error> {
-        let days = vec![Online::new(&settings.levels)?];
-        Ok(Self { settings, days, said: VecDeque::new(), seen: None, fits: 0, model: None })
+    pub fn new(settings: ForecastConfig) -> Result<Self, model::Error> {
+        let days = vec![OnlineCalibration::new(&settings.levels)?];
+        Ok(Self {
+            settings,
+            days,
+            issued: VecDeque::new(),
+            evaluated_until: None,
+            fits: 0,
+            model: None,
+        })
     }
 
     /// Processes the values added to `series` since the last call. Does nothing if the series has
@@ -80,20 +89,24 @@ impl Forecaster {
     ///
     /// # Errors
     /// Returns the errors of [`Model::fit`]. If the series is too short, a later call may succeed.
-    pub fn step(&mut self, series: &Series, effects: &mut Vec<Effect>) -> Result<(), model::Error> {
-        let over = self.seen.is_some_and(|seen| series.end() < seen);
-        if over || (self.seen == Some(series.end()) && self.model.is_some()) {
+    pub fn step(
+        &mut self,
+        series: &Series,
+        effects: &mut Vec<ForecasterEvent>,
+    ) -> Result<(), model::Error> {
+        let is_stale = self.evaluated_until.is_some_and(|seen| series.end() < seen);
+        if is_stale || (self.evaluated_until == Some(series.end()) && self.model.is_some()) {
             return Ok(());
         }
         let day = series.grid().seasons().short;
         let days = self.settings.horizon.div_ceil(day).max(1);
         while self.days.len() < days {
-            self.days.push(Online::new(&self.settings.levels)?);
+            self.days.push(OnlineCalibration::new(&self.settings.levels)?);
         }
-        self.judge(series, day, effects);
-        self.seen = Some(series.end());
-        let why = match self.why(series, day) {
-            Some(why) => why,
+        self.evaluate(series, day, effects);
+        self.evaluated_until = Some(series.end());
+        let reason = match self.fit_reason(series, day) {
+            Some(reason) => reason,
             // After a restart, the issued forecasts remain valid and only the model is refitted.
             None if self.model.is_none() => {
                 self.model = Some(Model::fit(series, &self.settings)?);
@@ -104,67 +117,69 @@ impl Forecaster {
         let model = Model::fit(series, &self.settings)?;
         let forecast = model.forecast(series)?;
         self.model = Some(model);
-        self.said.push_front(forecast);
-        self.said.truncate(PAST + self.days.len());
-        for said in &mut self.said {
+        self.issued.push_front(forecast);
+        self.issued.truncate(RETAINED_FORECASTS + self.days.len());
+        for issued in &mut self.issued {
             // The whole horizon has been observed, so this forecast is only needed for display.
-            if said.step_of(series.end()).is_none() {
-                *said = said.clone().shown();
+            if issued.step_of(series.end()).is_none() {
+                *issued = issued.clone().into_display();
             }
         }
         self.fits += 1;
-        effects.push(Effect::Fitted(why));
+        effects.push(ForecasterEvent::Fitted(reason));
         Ok(())
     }
 
     /// Compares the issued forecasts with new observations.
-    fn judge(&mut self, series: &Series, day: usize, effects: &mut Vec<Effect>) {
-        let before: Vec<Option<Kind>> = self.days.iter().map(Online::fallen_back).collect();
-        let from = self.seen.map_or(series.len(), |seen| series.place(seen));
+    fn evaluate(&mut self, series: &Series, day: usize, effects: &mut Vec<ForecasterEvent>) {
+        let before: Vec<Option<Kind>> = self.days.iter().map(OnlineCalibration::fallback).collect();
+        let from = self.evaluated_until.map_or(series.len(), |seen| series.index_of(seen));
         for at in from..series.len() {
             let (time, value) = (series.time(at), series.values()[at]);
-            let known = self.seen.is_some_and(|seen| time < seen);
-            if known || series.filled().binary_search(&at).is_ok() {
+            let is_evaluated = self.evaluated_until.is_some_and(|seen| time < seen);
+            if is_evaluated || series.filled().binary_search(&at).is_ok() {
                 continue;
             }
             // Use the newest forecast for each lead day, so that a value counts once per lead day.
-            let mut judged = vec![false; self.days.len()];
-            for said in &self.said {
-                let Some(step) = said.step_of(time) else { continue };
+            let mut evaluated = vec![false; self.days.len()];
+            for issued in &self.issued {
+                let Some(step) = issued.step_of(time) else { continue };
                 if let (Some(online), Some(done @ false)) =
-                    (self.days.get_mut(step / day), judged.get_mut(step / day))
+                    (self.days.get_mut(step / day), evaluated.get_mut(step / day))
                 {
                     *done = true;
-                    online.observe(said, step, value);
+                    online.observe(issued, step, value);
                 }
             }
         }
         for (at, (before, online)) in before.iter().zip(&self.days).enumerate() {
-            match (before, online.fallen_back()) {
-                (old, Some(kind)) if *old != Some(kind) => effects.push(Effect::FellBack(at, kind)),
-                (Some(_), None) => effects.push(Effect::CameBack(at)),
+            match (before, online.fallback()) {
+                (old, Some(kind)) if *old != Some(kind) => {
+                    effects.push(ForecasterEvent::FellBack(at, kind))
+                }
+                (Some(_), None) => effects.push(ForecasterEvent::Recovered(at)),
                 _ => {}
             }
         }
     }
 
     /// Returns the reason to refit, if there is one.
-    fn why(&self, series: &Series, day: usize) -> Option<Why> {
-        let Some(last) = self.said.front() else { return Some(Why::First) };
+    fn fit_reason(&self, series: &Series, day: usize) -> Option<FitReason> {
+        let Some(last) = self.issued.front() else { return Some(FitReason::First) };
         let step = last.step_of(series.end());
         if step.is_none_or(|step| step >= day) {
-            return Some(Why::Schedule);
+            return Some(FitReason::Schedule);
         }
         let known = last.shift.map(|shift| shift.at);
         // The estimated position of a shift moves slightly as data arrives. Only a new shift
         // triggers a refit.
         let new = |shift: &Shift| known.is_none_or(|k| shift.at > k.plus_secs(DAY_SECS));
         let fresh = step.is_some_and(|step| step > 0);
-        if fresh && let Some(shift) = shift::latest(&series.fitted_part()).filter(new) {
-            return Some(Why::Shift(shift));
+        if fresh && let Some(shift) = shift::latest(&series.fit_window()).filter(new) {
+            return Some(FitReason::Shift(shift));
         }
         let model = self.model.as_ref()?;
-        matches!(model.forecast(series), Err(model::Error::Scale)).then_some(Why::Scale)
+        matches!(model.forecast(series), Err(model::Error::Scale)).then_some(FitReason::Scale)
     }
 
     /// Returns the adapted forecast for `series`, which is the one last passed to `step`, or `None`
@@ -181,29 +196,32 @@ impl Forecaster {
     /// Adapts each step using the observed accuracy of its lead day.
     fn adapted(&self, plain: &Forecast, day: usize) -> Forecast {
         let days: Vec<Forecast> = self.days.iter().map(|online| online.adapted(plain)).collect();
-        let of = |step: usize| days.get(step / day.max(1)).unwrap_or(plain);
+        let for_step = |step: usize| days.get(step / day.max(1)).unwrap_or(plain);
         let steps = 0..plain.mean.len();
         let band = |(at, band): (usize, &Band)| Band {
             level: band.level,
-            low: steps.clone().map(|step| of(step).bands[at].low[step]).collect(),
-            high: steps.clone().map(|step| of(step).bands[at].high[step]).collect(),
+            low: steps.clone().map(|step| for_step(step).bands[at].low[step]).collect(),
+            high: steps.clone().map(|step| for_step(step).bands[at].high[step]).collect(),
         };
         Forecast {
-            mean: steps.clone().map(|step| of(step).mean[step]).collect(),
+            mean: steps.clone().map(|step| for_step(step).mean[step]).collect(),
             bands: plain.bands.iter().enumerate().map(band).collect(),
             ..plain.clone()
         }
     }
 
     /// Returns the issued forecasts, oldest first.
-    pub fn said(&self) -> impl Iterator<Item = &Forecast> {
-        self.said.iter().rev()
+    pub fn issued(&self) -> impl Iterator<Item = &Forecast> {
+        self.issued.iter().rev()
     }
 
     /// Returns the accuracy per lead day.
-    pub fn judged(&self) -> Vec<Judged> {
-        let of = |(at, online): (usize, &Online)| Judged { day: at + 1, online: online.clone() };
-        self.days.iter().enumerate().map(of).collect()
+    pub fn accuracy(&self) -> Vec<LeadAccuracy> {
+        let to_accuracy = |(at, online): (usize, &OnlineCalibration)| LeadAccuracy {
+            day: at + 1,
+            online: online.clone(),
+        };
+        self.days.iter().enumerate().map(to_accuracy).collect()
     }
 
     pub const fn model(&self) -> Option<&Model> {

@@ -1,12 +1,12 @@
 //! Hourly counts, summed over nodes and exposed as series by region, source and class.
 
-use crate::limits::{FITTED_SEASONS, SUBJECTS};
+use crate::limits::{FITTED_SEASONS, MAX_SUBJECTS};
 use crate::series::{Grid, Series};
+use domain::{CounterKind, EventClass, FindingClass, HourCounts};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
-use threat::{Counted, EventClass, HourCounts, ThreatClass};
 
 /// A counted quantity, for one class or (`None`) for all classes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -14,27 +14,28 @@ pub enum Measure {
     /// All events, which is the ingest load.
     Events(Option<EventClass>),
     /// Events with a malicious verdict.
-    Attacks(Option<ThreatClass>),
+    Attacks(Option<FindingClass>),
     /// New findings.
-    Threats(Option<ThreatClass>),
+    #[serde(rename = "Threats")]
+    Findings(Option<FindingClass>),
 }
 
 impl Measure {
-    const fn of(counted: Counted) -> (Self, Self) {
+    const fn from_counted(counted: CounterKind) -> (Self, Self) {
         match counted {
-            Counted::Events(class) => (Self::Events(None), Self::Events(Some(class))),
-            Counted::Attacks(class) => (Self::Attacks(None), Self::Attacks(Some(class))),
-            Counted::Threats(class) => (Self::Threats(None), Self::Threats(Some(class))),
+            CounterKind::Events(class) => (Self::Events(None), Self::Events(Some(class))),
+            CounterKind::Attacks(class) => (Self::Attacks(None), Self::Attacks(Some(class))),
+            CounterKind::Findings(class) => (Self::Findings(None), Self::Findings(Some(class))),
         }
     }
 
     /// Returns the same measure over all classes.
     #[must_use]
-    pub const fn whole(self) -> Self {
+    pub const fn all_classes(self) -> Self {
         match self {
             Self::Events(_) => Self::Events(None),
             Self::Attacks(_) => Self::Attacks(None),
-            Self::Threats(_) => Self::Threats(None),
+            Self::Findings(_) => Self::Findings(None),
         }
     }
 
@@ -42,8 +43,8 @@ impl Measure {
     pub const fn class(self) -> Option<&'static str> {
         match self {
             Self::Events(Some(class)) => Some(class.name()),
-            Self::Attacks(Some(class)) | Self::Threats(Some(class)) => Some(class.name()),
-            Self::Events(None) | Self::Attacks(None) | Self::Threats(None) => None,
+            Self::Attacks(Some(class)) | Self::Findings(Some(class)) => Some(class.name()),
+            Self::Events(None) | Self::Attacks(None) | Self::Findings(None) => None,
         }
     }
 
@@ -51,7 +52,7 @@ impl Measure {
         match self {
             Self::Events(_) => "events",
             Self::Attacks(_) => "attacks",
-            Self::Threats(_) => "threats",
+            Self::Findings(_) => "threats",
         }
     }
 }
@@ -104,7 +105,7 @@ impl History {
     /// Adds one node's counts for one hour. Call this once per node and hour.
     pub fn add(&mut self, counts: &HourCounts) {
         for ((source, counted), count) in &counts.counts {
-            let (measure, of_class) = Measure::of(*counted);
+            let (measure, class_measure) = Measure::from_counted(*counted);
             let mut add = |region: Option<&str>, source: Option<&str>, measure| {
                 let (region, source) = (region.map(str::to_owned), source.map(str::to_owned));
                 let hours = self.counts.entry(Subject { region, source, measure }).or_default();
@@ -112,7 +113,7 @@ impl History {
                 *sum = sum.saturating_add(*count);
             };
             let region = Some(counts.region.as_str()).filter(|region| !region.is_empty());
-            for measure in [measure, of_class] {
+            for measure in [measure, class_measure] {
                 add(None, None, measure);
                 if region.is_some() {
                     add(region, None, measure);
@@ -137,7 +138,7 @@ impl History {
 
     /// Returns the first hour with any count in the fitting window before `end`.
     fn first(&self, end: i64) -> Option<i64> {
-        let from = end.saturating_sub(fitted());
+        let from = end.saturating_sub(fit_window_hours());
         let first = |hours: &BTreeMap<i64, u64>| Some(*hours.range(from..end).next()?.0);
         self.counts.values().filter_map(first).min()
     }
@@ -145,7 +146,7 @@ impl History {
     /// Returns up to [`MAX_SUBJECTS`] subjects that were active before `end`, preferring broader
     /// and then busier ones.
     pub fn subjects(&self, end: i64) -> BTreeSet<Subject> {
-        let from = end.saturating_sub(fitted());
+        let from = end.saturating_sub(fit_window_hours());
         let total = |hours: &BTreeMap<i64, u64>| -> u64 {
             hours.range(from..end).fold(0, |sum, (_, count)| sum.saturating_add(*count))
         };
@@ -156,7 +157,7 @@ impl History {
             let key = |(subject, total): &(&Subject, u64)| (subject.rank(), u64::MAX - total);
             key(a).cmp(&key(b)).then_with(|| a.0.cmp(b.0))
         });
-        all.into_iter().take(SUBJECTS).map(|(subject, _)| subject.clone()).collect()
+        all.into_iter().take(MAX_SUBJECTS).map(|(subject, _)| subject.clone()).collect()
     }
 
     /// Returns the series of `subject` in the fitting window before `end`, with 0 for hours without
@@ -171,7 +172,7 @@ impl History {
 }
 
 /// Returns the length of the fitting window in hours.
-pub const fn fitted() -> i64 {
+pub const fn fit_window_hours() -> i64 {
     (FITTED_SEASONS * Grid::HOURLY.seasons().long) as i64
 }
 

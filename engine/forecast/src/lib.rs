@@ -11,6 +11,7 @@
 //! univariate and use no exogenous variables.
 
 pub mod backtest;
+pub mod capacity;
 pub mod forecast;
 pub mod forecaster;
 pub mod forecasters;
@@ -21,7 +22,6 @@ pub mod member;
 pub mod members;
 mod mix;
 pub mod model;
-pub mod needs;
 pub mod online;
 pub mod scale;
 pub mod series;
@@ -34,11 +34,11 @@ mod validation;
 pub mod windows;
 
 pub use backtest::backtest;
-pub use forecast::{Band, Forecast, Method};
+pub use forecast::{Band, Forecast, WeightedMethod};
 pub use forecaster::Forecaster;
 pub use forecasters::{Forecasters, Outlook};
 pub use history::{History, Measure, Subject};
 pub use members::Kind;
-pub use model::{Model, Settings};
-pub use online::Online;
-pub use series::{Grid, Seasons, Series, Treatment};
+pub use model::{ForecastConfig, Model};
+pub use online::OnlineCalibration;
+pub use series::{Grid, RowPolicy, Seasons, Series};

@@ -2,11 +2,11 @@
 
 /// Maximum number of input rows: twenty years of hours, or 3 MB. A larger table cannot be hourly
 /// counts.
-pub const ROWS: usize = 175_200;
+pub const MAX_ROWS: usize = 175_200;
 
 /// Maximum number of steps in a series. Without it, one row with a wrong year would allocate memory
 /// for every hour in between.
-pub const STEPS: usize = 175_200;
+pub const MAX_STEPS: usize = 175_200;
 
 /// Number of recent long seasons that models are fitted to. Older values have little predictive
 /// value for next week, and fitting a quarter of hourly data takes under ten milliseconds.
@@ -14,18 +14,18 @@ pub const FITTED_SEASONS: usize = 13;
 
 /// Maximum horizon in long seasons. Beyond a week, a forecast is only the weekly profile and a
 /// guess at its level.
-pub const HORIZON_SEASONS: usize = 1;
+pub const MAX_HORIZON_SEASONS: usize = 1;
 
 /// Maximum absolute value. Keeps squared sums over a series far from overflow.
-pub const VALUE: f64 = 1e100;
+pub const MAX_VALUE: f64 = 1e100;
 
 /// Maximum number of interval levels per request. No chart shows more.
-pub const LEVELS: usize = 16;
+pub const MAX_LEVELS: usize = 16;
 
 /// Maximum number of continuously forecast series. Each fit takes a few milliseconds, for a total
 /// of about one second per hour.
-pub const SUBJECTS: usize = 256;
+pub const MAX_SUBJECTS: usize = 256;
 
 /// Maximum number of steps in the long season: a week of five-minute steps. Finer grids suit rates,
 /// not multi-day forecasts.
-pub const LONG_SEASON: usize = 2_016;
+pub const MAX_LONG_SEASON: usize = 2_016;

@@ -11,11 +11,11 @@ const HUBER: f64 = 2.5;
 
 /// A pivot below this fraction of the largest diagonal element indicates collinear columns. The
 /// ridge penalty prevents that unless the series is almost constant.
-const PIVOT: f64 = 1e-12;
+const MIN_PIVOT_RATIO: f64 = 1e-12;
 
 /// A row-major design matrix with one target per row.
 #[derive(Debug, Default)]
-pub(crate) struct Design {
+pub(crate) struct DesignMatrix {
     columns: usize,
     inputs: Vec<f64>,
     targets: Vec<f64>,
@@ -30,7 +30,7 @@ pub(crate) struct Prior {
     pub(crate) mean: f64,
 }
 
-impl Design {
+impl DesignMatrix {
     pub(crate) fn new(columns: usize, rows: usize) -> Self {
         let inputs = Vec::with_capacity(columns * rows);
         Self { columns, inputs, targets: Vec::with_capacity(rows) }
@@ -71,18 +71,18 @@ impl Design {
 
     /// Solves for the coefficients, iteratively down-weighting rows with large residuals.
     pub(crate) fn solve_robustly(&self, priors: &[Prior], rounds: usize) -> Option<Vec<f64>> {
-        let mut found = self.solve(priors, &[])?;
+        let mut coefficients = self.solve(priors, &[])?;
         for _ in 0..rounds {
-            let residuals = self.residuals(&found);
+            let residuals = self.residuals(&coefficients);
             let bound = HUBER * MAD_TO_SD * median(residuals.iter().map(|r| r.abs()));
             if bound <= 0.0 {
                 break;
             }
             let weights: Vec<f64> =
                 residuals.iter().map(|r| 1.0 / (r.abs() / bound).max(1.0)).collect();
-            found = self.solve(priors, &weights)?;
+            coefficients = self.solve(priors, &weights)?;
         }
-        Some(found)
+        Some(coefficients)
     }
 
     fn residuals(&self, coefficients: &[f64]) -> Vec<f64> {
@@ -102,7 +102,7 @@ fn cholesky(mut gram: Vec<f64>, mut right: Vec<f64>, p: usize) -> Option<Vec<f64
     // Row i of the upper half becomes row i of the factor U with U'U = gram.
     for i in 0..p {
         let pivot = gram[i * p + i];
-        if !(pivot.is_finite() && pivot > PIVOT * largest) {
+        if !(pivot.is_finite() && pivot > MIN_PIVOT_RATIO * largest) {
             return None;
         }
         let root = pivot.sqrt();

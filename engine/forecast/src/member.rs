@@ -8,7 +8,7 @@ use crate::series::Seasons;
 
 /// The input of a member: the values up to an origin, on the modelling scale.
 #[derive(Clone, Copy, Debug)]
-pub struct Past<'a> {
+pub struct Observations<'a> {
     /// One value per step, in time order and without gaps.
     pub z: &'a [f64],
     /// Position of the first value within the long season.
@@ -17,7 +17,7 @@ pub struct Past<'a> {
     pub seasons: Seasons,
 }
 
-impl<'a> Past<'a> {
+impl<'a> Observations<'a> {
     /// Returns the position of index `at` within the long season. `at` may be in the future.
     pub fn long(&self, at: usize) -> usize {
         (self.phase + at) % self.seasons.long
@@ -47,11 +47,11 @@ pub trait Member: Sized {
     const SUMMARY: &'static str;
 
     /// Returns the minimum number of values required for fitting.
-    fn needs(seasons: Seasons) -> usize;
+    fn min_len(seasons: Seasons) -> usize;
 
     /// Fits the method. Returns `None` if the values do not determine its parameters.
-    fn fit(past: &Past<'_>) -> Option<Self>;
+    fn fit(past: &Observations<'_>) -> Option<Self>;
 
     /// Forecasts the `horizon` values after `past`, which may have grown since the fit.
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64>;
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64>;
 }

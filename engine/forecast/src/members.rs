@@ -10,7 +10,7 @@ mod smoothed;
 
 pub(crate) use decomposed::moving_average;
 
-use crate::member::{Member, Past};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use serde::{Deserialize, Serialize};
 
@@ -46,11 +46,11 @@ macro_rules! catalogue {
 
             /// Returns the minimum number of values required for fitting.
             pub fn needs(self, seasons: Seasons) -> usize {
-                match self { $(Self::$kind => <$member>::needs(seasons),)+ }
+                match self { $(Self::$kind => <$member>::min_len(seasons),)+ }
             }
 
             /// Fits the method, or returns `None` if there are too few values.
-            pub(crate) fn fit(self, past: &Past<'_>) -> Option<Fit> {
+            pub(crate) fn fit(self, past: &Observations<'_>) -> Option<Fit> {
                 if past.z.len() < self.needs(past.seasons).max(1) {
                     return None;
                 }
@@ -64,7 +64,7 @@ macro_rules! catalogue {
             }
 
             /// See [`Member::forecast`].
-            pub(crate) fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+            pub(crate) fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
                 match self { $(Self::$kind(member) => member.forecast(past, horizon),)+ }
             }
         }
@@ -83,29 +83,29 @@ catalogue! {
 
 impl Kind {
     /// The ensemble members, weighted by their errors.
-    pub const MIXED: [Self; 4] = [Self::Lagged, Self::Daily, Self::Smoothed, Self::Decomposed];
+    pub const ENSEMBLE: [Self; 4] = [Self::Lagged, Self::Daily, Self::Smoothed, Self::Decomposed];
 
     /// The baselines that the other methods must beat.
-    pub const FLOORS: [Self; 2] = [Self::Seasonal, Self::Flat];
+    pub const BASELINES: [Self; 2] = [Self::Seasonal, Self::Flat];
 }
 
 /// Recursive forecasts are clamped to the observed range, extended on both sides by this fraction
 /// of it. An autoregression fitted to few values could otherwise diverge.
-const WIDENED: f64 = 0.5;
+const RANGE_MARGIN: f64 = 0.5;
 
 /// Returns the permitted forecast range: the range of `values` plus a margin.
 pub(crate) fn range(values: &[f64]) -> (f64, f64) {
     let low = values.iter().copied().fold(f64::INFINITY, f64::min);
     let high = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
-    let extra = WIDENED * (high - low);
+    let extra = RANGE_MARGIN * (high - low);
     (low - extra, high + extra)
 }
 
 /// Sorts and deduplicates the lags, dropping any that leave fewer than half of `values` for
 /// fitting.
-fn lags(wanted: impl IntoIterator<Item = usize>, values: usize) -> Vec<usize> {
+fn lags(candidates: impl IntoIterator<Item = usize>, values: usize) -> Vec<usize> {
     let mut lags: Vec<usize> =
-        wanted.into_iter().filter(|lag| *lag > 0 && *lag <= values / 2).collect();
+        candidates.into_iter().filter(|lag| *lag > 0 && *lag <= values / 2).collect();
     lags.sort_unstable();
     lags.dedup();
     lags

@@ -6,41 +6,38 @@
 //! any method that is better both overall and on most origins. Strongly seasonal series always use
 //! the ensemble, because simple methods that won on a few origins lost on the following ones.
 
-use crate::forecast::{Band, Forecast, Method};
-use crate::limits::{HORIZON_SEASONS, LEVELS};
+use crate::forecast::{Band, Forecast, WeightedMethod};
+use crate::limits::{MAX_HORIZON_SEASONS, MAX_LEVELS};
 use crate::members::{Fit, Kind};
 use crate::mix;
 use crate::scale::Scale;
 use crate::series::Series;
 use crate::shift::{self, Shift};
-use crate::spread::Spread;
+use crate::spread::Residuals;
 use crate::stats::mean;
 use crate::strength::{Strength, WEAK};
-use crate::validation::{Measured, Record, Scaled, Validation};
+use crate::validation::{Evaluation, MethodEvaluation, ScaledSeries, Validation};
 use serde::{Deserialize, Serialize};
 
 /// An error from fitting or forecasting.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
     /// The series is too short to validate a model.
-    #[error("{found} steps are too few: {least} are needed, two short seasons")]
+    #[error("{found} steps are too few: {min} are needed, two short seasons")]
     Short {
         /// Steps in the series.
         found: usize,
         /// Steps required.
-        least: usize,
+        min: usize,
     },
     /// The horizon is zero or exceeds the limit.
-    #[error("a horizon of {asked} steps; 1 to {most} can be forecast")]
-    Horizon {
-        asked: usize,
-        most: usize,
-    },
+    #[error("a horizon of {requested} steps; 1 to {max} can be forecast")]
+    Horizon { requested: usize, max: usize },
     /// A level is not strictly between 0 and 1.
     #[error("an interval at level {0}; levels lie between 0 and 1")]
     Level(f64),
     /// Too many levels.
-    #[error("{0} levels; at most {LEVELS}")]
+    #[error("{0} levels; at most {MAX_LEVELS}")]
     Levels(usize),
     /// A value is outside the domain of the model's scale: the first 0 in a positive series, or the
     /// first negative value.
@@ -53,14 +50,14 @@ pub enum Error {
 
 /// The horizon and interval levels of a forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Settings {
+pub struct ForecastConfig {
     /// Number of steps to forecast.
     pub horizon: usize,
     /// Nominal coverage of each prediction interval.
     pub levels: Vec<f64>,
 }
 
-impl Default for Settings {
+impl Default for ForecastConfig {
     /// Returns a horizon of 72 steps (three days of hours) with 80% and 95% intervals.
     fn default() -> Self {
         Self { horizon: 72, levels: vec![0.8, 0.95] }
@@ -69,7 +66,7 @@ impl Default for Settings {
 
 /// A fitted method and its ensemble weight.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Part {
+struct WeightedFit {
     weight: f64,
     fit: Fit,
 }
@@ -78,12 +75,12 @@ struct Part {
 /// later state of its series. The caller decides when to refit.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Model {
-    settings: Settings,
+    settings: ForecastConfig,
     grid: crate::Grid,
     scale: Scale,
-    parts: Vec<Part>,
-    spread: Spread,
-    errors: Errors,
+    parts: Vec<WeightedFit>,
+    spread: Residuals,
+    errors: ValidationErrors,
     strength: Strength,
     shift: Option<Shift>,
     weak: bool,
@@ -91,7 +88,7 @@ pub struct Model {
 
 /// Mean absolute errors on past origins, in the units of the series.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Errors {
+pub struct ValidationErrors {
     /// Error of the selected model.
     pub chosen: f64,
     /// Error of each individual method.
@@ -100,26 +97,26 @@ pub struct Errors {
 
 /// An alternative replaces the ensemble if it wins at least six of eight origins. Fewer wins can be
 /// chance.
-const WINS: (usize, usize) = (6, 8);
+const MIN_WINS: (usize, usize) = (6, 8);
 
 /// For weakly seasonal counts, the profile method is preferred up to this multiple of the
 /// ensemble's error. It is simpler, and errors over one week of origins are noisy.
 const TOLERANCE: f64 = 1.05;
 
 /// The selected methods and their validation results.
-struct Choice {
+struct Selection {
     parts: Vec<(f64, Kind)>,
-    measured: Measured,
+    measured: Evaluation,
 }
 
-impl Choice {
-    fn alone(record: &Record) -> Self {
-        Self { parts: vec![(1.0, record.kind)], measured: record.measured.clone() }
+impl Selection {
+    fn single(record: &MethodEvaluation) -> Self {
+        Self { parts: vec![(1.0, record.kind)], measured: record.evaluation.clone() }
     }
 
     /// Combines `pool` into an ensemble.
-    fn mixed(pool: &[&Record], validation: &Validation<'_>) -> Self {
-        let measured = validation.measured(mix::validated(pool, &validation.plan));
+    fn ensemble(pool: &[&MethodEvaluation], validation: &Validation<'_>) -> Self {
+        let measured = validation.score(mix::cross_validate(pool, &validation.plan));
         let all = 0..validation.plan.origins.len();
         let weights = mix::weights(&mix::errors(pool, all));
         let parts = weights.iter().zip(pool).map(|(w, r)| (*w, r.kind)).collect();
@@ -127,30 +124,35 @@ impl Choice {
     }
 
     /// Applies the selection rule described in the module documentation.
-    fn of(records: &[Record], validation: &Validation<'_>, strength: Strength) -> Self {
-        let (pool, others): (Vec<&Record>, Vec<&Record>) =
-            records.iter().partition(|r| Kind::MIXED.contains(&r.kind));
+    fn select(
+        records: &[MethodEvaluation],
+        validation: &Validation<'_>,
+        strength: Strength,
+    ) -> Self {
+        let (pool, others): (Vec<&MethodEvaluation>, Vec<&MethodEvaluation>) =
+            records.iter().partition(|r| Kind::ENSEMBLE.contains(&r.kind));
         if pool.is_empty() {
-            return Self::mixed(&others, validation);
+            return Self::ensemble(&others, validation);
         }
-        let mix = Self::mixed(&pool, validation);
+        let mix = Self::ensemble(&pool, validation);
         if strength.short.max(strength.long) >= WEAK {
             return mix;
         }
         let error = mean(&mix.measured.errors);
         let profile = others.iter().find(|r| {
             r.kind == Kind::Profile
-                && validation.scaled.series.is_of_counts()
-                && mean(&r.measured.errors) <= TOLERANCE * error
+                && validation.scaled.series.is_count_data()
+                && mean(&r.evaluation.errors) <= TOLERANCE * error
         });
         let better = others.iter().filter(|r| {
             let won =
-                r.measured.errors.iter().zip(&mix.measured.errors).filter(|(a, b)| a < b).count();
-            mean(&r.measured.errors) <= error && won * WINS.1 >= WINS.0 * mix.measured.errors.len()
+                r.evaluation.errors.iter().zip(&mix.measured.errors).filter(|(a, b)| a < b).count();
+            mean(&r.evaluation.errors) <= error
+                && won * MIN_WINS.1 >= MIN_WINS.0 * mix.measured.errors.len()
         });
-        let of = |r: &&&Record| mean(&r.measured.errors);
-        let best = || better.min_by(|a, b| of(a).total_cmp(&of(b)));
-        profile.or_else(best).map_or(mix, |record| Self::alone(record))
+        let mean_error = |r: &&&MethodEvaluation| mean(&r.evaluation.errors);
+        let best = || better.min_by(|a, b| mean_error(a).total_cmp(&mean_error(b)));
+        profile.or_else(best).map_or(mix, |record| Self::single(record))
     }
 }
 
@@ -160,31 +162,33 @@ impl Model {
     /// # Errors
     /// Returns [`Error::Short`] if the series has fewer than two short seasons, and
     /// [`Error::Horizon`], [`Error::Level`] or [`Error::Levels`] if the settings are invalid.
-    pub fn fit(series: &Series, settings: &Settings) -> Result<Self, Error> {
+    pub fn fit(series: &Series, settings: &ForecastConfig) -> Result<Self, Error> {
         check(series, settings)?;
-        let series = series.fitted_part();
+        let series = series.fit_window();
         let shift = shift::latest(&series);
         let series = match &shift {
-            Some(shift) => series.since(series.place(shift.at)),
+            Some(shift) => series.since(series.index_of(shift.at)),
             None => series,
         };
         let validation = Validation::new(&series, settings.horizon);
         let (scaled, plan) = (&validation.scaled, &validation.plan);
-        let records: Vec<Record> = Kind::ALL.iter().filter_map(|k| validation.of(*k)).collect();
-        let strength = Strength::of(&scaled.past());
-        let choice = Choice::of(&records, &validation, strength);
-        let spread = Spread::of(&validation, &choice.measured.forecasts, settings.horizon);
+        let records: Vec<MethodEvaluation> =
+            Kind::ALL.iter().filter_map(|k| validation.evaluate(*k)).collect();
+        let strength = Strength::measure(&scaled.past());
+        let choice = Selection::select(&records, &validation, strength);
+        let spread =
+            Residuals::from_validation(&validation, &choice.measured.forecasts, settings.horizon);
         let fitted = |(weight, kind): &(f64, Kind)| {
-            Some(Part { weight: *weight, fit: kind.fit(&scaled.past())? })
+            Some(WeightedFit { weight: *weight, fit: kind.fit(&scaled.past())? })
         };
-        let alone = records.iter().map(|r| (r.kind, mean(&r.measured.errors))).collect();
+        let alone = records.iter().map(|r| (r.kind, mean(&r.evaluation.errors))).collect();
         Ok(Self {
             settings: settings.clone(),
             grid: series.grid(),
             scale: scaled.scale,
             parts: choice.parts.iter().filter_map(fitted).collect(),
             spread,
-            errors: Errors { chosen: mean(&choice.measured.errors), alone },
+            errors: ValidationErrors { chosen: mean(&choice.measured.errors), alone },
             strength,
             shift,
             weak: plan.is_short(settings.horizon),
@@ -201,31 +205,31 @@ impl Model {
             return Err(Error::Grid);
         }
         check(series, &self.settings)?;
-        let known = series.fitted_part();
-        let known = match &self.shift {
-            Some(shift) => known.since(known.place(shift.at)),
-            None => known,
+        let history = series.fit_window();
+        let history = match &self.shift {
+            Some(shift) => history.since(history.index_of(shift.at)),
+            None => history,
         };
         // On a log scale, a 0 would be an enormous outlier.
-        if !self.scale.holds(known.values()) {
+        if !self.scale.can_represent(history.values()) {
             return Err(Error::Scale);
         }
         let horizon = self.settings.horizon;
-        let scaled = Scaled::new(&known, self.scale);
-        let of = |fit: &Fit| scaled.forecast(fit, known.len(), horizon);
-        let each: Vec<Vec<f64>> = self.parts.iter().map(|p| of(&p.fit)).collect();
+        let scaled = ScaledSeries::new(&history, self.scale);
+        let predict = |fit: &Fit| scaled.forecast(fit, history.len(), horizon);
+        let each: Vec<Vec<f64>> = self.parts.iter().map(|p| predict(&p.fit)).collect();
         let weights: Vec<f64> = self.parts.iter().map(|p| p.weight).collect();
-        let mean = mix::mixed(&each.iter().map(Vec::as_slice).collect::<Vec<_>>(), &weights);
-        let floors = Kind::FLOORS.iter().filter_map(|kind| {
+        let mean = mix::combine(&each.iter().map(Vec::as_slice).collect::<Vec<_>>(), &weights);
+        let baselines = Kind::BASELINES.iter().filter_map(|kind| {
             let fit = kind.fit(&scaled.past())?;
-            Some((*kind, of(&fit)))
+            Some((*kind, predict(&fit)))
         });
         Ok(Forecast {
             start: series.end(),
             step_secs: self.grid.step_secs(),
             bands: Band::all(&self.spread, &mean, &self.settings.levels),
             mean,
-            floors: floors.collect(),
+            baselines: baselines.collect(),
             methods: self.methods(),
             spread: self.spread.clone(),
             shift: self.shift,
@@ -234,13 +238,13 @@ impl Model {
     }
 
     /// Returns the methods with their weights, which sum to 1.
-    pub fn methods(&self) -> Vec<Method> {
-        let of = |p: &Part| Method { kind: p.fit.kind(), weight: p.weight };
-        self.parts.iter().map(of).collect()
+    pub fn methods(&self) -> Vec<WeightedMethod> {
+        let to_method = |p: &WeightedFit| WeightedMethod { kind: p.fit.kind(), weight: p.weight };
+        self.parts.iter().map(to_method).collect()
     }
 
     /// Returns the errors on past origins.
-    pub const fn errors(&self) -> &Errors {
+    pub const fn errors(&self) -> &ValidationErrors {
         &self.errors
     }
 
@@ -254,27 +258,27 @@ impl Model {
         self.shift
     }
 
-    pub const fn settings(&self) -> &Settings {
+    pub const fn settings(&self) -> &ForecastConfig {
         &self.settings
     }
 }
 
-fn check(series: &Series, settings: &Settings) -> Result<(), Error> {
+fn check(series: &Series, settings: &ForecastConfig) -> Result<(), Error> {
     let seasons = series.grid().seasons();
-    let least = 2 * seasons.short;
-    if series.len() < least {
-        return Err(Error::Short { found: series.len(), least });
+    let min = 2 * seasons.short;
+    if series.len() < min {
+        return Err(Error::Short { found: series.len(), min });
     }
-    let most = HORIZON_SEASONS * seasons.long;
-    if !(1..=most).contains(&settings.horizon) {
-        return Err(Error::Horizon { asked: settings.horizon, most });
+    let max = MAX_HORIZON_SEASONS * seasons.long;
+    if !(1..=max).contains(&settings.horizon) {
+        return Err(Error::Horizon { requested: settings.horizon, max });
     }
     check_levels(&settings.levels)
 }
 
 /// Checks the number of levels and that each is strictly between 0 and 1.
 pub(crate) fn check_levels(levels: &[f64]) -> Result<(), Error> {
-    if levels.len() > LEVELS {
+    if levels.len() > MAX_LEVELS {
         return Err(Error::Levels(levels.len()));
     }
     match levels.iter().find(|l| !(**l > 0.0 && **l < 1.0)) {
@@ -284,6 +288,6 @@ pub(crate) fn check_levels(levels: &[f64]) -> Result<(), Error> {
 }
 
 #[cfg(test)]
-mod law_tests;
+mod property_tests;
 #[cfg(test)]
 mod tests;

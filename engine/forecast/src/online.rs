@@ -19,15 +19,15 @@ const STEP: f64 = 0.01;
 const HALF_LIFE: f64 = 48.0;
 
 /// Observations required before falling back to a baseline: one day of hourly data.
-const LEAST: u64 = 24;
+const MIN_OBSERVATIONS: u64 = 24;
 
 /// A baseline takes over when its running error is below this fraction of the forecast's. The
 /// forecast returns once it is no worse than the baseline. The hysteresis prevents flapping.
-const BETTER: f64 = 0.9;
+const FALLBACK_RATIO: f64 = 0.9;
 
 /// Bounds on the miscoverage rate. Beyond them the theory yields an unbounded interval, which is
 /// useless.
-const TAILS: (f64, f64) = (0.001, 0.999);
+const TAIL_BOUNDS: (f64, f64) = (0.001, 0.999);
 
 /// The empirical coverage of one prediction interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -50,21 +50,21 @@ impl Coverage {
 
     /// Returns the level at which the interval is currently computed.
     pub fn adapted_level(&self) -> f64 {
-        1.0 - self.tail.clamp(TAILS.0, TAILS.1)
+        1.0 - self.tail.clamp(TAIL_BOUNDS.0, TAIL_BOUNDS.1)
     }
 }
 
 /// An exponentially weighted mean absolute error.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct Running {
+struct RunningError {
     sum: f64,
     weight: f64,
 }
 
-impl Running {
+impl RunningError {
     fn add(&mut self, error: f64) {
-        let kept = (-1.0 / HALF_LIFE).exp2();
-        *self = Self { sum: kept * self.sum + error, weight: kept * self.weight + 1.0 };
+        let decay = (-1.0 / HALF_LIFE).exp2();
+        *self = Self { sum: decay * self.sum + error, weight: decay * self.weight + 1.0 };
     }
 
     fn mean(&self) -> f64 {
@@ -74,26 +74,31 @@ impl Running {
 
 /// The calibration state of one series. It is serializable and has a fixed size.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Online {
+pub struct OnlineCalibration {
     coverage: Vec<Coverage>,
-    own: Running,
-    floors: Vec<(Kind, Running)>,
+    own: RunningError,
+    #[serde(rename = "floors")]
+    baselines: Vec<(Kind, RunningError)>,
     seen: u64,
     fallen_back: Option<Kind>,
 }
 
-impl Online {
+impl OnlineCalibration {
     /// Creates the state for intervals at `levels`.
     ///
     /// # Errors
     /// Returns [`Error::Level`] or [`Error::Levels`] if the levels are invalid.
     pub fn new(levels: &[f64]) -> Result<Self, Error> {
         check_levels(levels)?;
-        let of = |level: &f64| Coverage { level: *level, seen: 0, inside: 0, tail: 1.0 - level };
+        let initial =
+            |level: &f64| Coverage { level: *level, seen: 0, inside: 0, tail: 1.0 - level };
         Ok(Self {
-            coverage: levels.iter().map(of).collect(),
-            own: Running::default(),
-            floors: Kind::FLOORS.iter().map(|kind| (*kind, Running::default())).collect(),
+            coverage: levels.iter().map(initial).collect(),
+            own: RunningError::default(),
+            baselines: Kind::BASELINES
+                .iter()
+                .map(|kind| (*kind, RunningError::default()))
+                .collect(),
             seen: 0,
             fallen_back: None,
         })
@@ -110,38 +115,38 @@ impl Online {
             let inside = (low..=high).contains(&actual);
             coverage.seen += 1;
             coverage.inside += u64::from(inside);
-            let left_out = 1.0 - coverage.level;
-            coverage.tail += STEP * (left_out - f64::from(u8::from(!inside)));
+            let target_tail = 1.0 - coverage.level;
+            coverage.tail += STEP * (target_tail - f64::from(u8::from(!inside)));
         }
         self.own.add((actual - mean).abs());
-        for (kind, running) in &mut self.floors {
-            if let Some(point) = floor(forecast, *kind, step) {
+        for (kind, running) in &mut self.baselines {
+            if let Some(point) = baseline_point(forecast, *kind, step) {
                 running.add((actual - point).abs());
             }
         }
         self.seen += 1;
-        self.fallen_back = self.better_floor();
+        self.fallen_back = self.better_baseline();
     }
 
     /// Returns the baseline that should replace the forecast, if any.
-    fn better_floor(&self) -> Option<Kind> {
-        let used = self.floors.iter().filter(|(_, running)| running.weight > 0.0);
+    fn better_baseline(&self) -> Option<Kind> {
+        let used = self.baselines.iter().filter(|(_, running)| running.weight > 0.0);
         let (kind, best) = used.min_by(|a, b| a.1.mean().total_cmp(&b.1.mean()))?;
-        let bound = if self.fallen_back.is_some() { 1.0 } else { BETTER };
-        (self.seen >= LEAST && best.mean() < bound * self.own.mean()).then_some(*kind)
+        let bound = if self.fallen_back.is_some() { 1.0 } else { FALLBACK_RATIO };
+        (self.seen >= MIN_OBSERVATIONS && best.mean() < bound * self.own.mean()).then_some(*kind)
     }
 
     fn point(&self, forecast: &Forecast, step: usize) -> Option<f64> {
-        self.fallen_back.and_then(|kind| floor(forecast, kind, step))
+        self.fallen_back.and_then(|kind| baseline_point(forecast, kind, step))
     }
 
     /// Returns the forecast with adapted intervals, and with a baseline's points during a fallback.
     #[must_use]
     pub fn adapted(&self, forecast: &Forecast) -> Forecast {
-        let of = |(step, mean): (usize, &f64)| self.point(forecast, step).unwrap_or(*mean);
-        let mean: Vec<f64> = forecast.mean.iter().enumerate().map(of).collect();
+        let point_at = |(step, mean): (usize, &f64)| self.point(forecast, step).unwrap_or(*mean);
+        let mean: Vec<f64> = forecast.mean.iter().enumerate().map(point_at).collect();
         let band = |c: &Coverage| {
-            let adapted = Band::of(&forecast.spread, &mean, c.adapted_level());
+            let adapted = Band::from_residuals(&forecast.spread, &mean, c.adapted_level());
             Band { level: c.level, ..adapted }
         };
         let bands = self.coverage.iter().map(band).collect();
@@ -159,19 +164,19 @@ impl Online {
     }
 
     /// Returns the running mean absolute error of each baseline.
-    pub fn floor_errors(&self) -> Vec<(Kind, f64)> {
-        self.floors.iter().map(|(kind, running)| (*kind, running.mean())).collect()
+    pub fn baseline_errors(&self) -> Vec<(Kind, f64)> {
+        self.baselines.iter().map(|(kind, running)| (*kind, running.mean())).collect()
     }
 
     /// Returns the baseline that currently replaces the forecast because of its lower recent error.
-    pub const fn fallen_back(&self) -> Option<Kind> {
+    pub const fn fallback(&self) -> Option<Kind> {
         self.fallen_back
     }
 }
 
-fn floor(forecast: &Forecast, kind: Kind, step: usize) -> Option<f64> {
-    let floor = forecast.floors.iter().find(|(k, _)| *k == kind)?;
-    floor.1.get(step).copied()
+fn baseline_point(forecast: &Forecast, kind: Kind, step: usize) -> Option<f64> {
+    let baseline = forecast.baselines.iter().find(|(k, _)| *k == kind)?;
+    baseline.1.get(step).copied()
 }
 
 #[cfg(test)]

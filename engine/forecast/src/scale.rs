@@ -15,14 +15,14 @@ pub enum Scale {
 }
 
 /// Larger exponents overflow when the result is later squared.
-const LOG_MOST: f64 = 300.0;
+const MAX_EXPONENT: f64 = 300.0;
 
 impl Scale {
     /// Selects the logarithm if all values are positive, the square root if none is negative, and
     /// the identity otherwise.
-    pub fn of(values: &[f64]) -> Self {
-        let least = values.iter().copied().fold(f64::INFINITY, f64::min);
-        match least {
+    pub fn for_values(values: &[f64]) -> Self {
+        let min = values.iter().copied().fold(f64::INFINITY, f64::min);
+        match min {
             l if l > 0.0 => Self::Log,
             l if l >= 0.0 => Self::Root,
             _ => Self::Identity,
@@ -30,7 +30,7 @@ impl Scale {
     }
 
     /// Returns whether all values are in the domain of the transform.
-    pub(crate) fn holds(self, values: &[f64]) -> bool {
+    pub(crate) fn can_represent(self, values: &[f64]) -> bool {
         match self {
             Self::Log => values.iter().all(|v| *v > 0.0),
             Self::Root => values.iter().all(|v| *v >= 0.0),
@@ -39,7 +39,7 @@ impl Scale {
     }
 
     /// Transforms `value`, clamping it to the domain.
-    pub fn to(self, value: f64) -> f64 {
+    pub fn apply(self, value: f64) -> f64 {
         match self {
             Self::Log => value.max(f64::MIN_POSITIVE).ln(),
             Self::Root => value.max(0.0).sqrt(),
@@ -48,9 +48,9 @@ impl Scale {
     }
 
     /// Applies the inverse transform.
-    pub fn from(self, z: f64) -> f64 {
+    pub fn invert(self, z: f64) -> f64 {
         match self {
-            Self::Log => z.min(LOG_MOST).exp(),
+            Self::Log => z.min(MAX_EXPONENT).exp(),
             Self::Root => z.max(0.0) * z.max(0.0),
             Self::Identity => z,
         }

@@ -2,13 +2,13 @@
 
 mod rows;
 
-pub use rows::{Duplicates, Gaps, Negatives, NotANumber, Treated, Treatment};
+pub use rows::{DuplicatePolicy, GapPolicy, NanPolicy, NegativePolicy, RowPolicy, RowStats};
 
-use crate::limits::{FITTED_SEASONS, LONG_SEASON, STEPS, VALUE};
-use crate::member::Past;
+use crate::limits::{FITTED_SEASONS, MAX_LONG_SEASON, MAX_STEPS, MAX_VALUE};
+use crate::member::Observations;
 use crate::scale::Scale;
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
-use threat::Timestamp;
 
 /// An error from building a grid or series.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
@@ -18,28 +18,23 @@ pub enum Error {
         "steps of {step_secs} s do not divide a day into 4 to 288 parts, nor are they days; \
          give the lengths of the seasons"
     )]
-    Step {
-        step_secs: u32,
-    },
+    Step { step_secs: u32 },
     /// The season lengths are incompatible or too long.
     #[error(
-        "a season of {long} steps with one of {short} in it: each must be 2 to {LONG_SEASON} \
+        "a season of {long} steps with one of {short} in it: each must be 2 to {MAX_LONG_SEASON} \
          steps, and the short one divide the long one"
     )]
-    Seasons {
-        short: usize,
-        long: usize,
-    },
+    Seasons { short: usize, long: usize },
     /// No row has a value.
     #[error("there is no row with a value")]
     Empty,
     /// A size limit was exceeded.
-    #[error("{found} {what}; at most {most} make a series")]
+    #[error("{found} {unit}; at most {max} make a series")]
     TooMany {
         /// `"rows"` or `"steps"`.
-        what: &'static str,
+        unit: &'static str,
         found: usize,
-        most: usize,
+        max: usize,
     },
     /// A row is invalid.
     #[error("row {row}: {value} {problem}")]
@@ -75,7 +70,7 @@ impl Grid {
     ///
     /// # Errors
     /// Returns [`Error::Step`] unless a day is exactly 1 step or 4 to 288 steps.
-    pub fn of_step(step_secs: u32) -> Result<Self, Error> {
+    pub fn from_step(step_secs: u32) -> Result<Self, Error> {
         const DAY: u32 = 86_400;
         if step_secs == DAY {
             return Ok(Self { step_secs, seasons: Seasons { short: 7, long: 7 } });
@@ -100,7 +95,7 @@ impl Grid {
         if step_secs == 0 {
             return Err(Error::Step { step_secs });
         }
-        if short < 2 || long > LONG_SEASON || !long.is_multiple_of(short) || long == 0 {
+        if short < 2 || long > MAX_LONG_SEASON || !long.is_multiple_of(short) || long == 0 {
             return Err(Error::Seasons { short, long });
         }
         Ok(Self { step_secs, seasons })
@@ -146,8 +141,8 @@ impl Series {
         if values.is_empty() {
             return Err(Error::Empty);
         }
-        if values.len() > STEPS {
-            return Err(Error::TooMany { what: "steps", found: values.len(), most: STEPS });
+        if values.len() > MAX_STEPS {
+            return Err(Error::TooMany { unit: "steps", found: values.len(), max: MAX_STEPS });
         }
         for (row, value) in values.iter().enumerate() {
             check(row, *value)?;
@@ -161,7 +156,7 @@ impl Series {
     /// Returns [`Error::Row`] if the value is not finite or exceeds [`MAX_VALUE`].
     pub fn push(&mut self, value: f64) -> Result<(), Error> {
         check(self.values.len(), value)?;
-        if self.values.len() == STEPS {
+        if self.values.len() == MAX_STEPS {
             self.values.remove(0);
             self.first += 1;
             self.filled.retain(|at| *at > 0);
@@ -205,7 +200,7 @@ impl Series {
     }
 
     /// Returns whether all values are non-negative integers.
-    pub fn is_of_counts(&self) -> bool {
+    pub fn is_count_data(&self) -> bool {
         self.values.iter().all(|v| *v >= 0.0 && v.fract() == 0.0)
     }
 
@@ -227,13 +222,13 @@ impl Series {
     }
 
     /// Returns the most recent part, to which models are fitted.
-    pub(crate) fn fitted_part(&self) -> Self {
-        let most = FITTED_SEASONS * self.grid.seasons.long;
-        self.since(self.len().saturating_sub(most))
+    pub(crate) fn fit_window(&self) -> Self {
+        let max = FITTED_SEASONS * self.grid.seasons.long;
+        self.since(self.len().saturating_sub(max))
     }
 
     /// Returns the index of `time`, clamped to the series.
-    pub(crate) fn place(&self, time: Timestamp) -> usize {
+    pub(crate) fn index_of(&self, time: Timestamp) -> usize {
         let steps = self.grid.step_of(time).saturating_sub(self.first);
         usize::try_from(steps).unwrap_or(0).min(self.len() - 1)
     }
@@ -244,13 +239,13 @@ impl Series {
     }
 
     /// Returns the values transformed by `scale`.
-    pub(crate) fn on(&self, scale: Scale) -> Vec<f64> {
-        self.values.iter().map(|v| scale.to(*v)).collect()
+    pub(crate) fn transformed(&self, scale: Scale) -> Vec<f64> {
+        self.values.iter().map(|v| scale.apply(*v)).collect()
     }
 
     /// Wraps the transformed values `z` as input for members.
-    pub(crate) fn past<'a>(&self, z: &'a [f64]) -> Past<'a> {
-        Past { z, phase: self.phase(), seasons: self.grid.seasons }
+    pub(crate) fn past<'a>(&self, z: &'a [f64]) -> Observations<'a> {
+        Observations { z, phase: self.phase(), seasons: self.grid.seasons }
     }
 }
 
@@ -258,7 +253,7 @@ fn check(row: usize, value: f64) -> Result<(), Error> {
     let problem = match value {
         v if v.is_nan() => "is not a number",
         v if v.is_infinite() => "is not finite",
-        v if v.abs() > VALUE => "is too large",
+        v if v.abs() > MAX_VALUE => "is too large",
         _ => return Ok(()),
     };
     Err(Error::Row { row, value, problem })

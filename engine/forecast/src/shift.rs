@@ -9,25 +9,25 @@
 use crate::scale::Scale;
 use crate::series::Series;
 use crate::stats::{MAD_TO_SD, median, sorted};
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
-use threat::Timestamp;
 
 /// Significance level: the false positive rate for independent days.
 const SIGNIFICANCE: f64 = 0.01;
 
 /// Minimum level difference, in spreads. It is far above that of a straight line, because an
 /// unnecessary restart costs more than a late one.
-const SPREADS: f64 = 10.0;
+const MIN_SPREADS: f64 = 10.0;
 
 /// Minimum number of short seasons on each side. A full week prevents weekends from counting as
 /// shifts.
-const LEAST: usize = 7;
+const MIN_SEASONS: usize = 7;
 
 /// Number of passes that refine each split given its neighbours.
 const SWEEPS: usize = 3;
 
 /// Maximum number of reported shifts. A series with more has no stable levels.
-pub const MOST: usize = 16;
+pub const MAX_SHIFTS: usize = 16;
 
 /// A level shift.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -47,7 +47,7 @@ pub fn latest(series: &Series) -> Option<Shift> {
     let mut from = 0;
     let mut found = None;
     // Terminates because each iteration shortens the series.
-    while let Some((at, shift)) = one(&series.since(from)) {
+    while let Some((at, shift)) = best_shift(&series.since(from)) {
         from += at;
         found = Some(shift);
     }
@@ -62,38 +62,38 @@ pub fn latest(series: &Series) -> Option<Shift> {
 /// significant between their adjacent segments are then removed, weakest first. Levels and p-values
 /// refer to those segments. Levels that last less than two weeks may be missed.
 pub fn all(series: &Series) -> Vec<Shift> {
-    let days = Days::of(series);
+    let days = DailyLevels::new(series);
     let mut bounds = vec![0, days.levels.len()];
     let mut parts = vec![(0, days.levels.len())];
     while let Some((from, to)) = parts.pop() {
-        let (split, chance) = likeliest(&days.levels[from..to]);
-        if chance <= SIGNIFICANCE && split >= LEAST && to - from - split >= LEAST {
+        let (split, chance) = best_split(&days.levels[from..to]);
+        if chance <= SIGNIFICANCE && split >= MIN_SEASONS && to - from - split >= MIN_SEASONS {
             bounds.push(from + split);
             parts.extend([(from, from + split), (from + split, to)]);
         }
     }
     bounds.sort_unstable();
     let steps = prune(&days.levels, &mut bounds);
-    let shift = |(step, at): (&Step, &usize)| days.shift(series, step, *at);
+    let shift = |(step, at): (&Split, &usize)| days.shift(series, step, *at);
     let found: Vec<Shift> = steps.iter().zip(&bounds[1..]).map(shift).collect();
-    found[found.len().saturating_sub(MOST)..].to_vec()
+    found[found.len().saturating_sub(MAX_SHIFTS)..].to_vec()
 }
 
 /// Moves each bound to the best split between its neighbours and removes those that are not
 /// significant. Returns one split per remaining interior bound.
-fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Step> {
-    let judged = |near: &[usize]| Step::of(&days[near[0]..near[2]], near[1] - near[0]);
+fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Split> {
+    let evaluate = |near: &[usize]| Split::new(&days[near[0]..near[2]], near[1] - near[0]);
     // Terminates because every iteration but the last removes a bound.
     loop {
-        settle(days, bounds);
-        let mut steps: Vec<Step> = bounds.windows(3).map(judged).collect();
+        refine_bounds(days, bounds);
+        let mut steps: Vec<Split> = bounds.windows(3).map(evaluate).collect();
         let before = steps.len();
-        while let Some(weakest) = weakest(&steps).filter(|at| !steps[*at].is_sure()) {
+        while let Some(weakest) = weakest(&steps).filter(|at| !steps[*at].is_significant()) {
             // Merging the adjacent segments changes the neighbouring splits.
             bounds.remove(weakest + 1);
             steps.remove(weakest);
             for at in weakest.saturating_sub(1)..(weakest + 1).min(steps.len()) {
-                steps[at] = judged(&bounds[at..at + 3]);
+                steps[at] = evaluate(&bounds[at..at + 3]);
             }
         }
         if steps.len() == before {
@@ -102,19 +102,19 @@ fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Step> {
     }
 }
 
-fn settle(days: &[f64], bounds: &mut [usize]) {
+fn refine_bounds(days: &[f64], bounds: &mut [usize]) {
     for _ in 0..SWEEPS {
         for at in 1..bounds.len().saturating_sub(1) {
             let (from, to) = (bounds[at - 1], bounds[at + 1]);
-            let (split, _) = likeliest(&days[from..to]);
-            if split >= LEAST && to - from - split >= LEAST {
+            let (split, _) = best_split(&days[from..to]);
+            if split >= MIN_SEASONS && to - from - split >= MIN_SEASONS {
                 bounds[at] = from + split;
             }
         }
     }
 }
 
-fn weakest(steps: &[Step]) -> Option<usize> {
+fn weakest(steps: &[Split]) -> Option<usize> {
     let strength = |at: &usize| {
         let step = &steps[*at];
         if step.chance > SIGNIFICANCE { 0.0 } else { step.spreads }
@@ -123,18 +123,18 @@ fn weakest(steps: &[Step]) -> Option<usize> {
 }
 
 /// Returns the most likely shift and its index, if it is significant.
-fn one(series: &Series) -> Option<(usize, Shift)> {
-    let days = Days::of(series);
-    let (split, _) = likeliest(&days.levels);
-    if split < LEAST || days.levels.len() - split < LEAST {
+fn best_shift(series: &Series) -> Option<(usize, Shift)> {
+    let days = DailyLevels::new(series);
+    let (split, _) = best_split(&days.levels);
+    if split < MIN_SEASONS || days.levels.len() - split < MIN_SEASONS {
         return None;
     }
-    let step = Step::of(&days.levels, split);
-    step.is_sure().then(|| (days.place(split), days.shift(series, &step, split)))
+    let step = Split::new(&days.levels, split);
+    step.is_significant().then(|| (days.index_of(split), days.shift(series, &step, split)))
 }
 
 /// The medians of whole short seasons, aligned to the end of the series.
-struct Days {
+struct DailyLevels {
     scale: Scale,
     short: usize,
     /// Number of values before the first whole season.
@@ -142,60 +142,60 @@ struct Days {
     levels: Vec<f64>,
 }
 
-impl Days {
-    fn of(series: &Series) -> Self {
+impl DailyLevels {
+    fn new(series: &Series) -> Self {
         let short = series.grid().seasons().short;
-        let scale = Scale::of(series.values());
-        let z = series.on(scale);
+        let scale = Scale::for_values(series.values());
+        let z = series.transformed(scale);
         let offset = z.len() % short;
         let median_of = |day: &[f64]| median(day.iter().copied());
         let levels = z[offset..].chunks_exact(short).map(median_of).collect();
         Self { scale, short, offset, levels }
     }
 
-    fn place(&self, day: usize) -> usize {
+    fn index_of(&self, day: usize) -> usize {
         self.offset + day * self.short
     }
 
-    fn shift(&self, series: &Series, step: &Step, day: usize) -> Shift {
-        let [before, after] = step.levels.map(|level| self.scale.from(level));
-        Shift { at: series.time(self.place(day)), before, after, chance: step.chance }
+    fn shift(&self, series: &Series, step: &Split, day: usize) -> Shift {
+        let [before, after] = step.levels.map(|level| self.scale.invert(level));
+        Shift { at: series.time(self.index_of(day)), before, after, chance: step.chance }
     }
 }
 
 /// The statistics of one split.
-struct Step {
+struct Split {
     levels: [f64; 2],
     /// Level difference divided by the day-to-day spread on both sides.
     spreads: f64,
     chance: f64,
 }
 
-impl Step {
-    fn of(days: &[f64], split: usize) -> Self {
+impl Split {
+    fn new(days: &[f64], split: usize) -> Self {
         let (before, after) = days.split_at(split);
         let levels = [before, after].map(|side| median(side.iter().copied()));
-        let around = |(side, level): (&[f64], f64)| -> Vec<f64> {
+        let deviations = |(side, level): (&[f64], f64)| -> Vec<f64> {
             side.iter().map(|day| (day - level).abs()).collect()
         };
-        let around = [(before, levels[0]), (after, levels[1])].map(around).concat();
-        let spread = MAD_TO_SD * median(around);
+        let deviations = [(before, levels[0]), (after, levels[1])].map(deviations).concat();
+        let spread = MAD_TO_SD * median(deviations);
         let size = (levels[1] - levels[0]).abs();
         let spreads = match spread {
             s if s > 0.0 => size / s,
             _ if size > 0.0 => f64::INFINITY,
             _ => 0.0,
         };
-        Self { levels, spreads, chance: likeliest(days).1 }
+        Self { levels, spreads, chance: best_split(days).1 }
     }
 
-    fn is_sure(&self) -> bool {
-        self.chance <= SIGNIFICANCE && self.spreads > SPREADS
+    fn is_significant(&self) -> bool {
+        self.chance <= SIGNIFICANCE && self.spreads > MIN_SPREADS
     }
 }
 
 /// Returns the most likely split and its p-value.
-fn likeliest(days: &[f64]) -> (usize, f64) {
+fn best_split(days: &[f64]) -> (usize, f64) {
     let (split, statistic) = pettitt(days);
     let n = days.len() as f64;
     let chance = 2.0 * (-6.0 * statistic * statistic / (n * n * n + n * n)).exp();

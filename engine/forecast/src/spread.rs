@@ -18,26 +18,26 @@
 //! a margin.
 
 use crate::scale::Scale;
-use crate::stats::{NORMAL_SIZE, mean, normal_above, quantile, sorted};
+use crate::stats::{NORMAL_MEAN_ABS, mean, normal_upper_quantile, quantile, sorted};
 use crate::validation::Validation;
 use serde::{Deserialize, Serialize};
 
 /// Weight of a step's own error in its typical error. The mean over all steps gets the rest.
-const OWN: f64 = 0.5;
+const STEP_WEIGHT: f64 = 0.5;
 
 /// Number of steps on each side that are averaged into a step's typical error.
-const SMOOTHED: usize = 2;
+const SMOOTHING_RADIUS: usize = 2;
 
 /// Maximum distance of a bound from the observed range, as a fraction of that range.
 const MARGIN: f64 = 0.05;
 
 /// Weight of the normal distribution in a bound. Signed and absolute residuals split the rest
 /// equally.
-const NORMAL: f64 = 0.5;
+const NORMAL_WEIGHT: f64 = 0.5;
 
 /// The pooled residuals of a forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Spread {
+pub struct Residuals {
     scale: Scale,
     /// Minimum and maximum of the observed values.
     range: (f64, f64),
@@ -68,20 +68,25 @@ fn sizes(residuals: &[&Vec<Option<f64>>], horizon: usize) -> Vec<f64> {
     let own: Vec<f64> =
         sums.iter().map(|(s, n)| if *n == 0 { overall } else { s / f64::from(*n) }).collect();
     let smooth = |h: usize| {
-        let near = &own[h.saturating_sub(SMOOTHED)..(h + SMOOTHED + 1).min(horizon)];
-        OWN * mean(near) + (1.0 - OWN) * overall
+        let near =
+            &own[h.saturating_sub(SMOOTHING_RADIUS)..(h + SMOOTHING_RADIUS + 1).min(horizon)];
+        STEP_WEIGHT * mean(near) + (1.0 - STEP_WEIGHT) * overall
     };
     (0..horizon).map(smooth).collect()
 }
 
-impl Spread {
+impl Residuals {
     /// Builds the distribution from the validation forecasts and extends it to `horizon` steps.
-    pub(crate) fn of(validation: &Validation<'_>, forecasts: &[Vec<f64>], horizon: usize) -> Self {
+    pub(crate) fn from_validation(
+        validation: &Validation<'_>,
+        forecasts: &[Vec<f64>],
+        horizon: usize,
+    ) -> Self {
         let (plan, scale) = (&validation.plan, validation.scaled.scale);
         let residual = |(origin, forecast): (&usize, &Vec<f64>)| {
             let mut row = vec![None; plan.horizon];
             for (h, y) in validation.observed(*origin) {
-                row[h] = Some(scale.to(y) - scale.to(forecast[h]));
+                row[h] = Some(scale.apply(y) - scale.apply(forecast[h]));
             }
             row
         };
@@ -111,7 +116,7 @@ impl Spread {
     }
 
     /// Drops the residuals to save space. Intervals cannot be computed afterwards.
-    pub(crate) fn forget(&mut self) {
+    pub(crate) fn clear(&mut self) {
         (self.sizes, self.signed, self.absolute) = (Vec::new(), Vec::new(), Vec::new());
         self.paths = Vec::new();
     }
@@ -121,13 +126,13 @@ impl Spread {
     pub fn interval(&self, step: usize, point: f64, level: f64) -> (f64, f64) {
         let tail = (1.0 - level) / 2.0;
         let size = self.size(step);
-        let even = quantile(&self.absolute, level);
-        let low = (quantile(&self.signed, tail) - even) / 2.0;
-        let high = (quantile(&self.signed, 1.0 - tail) + even) / 2.0;
+        let symmetric = quantile(&self.absolute, level);
+        let low = (quantile(&self.signed, tail) - symmetric) / 2.0;
+        let high = (quantile(&self.signed, 1.0 - tail) + symmetric) / 2.0;
         // Typical errors are mean absolute values, so normalise the normal quantile the same way.
-        let normal = normal_above(tail) / NORMAL_SIZE;
-        let low = (1.0 - NORMAL) * low - NORMAL * normal;
-        let high = (1.0 - NORMAL) * high + NORMAL * normal;
+        let normal = normal_upper_quantile(tail) / NORMAL_MEAN_ABS;
+        let low = (1.0 - NORMAL_WEIGHT) * low - NORMAL_WEIGHT * normal;
+        let high = (1.0 - NORMAL_WEIGHT) * high + NORMAL_WEIGHT * normal;
         let at = |q: f64| self.value(point, q * size);
         (at(low).min(point), at(high).max(point))
     }
@@ -162,18 +167,18 @@ impl Spread {
         }
         let each = || points.iter().zip(thresholds).enumerate();
         let alone = each().map(|(i, (point, t))| self.above(first + i, *point, *t).0);
-        let least = alone.fold(0.0, f64::max);
+        let lower_bound = alone.fold(0.0, f64::max);
         let (mut passed, mut all) = (0.0, 0.0);
-        let stretches = self.paths.iter().flat_map(|path| path.windows(points.len()));
-        for stretch in stretches.filter(|stretch| stretch.iter().all(Option::is_some)) {
-            let passes = each().zip(stretch).any(|((i, (point, threshold)), residual)| {
+        let runs = self.paths.iter().flat_map(|path| path.windows(points.len()));
+        for run in runs.filter(|run| run.iter().all(Option::is_some)) {
+            let passes = each().zip(run).any(|((i, (point, threshold)), residual)| {
                 let residual = residual.unwrap_or(0.0) * self.size(first + i);
                 self.value(*point, residual) > *threshold
             });
             all += 1.0;
             passed += f64::from(u8::from(passes));
         }
-        if all > 0.0 { least.max((passed + 0.5) / (all + 1.0)) } else { least }
+        if all > 0.0 { lower_bound.max((passed + 0.5) / (all + 1.0)) } else { lower_bound }
     }
 
     /// Returns the expected value, treating all residuals as equally likely.
@@ -190,22 +195,22 @@ impl Spread {
     /// consecutive residuals from a past origin yields one total, so the result is empty if no run
     /// is long enough.
     pub(crate) fn sums(&self, first: usize, points: &[f64]) -> Vec<f64> {
-        let stretches = self.paths.iter().flat_map(|path| path.windows(points.len().max(1)));
-        let sum = |stretch: &[Option<f64>]| {
-            let each = points.iter().zip(stretch).enumerate();
+        let runs = self.paths.iter().flat_map(|path| path.windows(points.len().max(1)));
+        let sum = |run: &[Option<f64>]| {
+            let each = points.iter().zip(run).enumerate();
             each.map(|(i, (point, residual))| {
                 Some(self.value(*point, (*residual)? * self.size(first + i)))
             })
             .sum()
         };
-        sorted(stretches.filter_map(sum))
+        sorted(runs.filter_map(sum))
     }
 
     /// Applies `residual` to `point` and clamps the result near the observed range.
     fn value(&self, point: f64, residual: f64) -> f64 {
         let (low, high) = self.range;
         let margin = MARGIN * (high - low);
-        let value = self.scale.from(self.scale.to(point) + residual);
+        let value = self.scale.invert(self.scale.apply(point) + residual);
         value.clamp(low.min(point) - margin, high.max(point) + margin)
     }
 

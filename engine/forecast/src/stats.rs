@@ -13,7 +13,7 @@ pub(crate) fn mean(values: &[f64]) -> f64 {
 }
 
 /// Returns the population standard deviation.
-pub(crate) fn deviation(values: &[f64]) -> f64 {
+pub(crate) fn std_dev(values: &[f64]) -> f64 {
     let centre = mean(values);
     let squares: f64 = values.iter().map(|v| (v - centre) * (v - centre)).sum();
     if values.is_empty() { 0.0 } else { (squares / values.len() as f64).sqrt() }
@@ -23,10 +23,10 @@ pub(crate) fn deviation(values: &[f64]) -> f64 {
 /// "Sample quantiles in statistical packages", 1996).
 pub(crate) fn quantile(sorted: &[f64], p: f64) -> f64 {
     let Some(last) = sorted.len().checked_sub(1) else { return 0.0 };
-    let place = p.clamp(0.0, 1.0) * last as f64;
-    let below = place.floor() as usize;
+    let position = p.clamp(0.0, 1.0) * last as f64;
+    let below = position.floor() as usize;
     let above = (below + 1).min(last);
-    let share = place - below as f64;
+    let share = position - below as f64;
     // `a + share * (b - a)` can miss `b` by a rounding error, which would break monotonicity.
     if share == 0.0 { sorted[below] } else { sorted[below] * (1.0 - share) + sorted[above] * share }
 }
@@ -46,7 +46,7 @@ pub(crate) const MAD_TO_SD: f64 = 1.4826;
 /// Returns the z-score with upper tail probability `tail` (0 to 0.5), with an error of at most
 /// 4.5e-4 (Abramowitz and Stegun, "Handbook of mathematical functions", 1964, 26.2.23). `tail` is
 /// clamped because the result diverges at 0.
-pub(crate) fn normal_above(tail: f64) -> f64 {
+pub(crate) fn normal_upper_quantile(tail: f64) -> f64 {
     let t = (-2.0 * tail.clamp(1e-12, 0.5).ln()).sqrt();
     let over = 2.515_517 + t * (0.802_853 + t * 0.010_328);
     let under = 1.0 + t * (1.432_788 + t * (0.189_269 + t * 0.001_308));
@@ -63,7 +63,7 @@ pub(crate) fn normal_tail(sds: f64) -> f64 {
 }
 
 /// Mean absolute value of a standard normal variable.
-pub(crate) const NORMAL_SIZE: f64 = 0.797_884_560_802_865_4;
+pub(crate) const NORMAL_MEAN_ABS: f64 = 0.797_884_560_802_865_4;
 
 /// Returns the quantiles `ps` of `(value, weight)` pairs. Each is the smallest value at which the
 /// cumulative weight reaches that fraction.

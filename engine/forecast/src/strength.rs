@@ -6,8 +6,8 @@
 //! Athanasopoulos, "Forecasting: principles and practice", 4.3). Here the trend is a moving average
 //! over the long season, and the season is the median at each position.
 
-use crate::member::Past;
-use crate::stats::{deviation, median};
+use crate::member::Observations;
+use crate::stats::{median, std_dev};
 use serde::{Deserialize, Serialize};
 
 /// Seasonality below this strength is weak. R's `nsdiffs` uses the same threshold for seasonal
@@ -28,36 +28,36 @@ pub struct Strength {
 impl Strength {
     /// Measures values on the modelling scale. Unless the series is longer than the long season,
     /// the trend is averaged over the short season.
-    pub(crate) fn of(past: &Past<'_>) -> Self {
+    pub(crate) fn measure(past: &Observations<'_>) -> Self {
         let seasons = past.seasons;
         let over = if past.z.len() > seasons.long { seasons.long } else { seasons.short };
         let (first, trend) = crate::members::moving_average(past.z, over);
-        let flat: Vec<f64> =
+        let detrended: Vec<f64> =
             trend.iter().zip(&past.z[first.min(past.z.len())..]).map(|(t, z)| z - t).collect();
-        let (short, rest) = season(&flat, seasons.short, |i| past.short(first + i));
+        let (short, rest) = season(&detrended, seasons.short, |i| past.short(first + i));
         let long = if over == seasons.long {
-            season(&flat, seasons.long, |i| past.long(first + i)).0
+            season(&detrended, seasons.long, |i| past.long(first + i)).0
         } else {
             0.0
         };
         let with_trend: Vec<f64> = rest.iter().zip(&trend).map(|(r, t)| r + t).collect();
-        Self { trend: share(&rest, &with_trend), short, long }
+        Self { trend: explained_variance(&rest, &with_trend), short, long }
     }
 }
 
 /// Returns the strength of a season and the remainder.
-fn season(flat: &[f64], length: usize, step: impl Fn(usize) -> usize) -> (f64, Vec<f64>) {
+fn season(detrended: &[f64], length: usize, step: impl Fn(usize) -> usize) -> (f64, Vec<f64>) {
     let mut steps = vec![Vec::new(); length];
-    for (i, v) in flat.iter().enumerate() {
+    for (i, v) in detrended.iter().enumerate() {
         steps[step(i)].push(*v);
     }
     let shape: Vec<f64> = steps.into_iter().map(median).collect();
-    let rest: Vec<f64> = flat.iter().enumerate().map(|(i, v)| v - shape[step(i)]).collect();
-    (share(&rest, flat), rest)
+    let rest: Vec<f64> = detrended.iter().enumerate().map(|(i, v)| v - shape[step(i)]).collect();
+    (explained_variance(&rest, detrended), rest)
 }
 
-fn share(rest: &[f64], all: &[f64]) -> f64 {
-    let (rest, all) = (deviation(rest), deviation(all));
+fn explained_variance(rest: &[f64], all: &[f64]) -> f64 {
+    let (rest, all) = (std_dev(rest), std_dev(all));
     if all > 0.0 { (1.0 - (rest / all) * (rest / all)).max(0.0) } else { 0.0 }
 }
 

@@ -16,7 +16,7 @@ pub struct Trend {
 
 impl Trend {
     /// Tests for a trend by comparing values at the same position in different seasons.
-    pub fn of(values: &[f64], season: usize) -> Self {
+    pub fn estimate(values: &[f64], season: usize) -> Self {
         let season = season.max(1);
         let (mut score, mut variance, mut slopes) = (0.0, 0.0, Vec::new());
         for first in 0..season {
@@ -28,7 +28,7 @@ impl Trend {
                     slopes.push(change / ((steps + 1) * season) as f64);
                 }
             }
-            variance += spread(same);
+            variance += score_variance(same);
         }
         // Continuity correction: the score is an integer, but the normal distribution is
         // continuous.
@@ -39,45 +39,45 @@ impl Trend {
 }
 
 /// Returns the variance of the score under the null hypothesis, corrected for ties.
-fn spread(mut values: Vec<f64>) -> f64 {
+fn score_variance(mut values: Vec<f64>) -> f64 {
     values.sort_unstable_by(f64::total_cmp);
-    let of = |count: usize| {
+    let variance = |count: usize| {
         let n = count as f64;
         n * (n - 1.0) * (2.0 * n + 5.0) / 18.0
     };
-    let equal = values.chunk_by(|a, b| a == b).map(|some| of(some.len()));
-    of(values.len()) - equal.sum::<f64>()
+    let equal = values.chunk_by(|a, b| a == b).map(|some| variance(some.len()));
+    variance(values.len()) - equal.sum::<f64>()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     /// Builds eight weeks of daily values with quiet weekends and the given slope per day.
-    fn days(rng: &mut Rng, more: f64) -> Vec<f64> {
+    fn days(rng: &mut Rng, slope: f64) -> Vec<f64> {
         let shape = |day: usize| if day % 7 > 4 { 20.0 } else { 100.0 };
-        (0..56).map(|day| shape(day) + more * day as f64 + 10.0 * rng.normal()).collect()
+        (0..56).map(|day| shape(day) + slope * day as f64 + 10.0 * rng.normal()).collect()
     }
 
     #[test]
-    fn a_rise_is_told_from_a_season_and_from_chance() {
+    fn trend_is_distinguished_from_season_and_noise() {
         let mut rng = Rng::fork(1, "trend");
-        let rises = Trend::of(&days(&mut rng, 0.5), 7);
+        let rises = Trend::estimate(&days(&mut rng, 0.5), 7);
         assert!((0.3..0.7).contains(&rises.per_step) && rises.chance < 0.001, "{rises:?}");
-        let falls = Trend::of(&days(&mut rng, -0.5), 7);
+        let falls = Trend::estimate(&days(&mut rng, -0.5), 7);
         assert!((-0.7..-0.3).contains(&falls.per_step) && falls.chance < 0.001, "{falls:?}");
-        let alarms = (0..1_000).filter(|_| Trend::of(&days(&mut rng, 0.0), 7).chance < 0.05);
+        let alarms = (0..1_000).filter(|_| Trend::estimate(&days(&mut rng, 0.0), 7).chance < 0.05);
         let alarms = alarms.count();
         assert!((20..80).contains(&alarms), "{alarms} of 1,000, where 50 are meant");
     }
 
     #[test]
-    fn little_says_nothing() {
+    fn insufficient_data_yields_no_trend() {
         for values in [&[][..], &[1.0], &[1.0, 9.0], &[3.0; 30]] {
-            assert_eq!(Trend::of(values, 1).chance, 1.0);
+            assert_eq!(Trend::estimate(values, 1).chance, 1.0);
         }
         let none = Trend { per_step: 0.0, rises: false, chance: 1.0 };
-        assert_eq!(Trend::of(&[1.0, 9.0], 7), none);
+        assert_eq!(Trend::estimate(&[1.0, 9.0], 7), none);
     }
 }

@@ -2,7 +2,7 @@
 //! accuracy", IJF 2000). Each method is fitted once and then forecasts from several origins with
 //! updated state. This costs a tenth of refitting at each origin and penalizes overfitting more.
 
-use crate::member::Past;
+use crate::member::Observations;
 use crate::members::{Fit, Kind, range};
 use crate::scale::Scale;
 use crate::series::{Seasons, Series};
@@ -12,11 +12,11 @@ use crate::stats::mean;
 const ORIGINS: usize = 8;
 
 /// Number of origins for which a short series gives up as much as half of its training data.
-const FEW: usize = 4;
+const MIN_ORIGINS: usize = 4;
 
 /// The training prefix and the forecast origins.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Plan {
+pub(crate) struct ValidationPlan {
     /// Number of values that the members are fitted to.
     pub(crate) fitted: usize,
     /// Steps forecast from each origin.
@@ -25,10 +25,10 @@ pub(crate) struct Plan {
     pub(crate) origins: Vec<usize>,
 }
 
-impl Plan {
+impl ValidationPlan {
     /// Plans the validation of `values` values, which must span at least two short seasons. Short
     /// series get a shorter horizon first, then fewer and closer origins.
-    pub(crate) fn of(values: usize, horizon: usize, seasons: Seasons) -> Self {
+    pub(crate) fn new(values: usize, horizon: usize, seasons: Seasons) -> Self {
         let short = seasons.short;
         let ample = 2 * seasons.long + short;
         let (horizon, base) = if values >= horizon + ample + (ORIGINS - 1) * short {
@@ -36,11 +36,13 @@ impl Plan {
         } else {
             let horizon = horizon.min((values / 4).max(1));
             let room = values - horizon;
-            let base = [ample, 4 * short].into_iter().find(|b| room >= b + (FEW - 1) * short);
+            let base =
+                [ample, 4 * short].into_iter().find(|b| room >= b + (MIN_ORIGINS - 1) * short);
             (horizon, base.unwrap_or((room / 2).max(short.min(room))))
         };
         let room = values - horizon - base;
-        let step = if room >= (FEW - 1) * short { short } else { (room / FEW).max(1) };
+        let step =
+            if room >= (MIN_ORIGINS - 1) * short { short } else { (room / MIN_ORIGINS).max(1) };
         let count = (room / step + 1).min(ORIGINS);
         let origins: Vec<usize> = (0..count).map(|k| values - horizon - k * step).collect();
         Self { fitted: values - horizon - (count - 1) * step, horizon, origins }
@@ -63,7 +65,7 @@ impl Plan {
 
 /// The forecasts from each origin and their errors.
 #[derive(Clone, Debug)]
-pub(crate) struct Measured {
+pub(crate) struct Evaluation {
     /// Indexed by origin and step, in the units of the series.
     pub(crate) forecasts: Vec<Vec<f64>>,
     /// Mean absolute error per origin over observed values, or 0 if none was observed.
@@ -74,26 +76,26 @@ pub(crate) struct Measured {
 
 /// The validation results of one method.
 #[derive(Clone, Debug)]
-pub(crate) struct Record {
+pub(crate) struct MethodEvaluation {
     pub(crate) kind: Kind,
-    pub(crate) measured: Measured,
+    pub(crate) evaluation: Evaluation,
 }
 
 /// A series on its variance-stabilizing scale.
 #[derive(Debug)]
-pub(crate) struct Scaled<'a> {
+pub(crate) struct ScaledSeries<'a> {
     pub(crate) series: &'a Series,
     pub(crate) scale: Scale,
     z: Vec<f64>,
 }
 
-impl<'a> Scaled<'a> {
+impl<'a> ScaledSeries<'a> {
     pub(crate) fn new(series: &'a Series, scale: Scale) -> Self {
-        Self { series, scale, z: series.on(scale) }
+        Self { series, scale, z: series.transformed(scale) }
     }
 
     /// Returns the input for members.
-    pub(crate) fn past(&self) -> Past<'_> {
+    pub(crate) fn past(&self) -> Observations<'_> {
         self.series.past(&self.z)
     }
 
@@ -102,50 +104,50 @@ impl<'a> Scaled<'a> {
     pub(crate) fn forecast(&self, fit: &Fit, origin: usize, steps: usize) -> Vec<f64> {
         let (low, high) = range(&self.z);
         let z = fit.forecast(&self.past().until(origin), steps);
-        z.into_iter().map(|z| self.scale.from(z.clamp(low, high))).collect()
+        z.into_iter().map(|z| self.scale.invert(z.clamp(low, high))).collect()
     }
 }
 
 /// A series and a validation plan, used to score forecasts from the planned origins.
 #[derive(Debug)]
 pub(crate) struct Validation<'a> {
-    pub(crate) scaled: Scaled<'a>,
-    pub(crate) plan: Plan,
+    pub(crate) scaled: ScaledSeries<'a>,
+    pub(crate) plan: ValidationPlan,
     observed: Vec<bool>,
 }
 
 impl<'a> Validation<'a> {
     pub(crate) fn new(series: &'a Series, horizon: usize) -> Self {
-        let scaled = Scaled::new(series, Scale::of(series.values()));
-        let plan = Plan::of(series.len(), horizon, series.grid().seasons());
+        let scaled = ScaledSeries::new(series, Scale::for_values(series.values()));
+        let plan = ValidationPlan::new(series.len(), horizon, series.grid().seasons());
         let mut observed = vec![true; series.len()];
         series.filled().iter().for_each(|at| observed[*at] = false);
         Self { scaled, plan, observed }
     }
 
     /// Fits a method at the earliest origin and forecasts from every origin.
-    pub(crate) fn of(&self, kind: Kind) -> Option<Record> {
+    pub(crate) fn evaluate(&self, kind: Kind) -> Option<MethodEvaluation> {
         let fit = kind.fit(&self.scaled.past().until(self.plan.fitted))?;
         let from = |origin: &usize| self.scaled.forecast(&fit, *origin, self.plan.horizon);
         let forecasts = self.plan.origins.iter().map(from).collect();
-        Some(Record { kind, measured: self.measured(forecasts) })
+        Some(MethodEvaluation { kind, evaluation: self.score(forecasts) })
     }
 
     /// Computes the errors of one forecast per origin.
-    pub(crate) fn measured(&self, forecasts: Vec<Vec<f64>>) -> Measured {
+    pub(crate) fn score(&self, forecasts: Vec<Vec<f64>>) -> Evaluation {
         let scale = self.scaled.scale;
         let (mut errors, mut scaled_errors) = (Vec::new(), Vec::new());
         for (origin, forecast) in self.plan.origins.iter().zip(&forecasts) {
             let pairs: Vec<(f64, f64)> =
                 self.observed(*origin).map(|(step, y)| (y, forecast[step])).collect();
             let error = |change: fn(Scale, f64) -> f64| {
-                let of = |(y, f): &(f64, f64)| (change(scale, *y) - change(scale, *f)).abs();
-                mean(&pairs.iter().map(of).collect::<Vec<f64>>())
+                let abs_error = |(y, f): &(f64, f64)| (change(scale, *y) - change(scale, *f)).abs();
+                mean(&pairs.iter().map(abs_error).collect::<Vec<f64>>())
             };
             errors.push(error(|_, value| value));
-            scaled_errors.push(error(Scale::to));
+            scaled_errors.push(error(Scale::apply));
         }
-        Measured { forecasts, errors, scaled_errors }
+        Evaluation { forecasts, errors, scaled_errors }
     }
 
     /// Returns the observed `(step, value)` pairs after `origin`.

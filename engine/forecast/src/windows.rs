@@ -5,8 +5,8 @@ pub mod score;
 use crate::forecast::Forecast;
 use crate::series::Series;
 use crate::stats::{mean, median};
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
-use threat::Timestamp;
 
 /// The threshold above which a step is critical.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -22,14 +22,16 @@ impl Threshold {
     pub fn by_step(self, series: &Series, steps: usize) -> Vec<f64> {
         match self {
             Self::Value(value) => vec![value; steps],
-            Self::TimesUsual(times) => usual(series, steps).iter().map(|u| times * u).collect(),
+            Self::TimesUsual(times) => {
+                typical_values(series, steps).iter().map(|u| times * u).collect()
+            }
         }
     }
 }
 
 /// The criteria for a critical window.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Rule {
+pub struct WindowRule {
     pub threshold: Threshold,
     /// A step is critical if the upper bound of the interval at this level exceeds the threshold.
     pub level: f64,
@@ -37,7 +39,7 @@ pub struct Rule {
     pub gap: usize,
 }
 
-impl Default for Rule {
+impl Default for WindowRule {
     /// Returns three times the typical value, the 80% interval and a gap of two steps.
     ///
     /// On hourly data from nine honeypots held out for tuning, no level from 40 to 90% and no
@@ -52,7 +54,7 @@ impl Default for Rule {
 
 /// A critical window.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Window {
+pub struct CriticalWindow {
     /// Start of the first critical step.
     pub start: Timestamp,
     /// End of the last critical step.
@@ -79,7 +81,7 @@ pub struct Window {
 ///
 /// If the median is not positive, as with rare events, the mean at that position is used, and
 /// failing that the overall mean. A multiple of zero would make every event critical.
-pub fn usual(series: &Series, steps: usize) -> Vec<f64> {
+pub fn typical_values(series: &Series, steps: usize) -> Vec<f64> {
     let seasons = series.grid().seasons();
     let recent = series.since(series.len().saturating_sub(4 * seasons.long));
     let mut hours = vec![Vec::new(); seasons.short];
@@ -87,7 +89,7 @@ pub fn usual(series: &Series, steps: usize) -> Vec<f64> {
         hours[(recent.phase() + at) % seasons.short].push(*value);
     }
     let all = mean(recent.values());
-    let of = |values: Vec<f64>| {
+    let typical = |values: Vec<f64>| {
         let own = mean(&values);
         let middle = median(values);
         if middle > 0.0 || all <= 0.0 {
@@ -98,23 +100,23 @@ pub fn usual(series: &Series, steps: usize) -> Vec<f64> {
             all
         }
     };
-    let usual: Vec<f64> = hours.into_iter().map(of).collect();
+    let usual: Vec<f64> = hours.into_iter().map(typical).collect();
     (0..steps).map(|step| usual[(recent.phase() + recent.len() + step) % seasons.short]).collect()
 }
 
 /// Returns, for each step of the forecast that follows `series`, whether it is critical.
-pub fn steps(forecast: &Forecast, series: &Series, rule: &Rule) -> Vec<bool> {
+pub fn steps(forecast: &Forecast, series: &Series, rule: &WindowRule) -> Vec<bool> {
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
-    passing(&forecast.band(rule.level).high, &thresholds)
+    exceedances(&forecast.band(rule.level).high, &thresholds)
 }
 
-fn passing(values: &[f64], thresholds: &[f64]) -> Vec<bool> {
+fn exceedances(values: &[f64], thresholds: &[f64]) -> Vec<bool> {
     values.iter().zip(thresholds).map(|(value, threshold)| value > threshold).collect()
 }
 
 /// Merges marked steps separated by at most `gap` steps, and returns the first and last step of
 /// each window.
-fn merged(marked: &[bool], gap: usize) -> Vec<(usize, usize)> {
+fn merge_runs(marked: &[bool], gap: usize) -> Vec<(usize, usize)> {
     let mut windows: Vec<(usize, usize)> = Vec::new();
     for step in (0..marked.len()).filter(|step| marked[*step]) {
         match windows.last_mut() {
@@ -126,12 +128,12 @@ fn merged(marked: &[bool], gap: usize) -> Vec<(usize, usize)> {
 }
 
 /// Returns the critical windows of the forecast that follows `series`, in time order.
-pub fn critical(forecast: &Forecast, series: &Series, rule: &Rule) -> Vec<Window> {
+pub fn critical(forecast: &Forecast, series: &Series, rule: &WindowRule) -> Vec<CriticalWindow> {
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
     let high = forecast.band(rule.level).high;
-    let windows = merged(&passing(&high, &thresholds), rule.gap);
-    let of = |ends| window(forecast, &thresholds, rule.level, ends);
-    windows.into_iter().map(of).collect()
+    let windows = merge_runs(&exceedances(&high, &thresholds), rule.gap);
+    let to_window = |ends| window(forecast, &thresholds, rule.level, ends);
+    windows.into_iter().map(to_window).collect()
 }
 
 fn window(
@@ -139,14 +141,14 @@ fn window(
     thresholds: &[f64],
     level: f64,
     (first, last): (usize, usize),
-) -> Window {
+) -> CriticalWindow {
     let alone: Vec<f64> =
         (first..=last).map(|step| forecast.probability_above(step, thresholds[step])).collect();
     // Ties go to the earliest step.
     let later = |peak, step| if alone[step] > alone[peak] { step } else { peak };
     let peak = first + (0..alone.len()).fold(0, later);
     let sum = forecast.sum(first..last + 1, level);
-    Window {
+    CriticalWindow {
         start: forecast.time(first),
         end: forecast.time(last + 1),
         first,

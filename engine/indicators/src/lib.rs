@@ -15,20 +15,20 @@ mod stix;
 pub mod time;
 mod value;
 
-pub use read::{Account, Error, LeftOut, read};
-pub use set::{Builder, Set};
-pub use value::{Kind, Refusal, Value};
+pub use read::{Error, ImportReport, SkippedEntries, read};
+pub use set::{IndicatorSet, IndicatorSetBuilder};
+pub use value::{IndicatorKind, IndicatorValue, Rejection};
 
+use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
-use threat::{Text, Timestamp};
 
 /// Maximum length of an indicator's description: one line in a report.
-const SAYS_BYTES: usize = 160;
+const MAX_DESCRIPTION_BYTES: usize = 160;
 
 /// The metadata that a list provides for an indicator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Says {
+pub struct IndicatorMetadata {
     /// The list's description, such as the attributed actor or behaviour. Truncated to a fixed
     /// length.
     #[serde(skip_serializing_if = "Text::is_empty")]
@@ -44,26 +44,27 @@ pub struct Says {
     pub until: Option<Timestamp>,
     /// If set, the indicator matches only if the rest of its group matches the same event.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub together: Option<Together>,
+    pub together: Option<Conjunction>,
 }
 
 /// A group of indicators joined by AND.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Together {
+pub struct Conjunction {
     /// Group ID, unique within the list.
     pub group: u32,
     /// Number of indicators in the group.
-    pub of: u8,
+    #[serde(rename = "of")]
+    pub size: u8,
 }
 
-impl Says {
-    fn is_silent(&self) -> bool {
+impl IndicatorMetadata {
+    fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 
     fn new(text: &str) -> Self {
         let mut words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        words.truncate(words.floor_char_boundary(SAYS_BYTES));
+        words.truncate(words.floor_char_boundary(MAX_DESCRIPTION_BYTES));
         Self { text: words.into(), ..Self::default() }
     }
 }
@@ -73,7 +74,8 @@ impl Says {
 pub struct Indicator {
     /// The observable to match.
     #[serde(rename = "indicator")]
-    pub value: Value,
-    #[serde(default, skip_serializing_if = "Says::is_silent")]
-    pub says: Says,
+    pub value: IndicatorValue,
+    #[serde(default, skip_serializing_if = "IndicatorMetadata::is_empty")]
+    #[serde(rename = "says")]
+    pub metadata: IndicatorMetadata,
 }

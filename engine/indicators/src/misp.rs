@@ -1,12 +1,12 @@
 //! Parses MISP attributes from event files, feeds and API responses.
 
-use crate::read::{Reading, joined, why};
-use crate::{Says, stix};
+use crate::read::{Collector, join_non_empty, reason};
+use crate::{IndicatorMetadata, stix};
 use serde::Deserialize;
 use serde_json::Value as Json;
 
 /// Attribute types whose value, or its first `|`-separated part, is an indicator.
-const FIRST: [&str; 13] = [
+const LEADING_TYPES: [&str; 13] = [
     "ip-src",
     "ip-dst",
     "ip-src|port",
@@ -23,22 +23,22 @@ const FIRST: [&str; 13] = [
 ];
 
 /// Attribute types whose last `|`-separated part is an indicator.
-const LAST: [&str; 5] =
+const TRAILING_TYPES: [&str; 5] =
     ["filename|md5", "filename|sha1", "filename|sha256", "malware-sample", "domain|ip"];
 
 /// A MISP document or a nested part of one.
 #[derive(Deserialize)]
-pub(crate) struct Part {
+pub(crate) struct MispDocument {
     #[serde(rename = "Event")]
-    event: Option<Box<Part>>,
+    event: Option<Box<MispDocument>>,
     response: Option<Response>,
     #[serde(rename = "Attribute")]
     attributes: Option<Vec<Attribute>>,
     #[serde(rename = "Object", default)]
-    inner: Vec<Part>,
+    inner: Vec<MispDocument>,
     /// The objects of a STIX bundle. This field is not part of MISP, but lets one pass parse either
     /// format.
-    pub objects: Option<Vec<stix::Object>>,
+    pub objects: Option<Vec<stix::StixObject>>,
     #[serde(default)]
     info: String,
 }
@@ -46,8 +46,8 @@ pub(crate) struct Part {
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum Response {
-    Several(Vec<Part>),
-    One(Box<Part>),
+    Several(Vec<MispDocument>),
+    One(Box<MispDocument>),
 }
 
 #[derive(Deserialize)]
@@ -64,7 +64,7 @@ struct Attribute {
 }
 
 /// Returns whether `flag` equals `value`. MISP encodes flags as booleans, numbers or strings.
-fn is(flag: &Json, value: bool) -> bool {
+fn is_flag(flag: &Json, value: bool) -> bool {
     match flag {
         Json::Bool(is) => *is == value,
         Json::Number(number) => (number.as_i64() != Some(0)) == value,
@@ -73,49 +73,50 @@ fn is(flag: &Json, value: bool) -> bool {
     }
 }
 
-impl Part {
+impl MispDocument {
     /// Returns whether the document has any MISP content.
-    pub fn is_some(&self) -> bool {
+    pub fn is_misp(&self) -> bool {
         self.event.is_some() || self.response.is_some() || self.attributes.is_some()
     }
 
     /// Collects the attributes recursively. `info` is the description inherited from the enclosing
     /// event.
-    pub fn read(&self, info: &str, reading: &mut Reading<'_>) {
+    pub fn read(&self, info: &str, collector: &mut Collector<'_>) {
         let info = if self.info.is_empty() { info } else { &self.info };
         for attribute in self.attributes.iter().flatten() {
-            attribute.read(info, reading);
+            attribute.read(info, collector);
         }
-        let answered = match &self.response {
+        let responses = match &self.response {
             Some(Response::Several(parts)) => parts.as_slice(),
             Some(Response::One(part)) => std::slice::from_ref(&**part),
             None => &[],
         };
-        let inner = self.event.as_deref().into_iter().chain(answered).chain(&self.inner);
-        inner.for_each(|part| part.read(info, reading));
+        let inner = self.event.as_deref().into_iter().chain(responses).chain(&self.inner);
+        inner.for_each(|part| part.read(info, collector));
     }
 }
 
 impl Attribute {
-    fn read(&self, info: &str, reading: &mut Reading<'_>) {
+    fn read(&self, info: &str, collector: &mut Collector<'_>) {
         let Self { kind, value, .. } = self;
-        if is(&self.deleted, true) {
-            return reading.leave(why::WITHDRAWN, kind, value);
+        if is_flag(&self.deleted, true) {
+            return collector.skip(reason::WITHDRAWN, kind, value);
         }
-        if is(&self.to_ids, false) {
-            return reading.leave(why::NOT_FOR_DETECTION, kind, value);
+        if is_flag(&self.to_ids, false) {
+            return collector.skip(reason::NOT_FOR_DETECTION, kind, value);
         }
-        let (first, last) = (FIRST.contains(&kind.as_str()), LAST.contains(&kind.as_str()));
+        let (first, last) =
+            (LEADING_TYPES.contains(&kind.as_str()), TRAILING_TYPES.contains(&kind.as_str()));
         if !first && !last {
-            return reading.leave(why::OTHER_TYPE, kind, value);
+            return collector.skip(reason::OTHER_TYPE, kind, value);
         }
-        let says = Says::new(&joined([info, &self.comment]));
+        let metadata = IndicatorMetadata::new(&join_non_empty([info, &self.comment]));
         let parts = value.split_once('|').unwrap_or((value, value));
         if first {
-            reading.text(kind, parts.0, says.clone());
+            collector.accept_text(kind, parts.0, metadata.clone());
         }
         if last {
-            reading.text(kind, parts.1, says);
+            collector.accept_text(kind, parts.1, metadata);
         }
     }
 }

@@ -5,34 +5,34 @@
 //! single event must contain. Alternatives that depend on ordering, timing or other properties are
 //! skipped with a reason, and the rest remain usable.
 
-use crate::value::Value;
+use crate::value::IndicatorValue;
 
 /// Maximum number of alternatives per pattern. Real patterns have up to a few hundred comparisons.
-const WAYS: usize = 4_096;
+const MAX_ALTERNATIVES: usize = 4_096;
 
 /// Maximum number of comparisons in one alternative. A single event cannot hold more values.
-const TERMS: usize = 64;
+const MAX_TERMS: usize = 64;
 
 /// Maximum nesting depth of parentheses.
-const DEPTH: usize = 32;
+const MAX_DEPTH: usize = 32;
 
 /// The requirement expressed by one comparison.
 #[derive(Clone, Debug, PartialEq)]
 enum Term {
     /// The event must contain this value.
-    Value(Value),
+    Value(IndicatorValue),
     /// A property implied by the other terms.
-    Given,
+    Implied,
     /// A file property that is redundant given the file's hash.
-    OfFile,
+    FileProperty,
 }
 
 /// One alternative: its terms, or the reason that it is unsupported.
-type Way = Result<Vec<Term>, String>;
+type Alternative = Result<Vec<Term>, String>;
 
 #[derive(Clone, Debug, PartialEq)]
 enum Token<'p> {
-    Mark(char),
+    Punct(char),
     Word(&'p str),
     Text(String),
 }
@@ -41,34 +41,34 @@ enum Token<'p> {
 ///
 /// # Errors
 /// Returns the reason if the whole pattern is unusable.
-pub(crate) fn parse(pattern: &str) -> Result<Vec<Result<Vec<Value>, String>>, String> {
-    let tokens = tokens(pattern)?;
+pub(crate) fn parse(pattern: &str) -> Result<Vec<Result<Vec<IndicatorValue>, String>>, String> {
+    let tokens = tokenize(pattern)?;
     let mut parser = Parser { tokens: &tokens, at: 0 };
-    let ways = parser.observations(0)?;
+    let alternatives = parser.observations(0)?;
     if parser.at < tokens.len() {
-        return Err(format!("{} after the pattern", parser.shown()));
+        return Err(format!("{} after the pattern", parser.describe_token()));
     }
-    Ok(ways.into_iter().map(|way| way.and_then(values)).collect())
+    Ok(alternatives.into_iter().map(|alternative| alternative.and_then(values)).collect())
 }
 
 /// Returns the values of an alternative, or an error if they are not sufficient to match it.
-fn values(terms: Vec<Term>) -> Result<Vec<Value>, String> {
-    let of_file = terms.contains(&Term::OfFile);
-    let mut values: Vec<Value> = Vec::new();
+fn values(terms: Vec<Term>) -> Result<Vec<IndicatorValue>, String> {
+    let has_file_property = terms.contains(&Term::FileProperty);
+    let mut values: Vec<IndicatorValue> = Vec::new();
     for term in terms {
         match term {
             Term::Value(value) if !values.contains(&value) => values.push(value),
             _ => {}
         }
     }
-    let files = values.iter().all(|value| matches!(value, Value::File(_)));
-    if values.is_empty() || (of_file && !files) {
+    let files = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
+    if values.is_empty() || (has_file_property && !files) {
         return Err("nothing that events could be searched for".into());
     }
     Ok(values)
 }
 
-fn tokens(pattern: &str) -> Result<Vec<Token<'_>>, String> {
+fn tokenize(pattern: &str) -> Result<Vec<Token<'_>>, String> {
     let mut tokens = Vec::new();
     let mut rest = pattern.trim_start();
     while let Some(first) = rest.chars().next() {
@@ -84,7 +84,7 @@ fn tokens(pattern: &str) -> Result<Vec<Token<'_>>, String> {
             _ => word(rest, is_mark),
         };
         let token = &rest[..end];
-        tokens.push(if is_mark(first) { Token::Mark(first) } else { Token::Word(token) });
+        tokens.push(if is_mark(first) { Token::Punct(first) } else { Token::Word(token) });
         rest = rest[end..].trim_start();
     }
     Ok(tokens)
@@ -125,29 +125,33 @@ struct Parser<'t, 'p> {
 }
 
 impl Parser<'_, '_> {
-    fn shown(&self) -> String {
+    fn describe_token(&self) -> String {
         match self.tokens.get(self.at) {
-            Some(Token::Mark(mark)) => mark.to_string(),
+            Some(Token::Punct(mark)) => mark.to_string(),
             Some(Token::Word(word)) => (*word).to_owned(),
             Some(Token::Text(text)) => format!("'{text}'"),
             None => "the end".into(),
         }
     }
 
-    fn takes(&mut self, token: &Token<'_>) -> bool {
-        let is = self.tokens.get(self.at) == Some(token);
-        self.at += usize::from(is);
-        is
+    fn eat(&mut self, token: &Token<'_>) -> bool {
+        let matches = self.tokens.get(self.at) == Some(token);
+        self.at += usize::from(matches);
+        matches
     }
 
-    fn needs(&mut self, mark: char) -> Result<(), String> {
-        let there = self.takes(&Token::Mark(mark));
-        if there { Ok(()) } else { Err(format!("{} in the place of {mark}", self.shown())) }
+    fn expect(&mut self, mark: char) -> Result<(), String> {
+        let found = self.eat(&Token::Punct(mark));
+        if found {
+            Ok(())
+        } else {
+            Err(format!("{} in the place of {mark}", self.describe_token()))
+        }
     }
 
     fn word(&mut self) -> Result<String, String> {
         let Some(Token::Word(word)) = self.tokens.get(self.at) else {
-            return Err(format!("{} in the place of a name", self.shown()));
+            return Err(format!("{} in the place of a name", self.describe_token()));
         };
         self.at += 1;
         Ok((*word).to_owned())
@@ -155,65 +159,74 @@ impl Parser<'_, '_> {
 
     /// Parses `[..] OR [..]`. Other observation operators are unsupported because they span several
     /// events.
-    fn observations(&mut self, depth: usize) -> Result<Vec<Way>, String> {
-        let mut ways = Vec::new();
+    fn observations(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
+        let mut alternatives = Vec::new();
         loop {
-            let inner = self.takes(&Token::Mark('('));
-            if depth > DEPTH {
+            let inner = self.eat(&Token::Punct('('));
+            if depth > MAX_DEPTH {
                 return Err("too many parentheses".into());
             }
             if inner {
-                ways.extend(self.observations(depth + 1)?);
-                self.needs(')')?;
+                alternatives.extend(self.observations(depth + 1)?);
+                self.expect(')')?;
             } else {
-                self.needs('[')?;
-                ways.extend(self.either(depth)?);
-                self.needs(']')?;
+                self.expect('[')?;
+                alternatives.extend(self.disjunction(depth)?);
+                self.expect(']')?;
             }
-            if !self.takes(&Token::Word("OR")) {
-                return Ok(ways);
+            if !self.eat(&Token::Word("OR")) {
+                return Ok(alternatives);
             }
         }
     }
 
-    fn either(&mut self, depth: usize) -> Result<Vec<Way>, String> {
-        let mut ways = self.all(depth)?;
-        while self.takes(&Token::Word("OR")) {
-            ways.extend(self.all(depth)?);
+    fn disjunction(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
+        let mut alternatives = self.conjunction(depth)?;
+        while self.eat(&Token::Word("OR")) {
+            alternatives.extend(self.conjunction(depth)?);
         }
-        if ways.len() > WAYS { Err(format!("more than {WAYS} ways")) } else { Ok(ways) }
+        if alternatives.len() > MAX_ALTERNATIVES {
+            Err(format!("more than {MAX_ALTERNATIVES} ways"))
+        } else {
+            Ok(alternatives)
+        }
     }
 
-    fn all(&mut self, depth: usize) -> Result<Vec<Way>, String> {
-        let mut ways = self.one(depth)?;
-        while self.takes(&Token::Word("AND")) {
-            let more = self.one(depth)?;
-            if ways.len() * more.len() > WAYS {
-                return Err(format!("more than {WAYS} ways"));
+    fn conjunction(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
+        let mut alternatives = self.comparison(depth)?;
+        while self.eat(&Token::Word("AND")) {
+            let more = self.comparison(depth)?;
+            if alternatives.len() * more.len() > MAX_ALTERNATIVES {
+                return Err(format!("more than {MAX_ALTERNATIVES} ways"));
             }
-            let both = |a: &Way, b: &Way| -> Way {
+            let both = |a: &Alternative, b: &Alternative| -> Alternative {
                 let all = [a.clone()?, b.clone()?].concat();
-                if all.len() > TERMS { Err(format!("more than {TERMS} at once")) } else { Ok(all) }
+                if all.len() > MAX_TERMS {
+                    Err(format!("more than {MAX_TERMS} at once"))
+                } else {
+                    Ok(all)
+                }
             };
-            ways = ways.iter().flat_map(|a| more.iter().map(move |b| both(a, b))).collect();
+            alternatives =
+                alternatives.iter().flat_map(|a| more.iter().map(move |b| both(a, b))).collect();
         }
-        Ok(ways)
+        Ok(alternatives)
     }
 
-    fn one(&mut self, depth: usize) -> Result<Vec<Way>, String> {
-        if self.takes(&Token::Mark('(')) {
-            if depth > DEPTH {
+    fn comparison(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
+        if self.eat(&Token::Punct('(')) {
+            if depth > MAX_DEPTH {
                 return Err("too many parentheses".into());
             }
-            let ways = self.either(depth + 1)?;
-            self.needs(')')?;
-            return Ok(ways);
+            let alternatives = self.disjunction(depth + 1)?;
+            self.expect(')')?;
+            return Ok(alternatives);
         }
         let path = self.word()?;
         let mut operator = String::new();
         loop {
             match self.tokens.get(self.at) {
-                Some(Token::Mark(mark @ ('=' | '!' | '<' | '>'))) => operator.push(*mark),
+                Some(Token::Punct(mark @ ('=' | '!' | '<' | '>'))) => operator.push(*mark),
                 Some(Token::Word(word)) if operator.is_empty() || operator == "NOT" => {
                     operator = word.to_string();
                 }
@@ -230,22 +243,22 @@ impl Parser<'_, '_> {
 
     /// Parses a single value or a parenthesized list.
     fn values(&mut self) -> Result<Vec<String>, String> {
-        let several = self.takes(&Token::Mark('('));
+        let several = self.eat(&Token::Punct('('));
         let mut values = Vec::new();
         loop {
             let value = match self.tokens.get(self.at) {
                 Some(Token::Text(text)) => text.clone(),
                 Some(Token::Word(word)) => (*word).to_owned(),
-                _ => return Err(format!("{} in the place of a value", self.shown())),
+                _ => return Err(format!("{} in the place of a value", self.describe_token())),
             };
             self.at += 1;
             values.push(value);
-            if !several || !self.takes(&Token::Mark(',')) {
+            if !several || !self.eat(&Token::Punct(',')) {
                 break;
             }
         }
         if several {
-            self.needs(')')?;
+            self.expect(')')?;
         }
         Ok(values)
     }
@@ -254,23 +267,27 @@ impl Parser<'_, '_> {
 fn term(path: &str, operator: &str, value: &str) -> Result<Term, String> {
     let plain = path.replace(['\'', '"'], "").to_ascii_lowercase();
     if plain.starts_with("file:") && !plain.starts_with("file:hashes.") {
-        return Ok(Term::OfFile);
+        return Ok(Term::FileProperty);
     }
     let unusable = || format!("{path} {operator} '{value}'");
-    let of_kind = |fits: fn(&Value) -> bool| {
+    let value_term = |fits: fn(&IndicatorValue) -> bool| {
         let equal = matches!(operator, "=" | "==" | "IN" | "ISSUBSET");
-        let value = Value::parse(value).filter(|value| equal && fits(value));
+        let value = IndicatorValue::parse(value).filter(|value| equal && fits(value));
         value.map(Term::Value).ok_or_else(unusable)
     };
     match plain.as_str() {
-        "ipv4-addr:value" | "ipv6-addr:value" => of_kind(|v| matches!(v, Value::Net(_))),
-        "domain-name:value" => of_kind(|v| matches!(v, Value::Domain(_))),
-        "url:value" => of_kind(|v| matches!(v, Value::Url(..))),
-        "network-traffic:dst_ref.value" | "network-traffic:src_ref.value" => {
-            of_kind(|v| matches!(v, Value::Net(_) | Value::Domain(_)))
+        "ipv4-addr:value" | "ipv6-addr:value" => {
+            value_term(|v| matches!(v, IndicatorValue::Net(_)))
         }
-        "network-traffic:dst_ref.type" | "network-traffic:src_ref.type" => Ok(Term::Given),
-        hash if hash.starts_with("file:hashes.") => of_kind(|v| matches!(v, Value::File(_))),
+        "domain-name:value" => value_term(|v| matches!(v, IndicatorValue::Domain(_))),
+        "url:value" => value_term(|v| matches!(v, IndicatorValue::Url(..))),
+        "network-traffic:dst_ref.value" | "network-traffic:src_ref.value" => {
+            value_term(|v| matches!(v, IndicatorValue::Net(_) | IndicatorValue::Domain(_)))
+        }
+        "network-traffic:dst_ref.type" | "network-traffic:src_ref.type" => Ok(Term::Implied),
+        hash if hash.starts_with("file:hashes.") => {
+            value_term(|v| matches!(v, IndicatorValue::File(_)))
+        }
         _ => Err(unusable()),
     }
 }
@@ -280,16 +297,17 @@ mod tests {
     use super::*;
 
     /// Formats the alternatives of a pattern, with `-` for an unsupported one.
-    fn ways(pattern: &str) -> Vec<String> {
-        let show = |way: Result<Vec<Value>, String>| {
-            let values = way.map(|all| all.iter().map(Value::to_string).collect::<Vec<_>>());
+    fn alternatives(pattern: &str) -> Vec<String> {
+        let show = |alternative: Result<Vec<IndicatorValue>, String>| {
+            let values = alternative
+                .map(|all| all.iter().map(IndicatorValue::to_string).collect::<Vec<_>>());
             values.map_or("-".into(), |all| all.join("+"))
         };
         parse(pattern).unwrap().into_iter().map(show).collect()
     }
 
     #[test]
-    fn comparisons_joined_by_and_and_or_are_read() {
+    fn and_or_patterns_expand_to_alternatives() {
         for (pattern, expected) in [
             ("[ipv4-addr:value = '203.0.113.9']", vec!["203.0.113.9"]),
             (
@@ -324,12 +342,12 @@ mod tests {
             ("[ipv4-addr:value != '203.0.113.1']", vec!["-"]),
             ("[domain-name:value LIKE '%.example']", vec!["-"]),
         ] {
-            assert_eq!(ways(pattern), expected, "{pattern}");
+            assert_eq!(alternatives(pattern), expected, "{pattern}");
         }
     }
 
     #[test]
-    fn what_is_no_such_pattern_is_told() {
+    fn invalid_pattern_returns_error() {
         for pattern in [
             "",
             "[",

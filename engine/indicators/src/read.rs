@@ -1,17 +1,17 @@
 //! Feed parsing: detects the format, extracts the indicators and reports skipped entries by reason.
 
-use crate::value::{Kind, Value};
-use crate::{Indicator, Says, columns, misp, stix};
+use crate::value::{IndicatorKind, IndicatorValue};
+use crate::{Indicator, IndicatorMetadata, columns, misp, stix};
+use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Display;
-use threat::Text;
 
 /// Maximum length of the excerpt shown for a skipped entry.
 const EXCERPT_BYTES: usize = 80;
 
 /// Comment prefixes in plain lists.
-const COMMENTS: [&str; 4] = ["#", ";", "//", "!"];
+const COMMENT_PREFIXES: [&str; 4] = ["#", ";", "//", "!"];
 
 /// An error that makes a whole feed unusable.
 #[derive(Debug, thiserror::Error)]
@@ -34,7 +34,7 @@ pub enum Error {
 
 /// The entries skipped for one reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeftOut {
+pub struct SkippedEntries {
     pub count: u64,
     /// Location and excerpt of the first entry.
     pub first: String,
@@ -42,40 +42,42 @@ pub struct LeftOut {
 
 /// The outcome of parsing a feed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Account {
+pub struct ImportReport {
     /// The detected format.
     pub format: String,
     /// Accepted indicators by kind.
-    pub kept: BTreeMap<Kind, u64>,
+    #[serde(rename = "kept")]
+    pub accepted: BTreeMap<IndicatorKind, u64>,
     /// Skipped entries by reason.
-    pub left_out: BTreeMap<String, LeftOut>,
+    #[serde(rename = "left_out")]
+    pub skipped: BTreeMap<String, SkippedEntries>,
 }
 
-impl Account {
+impl ImportReport {
     /// Returns the number of accepted indicators.
     pub fn total(&self) -> u64 {
-        self.kept.values().sum()
+        self.accepted.values().sum()
     }
 
     /// Merges the report of another file of the same list.
     pub fn add(&mut self, other: Self) {
         if !self.format.contains(&other.format) {
-            let both = if self.format.is_empty() { "" } else { ", " };
-            self.format = format!("{}{both}{}", self.format, other.format);
+            let separator = if self.format.is_empty() { "" } else { ", " };
+            self.format = format!("{}{separator}{}", self.format, other.format);
         }
-        for (kind, count) in other.kept {
-            *self.kept.entry(kind).or_default() += count;
+        for (kind, count) in other.accepted {
+            *self.accepted.entry(kind).or_default() += count;
         }
-        for (why, left) in other.left_out {
+        for (reason, left) in other.skipped {
             let first = left.first;
-            let known = self.left_out.entry(why).or_insert(LeftOut { count: 0, first });
-            known.count += left.count;
+            let entry = self.skipped.entry(reason).or_insert(SkippedEntries { count: 0, first });
+            entry.count += left.count;
         }
     }
 }
 
 /// Reasons for skipping an entry.
-pub(crate) mod why {
+pub(crate) mod reason {
     pub const UNREADABLE: &str = "not an address, domain, URL or hash";
     pub const NOT_FOR_DETECTION: &str = "marked as not for detection";
     pub const WITHDRAWN: &str = "withdrawn by the list";
@@ -84,37 +86,42 @@ pub(crate) mod why {
 }
 
 /// Passes parsed indicators to a callback and records the statistics.
-pub(crate) struct Reading<'t> {
-    account: Account,
-    take: &'t mut dyn FnMut(Indicator),
+pub(crate) struct Collector<'t> {
+    report: ImportReport,
+    emit: &'t mut dyn FnMut(Indicator),
 }
 
-impl Reading<'_> {
+impl Collector<'_> {
     /// Accepts a value unless [`IndicatorValue::rejection`] rules it out.
-    pub fn take(&mut self, place: impl Display, value: Value, says: Says) {
-        if let Some(refusal) = value.refusal() {
-            return self.leave(refusal.words(), place, &value.to_string());
+    pub fn accept(
+        &mut self,
+        location: impl Display,
+        value: IndicatorValue,
+        metadata: IndicatorMetadata,
+    ) {
+        if let Some(refusal) = value.rejection() {
+            return self.skip(refusal.description(), location, &value.to_string());
         }
-        *self.account.kept.entry(value.kind()).or_default() += 1;
-        (self.take)(Indicator { value, says });
+        *self.report.accepted.entry(value.kind()).or_default() += 1;
+        (self.emit)(Indicator { value, metadata });
     }
 
     /// Parses `text` as an indicator and accepts it, or records it as unreadable.
-    pub fn text(&mut self, place: impl Display, text: &str, says: Says) {
-        match Value::parse(text) {
-            Some(value) => self.take(place, value, says),
-            None => self.leave(why::UNREADABLE, place, text),
+    pub fn accept_text(&mut self, location: impl Display, text: &str, metadata: IndicatorMetadata) {
+        match IndicatorValue::parse(text) {
+            Some(value) => self.accept(location, value, metadata),
+            None => self.skip(reason::UNREADABLE, location, text),
         }
     }
 
     /// Records a skipped entry.
-    pub fn leave(&mut self, why: &str, place: impl Display, text: &str) {
-        if let Some(known) = self.account.left_out.get_mut(why) {
-            known.count += 1;
+    pub fn skip(&mut self, reason: &str, location: impl Display, text: &str) {
+        if let Some(entry) = self.report.skipped.get_mut(reason) {
+            entry.count += 1;
             return;
         }
-        let first = format!("{place}: {}", excerpt(text));
-        self.account.left_out.insert(why.to_owned(), LeftOut { count: 1, first });
+        let first = format!("{location}: {}", excerpt(text));
+        self.report.skipped.insert(reason.to_owned(), SkippedEntries { count: 1, first });
     }
 }
 
@@ -127,42 +134,44 @@ fn excerpt(text: &str) -> String {
 ///
 /// # Errors
 /// Returns an [`Error`] if the feed as a whole is unusable.
-pub fn read(bytes: &[u8], take: &mut dyn FnMut(Indicator)) -> Result<Account, Error> {
-    let mut reading = Reading { account: Account::default(), take };
+pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport, Error> {
+    let mut collector = Collector { report: ImportReport::default(), emit };
     let text = String::from_utf8_lossy(bytes);
     let text = text.trim_start_matches('\u{feff}');
-    let begin = text.trim_start();
-    if begin.starts_with(['{', '[']) && !begin.starts_with("[.") {
-        json(begin, &mut reading)?;
-    } else if let Some(columns) = columns::find(text) {
-        reading.account.format = "table".into();
-        columns.read(text, &mut reading);
+    let trimmed = text.trim_start();
+    if trimmed.starts_with(['{', '[']) && !trimmed.starts_with("[.") {
+        read_json(trimmed, &mut collector)?;
+    } else if let Some(columns) = columns::detect(text) {
+        collector.report.format = "table".into();
+        columns.read(text, &mut collector);
     } else {
-        reading.account.format = "text".into();
-        lines(text, &mut reading);
+        collector.report.format = "text".into();
+        read_lines(text, &mut collector);
     }
-    let account = reading.account;
-    let unreadable = account.left_out.get(why::UNREADABLE);
+    let report = collector.report;
+    let unreadable = report.skipped.get(reason::UNREADABLE);
     match unreadable {
-        Some(LeftOut { count, first }) if account.total() == 0 && account.left_out.len() == 1 => {
+        Some(SkippedEntries { count, first })
+            if report.total() == 0 && report.skipped.len() == 1 =>
+        {
             Err(Error::None { lines: *count, first: first.clone() })
         }
-        _ => Ok(account),
+        _ => Ok(report),
     }
 }
 
-fn json(text: &str, reading: &mut Reading<'_>) -> Result<(), Error> {
-    let documents: Vec<misp::Part> = match text.starts_with('[') {
+fn read_json(text: &str, collector: &mut Collector<'_>) -> Result<(), Error> {
+    let documents: Vec<misp::MispDocument> = match text.starts_with('[') {
         true => serde_json::from_str(text)?,
         false => vec![serde_json::from_str(text)?],
     };
     for document in documents {
         if let Some(objects) = &document.objects {
-            reading.account.format = "STIX".into();
-            stix::read(objects, reading);
-        } else if document.is_some() {
-            reading.account.format = "MISP".into();
-            document.read("", reading);
+            collector.report.format = "STIX".into();
+            stix::read(objects, collector);
+        } else if document.is_misp() {
+            collector.report.format = "MISP".into();
+            document.read("", collector);
         } else {
             return Err(Error::Other);
         }
@@ -172,29 +181,29 @@ fn json(text: &str, reading: &mut Reading<'_>) -> Result<(), Error> {
 
 /// Parses one indicator per line. The rest of the line is a description or, in a hosts file, the
 /// blocked name.
-fn lines(text: &str, reading: &mut Reading<'_>) {
+fn read_lines(text: &str, collector: &mut Collector<'_>) {
     for (number, line) in text.lines().enumerate() {
         let line = line.trim();
-        if line.is_empty() || COMMENTS.iter().any(|mark| line.starts_with(mark)) {
+        if line.is_empty() || COMMENT_PREFIXES.iter().any(|mark| line.starts_with(mark)) {
             continue;
         }
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let (number, rest) = (number + 1, rest.trim());
         // Hosts file syntax for blocking a name: `0.0.0.0 bad.example`.
-        let name = rest.split_whitespace().next().filter(|_| SINKS.contains(&first));
-        let says = match name {
-            Some(_) => Says::default(),
-            None => Says::new(rest.trim_start_matches(['#', ';', '/', ' '])),
+        let name = rest.split_whitespace().next().filter(|_| SINKHOLES.contains(&first));
+        let metadata = match name {
+            Some(_) => IndicatorMetadata::default(),
+            None => IndicatorMetadata::new(rest.trim_start_matches(['#', ';', '/', ' '])),
         };
-        reading.text(format_args!("line {number}"), name.unwrap_or(first), says);
+        collector.accept_text(format_args!("line {number}"), name.unwrap_or(first), metadata);
     }
 }
 
 /// The sinkhole addresses used in hosts files.
-const SINKS: [&str; 4] = ["0.0.0.0", "127.0.0.1", "::", "::1"];
+const SINKHOLES: [&str; 4] = ["0.0.0.0", "127.0.0.1", "::", "::1"];
 
 /// Joins the non-empty parts with `: `.
-pub(crate) fn joined<'a>(parts: impl IntoIterator<Item = &'a str>) -> Text {
+pub(crate) fn join_non_empty<'a>(parts: impl IntoIterator<Item = &'a str>) -> Text {
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.trim().is_empty()).collect();
     parts.join(": ").into()
 }

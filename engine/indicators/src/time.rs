@@ -1,8 +1,8 @@
 //! Parses the timestamp formats used by indicator feeds.
 
+use domain::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
-use threat::Timestamp;
 
 /// Parses RFC 3339, a UTC date with an optional time, or Unix seconds.
 pub fn parse(text: &str) -> Option<Timestamp> {
@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_of_feeds_are_read() {
+    fn feed_timestamp_formats_are_parsed() {
         let expected = Some(Timestamp::from_micros(1_767_225_600_000_000));
         for text in [
             "2026-01-01T00:00:00Z",

@@ -1,15 +1,15 @@
 //! Indicator values and their text formats.
 
+use domain::{Host, Text};
 use ipnet::IpNet;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use std::borrow::Cow;
 use std::fmt;
 use std::net::IpAddr;
-use threat::{Host, Text};
 
 /// The observable that an indicator matches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Value {
+pub enum IndicatorValue {
     /// An address or a network.
     Net(IpNet),
     /// A lowercase domain, including all its subdomains.
@@ -23,7 +23,7 @@ pub enum Value {
 /// The category of an indicator, for statistics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Kind {
+pub enum IndicatorKind {
     /// Addresses and networks.
     Addresses,
     Domains,
@@ -32,7 +32,7 @@ pub enum Kind {
     Files,
 }
 
-impl Kind {
+impl IndicatorKind {
     /// Returns the display name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -46,23 +46,24 @@ impl Kind {
 
 /// The reason for rejecting a well-formed indicator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Refusal {
+pub enum Rejection {
     /// The address is private or reserved.
     Private,
     /// The network covers too much of the internet.
-    Vast,
+    #[serde(rename = "Vast")]
+    TooBroad,
     /// The address is a public DNS resolver.
     Resolver,
     /// The hash is that of the empty file, which exists on every system.
     EmptyFile,
 }
 
-impl Refusal {
+impl Rejection {
     /// Returns a description of the rejected indicators.
-    pub const fn words(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Private => "private or reserved addresses",
-            Self::Vast => "networks larger than /8 (IPv6: /19)",
+            Self::TooBroad => "networks larger than /8 (IPv6: /19)",
             Self::Resolver => "public DNS resolvers",
             Self::EmptyFile => "hashes of the empty file",
         }
@@ -97,7 +98,7 @@ const EMPTY_FILES: [&str; 3] = [
 ];
 
 /// Defanging sequences and the text that they replace.
-const FANGS: [(&str, &str); 8] = [
+const DEFANGED: [(&str, &str); 8] = [
     ("[.]", "."),
     ("(.)", "."),
     ("{.}", "."),
@@ -109,12 +110,12 @@ const FANGS: [(&str, &str); 8] = [
 ];
 
 /// Reverses defanging, such as `hxxp` and `[.]`.
-fn refanged(text: &str) -> Cow<'_, str> {
+fn refang(text: &str) -> Cow<'_, str> {
     let mut text = Cow::Borrowed(text);
     if text.contains(['[', '(', '{']) {
-        for (harmless, meant) in FANGS {
-            if text.contains(harmless) {
-                text = text.replace(harmless, meant).into();
+        for (defanged, original) in DEFANGED {
+            if text.contains(defanged) {
+                text = text.replace(defanged, original).into();
             }
         }
     }
@@ -122,7 +123,7 @@ fn refanged(text: &str) -> Cow<'_, str> {
     if scheme { format!("http{}", &text[4..]).into() } else { text }
 }
 
-fn host_of(text: &str) -> Option<IpAddr> {
+fn parse_ip(text: &str) -> Option<IpAddr> {
     text.parse::<IpAddr>().ok().map(|address| address.to_canonical())
 }
 
@@ -134,12 +135,12 @@ pub(crate) fn network(text: &str) -> Option<IpNet> {
     }
     match text.contains('/') {
         true => text.parse::<IpNet>().ok().map(|net| net.trunc()),
-        false => host_of(text).map(IpNet::from),
+        false => parse_ip(text).map(IpNet::from),
     }
 }
 
 /// File extensions that are not top-level domains. Malware tables contain many file names.
-const FILE_TYPES: [&str; 36] = [
+const FILE_EXTENSIONS: [&str; 36] = [
     "apk", "bat", "bin", "cfg", "cmd", "csv", "dat", "dex", "dll", "doc", "docm", "docx", "elf",
     "exe", "gif", "hta", "htm", "html", "iso", "jar", "jpg", "js", "json", "lnk", "log", "msi",
     "pdf", "php", "png", "rar", "scr", "sys", "txt", "vbs", "xls", "xml",
@@ -155,7 +156,7 @@ pub(crate) fn domain(text: &str) -> Option<Text> {
         (1..=63).contains(&label.len()) && label.bytes().all(plain)
     };
     let (_, top) = text.rsplit_once('.')?;
-    let file = FILE_TYPES.iter().any(|known| known.eq_ignore_ascii_case(top));
+    let file = FILE_EXTENSIONS.iter().any(|known| known.eq_ignore_ascii_case(top));
     let named = top.len() > 1 && top.starts_with(|c: char| c.is_ascii_alphabetic()) && !file;
     let fits = named && text.len() <= 253 && text.split('.').all(label);
     fits.then(|| text.to_ascii_lowercase().into())
@@ -173,7 +174,7 @@ pub(crate) fn without_port(authority: &str) -> &str {
 }
 
 /// Splits a URL without its scheme into the host and the path with its query.
-pub(crate) fn parts(rest: &str) -> (&str, &str) {
+pub(crate) fn split_url(rest: &str) -> (&str, &str) {
     let rest = rest.split('#').next().unwrap_or(rest);
     let (authority, path) = match rest.find(['/', '?']) {
         Some(at) => rest.split_at(at),
@@ -183,67 +184,71 @@ pub(crate) fn parts(rest: &str) -> (&str, &str) {
     (without_port(host), path)
 }
 
-fn url(rest: &str) -> Option<Value> {
-    let (host, path) = parts(rest);
-    let host = match host_of(host) {
+fn url(rest: &str) -> Option<IndicatorValue> {
+    let (host, path) = split_url(rest);
+    let host = match parse_ip(host) {
         Some(address) => address.to_string().into(),
         None => domain(host)?,
     };
-    Some(Value::Url(host, path.into()))
+    Some(IndicatorValue::Url(host, path.into()))
 }
 
-fn file(text: &str) -> Option<Value> {
+fn file(text: &str) -> Option<IndicatorValue> {
     let hash = matches!(text.len(), 32 | 40 | 64) && text.bytes().all(|b| b.is_ascii_hexdigit());
-    hash.then(|| Value::File(text.to_ascii_lowercase().into()))
+    hash.then(|| IndicatorValue::File(text.to_ascii_lowercase().into()))
 }
 
-impl Value {
+impl IndicatorValue {
     /// Parses an indicator, which may be defanged.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim().trim_matches(['"', '\'', '`']);
-        let refanged = refanged(text);
+        let refanged = refang(text);
         let text = &*refanged;
         if let Some((scheme, rest)) = text.split_once("://") {
             return scheme.bytes().all(|b| b.is_ascii_alphanumeric()).then(|| url(rest))?;
         }
-        let address = || network(text).or_else(|| host_of(without_port(text)).map(IpNet::from));
+        let address = || network(text).or_else(|| parse_ip(without_port(text)).map(IpNet::from));
         let with_path = || text.contains('/').then(|| url(text)).flatten();
         let name = || domain(without_port(text)).map(Self::Domain);
         address().map(Self::Net).or_else(|| file(text)).or_else(with_path).or_else(name)
     }
 
-    pub const fn kind(&self) -> Kind {
+    pub const fn kind(&self) -> IndicatorKind {
         match self {
-            Self::Net(_) => Kind::Addresses,
-            Self::Domain(_) => Kind::Domains,
-            Self::Url(..) => Kind::Urls,
-            Self::File(_) => Kind::Files,
+            Self::Net(_) => IndicatorKind::Addresses,
+            Self::Domain(_) => IndicatorKind::Domains,
+            Self::Url(..) => IndicatorKind::Urls,
+            Self::File(_) => IndicatorKind::Files,
         }
     }
 
     /// Returns the reason to reject this value, if it would match everywhere or only by mistake.
-    pub fn refusal(&self) -> Option<Refusal> {
+    pub fn rejection(&self) -> Option<Rejection> {
         match self {
             Self::Net(net) => {
-                let most = if net.addr().is_ipv4() { 8 } else { 19 };
+                let min_prefix = if net.addr().is_ipv4() { 8 } else { 19 };
                 let resolver = || {
                     let address = net.addr().to_string();
                     net.prefix_len() == net.max_prefix_len() && RESOLVERS.contains(&&*address)
                 };
-                if net.prefix_len() < most {
-                    Some(Refusal::Vast)
+                if net.prefix_len() < min_prefix {
+                    Some(Rejection::TooBroad)
                 } else if Host::Ip(net.addr()).is_internal() || is_reserved(net.addr()) {
-                    Some(Refusal::Private)
+                    Some(Rejection::Private)
                 } else {
-                    resolver().then_some(Refusal::Resolver)
+                    resolver().then_some(Rejection::Resolver)
                 }
             }
             Self::Domain(_) => None,
             Self::Url(host, _) => {
-                let address = host_of(host).map(IpNet::from).map(Self::Net);
-                address.and_then(|a| a.refusal()).filter(|why| *why == Refusal::Private)
+                let address = parse_ip(host).map(IpNet::from).map(Self::Net);
+                address
+                    .and_then(|a| a.rejection())
+                    .filter(|rejection| *rejection == Rejection::Private)
             }
-            Self::File(hash) => EMPTY_FILES.contains(&hash.as_str()).then_some(Refusal::EmptyFile),
+            Self::File(hash) => {
+                EMPTY_FILES.contains(&hash.as_str()).then_some(Rejection::EmptyFile)
+            }
         }
     }
 }
@@ -255,7 +260,7 @@ const fn is_reserved(address: IpAddr) -> bool {
     first == 0 || first >= 240 || (first == 100 && second & 0xc0 == 64)
 }
 
-impl fmt::Display for Value {
+impl fmt::Display for IndicatorValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Net(net) if net.prefix_len() == net.max_prefix_len() => {
@@ -269,13 +274,13 @@ impl fmt::Display for Value {
     }
 }
 
-impl Serialize for Value {
+impl Serialize for IndicatorValue {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }
 }
 
-impl<'de> Deserialize<'de> for Value {
+impl<'de> Deserialize<'de> for IndicatorValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = Cow::<'de, str>::deserialize(deserializer)?;
         Self::parse(&text).ok_or_else(|| D::Error::custom(format!("no indicator: {text}")))
@@ -288,11 +293,11 @@ mod tests {
     use proptest::prelude::*;
 
     fn shown(text: &str) -> Option<String> {
-        Value::parse(text).map(|v| format!("{:?} {v}", v.kind()))
+        IndicatorValue::parse(text).map(|v| format!("{:?} {v}", v.kind()))
     }
 
     #[test]
-    fn indicators_are_read_as_people_write_them() {
+    fn common_notations_are_parsed() {
         for (text, expected) in [
             ("203.0.113.9", "Addresses 203.0.113.9"),
             ("203.0.113[.]9", "Addresses 203.0.113.9"),
@@ -316,27 +321,27 @@ mod tests {
     }
 
     #[test]
-    fn what_would_match_everywhere_is_refused() {
-        let why = |text: &str| Value::parse(text).unwrap().refusal();
+    fn overly_broad_indicators_are_rejected() {
+        let rejection = |text: &str| IndicatorValue::parse(text).unwrap().rejection();
         for text in ["10.1.2.3", "127.0.0.1", "192.168.0.0/16", "0.0.0.0", "100.64.0.1", "fd00::1"]
         {
-            assert_eq!(why(text), Some(Refusal::Private), "{text}");
+            assert_eq!(rejection(text), Some(Rejection::Private), "{text}");
         }
-        assert_eq!(why("http://10.0.0.1/a"), Some(Refusal::Private));
-        assert_eq!(why("0.0.0.0/0"), Some(Refusal::Vast));
-        assert_eq!(why("8.8.8.8"), Some(Refusal::Resolver));
-        assert_eq!(why("d41d8cd98f00b204e9800998ecf8427e"), Some(Refusal::EmptyFile));
+        assert_eq!(rejection("http://10.0.0.1/a"), Some(Rejection::Private));
+        assert_eq!(rejection("0.0.0.0/0"), Some(Rejection::TooBroad));
+        assert_eq!(rejection("8.8.8.8"), Some(Rejection::Resolver));
+        assert_eq!(rejection("d41d8cd98f00b204e9800998ecf8427e"), Some(Rejection::EmptyFile));
         for text in ["203.0.113.9", "8.8.8.0/24", "evil.example", "http://8.8.8.8/x"] {
-            assert_eq!(why(text), None, "{text}");
+            assert_eq!(rejection(text), None, "{text}");
         }
     }
 
     proptest! {
         /// Stored lists use the display format, so it must round-trip.
         #[test]
-        fn what_is_shown_is_read_back(text in "([a-z0-9.:/?=%-]|\\[\\.\\]|hxxp://){1,40}") {
-            if let Some(value) = Value::parse(&text) {
-                prop_assert_eq!(Value::parse(&value.to_string()), Some(value), "{}", text);
+        fn display_round_trips(text in "([a-z0-9.:/?=%-]|\\[\\.\\]|hxxp://){1,40}") {
+            if let Some(value) = IndicatorValue::parse(&text) {
+                prop_assert_eq!(IndicatorValue::parse(&value.to_string()), Some(value), "{}", text);
             }
         }
     }

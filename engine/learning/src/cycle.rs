@@ -1,28 +1,28 @@
 //! One retraining cycle. For each event class, new models are tuned, trained and compared with the
 //! current ones. The new bundle contains the models that prove better and retains the rest.
 
-use crate::preparing::{Recipe, Suspects, benign, examples, parted};
-use crate::recent::{Recent, Row, block};
+use crate::dataset::{SamplingRecipe, Suspects, benign, examples, split_by_time};
+use crate::recent::{RecentSamples, SampleRow, block};
 use crate::sample::FIRST_BUNDLE_ROWS;
 use crate::training::train_class;
-use crate::trial::{Evidence, Ruling, Trial, caught, share};
+use crate::trial::{Trial, TrialDecision, TrialEvidence, detects_perturbation, true_fraction};
 use crate::tuner::maximise;
 use detection::bundle::{Bundle, ClassModels};
 use detection::calibration::Budget;
+use domain::entropy::Rng;
+use domain::{Classification, EventClass, Label};
 use serde::{Deserialize, Serialize};
-use threat::entropy::Rng;
-use threat::{Classification, EventClass, Label};
 
 /// Maximum number of training rows. This is most of a week's sample, which leaves the sampling
 /// recipe some choice.
-const ROWS: usize = 20_000;
+const MAX_TRAINING_ROWS: usize = 20_000;
 
 /// Training rows per tuner trial. Ten trials cost as much as the final training.
 const TUNING_ROWS: usize = 2_000;
 
 /// At most one training row in this many is a labelled false positive. The latest examples are
 /// preferred.
-const LABELLED: usize = 50;
+const ROWS_PER_LABELLED: usize = 50;
 
 /// Prefix of the origin of a retrained bundle. The cycle number follows it.
 pub const ORIGIN: &str = "learning cycle";
@@ -32,7 +32,7 @@ pub const ORIGIN: &str = "learning cycle";
 pub enum Error {
     /// The caller cancelled the cycle.
     #[error("it was called off")]
-    CalledOff,
+    Cancelled,
     /// The models do not form a valid bundle.
     #[error(transparent)]
     Bundle(#[from] detection::bundle::Error),
@@ -41,7 +41,7 @@ pub enum Error {
 /// The outcome of a cycle for one event class.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Tried {
+pub struct ClassOutcome {
     pub class: EventClass,
     /// Number of training rows.
     pub rows: usize,
@@ -50,18 +50,18 @@ pub struct Tried {
     /// Rows excluded as suspected attacks.
     pub suspected: usize,
     /// The sampling recipe.
-    pub recipe: Recipe,
+    pub recipe: SamplingRecipe,
     /// The measurements from the trial.
-    pub evidence: Evidence,
+    pub evidence: TrialEvidence,
     /// The decision based on the evidence.
-    pub ruling: Ruling,
+    pub ruling: TrialDecision,
 }
 
 /// The inputs of a cycle. Equal inputs produce byte-identical output.
 pub struct Cycle<'a> {
     /// Cycle number, also used as the seed.
     pub number: u64,
-    pub recent: &'a Recent,
+    pub recent: &'a RecentSamples,
     /// Entities and periods that may contain attacks.
     pub suspects: &'a Suspects,
     /// Analyst labels.
@@ -84,18 +84,18 @@ impl Cycle<'_> {
     /// Returns an [`Error`] if the cycle is cancelled or the bundle is invalid.
     pub fn run(
         &self,
-        go_on: &mut dyn FnMut(&str) -> bool,
-    ) -> Result<(Vec<Tried>, Option<Bundle>), Error> {
+        proceed: &mut dyn FnMut(&str) -> bool,
+    ) -> Result<(Vec<ClassOutcome>, Option<Bundle>), Error> {
         let rows = |class| (class, benign(self.recent, class, self.suspects));
         let mut due: Vec<_> = self.recent.classes().into_iter().map(rows).collect();
-        due.retain(|(_, (rows, _))| parted(rows).0.len() >= FIRST_BUNDLE_ROWS);
+        due.retain(|(_, (rows, _))| split_by_time(rows).0.len() >= FIRST_BUNDLE_ROWS);
         let mut classes = self.old.map(|old| old.classes.clone()).unwrap_or_default();
-        let mut all = Vec::new();
+        let mut outcomes = Vec::new();
         for &(class, (ref rows, suspected)) in &due {
-            let (earlier, later) = parted(rows);
-            let recipe = self.tune(class, earlier, go_on).ok_or(Error::CalledOff)?;
-            if !go_on(&format!("training on {} events", class.name())) {
-                return Err(Error::CalledOff);
+            let (earlier, later) = split_by_time(rows);
+            let recipe = self.tune(class, earlier, proceed).ok_or(Error::Cancelled)?;
+            if !proceed(&format!("training on {} events", class.name())) {
+                return Err(Error::Cancelled);
             }
             let Some((new, rows, labelled)) = self.train(class, earlier, recipe) else { continue };
             let mut unusual = self.recent.rows(class, true);
@@ -103,18 +103,30 @@ impl Cycle<'_> {
             let Self { suspects, labels, budget, number: seed, .. } = *self;
             let trial =
                 Trial { class, benign: later, unusual: &unusual, suspects, labels, budget, seed };
-            let Some(evidence) = trial.of(classes.get(&class), &new) else { continue };
-            let ruling = evidence.ruling(due.len());
-            if ruling == Ruling::Better {
+            let Some(evidence) = trial.run(classes.get(&class), &new) else { continue };
+            let ruling = evidence.decision(due.len());
+            if ruling == TrialDecision::Better {
                 classes.insert(class, new);
             }
-            all.push(Tried { class, rows, labelled, suspected, recipe, evidence, ruling });
+            outcomes.push(ClassOutcome {
+                class,
+                rows,
+                labelled,
+                suspected,
+                recipe,
+                evidence,
+                ruling,
+            });
         }
         let version = self.old.map_or(1, |old| old.version.saturating_add(1));
         let bundle =
             || Bundle::new(version, self.number, format!("{ORIGIN} {}", self.number), classes);
-        let bundle = all.iter().any(|it| it.ruling == Ruling::Better).then(bundle).transpose()?;
-        Ok((all, bundle))
+        let bundle = outcomes
+            .iter()
+            .any(|it| it.ruling == TrialDecision::Better)
+            .then(bundle)
+            .transpose()?;
+        Ok((outcomes, bundle))
     }
 
     /// Tunes the sampling recipe on its own validation split, so that the trial rows cannot
@@ -122,20 +134,26 @@ impl Cycle<'_> {
     fn tune(
         &self,
         class: EventClass,
-        rows: &[&Row],
-        go_on: &mut dyn FnMut(&str) -> bool,
-    ) -> Option<Recipe> {
-        let ((earlier, later), seed) = (parted(rows), self.number);
+        rows: &[&SampleRow],
+        proceed: &mut dyn FnMut(&str) -> bool,
+    ) -> Option<SamplingRecipe> {
+        let ((earlier, later), seed) = (split_by_time(rows), self.number);
         let result = |point| {
-            let drawn = block(class, &Recipe::at(point).draw(earlier, TUNING_ROWS, seed))?;
+            let drawn =
+                block(class, &SamplingRecipe::from_point(point).draw(earlier, TUNING_ROWS, seed))?;
             let models = train_class(class, &drawn, None, seed)?;
-            Some(share(&caught(Some(&models), &block(class, later)?, &self.budget, seed)))
+            Some(true_fraction(&detects_perturbation(
+                Some(&models),
+                &block(class, later)?,
+                &self.budget,
+                seed,
+            )))
         };
         // If all rows fit, every recipe draws the same sample.
-        let trials = if rows.len() > ROWS { self.trials } else { 0 };
-        let doing = format!("tuning on {} events", class.name());
-        let trial = |point| go_on(&doing).then(|| result(point).unwrap_or_default());
-        maximise(Recipe::USUAL, trials, seed, trial).map(Recipe::at)
+        let trials = if rows.len() > MAX_TRAINING_ROWS { self.trials } else { 0 };
+        let stage = format!("tuning on {} events", class.name());
+        let trial = |point| proceed(&stage).then(|| result(point).unwrap_or_default());
+        maximise(SamplingRecipe::DEFAULT_POINT, trials, seed, trial).map(SamplingRecipe::from_point)
     }
 
     /// Trains new models. Also returns the number of training rows and the number of those that
@@ -143,24 +161,25 @@ impl Cycle<'_> {
     fn train(
         &self,
         class: EventClass,
-        rows: &[&Row],
-        recipe: Recipe,
+        rows: &[&SampleRow],
+        recipe: SamplingRecipe,
     ) -> Option<(ClassModels, usize, usize)> {
         let window = (rows.first()?.time, rows.last()?.time);
-        let mut drawn = recipe.draw(rows, ROWS, self.number);
-        let wrong =
+        let mut drawn = recipe.draw(rows, MAX_TRAINING_ROWS, self.number);
+        let false_positives =
             self.labels.iter().filter(|it| it.classification == Classification::FalsePositive);
-        let mut labelled: Vec<Row> = wrong.flat_map(|label| examples(label, class)).collect();
+        let mut labelled: Vec<SampleRow> =
+            false_positives.flat_map(|label| examples(label, class)).collect();
         // Later examples are reserved for the trial and the next cycle.
         labelled.retain(|row| row.time <= window.1);
         labelled.sort_by_key(|row| std::cmp::Reverse(row.time));
-        labelled.truncate(drawn.len() / LABELLED);
+        labelled.truncate(drawn.len() / ROWS_PER_LABELLED);
         // Insert at random positions, so that the calibration holdout gets a proportional share.
         let mut rng = Rng::fork(self.number, "labelled");
         labelled.iter().for_each(|row| drawn.insert(rng.below(drawn.len()), row));
         let models = train_class(class, &block(class, &drawn)?, None, self.number)?;
         // A daily budget depends on the number of events that the sample represents.
-        let rows = self.recent.events(class, window.1);
+        let rows = self.recent.estimate_events(class, window.1);
         Some((ClassModels { rows, window, ..models }, drawn.len(), labelled.len()))
     }
 }

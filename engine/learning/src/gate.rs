@@ -5,24 +5,24 @@
 //! pairs, but the events in a burst are correlated, so all events of one entity in one hour form a
 //! single pair.
 
+use domain::{EntityId, Timestamp};
 use std::collections::BTreeMap;
-use threat::{EntityId, Timestamp};
 
 /// The e-value that counts as significant, for an error rate of at most 5%.
-pub const PROOF: f64 = 20.0;
+pub const E_VALUE_THRESHOLD: f64 = 20.0;
 
 /// Fractions of the wealth that are staked. Small stakes detect small differences, and large ones
 /// decide quickly.
 const STAKES: [f64; 5] = [0.05, 0.1, 0.2, 0.4, 0.8];
 
 /// Cap on the reported log wealth. More adds no useful evidence and could overflow.
-const LOG_MOST: f64 = 20.0;
+const MAX_LOG_WEALTH: f64 = 20.0;
 
 /// An e-process that bets on positive differences.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Bet([f64; STAKES.len()]);
+pub struct EProcess([f64; STAKES.len()]);
 
-impl Bet {
+impl EProcess {
     /// Adds one paired difference, clamped to −1..=1.
     pub fn add(&mut self, difference: f64) {
         for (log, stake) in self.0.iter_mut().zip(STAKES) {
@@ -32,15 +32,15 @@ impl Bet {
 
     /// Returns the wealth (the e-value), which starts at 1.
     pub fn wealth(&self) -> f64 {
-        self.0.iter().map(|log| log.min(LOG_MOST).exp()).sum::<f64>() / STAKES.len() as f64
+        self.0.iter().map(|log| log.min(MAX_LOG_WEALTH).exp()).sum::<f64>() / STAKES.len() as f64
     }
 }
 
 /// Per-event differences, averaged by entity and hour.
 #[derive(Clone, Debug, Default)]
-pub struct Pairs(BTreeMap<(i64, EntityId), (f64, f64)>);
+pub struct PairedDifferences(BTreeMap<(i64, EntityId), (f64, f64)>);
 
-impl Pairs {
+impl PairedDifferences {
     /// Adds the difference for one event.
     pub fn add(&mut self, entity: EntityId, time: Timestamp, difference: f64) {
         let (sum, count) = self.0.entry((time.hour(), entity)).or_default();
@@ -58,7 +58,7 @@ impl Pairs {
     }
 
     fn wealth(&self, gain: impl Fn(f64) -> f64) -> f64 {
-        let mut bet = Bet::default();
+        let mut bet = EProcess::default();
         self.0.values().for_each(|(sum, count)| bet.add(gain(sum / count)));
         bet.wealth()
     }
@@ -67,16 +67,16 @@ impl Pairs {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     /// Simulates 1,000 runs of 5,000 pairs, testing after each pair. Returns the sorted stopping
     /// times of the runs that reached significance.
-    fn proofs(wins: f64) -> Vec<usize> {
+    fn stopping_times(wins: f64) -> Vec<usize> {
         let run = |seed| {
-            let (mut rng, mut bet) = (Rng::new(seed), Bet::default());
+            let (mut rng, mut bet) = (Rng::new(seed), EProcess::default());
             (1..=5_000).find(|_| {
                 bet.add(if rng.chance(wins) { 1.0 } else { -1.0 });
-                bet.wealth() >= PROOF
+                bet.wealth() >= E_VALUE_THRESHOLD
             })
         };
         let mut all: Vec<usize> = (0..1_000).filter_map(run).collect();
@@ -85,28 +85,30 @@ mod tests {
     }
 
     #[test]
-    fn equals_are_rarely_told_apart_however_often_one_looks() {
-        let wrong = proofs(0.5).len();
+    fn false_positive_rate_holds_under_continuous_testing() {
+        let wrong = stopping_times(0.5).len();
         println!("false promotions: {wrong} of 1000");
         assert!(wrong <= 50);
     }
 
     #[test]
-    fn the_better_one_is_found_the_sooner_the_better_it_is() {
+    fn larger_effect_is_detected_sooner() {
         for (wins, pairs) in [(0.55, 700), (0.6, 180), (0.7, 45), (0.8, 20)] {
-            let median = proofs(wins)[500];
+            let median = stopping_times(wins)[500];
             println!("wins {wins}: a median of {median} pairs");
             assert!(median <= pairs);
         }
     }
 
     #[test]
-    fn a_burst_is_one_pair() {
-        let (mut burst, mut many) = (Pairs::default(), Pairs::default());
+    fn burst_counts_as_one_pair() {
+        let (mut burst, mut many) = (PairedDifferences::default(), PairedDifferences::default());
         for n in 0..1_000 {
             burst.add(EntityId(1), Timestamp::default(), 1.0);
             many.add(EntityId(n), Timestamp::default(), 1.0);
         }
-        assert!(burst.above(0.0) < 2.0 && many.above(0.0) > PROOF && many.below(0.0) < 1.0);
+        assert!(
+            burst.above(0.0) < 2.0 && many.above(0.0) > E_VALUE_THRESHOLD && many.below(0.0) < 1.0
+        );
     }
 }

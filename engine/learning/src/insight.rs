@@ -1,30 +1,30 @@
 //! Monitoring of deployed models: data drift, feature importance and performance on labelled
 //! findings.
 
+use crate::dataset::{examples, split_by_time};
 use crate::evaluation::metrics::Confusion;
-use crate::gate::{PROOF, Pairs};
-use crate::preparing::{examples, parted};
-use crate::recent::{Recent, UNUSUAL, block};
-use crate::scoring::answers;
+use crate::gate::{E_VALUE_THRESHOLD, PairedDifferences};
+use crate::recent::{RecentSamples, UNUSUAL_SCORE, block};
+use crate::scoring::score_rows;
 use crate::training::encoded;
 use detection::block::Block;
 use detection::bundle::{Bundle, ClassModels};
 use detection::calibration::Budget;
+use domain::{Classification, EventClass, Label};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use threat::{Classification, EventClass, Label};
 
 /// The fraction of unusual rows above which events have drifted. The nominal rate is 1%, and nights
 /// and weekends reach a few times that.
-const DRIFTED: f64 = 0.05;
+const DRIFT_THRESHOLD: f64 = 0.05;
 
 /// Number of top-scoring rows used to compute feature importance.
-const EXPLAINED: usize = 200;
+const EXPLAINED_ROWS: usize = 200;
 
 /// Drift and feature importance for one event class.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Insight {
+pub struct ClassInsight {
     pub class: EventClass,
     /// Number of recent rows examined.
     pub rows: usize,
@@ -33,13 +33,13 @@ pub struct Insight {
     /// Whether that fraction is significantly above the drift threshold.
     pub drifted: bool,
     /// Features, most important first.
-    pub features: Vec<Feature>,
+    pub features: Vec<FeatureInsight>,
 }
 
 /// The importance and drift of one feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Feature {
+pub struct FeatureInsight {
     pub name: String,
     /// Share of the positive contributions to the highest scores. The shares sum to 1.
     pub importance: f32,
@@ -51,25 +51,27 @@ pub struct Feature {
 }
 
 /// Returns the insights for each class that has models and rows.
-pub fn insights(bundle: &Bundle, recent: &Recent, budget: &Budget) -> Vec<Insight> {
+pub fn insights(bundle: &Bundle, recent: &RecentSamples, budget: &Budget) -> Vec<ClassInsight> {
     let one = |(&class, models): (&EventClass, &ClassModels)| {
         let rows = recent.rows(class, false);
-        let (earlier, later) = parted(&rows);
+        let (earlier, later) = split_by_time(&rows);
         let earlier: Vec<_> =
             earlier.iter().copied().step_by(earlier.len().checked_div(later.len())?).collect();
         let latest = block(class, later)?;
         let scores: Vec<f32> =
-            answers(Some(models), &latest, budget).iter().map(|it| it.score).collect();
-        let mut unusual = Pairs::default();
+            score_rows(Some(models), &latest, budget).iter().map(|it| it.score).collect();
+        let mut unusual = PairedDifferences::default();
         for (row, score) in later.iter().zip(&scores) {
-            unusual.add(row.entity, row.time, f64::from(*score >= UNUSUAL));
+            unusual.add(row.entity, row.time, f64::from(*score >= UNUSUAL_SCORE));
         }
         let blocks = [&block(class, &earlier)?, &latest].map(|rows| encoded(rows, &models.encoder));
-        Some(Insight {
+        Some(ClassInsight {
             class,
             rows: later.len(),
-            unusual: scores.iter().filter(|s| **s >= UNUSUAL).count() as f32 / scores.len() as f32,
-            drifted: unusual.above(DRIFTED) >= PROOF * bundle.classes.len() as f64,
+            unusual: scores.iter().filter(|s| **s >= UNUSUAL_SCORE).count() as f32
+                / scores.len() as f32,
+            drifted: unusual.above(DRIFT_THRESHOLD)
+                >= E_VALUE_THRESHOLD * bundle.classes.len() as f64,
             features: features(&blocks, &importance(models, &blocks[1], &scores)),
         })
     };
@@ -80,7 +82,7 @@ fn importance(models: &ClassModels, rows: &Block, scores: &[f32]) -> Vec<f32> {
     let mut highest: Vec<usize> = (0..rows.len()).collect();
     highest.sort_by(|a, b| scores[*b].total_cmp(&scores[*a]));
     let mut shares = vec![0.0; rows.encoded.ncols()];
-    for row in highest.into_iter().take(EXPLAINED) {
+    for row in highest.into_iter().take(EXPLAINED_ROWS) {
         for (_, model, _) in &models.models {
             let mut raising = model.explain(rows, row).contributions;
             raising.retain(|(_, by)| *by > 0.0);
@@ -92,25 +94,31 @@ fn importance(models: &ClassModels, rows: &Block, scores: &[f32]) -> Vec<f32> {
     shares.into_iter().map(|share| share / sum).collect()
 }
 
-fn features(blocks: &[Block; 2], importance: &[f32]) -> Vec<Feature> {
+fn features(blocks: &[Block; 2], importance: &[f32]) -> Vec<FeatureInsight> {
     let [m, n] = blocks.each_ref().map(|it| it.entity.iter().collect::<BTreeSet<_>>().len() as f32);
     let feature = |(column, &importance): (usize, &f32)| {
-        let distance = distance(blocks.each_ref().map(|it| it.encoded.column(column).to_vec()));
+        let distance = ks_distance(blocks.each_ref().map(|it| it.encoded.column(column).to_vec()));
         let p_value = 2.0 * (-2.0 * distance.powi(2) * m * n / (m + n)).exp();
-        Feature { name: blocks[0].schema.column(column).into(), importance, distance, p_value }
+        FeatureInsight {
+            name: blocks[0].schema.column(column).into(),
+            importance,
+            distance,
+            p_value,
+        }
     };
-    let mut all: Vec<Feature> = importance.iter().enumerate().map(feature).collect();
+    let mut all: Vec<FeatureInsight> = importance.iter().enumerate().map(feature).collect();
     all.sort_by(|a, b| a.p_value.total_cmp(&b.p_value));
-    let mut least = 1f32;
+    let mut min_p_value = 1f32;
     for (rank, feature) in all.iter_mut().enumerate().rev() {
-        least = least.min(feature.p_value * importance.len() as f32 / (rank + 1) as f32);
-        feature.p_value = least;
+        min_p_value =
+            min_p_value.min(feature.p_value * importance.len() as f32 / (rank + 1) as f32);
+        feature.p_value = min_p_value;
     }
     all.sort_by(|a, b| b.importance.total_cmp(&a.importance));
     all
 }
 
-fn distance(mut sides: [Vec<f32>; 2]) -> f32 {
+fn ks_distance(mut sides: [Vec<f32>; 2]) -> f32 {
     sides.iter_mut().for_each(|side| side.sort_by(f32::total_cmp));
     let up_to =
         |side: &[f32], x| side.partition_point(|value| value <= x) as f32 / side.len() as f32;
@@ -123,31 +131,41 @@ fn distance(mut sides: [Vec<f32>; 2]) -> f32 {
 
 /// The fraction of labelled findings that the models flag.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Raised {
+pub struct DetectionRate {
     /// Findings flagged.
     pub raised: usize,
     /// Findings evaluated.
-    pub of: usize,
+    #[serde(rename = "of")]
+    pub total: usize,
     /// The 95% confidence interval of the fraction.
     pub interval: (f64, f64),
 }
 
 /// Returns the rate at which the models, without rules, flag findings with the given
 /// classification. Only examples newer than the training data count.
-pub fn raised(bundle: &Bundle, labels: &[Label], said: Classification, budget: &Budget) -> Raised {
+pub fn detection_rate(
+    bundle: &Bundle,
+    labels: &[Label],
+    classification: Classification,
+    budget: &Budget,
+) -> DetectionRate {
     let raises = |label: &Label| {
         let classes = bundle.classes.iter().filter_map(|(&class, models)| {
             let rows = examples(label, class);
             let later: Vec<_> = rows.iter().filter(|row| row.time > models.window.1).collect();
             later.first()?;
-            Some(answers(Some(models), &block(class, &later)?, budget).iter().any(|it| it.threat))
+            Some(
+                score_rows(Some(models), &block(class, &later)?, budget)
+                    .iter()
+                    .any(|it| it.flagged),
+            )
         });
         classes.max()
     };
     let all: Vec<bool> =
-        labels.iter().filter(|it| it.classification == said).filter_map(raises).collect();
-    let (raised, of) = (all.iter().filter(|is| **is).count(), all.len());
-    Raised { raised, of, interval: Confusion::wilson(raised, of) }
+        labels.iter().filter(|it| it.classification == classification).filter_map(raises).collect();
+    let (raised, total) = (all.iter().filter(|is| **is).count(), all.len());
+    DetectionRate { raised, total, interval: Confusion::wilson(raised, total) }
 }
 
 #[cfg(test)]
@@ -156,15 +174,15 @@ mod tests {
     use crate::cycle::tests::{BUDGET, CLASS, cycle, day};
 
     #[test]
-    fn drift_is_found_with_its_features_and_not_where_there_is_none() {
+    fn drift_is_reported_only_for_shifted_features() {
         let bundle = cycle(&day(1, usize::MAX), None, &[]).1.unwrap();
-        let seen = |seed, changes| insights(&bundle, &day(seed, changes), &BUDGET).remove(0);
-        let moved = |it: &Insight| it.features.iter().filter(|it| it.p_value < 0.05).count();
-        let changed = seen(2, 2_250);
+        let insight = |seed, changes| insights(&bundle, &day(seed, changes), &BUDGET).remove(0);
+        let moved = |it: &ClassInsight| it.features.iter().filter(|it| it.p_value < 0.05).count();
+        let changed = insight(2, 2_250);
         assert!(changed.drifted);
         assert_eq!(moved(&changed), bundle.classes[&CLASS].schema.numeric.len());
         assert!((changed.features.iter().map(|it| it.importance).sum::<f32>() - 1.0).abs() < 1e-3);
-        let steady = (3..103).map(|seed| seen(seed, usize::MAX));
+        let steady = (3..103).map(|seed| insight(seed, usize::MAX));
         assert_eq!(steady.filter(|it| it.drifted || moved(it) > 0).count(), 0);
     }
 }

@@ -11,12 +11,12 @@
 //! ones.
 
 pub mod cycle;
-mod disturbed;
+pub mod dataset;
 pub mod evaluation;
 pub mod gate;
 pub mod insight;
 pub mod labels;
-pub mod preparing;
+mod perturbation;
 pub mod recent;
 pub mod sample;
 pub mod schedule;
@@ -25,6 +25,6 @@ pub mod training;
 pub mod trial;
 pub mod tuner;
 
-pub use labels::Labelled;
-pub use sample::{Plan, Sample};
-pub use training::{CLASS_MIN_ROWS, Error, Settings, train, train_labelled};
+pub use labels::LabelledRows;
+pub use sample::{TrainingPlan, TrainingSample};
+pub use training::{CLASS_MIN_ROWS, Error, TrainingConfig, train, train_labelled};

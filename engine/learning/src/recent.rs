@@ -9,17 +9,17 @@ use detection::block::{Block, History};
 use detection::ensemble::REPEAT_LIMIT;
 use detection::explain::replay;
 use detection::features::{FeatureBatch, schemas};
+use domain::entity::Entity;
+use domain::entropy::mix64;
+use domain::{EntityId, EventClass, Replay, Text, Timestamp, Verdict, codec};
 use ndarray::Array2;
 use serde::{Deserialize, Serialize};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use threat::entity::Entity;
-use threat::entropy::mix64;
-use threat::{EntityId, EventClass, Replay, Text, Timestamp, Verdict, codec};
 
 /// Days retained: a full week for training plus one day for testing.
-pub const DAYS: usize = 8;
+pub const RETAINED_DAYS: usize = 8;
 
 /// Rows per class and day. All days together make one training set.
 pub const DAY_ROWS: usize = 4_096;
@@ -28,20 +28,20 @@ pub const DAY_ROWS: usize = 4_096;
 const UNUSUAL_ROWS: usize = 2_048;
 
 /// The score at which a row is unusual. One benign event in a hundred reaches it.
-pub const UNUSUAL: f32 = 2.0;
+pub const UNUSUAL_SCORE: f32 = 2.0;
 
 /// Maximum stored length of an entity name, enough to recognize it.
-const NAME_BYTES: usize = 40;
+const MAX_NAME_BYTES: usize = 40;
 
 /// Seconds per day.
-pub const DAY: f64 = 86_400.0;
+pub const DAY_SECS: f64 = 86_400.0;
 
 /// Version of the encoded sample format.
 const FORMAT: u8 = 1;
 
 /// The model input for one event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Row {
+pub struct SampleRow {
     pub entity: EntityId,
     /// Display name of the entity.
     pub name: Text,
@@ -56,7 +56,7 @@ pub struct Row {
     pub inputs: Replay,
 }
 
-impl Row {
+impl SampleRow {
     /// Creates a row with no metadata beyond its entity and time.
     pub(crate) fn plain(entity: EntityId, time: Timestamp, inputs: Replay) -> Self {
         let (name, parties) = (Text::default(), [entity; 2]);
@@ -66,7 +66,7 @@ impl Row {
 
 /// The key of one sample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Shelf {
+pub struct SampleKey {
     pub class: EventClass,
     /// Whether the sample holds only high-scoring rows.
     pub unusual: bool,
@@ -75,29 +75,29 @@ pub struct Shelf {
 }
 
 /// Rows keyed by hash.
-type Rows = BTreeMap<u64, Arc<Row>>;
+type Rows = BTreeMap<u64, Arc<SampleRow>>;
 
 /// The samples of all classes and days. Clones share their rows.
 #[derive(Clone, Debug, Default)]
-pub struct Recent {
-    shelves: BTreeMap<Shelf, Arc<Rows>>,
-    changed: BTreeSet<Shelf>,
+pub struct RecentSamples {
+    samples: BTreeMap<SampleKey, Arc<Rows>>,
+    changed: BTreeSet<SampleKey>,
 }
 
-impl Recent {
+impl RecentSamples {
     /// Adds scored rows. Skips rule matches, and rows more than a day in the future, which would
     /// evict the real days.
-    pub fn see(&mut self, features: &FeatureBatch, verdicts: &[Verdict], now: Timestamp) {
-        for (class, block, places) in &features.blocks {
-            for (at, &place) in places.iter().enumerate() {
-                let (verdict, time) = (&verdicts[place as usize], block.time[at]);
-                if !verdict.rules.is_empty() || time.since(now) > DAY {
+    pub fn observe(&mut self, features: &FeatureBatch, verdicts: &[Verdict], now: Timestamp) {
+        for (class, block, indices) in &features.blocks {
+            for (at, &index) in indices.iter().enumerate() {
+                let (verdict, time) = (&verdicts[index as usize], block.time[at]);
+                if !verdict.rules.is_empty() || time.since(now) > DAY_SECS {
                     continue;
                 }
                 let entity = block.entity[at];
                 let hash = mix64(verdict.inputs ^ mix64(entity.0 ^ time.micros() as u64));
                 let (alarm, repeated) =
-                    (verdict.threat, features.repeats[place as usize] >= REPEAT_LIMIT);
+                    (verdict.flagged, features.repeats[index as usize] >= REPEAT_LIMIT);
                 let row = || {
                     let event = &features.batch.events[verdict.event as usize];
                     let account = event.user.clone().map_or(entity, |it| Entity::User(it).id());
@@ -106,69 +106,70 @@ impl Recent {
                     // Store all columns, including those that an older bundle does not read.
                     let categories = block.categories.row(at).to_vec();
                     let inputs = Replay { categories, ..replay(block, at) };
-                    let name = name[..name.floor_char_boundary(NAME_BYTES)].into();
-                    Row { entity, name, parties, alarm, repeated, time, inputs }
+                    let name = name[..name.floor_char_boundary(MAX_NAME_BYTES)].into();
+                    SampleRow { entity, name, parties, alarm, repeated, time, inputs }
                 };
-                let shelf =
-                    Shelf { class: *class, unusual: false, day: time.hour().div_euclid(24) };
-                self.put(shelf, hash, row);
-                if !repeated && (alarm || verdict.score >= UNUSUAL) {
-                    self.put(Shelf { unusual: true, ..shelf }, hash, row);
+                let key =
+                    SampleKey { class: *class, unusual: false, day: time.hour().div_euclid(24) };
+                self.put(key, hash, row);
+                if !repeated && (alarm || verdict.score >= UNUSUAL_SCORE) {
+                    self.put(SampleKey { unusual: true, ..key }, hash, row);
                 }
             }
         }
     }
 
-    pub(crate) fn put(&mut self, shelf: Shelf, hash: u64, row: impl FnOnce() -> Row) {
-        let room = if shelf.unusual { UNUSUAL_ROWS } else { DAY_ROWS };
-        if let Entry::Vacant(new) = self.shelves.entry(shelf) {
+    pub(crate) fn put(&mut self, key: SampleKey, hash: u64, row: impl FnOnce() -> SampleRow) {
+        let capacity = if key.unusual { UNUSUAL_ROWS } else { DAY_ROWS };
+        if let Entry::Vacant(new) = self.samples.entry(key) {
             new.insert(Arc::default());
-            let oldest = self.days(shelf.class, shelf.unusual).rev().nth(DAYS).map(|(at, _)| *at);
+            let oldest =
+                self.days(key.class, key.unusual).rev().nth(RETAINED_DAYS).map(|(at, _)| *at);
             if let Some(oldest) = oldest {
-                self.shelves.remove(&oldest);
+                self.samples.remove(&oldest);
                 self.changed.remove(&oldest);
             }
         }
-        let Some(rows) = self.shelves.get_mut(&shelf) else { return };
-        if rows.len() >= room && rows.last_key_value().is_some_and(|(last, _)| hash >= *last) {
+        let Some(rows) = self.samples.get_mut(&key) else { return };
+        if rows.len() >= capacity && rows.last_key_value().is_some_and(|(last, _)| hash >= *last) {
             return;
         }
         let rows = Arc::make_mut(rows);
         rows.insert(hash, Arc::new(row()));
-        if rows.len() > room {
+        if rows.len() > capacity {
             rows.pop_last();
         }
-        self.changed.insert(shelf);
+        self.changed.insert(key);
     }
 
     fn days(
         &self,
         class: EventClass,
         unusual: bool,
-    ) -> impl DoubleEndedIterator<Item = (&Shelf, &Arc<Rows>)> {
-        let shelf = |day| Shelf { class, unusual, day };
-        self.shelves.range(shelf(i64::MIN)..=shelf(i64::MAX))
+    ) -> impl DoubleEndedIterator<Item = (&SampleKey, &Arc<Rows>)> {
+        let key = |day| SampleKey { class, unusual, day };
+        self.samples.range(key(i64::MIN)..=key(i64::MAX))
     }
 
     /// Returns the keys of all samples.
-    pub fn shelves(&self) -> Vec<Shelf> {
-        self.shelves.keys().copied().collect()
+    pub fn keys(&self) -> Vec<SampleKey> {
+        self.samples.keys().copied().collect()
     }
 
     /// Returns the classes that have rows.
     pub fn classes(&self) -> BTreeSet<EventClass> {
-        self.shelves.keys().map(|shelf| shelf.class).collect()
+        self.samples.keys().map(|key| key.class).collect()
     }
 
     /// Returns the keys of the samples that changed since the last call.
-    pub fn take_changed(&mut self) -> BTreeSet<Shelf> {
+    pub fn take_changed(&mut self) -> BTreeSet<SampleKey> {
         std::mem::take(&mut self.changed)
     }
 
     /// Returns the rows of a class in time order.
-    pub fn rows(&self, class: EventClass, unusual: bool) -> Vec<&Row> {
+    pub fn rows(&self, class: EventClass, unusual: bool) -> Vec<&SampleRow> {
         let days = self.days(class, unusual);
-        let mut rows: Vec<&Row> =
+        let mut rows: Vec<&SampleRow> =
             days.flat_map(|(_, rows)| rows.values().map(|row| &**row)).collect();
         rows.sort_by_key(|row| row.time);
         rows
@@ -176,20 +177,20 @@ impl Recent {
 
     /// Estimates the number of events of a class up to `until`. The largest hash in a full sample
     /// gives its sampling rate.
-    pub fn events(&self, class: EventClass, until: Timestamp) -> u64 {
-        let of_day = |(_, rows): (_, &Arc<Rows>)| {
+    pub fn estimate_events(&self, class: EventClass, until: Timestamp) -> u64 {
+        let day_estimate = |(_, rows): (_, &Arc<Rows>)| {
             let last = rows.last_key_value().filter(|_| rows.len() >= DAY_ROWS);
             let share = last.map_or(1.0, |(hash, _)| *hash as f64 / u64::MAX as f64);
             rows.values().filter(|row| row.time <= until).count() as f64 / share
         };
-        self.days(class, false).map(of_day).sum::<f64>() as u64
+        self.days(class, false).map(day_estimate).sum::<f64>() as u64
     }
 
     /// Encodes a sample for storage or for another node.
-    pub fn encode(&self, shelf: Shelf) -> Option<Vec<u8>> {
-        let rows: Vec<(u64, &Row)> =
-            self.shelves.get(&shelf)?.iter().map(|(hash, row)| (*hash, &**row)).collect();
-        codec::encode(FORMAT, &(shelf, schemas::of(shelf.class).hash(), rows)).ok()
+    pub fn encode(&self, key: SampleKey) -> Option<Vec<u8>> {
+        let rows: Vec<(u64, &SampleRow)> =
+            self.samples.get(&key)?.iter().map(|(hash, row)| (*hash, &**row)).collect();
+        codec::encode(FORMAT, &(key, schemas::for_class(key.class).hash(), rows)).ok()
     }
 
     /// Merges an encoded sample. Samples from a release with a different feature schema are
@@ -197,22 +198,22 @@ impl Recent {
     ///
     /// # Errors
     /// Returns an error if `bytes` cannot be decoded.
-    pub fn join(&mut self, bytes: &[u8]) -> Result<(), codec::Error> {
-        let (shelf, schema, rows): (Shelf, [u8; 32], Vec<(u64, Row)>) =
+    pub fn merge(&mut self, bytes: &[u8]) -> Result<(), codec::Error> {
+        let (key, schema, rows): (SampleKey, [u8; 32], Vec<(u64, SampleRow)>) =
             codec::decode(FORMAT, bytes)?;
-        if schema == schemas::of(shelf.class).hash() {
-            rows.into_iter().for_each(|(hash, row)| self.put(shelf, hash, || row));
+        if schema == schemas::for_class(key.class).hash() {
+            rows.into_iter().for_each(|(hash, row)| self.put(key, hash, || row));
         }
         Ok(())
     }
 }
 
 /// Converts rows to an unencoded block, or returns `None` if their columns do not match the class.
-pub(crate) fn block(class: EventClass, rows: &[&Row]) -> Option<Block> {
-    let schema = Arc::new(schemas::of(class));
+pub(crate) fn block(class: EventClass, rows: &[&SampleRow]) -> Option<Block> {
+    let schema = Arc::new(schemas::for_class(class));
     let numeric = rows.iter().flat_map(|row| &row.inputs.numeric).copied().collect();
     let kinds = rows.iter().flat_map(|row| &row.inputs.categories).copied().collect();
-    let history = |row: &&Row| {
+    let history = |row: &&SampleRow| {
         let mut history = History::default();
         for token in &row.inputs.history {
             history.push(*token);
@@ -237,27 +238,29 @@ mod tests {
 
     const CLASS: EventClass = EventClass::Dns;
 
-    fn of(numbers: impl Iterator<Item = u64>) -> Recent {
-        let mut recent = Recent::default();
+    fn sample_from(numbers: impl Iterator<Item = u64>) -> RecentSamples {
+        let mut recent = RecentSamples::default();
         for n in numbers {
             let (time, inputs) = (Timestamp::from_micros(n as i64), Replay::default());
-            let shelf = Shelf { class: CLASS, unusual: false, day: n as i64 / 10_000 };
-            recent.put(shelf, mix64(n), || Row::plain(EntityId(n), time, inputs));
+            let key = SampleKey { class: CLASS, unusual: false, day: n as i64 / 10_000 };
+            recent.put(key, mix64(n), || SampleRow::plain(EntityId(n), time, inputs));
         }
         recent
     }
 
     #[test]
-    fn samples_of_nodes_join_to_that_of_one_which_saw_everything() {
-        let whole = of(0..100_000);
-        let mut one = of((0..100_000).rev().filter(|n| n % 3 != 0));
-        let other = of((0..100_000).filter(|n| n % 3 != 1));
-        for shelf in other.shelves() {
-            one.join(&other.encode(shelf).unwrap()).unwrap();
+    fn merged_samples_equal_single_node_sample() {
+        let whole = sample_from(0..100_000);
+        let mut one = sample_from((0..100_000).rev().filter(|n| n % 3 != 0));
+        let other = sample_from((0..100_000).filter(|n| n % 3 != 1));
+        for key in other.keys() {
+            one.merge(&other.encode(key).unwrap()).unwrap();
         }
         assert!(one.rows(CLASS, false) == whole.rows(CLASS, false));
-        assert_eq!(one.rows(CLASS, false).len(), DAYS * DAY_ROWS);
-        assert!(one.events(CLASS, Timestamp::from_micros(100_000)).abs_diff(80_000) < 2_000);
-        assert!(one.join(b"no sample").is_err());
+        assert_eq!(one.rows(CLASS, false).len(), RETAINED_DAYS * DAY_ROWS);
+        assert!(
+            one.estimate_events(CLASS, Timestamp::from_micros(100_000)).abs_diff(80_000) < 2_000
+        );
+        assert!(one.merge(b"no sample").is_err());
     }
 }

@@ -2,10 +2,10 @@
 
 use detection::block::{Block, History, Token};
 use detection::features::FeatureBatch;
+use domain::{EntityId, EventClass, Timestamp};
 use ndarray::{Array2, ArrayView1};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::{EntityId, EventClass, Timestamp};
 
 /// Maximum rows per class. More did not improve the forest or the mixture model in the study, and
 /// the sequence model still trains within seconds.
@@ -34,17 +34,17 @@ struct Rows {
 /// A sample of every `stride`-th row of each class. When it is full, every second row is dropped
 /// and the stride doubles.
 #[derive(Clone, Debug, Default)]
-pub struct Sample {
+pub struct TrainingSample {
     classes: BTreeMap<EventClass, Rows>,
 }
 
-impl Sample {
+impl TrainingSample {
     /// Adds the rows of a batch whose index satisfies `keep`.
     pub fn add(&mut self, features: &FeatureBatch, keep: impl Fn(usize) -> bool) {
-        for (class, block, places) in &features.blocks {
+        for (class, block, indices) in &features.blocks {
             let rows = self.classes.entry(*class).or_default();
-            for (row, &place) in places.iter().enumerate() {
-                if keep(place as usize) {
+            for (row, &index) in indices.iter().enumerate() {
+                if keep(index as usize) {
                     rows.add(block, row);
                 }
             }
@@ -52,10 +52,10 @@ impl Sample {
     }
 
     /// Adds the row at `index` in the batch.
-    pub fn add_row(&mut self, features: &FeatureBatch, place: u32) {
-        for (class, block, places) in &features.blocks {
+    pub fn add_row(&mut self, features: &FeatureBatch, index: u32) {
+        for (class, block, indices) in &features.blocks {
             // Indices are sorted because a block's rows are in event order.
-            if let Ok(row) = places.binary_search(&place) {
+            if let Ok(row) = indices.binary_search(&index) {
                 return self.classes.entry(*class).or_default().add(block, row);
             }
         }
@@ -67,7 +67,7 @@ impl Sample {
     }
 
     /// Returns the number of rows seen in the largest class.
-    pub fn most(&self) -> u64 {
+    pub fn max_seen(&self) -> u64 {
         self.classes.values().map(|rows| rows.seen).max().unwrap_or(0)
     }
 
@@ -80,9 +80,9 @@ impl Sample {
 impl Rows {
     fn add(&mut self, block: &Block, row: usize) {
         let stride = self.stride.max(1);
-        let wanted = self.seen.is_multiple_of(stride);
+        let is_sampled = self.seen.is_multiple_of(stride);
         self.seen += 1;
-        if !wanted {
+        if !is_sampled {
             return;
         }
         self.schema.get_or_insert_with(|| Arc::clone(&block.schema));
@@ -134,20 +134,20 @@ fn extend<T: Copy>(to: &mut Vec<T>, from: ArrayView1<'_, T>) {
 
 /// Retains rows 0, 2, 4, ... of a row-major matrix with `rows` rows and `width` columns.
 fn keep_even<T: Copy>(values: &mut Vec<T>, rows: usize, width: usize) {
-    let kept = rows.div_ceil(2);
-    for row in 0..kept {
+    let retained = rows.div_ceil(2);
+    for row in 0..retained {
         values.copy_within(2 * row * width..(2 * row + 1) * width, row * width);
     }
-    values.truncate(kept * width);
+    values.truncate(retained * width);
 }
 
 /// The schedule for training bundles as the sample grows.
 #[derive(Clone, Debug, Default)]
-pub struct Plan {
+pub struct TrainingPlan {
     trained_at: u64,
 }
 
-impl Plan {
+impl TrainingPlan {
     /// Returns `true` once for each bundle that is due: when a class first reaches
     /// [`FIRST_BUNDLE_ROWS`], and whenever the largest class has grown fourfold, up to twice the
     /// sample capacity.
@@ -155,19 +155,19 @@ impl Plan {
     /// A class that reaches enough rows only afterwards gets no models. Training each class as soon
     /// as it has enough rows flagged twenty hosts on a public capture of 100,000 records with no
     /// known attacks, whereas this schedule flagged none.
-    pub fn due(&mut self, sample: &Sample) -> bool {
-        let due = self.lacks(sample) == 0;
+    pub fn take_due(&mut self, sample: &TrainingSample) -> bool {
+        let due = self.rows_until_due(sample) == 0;
         if due {
-            self.trained_at = sample.most();
+            self.trained_at = sample.max_seen();
         }
         due
     }
 
     /// Returns the minimum number of further rows before a bundle is due.
-    pub fn lacks(&self, sample: &Sample) -> u64 {
+    pub fn rows_until_due(&self, sample: &TrainingSample) -> u64 {
         match self.trained_at * NEXT_BUNDLE_FACTOR {
-            0 => (FIRST_BUNDLE_ROWS as u64).saturating_sub(sample.most()),
-            next if next <= 2 * CLASS_ROWS as u64 => next.saturating_sub(sample.most()),
+            0 => (FIRST_BUNDLE_ROWS as u64).saturating_sub(sample.max_seen()),
+            next if next <= 2 * CLASS_ROWS as u64 => next.saturating_sub(sample.max_seen()),
             _ => u64::MAX,
         }
     }
@@ -179,7 +179,7 @@ mod tests {
     use detection::features::schemas;
 
     fn block(rows: usize, from: usize) -> Block {
-        let schema = Arc::new(schemas::of(EventClass::Dns));
+        let schema = Arc::new(schemas::for_class(EventClass::Dns));
         Block {
             raw: Array2::from_shape_fn((rows, schema.numeric.len()), |(r, _)| (from + r) as f32),
             categories: Array2::zeros((rows, schema.categories.len())),
@@ -193,17 +193,17 @@ mod tests {
     }
 
     #[test]
-    fn the_sample_is_even_bounded_and_in_order() {
+    fn full_sample_is_thinned_evenly() {
         let mut rows = Rows::default();
         let total = CLASS_ROWS * 3 + 17;
         let b = block(total, 0);
         for row in 0..total {
             rows.add(&b, row);
         }
-        let kept = rows.block().unwrap();
-        assert!(kept.len() < CLASS_ROWS && kept.len() >= CLASS_ROWS / 2);
+        let retained = rows.block().unwrap();
+        assert!(retained.len() < CLASS_ROWS && retained.len() >= CLASS_ROWS / 2);
         let step = rows.stride as f32;
-        for (i, v) in kept.raw.column(0).iter().enumerate() {
+        for (i, v) in retained.raw.column(0).iter().enumerate() {
             assert_eq!(*v, i as f32 * step);
         }
     }

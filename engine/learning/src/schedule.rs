@@ -3,11 +3,11 @@
 use serde::{Deserialize, Serialize};
 
 /// Minimum hours between automatic cycles. Labels arrive in bursts.
-pub const REST: f64 = 1.0;
+pub const MIN_INTERVAL_HOURS: f64 = 1.0;
 
 /// Minimum hours between drift-triggered cycles. Drift persists until there are enough rows of the
 /// new behaviour.
-const DRIFT_REST: f64 = 6.0;
+const MIN_DRIFT_INTERVAL_HOURS: f64 = 6.0;
 
 /// A site's retraining settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,9 +32,10 @@ impl Default for Schedule {
 /// The trigger of a cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Cause {
+pub enum CycleTrigger {
     /// A user requested it.
-    Asked,
+    #[serde(rename = "asked")]
+    Requested,
     /// Analysts added enough labels.
     Labels,
     /// Events have drifted from the training data.
@@ -43,11 +44,11 @@ pub enum Cause {
     Schedule,
 }
 
-impl Cause {
+impl CycleTrigger {
     /// Returns a phrase for display.
-    pub const fn words(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
-            Self::Asked => "on request",
+            Self::Requested => "on request",
             Self::Labels => "after labels",
             Self::Drift => "after drift",
             Self::Schedule => "on schedule",
@@ -57,21 +58,22 @@ impl Cause {
 
 impl Schedule {
     /// Returns the trigger if a cycle is due, given the hours and new labels since the last one.
-    pub fn due(&self, hours: f64, labels: usize, drifts: bool) -> Option<Cause> {
-        if hours >= REST && labels >= self.labels as usize {
-            Some(Cause::Labels)
-        } else if hours >= DRIFT_REST && drifts {
-            Some(Cause::Drift)
+    pub fn due(&self, hours: f64, labels: usize, drifts: bool) -> Option<CycleTrigger> {
+        if hours >= MIN_INTERVAL_HOURS && labels >= self.labels as usize {
+            Some(CycleTrigger::Labels)
+        } else if hours >= MIN_DRIFT_INTERVAL_HOURS && drifts {
+            Some(CycleTrigger::Drift)
         } else {
-            (hours >= f64::from(self.hours).max(REST)).then_some(Cause::Schedule)
+            (hours >= f64::from(self.hours).max(MIN_INTERVAL_HOURS))
+                .then_some(CycleTrigger::Schedule)
         }
     }
 
     /// Returns the pause after each unit of work, as a multiple of its duration. A cycle uses two
     /// threads.
-    pub fn pause(&self, processors: usize) -> f64 {
-        let allowed = processors as f64 * f64::from(self.percent.max(1)) / 100.0;
-        (processors.min(2) as f64 / allowed - 1.0).max(0.0)
+    pub fn pause_ratio(&self, cpus: usize) -> f64 {
+        let allowed = cpus as f64 * f64::from(self.percent.max(1)) / 100.0;
+        (cpus.min(2) as f64 / allowed - 1.0).max(0.0)
     }
 }
 
@@ -80,16 +82,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn labels_and_drift_bring_a_cycle_forward_and_never_make_a_storm() {
+    fn labels_and_drift_trigger_rate_limited_cycles() {
         let due = |hours, labels, drifts| Schedule::default().due(hours, labels, drifts);
         assert_eq!([due(0.5, 99, true), due(5.0, 19, true), due(23.0, 0, false)], [None; 3]);
-        assert_eq!(due(1.0, 20, false), Some(Cause::Labels));
-        assert_eq!(due(6.0, 0, true), Some(Cause::Drift));
-        assert_eq!(due(24.0, 0, false), Some(Cause::Schedule));
+        assert_eq!(due(1.0, 20, false), Some(CycleTrigger::Labels));
+        assert_eq!(due(6.0, 0, true), Some(CycleTrigger::Drift));
+        assert_eq!(due(24.0, 0, false), Some(CycleTrigger::Schedule));
     }
 
     #[test]
-    fn small_machines_rest_longer() {
-        assert_eq!([1, 2, 4, 64].map(|n| Schedule::default().pause(n)), [3.0, 3.0, 1.0, 0.0]);
+    fn small_machines_pause_longer() {
+        assert_eq!([1, 2, 4, 64].map(|n| Schedule::default().pause_ratio(n)), [3.0, 3.0, 1.0, 0.0]);
     }
 }

@@ -1,20 +1,24 @@
 //! Scores standalone rows, outside an event batch, with the models of one class.
 
-use detection::blend::{Answer, Tails};
+use detection::blend::{BlendDecision, Tails};
 use detection::block::Block;
 use detection::bundle::ClassModels;
 use detection::calibration::Budget;
 use detection::detector::RowScore;
 use detection::ensemble::thresholds;
+use domain::DetectorKind;
 use std::sync::Arc;
-use threat::DetectorKind;
 
 /// Returns the ensemble result for each row. Rows score 0 if there are no models or too few
 /// detectors vote.
-pub fn answers(models: Option<&ClassModels>, block: &Block, budget: &Budget) -> Vec<Answer> {
-    let silent = Answer { threat: false, score: 0.0 };
+pub fn score_rows(
+    models: Option<&ClassModels>,
+    block: &Block,
+    budget: &Budget,
+) -> Vec<BlendDecision> {
+    let benign = BlendDecision { flagged: false, score: 0.0 };
     let Some(models) = models else {
-        return vec![silent; block.len()];
+        return vec![benign; block.len()];
     };
     let block = crate::training::encoded(block, &models.encoder);
     let (mut all, mut scores) = (vec![Tails::default(); block.len()], Vec::new());
@@ -33,5 +37,5 @@ pub fn answers(models: Option<&ClassModels>, block: &Block, budget: &Budget) -> 
         }
     }
     let limits = thresholds(models, budget);
-    all.iter().map(|tails| models.ensemble.answer(tails, limits).unwrap_or(silent)).collect()
+    all.iter().map(|tails| models.ensemble.decide(tails, limits).unwrap_or(benign)).collect()
 }

@@ -2,15 +2,15 @@
 //! expected improvement. It models the ranks of the results, so it is insensitive to their scale
 //! and to outliers.
 
-use threat::entropy::Rng;
+use domain::entropy::Rng;
 
 /// Number of initial trials before the surrogate model is used.
-const RANDOM: usize = 8;
+const INITIAL_TRIALS: usize = 8;
 
 /// The search stops after this many trials without improvement, but not before [`MIN_TRIALS`] in
 /// total.
-const PATIENCE: usize = 12;
-const LEAST: usize = 15;
+const MAX_STALLED_TRIALS: usize = 12;
+const MIN_TRIALS: usize = 15;
 
 /// Candidate length scales and noise variances, selected by maximum likelihood.
 const SCALES: [f64; 5] = [0.1, 0.2, 0.4, 0.8, 1.6];
@@ -25,20 +25,20 @@ pub fn maximise<const D: usize>(
     first: [f64; D],
     trials: usize,
     seed: u64,
-    mut result: impl FnMut([f64; D]) -> Option<f64>,
+    mut objective: impl FnMut([f64; D]) -> Option<f64>,
 ) -> Option<[f64; D]> {
     let mut rng = Rng::fork(seed, "tuner");
     let (mut points, mut results, mut best) = (Vec::new(), Vec::new(), 0);
     for trial in 0..trials {
         let point = match trial {
             0 => first,
-            1..RANDOM => first.map(|_| rng.unit()),
-            _ if trial >= LEAST && trial > best + PATIENCE => break,
+            1..INITIAL_TRIALS => first.map(|_| rng.unit()),
+            _ if trial >= MIN_TRIALS && trial > best + MAX_STALLED_TRIALS => break,
             _ if trial % 4 == 3 => near(points[best], &mut rng),
-            _ => promising(&points, &results, best, &mut rng)?,
+            _ => best_candidate(&points, &results, best, &mut rng)?,
         };
         points.push(point);
-        results.push(result(point)?);
+        results.push(objective(point)?);
         if results[trial] > results[best] {
             best = trial;
         }
@@ -54,7 +54,7 @@ fn near<const D: usize>(point: [f64; D], rng: &mut Rng) -> [f64; D] {
 /// forms.
 const SLOPE: f64 = 1.702;
 
-fn promising<const D: usize>(
+fn best_candidate<const D: usize>(
     points: &[[f64; D]],
     results: &[f64],
     best: usize,
@@ -66,8 +66,9 @@ fn promising<const D: usize>(
         (rank / (1.0 - rank)).ln() / SLOPE
     };
     let scores: Vec<f64> = results.iter().map(score).collect();
-    let fits =
-        SCALES.iter().flat_map(|&s| NOISES.map(|noise| Process::fit(points, &scores, s, noise)));
+    let fits = SCALES
+        .iter()
+        .flat_map(|&s| NOISES.map(|noise| GaussianProcess::fit(points, &scores, s, noise)));
     let process = fits.max_by(|a, b| a.likelihood().total_cmp(&b.likelihood()))?;
     let candidates = (0..CANDIDATES).map(|n| {
         let point = if n % 5 == 0 { near(points[best], rng) } else { [(); D].map(|()| rng.unit()) };
@@ -76,7 +77,7 @@ fn promising<const D: usize>(
     candidates.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, point)| point)
 }
 
-struct Process<'a, const D: usize> {
+struct GaussianProcess<'a, const D: usize> {
     points: &'a [[f64; D]],
     scale: f64,
     /// Rows of the Cholesky factor L of the covariance matrix.
@@ -85,7 +86,7 @@ struct Process<'a, const D: usize> {
     whitened: Vec<f64>,
 }
 
-impl<'a, const D: usize> Process<'a, D> {
+impl<'a, const D: usize> GaussianProcess<'a, D> {
     fn fit(points: &'a [[f64; D]], scores: &[f64], scale: f64, noise: f64) -> Self {
         let mut it = Self { points, scale, factor: Vec::new(), whitened: Vec::new() };
         for point in points {
@@ -135,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_comes_nearer_than_random_trials() {
+    fn tuner_beats_random_search() {
         let (mut tuned, mut random) = (0.0, 0.0);
         for seed in 0..40 {
             let mut rng = Rng::new(seed);
@@ -151,13 +152,13 @@ mod tests {
     }
 
     #[test]
-    fn without_a_gain_it_ends_early_where_it_began() {
+    fn flat_objective_stops_early_at_first_point() {
         let mut trials = 0;
         let flat = |_| {
             trials += 1;
             Some(1.0)
         };
-        assert_eq!((maximise([0.3], 30, 1, flat), trials), (Some([0.3]), LEAST));
+        assert_eq!((maximise([0.3], 30, 1, flat), trials), (Some([0.3]), MIN_TRIALS));
         assert_eq!(maximise([0.3], 30, 1, |_| None), None);
     }
 }

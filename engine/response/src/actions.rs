@@ -8,40 +8,40 @@
 pub mod accounts;
 pub mod aws;
 pub mod crowdsec;
-mod errand;
+mod display;
+mod execution;
+mod host;
 pub mod http;
 pub mod nftables;
 pub mod openc2;
-mod orders;
-mod place;
+mod reconcile;
 mod redact;
-mod settle;
+mod routing;
 mod site;
 pub mod ssh;
 mod task;
 #[cfg(test)]
 mod tests;
 pub mod traffic;
-mod words;
 
-pub use errand::{Errand, Manner, Step};
-pub use orders::{Error, tasks};
-pub use place::{Login, Place};
+pub use execution::{ActionExecution, ExecutionMode, ExecutionStep};
+pub use host::{ExecutionHost, SshLogin};
 pub use redact::redact_urls;
-pub use site::{Actuator, Site};
-pub use task::Task;
+pub use routing::{Error, tasks};
+pub use site::{Actuator, SiteConfig};
+pub use task::ActuatorTask;
 
-use crate::order::Key;
+use crate::action_request::ActionKey;
+use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use threat::{Text, Timestamp};
 
 /// Maximum length of a reported error: a few lines of program output.
-const TOLD_BYTES: usize = 400;
+const MAX_ERROR_BYTES: usize = 400;
 
 /// An I/O operation for the caller to perform.
 #[derive(Clone, PartialEq, Eq)]
-pub enum Request {
+pub enum IoRequest {
     /// Runs a local program without a shell.
     Program {
         /// Program name and arguments.
@@ -49,7 +49,7 @@ pub enum Request {
         /// Standard input.
         input: String,
         /// Whether the request modifies the target system.
-        changes: bool,
+        mutates: bool,
     },
     /// Sends an HTTP request without following redirects.
     Http {
@@ -58,37 +58,37 @@ pub enum Request {
         headers: Vec<(String, String)>,
         body: Vec<u8>,
         /// Whether the request modifies the target system.
-        changes: bool,
+        mutates: bool,
     },
     /// Runs a shell command on a remote machine.
     Ssh {
-        login: Login,
+        login: SshLogin,
         /// The shell command.
         line: String,
         /// Standard input.
         input: String,
         /// Whether the request modifies the target system.
-        changes: bool,
+        mutates: bool,
     },
 }
 
-impl Request {
+impl IoRequest {
     /// Returns whether the request modifies the target system. A dry run stops before such a
     /// request.
-    pub const fn changes(&self) -> bool {
+    pub const fn is_mutating(&self) -> bool {
         match self {
-            Self::Program { changes, .. }
-            | Self::Http { changes, .. }
-            | Self::Ssh { changes, .. } => *changes,
+            Self::Program { mutates, .. }
+            | Self::Http { mutates, .. }
+            | Self::Ssh { mutates, .. } => *mutates,
         }
     }
 }
 
 /// Omits the headers, input and body, which may contain secrets.
-impl fmt::Display for Request {
+impl fmt::Display for IoRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Program { argv, .. } => f.write_str(&redact_urls(&place::quoted(argv))),
+            Self::Program { argv, .. } => f.write_str(&redact_urls(&host::shell_join(argv))),
             Self::Http { method, url, .. } => {
                 write!(f, "{method} {}", redact_urls(url))
             }
@@ -97,7 +97,7 @@ impl fmt::Display for Request {
     }
 }
 
-impl fmt::Debug for Request {
+impl fmt::Debug for IoRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{self}")
     }
@@ -105,7 +105,7 @@ impl fmt::Debug for Request {
 
 /// The result of an [`IoRequest`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Reply {
+pub enum IoReply {
     /// A local or remote program exited.
     Exit {
         code: i32,
@@ -115,10 +115,8 @@ pub enum Reply {
         errors: String,
     },
     /// An HTTP server responded.
-    Answer {
-        status: u16,
-        body: String,
-    },
+    #[serde(rename = "Answer")]
+    Http { status: u16, body: String },
     /// The request was sent but got no response, so its outcome is unknown.
     Lost(String),
     /// The request was never sent because the connection or program was unavailable. It had no
@@ -126,17 +124,17 @@ pub enum Reply {
     Unsent(String),
 }
 
-impl Reply {
+impl IoReply {
     /// Returns an error message unless the request succeeded.
-    pub fn refusal(&self) -> Option<String> {
+    pub fn error(&self) -> Option<String> {
         match self {
-            Self::Exit { code: 0, .. } | Self::Answer { status: 200..=299, .. } => None,
+            Self::Exit { code: 0, .. } | Self::Http { status: 200..=299, .. } => None,
             Self::Exit { code, errors, output } => {
                 let text = if errors.trim().is_empty() { output } else { errors };
-                Some(format!("exit code {code}: {}", short(text)))
+                Some(format!("exit code {code}: {}", one_line(text)))
             }
-            Self::Answer { status, body } => Some(format!("status {status}: {}", short(body))),
-            Self::Lost(why) | Self::Unsent(why) => Some(short(why)),
+            Self::Http { status, body } => Some(format!("status {status}: {}", one_line(body))),
+            Self::Lost(reason) | Self::Unsent(reason) => Some(one_line(reason)),
         }
     }
 
@@ -144,24 +142,24 @@ impl Reply {
     pub fn text(&self) -> &str {
         match self {
             Self::Exit { output, .. } => output,
-            Self::Answer { body, .. } => body,
+            Self::Http { body, .. } => body,
             Self::Lost(_) | Self::Unsent(_) => "",
         }
     }
 }
 
 /// Collapses `text` to one line and truncates it.
-fn short(text: &str) -> String {
+fn one_line(text: &str) -> String {
     let mut words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    words.truncate(words.floor_char_boundary(TOLD_BYTES));
+    words.truncate(words.floor_char_boundary(MAX_ERROR_BYTES));
     words
 }
 
 /// The state of an actuator operation after the replies so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Next<T> {
+pub enum Progress<T> {
     /// The caller must perform this request and supply the reply.
-    Ask(Request),
+    Request(IoRequest),
     /// The target system is in the desired state.
     Done(T),
     /// The operation failed without taking effect.
@@ -171,30 +169,33 @@ pub enum Next<T> {
     Unknown(String),
 }
 
-impl<T> Next<T> {
+impl<T> Progress<T> {
     /// Maps the success value.
-    pub fn map<U>(self, end: impl FnOnce(T) -> U) -> Next<U> {
+    pub fn map<U>(self, f: impl FnOnce(T) -> U) -> Progress<U> {
         match self {
-            Self::Ask(request) => Next::Ask(request),
-            Self::Done(done) => Next::Done(end(done)),
-            Self::Failed(why) => Next::Failed(why),
-            Self::Unknown(why) => Next::Unknown(why),
+            Self::Request(request) => Progress::Request(request),
+            Self::Done(value) => Progress::Done(f(value)),
+            Self::Failed(reason) => Progress::Failed(reason),
+            Self::Unknown(reason) => Progress::Unknown(reason),
         }
     }
 }
 
 /// A change made by an actuator, stored so that exactly this change can be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Effect {
+pub struct AppliedEffect {
     /// Key of the action request.
-    pub key: Key,
+    pub key: ActionKey,
     /// Name of the actuator in the site configuration.
     pub actuator: Text,
     /// Human-readable description.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// The time at which the actuator reverts the change on its own, even if no node is running.
-    pub lapses: Option<Timestamp>,
-    pub trace: Trace,
+    #[serde(rename = "lapses")]
+    pub expires: Option<Timestamp>,
+    #[serde(rename = "trace")]
+    pub undo_token: UndoToken,
     /// The actuator's output, for playbook variables.
     pub output: String,
 }
@@ -202,9 +203,10 @@ pub struct Effect {
 /// The information that an actuator needs to undo an effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Trace {
+pub enum UndoToken {
     /// The effect is irreversible, such as a sent message or an executed command.
-    Final,
+    #[serde(rename = "final")]
+    Irreversible,
     /// The actuator identifies the effect by the action key.
     Keyed,
     /// The actuator identifies the effect by an OpenC2 rule number.

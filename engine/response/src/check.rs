@@ -4,24 +4,24 @@
 //! exist and lead to an end, variables are declared, and conditions parse. Other tools produce
 //! playbooks that violate the schema, which [`import`] accepts with warnings.
 
+mod contents;
 mod flow;
 mod positions;
 mod schema;
-mod texts;
 
-use crate::document::{Command, Id, Kind, Playbook};
+use crate::document::{Command, Id, Playbook, StepKind};
 use positions::Positions;
 use serde_json::Value;
 
 /// Maximum playbook size. The largest public playbooks are a few hundred kilobytes.
-pub const PLAYBOOK_BYTES: usize = 1 << 20;
+pub const MAX_PLAYBOOK_BYTES: usize = 1 << 20;
 
 /// Maximum number of reported problems. The rest appear once these are fixed.
-pub const PROBLEMS: usize = 100;
+pub const MAX_PROBLEMS: usize = 100;
 
 /// The severity of a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Grade {
+pub enum ProblemLevel {
     /// The playbook runs, but may not behave as intended.
     Warning,
     /// The playbook can be stored and displayed, but not started.
@@ -33,7 +33,7 @@ pub enum Grade {
 /// A problem in a playbook.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    pub grade: Grade,
+    pub level: ProblemLevel,
     /// JSON pointer to the location. Empty for the whole document.
     pub pointer: String,
     /// One-based line number.
@@ -46,39 +46,39 @@ pub struct Problem {
 
 /// The result of validating a playbook.
 #[derive(Clone, Debug)]
-pub struct Report {
+pub struct CheckReport {
     /// The playbook, or `None` if it cannot be parsed.
     pub playbook: Option<Playbook>,
     /// Problems in document order.
     pub problems: Vec<Problem>,
 }
 
-impl Report {
+impl CheckReport {
     /// Returns the playbook unless there is a [`ProblemLevel::Error`].
     pub fn accepted(self) -> Option<Playbook> {
-        let refused = self.problems.iter().any(|problem| problem.grade == Grade::Error);
-        self.playbook.filter(|_| !refused)
+        let has_error = self.problems.iter().any(|problem| problem.level == ProblemLevel::Error);
+        self.playbook.filter(|_| !has_error)
     }
 }
 
 /// A problem whose line and column are not yet resolved.
-struct Found {
-    grade: Grade,
+struct RawProblem {
+    level: ProblemLevel,
     pointer: String,
     text: String,
 }
 
 /// The problems collected during validation.
 #[derive(Default)]
-struct Findings {
-    all: Vec<Found>,
+struct Diagnostics {
+    all: Vec<RawProblem>,
     /// Indices of the problems that may prevent deserialization.
-    hard: Vec<usize>,
+    fatal: Vec<usize>,
 }
 
-impl Findings {
-    fn add(&mut self, grade: Grade, pointer: String, text: impl Into<String>) {
-        self.all.push(Found { grade, pointer, text: text.into() });
+impl Diagnostics {
+    fn add(&mut self, level: ProblemLevel, pointer: String, text: impl Into<String>) {
+        self.all.push(RawProblem { level, pointer, text: text.into() });
     }
 }
 
@@ -88,80 +88,85 @@ fn pointer(parts: &[&str]) -> String {
 }
 
 /// Validates a playbook strictly. Schema violations are errors.
-pub fn check(text: &str) -> Report {
-    read(text, Grade::Error)
+pub fn check(text: &str) -> CheckReport {
+    validate(text, ProblemLevel::Error)
 }
 
 /// Validates a playbook from another tool. Harmless deviations from the schema are warnings.
-pub fn import(text: &str) -> Report {
-    read(text, Grade::Warning)
+pub fn import(text: &str) -> CheckReport {
+    validate(text, ProblemLevel::Warning)
 }
 
-fn read(text: &str, schema: Grade) -> Report {
-    let whole = |line, column, text: String| {
-        let problem = Problem { grade: Grade::Error, pointer: String::new(), line, column, text };
-        Report { playbook: None, problems: vec![problem] }
+fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
+    let document_error = |line, column, text: String| {
+        let problem =
+            Problem { level: ProblemLevel::Error, pointer: String::new(), line, column, text };
+        CheckReport { playbook: None, problems: vec![problem] }
     };
-    if text.len() > PLAYBOOK_BYTES {
-        return whole(
+    if text.len() > MAX_PLAYBOOK_BYTES {
+        return document_error(
             1,
             1,
-            format!("the playbook is larger than {PLAYBOOK_BYTES} bytes: split it"),
+            format!("the playbook is larger than {MAX_PLAYBOOK_BYTES} bytes: split it"),
         );
     }
     let value: Value = match serde_json::from_str(text) {
         Ok(value) => value,
-        Err(e) => return whole(e.line(), e.column(), format!("this is not JSON: {e}")),
+        Err(e) => return document_error(e.line(), e.column(), format!("this is not JSON: {e}")),
     };
-    let positions = Positions::of(text);
-    let mut findings = Findings::default();
-    for twice in positions.twice() {
+    let positions = Positions::new(text);
+    let mut diagnostics = Diagnostics::default();
+    for duplicate in positions.duplicates() {
         let text = "this is here twice, and only the last would count: rename or remove one";
-        findings.add(Grade::Error, twice.clone(), text);
+        diagnostics.add(ProblemLevel::Error, duplicate.clone(), text);
     }
-    schema::check(&value, schema, &mut findings);
+    schema::check(&value, schema_level, &mut diagnostics);
     let playbook = match serde_json::from_value::<Playbook>(value) {
         Ok(playbook) => {
-            flow::check(&playbook, schema, &mut findings);
-            texts::check(&playbook, schema, &mut findings);
+            flow::check(&playbook, schema_level, &mut diagnostics);
+            contents::check(&playbook, schema_level, &mut diagnostics);
             for (id, reason) in unrunnable(&playbook) {
-                findings.add(Grade::Unrunnable, pointer(&["workflow", &id]), reason);
+                diagnostics.add(ProblemLevel::Unrunnable, pointer(&["workflow", &id]), reason);
             }
             Some(playbook)
         }
         Err(e) => {
             // In most cases, the schema check has already located the cause.
-            for hard in std::mem::take(&mut findings.hard) {
-                findings.all[hard].grade = Grade::Error;
+            for fatal in std::mem::take(&mut diagnostics.fatal) {
+                diagnostics.all[fatal].level = ProblemLevel::Error;
             }
-            if !findings.all.iter().any(|found| found.grade == Grade::Error) {
-                findings.add(Grade::Error, String::new(), format!("this cannot be read: {e}"));
+            if !diagnostics.all.iter().any(|problem| problem.level == ProblemLevel::Error) {
+                diagnostics.add(
+                    ProblemLevel::Error,
+                    String::new(),
+                    format!("this cannot be read: {e}"),
+                );
             }
             None
         }
     };
     let mut problems: Vec<Problem> =
-        findings.all.into_iter().map(|found| positions.place(found)).collect();
-    problems.sort_by_key(|p| (p.line, p.column, std::cmp::Reverse(p.grade)));
+        diagnostics.all.into_iter().map(|problem| positions.locate(problem)).collect();
+    problems.sort_by_key(|p| (p.line, p.column, std::cmp::Reverse(p.level)));
     // Retain the most severe problems, so that truncation never hides an error.
-    if problems.len() > PROBLEMS {
-        problems.sort_by_key(|p| std::cmp::Reverse(p.grade));
-        problems.truncate(PROBLEMS);
+    if problems.len() > MAX_PROBLEMS {
+        problems.sort_by_key(|p| std::cmp::Reverse(p.level));
+        problems.truncate(MAX_PROBLEMS);
         problems.sort_by_key(|p| (p.line, p.column));
     }
-    Report { playbook, problems }
+    CheckReport { playbook, problems }
 }
 
 /// Returns the steps that cannot be run, each with the reason.
 pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
     let mut all = Vec::new();
     for (id, step) in &playbook.workflow {
-        let Kind::Action { commands, .. } = &step.kind else { continue };
+        let StepKind::Action { commands, .. } = &step.kind else { continue };
         for command in commands {
             let Command::Other(other) = command else { continue };
             let name = if step.name.is_empty() { id } else { &step.name };
             let kind = &other.kind;
-            let instead = match kind.as_str() {
+            let hint = match kind.as_str() {
                 "powershell" => "use ssh, or a manual command for a person at that machine",
                 "sigma" | "yara" | "elastic" | "kestrel" => {
                     "searching logs and files is the work of detection rules, not of a response"
@@ -170,10 +175,7 @@ pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
                 "caldera-cmd" => "it imitates attacks, which a response never does",
                 _ => "its type is unknown; use http-api, openc2-http, ssh or manual",
             };
-            all.push((
-                id.clone(),
-                format!("step {name} uses {kind}, which cannot be run: {instead}"),
-            ));
+            all.push((id.clone(), format!("step {name} uses {kind}, which cannot be run: {hint}")));
         }
     }
     all

@@ -11,14 +11,14 @@
 mod compare;
 mod parse;
 
-use crate::values::{self, Piece, Seen, names, pieces};
-use compare::Given;
+use crate::values::{self, Segment, VariableScope, names, segments};
+use compare::ResolvedOperand;
 
 /// Maximum length of a condition. Real ones are a line or two.
-pub const CONDITION_BYTES: usize = 4 << 10;
+pub const MAX_CONDITION_BYTES: usize = 4 << 10;
 
 /// Maximum nesting of parentheses, brackets and `NOT`, far above any readable condition.
-pub const DEPTH: usize = 32;
+pub const MAX_DEPTH: usize = 32;
 
 /// An error from parsing or evaluating a condition.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -32,11 +32,11 @@ pub enum Error {
         expected: &'static str,
     },
     /// The condition exceeds [`MAX_CONDITION_BYTES`].
-    #[error("it is longer than {CONDITION_BYTES} bytes")]
-    Long,
+    #[error("it is longer than {MAX_CONDITION_BYTES} bytes")]
+    TooLong,
     /// The nesting exceeds [`MAX_DEPTH`].
-    #[error("it has more than {DEPTH} parentheses within each other")]
-    Deep,
+    #[error("it has more than {MAX_DEPTH} parentheses within each other")]
+    TooDeep,
     /// A variable cannot be used.
     #[error(transparent)]
     Value(#[from] values::Error),
@@ -52,11 +52,11 @@ pub enum Error {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Operator {
     Equal,
-    Unequal,
+    NotEqual,
     Less,
-    AtMost,
-    More,
-    AtLeast,
+    LessOrEqual,
+    Greater,
+    GreaterOrEqual,
     In,
     Like,
     Matches,
@@ -82,7 +82,7 @@ pub(crate) enum Expression {
     Not(Box<Expression>),
     Exists(Operand),
     /// A bare operand, which holds if its value is `true`.
-    Holds(Operand),
+    Truthy(Operand),
     Compare(Operand, Operator, Vec<Operand>),
 }
 
@@ -93,8 +93,8 @@ impl Condition {
     }
 
     /// Evaluates the condition with the variables in `scope`.
-    pub fn holds(&self, seen: &Seen<'_>) -> Result<bool, Error> {
-        self.0.holds(seen)
+    pub fn evaluate(&self, scope: &VariableScope<'_>) -> Result<bool, Error> {
+        self.0.evaluate(scope)
     }
 
     /// Returns the names of the referenced variables.
@@ -110,7 +110,7 @@ impl Expression {
         match self {
             Self::Any(parts) | Self::All(parts) => parts.iter().for_each(|p| p.operands(each)),
             Self::Not(part) => part.operands(each),
-            Self::Exists(operand) | Self::Holds(operand) => each(operand),
+            Self::Exists(operand) | Self::Truthy(operand) => each(operand),
             Self::Compare(left, _, right) => {
                 each(left);
                 right.iter().for_each(each);
@@ -118,26 +118,26 @@ impl Expression {
         }
     }
 
-    fn holds(&self, seen: &Seen<'_>) -> Result<bool, Error> {
+    fn evaluate(&self, scope: &VariableScope<'_>) -> Result<bool, Error> {
         match self {
             Self::Any(parts) => {
-                parts.iter().try_fold(false, |held, part| Ok(held || part.holds(seen)?))
+                parts.iter().try_fold(false, |result, part| Ok(result || part.evaluate(scope)?))
             }
             Self::All(parts) => {
-                parts.iter().try_fold(true, |held, part| Ok(held && part.holds(seen)?))
+                parts.iter().try_fold(true, |result, part| Ok(result && part.evaluate(scope)?))
             }
-            Self::Not(part) => part.holds(seen).map(|held| !held),
-            Self::Exists(operand) => Ok(operand.given(seen)?.is_some()),
-            Self::Holds(operand) => {
-                Ok(operand.given(seen)?.is_some_and(|g| g.text.eq_ignore_ascii_case("true")))
+            Self::Not(part) => part.evaluate(scope).map(|result| !result),
+            Self::Exists(operand) => Ok(operand.resolve(scope)?.is_some()),
+            Self::Truthy(operand) => {
+                Ok(operand.resolve(scope)?.is_some_and(|g| g.text.eq_ignore_ascii_case("true")))
             }
             Self::Compare(left, operator, right) => {
-                let left = left.given(seen)?;
+                let left = left.resolve(scope)?;
                 let mut all = Vec::new();
                 for operand in right {
-                    all.push(operand.given(seen)?);
+                    all.push(operand.resolve(scope)?);
                 }
-                compare::holds(left.as_ref(), *operator, &all)
+                compare::evaluate(left.as_ref(), *operator, &all)
             }
         }
     }
@@ -145,25 +145,26 @@ impl Expression {
 
 impl Operand {
     /// Substitutes the variables. Returns `None` if one of them is unset.
-    fn given(&self, seen: &Seen<'_>) -> Result<Option<Given>, Error> {
-        let mut given = Given { text: String::new(), kind: String::new(), quoted: self.quoted };
-        let pieces = pieces(&self.text);
+    fn resolve(&self, scope: &VariableScope<'_>) -> Result<Option<ResolvedOperand>, Error> {
+        let mut resolved =
+            ResolvedOperand { text: String::new(), kind: String::new(), quoted: self.quoted };
+        let pieces = segments(&self.text);
         for piece in &pieces {
             match piece {
-                Piece::Text(text) => given.text.push_str(text),
-                Piece::Value(name) => {
-                    let variable = seen.get(name);
+                Segment::Text(text) => resolved.text.push_str(text),
+                Segment::Value(name) => {
+                    let variable = scope.get(name);
                     let variable =
                         variable.ok_or_else(|| values::Error::Undeclared((*name).to_owned()))?;
                     let Some(value) = &variable.value else { return Ok(None) };
-                    given.text.push_str(value);
+                    resolved.text.push_str(value);
                     if pieces.len() == 1 {
-                        given.kind.clone_from(&variable.kind);
+                        resolved.kind.clone_from(&variable.kind);
                     }
                 }
             }
         }
-        Ok(Some(given))
+        Ok(Some(resolved))
     }
 }
 

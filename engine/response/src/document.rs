@@ -4,20 +4,20 @@
 //! Parsing is lenient. [`crate::check`] reports the problems in a playbook.
 
 mod command;
-mod extras;
+mod extension;
 mod moment;
 mod step;
 mod target;
 
-pub use command::{Command, Http, Line, Other};
-pub use extras::{Approval, EXTENSION, Extras};
-pub use step::{Kind, Step, Way};
+pub use command::{Command, Http, Other, TextCommand};
+pub use extension::{Approval, EXTENSION, StepExtension};
+pub use step::{Step, StepEdge, StepKind};
 pub use target::{Agent, Authentication, Secret, Target};
 
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
-use threat::Timestamp;
 
 /// The identifier of a playbook object: its type, two hyphens and a UUID.
 pub type Id = String;

@@ -7,12 +7,12 @@
 //! Start with [`document`] for the playbook model and [`run`] for the interpreter. [`actions`]
 //! turns a run's action requests into calls to firewalls and other actuators.
 
+pub mod action_request;
 pub mod actions;
 pub mod check;
-pub mod choice;
 pub mod condition;
 pub mod document;
-pub mod order;
 pub mod run;
 pub mod safety;
+pub mod selection;
 pub mod values;

@@ -9,96 +9,81 @@
 //! to the enclosing step and finally to the playbook, which runs its `workflow_exception`. A
 //! stopped run undoes its effects in reverse order.
 
-mod acting;
-mod approving;
-mod asking;
-mod going;
-mod naming;
-mod showing;
+mod accessors;
+mod approval;
+mod dispatch;
+mod interpreter;
+mod question;
+mod rollback;
 mod start;
-mod undoing;
+mod view;
 
-pub use asking::{Answer, Asked, Given, Question, Standing};
-pub use showing::{Shown, Status};
-pub use start::{Error, Start};
-pub use undoing::Undo;
+pub use question::{ActionStatus, IssuedAction, Prompt, Question, UserAnswer};
+pub use rollback::Undo;
+pub use start::{Error, RunParams};
+pub use view::{StepStatus, StepView};
 
+use crate::action_request::{ActionKey, ActionRequest};
 use crate::document::{Id, Playbook, Variables};
-use crate::order::{Key, Order};
-use going::{Move, Task};
+use domain::{Text, Timestamp};
+use interpreter::{StepTask, Transition};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use threat::{Text, Timestamp};
 
 /// Default timeout of an action, in seconds. Isolating a host through a polled interface takes
 /// minutes.
-pub const ACTION_SECS: f64 = 600.0;
+pub const ACTION_TIMEOUT_SECS: f64 = 600.0;
 
 /// Default timeout for a person, in seconds: until the same shift on the next day.
-pub const PERSON_SECS: f64 = 86_400.0;
+pub const MANUAL_TIMEOUT_SECS: f64 = 86_400.0;
 
 /// Upper limit on any step delay or timeout, in seconds: one week.
-pub const LONGEST_SECS: f64 = 604_800.0;
+pub const MAX_WAIT_SECS: f64 = 604_800.0;
 
 /// Maximum iterations of a loop. A loop that polls every 30 seconds can wait for 50 minutes.
-pub const ROUNDS: u32 = 100;
+pub const MAX_ITERATIONS: u32 = 100;
 
 /// Maximum steps per run, counting every loop iteration. The whole run is persisted after each
 /// step.
-pub const STEPS: usize = 2_000;
+pub const MAX_STEPS: usize = 2_000;
 
 /// An event delivered to a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Input {
+pub enum RunInput {
     /// An action was executed and verified.
     Done {
-        key: Key,
+        key: ActionKey,
         /// The agent's output, assigned to the step's `out_args`. If it is a JSON object, each
         /// variable takes the field of the same name. Otherwise a single variable takes the whole
         /// output.
         output: String,
     },
     /// An action failed without effect.
-    Failed {
-        key: Key,
-        reason: String,
-    },
+    Failed { key: ActionKey, reason: String },
     /// The outcome of an action is unknown.
-    Unknown {
-        key: Key,
-        reason: String,
-    },
+    Unknown { key: ActionKey, reason: String },
     /// A user answered a question.
-    Answered {
-        key: Key,
-        by: Text,
-        answer: Answer,
-    },
+    Answered { key: ActionKey, by: Text, answer: UserAnswer },
     /// An action's effect was undone.
-    Undone {
-        key: Key,
-    },
+    Undone { key: ActionKey },
     /// An action's effect could not be undone.
-    Stays {
-        key: Key,
-        reason: String,
-    },
+    #[serde(rename = "Stays")]
+    UndoFailed { key: ActionKey, reason: String },
     /// The requested wake-up time has been reached.
     Woken,
     /// A user stops the run, or undoes a finished one.
-    Stopped {
-        by: Text,
-    },
+    Stopped { by: Text },
     /// The run was restored from storage, and in-flight work may have been lost.
     Restarted,
 }
 
 /// An instruction from a run to its caller.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Effect {
+pub enum RunEffect {
     /// Execute an action.
-    Do(Order),
+    #[serde(rename = "Do")]
+    Execute(ActionRequest),
     /// Ask a user.
     Ask(Question),
     /// Undo an action.
@@ -106,23 +91,21 @@ pub enum Effect {
     /// Deliver [`RunInput::Woken`] at this time. Replaces any earlier wake-up time.
     WakeAt(Timestamp),
     /// The run has ended.
-    Ended(Outcome),
+    Ended(RunOutcome),
 }
 
 /// The final result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outcome {
+pub enum RunOutcome {
     /// Every step succeeded or had its failure handled.
     Succeeded,
     /// A step failed and was not handled.
-    Failed {
-        reason: String,
-    },
+    Failed { reason: String },
     /// The run was stopped and rolled back.
     Stopped {
         by: Text,
         /// Actions whose effects may remain.
-        left: Vec<Key>,
+        left: Vec<ActionKey>,
     },
 }
 
@@ -137,14 +120,13 @@ struct Scope {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-enum State {
-    Going,
+enum RunState {
+    #[serde(rename = "Going")]
+    Running,
     /// The run is rolling back. In-flight actions are awaited until `until`.
-    Stopping {
-        by: Text,
-        until: Timestamp,
-    },
-    Over(Outcome),
+    Stopping { by: Text, until: Timestamp },
+    #[serde(rename = "Over")]
+    Ended(RunOutcome),
 }
 
 /// The state of one playbook run.
@@ -155,68 +137,71 @@ pub struct Run {
     playbooks: BTreeMap<String, Arc<Playbook>>,
     scopes: Vec<Scope>,
     /// In start order, so a parent precedes its children.
-    tasks: Vec<Task>,
-    orders: Vec<Given>,
+    tasks: Vec<StepTask>,
+    #[serde(rename = "orders")]
+    actions: Vec<IssuedAction>,
     /// Steps that require approval in addition to those that declare it.
     approve: BTreeSet<Id>,
-    state: State,
+    state: RunState,
     /// The most recently requested wake-up time.
     wake: Option<Timestamp>,
 }
 
 impl Run {
     /// Applies an input and returns the resulting effects. Stale or duplicate inputs are ignored.
-    pub fn step(&mut self, now: Timestamp, input: Input) -> Vec<Effect> {
+    pub fn step(&mut self, now: Timestamp, input: RunInput) -> Vec<RunEffect> {
         let mut effects = Vec::new();
-        let restarted = input == Input::Restarted;
+        let restarted = input == RunInput::Restarted;
         let before = self.outcome().filter(|_| !restarted).cloned();
         if restarted {
             self.wake = None;
         }
-        let moves = match input {
-            Input::Done { key, output } => self.done(now, &key, &output, &mut effects),
-            Input::Failed { key, reason } => self.failed(now, &key, reason),
-            Input::Answered { key, by, answer } => {
-                self.answered(now, &key, by, answer, &mut effects)
+        let transitions = match input {
+            RunInput::Done { key, output } => self.on_done(now, &key, &output, &mut effects),
+            RunInput::Failed { key, reason } => self.on_failed(now, &key, reason),
+            RunInput::Answered { key, by, answer } => {
+                self.on_answer(now, &key, by, answer, &mut effects)
             }
             other => {
                 match other {
-                    Input::Unknown { key, reason } => self.unknown(now, &key, reason, &mut effects),
-                    Input::Undone { key } => self.undone(now, &key, None),
-                    Input::Stays { key, reason } => self.undone(now, &key, Some(reason)),
-                    Input::Stopped { by } => self.stop(now, by),
-                    Input::Restarted => {
+                    RunInput::Unknown { key, reason } => {
+                        self.on_unknown(now, &key, reason, &mut effects)
+                    }
+                    RunInput::Undone { key } => self.on_undone(now, &key, None),
+                    RunInput::UndoFailed { key, reason } => self.on_undone(now, &key, Some(reason)),
+                    RunInput::Stopped { by } => self.stop(now, by),
+                    RunInput::Restarted => {
                         self.resume(now);
-                        effects = self.open();
+                        effects = self.pending_effects();
                     }
                     _ => {}
                 }
                 Vec::new()
             }
         };
-        self.settle(now, moves, before.as_ref(), &mut effects);
+        self.advance(now, transitions, before.as_ref(), &mut effects);
         effects
     }
 
     /// Advances the run until it must wait for an input.
-    fn settle(
+    fn advance(
         &mut self,
         now: Timestamp,
-        moves: Vec<Move>,
-        before: Option<&Outcome>,
-        effects: &mut Vec<Effect>,
+        transitions: Vec<Transition>,
+        before: Option<&RunOutcome>,
+        effects: &mut Vec<RunEffect>,
     ) {
-        self.go(now, moves, effects);
-        let due = self.due(now);
-        self.go(now, due, effects);
-        self.approve_changes(effects);
-        self.undo(now, effects);
-        if let State::Over(outcome) = &self.state
+        self.run_transitions(now, transitions, effects);
+        let due = self.due_transitions(now);
+        self.run_transitions(now, due, effects);
+        self.refresh_approvals(effects);
+        self.advance_rollback(now, effects);
+        if let RunState::Ended(outcome) = &self.state
             && before != Some(outcome)
         {
-            effects.push(Effect::Ended(outcome.clone()));
+            effects.push(RunEffect::Ended(outcome.clone()));
         }
-        self.tell_wake(effects);
+        self.schedule_wake(effects);
     }
 
     pub fn id(&self) -> &str {
@@ -224,9 +209,9 @@ impl Run {
     }
 
     /// Returns the outcome if the run has ended.
-    pub const fn outcome(&self) -> Option<&Outcome> {
+    pub const fn outcome(&self) -> Option<&RunOutcome> {
         match &self.state {
-            State::Over(outcome) => Some(outcome),
+            RunState::Ended(outcome) => Some(outcome),
             _ => None,
         }
     }
@@ -242,21 +227,21 @@ impl Run {
     }
 
     /// Returns all issued actions and their statuses, in issue order.
-    pub fn orders(&self) -> &[Given] {
-        &self.orders
+    pub fn actions(&self) -> &[IssuedAction] {
+        &self.actions
     }
 
-    fn tell_wake(&mut self, effects: &mut Vec<Effect>) {
-        let tasks = self.tasks.iter().filter_map(Task::next);
-        let undoing = self.orders.iter().filter_map(Given::undo_until);
+    fn schedule_wake(&mut self, effects: &mut Vec<RunEffect>) {
+        let tasks = self.tasks.iter().filter_map(StepTask::deadline);
+        let undoing = self.actions.iter().filter_map(IssuedAction::undo_deadline);
         let stopping = match &self.state {
-            State::Stopping { until, .. } if self.is_awaited() => Some(*until),
+            RunState::Stopping { until, .. } if self.has_in_flight_action() => Some(*until),
             _ => None,
         };
         let next = tasks.chain(undoing).chain(stopping).min();
         if next != self.wake {
             self.wake = next;
-            effects.extend(next.map(Effect::WakeAt));
+            effects.extend(next.map(RunEffect::WakeAt));
         }
     }
 }
@@ -267,8 +252,8 @@ fn secs(millis: Option<u64>) -> Option<f64> {
 }
 
 /// Returns `now` plus `secs`, capped at [`MAX_WAIT_SECS`].
-fn later(now: Timestamp, secs: f64) -> Timestamp {
-    now.plus_secs(secs.min(LONGEST_SECS))
+fn deadline_after(now: Timestamp, secs: f64) -> Timestamp {
+    now.plus_secs(secs.min(MAX_WAIT_SECS))
 }
 
 #[cfg(test)]

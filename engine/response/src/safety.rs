@@ -11,19 +11,19 @@ mod entry;
 mod tests;
 mod url;
 
-pub use budget::Budget;
-pub use entry::Entry;
-pub(crate) use entry::is_name;
+pub use budget::EffectBudget;
+pub use entry::ProtectedEntry;
+pub(crate) use entry::is_host_name;
 pub(crate) use url::host;
 
+use domain::Text;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::net::IpAddr;
-use threat::Text;
 
 /// Lowercase names of accounts whose loss would lock everyone out or break a domain.
-const ACCOUNTS: [&str; 10] = [
+const SYSTEM_ACCOUNTS: [&str; 10] = [
     "root",
     "administrator",
     "administrateur",
@@ -40,7 +40,7 @@ const ACCOUNTS: [&str; 10] = [
 /// request: a gateway may be instructed to block others while being protected itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Touch {
+pub enum AffectedResource {
     /// A single address.
     Address(IpAddr),
     /// All addresses of a network.
@@ -53,7 +53,7 @@ pub enum Touch {
     Url(Text),
 }
 
-impl fmt::Display for Touch {
+impl fmt::Display for AffectedResource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Address(address) => write!(f, "{address}"),
@@ -73,24 +73,24 @@ impl fmt::Display for Touch {
 /// Each list entry is an address, a network or a host name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Policy {
+pub struct SafetyPolicy {
     /// The operators' own addresses. If these were blocked, the operators could not undo the block.
-    pub operators: Vec<Entry>,
+    pub operators: Vec<ProtectedEntry>,
     /// The cluster's nodes and their dependencies, such as the mail server for notifications.
-    pub nodes: Vec<Entry>,
+    pub nodes: Vec<ProtectedEntry>,
     /// Gateways and routers.
-    pub gateways: Vec<Entry>,
+    pub gateways: Vec<ProtectedEntry>,
     /// Proxies, load balancers and mail relays, whose addresses appear in logs in place of the
     /// clients'.
-    pub proxies: Vec<Entry>,
+    pub proxies: Vec<ProtectedEntry>,
     /// DNS resolvers.
-    pub resolvers: Vec<Entry>,
+    pub resolvers: Vec<ProtectedEntry>,
     /// Machines that execute responses. If these were blocked, they could not receive an undo.
     /// Configured actuators are added automatically.
-    pub actuators: Vec<Entry>,
+    pub actuators: Vec<ProtectedEntry>,
     /// Anything else that must stay reachable, such as domain controllers, partners and shared
     /// egress addresses.
-    pub others: Vec<Entry>,
+    pub others: Vec<ProtectedEntry>,
     /// Accounts that are never locked, such as service accounts. Built-in system accounts (`root`,
     /// `Administrator`, `krbtgt` and others) are protected by default.
     pub accounts: Vec<Text>,
@@ -106,7 +106,7 @@ pub struct Policy {
     pub effects_per_playbook: u32,
 }
 
-impl Default for Policy {
+impl Default for SafetyPolicy {
     fn default() -> Self {
         Self {
             operators: Vec::new(),
@@ -129,26 +129,29 @@ impl Default for Policy {
 
 /// The reason that the safety policy forbids an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
-pub enum Refusal {
+pub enum PolicyViolation {
     /// The resource is on one of the site's protected lists.
-    #[error("{touch} is protected: `{list}` of the safety policy has {entry}")]
+    #[error("{resource} is protected: `{list}` of the safety policy has {entry}")]
     Protected {
         /// The affected resource.
-        touch: String,
+        #[serde(rename = "touch")]
+        resource: String,
         /// Name of the policy list.
         list: String,
         /// The matching entry.
         entry: String,
     },
     /// The resource is reserved or essential to every system.
-    #[error("{touch} is never touched: {entry} is {what}")]
+    #[error("{resource} is never touched: {entry} is {description}")]
     Never {
         /// The affected resource.
-        touch: String,
+        #[serde(rename = "touch")]
+        resource: String,
         /// The matching built-in network or name.
         entry: String,
         /// Description of that entry.
-        what: String,
+        #[serde(rename = "what")]
+        description: String,
     },
     /// The network is larger than a response may affect.
     #[error("{network} is too large: `{field}` of the safety policy allows /{prefix} and smaller")]
@@ -172,21 +175,24 @@ pub enum Refusal {
     },
 }
 
-impl Policy {
+impl SafetyPolicy {
     /// Checks whether a response may affect `resource`.
     ///
     /// # Errors
     /// Returns any [`PolicyViolation`] except [`PolicyViolation::Spent`], which comes from the
     /// [`EffectBudget`].
-    pub fn check(&self, touch: &Touch) -> Result<(), Refusal> {
-        match touch {
-            Touch::Address(address) => self.check_network(touch, address::network_of(*address)),
-            Touch::Network(network) => self.check_network(touch, *network),
-            Touch::Account(name) => self.check_account(touch, name),
-            Touch::Host(name) => self.check_host(touch, name),
-            Touch::Url(text) => {
-                let host = url::host(text).ok_or_else(|| Refusal::Unclear(touch.to_string()))?;
-                self.check_host(touch, host)
+    pub fn check(&self, resource: &AffectedResource) -> Result<(), PolicyViolation> {
+        match resource {
+            AffectedResource::Address(address) => {
+                self.check_network(resource, address::network_of(*address))
+            }
+            AffectedResource::Network(network) => self.check_network(resource, *network),
+            AffectedResource::Account(name) => self.check_account(resource, name),
+            AffectedResource::Host(name) => self.check_host(resource, name),
+            AffectedResource::Url(text) => {
+                let host = url::host(text)
+                    .ok_or_else(|| PolicyViolation::Unclear(resource.to_string()))?;
+                self.check_host(resource, host)
             }
         }
     }
@@ -194,11 +200,11 @@ impl Policy {
     /// Returns the protected host names. A caller that resolves them should add their addresses to
     /// the policy.
     pub fn names(&self) -> impl Iterator<Item = &str> {
-        self.lists().into_iter().flat_map(|(_, entries)| entries).filter_map(Entry::name)
+        self.lists().into_iter().flat_map(|(_, entries)| entries).filter_map(ProtectedEntry::name)
     }
 
     /// Returns the address and host lists with their field names.
-    fn lists(&self) -> [(&'static str, &[Entry]); 7] {
+    fn lists(&self) -> [(&'static str, &[ProtectedEntry]); 7] {
         [
             ("operators", &self.operators),
             ("nodes", &self.nodes),
@@ -211,11 +217,15 @@ impl Policy {
     }
 
     /// Fails if any list entry satisfies `is_match`.
-    fn check_lists(&self, touch: &Touch, holds: impl Fn(&Entry) -> bool) -> Result<(), Refusal> {
+    fn check_lists(
+        &self,
+        resource: &AffectedResource,
+        is_match: impl Fn(&ProtectedEntry) -> bool,
+    ) -> Result<(), PolicyViolation> {
         for (list, entries) in self.lists() {
-            if let Some(entry) = entries.iter().find(|entry| holds(entry)) {
-                return Err(Refusal::Protected {
-                    touch: touch.to_string(),
+            if let Some(entry) = entries.iter().find(|entry| is_match(entry)) {
+                return Err(PolicyViolation::Protected {
+                    resource: resource.to_string(),
                     list: list.to_owned(),
                     entry: entry.to_string(),
                 });
@@ -225,84 +235,93 @@ impl Policy {
     }
 
     /// Checks that `network` is within the size limit.
-    pub(crate) fn check_size(&self, network: IpNet) -> Result<(), Refusal> {
+    pub(crate) fn check_size(&self, network: IpNet) -> Result<(), PolicyViolation> {
         let (field, prefix) = match network {
             IpNet::V4(_) => ("ipv4_prefix", self.ipv4_prefix),
             IpNet::V6(_) => ("ipv6_prefix", self.ipv6_prefix),
         };
         if network.prefix_len() < prefix {
-            return Err(Refusal::TooLarge { network, field: field.to_owned(), prefix });
+            return Err(PolicyViolation::TooLarge { network, field: field.to_owned(), prefix });
         }
         Ok(())
     }
 
     /// Fails if `network`, whatever its size, contains a protected address.
-    pub(crate) fn check_listed(&self, network: IpNet) -> Result<(), Refusal> {
-        self.check_lists(&Touch::Network(network), |entry| entry.meets(network))
+    pub(crate) fn check_listed(&self, network: IpNet) -> Result<(), PolicyViolation> {
+        self.check_lists(&AffectedResource::Network(network), |entry| entry.overlaps(network))
     }
 
-    fn check_network(&self, touch: &Touch, network: IpNet) -> Result<(), Refusal> {
-        for network in address::meanings(network) {
+    fn check_network(
+        &self,
+        resource: &AffectedResource,
+        network: IpNet,
+    ) -> Result<(), PolicyViolation> {
+        for network in address::aliases(network) {
             self.check_size(network)?;
-            if let Some((entry, what)) = address::never(network) {
-                return Err(Refusal::Never {
-                    touch: touch.to_string(),
+            if let Some((entry, description)) = address::find_reserved(network) {
+                return Err(PolicyViolation::Never {
+                    resource: resource.to_string(),
                     entry: entry.to_string(),
-                    what: what.to_owned(),
+                    description: description.to_owned(),
                 });
             }
-            self.check_lists(touch, |entry| entry.meets(network))?;
+            self.check_lists(resource, |entry| entry.overlaps(network))?;
         }
         Ok(())
     }
 
-    fn check_host(&self, touch: &Touch, name: &str) -> Result<(), Refusal> {
+    fn check_host(&self, resource: &AffectedResource, name: &str) -> Result<(), PolicyViolation> {
         let name = name.trim().trim_matches(['[', ']']);
         if let Ok(address) = name.parse::<IpAddr>() {
-            return self.check_network(touch, address::network_of(address));
+            return self.check_network(resource, address::network_of(address));
         }
-        if !is_name(name) {
-            return Err(Refusal::Unclear(touch.to_string()));
+        if !is_host_name(name) {
+            return Err(PolicyViolation::Unclear(resource.to_string()));
         }
         if entry::is_same_host(name, "localhost") {
-            return Err(Refusal::Never {
-                touch: touch.to_string(),
+            return Err(PolicyViolation::Never {
+                resource: resource.to_string(),
                 entry: "localhost".to_owned(),
-                what: "the machine itself".to_owned(),
+                description: "the machine itself".to_owned(),
             });
         }
-        self.check_lists(touch, |entry| entry.is_host(name))
+        self.check_lists(resource, |entry| entry.is_host(name))
     }
 
-    fn check_account(&self, touch: &Touch, name: &str) -> Result<(), Refusal> {
+    fn check_account(
+        &self,
+        resource: &AffectedResource,
+        name: &str,
+    ) -> Result<(), PolicyViolation> {
         let name = name.trim();
         let bare = bare_account(name);
         if bare.is_empty() {
-            return Err(Refusal::Unclear(touch.to_string()));
+            return Err(PolicyViolation::Unclear(resource.to_string()));
         }
-        let is = |entry: &Text| {
+        let matches = |entry: &Text| {
             let entry = entry.trim().to_lowercase();
             entry == name.to_lowercase() || entry == bare || bare_account(&entry) == bare
         };
-        if let Some(entry) = self.accounts.iter().find(|entry| is(entry)) {
-            return Err(Refusal::Protected {
-                touch: touch.to_string(),
+        if let Some(entry) = self.accounts.iter().find(|entry| matches(entry)) {
+            return Err(PolicyViolation::Protected {
+                resource: resource.to_string(),
                 list: "accounts".to_owned(),
                 entry: entry.to_string(),
             });
         }
-        if self.lockable.iter().any(is) {
+        if self.lockable.iter().any(matches) {
             return Ok(());
         }
-        if ACCOUNTS.contains(&bare.as_str()) || is_system_sid(&bare) {
-            return Err(Refusal::Never {
-                touch: touch.to_string(),
+        if SYSTEM_ACCOUNTS.contains(&bare.as_str()) || is_system_sid(&bare) {
+            return Err(PolicyViolation::Never {
+                resource: resource.to_string(),
                 entry: bare,
-                what: "an account that every system needs".to_owned(),
+                description: "an account that every system needs".to_owned(),
             });
         }
         // Locking a domain machine account would cut off that machine.
-        bare.strip_suffix('$').map_or(Ok(()), |host| self.check_lists(touch, |e| e.is_host(host)))
+        bare.strip_suffix('$')
+            .map_or(Ok(()), |host| self.check_lists(resource, |e| e.is_host(host)))
     }
 }
 

@@ -3,21 +3,21 @@
 //! A value is always data and never becomes command syntax. It is escaped for its context, or
 //! rejected if no escaping is safe.
 
-mod fill;
-mod form;
+mod escape;
 mod shell;
+mod substitution;
 
-pub use fill::{command, target, texts};
+pub use substitution::{command, target, texts};
 
 use crate::document::{Variable, Variables};
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 /// Maximum size of a value. It fits a typical API response while limiting the size of a run, which
 /// is persisted after each step.
-pub const VALUE_BYTES: usize = 64 << 10;
+pub const MAX_VALUE_BYTES: usize = 64 << 10;
 
 /// The CACAO variable types.
-pub const KINDS: [&str; 15] = [
+pub const VARIABLE_TYPES: [&str; 15] = [
     "bool",
     "dictionary",
     "float",
@@ -43,16 +43,16 @@ pub enum Error {
     Undeclared(String),
     /// The variable is declared but unset.
     #[error("variable {0} has no value yet")]
-    Empty(String),
+    Unset(String),
     /// The variable's type is not one of [`VARIABLE_TYPES`].
     #[error("variable {0} has the unknown type {1}")]
-    Kind(String, String),
+    UnknownType(String, String),
     /// The value does not match the variable's type.
     #[error("the value of {0} is no {1}")]
-    Misfit(String, String),
+    TypeMismatch(String, String),
     /// The value exceeds [`MAX_VALUE_BYTES`].
-    #[error("the value of {0} is longer than {VALUE_BYTES} bytes")]
-    Long(String),
+    #[error("the value of {0} is longer than {MAX_VALUE_BYTES} bytes")]
+    TooLong(String),
     /// The value cannot be escaped safely in its context.
     #[error("the value of {0} cannot stand in this command: {1}")]
     Unsafe(String, &'static str),
@@ -62,7 +62,7 @@ pub enum Error {
 }
 
 /// Checks that `text` is a valid value of type `kind` for the variable `name`.
-pub fn fits(name: &str, kind: &str, text: &str) -> Result<(), Error> {
+pub fn validate(name: &str, kind: &str, text: &str) -> Result<(), Error> {
     let hex = |digits: usize| {
         let all = text.bytes().all(|b| b.is_ascii_hexdigit());
         all && (digits == 0 || text.len() == digits) && !text.is_empty()
@@ -71,14 +71,14 @@ pub fn fits(name: &str, kind: &str, text: &str) -> Result<(), Error> {
         Some((start, size)) => address(start) && size.parse::<u8>().is_ok_and(|size| size <= bits),
         None => address(text),
     };
-    let groups = |marks: &[char], sizes: &[usize]| {
-        let parts: Vec<&str> = text.split(marks).collect();
+    let groups = |separators: &[char], sizes: &[usize]| {
+        let parts: Vec<&str> = text.split(separators).collect();
         let right = |(part, size): (&&str, &usize)| {
             part.len() == *size && part.bytes().all(|b| b.is_ascii_hexdigit())
         };
         parts.len() == sizes.len() && parts.iter().zip(sizes).all(right)
     };
-    let fit = match kind {
+    let is_valid = match kind {
         "string" => true,
         "bool" => matches!(text.to_ascii_lowercase().as_str(), "true" | "false"),
         "integer" => text.parse::<i32>().is_ok(),
@@ -101,36 +101,36 @@ pub fn fits(name: &str, kind: &str, text: &str) -> Result<(), Error> {
                 && !scheme.is_empty()
                 && !text.contains(|c: char| c.is_whitespace() || c.is_control())
         }
-        _ => return Err(Error::Kind(name.into(), kind.into())),
+        _ => return Err(Error::UnknownType(name.into(), kind.into())),
     };
-    match fit {
-        _ if text.len() > VALUE_BYTES => Err(Error::Long(name.into())),
+    match is_valid {
+        _ if text.len() > MAX_VALUE_BYTES => Err(Error::TooLong(name.into())),
         true => Ok(()),
-        false => Err(Error::Misfit(name.into(), kind.into())),
+        false => Err(Error::TypeMismatch(name.into(), kind.into())),
     }
 }
 
 /// The variables visible to a step, innermost scope first.
 #[derive(Clone, Debug, Default)]
-pub struct Seen<'a>(pub Vec<&'a Variables>);
+pub struct VariableScope<'a>(pub Vec<&'a Variables>);
 
-impl<'a> Seen<'a> {
+impl<'a> VariableScope<'a> {
     /// Returns the innermost variable called `name`.
     pub fn get(&self, name: &str) -> Option<&'a Variable> {
         self.0.iter().find_map(|variables| variables.get(name))
     }
 
     /// Returns the variable and its value, or an error if it is undeclared or unset.
-    fn known(&self, name: &str) -> Result<(&'a Variable, &'a str), Error> {
+    fn require(&self, name: &str) -> Result<(&'a Variable, &'a str), Error> {
         let variable = self.get(name).ok_or_else(|| Error::Undeclared(name.into()))?;
-        let value = variable.value.as_deref().ok_or_else(|| Error::Empty(name.into()))?;
+        let value = variable.value.as_deref().ok_or_else(|| Error::Unset(name.into()))?;
         Ok((variable, value))
     }
 }
 
 /// A segment of a template string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Piece<'a> {
+pub enum Segment<'a> {
     /// Literal text.
     Text(&'a str),
     /// A reference to the named variable.
@@ -138,39 +138,39 @@ pub enum Piece<'a> {
 }
 
 /// The suffix that turns a variable name into a reference.
-const VALUE: &str = ":value";
+const VALUE_SUFFIX: &str = ":value";
 
 /// Splits a template into literal text and `__name__:value` references.
-pub fn pieces(text: &str) -> Vec<Piece<'_>> {
-    let mut pieces = Vec::new();
+pub fn segments(text: &str) -> Vec<Segment<'_>> {
+    let mut segments = Vec::new();
     let (mut from, mut at) = (0, 0);
-    while let Some(found) = text[at..].find(VALUE) {
+    while let Some(found) = text[at..].find(VALUE_SUFFIX) {
         let end = at + found;
         let letter = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
         let start = text[from..end].rfind(|c| !letter(c)).map_or(from, |last| {
             from + last + text[from + last..].chars().next().map_or(1, char::len_utf8)
         });
         let name = text[start..end].find("__").map(|first| start + first);
-        at = end + VALUE.len();
+        at = end + VALUE_SUFFIX.len();
         if let Some(start) = name.filter(|s| end - s > 4 && text[*s..end].ends_with("__")) {
             if start > from {
-                pieces.push(Piece::Text(&text[from..start]));
+                segments.push(Segment::Text(&text[from..start]));
             }
-            pieces.push(Piece::Value(&text[start..end]));
+            segments.push(Segment::Value(&text[start..end]));
             from = at;
         }
     }
     if from < text.len() {
-        pieces.push(Piece::Text(&text[from..]));
+        segments.push(Segment::Text(&text[from..]));
     }
-    pieces
+    segments
 }
 
 /// Returns the names of the variables that a template references.
 pub fn names(text: &str) -> impl Iterator<Item = &str> {
-    pieces(text).into_iter().filter_map(|piece| match piece {
-        Piece::Value(name) => Some(name),
-        Piece::Text(_) => None,
+    segments(text).into_iter().filter_map(|segment| match segment {
+        Segment::Value(name) => Some(name),
+        Segment::Text(_) => None,
     })
 }
 

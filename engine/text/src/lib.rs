@@ -8,8 +8,8 @@ mod numbers;
 
 pub use numbers::{list, number, one_in, share, value};
 
+use domain::{Severity, Timestamp};
 use jiff::Timestamp as Instant;
-use threat::{Severity, Timestamp};
 
 /// Event times before 1971 come from captures whose clock starts at zero.
 const RELATIVE_BEFORE_SECS: i64 = 31_536_000;
@@ -113,7 +113,7 @@ pub fn visible_record(text: &str) -> String {
 }
 
 /// Truncates `text` to at most `max` characters, ending with an ellipsis if it was shortened.
-pub fn cut(text: &str, max: usize) -> String {
+pub fn truncate(text: &str, max: usize) -> String {
     if text.chars().count() <= max {
         return text.to_owned();
     }
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_read_well() {
+    fn formats_durations_bytes_and_percentages() {
         assert_eq!(duration(0.25), "250 ms");
         assert_eq!(duration(3_725.0), "1 h 2 min");
         assert_eq!(duration(90_000.0), "1 d 1 h");
@@ -161,11 +161,11 @@ mod tests {
     }
 
     #[test]
-    fn what_would_hide_or_act_is_made_visible() {
+    fn control_and_invisible_characters_are_escaped() {
         assert_eq!(visible("a\0b\x1b[31m\n"), "a␀b␛[31m␊");
         assert_eq!(visible("x\u{202e}gpj\u{feff}"), "x\\u{202e}gpj\\u{feff}");
         assert_eq!(visible_record("a\tb\r"), "a\tb␍");
         assert_eq!(visible("Zürich 東京"), "Zürich 東京");
-        assert_eq!(cut("abcdef", 4), "abc…");
+        assert_eq!(truncate("abcdef", 4), "abc…");
     }
 }

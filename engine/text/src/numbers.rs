@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_read_well() {
+    fn numbers_are_formatted() {
         assert_eq!(number(0), "0");
         assert_eq!(number(123), "123");
         assert_eq!(number(1_234_567), "1,234,567");

@@ -3,15 +3,15 @@
 //! All times are UTC: the simulated office is on the Greenwich meridian and has no daylight saving
 //! time. Date conversions follow Hinnant, "chrono-compatible low-level date algorithms".
 
-use threat::Timestamp;
-use threat::entropy::{Rng, mix64};
+use domain::Timestamp;
+use domain::entropy::{Rng, mix64};
 
 /// Microseconds in a day.
 const DAY: i64 = 86_400_000_000;
 
 /// A date and time of day, UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Civil {
+pub(super) struct CivilTime {
     pub year: i64,
     /// 1 to 12.
     pub month: u32,
@@ -23,8 +23,8 @@ pub(super) struct Civil {
     pub micros: u32,
 }
 
-impl Civil {
-    pub(super) fn of(t: Timestamp) -> Self {
+impl CivilTime {
+    pub(super) fn from_timestamp(t: Timestamp) -> Self {
         let (days, within) = (t.micros().div_euclid(DAY), t.micros().rem_euclid(DAY));
         let z = days + 719_468;
         let era = z.div_euclid(146_097);
@@ -57,7 +57,7 @@ impl Civil {
         let secs =
             i64::from(self.hour) * 3_600 + i64::from(self.minute) * 60 + i64::from(self.second);
         let t = Timestamp::from_micros(days * DAY + secs * 1_000_000 + i64::from(self.micros));
-        (Self::of(t) == self).then_some(t)
+        (Self::from_timestamp(t) == self).then_some(t)
     }
 
     /// Parses a time such as `2026-03-02T09:00:00Z`. The seconds or the whole time of day may be
@@ -90,7 +90,7 @@ pub(super) fn hour_of_day(t: Timestamp) -> f64 {
 }
 
 /// Returns whether `day` is a Saturday or Sunday.
-pub(super) fn weekend(day: i64) -> bool {
+pub(super) fn is_weekend(day: i64) -> bool {
     // 1 January 1970 was a Thursday.
     matches!((day + 4).rem_euclid(7), 0 | 6)
 }
@@ -102,27 +102,27 @@ pub(super) fn at(day: i64, hours: f64) -> Timestamp {
 
 /// Returns the relative level of external activity at `t`, which peaks at 1 around midday on a
 /// weekday.
-pub(super) fn daylight(t: Timestamp) -> f64 {
+pub(super) fn activity_level(t: Timestamp) -> f64 {
     let h = hour_of_day(t);
     let bump = (-((h - 13.0) / 4.5).powi(2)).exp();
-    let week = if weekend(day(t)) { 0.3 } else { 1.0 };
+    let week = if is_weekend(day(t)) { 0.3 } else { 1.0 };
     0.08 + 0.92 * bump * week
 }
 
 /// One user's working hours.
 #[derive(Clone, Debug)]
-pub(super) struct Rhythm {
+pub(super) struct WorkSchedule {
     seed: u64,
     start: f64,
     end: f64,
     lunch: f64,
     lunch_hours: f64,
     /// Whether the user sometimes works on weekends.
-    keen: bool,
+    works_weekends: bool,
 }
 
-impl Rhythm {
-    pub(super) fn draw(rng: &mut Rng) -> Self {
+impl WorkSchedule {
+    pub(super) fn random(rng: &mut Rng) -> Self {
         let start = (8.6 + 0.7 * rng.normal()).clamp(6.5, 10.5);
         Self {
             seed: rng.next_u64(),
@@ -130,7 +130,7 @@ impl Rhythm {
             end: (start + 8.6 + 0.6 * rng.normal()).clamp(start + 5.0, 20.5),
             lunch: (12.3 + 0.4 * rng.normal()).clamp(11.25, 13.75),
             lunch_hours: rng.range(0.4, 1.0),
-            keen: rng.chance(0.1),
+            works_weekends: rng.chance(0.1),
         }
     }
 
@@ -138,14 +138,21 @@ impl Rhythm {
     pub(super) fn hours(&self, day: i64) -> Option<(f64, f64)> {
         let mut rng = Rng::new(mix64(self.seed ^ day as u64));
         let shift = 0.3 * rng.normal().clamp(-2.5, 2.5);
-        let works = if weekend(day) { self.keen && rng.chance(0.4) } else { !rng.chance(0.04) };
+        let works = if is_weekend(day) {
+            self.works_weekends && rng.chance(0.4)
+        } else {
+            !rng.chance(0.04)
+        };
         let from = self.start + shift;
-        let to =
-            if weekend(day) { from + rng.range(1.0, 3.0) } else { self.end + rng.range(-0.5, 0.9) };
+        let to = if is_weekend(day) {
+            from + rng.range(1.0, 3.0)
+        } else {
+            self.end + rng.range(-0.5, 0.9)
+        };
         works.then_some((from, to))
     }
 
-    pub(super) fn active(&self, t: Timestamp) -> bool {
+    pub(super) fn is_active(&self, t: Timestamp) -> bool {
         let h = hour_of_day(t);
         self.hours(day(t)).is_some_and(|(from, to)| {
             h >= from && h < to && !(h >= self.lunch && h < self.lunch + self.lunch_hours)
@@ -155,7 +162,7 @@ impl Rhythm {
     /// Returns `t` if the user is working then, and otherwise the next start of work within two
     /// weeks.
     pub(super) fn next_active(&self, t: Timestamp) -> Timestamp {
-        if self.active(t) {
+        if self.is_active(t) {
             return t;
         }
         let today = day(t);
@@ -180,33 +187,33 @@ impl Rhythm {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use domain::entropy::Rng;
     use proptest::prelude::*;
-    use threat::entropy::Rng;
 
     proptest! {
         #[test]
         fn dates_round_trip(secs in 0i64..4_000_000_000) {
             let t = Timestamp::from_micros(secs * 1_000_000 + 7);
-            prop_assert_eq!(Civil::of(t).timestamp(), Some(t));
+            prop_assert_eq!(CivilTime::from_timestamp(t).timestamp(), Some(t));
         }
 
         #[test]
-        fn work_begins_when_told(seed: u64, secs in 1_700_000_000i64..1_800_000_000) {
-            let rhythm = Rhythm::draw(&mut Rng::new(seed));
+        fn next_active_returns_working_time(seed: u64, secs in 1_700_000_000i64..1_800_000_000) {
+            let schedule = WorkSchedule::random(&mut Rng::new(seed));
             let t = Timestamp::from_micros(secs * 1_000_000);
-            let next = rhythm.next_active(t);
+            let next = schedule.next_active(t);
             prop_assert!(next >= t);
-            prop_assert!(rhythm.active(next) || next.since(t) > 86_400.0);
+            prop_assert!(schedule.is_active(next) || next.since(t) > 86_400.0);
         }
     }
 
     #[test]
     fn known_dates() {
-        let t = Civil::parse("2026-03-02T09:00:00Z").and_then(Civil::timestamp).unwrap();
+        let t = CivilTime::parse("2026-03-02T09:00:00Z").and_then(CivilTime::timestamp).unwrap();
         assert_eq!(t.secs(), 1_772_442_000);
-        assert!(!weekend(day(t)) && weekend(day(t) - 1) && weekend(day(t) - 2));
-        assert_eq!(Civil::parse("2026-02-30").and_then(Civil::timestamp), None);
+        assert!(!is_weekend(day(t)) && is_weekend(day(t) - 1) && is_weekend(day(t) - 2));
+        assert_eq!(CivilTime::parse("2026-02-30").and_then(CivilTime::timestamp), None);
         assert!((hour_of_day(t) - 9.0).abs() < 1e-9);
-        assert!(daylight(t) > 4.0 * daylight(t.plus_secs(-6.0 * 3600.0)));
+        assert!(activity_level(t) > 4.0 * activity_level(t.plus_secs(-6.0 * 3600.0)));
     }
 }

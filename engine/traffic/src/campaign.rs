@@ -3,8 +3,8 @@
 //! The syntax is `kind[:item,item,...]`, where an item is a variant such as `vertical`, or
 //! `key=value`. The behaviour of each kind is in `attacks`.
 
-use super::scenario::{Error, number, range, seconds};
-use threat::ThreatClass;
+use super::scenario::{Error, check_range, parse_seconds, parse_value};
+use domain::FindingClass;
 
 /// An attack to include in a scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -91,12 +91,12 @@ pub const KINDS: [&str; 9] = [
     "web-shell",
 ];
 
-pub(super) fn known() -> String {
+pub(super) fn kind_names() -> String {
     KINDS.join(", ")
 }
 
 /// The options common to all kinds.
-const COMMON: &str = "start=, duration=, intensity=";
+const COMMON_OPTIONS: &str = "start=, duration=, intensity=";
 
 impl CampaignKind {
     /// Returns the kind called `name` with its default parameters, or `None` if there is none.
@@ -145,18 +145,18 @@ impl CampaignKind {
     }
 
     /// Returns the finding class that detection should report.
-    pub const fn class(self) -> ThreatClass {
+    pub const fn class(self) -> FindingClass {
         match self {
-            Self::Scan(_) => ThreatClass::Scan,
-            Self::BruteForce { .. } => ThreatClass::BruteForce,
-            Self::Beacon { .. } => ThreatClass::CommandAndControl,
-            Self::DnsTunnel(_) => ThreatClass::DnsTunnel,
-            Self::Exfiltration { .. } => ThreatClass::Exfiltration,
-            Self::LateralMovement => ThreatClass::LateralMovement,
-            Self::Insider => ThreatClass::InsiderMisuse,
+            Self::Scan(_) => FindingClass::Scan,
+            Self::BruteForce { .. } => FindingClass::BruteForce,
+            Self::Beacon { .. } => FindingClass::CommandAndControl,
+            Self::DnsTunnel(_) => FindingClass::DnsTunnel,
+            Self::Exfiltration { .. } => FindingClass::Exfiltration,
+            Self::LateralMovement => FindingClass::LateralMovement,
+            Self::Insider => FindingClass::InsiderMisuse,
             // These are the classes of the first step. Later steps belong to other classes.
-            Self::Intrusion => ThreatClass::Execution,
-            Self::WebShell => ThreatClass::Persistence,
+            Self::Intrusion => FindingClass::Execution,
+            Self::WebShell => FindingClass::Persistence,
         }
     }
 
@@ -167,7 +167,9 @@ impl CampaignKind {
             Self::Beacon { .. } => "period=, jitter=",
             Self::DnsTunnel(_) => "txt, null, cname, mixed",
             Self::Exfiltration { .. } => "slow",
-            Self::LateralMovement | Self::Insider | Self::Intrusion | Self::WebShell => COMMON,
+            Self::LateralMovement | Self::Insider | Self::Intrusion | Self::WebShell => {
+                COMMON_OPTIONS
+            }
         }
     }
 
@@ -179,10 +181,10 @@ impl CampaignKind {
             (Self::BruteForce { sources, .. }, "distributed", None) => *sources = 24,
             (Self::BruteForce { success, .. }, "success", None) => *success = true,
             (Self::BruteForce { sources, .. }, "sources", Some(v)) => {
-                *sources = number(v, "whole number")?;
+                *sources = parse_value(v, "whole number")?;
             }
-            (Self::Beacon { period, .. }, "period", Some(v)) => *period = seconds(v)?,
-            (Self::Beacon { jitter, .. }, "jitter", Some(v)) => *jitter = number(v, "number")?,
+            (Self::Beacon { period, .. }, "period", Some(v)) => *period = parse_seconds(v)?,
+            (Self::Beacon { jitter, .. }, "jitter", Some(v)) => *jitter = parse_value(v, "number")?,
             (Self::DnsTunnel(record), "txt", None) => *record = TunnelRecord::Txt,
             (Self::DnsTunnel(record), "null", None) => *record = TunnelRecord::Null,
             (Self::DnsTunnel(record), "cname", None) => *record = TunnelRecord::Cname,
@@ -205,20 +207,20 @@ impl Campaign {
 
     /// Checks that every parameter is within its range.
     pub fn validate(&self) -> Result<(), Error> {
-        range("intensity", self.intensity, 0.01, 100.0)?;
+        check_range("intensity", self.intensity, 0.01, 100.0)?;
         if let Some(start) = self.start {
-            range("start", start, 0.0, f64::MAX)?;
+            check_range("start", start, 0.0, f64::MAX)?;
         }
         if let Some(duration) = self.duration {
-            range("campaign duration", duration, 1.0, f64::MAX)?;
+            check_range("campaign duration", duration, 1.0, f64::MAX)?;
         }
         match self.kind {
             CampaignKind::BruteForce { sources, .. } => {
-                range("sources", f64::from(sources), 1.0, 256.0)
+                check_range("sources", f64::from(sources), 1.0, 256.0)
             }
             CampaignKind::Beacon { period, jitter } => {
-                range("period", period, 1.0, 86_400.0)?;
-                range("jitter", jitter, 0.0, 1.0)
+                check_range("period", period, 1.0, 86_400.0)?;
+                check_range("jitter", jitter, 0.0, 1.0)
             }
             _ => Ok(()),
         }
@@ -234,9 +236,9 @@ impl std::str::FromStr for Campaign {
         let mut campaign = Self::new(kind);
         for item in items.split(',').map(str::trim).filter(|i| !i.is_empty()) {
             match item.split_once('=') {
-                Some(("start", v)) => campaign.start = Some(seconds(v)?),
-                Some(("duration", v)) => campaign.duration = Some(seconds(v)?),
-                Some(("intensity", v)) => campaign.intensity = number(v, "number")?,
+                Some(("start", v)) => campaign.start = Some(parse_seconds(v)?),
+                Some(("duration", v)) => campaign.duration = Some(parse_seconds(v)?),
+                Some(("intensity", v)) => campaign.intensity = parse_value(v, "number")?,
                 Some((key, v)) => campaign.kind.set(key, Some(v))?,
                 None => campaign.kind.set(item, None)?,
             }
@@ -251,16 +253,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_has_a_name_and_agrees_with_the_threat_classes() {
+    fn kinds_round_trip_and_match_finding_classes() {
         for name in KINDS {
             let kind = CampaignKind::parse(name).unwrap();
             assert_eq!(kind.name(), name);
-            assert_eq!(ThreatClass::of_technique(kind.technique()), Some(kind.class()), "{name}");
+            assert_eq!(
+                FindingClass::from_technique(kind.technique()),
+                Some(kind.class()),
+                "{name}"
+            );
         }
     }
 
     #[test]
-    fn variants_and_options_are_read() {
+    fn parses_variants_and_options() {
         let c: Campaign = "brute-force:distributed,success,intensity=0.5".parse().unwrap();
         assert_eq!(c.kind, CampaignKind::BruteForce { sources: 24, success: true });
         assert!((c.intensity - 0.5).abs() < 1e-12);

@@ -3,26 +3,26 @@
 //! Each client has its own RNG, ports and caches, so behaviours do not affect each other. Adding a
 //! campaign to a scenario therefore leaves the benign records unchanged.
 
-use super::conn::{self, Shape};
-use super::draw::{between, lognormal};
+use super::conn::{self, FlowShape};
+use super::distributions::{between, lognormal};
 use super::names;
-use super::net::Net;
-use super::record::{Body, CampaignId, Conn, ConnId, Dns, Http, QType, RCode, Ssl, Uid};
-use super::world::{distance, is_local};
+use super::net::Network;
+use super::record::{CampaignId, Conn, ConnId, Dns, Http, QType, RCode, RecordBody, Ssl, Uid};
+use super::world::{is_local, median_rtt};
+use domain::entropy::{Rng, mix64};
+use domain::event::{ConnState, Protocol};
+use domain::{Text, Timestamp};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
-use threat::entropy::{Rng, mix64};
-use threat::event::{ConnState, Protocol};
-use threat::{Text, Timestamp};
 
 /// Maximum cached names and open connections per client, like a browser's bounded caches.
-const CACHE: usize = 256;
+const MAX_CACHE_ENTRIES: usize = 256;
 /// A lookup that takes the internal resolver more than this many seconds was forwarded upstream.
-const ASKED_OUTSIDE: f64 = 4e-3;
+const UPSTREAM_RTT_THRESHOLD: f64 = 4e-3;
 
 /// The parameters of a TLS session.
 #[derive(Clone, Debug)]
-pub(super) struct Tls {
+pub(super) struct TlsParams {
     pub name: Option<Text>,
     pub tls13: bool,
     pub resumed: bool,
@@ -31,18 +31,18 @@ pub(super) struct Tls {
     /// Identifies the client software. It is mixed into the JA3 hash.
     pub software: u64,
     /// Application bytes and round trips. The RTT and speed are filled in later.
-    pub shape: Shape,
+    pub shape: FlowShape,
 }
 
-impl Tls {
-    pub(super) fn of(name: &Text, up: u64, down: u64) -> Self {
+impl TlsParams {
+    pub(super) fn new(name: &Text, up: u64, down: u64) -> Self {
         Self {
             name: Some(name.clone()),
             tls13: true,
             resumed: false,
             validation: "ok",
             software: 1,
-            shape: Shape::new(up, down, 0.0),
+            shape: FlowShape::new(up, down, 0.0),
         }
     }
 }
@@ -55,7 +55,7 @@ pub(super) struct Client {
     pub linux: bool,
     pub campaign: Option<CampaignId>,
     /// Speed relative to a real user. Cache entries expire faster by the same factor.
-    pub haste: f64,
+    pub speedup: f64,
     port: u16,
     /// Expiry times of cached addresses and of open connections, by site.
     names: BTreeMap<usize, Timestamp>,
@@ -66,7 +66,7 @@ impl Client {
     pub(super) fn new(mut rng: Rng, addr: IpAddr, linux: bool) -> Self {
         let port = 49_152 + rng.below(16_000) as u16;
         let (names, open) = (BTreeMap::new(), BTreeMap::new());
-        Self { rng, addr, linux, campaign: None, haste: 1.0, port, names, open }
+        Self { rng, addr, linux, campaign: None, speedup: 1.0, port, names, open }
     }
 
     pub(super) fn for_campaign(mut self, id: CampaignId) -> Self {
@@ -91,35 +91,35 @@ impl Client {
         (resp, resp_port): (IpAddr, u16),
         protocol: Protocol,
     ) -> ConnId {
-        let (uid, orig) = (Uid::draw(&mut self.rng), self.addr);
+        let (uid, orig) = (Uid::random(&mut self.rng), self.addr);
         ConnId { uid, orig, orig_port: port, resp, resp_port, protocol }
     }
 
     /// Samples the round-trip time to `to`, in seconds.
     pub(super) fn rtt(&mut self, to: IpAddr) -> f64 {
         let far = if is_local(self.addr) { to } else { self.addr };
-        distance(far) * lognormal(&mut self.rng, 1.0, 0.12)
+        median_rtt(far) * lognormal(&mut self.rng, 1.0, 0.12)
     }
 
-    pub(super) fn emit_conn(&self, net: &mut Net, at: Timestamp, conn: Conn) {
-        net.emit(at, self.campaign, Body::Conn(conn));
+    pub(super) fn emit_conn(&self, net: &mut Network, at: Timestamp, conn: Conn) {
+        net.emit(at, self.campaign, RecordBody::Conn(conn));
     }
 
     /// Emits an established TCP connection. Returns its ID and end time.
     pub(super) fn tcp(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         to: (IpAddr, u16),
         service: Option<&'static str>,
         state: ConnState,
-        mut shape: Shape,
+        mut shape: FlowShape,
     ) -> (ConnId, Timestamp) {
         let id = self.connect(to, Protocol::Tcp);
         let inside = is_local(self.addr) && is_local(to.0);
         shape.speed = conn::speed(&mut self.rng, inside);
         shape.rtt = self.rtt(to.0);
-        shape.stamps = self.linux;
+        shape.timestamps = self.linux;
         let conn = conn::tcp(id, service, state, &shape, &mut self.rng);
         let end = at.plus_secs(conn.duration.unwrap_or(0.0));
         self.emit_conn(net, at, conn);
@@ -129,7 +129,7 @@ impl Client {
     /// Emits a failed TCP connection attempt.
     pub(super) fn attempt(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         to: (IpAddr, u16),
         s: ConnState,
@@ -143,7 +143,7 @@ impl Client {
     /// Emits a UDP exchange, given each side's packet and byte counts.
     pub(super) fn udp(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         (from, to): (Option<u16>, (IpAddr, u16)),
         service: Option<&'static str>,
@@ -159,7 +159,7 @@ impl Client {
 
     pub(super) fn ping(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         to: IpAddr,
         echoes: u64,
@@ -174,7 +174,7 @@ impl Client {
     /// no response. On a cache miss, the internal resolver's upstream query is emitted too.
     pub(super) fn dns(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         server: IpAddr,
         question: (Text, QType),
@@ -182,24 +182,27 @@ impl Client {
         rtt: Option<f64>,
     ) -> Timestamp {
         let own = question.0.ends_with(names::CORP);
-        if server == net.world.resolver() && !own && rtt.is_some_and(|rtt| rtt > ASKED_OUTSIDE) {
+        if server == net.world.resolver()
+            && !own
+            && rtt.is_some_and(|rtt| rtt > UPSTREAM_RTT_THRESHOLD)
+        {
             let mut resolver = Self::new(Rng::new(self.rng.next_u64()), server, false);
             resolver.campaign = self.campaign;
             let upstream = net.world.upstream[self.rng.below(2)];
             let (question, answer) = (question.clone(), answer.clone());
             let wait = rtt.map(|rtt| rtt * 0.97);
-            resolver.ask(net, at.plus_secs(2e-4), upstream, question, answer, wait);
+            resolver.emit_query(net, at.plus_secs(2e-4), upstream, question, answer, wait);
         }
         if self.addr == server {
             // The sensor does not see a server querying itself.
             return at.plus_secs(rtt.unwrap_or(0.0));
         }
-        self.ask(net, at, server, question, answer, rtt)
+        self.emit_query(net, at, server, question, answer, rtt)
     }
 
-    fn ask(
+    fn emit_query(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         server: IpAddr,
         question: (Text, QType),
@@ -209,12 +212,12 @@ impl Client {
         let id = self.connect((server, 53), Protocol::Udp);
         let (query, qtype) = question;
         let (rcode, answers, ttl) = answer;
-        let asked = 18 + query.len() as u64 + 11 * u64::from(self.linux);
-        let told: usize = answers.iter().map(|a| 14 + a.len().max(4)).sum();
-        let answered = if rtt.is_some() { (1, asked + told as u64) } else { (0, 0) };
+        let query_bytes = 18 + query.len() as u64 + 11 * u64::from(self.linux);
+        let answer_bytes: usize = answers.iter().map(|a| 14 + a.len().max(4)).sum();
+        let answered = if rtt.is_some() { (1, query_bytes + answer_bytes as u64) } else { (0, 0) };
         let sent = if rtt.is_some() { 1 } else { 2 };
         let wait = rtt.unwrap_or(5.0);
-        let conn = conn::udp(id, Some("dns"), (sent, asked * sent), answered, wait);
+        let conn = conn::udp(id, Some("dns"), (sent, query_bytes * sent), answered, wait);
         self.emit_conn(net, at, conn);
         let dns = Dns {
             id,
@@ -227,13 +230,13 @@ impl Client {
             answers,
             ttl,
         };
-        net.emit(at, self.campaign, Body::Dns(Box::new(dns)));
+        net.emit(at, self.campaign, RecordBody::Dns(Box::new(dns)));
         at.plus_secs(wait)
     }
 
     /// Resolves a site unless its address is cached. Returns the time at which the address is
     /// available.
-    pub(super) fn resolve(&mut self, net: &mut Net, at: Timestamp, site: usize) -> Timestamp {
+    pub(super) fn resolve(&mut self, net: &mut Network, at: Timestamp, site: usize) -> Timestamp {
         if self.names.get(&site).is_some_and(|&until| until > at) {
             return at;
         }
@@ -241,14 +244,14 @@ impl Client {
         let (name, ttl, server) = (s.name.clone(), s.ttl, net.world.resolver());
         let addrs = s.addrs.iter().map(|a| Text::from(a.to_string()));
         let answers: Vec<Text> = s.alias.iter().cloned().chain(addrs).collect();
-        let local = distance(server) * lognormal(&mut self.rng, 1.0, 0.2);
+        let local = median_rtt(server) * lognormal(&mut self.rng, 1.0, 0.2);
         let rtt = if net.resolved[site] > at {
             local
         } else {
             net.resolved[site] = at.plus_secs(ttl);
             local + lognormal(&mut self.rng, 0.03, 0.6)
         };
-        self.stumble(net, at, &name, server);
+        self.maybe_fail_lookup(net, at, &name, server);
         let done = self.dns(
             net,
             at,
@@ -271,13 +274,13 @@ impl Client {
                 Some(rtt * 1.05),
             );
         }
-        remember(&mut self.names, site, at, at.plus_secs(ttl / self.haste));
+        insert_bounded(&mut self.names, site, at, at.plus_secs(ttl / self.speedup));
         done
     }
 
     /// Occasionally emits a failed lookup caused by a search suffix or a typo.
-    fn stumble(&mut self, net: &mut Net, at: Timestamp, name: &str, server: IpAddr) {
-        let wrong: Text = match self.rng.below(1_000) {
+    fn maybe_fail_lookup(&mut self, net: &mut Network, at: Timestamp, name: &str, server: IpAddr) {
+        let bad_name: Text = match self.rng.below(1_000) {
             0..25 => format!("{name}.{}", names::CORP).into(),
             25..32 => names::typo(&mut self.rng, name).into(),
             _ => return,
@@ -285,15 +288,15 @@ impl Client {
         let before = at.plus_secs(-self.rng.range(0.01, 1.5));
         let missing = (RCode::NxDomain, Vec::new(), 0.0);
         let rtt = self.rtt(server) + 0.012;
-        self.dns(net, before, server, (wrong, QType::A), missing, Some(rtt));
+        self.dns(net, before, server, (bad_name, QType::A), missing, Some(rtt));
     }
 
     /// Returns whether a connection to the site is still open. If not, records a new one that stays
     /// open for `idle` seconds.
-    pub(super) fn reuses(&mut self, at: Timestamp, site: usize, idle: f64) -> bool {
+    pub(super) fn reuse_connection(&mut self, at: Timestamp, site: usize, idle: f64) -> bool {
         let open = self.open.get(&site).is_some_and(|&until| until > at);
         if !open {
-            remember(&mut self.open, site, at, at.plus_secs(idle / self.haste));
+            insert_bounded(&mut self.open, site, at, at.plus_secs(idle / self.speedup));
         }
         open
     }
@@ -301,10 +304,10 @@ impl Client {
     /// Emits a TLS session and its TCP connection. Returns the end time.
     pub(super) fn tls(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         to: (IpAddr, u16),
-        tls: Tls,
+        tls: TlsParams,
     ) -> Timestamp {
         let rng = &mut self.rng;
         let hello = between(rng, 500, 680);
@@ -313,15 +316,15 @@ impl Client {
         shape.up += hello + 80;
         shape.down += flight;
         shape.turns += 2;
-        let state = conn::usual_end(rng);
+        let state = conn::typical_end_state(rng);
         let (id, end) = self.tcp(net, at, to, Some("ssl"), state, shape);
         let ssl = self.session(id, &tls);
-        let hello_at = at.plus_secs(distance(to.0) * 1.2);
-        net.emit(hello_at, self.campaign, Body::Ssl(Box::new(ssl)));
+        let hello_at = at.plus_secs(median_rtt(to.0) * 1.2);
+        net.emit(hello_at, self.campaign, RecordBody::Ssl(Box::new(ssl)));
         end
     }
 
-    fn session(&mut self, id: ConnId, tls: &Tls) -> Ssl {
+    fn session(&mut self, id: ConnId, tls: &TlsParams) -> Ssl {
         let (version, ciphers) = if tls.tls13 {
             ("TLSv13", ["TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"])
         } else {
@@ -335,7 +338,7 @@ impl Client {
         };
         // A server always picks the same parameters, and the same client software always offers the
         // same ones.
-        let server = threat::Host::Ip(id.resp).hash64();
+        let server = domain::Host::Ip(id.resp).hash64();
         let client = mix64(tls.software ^ u64::from(self.linux) << 40);
         let wide = |h: u64| (u128::from(mix64(h)) << 64) | u128::from(mix64(h ^ 0x5a5a));
         Ssl {
@@ -356,21 +359,21 @@ impl Client {
     /// Emits HTTP requests on a new connection. Returns the end time.
     pub(super) fn http(
         &mut self,
-        net: &mut Net,
+        net: &mut Network,
         at: Timestamp,
         to: (IpAddr, u16),
-        request: Request<'_>,
+        request: HttpRequest<'_>,
     ) -> Timestamp {
         let n = u64::from(request.repeats) + 1;
         let heads = between(&mut self.rng, 180, 520);
-        let mut shape = Shape::new(
+        let mut shape = FlowShape::new(
             n * (heads + request.uri.len() as u64 + request.up),
             n * (between(&mut self.rng, 190, 420) + request.down),
             0.0,
         );
         shape.turns = n;
         let (id, end) = self.tcp(net, at, to, Some("http"), ConnState::SF, shape);
-        let mut sent = at.plus_secs(distance(to.0) * 1.1);
+        let mut sent = at.plus_secs(median_rtt(to.0) * 1.1);
         let step = end.since(sent).max(0.0) / n as f64;
         let page = (n > 1).then(|| format!("http://{}{}", request.host, request.uri));
         let mut uri = request.uri;
@@ -388,7 +391,7 @@ impl Client {
                 status: request.status,
                 mime: (request.down > 0).then_some(request.mime),
             };
-            net.emit(sent, self.campaign, Body::Http(Box::new(http)));
+            net.emit(sent, self.campaign, RecordBody::Http(Box::new(http)));
             uri = names::path(&mut self.rng);
             sent = sent.plus_secs(step);
         }
@@ -396,9 +399,15 @@ impl Client {
     }
 
     /// Emits a `CONNECT` tunnel through a web proxy.
-    pub(super) fn tunnel(&mut self, net: &mut Net, at: Timestamp, proxy: IpAddr, to: Through<'_>) {
+    pub(super) fn tunnel(
+        &mut self,
+        net: &mut Network,
+        at: Timestamp,
+        proxy: IpAddr,
+        to: ProxyTunnel<'_>,
+    ) {
         let (site, port) = to.site;
-        let shape = Shape { idle: to.idle, ..Shape::new(to.up + 240, to.down + 90, 0.0) };
+        let shape = FlowShape { idle: to.idle, ..FlowShape::new(to.up + 240, to.down + 90, 0.0) };
         let service = Some("http");
         let (id, _) = self.tcp(net, at, (proxy, 3128), service, ConnState::SF, shape);
         let http = Http {
@@ -414,19 +423,19 @@ impl Client {
             status: 200,
             mime: None,
         };
-        let asked = at.plus_secs(distance(proxy) * 1.1);
-        net.emit(asked, self.campaign, Body::Http(Box::new(http)));
+        let sent_at = at.plus_secs(median_rtt(proxy) * 1.1);
+        net.emit(sent_at, self.campaign, RecordBody::Http(Box::new(http)));
     }
 
     /// Returns a browser user agent for this machine.
     pub(super) fn agent(&mut self) -> &'static str {
-        names::browser(&mut self.rng, self.linux)
+        names::user_agent(&mut self.rng, self.linux)
     }
 }
 
 /// The traffic in a proxy tunnel.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Through<'a> {
+pub(super) struct ProxyTunnel<'a> {
     /// The destination's name and port.
     pub site: (&'a Text, u16),
     pub up: u64,
@@ -437,7 +446,7 @@ pub(super) struct Through<'a> {
 
 /// An HTTP request, optionally followed by similar ones.
 #[derive(Clone, Debug)]
-pub(super) struct Request<'a> {
+pub(super) struct HttpRequest<'a> {
     pub host: &'a Text,
     pub uri: String,
     pub agent: &'static str,
@@ -449,11 +458,16 @@ pub(super) struct Request<'a> {
     pub repeats: u32,
 }
 
-fn remember(cache: &mut BTreeMap<usize, Timestamp>, key: usize, now: Timestamp, until: Timestamp) {
-    if cache.len() >= CACHE {
+fn insert_bounded(
+    cache: &mut BTreeMap<usize, Timestamp>,
+    key: usize,
+    now: Timestamp,
+    until: Timestamp,
+) {
+    if cache.len() >= MAX_CACHE_ENTRIES {
         cache.retain(|_, until| *until > now);
     }
-    if cache.len() >= CACHE {
+    if cache.len() >= MAX_CACHE_ENTRIES {
         cache.clear();
     }
     cache.insert(key, until);

@@ -7,11 +7,11 @@
 //! - Wire bytes are at least payload plus headers, and fit into the packet count.
 //! - The history matches the state.
 
-use super::draw::{between, lognormal};
+use super::distributions::{between, lognormal};
 use super::record::{Conn, ConnId};
-use threat::Text;
-use threat::entropy::Rng;
-use threat::event::ConnState;
+use domain::Text;
+use domain::entropy::Rng;
+use domain::event::ConnState;
 
 /// Payload of a full TCP segment on an Ethernet path with timestamps.
 const SEGMENT: u64 = 1_448;
@@ -20,7 +20,7 @@ const DATAGRAM: u64 = 1_472;
 
 /// The traffic profile of a TCP connection.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Shape {
+pub(super) struct FlowShape {
     /// Payload bytes of the originator.
     pub up: u64,
     /// Payload bytes of the responder.
@@ -34,15 +34,24 @@ pub(super) struct Shape {
     /// Throughput, in bytes per second.
     pub speed: f64,
     /// Whether the responder sends first, as in SSH and SMTP.
-    pub greets: bool,
+    pub server_first: bool,
     /// Whether TCP timestamps are used, which makes headers 52 bytes instead of 40.
-    pub stamps: bool,
+    pub timestamps: bool,
 }
 
-impl Shape {
+impl FlowShape {
     /// Creates the profile of a single short exchange.
     pub(super) const fn new(up: u64, down: u64, rtt: f64) -> Self {
-        Self { up, down, turns: 1, rtt, idle: 0.0, speed: 4e6, greets: false, stamps: true }
+        Self {
+            up,
+            down,
+            turns: 1,
+            rtt,
+            idle: 0.0,
+            speed: 4e6,
+            server_first: false,
+            timestamps: true,
+        }
     }
 }
 
@@ -51,7 +60,7 @@ pub(super) fn tcp(
     id: ConnId,
     service: Option<&'static str>,
     state: ConnState,
-    shape: &Shape,
+    shape: &FlowShape,
     rng: &mut Rng,
 ) -> Conn {
     let segments = |bytes: u64| {
@@ -75,8 +84,8 @@ pub(super) fn tcp(
     let acks = if shape.up > 0 { up.div_ceil(2) } else { 0 };
     let resp_packets =
         1 + down + acks + lost_down + flags(fin_down, state == ConnState::RSTR) + u64::from(fin_up);
-    let header = if shape.stamps { 52 } else { 40 };
-    let syn = if shape.stamps { 8 } else { 12 };
+    let header = if shape.timestamps { 52 } else { 40 };
+    let syn = if shape.timestamps { 8 } else { 12 };
     let wire = |bytes: u64, packets: u64, lost: u64| {
         // A retransmission repeats one segment, or the whole payload if that is smaller.
         bytes + packets * header + syn + lost * bytes.min(SEGMENT)
@@ -108,7 +117,7 @@ fn losses(rng: &mut Rng, packets: u64) -> u64 {
 
 fn history(
     rng: &mut Rng,
-    shape: &Shape,
+    shape: &FlowShape,
     state: ConnState,
     lost: (bool, bool),
     late_reset: bool,
@@ -117,7 +126,7 @@ fn history(
     let ours = if lost.0 { "DT" } else { "D" };
     let theirs = if lost.1 { "dt" } else { "d" };
     match (shape.up > 0, shape.down > 0) {
-        (true, true) if shape.greets => [theirs, ours, "a"].map(|s| h.push_str(s)),
+        (true, true) if shape.server_first => [theirs, ours, "a"].map(|s| h.push_str(s)),
         (true, true) if rng.chance(0.25) => [ours, theirs, "a"].map(|s| h.push_str(s)),
         (true, true) => [ours, "a", theirs].map(|s| h.push_str(s)),
         (true, false) => [ours, "a", ""].map(|s| h.push_str(s)),
@@ -126,7 +135,7 @@ fn history(
     };
     h.push_str(match state {
         ConnState::SF if late_reset => "FfR",
-        ConnState::SF if shape.greets || rng.chance(0.6) => "Ff",
+        ConnState::SF if shape.server_first || rng.chance(0.6) => "Ff",
         ConnState::SF => "fF",
         ConnState::S2 => "F",
         ConnState::S3 => "f",
@@ -245,7 +254,7 @@ pub(super) fn icmp(id: ConnId, echoes: u64, answers: u64, rtt: f64) -> Conn {
 }
 
 /// Samples the final state of an ordinary TCP connection.
-pub(super) fn usual_end(rng: &mut Rng) -> ConnState {
+pub(super) fn typical_end_state(rng: &mut Rng) -> ConnState {
     match rng.below(1000) {
         0..900 => ConnState::SF,
         900..930 => ConnState::RSTO,
@@ -269,12 +278,12 @@ pub(super) fn speed(rng: &mut Rng, inside: bool) -> f64 {
 pub(super) mod tests {
     use super::*;
     use crate::record::Uid;
+    use domain::entropy::Rng;
+    use domain::event::Protocol;
     use proptest::prelude::*;
-    use threat::entropy::Rng;
-    use threat::event::Protocol;
 
     /// Panics if the record violates an invariant.
-    pub fn check_laws(c: &Conn) {
+    pub fn check_invariants(c: &Conn) {
         let (up, down) = (c.orig_bytes.unwrap_or(0), c.resp_bytes.unwrap_or(0));
         let has = |letter| c.history.contains(letter);
         assert_eq!(c.orig_packets == 0, c.orig_ip_bytes == 0, "{c:?}");
@@ -335,25 +344,25 @@ pub(super) mod tests {
 
     proptest! {
         #[test]
-        fn all_connections_keep_the_laws(
+        fn all_connections_satisfy_invariants(
             seed: u64, up in 0u64..3_000_000_000, down in 0u64..3_000_000_000, turns in 1u64..400,
-            state in 0usize..13, greets: bool, stamps: bool, small: bool,
+            state in 0usize..13, server_first: bool, timestamps: bool, small: bool,
         ) {
             let mut rng = Rng::new(seed);
             let (up, down) = if small { (up % 40, down % 40) } else { (up, down) };
-            let shape = Shape { turns, greets, stamps, ..Shape::new(up, down, 0.03) };
+            let shape = FlowShape { turns, server_first, timestamps, ..FlowShape::new(up, down, 0.03) };
             let state = ConnState::ALL[state];
             use ConnState::{RSTO, RSTR, S1, S2, S3, SF};
             if matches!(state, S1 | S2 | S3 | SF | RSTO | RSTR) {
-                check_laws(&tcp(id(Protocol::Tcp), None, state, &shape, &mut rng));
+                check_invariants(&tcp(id(Protocol::Tcp), None, state, &shape, &mut rng));
             } else {
-                check_laws(&attempt(id(Protocol::Tcp), state, 0.03, &mut rng));
+                check_invariants(&attempt(id(Protocol::Tcp), state, 0.03, &mut rng));
             }
             if up + down > 0 {
-                check_laws(&udp(id(Protocol::Udp), None, (turns, up), (turns, down), 0.1));
+                check_invariants(&udp(id(Protocol::Udp), None, (turns, up), (turns, down), 0.1));
             }
-            check_laws(&icmp(id(Protocol::Icmp), 1 + up % 5, down % 5, 0.01));
-            check_laws(&half_open(id(Protocol::Tcp), 0.01));
+            check_invariants(&icmp(id(Protocol::Icmp), 1 + up % 5, down % 5, 0.01));
+            check_invariants(&half_open(id(Protocol::Tcp), 0.01));
         }
     }
 }

@@ -3,13 +3,13 @@
 //! Counts and times are updated as records are yielded, so the labels always match the output.
 
 use super::campaign::CampaignKind;
-use super::record::{Body, Record};
+use super::record::{RecordBody, TrafficRecord};
+use domain::entity::Entity;
+use domain::{Text, Timestamp};
 use std::collections::BTreeSet;
-use threat::entity::Entity;
-use threat::{Text, Timestamp};
 
 /// Maximum targets recorded per campaign. A subnet scan has one per address.
-pub const TARGETS: usize = 1_024;
+pub const MAX_TARGETS: usize = 1_024;
 
 /// The ground truth of one campaign.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,9 +30,9 @@ pub struct Label {
 }
 
 impl Label {
-    pub(super) fn new(place: usize, kind: CampaignKind) -> Self {
+    pub(super) fn new(index: usize, kind: CampaignKind) -> Self {
         Self {
-            id: format!("{}-{place}", kind.name()).into(),
+            id: format!("{}-{index}", kind.name()).into(),
             kind,
             actors: Vec::new(),
             targets: BTreeSet::new(),
@@ -47,23 +47,23 @@ impl Label {
         self.kind.technique()
     }
 
-    pub(super) fn count(&mut self, record: &Record) {
+    pub(super) fn count(&mut self, record: &TrafficRecord) {
         self.first.get_or_insert(record.time);
         self.last = Some(record.time);
         self.records += 1;
         let target: Text = match &record.body {
             // A tunnel's target is its domain. Otherwise the resolver is not a target.
-            Body::Dns(d) if matches!(self.kind, CampaignKind::DnsTunnel(_)) => {
-                registered(&d.query).into()
+            RecordBody::Dns(d) if matches!(self.kind, CampaignKind::DnsTunnel(_)) => {
+                registered_domain(&d.query).into()
             }
-            Body::Conn(c) if c.service != Some("dns") => c.id.resp.to_string().into(),
-            Body::Ssl(s) => s.server_name.clone().unwrap_or_default(),
-            Body::Auth(a) => a.host.clone(),
-            Body::Windows(w) => w.computer.clone(),
-            Body::Audit(a) => a.host.clone(),
+            RecordBody::Conn(c) if c.service != Some("dns") => c.id.resp.to_string().into(),
+            RecordBody::Ssl(s) => s.server_name.clone().unwrap_or_default(),
+            RecordBody::Auth(a) => a.host.clone(),
+            RecordBody::Windows(w) => w.computer.clone(),
+            RecordBody::Audit(a) => a.host.clone(),
             _ => return,
         };
-        if !target.is_empty() && self.targets.len() < TARGETS {
+        if !target.is_empty() && self.targets.len() < MAX_TARGETS {
             self.targets.insert(target);
         }
     }
@@ -71,7 +71,7 @@ impl Label {
 
 /// Returns the registered domain: the last two labels, or three under a reserved second-level
 /// domain.
-fn registered(name: &str) -> &str {
+fn registered_domain(name: &str) -> &str {
     let parts = if name.ends_with(".example") { 2 } else { 3 };
     let at = name.rmatch_indices('.').nth(parts - 1).map_or(0, |(at, _)| at + 1);
     &name[at..]
@@ -79,12 +79,12 @@ fn registered(name: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use super::registered;
+    use super::registered_domain;
 
     #[test]
-    fn the_registered_domain_is_found() {
-        assert_eq!(registered("a.b.c.quickparts.example"), "quickparts.example");
-        assert_eq!(registered("x.t.riverpay.example.net"), "riverpay.example.net");
-        assert_eq!(registered("riverpay.example.net"), "riverpay.example.net");
+    fn extracts_registered_domain() {
+        assert_eq!(registered_domain("a.b.c.quickparts.example"), "quickparts.example");
+        assert_eq!(registered_domain("x.t.riverpay.example.net"), "riverpay.example.net");
+        assert_eq!(registered_domain("riverpay.example.net"), "riverpay.example.net");
     }
 }

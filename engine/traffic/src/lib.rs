@@ -14,7 +14,8 @@ mod calendar;
 mod campaign;
 mod client;
 mod conn;
-mod draw;
+pub mod corruption;
+mod distributions;
 mod hosts;
 mod label;
 mod login;
@@ -24,7 +25,6 @@ mod net;
 pub mod record;
 mod scenario;
 pub mod throughput;
-pub mod vandal;
 mod world;
 pub mod writers;
 
@@ -32,24 +32,24 @@ pub mod writers;
 mod tests;
 
 pub use campaign::{Campaign, CampaignKind, KINDS, ScanShape, TunnelRecord};
-pub use label::{Label, TARGETS};
-pub use record::{Body, CampaignId, Record};
+pub use label::{Label, MAX_TARGETS};
+pub use record::{CampaignId, RecordBody, TrafficRecord};
 pub use scenario::{
-    CAMPAIGNS_MAX, DURATION_MAX, Error, HOSTS_MAX, HOSTS_MIN, RATE_MAX, Scenario, USERS_MAX,
+    Error, MAX_CAMPAIGNS, MAX_DURATION, MAX_HOSTS, MAX_RATE, MAX_USERS, MIN_HOSTS, Scenario,
 };
 pub use throughput::throughput;
 
-use net::Net;
+use domain::Timestamp;
+use net::Network;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::fmt;
-use threat::Timestamp;
 
 /// A source of activity that is woken at times of its own choosing.
 trait Behaviour {
     /// Emits the activity at `now` and returns the next wake time, or `None` when finished. Only a
     /// preceding DNS lookup may be dated before `now`; see [`SLACK`].
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp>;
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp>;
 }
 
 /// Maximum number of seconds by which a record may precede the wake-up that produced it.
@@ -57,7 +57,7 @@ const SLACK: f64 = 2.0;
 
 /// An iterator over the records of a scenario, in event-time order.
 pub struct Traffic {
-    net: Net,
+    net: Network,
     behaviours: Vec<Box<dyn Behaviour + Send>>,
     agenda: BinaryHeap<Reverse<(Timestamp, u32)>>,
     labels: Vec<Label>,
@@ -72,7 +72,7 @@ impl Traffic {
     /// Fails if the scenario is invalid.
     pub fn new(scenario: &Scenario) -> Result<Self, Error> {
         scenario.validate()?;
-        let net = Net::new(world::World::new(scenario));
+        let net = Network::new(world::World::new(scenario));
         let mut traffic = Self {
             net,
             behaviours: Vec::new(),
@@ -82,18 +82,18 @@ impl Traffic {
             end: scenario.end(),
         };
         for (first, behaviour) in benign::all(scenario, &traffic.net.world) {
-            traffic.plan(first, behaviour);
+            traffic.schedule(first, behaviour);
         }
         if scenario.host_logs {
-            for (first, behaviour) in hosts::ordinary(scenario, &traffic.net.world) {
-                traffic.plan(first, behaviour);
+            for (first, behaviour) in hosts::benign(scenario, &traffic.net.world) {
+                traffic.schedule(first, behaviour);
             }
         }
-        for (place, campaign) in scenario.campaigns.iter().enumerate() {
-            let attack = attacks::plan(scenario, place, campaign, &traffic.net.world);
+        for (index, campaign) in scenario.campaigns.iter().enumerate() {
+            let attack = attacks::plan(scenario, index, campaign, &traffic.net.world);
             traffic.labels.push(attack.label);
             for (first, behaviour) in attack.behaviours {
-                traffic.plan(first, behaviour);
+                traffic.schedule(first, behaviour);
             }
         }
         Ok(traffic)
@@ -105,14 +105,14 @@ impl Traffic {
         &self.labels
     }
 
-    fn plan(&mut self, first: Timestamp, behaviour: Box<dyn Behaviour + Send>) {
+    fn schedule(&mut self, first: Timestamp, behaviour: Box<dyn Behaviour + Send>) {
         self.agenda.push(Reverse((first, self.behaviours.len() as u32)));
         self.behaviours.push(behaviour);
     }
 
     /// Wakes due behaviours until none can emit a record before the earliest pending one.
     fn settle(&mut self) {
-        while let Some(&Reverse((due, who))) = self.agenda.peek() {
+        while let Some(&Reverse((due, index))) = self.agenda.peek() {
             let settled = self.net.pending.next_time().is_some_and(|t| t.plus_secs(SLACK) <= due);
             if settled || due >= self.end.plus_secs(SLACK) {
                 return;
@@ -120,17 +120,17 @@ impl Traffic {
             self.agenda.pop();
             // Always advance time, even if a behaviour asks to be woken immediately.
             let soonest = Timestamp::from_micros(due.micros() + 1);
-            if let Some(next) = self.behaviours[who as usize].wake(due, &mut self.net) {
-                self.agenda.push(Reverse((next.max(soonest), who)));
+            if let Some(next) = self.behaviours[index as usize].wake(due, &mut self.net) {
+                self.agenda.push(Reverse((next.max(soonest), index)));
             }
         }
     }
 }
 
 impl Iterator for Traffic {
-    type Item = Record;
+    type Item = TrafficRecord;
 
-    fn next(&mut self) -> Option<Record> {
+    fn next(&mut self) -> Option<TrafficRecord> {
         loop {
             self.settle();
             let record = self.net.pending.pop()?;

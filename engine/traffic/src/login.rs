@@ -2,14 +2,14 @@
 //! authentication log. Users, jobs and attackers all use this module.
 
 use super::client::Client;
-use super::conn::Shape;
-use super::draw::{between, lognormal};
-use super::net::Net;
-use super::record::{AuthEvent, Body, Ssh};
+use super::conn::FlowShape;
+use super::distributions::{between, lognormal};
+use super::net::Network;
+use super::record::{AuthEvent, RecordBody, Ssh};
 use super::world::{Machine, is_local};
-use threat::Text;
-use threat::Timestamp;
-use threat::event::ConnState;
+use domain::Text;
+use domain::Timestamp;
+use domain::event::ConnState;
 
 /// A login attempt.
 #[derive(Clone, Debug)]
@@ -22,7 +22,7 @@ pub(super) struct Login {
     /// Whether the account does not exist.
     pub invalid: bool,
     /// Number of wrong passwords before succeeding or giving up.
-    pub wrong: u32,
+    pub failures: u32,
     /// Whether the login finally succeeds.
     pub succeeds: bool,
     /// Whether the password has expired and is changed during the login.
@@ -30,7 +30,7 @@ pub(super) struct Login {
     /// Seconds between password attempts, which is longer for a human than for a tool.
     pub pause: f64,
     /// The session's traffic after authentication.
-    pub shape: Shape,
+    pub shape: FlowShape,
     /// The client's banner.
     pub software: &'static str,
     /// Maximum number of `sudo` commands in the session.
@@ -56,13 +56,13 @@ const COMMANDS: [&str; 8] = [
 
 impl Login {
     /// Creates a public key login that succeeds on the first attempt.
-    pub(super) fn keyed(user: &Text, uid: u32, key: u128, shape: Shape) -> Self {
+    pub(super) fn with_key(user: &Text, uid: u32, key: u128, shape: FlowShape) -> Self {
         Self {
             user: user.clone(),
             uid,
             key: Some(key),
             invalid: false,
-            wrong: 0,
+            failures: 0,
             succeeds: true,
             expired: false,
             pause: 4.0,
@@ -73,31 +73,31 @@ impl Login {
     }
 
     /// Returns the traffic of an interactive session: keystrokes up, screen output down.
-    pub(super) fn terminal(rng: &mut threat::entropy::Rng, minutes: f64) -> Shape {
+    pub(super) fn terminal(rng: &mut domain::entropy::Rng, minutes: f64) -> FlowShape {
         let turns = (minutes * lognormal(rng, 18.0, 0.5)).clamp(4.0, 20_000.0) as u64;
-        Shape {
+        FlowShape {
             turns,
             idle: minutes * 60.0,
-            greets: true,
-            ..Shape::new(turns * 44, turns * between(rng, 80, 420), 0.0)
+            server_first: true,
+            ..FlowShape::new(turns * 44, turns * between(rng, 80, 420), 0.0)
         }
     }
 
     /// Emits the login from `client`. Returns the end time of the connection.
     pub(super) fn run(
         &self,
-        net: &mut Net,
+        net: &mut Network,
         client: &mut Client,
         at: Timestamp,
         server: &Machine,
     ) -> Timestamp {
         let waits: Vec<f64> =
-            (0..self.wrong).map(|_| 1.6 + lognormal(&mut client.rng, self.pause, 0.3)).collect();
+            (0..self.failures).map(|_| 1.6 + lognormal(&mut client.rng, self.pause, 0.3)).collect();
         let tried: f64 = waits.iter().sum();
-        let mut shape = Shape { greets: true, ..self.shape };
-        shape.turns += 6 + u64::from(self.wrong);
-        shape.up += 1_900 + 140 * u64::from(self.wrong);
-        shape.down += 2_300 + 90 * u64::from(self.wrong);
+        let mut shape = FlowShape { server_first: true, ..self.shape };
+        shape.turns += 6 + u64::from(self.failures);
+        shape.up += 1_900 + 140 * u64::from(self.failures);
+        shape.down += 2_300 + 90 * u64::from(self.failures);
         shape.idle = tried + if self.succeeds { 0.4 + self.shape.idle } else { 0.3 };
         let state = match client.rng.below(20) {
             0 => ConnState::RSTO,
@@ -108,13 +108,13 @@ impl Login {
         let ssh = Ssh {
             id,
             success: Some(self.succeeds),
-            attempts: self.wrong + u32::from(self.succeeds),
+            attempts: self.failures + u32::from(self.succeeds),
             client: self.software,
             server: SERVER,
-            host_key: u128::from(threat::Host::Ip(server.addr).hash64())
+            host_key: u128::from(domain::Host::Ip(server.addr).hash64())
                 .wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835),
         };
-        net.emit(at.plus_secs(0.05), client.campaign, Body::Ssh(Box::new(ssh)));
+        net.emit(at.plus_secs(0.05), client.campaign, RecordBody::Ssh(Box::new(ssh)));
         if server.linux {
             self.write_auth(net, client, (at, end), server, (id.orig_port, &waits));
         }
@@ -123,7 +123,7 @@ impl Login {
 
     fn write_auth(
         &self,
-        net: &mut Net,
+        net: &mut Network,
         client: &mut Client,
         (at, end): (Timestamp, Timestamp),
         server: &Machine,
@@ -165,17 +165,17 @@ impl Login {
                 continue;
             }
             let command = COMMANDS[client.rng.below(COMMANDS.len())];
-            let who = (&server.name, pid + 7);
-            net.auth(when, campaign, who, &self.user, AuthEvent::Sudo { command });
+            let origin = (&server.name, pid + 7);
+            net.auth(when, campaign, origin, &self.user, AuthEvent::Sudo { command });
             let opened = AuthEvent::Opened { program: "sudo", uid: 0 };
-            net.auth(when.plus_secs(0.001), campaign, who, &"root".into(), opened);
+            net.auth(when.plus_secs(0.001), campaign, origin, &"root".into(), opened);
             let done = when.plus_secs(client.rng.range(0.05, 3.0));
-            net.auth(done, campaign, who, &"root".into(), AuthEvent::Ended { program: "sudo" });
+            net.auth(done, campaign, origin, &"root".into(), AuthEvent::Ended { program: "sudo" });
         }
     }
 }
 
 /// Returns the SSH banner of a client, which may be external.
-pub(super) fn software(client: &Client) -> &'static str {
+pub(super) fn client_banner(client: &Client) -> &'static str {
     if client.linux || !is_local(client.addr) { OPENSSH } else { PUTTY }
 }

@@ -1,9 +1,9 @@
 //! A month of connections in which an organization changes and is attacked twice.
 
-use super::{Body, Error, Record, Scenario, Traffic};
+use super::{Error, RecordBody, Scenario, Traffic, TrafficRecord};
+use domain::Timestamp;
+use domain::entropy::Rng;
 use std::net::IpAddr;
-use threat::Timestamp;
-use threat::entropy::Rng;
 
 /// Monday, 2 March 2026.
 pub const START: Timestamp = Timestamp::from_micros(1_772_409_600_000_000);
@@ -14,21 +14,21 @@ pub const DAYS: u32 = 30;
 const DAY: f64 = 86_400.0;
 
 /// The 1-based days on which each change or attack starts.
-const OFFICE: u32 = 8;
-const APPLICATION: u32 = 15;
+const SECOND_OFFICE_DAY: u32 = 8;
+const NEW_APPLICATION_DAY: u32 = 15;
 const ATTACKS: [(u32, &str); 2] = [(11, "scan"), (25, "exfiltration")];
 
 /// Describes the change or attack that starts on `day`, if any.
-pub fn news(day: u32) -> Option<String> {
+pub fn describe_day(day: u32) -> Option<String> {
     match day {
-        OFFICE => Some("a second office opens, behind a slow link".into()),
-        APPLICATION => Some("a new application comes into use".into()),
+        SECOND_OFFICE_DAY => Some("a second office opens, behind a slow link".into()),
+        NEW_APPLICATION_DAY => Some("a new application comes into use".into()),
         _ => ATTACKS.iter().find(|it| it.0 == day).map(|(_, kind)| format!("an attack: {kind}")),
     }
 }
 
 /// Returns the start of a 1-based day.
-pub fn morning(day: u32) -> Timestamp {
+pub fn day_start(day: u32) -> Timestamp {
     START.plus_secs(f64::from(day - 1) * DAY)
 }
 
@@ -36,17 +36,18 @@ pub fn morning(day: u32) -> Timestamp {
 ///
 /// # Errors
 /// Does not fail for any seed.
-pub fn connections(seed: u64) -> Result<impl Iterator<Item = Record>, Error> {
+pub fn connections(seed: u64) -> Result<impl Iterator<Item = TrafficRecord>, Error> {
     let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
     let office = |seed, from: u32, campaigns| {
-        let (start, duration) = (morning(from), f64::from(DAYS + 1 - from) * DAY);
+        let (start, duration) = (day_start(from), f64::from(DAYS + 1 - from) * DAY);
         let size = Scenario { hosts: 36, users: 18, rate: 3.0, ..Scenario::default() };
         let all = Traffic::new(&Scenario { seed, start, duration, campaigns, ..size })?;
-        Ok::<_, Error>(all.filter(|record| matches!(record.body, Body::Conn(_))))
+        Ok::<_, Error>(all.filter(|record| matches!(record.body, RecordBody::Conn(_))))
     };
     let mut first =
         office(seed, 1, ATTACKS.iter().map(attack).collect::<Result<_, _>>()?)?.peekable();
-    let mut second = office(!seed, OFFICE, Vec::new())?.filter_map(far_away).peekable();
+    let mut second =
+        office(!seed, SECOND_OFFICE_DAY, Vec::new())?.filter_map(to_second_office).peekable();
     let both = std::iter::from_fn(move || {
         let next = first.peek()?.time;
         second.next_if(|record| record.time < next).or_else(|| first.next())
@@ -56,7 +57,7 @@ pub fn connections(seed: u64) -> Result<impl Iterator<Item = Record>, Error> {
 }
 
 /// Returns the last two octets of an internal address outside the server subnet.
-fn desk(address: IpAddr) -> Option<[u8; 2]> {
+fn workstation_octets(address: IpAddr) -> Option<[u8; 2]> {
     let IpAddr::V4(address) = address else { return None };
     let [10, _, network @ 1..=255, host] = address.octets() else { return None };
     Some([network, host])
@@ -64,21 +65,21 @@ fn desk(address: IpAddr) -> Option<[u8; 2]> {
 
 /// Moves a record to the second office, which has its own workstations and uses the first office's
 /// servers.
-fn far_away(mut record: Record) -> Option<Record> {
-    let Body::Conn(conn) = &mut record.body else { return None };
-    let [network, host] = desk(conn.id.orig)?;
+fn to_second_office(mut record: TrafficRecord) -> Option<TrafficRecord> {
+    let RecordBody::Conn(conn) = &mut record.body else { return None };
+    let [network, host] = workstation_octets(conn.id.orig)?;
     conn.id.orig = [10, 30, network, host].into();
     conn.duration = conn.duration.map(|seconds| seconds * 1.5 + 0.18);
     Some(record)
 }
 
 /// Turns some workstation web traffic into uploads to the new application server.
-fn with_application(mut record: Record, rng: &mut Rng) -> Record {
-    if let Body::Conn(conn) = &mut record.body
-        && record.time >= morning(APPLICATION)
+fn with_application(mut record: TrafficRecord, rng: &mut Rng) -> TrafficRecord {
+    if let RecordBody::Conn(conn) = &mut record.body
+        && record.time >= day_start(NEW_APPLICATION_DAY)
         && record.campaign.is_none()
         && conn.id.resp_port == 443
-        && desk(conn.id.orig).is_some()
+        && workstation_octets(conn.id.orig).is_some()
         && rng.chance(0.15)
     {
         (conn.id.resp, conn.id.resp_port) = ([10, 20, 0, 120].into(), 873);

@@ -1,9 +1,9 @@
 //! Generates fictional names: domains under reserved names (RFC 2606), random-looking but benign
 //! CDN host names, users and machines.
 
-use super::draw::{between, one_of};
-use threat::Text;
-use threat::entropy::Rng;
+use super::distributions::{between, one_of};
+use domain::Text;
+use domain::entropy::Rng;
 
 const FIRST: [&str; 48] = [
     "north", "harbor", "silver", "maple", "blue", "quick", "river", "stone", "green", "cloud",
@@ -18,7 +18,7 @@ const SECOND: [&str; 32] = [
     "photo", "sports", "wiki", "learn", "invoice", "parts", "tickets", "garden", "legal", "desk",
     "hub", "post",
 ];
-const ENDS: [&str; 4] = ["example", "example.com", "example.net", "example.org"];
+const SUFFIXES: [&str; 4] = ["example", "example.com", "example.net", "example.org"];
 const PEOPLE: [&str; 40] = [
     "alice", "bruno", "chloe", "dmitri", "elena", "farid", "grace", "hiro", "ines", "jonas",
     "kavya", "liam", "marta", "nadia", "oscar", "paula", "quinn", "rosa", "sven", "tariq", "uma",
@@ -45,7 +45,7 @@ pub(super) fn user(i: usize) -> Text {
 /// Generates a registered domain of rank `i`.
 pub(super) fn domain(rng: &mut Rng, i: usize) -> String {
     let (a, b) = (one_of(rng, &FIRST), one_of(rng, &SECOND));
-    let end = ENDS[[0, 0, 1, 2, 3][rng.below(5)]];
+    let end = SUFFIXES[[0, 0, 1, 2, 3][rng.below(5)]];
     match i / 8 {
         0 => format!("{a}{b}.{end}"),
         _ if rng.chance(0.3) => format!("{a}-{b}{}.{end}", i % 97),
@@ -104,7 +104,7 @@ pub(super) fn path(rng: &mut Rng) -> String {
 }
 
 /// Picks a browser user agent.
-pub(super) fn browser(rng: &mut Rng, linux: bool) -> &'static str {
+pub(super) fn user_agent(rng: &mut Rng, linux: bool) -> &'static str {
     const WINDOWS: [&str; 3] = [
         "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) \
          Chrome/133.0.0.0 Safari/537.36",

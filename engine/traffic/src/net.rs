@@ -1,39 +1,39 @@
 //! The state shared by all behaviours: the queue of records that the sensor will log, and the
 //! internal resolver's cache.
 
-use super::record::{Auth, AuthEvent, Body, CampaignId, Record};
+use super::record::{Auth, AuthEvent, CampaignId, RecordBody, TrafficRecord};
 use super::world::World;
+use domain::{Text, Timestamp};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
-use threat::{Text, Timestamp};
 
 /// Records waiting to be yielded in time order. The size is bounded by the output of one wake-up
 /// per behaviour: a page or session each, a few hundred records at most.
 #[derive(Debug, Default)]
-pub(super) struct Pending {
+pub(super) struct PendingRecords {
     order: BinaryHeap<Reverse<(Timestamp, u64, u32)>>,
-    slots: Vec<Option<Record>>,
+    slots: Vec<Option<TrafficRecord>>,
     free: Vec<u32>,
-    made: u64,
+    sequence: u64,
 }
 
-impl Pending {
-    fn push(&mut self, record: Record) {
+impl PendingRecords {
+    fn push(&mut self, record: TrafficRecord) {
         let time = record.time;
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push(None);
             (self.slots.len() - 1) as u32
         });
         self.slots[slot as usize] = Some(record);
-        self.order.push(Reverse((time, self.made, slot)));
-        self.made += 1;
+        self.order.push(Reverse((time, self.sequence, slot)));
+        self.sequence += 1;
     }
 
     pub(super) fn next_time(&self) -> Option<Timestamp> {
         self.order.peek().map(|r| r.0.0)
     }
 
-    pub(super) fn pop(&mut self) -> Option<Record> {
+    pub(super) fn pop(&mut self) -> Option<TrafficRecord> {
         let Reverse((_, _, slot)) = self.order.pop()?;
         self.free.push(slot);
         self.slots[slot as usize].take()
@@ -47,21 +47,21 @@ impl Pending {
 
 /// The simulated network, shared by all behaviours.
 #[derive(Debug)]
-pub(super) struct Net {
+pub(super) struct Network {
     pub world: World,
-    pub pending: Pending,
+    pub pending: PendingRecords,
     /// Expiry time of each site's address in the internal resolver's cache.
     pub resolved: Vec<Timestamp>,
 }
 
-impl Net {
+impl Network {
     pub(super) fn new(world: World) -> Self {
         let resolved = vec![Timestamp::from_micros(i64::MIN); world.sites.len()];
-        Self { world, pending: Pending::default(), resolved }
+        Self { world, pending: PendingRecords::default(), resolved }
     }
 
-    pub(super) fn emit(&mut self, time: Timestamp, campaign: Option<CampaignId>, body: Body) {
-        self.pending.push(Record { time, campaign, body });
+    pub(super) fn emit(&mut self, time: Timestamp, campaign: Option<CampaignId>, body: RecordBody) {
+        self.pending.push(TrafficRecord { time, campaign, body });
     }
 
     /// Emits a line of a machine's authentication log.
@@ -74,6 +74,6 @@ impl Net {
         event: AuthEvent,
     ) {
         let auth = Auth { host: host.clone(), pid, user: user.clone(), event };
-        self.emit(time, campaign, Body::Auth(Box::new(auth)));
+        self.emit(time, campaign, RecordBody::Auth(Box::new(auth)));
     }
 }

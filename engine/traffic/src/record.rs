@@ -1,21 +1,21 @@
 //! The generator's output: one typed record per log entry, tagged with its campaign. Records are
 //! independent of any format; `writers` formats them.
 
+use domain::entropy::Rng;
+use domain::event::{ConnState, Protocol};
+use domain::{Text, Timestamp};
 use std::fmt;
 use std::net::IpAddr;
-use threat::entropy::Rng;
-use threat::event::{ConnState, Protocol};
-use threat::{Text, Timestamp};
 
 /// A generated log record.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Record {
+pub struct TrafficRecord {
     /// The start time, on the sensor's clock.
     pub time: Timestamp,
     /// The campaign that caused the record, or `None` if it is benign. It indexes
     /// [`Traffic::labels`](super::Traffic::labels).
     pub campaign: Option<CampaignId>,
-    pub body: Body,
+    pub body: RecordBody,
 }
 
 /// The index of a campaign in its scenario.
@@ -24,7 +24,7 @@ pub struct CampaignId(pub u16);
 
 /// The content of a record.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Body {
+pub enum RecordBody {
     /// A connection (`conn.log`).
     Conn(Conn),
     /// A DNS transaction (`dns.log`).
@@ -43,7 +43,7 @@ pub enum Body {
     Audit(Box<AuditEvent>),
 }
 
-impl Body {
+impl RecordBody {
     /// Returns the connection that a network record belongs to.
     pub fn conn_id(&self) -> Option<&ConnId> {
         match self {
@@ -66,7 +66,7 @@ pub struct Uid {
 
 impl Uid {
     /// Generates a random ID.
-    pub fn draw(rng: &mut Rng) -> Self {
+    pub fn random(rng: &mut Rng) -> Self {
         Self { high: rng.next_u64(), low: rng.next_u64() as u32 }
     }
 }
@@ -314,9 +314,7 @@ pub enum AuthEvent {
         invalid: bool,
     },
     /// sshd received an unknown user name.
-    InvalidUser {
-        from: (IpAddr, u16),
-    },
+    InvalidUser { from: (IpAddr, u16) },
     /// sshd accepted a login.
     Accepted {
         from: (IpAddr, u16),
@@ -344,9 +342,7 @@ pub enum AuthEvent {
         program: &'static str,
     },
     /// A command was run with `sudo`.
-    Sudo {
-        command: &'static str,
-    },
+    Sudo { command: &'static str },
 }
 
 /// A record of a Windows event log.

@@ -1,24 +1,24 @@
 //! Scenario configuration: seed, time span, organization size, rate and campaigns. It is parsed
 //! from command-line style settings and validated before generation.
 
-use super::calendar::Civil;
+use super::calendar::CivilTime;
 use super::campaign::Campaign;
-use threat::Timestamp;
+use domain::Timestamp;
 
 /// Minimum number of machines, enough for the roles that every office has (servers, printer, admin
 /// host and workstations).
-pub const HOSTS_MIN: usize = 20;
+pub const MIN_HOSTS: usize = 20;
 /// Maximum number of machines that fit into the internal /16 next to the servers.
-pub const HOSTS_MAX: usize = 20_000;
+pub const MAX_HOSTS: usize = 20_000;
 /// Maximum number of users: four per machine at the maximum size.
-pub const USERS_MAX: usize = 80_000;
+pub const MAX_USERS: usize = 80_000;
 /// Maximum duration in seconds. A quarter of a year suffices for any seasonal baseline, and keeps
 /// microseconds exact in an `f64`.
-pub const DURATION_MAX: f64 = 92.0 * 86_400.0;
+pub const MAX_DURATION: f64 = 92.0 * 86_400.0;
 /// Maximum flows per second. More would be implausible even for [`MAX_HOSTS`] machines.
-pub const RATE_MAX: f64 = 100_000.0;
+pub const MAX_RATE: f64 = 100_000.0;
 /// Maximum campaigns per scenario. IDs are 16 bits, and the label table should stay readable.
-pub const CAMPAIGNS_MAX: usize = 256;
+pub const MAX_CAMPAIGNS: usize = 256;
 
 /// An invalid scenario.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -30,21 +30,13 @@ pub enum Error {
     )]
     Setting(String),
     /// A value that cannot be parsed.
-    #[error("`{value}` is no {what}")]
-    Value {
-        what: &'static str,
-        value: String,
-    },
+    #[error("`{value}` is no {expected}")]
+    Value { expected: &'static str, value: String },
     /// A number that is out of range.
-    #[error("{what} must be from {min} to {max}, not {value}")]
-    Range {
-        what: &'static str,
-        min: f64,
-        max: f64,
-        value: f64,
-    },
+    #[error("{name} must be from {min} to {max}, not {value}")]
+    Range { name: &'static str, min: f64, max: f64, value: f64 },
     /// An unknown campaign kind.
-    #[error("unknown campaign `{0}`; known are {known}", known = super::campaign::known())]
+    #[error("unknown campaign `{0}`; known are {known}", known = super::campaign::kind_names())]
     Campaign(String),
     /// An option that the campaign kind does not support.
     #[error("campaign {kind} has no option `{option}`; it has {known}")]
@@ -123,19 +115,23 @@ impl Scenario {
     /// `hosts`, `users`, `rate`, `campaign` (adds one) or `scanner` (`true`).
     pub fn set(&mut self, key: &str, value: &str) -> Result<(), Error> {
         match key {
-            "seed" => self.seed = number(value, "whole number")?,
+            "seed" => self.seed = parse_value(value, "whole number")?,
             "start" => {
-                self.start = Civil::parse(value).and_then(Civil::timestamp).ok_or_else(|| {
-                    Error::Value { what: "time like 2026-03-02T09:00:00Z", value: value.into() }
-                })?;
+                self.start =
+                    CivilTime::parse(value).and_then(CivilTime::timestamp).ok_or_else(|| {
+                        Error::Value {
+                            expected: "time like 2026-03-02T09:00:00Z",
+                            value: value.into(),
+                        }
+                    })?;
             }
-            "duration" => self.duration = seconds(value)?,
-            "hours" => self.duration = 3_600.0 * number::<f64>(value, "number of hours")?,
-            "hosts" => self.hosts = number(value, "whole number")?,
-            "users" => self.users = number(value, "whole number")?,
-            "rate" => self.rate = number(value, "number")?,
+            "duration" => self.duration = parse_seconds(value)?,
+            "hours" => self.duration = 3_600.0 * parse_value::<f64>(value, "number of hours")?,
+            "hosts" => self.hosts = parse_value(value, "whole number")?,
+            "users" => self.users = parse_value(value, "whole number")?,
+            "rate" => self.rate = parse_value(value, "number")?,
             "campaign" => self.campaigns.push(value.parse()?),
-            "scanner" => self.scanner = number(value, "true or false")?,
+            "scanner" => self.scanner = parse_value(value, "true or false")?,
             _ => return Err(Error::Setting(key.into())),
         }
         Ok(())
@@ -143,11 +139,11 @@ impl Scenario {
 
     /// Checks that every number is in range and that every campaign fits the scenario.
     pub fn validate(&self) -> Result<(), Error> {
-        range("duration", self.duration, 1.0, DURATION_MAX)?;
-        range("hosts", self.hosts as f64, HOSTS_MIN as f64, HOSTS_MAX as f64)?;
-        range("users", self.users as f64, 1.0, USERS_MAX as f64)?;
-        range("rate", self.rate, 0.01, RATE_MAX)?;
-        range("number of campaigns", self.campaigns.len() as f64, 0.0, CAMPAIGNS_MAX as f64)?;
+        check_range("duration", self.duration, 1.0, MAX_DURATION)?;
+        check_range("hosts", self.hosts as f64, MIN_HOSTS as f64, MAX_HOSTS as f64)?;
+        check_range("users", self.users as f64, 1.0, MAX_USERS as f64)?;
+        check_range("rate", self.rate, 0.01, MAX_RATE)?;
+        check_range("number of campaigns", self.campaigns.len() as f64, 0.0, MAX_CAMPAIGNS as f64)?;
         for campaign in &self.campaigns {
             campaign.validate()?;
             if let Some(start) = campaign.start.filter(|&s| s >= self.duration) {
@@ -164,12 +160,15 @@ impl Scenario {
     }
 }
 
-pub(super) fn number<T: std::str::FromStr>(text: &str, what: &'static str) -> Result<T, Error> {
-    text.trim().parse().map_err(|_| Error::Value { what, value: text.into() })
+pub(super) fn parse_value<T: std::str::FromStr>(
+    text: &str,
+    expected: &'static str,
+) -> Result<T, Error> {
+    text.trim().parse().map_err(|_| Error::Value { expected, value: text.into() })
 }
 
 /// Parses a duration such as `90`, `90s`, `15m`, `2h` or `1d` into seconds.
-pub(super) fn seconds(text: &str) -> Result<f64, Error> {
+pub(super) fn parse_seconds(text: &str) -> Result<f64, Error> {
     let (digits, unit) = match text.char_indices().last() {
         Some((at, 's')) => (&text[..at], 1.0),
         Some((at, 'm')) => (&text[..at], 60.0),
@@ -177,17 +176,17 @@ pub(super) fn seconds(text: &str) -> Result<f64, Error> {
         Some((at, 'd')) => (&text[..at], 86_400.0),
         _ => (text, 1.0),
     };
-    let what = "length of time like 90s, 15m, 2h or 1d";
-    let n: f64 = digits.parse().map_err(|_| Error::Value { what, value: text.into() })?;
+    let expected = "length of time like 90s, 15m, 2h or 1d";
+    let n: f64 = digits.parse().map_err(|_| Error::Value { expected, value: text.into() })?;
     if n.is_finite() && n >= 0.0 {
         Ok(n * unit)
     } else {
-        Err(Error::Value { what, value: text.into() })
+        Err(Error::Value { expected, value: text.into() })
     }
 }
 
-pub(super) fn range(what: &'static str, value: f64, min: f64, max: f64) -> Result<(), Error> {
-    if value >= min && value <= max { Ok(()) } else { Err(Error::Range { what, min, max, value }) }
+pub(super) fn check_range(name: &'static str, value: f64, min: f64, max: f64) -> Result<(), Error> {
+    if value >= min && value <= max { Ok(()) } else { Err(Error::Range { name, min, max, value }) }
 }
 
 #[cfg(test)]
@@ -196,7 +195,7 @@ mod tests {
     use crate::campaign::CampaignKind;
 
     #[test]
-    fn words_become_a_scenario() {
+    fn parses_settings() {
         let s = Scenario::parse([
             ("seed", "7"),
             ("start", "2026-03-07T02:00:00Z"),
@@ -214,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_are_named() {
+    fn invalid_settings_give_helpful_errors() {
         let message =
             |key: &str, value: &str| Scenario::parse([(key, value)]).unwrap_err().to_string();
         assert!(message("hostz", "3").contains("known are seed"));

@@ -1,15 +1,15 @@
 //! End-to-end tests of the generator: determinism, ordering, labels, invariants and realism.
 
 use super::calendar::hour_of_day;
-use super::conn::tests::check_laws;
+use super::conn::tests::check_invariants;
 use super::record::{Conn, ConnId};
 use super::world::is_local;
 use super::writers::{Format, Writer, labels};
 use super::*;
+use domain::entity::{Entity, Host};
+use domain::event::{ConnState, Protocol};
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
-use threat::entity::{Entity, Host};
-use threat::event::{ConnState, Protocol};
 
 const EVERY_KIND: [&str; 14] = [
     "scan",
@@ -33,15 +33,15 @@ fn scenario(seed: u64, hours: f64, campaigns: &[&str]) -> Scenario {
     Scenario { seed, duration: hours * 3_600.0, campaigns, ..Scenario::default() }
 }
 
-fn run(scenario: &Scenario) -> (Vec<Record>, Vec<Label>) {
+fn run(scenario: &Scenario) -> (Vec<TrafficRecord>, Vec<Label>) {
     let mut traffic = Traffic::new(scenario).unwrap();
-    let records: Vec<Record> = traffic.by_ref().collect();
+    let records: Vec<TrafficRecord> = traffic.by_ref().collect();
     (records, traffic.labels().to_vec())
 }
 
-fn conns(records: &[Record]) -> impl Iterator<Item = (&Record, &Conn)> {
+fn conns(records: &[TrafficRecord]) -> impl Iterator<Item = (&TrafficRecord, &Conn)> {
     records.iter().filter_map(|r| match &r.body {
-        Body::Conn(c) => Some((r, c)),
+        RecordBody::Conn(c) => Some((r, c)),
         _ => None,
     })
 }
@@ -72,14 +72,14 @@ fn bytes(scenario: &Scenario) -> Vec<(String, Vec<u8>)> {
 }
 
 #[test]
-fn the_same_seed_is_the_same_bytes() {
+fn output_is_deterministic_per_seed() {
     let one = scenario(11, 0.3, &EVERY_KIND);
     assert_eq!(bytes(&one), bytes(&one));
     assert_ne!(bytes(&one), bytes(&scenario(12, 0.3, &EVERY_KIND)));
 }
 
 #[test]
-fn every_line_of_every_format_is_well_formed() {
+fn all_formats_are_well_formed() {
     for (name, log) in bytes(&scenario(13, 0.5, &EVERY_KIND)) {
         let text = String::from_utf8(log).unwrap();
         let mut lines = text.lines();
@@ -105,7 +105,7 @@ fn every_line_of_every_format_is_well_formed() {
 }
 
 #[test]
-fn an_hour_is_about_twenty_thousand_records_in_time_order() {
+fn default_hour_yields_about_20k_ordered_records() {
     let (records, labels) = run(&scenario(1, 1.0, &[]));
     assert!((15_000..26_000).contains(&records.len()), "{}", records.len());
     assert!(records.is_sorted_by_key(|r| r.time));
@@ -115,7 +115,7 @@ fn an_hour_is_about_twenty_thousand_records_in_time_order() {
 }
 
 #[test]
-fn a_campaign_adds_records_and_moves_none() {
+fn campaigns_leave_benign_records_unchanged() {
     let (benign, _) = run(&scenario(4, 0.5, &[]));
     let (all, _) = run(&scenario(4, 0.5, &EVERY_KIND));
     let rest: Vec<_> = all.into_iter().filter(|r| r.campaign.is_none()).collect();
@@ -124,12 +124,12 @@ fn a_campaign_adds_records_and_moves_none() {
 }
 
 #[test]
-fn labels_agree_with_the_records() {
+fn labels_match_records() {
     let (records, labels) = run(&scenario(5, 2.0, &EVERY_KIND));
     assert_eq!(labels.len(), EVERY_KIND.len());
-    for (place, label) in labels.iter().enumerate() {
+    for (index, label) in labels.iter().enumerate() {
         let own: Vec<_> =
-            records.iter().filter(|r| r.campaign == Some(CampaignId(place as u16))).collect();
+            records.iter().filter(|r| r.campaign == Some(CampaignId(index as u16))).collect();
         assert_eq!(label.records, own.len() as u64, "{}", label.id);
         assert!(own.len() >= 8, "{}: {}", label.id, own.len());
         assert_eq!(label.first, own.first().map(|r| r.time));
@@ -138,8 +138,8 @@ fn labels_agree_with_the_records() {
         // Every connection originates from a labelled actor, except for queries that the resolver
         // forwards.
         for record in own {
-            let handed_on = |id: &&ConnId| id.resp_port == 53 && !is_local(id.resp);
-            if let Some(id) = record.body.conn_id().filter(|id| !handed_on(id)) {
+            let is_forwarded = |id: &&ConnId| id.resp_port == 53 && !is_local(id.resp);
+            if let Some(id) = record.body.conn_id().filter(|id| !is_forwarded(id)) {
                 assert!(label.actors.contains(&Entity::Host(Host::Ip(id.orig))), "{}", label.id);
             }
         }
@@ -147,47 +147,50 @@ fn labels_agree_with_the_records() {
 }
 
 #[test]
-fn campaigns_do_what_their_names_say() {
+fn campaigns_show_expected_patterns() {
     let (records, labels) = run(&scenario(6, 3.0, &EVERY_KIND));
-    let of = |place: usize| {
+    let campaign_conns = |index: usize| {
         conns(&records)
-            .filter(move |(r, _)| r.campaign == Some(CampaignId(place as u16)))
+            .filter(move |(r, _)| r.campaign == Some(CampaignId(index as u16)))
             .collect::<Vec<_>>()
     };
-    let targets = |c: &[(&Record, &Conn)], port: bool| {
+    let targets = |c: &[(&TrafficRecord, &Conn)], port: bool| {
         let key = |c: &Conn| (!port).then_some(c.id.resp).ok_or(c.id.resp_port);
         c.iter().map(|(_, c)| key(c)).collect::<BTreeSet<_>>().len()
     };
-    assert!(targets(&of(0), true) > 900 && targets(&of(0), false) == 1);
-    assert!(targets(&of(1), true) == 1 && targets(&of(1), false) > 400);
-    assert!(targets(&of(2), false) > 40 && of(2).len() < 600);
-    let failed = of(0).iter().filter(|(_, c)| c.state.failed()).count();
-    assert!(failed * 10 > of(0).len() * 9);
+    assert!(targets(&campaign_conns(0), true) > 900 && targets(&campaign_conns(0), false) == 1);
+    assert!(targets(&campaign_conns(1), true) == 1 && targets(&campaign_conns(1), false) > 400);
+    assert!(targets(&campaign_conns(2), false) > 40 && campaign_conns(2).len() < 600);
+    let failed = campaign_conns(0).iter().filter(|(_, c)| c.state.is_failed()).count();
+    assert!(failed * 10 > campaign_conns(0).len() * 9);
     assert_eq!(labels[4].actors.len(), 24);
     // Only the campaign that is meant to succeed logs in, and only once.
-    let accepted = |place: u16| {
-        let own = records.iter().filter(move |r| r.campaign == Some(CampaignId(place)));
+    let accepted = |index: u16| {
+        let own = records.iter().filter(move |r| r.campaign == Some(CampaignId(index)));
         own.filter(|r| {
             use record::AuthEvent::Accepted;
-            matches!(&r.body, Body::Auth(a) if matches!(a.event, Accepted { .. }))
+            matches!(&r.body, RecordBody::Auth(a) if matches!(a.event, Accepted { .. }))
         })
         .count()
     };
     assert_eq!((accepted(3), accepted(4)), (0, 1));
-    let calls: Vec<_> =
-        of(5).iter().filter(|(_, c)| c.service == Some("ssl")).map(|(r, _)| r.time).collect();
+    let calls: Vec<_> = campaign_conns(5)
+        .iter()
+        .filter(|(_, c)| c.service == Some("ssl"))
+        .map(|(r, _)| r.time)
+        .collect();
     let gaps: Vec<f64> = calls.windows(2).map(|w| w[1].since(w[0])).collect();
     let regular = gaps.iter().filter(|g| (53.9..66.1).contains(*g)).count();
     assert!(regular * 10 > gaps.len() * 6 && regular > 60, "{regular} of {}", gaps.len());
-    let up: u64 = of(8).iter().filter_map(|(_, c)| c.orig_bytes).sum();
+    let up: u64 = campaign_conns(8).iter().filter_map(|(_, c)| c.orig_bytes).sum();
     assert!(up > 200_000_000, "{up}");
-    let peers: BTreeSet<_> = of(10).iter().map(|(_, c)| c.id.resp).collect();
+    let peers: BTreeSet<_> = campaign_conns(10).iter().map(|(_, c)| c.id.resp).collect();
     assert!(peers.len() >= 15 && peers.iter().all(|&p| is_local(p)));
     let queries: BTreeSet<_> = records
         .iter()
         .filter(|r| r.campaign == Some(CampaignId(6)))
         .filter_map(|r| match &r.body {
-            Body::Dns(d) => Some(d.query.clone()),
+            RecordBody::Dns(d) => Some(d.query.clone()),
             _ => None,
         })
         .collect();
@@ -195,36 +198,39 @@ fn campaigns_do_what_their_names_say() {
 }
 
 #[test]
-fn the_insider_comes_at_night_when_there_is_one() {
+fn insider_acts_at_night() {
     let mut s = scenario(3, 24.0, &["insider"]);
     s.rate = 1.0;
     let (records, labels) = run(&s);
     let hour = hour_of_day(labels[0].first.unwrap());
     assert!(!(5.6..21.4).contains(&hour), "{hour}");
-    let who = labels[0].actors[0].to_string();
+    let actor = labels[0].actors[0].to_string();
     assert!(
         records
             .iter()
-            .any(|r| r.campaign.is_some() && matches!(&r.body, Body::Auth(a) if a.user == who))
+            .any(|r| r.campaign.is_some()
+                && matches!(&r.body, RecordBody::Auth(a) if a.user == actor))
     );
 }
 
 #[test]
-fn every_record_of_a_connection_has_one_id() {
+fn records_of_a_connection_share_its_id() {
     let (records, _) = run(&scenario(8, 0.5, &EVERY_KIND));
     let mut ids: BTreeMap<record::Uid, ConnId> = BTreeMap::new();
     for (_, conn) in conns(&records) {
         assert_eq!(ids.insert(conn.id.uid, conn.id), None, "an id twice");
     }
     for record in &records {
-        if let (Some(id), false) = (record.body.conn_id(), matches!(record.body, Body::Conn(_))) {
+        if let (Some(id), false) =
+            (record.body.conn_id(), matches!(record.body, RecordBody::Conn(_)))
+        {
             assert_eq!(ids.get(&id.uid), Some(id));
         }
     }
 }
 
 #[test]
-fn people_have_days_and_machines_have_beats() {
+fn users_are_diurnal_and_machines_periodic() {
     let mut s = scenario(2, 48.0, &[]);
     s.start = s.start.plus_secs(-9.0 * 3_600.0);
     let (records, _) = run(&s);
@@ -247,7 +253,7 @@ fn people_have_days_and_machines_have_beats() {
 }
 
 #[test]
-fn sizes_have_heavy_tails_and_states_are_mixed() {
+fn sizes_are_heavy_tailed_and_states_varied() {
     let (records, _) = run(&scenario(9, 3.0, &[]));
     let mut down: Vec<u64> = conns(&records)
         .filter(|(_, c)| c.id.protocol == Protocol::Tcp)
@@ -262,16 +268,16 @@ fn sizes_have_heavy_tails_and_states_are_mixed() {
     assert!(states.len() >= 7, "{states:?}");
     let services: BTreeSet<_> = conns(&records).filter_map(|(_, c)| c.service).collect();
     assert!(services.len() >= 12, "{services:?}");
-    let names = records
-        .iter()
-        .filter(|r| matches!(&r.body, Body::Dns(d) if d.rcode == Some(record::RCode::NxDomain)));
+    let names = records.iter().filter(
+        |r| matches!(&r.body, RecordBody::Dns(d) if d.rcode == Some(record::RCode::NxDomain)),
+    );
     assert!(names.count() > 20);
 }
 
 #[test]
-fn the_rate_is_what_was_asked_for() {
-    let wanted = [(1.8, 60, 40), (3.6, 60, 40), (20.0, 60, 40), (60.0, 1_000, 700)];
-    let got = wanted.map(|(rate, hosts, users)| {
+fn flow_rate_matches_scenario() {
+    let requested = [(1.8, 60, 40), (3.6, 60, 40), (20.0, 60, 40), (60.0, 1_000, 700)];
+    let got = requested.map(|(rate, hosts, users)| {
         // Avoid the morning peak and the lunch break.
         let start = Scenario::default().start.plus_secs(3_600.0);
         let s = Scenario { rate, hosts, users, start, seed: 21, ..Scenario::default() };
@@ -279,11 +285,11 @@ fn the_rate_is_what_was_asked_for() {
     });
     let near =
         |((rate, ..), flows): (&(f64, usize, usize), &f64)| (flows / rate - 1.0).abs() < 0.25;
-    assert!(wanted.iter().zip(&got).all(near), "asked {wanted:?}, got {got:?}");
+    assert!(requested.iter().zip(&got).all(near), "asked {requested:?}, got {got:?}");
 }
 
 #[test]
-fn little_waits_in_memory() {
+fn pending_queue_stays_small() {
     let mut traffic = Traffic::new(&scenario(1, 6.0, &EVERY_KIND)).unwrap();
     let count = traffic.by_ref().count();
     let waiting = traffic.net.pending.capacity();
@@ -291,7 +297,7 @@ fn little_waits_in_memory() {
 }
 
 #[test]
-fn the_scanner_is_benign_and_only_on_request() {
+fn scanner_is_optional_and_unlabelled() {
     let refused = |s: &Scenario| {
         let (records, _) = run(s);
         assert!(records.iter().all(|r| r.campaign.is_none()));
@@ -305,8 +311,8 @@ fn the_scanner_is_benign_and_only_on_request() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(12))]
     #[test]
-    fn any_scenario_keeps_the_laws(
-        seed: u64, hosts in HOSTS_MIN..300, users in 1usize..200, rate in 0.1f64..30.0,
+    fn any_scenario_satisfies_invariants(
+        seed: u64, hosts in MIN_HOSTS..300, users in 1usize..200, rate in 0.1f64..30.0,
         at in 0i64..1_000_000, kinds in proptest::sample::subsequence(&EVERY_KIND[..], 0..4),
     ) {
         let mut s = scenario(seed, 0.2, &kinds);
@@ -315,7 +321,7 @@ proptest! {
         let (records, labels) = run(&s);
         prop_assert!(records.is_sorted_by_key(|r| r.time));
         for (_, conn) in conns(&records) {
-            check_laws(conn);
+            check_invariants(conn);
         }
         let labelled = records.iter().filter(|r| r.campaign.is_some()).count() as u64;
         prop_assert_eq!(labelled, labels.iter().map(|l| l.records).sum::<u64>());

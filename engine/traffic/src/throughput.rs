@@ -4,13 +4,13 @@
 //! covers as many distinct entities as the event count allows. There are no campaigns and no other
 //! logs.
 
-use super::conn::{self, Shape};
-use super::draw::lognormal;
-use super::record::{Body, ConnId, Record, Uid};
+use super::conn::{self, FlowShape};
+use super::distributions::lognormal;
+use super::record::{ConnId, RecordBody, TrafficRecord, Uid};
+use domain::Timestamp;
+use domain::entropy::{Rng, mix64};
+use domain::event::{ConnState, Protocol};
 use std::net::IpAddr;
-use threat::Timestamp;
-use threat::entropy::{Rng, mix64};
-use threat::event::{ConnState, Protocol};
 
 /// Fraction of events from hot entities, provided that every cold entity still appears once.
 const HOT_SHARE: f64 = 0.8;
@@ -32,12 +32,12 @@ pub fn throughput(seed: u64, events: u64, entities: u32, hot: u32) -> Throughput
     };
     Throughput {
         rng: Rng::fork(seed, "throughput"),
-        left: events,
+        remaining: events,
         micros: 1_772_442_000_000_000.0,
         hot,
         cold,
         cold_share,
-        owed: 0.0,
+        cold_credit: 0.0,
         cold_next: 0,
         mask: mix64(seed) as u32,
     }
@@ -47,22 +47,22 @@ pub fn throughput(seed: u64, events: u64, entities: u32, hot: u32) -> Throughput
 #[derive(Clone, Debug)]
 pub struct Throughput {
     rng: Rng,
-    left: u64,
+    remaining: u64,
     micros: f64,
     hot: u32,
     cold: u32,
     cold_share: f64,
     /// Accumulated fraction of a cold event.
-    owed: f64,
+    cold_credit: f64,
     cold_next: u32,
     mask: u32,
 }
 
 impl Throughput {
     fn entity(&mut self) -> u32 {
-        self.owed += self.cold_share;
-        if self.cold > 0 && self.owed >= 1.0 {
-            self.owed -= 1.0;
+        self.cold_credit += self.cold_share;
+        if self.cold > 0 && self.cold_credit >= 1.0 {
+            self.cold_credit -= 1.0;
             let next = self.hot + self.cold_next;
             self.cold_next = (self.cold_next + 1) % self.cold;
             return next;
@@ -79,10 +79,10 @@ impl Throughput {
 }
 
 impl Iterator for Throughput {
-    type Item = Record;
+    type Item = TrafficRecord;
 
-    fn next(&mut self) -> Option<Record> {
-        self.left = self.left.checked_sub(1)?;
+    fn next(&mut self) -> Option<TrafficRecord> {
+        self.remaining = self.remaining.checked_sub(1)?;
         let entity = self.entity();
         let orig = self.address(entity);
         let rng = &mut self.rng;
@@ -102,15 +102,15 @@ impl Iterator for Throughput {
             92..96 => (22, Protocol::Tcp),
             _ => (1_024 + rng.below(9_000) as u16, Protocol::Tcp),
         };
-        let uid = Uid::draw(rng);
+        let uid = Uid::random(rng);
         let orig_port = 32_768 + rng.below(28_000) as u16;
         let id = ConnId { uid, orig, orig_port, resp, resp_port: port, protocol };
         let rtt = 0.004 + 0.08 * rng.unit();
         let conn = match kind {
             0..30 => {
-                let asked = 30 + rng.below(30) as u64;
-                let answered = asked + 16 + rng.below(120) as u64;
-                conn::udp(id, Some("dns"), (1, asked), (1, answered), rtt)
+                let query_bytes = 30 + rng.below(30) as u64;
+                let response_bytes = query_bytes + 16 + rng.below(120) as u64;
+                conn::udp(id, Some("dns"), (1, query_bytes), (1, response_bytes), rtt)
             }
             30..35 => conn::udp(id, Some("ntp"), (1, 48), (1, 48), rtt),
             96..98 => conn::attempt(id, ConnState::S0, rtt, rng),
@@ -124,13 +124,17 @@ impl Iterator for Throughput {
                 };
                 let (up, down) =
                     (lognormal(rng, 900.0, 0.9) as u64, lognormal(rng, 7_000.0, 1.6) as u64);
-                let shape = Shape { turns: 3, greets: port == 22, ..Shape::new(up, down, rtt) };
-                let state = conn::usual_end(rng);
+                let shape = FlowShape {
+                    turns: 3,
+                    server_first: port == 22,
+                    ..FlowShape::new(up, down, rtt)
+                };
+                let state = conn::typical_end_state(rng);
                 conn::tcp(id, service, state, &shape, rng)
             }
         };
         let time = Timestamp::from_micros(self.micros as i64);
-        Some(Record { time, campaign: None, body: Body::Conn(conn) })
+        Some(TrafficRecord { time, campaign: None, body: RecordBody::Conn(conn) })
     }
 }
 
@@ -145,15 +149,15 @@ mod tests {
         for record in throughput(5, events, entities, hot) {
             assert!(record.time >= last);
             last = record.time;
-            let Body::Conn(conn) = &record.body else { panic!("only connections") };
-            conn::tests::check_laws(conn);
+            let RecordBody::Conn(conn) = &record.body else { panic!("only connections") };
+            conn::tests::check_invariants(conn);
             *seen.entry(conn.id.orig).or_default() += 1;
         }
         seen
     }
 
     #[test]
-    fn every_entity_is_seen_and_hot_ones_most() {
+    fn all_entities_appear_and_hot_ones_dominate() {
         let seen = counts(60_000, 10_000, 500);
         assert_eq!(seen.len(), 10_000);
         assert_eq!(seen.values().sum::<u32>(), 60_000);
@@ -163,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn many_entities_get_most_of_few_events() {
+    fn few_events_still_cover_most_entities() {
         let seen = counts(20_000, 20_000, 1_000).len();
         assert!(seen >= 19_500, "{seen}");
         assert_eq!(counts(0, 5, 5).len(), 0);

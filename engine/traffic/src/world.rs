@@ -4,18 +4,18 @@
 //! The internal network is 10.20.0.0/16. External addresses come from the documentation blocks
 //! (RFC 5737) and the benchmarking block 198.18.0.0/15 (RFC 2544), so none belongs to a real host.
 
-use super::calendar::Rhythm;
-use super::draw::{Zipf, between};
+use super::calendar::WorkSchedule;
+use super::distributions::{Zipf, between};
 use super::names;
 use super::scenario::Scenario;
+use domain::Text;
+use domain::entropy::{Rng, mix64};
 use std::net::{IpAddr, Ipv4Addr};
-use threat::Text;
-use threat::entropy::{Rng, mix64};
 
 /// Number of ranked sites. Lower ranks would each get less than one in 10,000 visits.
 const SITES: usize = 900;
 /// Number of CDN and third-party hosts that pages embed.
-const PARTS: usize = 300;
+const EMBEDDED_SITES: usize = 300;
 
 /// The role of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,7 +93,7 @@ pub(super) struct Person {
     pub uid: u32,
     /// Index of the user's workstation.
     pub desk: usize,
-    pub rhythm: Rhythm,
+    pub schedule: WorkSchedule,
     /// Whether the user uses SSH and the build server.
     pub developer: bool,
     /// Whether the user administers servers from the admin host.
@@ -117,7 +117,7 @@ pub(super) struct Site {
     pub quic: bool,
     pub tls13: bool,
     /// Indices of the sites that this site's pages embed.
-    pub parts: Vec<usize>,
+    pub embedded: Vec<usize>,
     /// Median response size, in bytes.
     pub bytes: f64,
 }
@@ -141,29 +141,33 @@ impl World {
         let people = people(scenario, &machines);
         let sites = sites(&mut Rng::fork(scenario.seed, "sites"));
         let mut rng = Rng::fork(scenario.seed, "upstream");
-        let upstream = [outside(&mut rng), outside(&mut rng)];
+        let upstream = [external_address(&mut rng), external_address(&mut rng)];
         Self { machines, people, sites, popularity: Zipf::new(SITES, 0.95), upstream }
     }
 
-    pub(super) fn of_role(&self, role: Role) -> impl Iterator<Item = &Machine> {
+    pub(super) fn with_role(&self, role: Role) -> impl Iterator<Item = &Machine> {
         self.machines.iter().filter(move |m| m.role == role)
     }
 
     /// Returns the first machine with `role`, which must be one that every organization has.
-    pub(super) fn the(&self, role: Role) -> &Machine {
-        self.of_role(role).next().unwrap_or(&self.machines[0])
+    pub(super) fn first_with_role(&self, role: Role) -> &Machine {
+        self.with_role(role).next().unwrap_or(&self.machines[0])
     }
 
     /// Picks a random machine that matches `filter`, or the first machine if none does.
-    pub(super) fn any(&self, rng: &mut Rng, keep: impl Fn(&Machine) -> bool) -> &Machine {
-        let n = self.machines.iter().filter(|m| keep(m)).count();
+    pub(super) fn random_machine(
+        &self,
+        rng: &mut Rng,
+        filter: impl Fn(&Machine) -> bool,
+    ) -> &Machine {
+        let n = self.machines.iter().filter(|m| filter(m)).count();
         let at = rng.below(n);
-        self.machines.iter().filter(|m| keep(m)).nth(at).unwrap_or(&self.machines[0])
+        self.machines.iter().filter(|m| filter(m)).nth(at).unwrap_or(&self.machines[0])
     }
 
     /// Returns the address of the internal resolver, a domain controller.
     pub(super) fn resolver(&self) -> IpAddr {
-        self.the(Role::Directory).addr
+        self.first_with_role(Role::Directory).addr
     }
 
     pub(super) fn by_addr(&self, addr: IpAddr) -> Option<&Machine> {
@@ -171,9 +175,9 @@ impl World {
     }
 
     /// Picks an external address that belongs to no site.
-    pub(super) fn fresh(&self, rng: &mut Rng) -> IpAddr {
+    pub(super) fn unused_address(&self, rng: &mut Rng) -> IpAddr {
         loop {
-            let addr = outside(rng);
+            let addr = external_address(rng);
             if !self.sites.iter().any(|s| s.addrs.contains(&addr)) {
                 return addr;
             }
@@ -190,7 +194,7 @@ pub(super) fn is_local(addr: IpAddr) -> bool {
 }
 
 /// Picks a random external address.
-pub(super) fn outside(rng: &mut Rng) -> IpAddr {
+pub(super) fn external_address(rng: &mut Rng) -> IpAddr {
     let host = between(rng, 1, 254) as u8;
     let octets = match rng.below(6) {
         0 => [192, 0, 2, host],
@@ -202,8 +206,8 @@ pub(super) fn outside(rng: &mut Rng) -> IpAddr {
 }
 
 /// Returns the median round-trip time to an address, in seconds. It is stable per address.
-pub(super) fn distance(addr: IpAddr) -> f64 {
-    let h = threat::Host::Ip(addr).hash64();
+pub(super) fn median_rtt(addr: IpAddr) -> f64 {
+    let h = domain::Host::Ip(addr).hash64();
     if is_local(addr) {
         2e-4 + (h % 64) as f64 * 1e-5
     } else {
@@ -248,17 +252,17 @@ fn machines(scenario: &Scenario) -> Vec<Machine> {
         all.push(machine(Role::Scanner, "holes1".into(), [10, 20, 0, 65].into(), true));
     }
     let left = scenario.hosts.saturating_sub(all.len());
-    let (things, apps) = (left / 7, left / 40);
+    let (devices, apps) = (left / 7, left / 40);
     for i in 0..apps {
         let addr = Ipv4Addr::new(10, 20, 2 + (i / 240) as u8, (i % 240) as u8 + 11).into();
         all.push(machine(Role::App, format!("app{}", i + 2), addr, true));
     }
-    for i in 0..things {
+    for i in 0..devices {
         let (role, name) =
             if i % 3 == 2 { (Role::Camera, "cam") } else { (Role::Printer, "print") };
         all.push(machine(role, format!("{name}{}", i + 1), client_addr(12, i), true));
     }
-    for i in 0..left - things - apps {
+    for i in 0..left - devices - apps {
         let linux = mix64(scenario.seed ^ i as u64).is_multiple_of(7);
         all.push(machine(Role::Desk, format!("ws{:03}", i + 1), client_addr(32, i), linux));
     }
@@ -274,7 +278,7 @@ fn people(scenario: &Scenario, machines: &[Machine]) -> Vec<Person> {
             name: names::user(i),
             uid: 1_000 + i as u32,
             desk: desks[i % desks.len()],
-            rhythm: Rhythm::draw(&mut rng),
+            schedule: WorkSchedule::random(&mut rng),
             developer: rng.chance(0.25),
             // One in fifteen users is an administrator, starting with the first.
             admin: i % 15 == 0,
@@ -285,7 +289,7 @@ fn people(scenario: &Scenario, machines: &[Machine]) -> Vec<Person> {
 }
 
 fn sites(rng: &mut Rng) -> Vec<Site> {
-    (0..SITES + PARTS)
+    (0..SITES + EMBEDDED_SITES)
         .map(|i| {
             let part = i >= SITES;
             let domain = names::domain(rng, i);
@@ -299,14 +303,14 @@ fn sites(rng: &mut Rng) -> Vec<Site> {
             let pulled = if part { 0 } else { rng.below(7) };
             Site {
                 name: name.into(),
-                addrs: (0..many).map(|_| outside(rng)).collect(),
+                addrs: (0..many).map(|_| external_address(rng)).collect(),
                 alias: rng.chance(0.35).then(|| names::cdn(rng).into()),
                 ttl: [30.0, 60.0, 300.0, 300.0, 3_600.0][rng.below(5)],
                 https: rng.chance(0.93),
                 quic: rng.chance(0.2),
                 tls13: rng.chance(0.8),
-                parts: (0..pulled).map(|_| SITES + rng.below(PARTS)).collect(),
-                bytes: super::draw::lognormal(rng, 9_000.0, 0.9),
+                embedded: (0..pulled).map(|_| SITES + rng.below(EMBEDDED_SITES)).collect(),
+                bytes: super::distributions::lognormal(rng, 9_000.0, 0.9),
             }
         })
         .collect()
@@ -318,7 +322,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn machines_have_their_own_addresses_and_are_as_many_as_asked() {
+    fn machines_have_unique_internal_addresses() {
         for hosts in [20, 60, 1_000, 20_000] {
             let world = World::new(&Scenario { hosts, ..Scenario::default() });
             let addrs: BTreeSet<_> = world.machines.iter().map(|m| m.addr).collect();
@@ -329,10 +333,10 @@ mod tests {
     }
 
     #[test]
-    fn the_outside_is_nobodys() {
+    fn external_addresses_are_reserved() {
         let mut rng = Rng::new(1);
         for _ in 0..2_000 {
-            let IpAddr::V4(a) = outside(&mut rng) else { panic!("only IPv4") };
+            let IpAddr::V4(a) = external_address(&mut rng) else { panic!("only IPv4") };
             let [x, y, ..] = a.octets();
             assert!(a.is_documentation() || (x == 198 && (y == 18 || y == 19)), "{a}");
         }

@@ -4,13 +4,13 @@
 
 #![allow(missing_docs, clippy::unwrap_used, reason = "a test binary")]
 
+use domain::Timestamp;
+use domain::event::{ConnState, Protocol};
 use std::net::IpAddr;
 use std::path::Path;
-use threat::Timestamp;
-use threat::event::{ConnState, Protocol};
 use traffic::record::{
-    AuditEvent, Auth, AuthEvent, Body, Conn, ConnId, Dns, Http, QType, RCode, Record, Ssh, Ssl,
-    Uid, WindowsEvent,
+    AuditEvent, Auth, AuthEvent, Conn, ConnId, Dns, Http, QType, RCode, RecordBody, Ssh, Ssl,
+    TrafficRecord, Uid, WindowsEvent,
 };
 use traffic::writers::Format;
 
@@ -39,13 +39,13 @@ fn conn(id: ConnId, service: Option<&'static str>, state: ConnState, history: &s
     }
 }
 
-fn network() -> Vec<Body> {
+fn network() -> Vec<RecordBody> {
     let web = id(1, [198, 18, 0, 9], 443, Protocol::Tcp);
     let plain = id(2, [192, 0, 2, 7], 80, Protocol::Tcp);
-    let ask = id(3, [10, 20, 0, 10], 53, Protocol::Udp);
+    let lookup = id(3, [10, 20, 0, 10], 53, Protocol::Udp);
     let shell = id(4, [203, 0, 113, 5], 22, Protocol::Tcp);
     let dns = Dns {
-        id: ask,
+        id: lookup,
         trans_id: 4_711,
         query: "www.a,b.example".into(),
         qtype: QType::A,
@@ -90,21 +90,21 @@ fn network() -> Vec<Body> {
         server: "SSH-2.0-OpenSSH_9.2p1",
         host_key: 0xfeed,
     };
-    let ping = ConnId { protocol: Protocol::Icmp, orig_port: 8, resp_port: 0, ..ask };
+    let ping = ConnId { protocol: Protocol::Icmp, orig_port: 8, resp_port: 0, ..lookup };
     vec![
-        Body::Conn(conn(web, Some("ssl"), ConnState::SF, "ShADadFf")),
-        Body::Conn(conn(plain, Some("gssapi,smb,krb"), ConnState::SF, "ShADadfF")),
-        Body::Conn(conn(shell, None, ConnState::S0, "S")),
-        Body::Conn(conn(ping, None, ConnState::OTH, "")),
-        Body::Dns(Box::new(dns)),
-        Body::Dns(Box::new(silent)),
-        Body::Http(Box::new(http)),
-        Body::Ssl(Box::new(ssl)),
-        Body::Ssh(Box::new(ssh)),
+        RecordBody::Conn(conn(web, Some("ssl"), ConnState::SF, "ShADadFf")),
+        RecordBody::Conn(conn(plain, Some("gssapi,smb,krb"), ConnState::SF, "ShADadfF")),
+        RecordBody::Conn(conn(shell, None, ConnState::S0, "S")),
+        RecordBody::Conn(conn(ping, None, ConnState::OTH, "")),
+        RecordBody::Dns(Box::new(dns)),
+        RecordBody::Dns(Box::new(silent)),
+        RecordBody::Http(Box::new(http)),
+        RecordBody::Ssl(Box::new(ssl)),
+        RecordBody::Ssh(Box::new(ssh)),
     ]
 }
 
-fn authentication() -> Vec<Body> {
+fn authentication() -> Vec<RecordBody> {
     let peer: IpAddr = [198, 51, 100, 9].into();
     let from = (peer, 40_001);
     [
@@ -124,12 +124,12 @@ fn authentication() -> Vec<Body> {
     .into_iter()
     .map(|event| {
         let (host, user) = ("gate1".into(), "alice.a".into());
-        Body::Auth(Box::new(Auth { host, pid: 4_242, user, event }))
+        RecordBody::Auth(Box::new(Auth { host, pid: 4_242, user, event }))
     })
     .collect()
 }
 
-fn hosts() -> [Body; 2] {
+fn hosts() -> [RecordBody; 2] {
     let data = vec![("ServiceName", "A \"new\" one".into()), ("ImagePath", r"C:\a.exe".into())];
     let (channel, provider) = ("System", "Service Control Manager");
     let computer = "ws001.corp.example".into();
@@ -137,19 +137,19 @@ fn hosts() -> [Body; 2] {
     let lines =
         vec![("EXECVE", "argc=1 a0=\"id\"".into()), ("PROCTITLE", "proctitle=\"id\"".into())];
     let audit = AuditEvent { host: "app1".into(), lines };
-    [Body::Windows(Box::new(windows)), Body::Audit(Box::new(audit))]
+    [RecordBody::Windows(Box::new(windows)), RecordBody::Audit(Box::new(audit))]
 }
 
 #[test]
-fn every_format_is_as_it_was() {
-    let records: Vec<Record> = network()
+fn output_matches_golden_files() {
+    let records: Vec<TrafficRecord> = network()
         .into_iter()
         .chain(authentication())
         .chain(hosts())
         .enumerate()
         .map(|(i, body)| {
             let time = Timestamp::from_micros(START + 250_001 * i as i64);
-            Record { time, campaign: None, body }
+            TrafficRecord { time, campaign: None, body }
         })
         .collect();
     let dir = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden"));

@@ -6,13 +6,13 @@ use ureq::http::Uri;
 
 /// The class of a destination address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reach {
+pub enum AddressClass {
     /// Publicly routable.
     Public,
     /// Loopback or private. Allowed only if the channel opts in.
     Internal,
     /// Unroutable, link-local or a cloud metadata service. Never allowed.
-    Never,
+    Forbidden,
 }
 
 /// Cloud metadata services outside the link-local range.
@@ -24,67 +24,67 @@ const METADATA: [IpAddr; 4] = [
 ];
 
 /// Classifies an address.
-pub fn reach(address: IpAddr) -> Reach {
+pub fn classify(address: IpAddr) -> AddressClass {
     let address = address.to_canonical();
     if METADATA.contains(&address) {
-        return Reach::Never;
+        return AddressClass::Forbidden;
     }
     match address {
-        IpAddr::V4(v4) => reach_v4(v4),
-        IpAddr::V6(v6) => reach_v6(v6),
+        IpAddr::V4(v4) => classify_v4(v4),
+        IpAddr::V6(v6) => classify_v6(v6),
     }
 }
 
-fn reach_v4(v4: Ipv4Addr) -> Reach {
+fn classify_v4(v4: Ipv4Addr) -> AddressClass {
     let [a, b, ..] = v4.octets();
     if a == 0 || v4.is_link_local() || v4.is_multicast() || v4.is_broadcast() {
-        Reach::Never
+        AddressClass::Forbidden
     } else if v4.is_loopback() || v4.is_private() || (a == 100 && (64..128).contains(&b)) {
-        Reach::Internal
+        AddressClass::Internal
     } else {
-        Reach::Public
+        AddressClass::Public
     }
 }
 
-fn reach_v6(v6: Ipv6Addr) -> Reach {
+fn classify_v6(v6: Ipv6Addr) -> AddressClass {
     let parts = v6.segments();
     // Check IPv4 addresses embedded for NAT64, 6to4 and IPv4 compatibility.
     let [.., high, low] = parts;
     let inner = |high: u16, low: u16| {
         let ([a, b], [c, d]) = (high.to_be_bytes(), low.to_be_bytes());
-        reach(IpAddr::V4(Ipv4Addr::new(a, b, c, d)))
+        classify(IpAddr::V4(Ipv4Addr::new(a, b, c, d)))
     };
     if v6.is_loopback() || v6.is_unique_local() {
-        Reach::Internal
+        AddressClass::Internal
     } else if v6.is_unspecified() || v6.is_unicast_link_local() || v6.is_multicast() {
-        Reach::Never
+        AddressClass::Forbidden
     } else if parts[..6] == [0x64, 0xff9b, 0, 0, 0, 0] || parts[..6] == [0; 6] {
         inner(high, low)
     } else if parts[0] == 0x2002 {
         inner(parts[1], parts[2])
     } else {
-        Reach::Public
+        AddressClass::Public
     }
 }
 
 /// The exceptions that a user has granted to a channel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Allowed {
+pub struct EgressPolicy {
     /// Allows loopback and private addresses.
     pub internal: bool,
     /// Allows remote connections without TLS.
     pub plain: bool,
 }
 
-impl Allowed {
+impl EgressPolicy {
     /// Checks that `address` is allowed.
     ///
     /// # Errors
     /// Returns the reason, with advice.
     pub fn check(self, address: IpAddr) -> Result<(), String> {
-        match reach(address) {
-            Reach::Never => Err(format!("{address} is never spoken to")),
-            Reach::Internal if !self.internal => Err(format!(
+        match classify(address) {
+            AddressClass::Forbidden => Err(format!("{address} is never spoken to")),
+            AddressClass::Internal if !self.internal => Err(format!(
                 "{address} is an address of this machine or network: add the target with \
                  --internal if that is meant"
             )),
@@ -135,22 +135,22 @@ impl Allowed {
     /// # Errors
     /// See [`Self::check`].
     pub fn check_url(self, url: &str) -> Result<(), String> {
-        let wrong = || "the address begins with https:// and a host".to_owned();
-        let uri: Uri = url.parse().map_err(|_| wrong())?;
-        let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(wrong)?;
+        let invalid = || "the address begins with https:// and a host".to_owned();
+        let uri: Uri = url.parse().map_err(|_| invalid())?;
+        let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(invalid)?;
         if uri.authority().is_some_and(|all| all.as_str().contains('@')) {
             return Err("the address has a name or password before the host: leave it out".into());
         }
         match uri.scheme_str() {
             Some("https") => self.check_host(host, false),
             Some("http") => self.check_host(host, true),
-            _ => Err(wrong()),
+            _ => Err(invalid()),
         }
     }
 }
 
 /// Returns only the host and port of a URL, since its path and query are often secret.
-pub fn place(url: &str) -> String {
+pub fn url_host(url: &str) -> String {
     let uri = url.parse::<Uri>().ok();
     let authority = uri.as_ref().and_then(|uri| uri.authority());
     authority
@@ -162,9 +162,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn metadata_is_never_spoken_to_and_inner_addresses_by_the_word_alone() {
-        let (none, all) = (Allowed::default(), Allowed { internal: true, plain: true });
-        for never in [
+    fn metadata_is_forbidden_and_internal_needs_opt_in() {
+        let (none, all) = (EgressPolicy::default(), EgressPolicy { internal: true, plain: true });
+        for forbidden in [
             "169.254.169.254",
             "169.254.0.1",
             "0.0.0.0",
@@ -181,7 +181,7 @@ mod tests {
             "64:ff9b::a9fe:a9fe",
             "2002:a9fe:a9fe::1",
         ] {
-            assert!(all.check(never.parse().unwrap()).is_err(), "{never}");
+            assert!(all.check(forbidden.parse().unwrap()).is_err(), "{forbidden}");
         }
         for inner in [
             "127.0.0.1",
@@ -203,12 +203,12 @@ mod tests {
     }
 
     #[test]
-    fn addresses_are_asked_by_https_unless_that_is_said() {
-        let none = Allowed::default();
-        let internal = Allowed { internal: true, plain: false };
+    fn urls_require_https_without_opt_in() {
+        let none = EgressPolicy::default();
+        let internal = EgressPolicy { internal: true, plain: false };
         assert!(none.check_url("https://hooks.example.com/a?b=c").is_ok());
         assert!(internal.check_url("http://127.0.0.1:8080/a").is_ok());
-        assert!(Allowed { plain: true, ..none }.check_url("http://siem.example.com").is_ok());
+        assert!(EgressPolicy { plain: true, ..none }.check_url("http://siem.example.com").is_ok());
         for refused in [
             "http://siem.example.com",
             "http://127.0.0.1:8080",
@@ -226,15 +226,16 @@ mod tests {
             "https:///a",
             "",
         ] {
-            let told = none.check_url(refused).unwrap_err();
-            assert!(!told.contains("secret"), "{told}");
+            let error = none.check_url(refused).unwrap_err();
+            assert!(!error.contains("secret"), "{error}");
         }
         assert!(internal.check_url("http://10.0.0.1").is_err(), "without TLS");
         assert!(none.check_server("siem.example.com:6514", false).is_ok());
-        for wrong in ["siem.example.com", ":1", "siem.example.com:0", "10.0.0.1:514", "[fe80::1]:1"]
+        for invalid in
+            ["siem.example.com", ":1", "siem.example.com:0", "10.0.0.1:514", "[fe80::1]:1"]
         {
-            assert!(none.check_server(wrong, false).is_err(), "{wrong}");
+            assert!(none.check_server(invalid, false).is_err(), "{invalid}");
         }
-        assert_eq!(place("https://hooks.example.com:8443/T0/secret"), "hooks.example.com:8443");
+        assert_eq!(url_host("https://hooks.example.com:8443/T0/secret"), "hooks.example.com:8443");
     }
 }

@@ -1,7 +1,7 @@
 //! The host's clocks and time zone database.
 
+use domain::Timestamp;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
-use threat::Timestamp;
 
 pub use actors::ports::Clock;
 
@@ -20,11 +20,11 @@ pub fn zone_rules(name: &str) -> Option<jiff::tz::TimeZone> {
 }
 
 /// The furthest a log's clock may be ahead. A day covers every time zone and moderate clock skew.
-pub const AHEAD_SECONDS: f64 = 86_400.0;
+pub const MAX_CLOCK_AHEAD_SECS: f64 = 86_400.0;
 
 /// Makes dates without a year resolve to the last twelve months.
-pub fn date(options: &mut intake::Options, now: Timestamp) {
-    let limit = now.plus_secs(AHEAD_SECONDS);
+pub fn set_reference_date(options: &mut parsers::DecoderOptions, now: Timestamp) {
+    let limit = now.plus_secs(MAX_CLOCK_AHEAD_SECS);
     // At the end of December, some logs are already in January.
     (options.reference_year, options.not_after) = (year(limit), Some(limit));
 }
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_goes_on_and_is_of_this_age() {
+    fn system_clock_is_monotonic_and_plausible() {
         let clock = SystemClock::start();
         let (a, b) = (clock.now(), clock.now());
         assert!(a <= b && b < Duration::from_secs(60));
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn the_clock_of_leases_goes_on_as_time_does() {
+    fn boot_clock_tracks_elapsed_time() {
         use cluster::coordinator::Clock as _;
         let (clock, since) = (BootClock::start(), Instant::now());
         let before = clock.now();

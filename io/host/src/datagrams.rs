@@ -2,8 +2,10 @@
 //! overload is shed, lowest priority first, and counted: `offered = accepted + shed` always holds.
 
 use super::follow::Step;
-use flow::admission::{Admission, Decision, Patience, Priority, Reason, Tally};
-use intake::urgency;
+use flow::admission::{
+    Admission, AdmissionCounts, AdmissionDecision, OverflowPolicy, Priority, ShedReason,
+};
+use parsers::datagram_priority;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::fs;
@@ -15,21 +17,21 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 /// Datagrams queued for decoding: a tenth of a second at a busy site.
-pub const ROOM: usize = 16_384;
+pub const QUEUE_CAPACITY: usize = 16_384;
 
 /// Longer datagrams are truncated. Receivers should accept 2,048 bytes (RFC 5426, 3.2). Four times
 /// that covers the longest events seen and bounds a queue of [`QUEUE_CAPACITY`] to 128 MiB.
-pub const DATAGRAM_BYTES: usize = 8_192;
+pub const MAX_DATAGRAM_BYTES: usize = 8_192;
 
 /// Bytes passed to the decoder at a time.
 const CHUNK_BYTES: usize = 64 << 10;
 
 /// The interval at which the receiver thread checks for shutdown.
-const WAIT: Duration = Duration::from_millis(100);
+const READ_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// A UDP socket that is read by a dedicated thread.
 #[derive(Debug)]
-pub struct Datagrams {
+pub struct UdpReceiver {
     shared: Arc<Shared>,
     address: SocketAddr,
     thread: Option<JoinHandle<()>>,
@@ -38,14 +40,14 @@ pub struct Datagrams {
 #[derive(Debug)]
 struct Shared {
     queue: Mutex<Queue>,
-    over: AtomicBool,
+    stopped: AtomicBool,
 }
 
 #[derive(Debug)]
 struct Queue {
     waiting: VecDeque<Box<[u8]>>,
     admission: Admission,
-    broken: Option<String>,
+    error: Option<String>,
 }
 
 impl Shared {
@@ -55,8 +57,8 @@ impl Shared {
 
     fn offer(&self, datagram: &[u8]) {
         let mut queue = self.queue();
-        let decision = queue.admission.offer(urgency(datagram), 1, Patience::Cannot);
-        if decision == Decision::Accept {
+        let decision = queue.admission.offer(datagram_priority(datagram), 1, OverflowPolicy::Shed);
+        if decision == AdmissionDecision::Accept {
             queue.waiting.push_back(datagram.into());
         }
     }
@@ -64,20 +66,20 @@ impl Shared {
 
 /// The datagram counters of a socket.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Received {
+pub struct DatagramStats {
     /// Read from the socket.
     pub offered: u64,
     /// Queued for decoding.
     pub accepted: u64,
-    /// Shed, indexed by [`Reason`] in the order of [`Reason::ALL`].
+    /// Shed, indexed by [`ShedReason`] in the order of [`ShedReason::ALL`].
     pub shed: [u64; 3],
     /// Dropped by the kernel, where it reports that.
     pub dropped: u64,
 }
 
-impl Received {
+impl DatagramStats {
     /// Returns whether every offered datagram was either accepted or shed.
-    pub fn balanced(&self) -> bool {
+    pub fn is_balanced(&self) -> bool {
         self.offered == self.accepted + self.shed.iter().sum::<u64>()
     }
 
@@ -93,22 +95,22 @@ impl Received {
     }
 }
 
-impl Datagrams {
+impl UdpReceiver {
     /// Listens on `address`. Port 0 lets the system choose.
     ///
     /// # Errors
     /// Fails if the address cannot be bound.
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
-        Self::with_room(address, ROOM)
+        Self::with_capacity(address, QUEUE_CAPACITY)
     }
 
-    fn with_room(address: SocketAddr, room: usize) -> io::Result<Self> {
+    fn with_capacity(address: SocketAddr, capacity: usize) -> io::Result<Self> {
         let socket = UdpSocket::bind(address)?;
         let address = socket.local_addr()?;
-        socket.set_read_timeout(Some(WAIT))?;
+        socket.set_read_timeout(Some(READ_TIMEOUT))?;
         let queue =
-            Queue { waiting: VecDeque::new(), admission: Admission::new(room), broken: None };
-        let shared = Arc::new(Shared { queue: Mutex::new(queue), over: AtomicBool::new(false) });
+            Queue { waiting: VecDeque::new(), admission: Admission::new(capacity), error: None };
+        let shared = Arc::new(Shared { queue: Mutex::new(queue), stopped: AtomicBool::new(false) });
         let receiving = Arc::clone(&shared);
         let thread = std::thread::Builder::new()
             .name("datagrams".into())
@@ -138,22 +140,22 @@ impl Datagrams {
             queue.admission.release();
             append(&datagram, bytes);
         }
-        match (bytes.len() - before, &queue.broken) {
-            (0, Some(why)) => Err(io::Error::other(why.clone())),
+        match (bytes.len() - before, &queue.error) {
+            (0, Some(reason)) => Err(io::Error::other(reason.clone())),
             (0, None) => Ok(Step::Idle),
             (n, _) => Ok(Step::Data(n)),
         }
     }
 
     /// Returns the current counters.
-    pub fn received(&self) -> Received {
+    pub fn received(&self) -> DatagramStats {
         let queue = self.shared.queue();
-        let mut all = Received { dropped: dropped(self.address), ..Received::default() };
+        let mut all = DatagramStats { dropped: dropped(self.address), ..DatagramStats::default() };
         for priority in Priority::ALL {
-            let Tally { offered, accepted, shed } = queue.admission.tally(priority);
+            let AdmissionCounts { offered, accepted, shed } = queue.admission.counts(priority);
             all.offered += offered;
             all.accepted += accepted;
-            for reason in Reason::ALL {
+            for reason in ShedReason::ALL {
                 all.shed[reason as usize] += shed[reason as usize];
             }
         }
@@ -161,9 +163,9 @@ impl Datagrams {
     }
 }
 
-impl Drop for Datagrams {
+impl Drop for UdpReceiver {
     fn drop(&mut self) {
-        self.shared.over.store(true, SeqCst);
+        self.shared.stopped.store(true, SeqCst);
         if let Some(thread) = self.thread.take() {
             // A thread that panicked has also stopped.
             let _panicked = thread.join().is_err();
@@ -172,8 +174,8 @@ impl Drop for Datagrams {
 }
 
 fn receive(socket: &UdpSocket, shared: &Shared) {
-    let mut buffer = vec![0; DATAGRAM_BYTES];
-    while !shared.over.load(SeqCst) {
+    let mut buffer = vec![0; MAX_DATAGRAM_BYTES];
+    while !shared.stopped.load(SeqCst) {
         match socket.recv_from(&mut buffer) {
             Ok((n, _)) => shared.offer(&buffer[..n]),
             Err(e) => match e.kind() {
@@ -181,7 +183,7 @@ fn receive(socket: &UdpSocket, shared: &Shared) {
                 | io::ErrorKind::TimedOut
                 | io::ErrorKind::Interrupted => {}
                 _ => {
-                    shared.queue().broken = Some(e.to_string());
+                    shared.queue().error = Some(e.to_string());
                     return;
                 }
             },
@@ -216,22 +218,22 @@ mod tests {
 
     const LOOPBACK: &str = "127.0.0.1:0";
 
-    fn until(what: impl Fn() -> bool) {
-        let begun = Instant::now();
-        while !what() {
-            assert!(begun.elapsed() < Duration::from_secs(10), "nothing came");
+    fn wait_until(condition: impl Fn() -> bool) {
+        let started = Instant::now();
+        while !condition() {
+            assert!(started.elapsed() < Duration::from_secs(10), "nothing came");
             std::thread::sleep(Duration::from_millis(2));
         }
     }
 
     #[test]
-    fn what_finds_no_room_is_shed_the_less_urgent_first_and_counted() {
-        let datagrams = Datagrams::with_room(LOOPBACK.parse().unwrap(), 8).unwrap();
+    fn overload_sheds_lowest_priority_first() {
+        let datagrams = UdpReceiver::with_capacity(LOOPBACK.parse().unwrap(), 8).unwrap();
         let sender = UdpSocket::bind(LOOPBACK).unwrap();
         let send = |text: String| {
             let before = datagrams.received().offered;
             sender.send_to(text.as_bytes(), datagrams.address()).unwrap();
-            until(|| datagrams.received().offered > before);
+            wait_until(|| datagrams.received().offered > before);
         };
         // Normal records may fill half of the queue, authentication records three quarters, and
         // alerts all of it.
@@ -241,7 +243,7 @@ mod tests {
         let all = datagrams.received();
         assert_eq!((all.offered, all.accepted), (30, 8));
         assert_eq!(all.shed, [8, 14, 0], "full, kept for the more urgent, draining");
-        assert!(all.balanced());
+        assert!(all.is_balanced());
         let mut bytes = Vec::new();
         assert!(matches!(datagrams.poll(&mut bytes).unwrap(), Step::Data(_)));
         let lines: Vec<&str> = std::str::from_utf8(&bytes).unwrap().lines().collect();
@@ -255,8 +257,8 @@ mod tests {
     }
 
     #[test]
-    fn an_address_in_use_is_refused() {
-        let first = Datagrams::bind(LOOPBACK.parse().unwrap()).unwrap();
-        assert!(Datagrams::bind(first.address()).is_err());
+    fn bind_fails_on_address_in_use() {
+        let first = UdpReceiver::bind(LOOPBACK.parse().unwrap()).unwrap();
+        assert!(UdpReceiver::bind(first.address()).is_err());
     }
 }

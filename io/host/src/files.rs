@@ -10,16 +10,10 @@ use std::path::{Path, PathBuf};
 pub enum Error {
     /// The file cannot be read or written.
     #[error("{path}: {error}", path = .path.display())]
-    Io {
-        path: PathBuf,
-        error: io::Error,
-    },
+    Io { path: PathBuf, error: io::Error },
     /// The file's content is invalid.
     #[error("{path}: {reason}", path = .path.display())]
-    Content {
-        path: PathBuf,
-        reason: String,
-    },
+    Content { path: PathBuf, reason: String },
 }
 
 /// Returns a function that attaches `path` to an I/O error.
@@ -32,7 +26,7 @@ pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
 ///
 /// # Errors
 /// Returns [`Error::Io`] on failure.
-pub fn folder(path: &Path) -> Result<(), Error> {
+pub fn create_private_dir(path: &Path) -> Result<(), Error> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
 }
 
@@ -49,19 +43,19 @@ pub fn read(path: &Path) -> Result<String, Error> {
 /// # Errors
 /// Returns [`Error::Io`] on failure.
 pub fn write(path: &Path, content: &[u8], secret: bool) -> Result<(), Error> {
-    write_as(path, secret, |_| Ok(content.to_vec()))
+    write_with(path, secret, |_| Ok(content.to_vec()))
 }
 
 /// Like [`write`], for content that depends on the newly created file.
-pub fn write_as(
+pub fn write_with(
     path: &Path,
     secret: bool,
     content: impl FnOnce(&File) -> io::Result<Vec<u8>>,
 ) -> Result<(), Error> {
     let failed = io_error(path);
     let new = path.with_extension("new");
-    let folder = path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    fs::create_dir_all(folder).map_err(&failed)?;
+    let dir = path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    fs::create_dir_all(dir).map_err(&failed)?;
     let mode = if secret { 0o600 } else { 0o644 };
     // A file left by a crash may have other permissions.
     let _ = fs::remove_file(&new);
@@ -70,7 +64,7 @@ pub fn write_as(
     let content = content(&file).map_err(&failed)?;
     file.write_all(&content).and_then(|()| file.sync_all()).map_err(&failed)?;
     fs::rename(&new, path).map_err(&failed)?;
-    File::open(folder).and_then(|f| f.sync_all()).map_err(&failed)
+    File::open(dir).and_then(|f| f.sync_all()).map_err(&failed)
 }
 
 #[cfg(test)]
@@ -78,13 +72,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_secret_is_for_its_owner_and_no_half_file_is_left() {
+    fn secret_is_written_atomically_with_owner_only_mode() {
         use std::os::unix::fs::PermissionsExt as _;
-        let folder = tempfile::tempdir().unwrap();
-        super::folder(&folder.path().join("data")).unwrap();
-        let data = fs::metadata(folder.path().join("data")).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        super::create_private_dir(&dir.path().join("data")).unwrap();
+        let data = fs::metadata(dir.path().join("data")).unwrap();
         assert_eq!(data.permissions().mode() & 0o777, 0o700);
-        let path = folder.path().join("in/a.key");
+        let path = dir.path().join("in/a.key");
         write(&path, b"one", true).unwrap();
         write(&path, b"two", true).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"two");

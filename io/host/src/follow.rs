@@ -8,12 +8,13 @@
 mod current;
 
 use super::read::{self, ByteSource};
-use super::segment::{FollowCheckpoint, Segment};
-use super::siblings::{
-    FileId, HEAD_BYTES, Mark, Sibling, TAIL_BYTES, by_id, id, missing_folder, modified, rotated,
+use super::rotation::{
+    FileId, Fingerprint, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, id, ignore_missing_dir,
+    modified, rotated_files,
 };
-use super::walk::Place;
-use current::{Current, Reader};
+use super::segment::{FollowCheckpoint, Segment};
+use super::walk::InputLocation;
+use current::{OpenFile, Reader};
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -30,17 +31,14 @@ pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
 pub const GRACE_POLLS: u32 = 5;
 
 /// Files opened per poll before yielding to the caller.
-const TURNS: usize = 4;
+const MAX_OPENS_PER_POLL: usize = 4;
 
 /// A failure to follow a log.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// A file or directory cannot be read.
     #[error("{path}: {source}")]
-    Io {
-        path: PathBuf,
-        source: io::Error,
-    },
+    Io { path: PathBuf, source: io::Error },
     /// A compressed rotated file cannot be read.
     #[error(transparent)]
     Read(#[from] read::Error),
@@ -48,7 +46,7 @@ pub enum Error {
 
 /// The starting point when there is no checkpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Start {
+pub enum FollowStart {
     /// The file's first byte.
     #[default]
     Beginning,
@@ -77,19 +75,19 @@ pub enum Step {
 pub struct Follower {
     path: PathBuf,
     name: String,
-    start: Start,
-    current: Option<Current>,
+    start: FollowStart,
+    current: Option<OpenFile>,
     /// The number of the next segment.
     next: u64,
     /// The next file to open, if it is not `path` itself.
-    queued: Option<Sibling>,
+    queued: Option<LogFile>,
     /// A gap to report on the next poll.
     gap: Option<String>,
 }
 
 impl Follower {
     /// Follows `path`, which need not exist yet.
-    pub fn new(path: &Path, start: Start) -> Self {
+    pub fn new(path: &Path, start: FollowStart) -> Self {
         let name = path.display().to_string();
         let path = path.to_owned();
         Self { path, name, start, current: None, next: 0, queued: None, gap: None }
@@ -98,12 +96,13 @@ impl Follower {
     /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
     /// then the newer files.
     pub fn resume(path: &Path, at: &FollowCheckpoint) -> Result<Self, Error> {
-        let mut f = Self::new(path, Start::Beginning);
+        let mut f = Self::new(path, FollowStart::Beginning);
         f.next = at.segment;
-        if let Some(file) = f.find(at).map_err(f.io())? {
+        if let Some(file) = f.find(at).map_err(f.io_error())? {
             f.open(&file, at.segment, at.offset)?;
         } else {
-            f.queued = f.newer_than(at.modified).or_else(missing_folder).map_err(f.io())?;
+            f.queued =
+                f.newer_than(at.modified).or_else(ignore_missing_dir).map_err(f.io_error())?;
             if at.offset > 0 {
                 f.next += 1;
                 f.gap = Some("the file read last is gone, and no copy of it is there".into());
@@ -112,7 +111,7 @@ impl Follower {
         Ok(f)
     }
 
-    fn io(&self) -> impl Fn(io::Error) -> Error + use<> {
+    fn io_error(&self) -> impl Fn(io::Error) -> Error + use<> {
         let path = self.path.clone();
         move |source| Error::Io { path: path.clone(), source }
     }
@@ -154,8 +153,8 @@ impl Follower {
         if let Some(gap) = self.gap.take() {
             return Ok(Step::NextSegment { gap: Some(gap) });
         }
-        for _ in 0..TURNS {
-            let step = if self.current.is_none() { self.begin()? } else { self.read(out)? };
+        for _ in 0..MAX_OPENS_PER_POLL {
+            let step = if self.current.is_none() { self.open_next()? } else { self.read(out)? };
             if let Some(step) = step {
                 return Ok(step);
             }
@@ -165,61 +164,62 @@ impl Follower {
 
     /// Reads from the current file. Returns `None` if it was replaced by another.
     fn read(&mut self, out: &mut Vec<u8>) -> Result<Option<Step>, Error> {
-        let io = self.io();
+        let io = self.io_error();
         let Some(current) = &mut self.current else { return Ok(None) };
         let before = out.len();
         let n = match &mut current.reader {
-            Reader::Packed(source) => match source.read_chunk(out) {
+            Reader::Compressed(source) => match source.read_chunk(out) {
                 Ok(n) => n,
                 Err(e) => {
                     let own = current.segment.id;
-                    self.queued = self.next_in_chain(own).map_err(self.io())?;
+                    self.queued = self.next_in_chain(own).map_err(self.io_error())?;
                     self.current = None;
                     return Ok(Some(Step::NextSegment { gap: Some(e.to_string()) }));
                 }
             },
             Reader::Plain => match current.read_plain(out).map_err(io)? {
                 Some(n) => n,
-                None => return self.truncated(),
+                None => return self.handle_truncation(),
             },
         };
         if n == 0 {
-            return self.at_end().map(Some);
+            return self.handle_eof().map(Some);
         }
-        current.given(&out[before..]);
+        current.advance(&out[before..]);
         Ok(Some(Step::Data(n)))
     }
 
     /// Opens the next file. Returns `None` on success.
-    fn begin(&mut self) -> Result<Option<Step>, Error> {
+    fn open_next(&mut self) -> Result<Option<Step>, Error> {
         let file = match self.queued.take() {
             Some(file) => file,
-            None => match Sibling::at(&self.path) {
+            None => match LogFile::at(&self.path) {
                 Ok(Some(file)) => file,
                 other => {
                     // A file created later is read from its first byte.
-                    self.start = Start::Beginning;
-                    let why = other.err().map_or_else(|| "not there yet".into(), |e| e.to_string());
-                    return Ok(Some(Step::Waiting(why)));
+                    self.start = FollowStart::Beginning;
+                    let reason =
+                        other.err().map_or_else(|| "not there yet".into(), |e| e.to_string());
+                    return Ok(Some(Step::Waiting(reason)));
                 }
             },
         };
         match self.open(&file, self.next, 0) {
-            Ok(()) if std::mem::take(&mut self.start) == Start::End => {
+            Ok(()) if std::mem::take(&mut self.start) == FollowStart::End => {
                 self.skip_to_end().map(|()| None)
             }
             Ok(()) => Ok(None),
             // Skip a corrupt compressed file and report the gap.
-            Err(Error::Read(e)) if file.packed => {
-                self.queued = self.next_in_chain(file.id).map_err(self.io())?;
+            Err(Error::Read(e)) if file.compressed => {
+                self.queued = self.next_in_chain(file.id).map_err(self.io_error())?;
                 Ok(Some(Step::NextSegment { gap: Some(e.to_string()) }))
             }
             Err(Error::Io { source, .. }) => {
                 // If the file was renamed since it was found, look it up again. If it is
                 // unreadable, wait.
-                self.queued = by_id(&self.path, file.id)
-                    .or_else(missing_folder)
-                    .map_err(self.io())?
+                self.queued = find_by_id(&self.path, file.id)
+                    .or_else(ignore_missing_dir)
+                    .map_err(self.io_error())?
                     .filter(|f| f.path != self.path);
                 Ok(Some(Step::Waiting(source.to_string())))
             }
@@ -227,23 +227,23 @@ impl Follower {
         }
     }
 
-    fn open(&mut self, file: &Sibling, number: u64, offset: u64) -> Result<(), Error> {
+    fn open(&mut self, file: &LogFile, number: u64, offset: u64) -> Result<(), Error> {
         let (mut head, mut tail) = (Vec::new(), Vec::new());
-        let (reader, handle) = if file.packed {
-            let place = Place::File(file.path.clone());
-            let mut source = ByteSource::open(&place)?;
+        let (reader, handle) = if file.compressed {
+            let position = InputLocation::File(file.path.clone());
+            let mut source = ByteSource::open(&position)?;
             if offset > 0 {
-                ByteSource::open(&place)?.read_chunk(&mut head)?;
+                ByteSource::open(&position)?.read_chunk(&mut head)?;
                 source.skip(offset)?;
             }
-            (Reader::Packed(source), None)
+            (Reader::Compressed(source), None)
         } else {
-            let handle = File::open(&file.path).map_err(self.io())?;
+            let handle = File::open(&file.path).map_err(self.io_error())?;
             head.resize(offset.min(HEAD_BYTES as u64) as usize, 0);
-            handle.read_exact_at(&mut head, 0).map_err(self.io())?;
+            handle.read_exact_at(&mut head, 0).map_err(self.io_error())?;
             tail.resize(offset.min(TAIL_BYTES as u64) as usize, 0);
             let start = offset - tail.len() as u64;
-            handle.read_exact_at(&mut tail, start).map_err(self.io())?;
+            handle.read_exact_at(&mut tail, start).map_err(self.io_error())?;
             (Reader::Plain, Some(handle))
         };
         head.truncate(HEAD_BYTES.min(usize::try_from(offset).unwrap_or(HEAD_BYTES)));
@@ -258,13 +258,13 @@ impl Follower {
             head: Mutex::new(head),
         });
         self.next = number + 1;
-        self.current = Some(Current { segment, reader, offset, tail, quiet: 0 });
+        self.current = Some(OpenFile { segment, reader, offset, tail, idle_polls: 0 });
         Ok(())
     }
 
     /// Skips the existing content.
     fn skip_to_end(&mut self) -> Result<(), Error> {
-        let io = self.io();
+        let io = self.io_error();
         let Some(current) = &mut self.current else { return Ok(()) };
         let Some(file) = &current.segment.file else { return Ok(()) };
         let size = file.metadata().map_err(&io)?.len();
@@ -272,46 +272,46 @@ impl Follower {
         file.read_exact_at(&mut head, 0).map_err(&io)?;
         *current.segment.head.lock().unwrap_or_else(PoisonError::into_inner) = head;
         current.tail.resize(size.min(TAIL_BYTES as u64) as usize, 0);
-        let place = size - current.tail.len() as u64;
-        file.read_exact_at(&mut current.tail, place).map_err(&io)?;
+        let position = size - current.tail.len() as u64;
+        file.read_exact_at(&mut current.tail, position).map_err(&io)?;
         current.offset = size;
         Ok(())
     }
 
     /// Handles a file that shrank or whose content changed. The old content is in a copy or is
     /// lost.
-    fn truncated(&mut self) -> Result<Option<Step>, Error> {
+    fn handle_truncation(&mut self) -> Result<Option<Step>, Error> {
         let Some(current) = &self.current else { return Ok(None) };
-        let (head, own) = (Mark::of(&current.segment.head()), current.segment.id);
-        let (tail, offset) = (Mark::of(&current.tail), current.offset);
+        let (head, own) = (Fingerprint::new(&current.segment.head()), current.segment.id);
+        let (tail, offset) = (Fingerprint::new(&current.tail), current.offset);
         let number = current.segment.number;
-        let siblings = rotated(&self.path).map_err(self.io())?;
+        let siblings = rotated_files(&self.path).map_err(self.io_error())?;
         let mut copies = siblings.into_iter().rev().filter(|f| f.id != own);
-        let copy = copies.find(|f| head.len > 0 && f.holds(head, tail, offset));
+        let copy = copies.find(|f| head.len > 0 && f.matches(head, tail, offset));
         if let Some(file) = copy {
             self.open(&file, number, offset)?;
             return Ok(None);
         }
-        self.queued = self.next_in_chain(own).map_err(self.io())?;
+        self.queued = self.next_in_chain(own).map_err(self.io_error())?;
         self.current = None;
         let gap = Some("the file was truncated, and no copy of it is there".into());
         Ok(Some(Step::NextSegment { gap }))
     }
 
     /// Handles the end of the current file by waiting or moving to a newer one.
-    fn at_end(&mut self) -> Result<Step, Error> {
+    fn handle_eof(&mut self) -> Result<Step, Error> {
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
-        if matches!(Sibling::at(&self.path), Ok(Some(file)) if file.id == current.segment.id) {
-            current.quiet = 0;
+        if matches!(LogFile::at(&self.path), Ok(Some(file)) if file.id == current.segment.id) {
+            current.idle_polls = 0;
             return Ok(Step::Idle);
         }
         // Only a newer file ends this one, so the grace period starts when one appears.
         let at = current.segment.checkpoint(current.offset);
-        let packed = matches!(current.reader, Reader::Packed(_));
-        let next = self.after(&at).or_else(missing_folder).map_err(self.io())?;
+        let compressed = matches!(current.reader, Reader::Compressed(_));
+        let next = self.successor(&at).or_else(ignore_missing_dir).map_err(self.io_error())?;
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
-        current.quiet = if next.is_some() { current.quiet.saturating_add(1) } else { 0 };
-        if next.is_none() || !packed && current.quiet < GRACE_POLLS {
+        current.idle_polls = if next.is_some() { current.idle_polls.saturating_add(1) } else { 0 };
+        if next.is_none() || !compressed && current.idle_polls < GRACE_POLLS {
             return Ok(Step::Idle);
         }
         (self.queued, self.current) = (next, None);
@@ -319,26 +319,26 @@ impl Follower {
     }
 
     /// Returns the file after `own` in the chain, if any.
-    fn next_in_chain(&self, own: FileId) -> io::Result<Option<Sibling>> {
+    fn next_in_chain(&self, own: FileId) -> io::Result<Option<LogFile>> {
         Ok(self.chain()?.into_iter().skip_while(|f| f.id != own).nth(1))
     }
 
     /// Returns every file of the log, oldest first.
-    fn chain(&self) -> io::Result<Vec<Sibling>> {
-        let mut files = rotated(&self.path)?;
-        files.extend(Sibling::at(&self.path)?);
+    fn chain(&self) -> io::Result<Vec<LogFile>> {
+        let mut files = rotated_files(&self.path)?;
+        files.extend(LogFile::at(&self.path)?);
         Ok(files)
     }
 
     /// Returns the file that follows the checkpoint's file.
-    fn after(&self, at: &FollowCheckpoint) -> io::Result<Option<Sibling>> {
+    fn successor(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
         let chain = self.chain()?;
         let own = (at.dev, at.inode);
-        let place = chain.iter().position(|f| f.id == own).or_else(|| {
-            let packed = |f: &Sibling| f.packed && f.holds(at.head, at.tail, at.offset);
-            chain.iter().position(|f| at.head.len > 0 && packed(f))
+        let position = chain.iter().position(|f| f.id == own).or_else(|| {
+            let compressed = |f: &LogFile| f.compressed && f.matches(at.head, at.tail, at.offset);
+            chain.iter().position(|f| at.head.len > 0 && compressed(f))
         });
-        match place {
+        match position {
             Some(i) => Ok(chain.into_iter().nth(i + 1)),
             None => self.newer_than(at.modified),
         }
@@ -346,26 +346,26 @@ impl Follower {
 
     /// Returns the first rotated file modified after `time`, or else the live log. Used when the
     /// checkpoint's file is gone.
-    fn newer_than(&self, time: i64) -> io::Result<Option<Sibling>> {
-        let newer = rotated(&self.path)?.into_iter().find(|f| f.modified > time);
-        Ok(newer.or(Sibling::at(&self.path)?))
+    fn newer_than(&self, time: i64) -> io::Result<Option<LogFile>> {
+        let newer = rotated_files(&self.path)?.into_iter().find(|f| f.modified > time);
+        Ok(newer.or(LogFile::at(&self.path)?))
     }
 
     /// Finds a checkpoint's file by inode and content under any name, or else by content alone.
-    fn find(&self, at: &FollowCheckpoint) -> io::Result<Option<Sibling>> {
+    fn find(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
         let own = (at.dev, at.inode);
-        let holds = |file: &Sibling| file.holds(at.head, at.tail, at.offset);
-        let known = match Sibling::at(&self.path)? {
+        let matches_content = |file: &LogFile| file.matches(at.head, at.tail, at.offset);
+        let known = match LogFile::at(&self.path)? {
             Some(file) if file.id == own => Some(file),
-            _ => by_id(&self.path, own).or_else(missing_folder)?,
+            _ => find_by_id(&self.path, own).or_else(ignore_missing_dir)?,
         };
-        if known.as_ref().is_some_and(holds) {
+        if known.as_ref().is_some_and(matches_content) {
             return Ok(known);
         }
         if at.head.len == 0 {
             return Ok(None);
         }
-        Ok(self.chain().or_else(missing_folder)?.into_iter().rev().find(holds))
+        Ok(self.chain().or_else(ignore_missing_dir)?.into_iter().rev().find(matches_content))
     }
 }
 

@@ -1,6 +1,6 @@
 //! The common configuration of HTTP clients.
 
-use crate::address::Allowed;
+use crate::address::EgressPolicy;
 use rustls_native_certs::load_native_certs;
 use std::sync::Arc;
 use std::time::Duration;
@@ -52,34 +52,34 @@ pub fn is_local(address: &str) -> bool {
 }
 
 /// Returns an HTTP agent that only connects to allowed addresses.
-pub fn guarded_client(allowed: Allowed, timeout: Duration) -> ureq::Agent {
+pub fn guarded_client(allowed: EgressPolicy, timeout: Duration) -> ureq::Agent {
     let config = client(timeout)
         .max_redirects_will_error(false)
         // Addresses that a proxy resolves could not be validated.
         .proxy(None)
         .tls_config(tls(roots()))
         .build();
-    ureq::Agent::with_parts(config, DefaultConnector::default(), Guarded(allowed))
+    ureq::Agent::with_parts(config, DefaultConnector::default(), GuardedResolver(allowed))
 }
 
 /// A resolver that rejects disallowed addresses. The connection uses the validated result, which
 /// prevents DNS rebinding.
 #[derive(Debug)]
-struct Guarded(Allowed);
+struct GuardedResolver(EgressPolicy);
 
-impl Resolver for Guarded {
+impl Resolver for GuardedResolver {
     fn resolve(
         &self,
         uri: &Uri,
         config: &Config,
         timeout: NextTimeout,
     ) -> Result<ResolvedSocketAddrs, ureq::Error> {
-        let found = DefaultResolver::default().resolve(uri, config, timeout)?;
-        for address in found.iter() {
+        let addresses = DefaultResolver::default().resolve(uri, config, timeout)?;
+        for address in addresses.iter() {
             let refused = |reason| ureq::Error::Io(std::io::Error::other(reason));
             self.0.check(address.ip()).map_err(refused)?;
         }
-        Ok(found)
+        Ok(addresses)
     }
 }
 
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn others_than_this_machine_are_asked_by_https_alone() {
+    fn remote_issuer_requires_https() {
         for address in ["https://login.example.com/a", "http://127.0.0.1:80", "http://[::1]:80"] {
             assert!(is_safe(address), "{address}");
         }

@@ -3,23 +3,23 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-const NAME: &str = "watchfire";
+const APP_DIR: &str = "watchfire";
 
 /// Returns the state directory: `explicit`, else `$XDG_STATE_HOME/watchfire`, else
 /// `~/.local/state/watchfire`, else `./.watchfire`. It need not exist yet.
-pub fn state_dir(asked: Option<PathBuf>) -> PathBuf {
-    asked.unwrap_or_else(|| default_state_dir(|name| std::env::var_os(name)))
+pub fn state_dir(explicit: Option<PathBuf>) -> PathBuf {
+    explicit.unwrap_or_else(|| default_state_dir(|name| std::env::var_os(name)))
 }
 
 /// Returns the default for an environment. The specification requires relative paths to be ignored.
 fn default_state_dir(env: impl Fn(&str) -> Option<OsString>) -> PathBuf {
-    let folder = |name| env(name).map(PathBuf::from).filter(|p| p.is_absolute());
-    if let Some(state) = folder("XDG_STATE_HOME") {
-        state.join(NAME)
-    } else if let Some(home) = folder("HOME") {
-        home.join(".local/state").join(NAME)
+    let absolute = |name| env(name).map(PathBuf::from).filter(|p| p.is_absolute());
+    if let Some(state) = absolute("XDG_STATE_HOME") {
+        state.join(APP_DIR)
+    } else if let Some(home) = absolute("HOME") {
+        home.join(".local/state").join(APP_DIR)
     } else {
-        PathBuf::from(".").join(format!(".{NAME}"))
+        PathBuf::from(".").join(format!(".{APP_DIR}"))
     }
 }
 
@@ -28,7 +28,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_that_is_set_wins() {
+    fn state_dir_follows_precedence() {
         let dir = |xdg: Option<&str>, home: Option<&str>| {
             default_state_dir(|name| match name {
                 "XDG_STATE_HOME" => xdg.map(Into::into),

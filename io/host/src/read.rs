@@ -2,13 +2,13 @@
 //!
 //! Chunks are not aligned to lines. All valid data before an error is returned before the error.
 
-use super::siblings::{END_BYTES, Mark};
-use super::walk::Place;
+use super::rotation::{END_BYTES, Fingerprint};
+use super::walk::InputLocation;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use unpacking::{Damage, Error as Refusal, Packing, Source, Unpacked};
+use unpacking::{CorruptInput, Error as Refusal, Packing, Source, Unpacked};
 
 /// The read size: large enough to amortize system calls, and small enough to stay in the L2 cache.
 pub const CHUNK_BYTES: usize = 128 << 10;
@@ -17,36 +17,33 @@ pub const CHUNK_BYTES: usize = 128 << 10;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{name}: {source}")]
-    Io {
-        name: String,
-        source: io::Error,
-    },
+    Io { name: String, source: io::Error },
     /// The file type is not supported.
-    #[error("{name}: {why}")]
+    #[error("{name}: {reason}")]
     Unsupported {
         name: String,
         /// The detected type, with advice.
-        why: &'static str,
+        reason: &'static str,
     },
     /// Compressed data is truncated or corrupt. Everything before that point was returned.
-    #[error("{name}: {damage} at byte {packed} (byte {unpacked} unpacked)")]
+    #[error("{name}: {damage} at byte {compressed} (byte {decompressed} unpacked)")]
     Damaged {
         name: String,
-        damage: Damage,
+        damage: CorruptInput,
         /// The compressed bytes consumed.
-        packed: u64,
+        compressed: u64,
         /// The decompressed bytes returned.
-        unpacked: u64,
+        decompressed: u64,
     },
 }
 
 /// A reader that counts bytes into a shared counter.
-struct Counted<R> {
+struct CountingReader<R> {
     inner: R,
     count: Arc<AtomicU64>,
 }
 
-impl<R: Read> Read for Counted<R> {
+impl<R: Read> Read for CountingReader<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let n = self.inner.read(buf)?;
         self.count.fetch_add(n as u64, Ordering::Relaxed);
@@ -54,7 +51,7 @@ impl<R: Read> Read for Counted<R> {
     }
 }
 
-impl<R: Seek> Seek for Counted<R> {
+impl<R: Seek> Seek for CountingReader<R> {
     fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
         self.inner.seek(to)
     }
@@ -63,11 +60,11 @@ impl<R: Seek> Seek for Counted<R> {
 /// For callers that read to the end and need no resume position.
 impl Read for ByteSource {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let read = if self.seen.is_empty() {
+        let read = if self.peeked.is_empty() {
             self.text.read(buf)?
         } else {
-            let read = self.seen.as_slice().read(buf)?;
-            self.seen.drain(..read);
+            let read = self.peeked.as_slice().read(buf)?;
+            self.peeked.drain(..read);
             read
         };
         self.produced += read as u64;
@@ -80,7 +77,7 @@ pub struct ByteSource {
     name: String,
     text: Unpacked,
     /// Bytes that were peeked but not yet returned.
-    seen: Vec<u8>,
+    peeked: Vec<u8>,
     consumed: Arc<AtomicU64>,
     produced: u64,
 }
@@ -91,9 +88,9 @@ impl ByteSource {
     /// # Errors
     /// Returns [`Error::Io`] if it cannot be opened, and [`Error::Unsupported`] if it is not a text
     /// log.
-    pub fn open(place: &Place) -> Result<Self, Error> {
-        let name = place.to_string();
-        let Place::File(path) = place else { return Self::new(name, io::stdin()) };
+    pub fn open(location: &InputLocation) -> Result<Self, Error> {
+        let name = location.to_string();
+        let InputLocation::File(path) = location else { return Self::new(name, io::stdin()) };
         let opened = File::open(path).and_then(|file| Ok((file.metadata()?.is_file(), file)));
         match opened {
             Ok((true, file)) => Self::unpack(name, file, |file| Source::File(Box::new(file))),
@@ -110,15 +107,15 @@ impl ByteSource {
     fn unpack<R>(
         name: String,
         inner: R,
-        source: impl FnOnce(Counted<R>) -> Source,
+        source: impl FnOnce(CountingReader<R>) -> Source,
     ) -> Result<Self, Error> {
         let consumed = Arc::new(AtomicU64::new(0));
-        let counted = Counted { inner, count: Arc::clone(&consumed) };
+        let counted = CountingReader { inner, count: Arc::clone(&consumed) };
         match Unpacked::new(source(counted)) {
-            Ok(text) => Ok(Self { name, text, seen: Vec::new(), consumed, produced: 0 }),
-            Err(Refusal::Unsupported(why)) => Err(Error::Unsupported { name, why }),
+            Ok(text) => Ok(Self { name, text, peeked: Vec::new(), consumed, produced: 0 }),
+            Err(Refusal::Unsupported(reason)) => Err(Error::Unsupported { name, reason }),
             Err(Refusal::Io(source)) => {
-                Err(explain(name, source, consumed.load(Ordering::Relaxed), 0))
+                Err(read_error(name, source, consumed.load(Ordering::Relaxed), 0))
             }
         }
     }
@@ -138,7 +135,7 @@ impl ByteSource {
             }
         };
         out.truncate(before + *read.as_ref().unwrap_or(&0));
-        read.map_err(|source| self.explain(source))
+        read.map_err(|source| self.read_error(source))
     }
 
     /// Returns at least `bytes` upcoming bytes, or fewer at the end, without consuming them.
@@ -146,40 +143,44 @@ impl ByteSource {
     /// # Errors
     /// See [`ByteSource::read_chunk`].
     pub fn peek(&mut self, bytes: usize) -> Result<&[u8], Error> {
-        while self.seen.len() < bytes {
-            let before = self.seen.len();
-            self.seen.resize(before + CHUNK_BYTES, 0);
-            let read = self.text.read(&mut self.seen[before..]);
-            self.seen.truncate(before + *read.as_ref().unwrap_or(&0));
+        while self.peeked.len() < bytes {
+            let before = self.peeked.len();
+            self.peeked.resize(before + CHUNK_BYTES, 0);
+            let read = self.text.read(&mut self.peeked[before..]);
+            self.peeked.truncate(before + *read.as_ref().unwrap_or(&0));
             match read {
                 Ok(0) => break,
-                Err(e) if e.kind() != io::ErrorKind::Interrupted => return Err(self.explain(e)),
+                Err(e) if e.kind() != io::ErrorKind::Interrupted => return Err(self.read_error(e)),
                 _ => {}
             }
         }
-        Ok(&self.seen)
+        Ok(&self.peeked)
     }
 
     /// Skips `bytes` bytes. Returns `false` if the input is shorter.
     pub fn skip(&mut self, bytes: u64) -> Result<bool, Error> {
         let skipped = io::copy(&mut self.by_ref().take(bytes), &mut io::sink());
-        Ok(skipped.map_err(|e| self.explain(e))? == bytes)
+        Ok(skipped.map_err(|e| self.read_error(e))? == bytes)
     }
 
     /// Skips `offset` bytes and returns a fingerprint of the last ones. Returns `None` if the input
     /// is shorter or they do not match `tail`.
-    pub fn pass(&mut self, offset: u64, tail: Mark) -> Result<Option<Mark>, Error> {
+    pub fn skip_verified(
+        &mut self,
+        offset: u64,
+        tail: Fingerprint,
+    ) -> Result<Option<Fingerprint>, Error> {
         let (length, mut bytes) = (offset.min(END_BYTES as u64), Vec::new());
         if !self.skip(offset - length)? {
             return Ok(None);
         }
-        self.by_ref().take(length).read_to_end(&mut bytes).map_err(|e| self.explain(e))?;
-        let same = bytes.len() as u64 == length && tail.ends(&bytes);
-        Ok(same.then(|| Mark::of(&bytes)))
+        self.by_ref().take(length).read_to_end(&mut bytes).map_err(|e| self.read_error(e))?;
+        let same = bytes.len() as u64 == length && tail.matches_end(&bytes);
+        Ok(same.then(|| Fingerprint::new(&bytes)))
     }
 
-    fn explain(&self, source: io::Error) -> Error {
-        explain(self.name.clone(), source, self.consumed(), self.produced)
+    fn read_error(&self, source: io::Error) -> Error {
+        read_error(self.name.clone(), source, self.consumed(), self.produced)
     }
 
     /// Returns the compression format.
@@ -204,9 +205,9 @@ impl ByteSource {
     }
 }
 
-fn explain(name: String, source: io::Error, packed: u64, unpacked: u64) -> Error {
-    match Damage::of(&source) {
-        Some(damage) => Error::Damaged { name, damage, packed, unpacked },
+fn read_error(name: String, source: io::Error, compressed: u64, decompressed: u64) -> Error {
+    match CorruptInput::from_io_error(&source) {
+        Some(damage) => Error::Damaged { name, damage, compressed, decompressed },
         None => Error::Io { name, source },
     }
 }
@@ -241,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn plain_and_gzip_of_several_members_give_the_same_bytes() {
+    fn multi_member_gzip_matches_plain_text() {
         let text = lines(60_000);
         assert!(text.len() > 4 * CHUNK_BYTES);
         let (a, b) = text.split_at(text.len() / 3);
@@ -256,38 +257,38 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_gzip_gives_what_is_good_and_then_the_position() {
+    fn truncated_gzip_yields_valid_prefix_then_error() {
         let text = lines(60_000);
-        let packed = gzip(&text);
-        let cut = packed.len() * 2 / 3;
-        let (out, error) = drain(packed[..cut].to_vec());
+        let compressed = gzip(&text);
+        let cut = compressed.len() * 2 / 3;
+        let (out, error) = drain(compressed[..cut].to_vec());
         assert!(out.len() > text.len() / 2 && text.starts_with(&out));
-        let Some(Error::Damaged { damage, packed: at, unpacked, .. }) = error else {
+        let Some(Error::Damaged { damage, compressed: at, decompressed, .. }) = error else {
             panic!("{error:?}")
         };
-        assert_eq!((damage.what, at, unpacked), ("cut off", cut as u64, out.len() as u64));
+        assert_eq!((damage.detail, at, decompressed), ("cut off", cut as u64, out.len() as u64));
         // Truncation inside the trailer loses no data.
-        assert_eq!(drain(packed[..packed.len() - 3].to_vec()).0, text);
+        assert_eq!(drain(compressed[..compressed.len() - 3].to_vec()).0, text);
     }
 
     #[test]
-    fn a_gzip_may_be_cut_anywhere() {
+    fn gzip_truncated_at_any_offset_returns_error() {
         let text = lines(100);
-        let packed = gzip(&text);
-        for cut in 3..packed.len() {
-            let (out, error) = drain(packed[..cut].to_vec());
+        let compressed = gzip(&text);
+        for cut in 3..compressed.len() {
+            let (out, error) = drain(compressed[..cut].to_vec());
             assert!(text.starts_with(&out), "cut at {cut}");
             assert!(error.is_some(), "cut at {cut}");
         }
     }
 
     #[test]
-    fn damage_and_what_follows_the_last_member_are_told() {
+    fn corruption_and_trailing_garbage_are_reported() {
         let text = lines(20_000);
-        let mut packed = gzip(&text);
-        let n = packed.len();
-        packed[n - 6] ^= 1;
-        let (out, error) = drain(packed);
+        let mut compressed = gzip(&text);
+        let n = compressed.len();
+        compressed[n - 6] ^= 1;
+        let (out, error) = drain(compressed);
         assert_eq!(out, text);
         assert!(error.unwrap().to_string().contains("damaged"));
         let (out, error) = drain([gzip(&text), b"rest of something".to_vec()].concat());
@@ -296,11 +297,11 @@ mod tests {
     }
 
     #[test]
-    fn progress_is_in_packed_bytes_and_skipping_in_unpacked() {
+    fn progress_counts_compressed_and_skip_decompressed_bytes() {
         let text = lines(50_000);
-        let packed = gzip(&text);
-        let total = packed.len() as u64;
-        let mut s = ByteSource::new("t".into(), Cursor::new(packed)).unwrap();
+        let compressed = gzip(&text);
+        let total = compressed.len() as u64;
+        let mut s = ByteSource::new("t".into(), Cursor::new(compressed)).unwrap();
         assert_eq!(s.packing(), Packing::Gzip);
         assert!(s.skip(1_000).unwrap());
         let mut out = Vec::new();
@@ -311,14 +312,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_inside_of_a_gzip_is_looked_at_too() {
-        let why = |bytes: Vec<u8>| match ByteSource::new("t".into(), Cursor::new(bytes)) {
+    fn unsupported_content_inside_gzip_is_rejected() {
+        let reason = |bytes: Vec<u8>| match ByteSource::new("t".into(), Cursor::new(bytes)) {
             Err(e) => e.to_string(),
             Ok(_) => String::new(),
         };
-        assert!(why(gzip(b"\xd4\xc3\xb2\xa1\x02\0\x04\0")).contains("packet capture"));
-        assert!(why(gzip(&gzip(b"text"))).contains("twice"));
-        assert!(why(b"\x04\x22\x4d\x18 rest".to_vec()).contains("decompress it first"));
+        assert!(reason(gzip(b"\xd4\xc3\xb2\xa1\x02\0\x04\0")).contains("packet capture"));
+        assert!(reason(gzip(&gzip(b"text"))).contains("twice"));
+        assert!(reason(b"\x04\x22\x4d\x18 rest".to_vec()).contains("decompress it first"));
     }
 
     /// A pipe that returns one line and panics if it is read again.
@@ -333,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pipe_gives_what_it_has() {
+    fn pipe_read_returns_available_bytes() {
         let mut s = ByteSource::new("-".into(), Slow(Some(b"one whole line\n"))).unwrap();
         let mut out = Vec::new();
         assert_eq!(s.read_chunk(&mut out).unwrap(), 15);

@@ -1,13 +1,13 @@
 //! The files of a followed log, and positions in them that survive rotation.
 
-use super::siblings::{FileId, HEAD_BYTES, Mark, Sibling, TAIL_BYTES, by_id, modified};
+use super::rotation::{FileId, Fingerprint, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, modified};
+use domain::codec;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
-use threat::codec;
 
 /// Version of an encoded [`FollowCheckpoint`].
 const CHECKPOINT_VERSION: u8 = 1;
@@ -28,16 +28,16 @@ pub struct FollowCheckpoint {
     /// The segment's modification time, nanoseconds since the epoch.
     pub modified: i64,
     /// A fingerprint of the segment's first bytes.
-    pub head: Mark,
+    pub head: Fingerprint,
     /// A fingerprint of the bytes before `offset`.
-    pub tail: Mark,
+    pub tail: Fingerprint,
 }
 
 impl FollowCheckpoint {
     /// Returns whether the file at `path` still has the bytes before this position.
     pub fn is_in(&self, path: &Path) -> bool {
-        let file = Sibling::at(path).ok().flatten();
-        file.is_some_and(|file| file.holds(self.head, self.tail, self.offset))
+        let file = LogFile::at(path).ok().flatten();
+        file.is_some_and(|file| file.matches(self.head, self.tail, self.offset))
     }
 
     /// Encodes the checkpoint for storage.
@@ -68,7 +68,7 @@ pub struct Segment {
 impl Segment {
     /// Opens a regular file as the first segment of its log.
     pub fn open(path: &Path) -> Option<Self> {
-        let Sibling { id, modified, .. } = Sibling::at(path).ok()??;
+        let LogFile { id, modified, .. } = LogFile::at(path).ok()??;
         let (file, mut head) = (File::open(path).ok()?, Vec::new());
         (&file).take(HEAD_BYTES as u64).read_to_end(&mut head).ok()?;
         let (path, head) = (path.display().to_string(), Mutex::new(head));
@@ -86,10 +86,10 @@ impl Segment {
     }
 
     /// Returns the file's current path, or `None` if it was deleted or moved out of reach.
-    pub fn file(&self) -> Option<PathBuf> {
+    pub fn current_path(&self) -> Option<PathBuf> {
         let path = Path::new(&self.path);
-        let here = Sibling::at(path).ok().flatten().filter(|file| file.id == self.id);
-        here.or_else(|| by_id(path, self.id).ok().flatten()).map(|file| file.path)
+        let here = LogFile::at(path).ok().flatten().filter(|file| file.id == self.id);
+        here.or_else(|| find_by_id(path, self.id).ok().flatten()).map(|file| file.path)
     }
 
     pub(crate) fn head(&self) -> Vec<u8> {
@@ -100,35 +100,35 @@ impl Segment {
     /// Returns the checkpoint at `offset` in this segment.
     pub fn checkpoint(&self, offset: u64) -> FollowCheckpoint {
         let head = self.head();
-        let mut mark = FollowCheckpoint {
+        let mut checkpoint = FollowCheckpoint {
             path: self.path.clone(),
             segment: self.number,
             offset,
             dev: self.id.0,
             inode: self.id.1,
             modified: self.modified,
-            head: Mark::of(&head),
-            tail: Mark::default(),
+            head: Fingerprint::new(&head),
+            tail: Fingerprint::default(),
         };
         if let Some(file) = &self.file {
-            mark.modified = file.metadata().map_or(mark.modified, |m| modified(&m));
+            checkpoint.modified = file.metadata().map_or(checkpoint.modified, |m| modified(&m));
             let mut tail = vec![0; (offset as usize).min(TAIL_BYTES)];
             let start = offset - tail.len() as u64;
             let read = file.read_exact_at(&mut tail, start);
             // If the file was truncated meanwhile, these bytes are not the original ones.
-            if read.is_ok() && bytes_at(file, 0, &head).unwrap_or(false) {
-                mark.tail = Mark::of(&tail);
+            if read.is_ok() && has_bytes_at(file, 0, &head).unwrap_or(false) {
+                checkpoint.tail = Fingerprint::new(&tail);
             }
         }
-        mark
+        checkpoint
     }
 }
 
 /// Returns whether the file still has `bytes` at `offset`.
-pub(crate) fn bytes_at(file: &File, place: u64, bytes: &[u8]) -> io::Result<bool> {
-    let mut now = vec![0; bytes.len()];
-    match file.read_exact_at(&mut now, place) {
-        Ok(()) => Ok(now == bytes),
+pub(crate) fn has_bytes_at(file: &File, offset: u64, bytes: &[u8]) -> io::Result<bool> {
+    let mut actual = vec![0; bytes.len()];
+    match file.read_exact_at(&mut actual, offset) {
+        Ok(()) => Ok(actual == bytes),
         Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => Ok(false),
         Err(e) => Err(e),
     }

@@ -1,10 +1,10 @@
 //! The time zone of log timestamps that have none.
 
 use crate::clock::zone_rules;
+use domain::Timestamp;
 use jiff::tz::{Offset, TimeZone};
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
-use threat::Timestamp;
 
 /// A fixed offset such as `-05:00`, or an IANA zone such as `America/New_York`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 /// Raises the open file limit to the hard limit. Shells default to 1,024, and a node may follow
 /// more logs than that.
-pub fn allow_files() {
+pub fn raise_file_limit() {
     use rustix::process::{Resource, getrlimit, setrlimit};
     let mut limit = getrlimit(Resource::Nofile);
     limit.current = limit.maximum;
@@ -15,66 +15,66 @@ pub fn allow_files() {
 }
 
 /// The memory limit of a background process: many times the needs of a simulated cluster.
-const BEHIND_BYTES: u64 = 2 << 30;
+const BACKGROUND_MEMORY_LIMIT: u64 = 2 << 30;
 
 /// Makes this a background process: lowest CPU priority, limited memory, and first in line for the
 /// OOM killer.
-pub fn stand_back() {
+pub fn deprioritize_process() {
     use rustix::process::{Resource, Rlimit, nice, setrlimit};
     // Each setting is best effort.
-    let most = Some(BEHIND_BYTES);
-    let _denied = setrlimit(Resource::Data, Rlimit { current: most, maximum: most });
+    let limit = Some(BACKGROUND_MEMORY_LIMIT);
+    let _denied = setrlimit(Resource::Data, Rlimit { current: limit, maximum: limit });
     let _denied = nice(19);
     let _denied = fs::write("/proc/self/oom_score_adj", "1000");
 }
 
 /// Gives this thread and its future children the lowest priority. Linux sets priorities per thread.
-pub fn give_way() {
+pub fn deprioritize_thread() {
     if cfg!(target_os = "linux") {
         let _denied = rustix::process::nice(19);
     }
 }
 
 /// Sleeps. Must not be called on a runtime thread.
-pub fn rest(time: Duration) {
+pub fn sleep(time: Duration) {
     std::thread::sleep(time);
 }
 
 /// Returns the bytes available to unprivileged users on the file system of `dir`, if known.
-pub fn room(folder: &Path) -> Option<u64> {
-    let disk = rustix::fs::statvfs(folder).ok()?;
+pub fn free_bytes(dir: &Path) -> Option<u64> {
+    let disk = rustix::fs::statvfs(dir).ok()?;
     Some(disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
 /// Clock ticks per second in `/proc/self/stat`. The kernel ABI fixes this at 100.
-const TICKS: u64 = 100;
+const TICKS_PER_SEC: u64 = 100;
 
 /// Returns the CPU time of all threads, or zero if it is unavailable.
-pub fn processor_time() -> Duration {
-    time(&stat("self"), OWN)
+pub fn cpu_time() -> Duration {
+    ticks_to_duration(&stat("self"), UTIME_FIELD)
 }
 
 /// Returns the CPU time of the child processes that have been reaped.
-pub fn time_of_children() -> Duration {
-    time(&stat("self"), WAITED_FOR)
+pub fn children_cpu_time() -> Duration {
+    ticks_to_duration(&stat("self"), CUTIME_FIELD)
 }
 
 /// Returns the CPU time of another running process.
-pub fn time_of(process: u32) -> Option<Duration> {
+pub fn process_cpu_time(process: u32) -> Option<Duration> {
     let stat = stat(&process.to_string());
-    stat.first().filter(|state| *state != "Z").map(|_| time(&stat, OWN))
+    stat.first().filter(|state| *state != "Z").map(|_| ticks_to_duration(&stat, UTIME_FIELD))
 }
 
 /// Returns the IDs of a process's children.
-pub fn children(of: u32) -> Vec<u32> {
+pub fn children(parent: u32) -> Vec<u32> {
     let all = fs::read_dir("/proc").into_iter().flatten().flatten();
     let ids = all.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
-    ids.filter(|id| stat(&id.to_string()).get(1) == Some(&of.to_string())).collect()
+    ids.filter(|id| stat(&id.to_string()).get(1) == Some(&parent.to_string())).collect()
 }
 
 /// The index in [`stat`] of the user-mode ticks. The kernel-mode ticks follow.
-const OWN: usize = 11;
-const WAITED_FOR: usize = 13;
+const UTIME_FIELD: usize = 11;
+const CUTIME_FIELD: usize = 13;
 
 /// Returns the fields of `/proc/PID/stat`, starting with the state and the parent ID.
 fn stat(process: &str) -> Vec<String> {
@@ -83,9 +83,9 @@ fn stat(process: &str) -> Vec<String> {
     stat.rsplit(')').next().unwrap_or_default().split_whitespace().map(Into::into).collect()
 }
 
-fn time(stat: &[String], at: usize) -> Duration {
+fn ticks_to_duration(stat: &[String], at: usize) -> Duration {
     let ticks: u64 = stat.iter().skip(at).take(2).filter_map(|f| f.parse::<u64>().ok()).sum();
-    Duration::from_millis(ticks * 1_000 / TICKS)
+    Duration::from_millis(ticks * 1_000 / TICKS_PER_SEC)
 }
 
 /// Returns the peak resident memory in MiB, or 0 if it is unavailable.
@@ -110,14 +110,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_host_tells() {
-        assert!(room(Path::new(".")).is_some() && room(Path::new("nowhere")).is_none());
+    fn usage_is_reported() {
+        assert!(free_bytes(Path::new(".")).is_some() && free_bytes(Path::new("nowhere")).is_none());
         assert!(memory_mib() > 1.0 && peak_memory_mib() >= memory_mib());
-        let before = processor_time();
+        let before = cpu_time();
         let mut x = 1u64;
         for i in 0..200_000_000u64 {
             x = std::hint::black_box(x.wrapping_mul(i | 1));
         }
-        assert!(processor_time() > before, "{x}");
+        assert!(cpu_time() > before, "{x}");
     }
 }

@@ -3,7 +3,7 @@
 //! Directories are walked in sorted order, so the same tree gives the same run. An unreadable path
 //! is reported as a problem and never aborts the run.
 
-use super::siblings::is_rotated;
+use super::rotation::is_rotated;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::fs::{self, File, Metadata};
@@ -13,24 +13,24 @@ use std::path::{Path, PathBuf};
 use unpacking::{Packing, SNIFF_BYTES, sniff};
 
 /// Inputs per run: a year of hourly logs of a dozen kinds. More suggests a wrong path, such as `/`.
-pub const INPUTS: usize = 100_000;
+pub const MAX_INPUTS: usize = 100_000;
 
 /// The deepest directory nesting. Anything deeper is a loop or a mistake.
-pub const DEPTH: usize = 32;
+pub const MAX_DEPTH: usize = 32;
 
 /// Problems retained, so that a run over the wrong directory cannot fill the screen or memory.
-pub const PROBLEMS: usize = 1_000;
+pub const MAX_PROBLEMS: usize = 1_000;
 
 /// The location of an input.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
+pub enum InputLocation {
     /// Standard input.
     Stdin,
     /// A file or named pipe.
     File(PathBuf),
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for InputLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Stdin => f.write_str("-"),
@@ -41,8 +41,8 @@ impl fmt::Display for Place {
 
 /// An input found by [`walk`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Input {
-    pub place: Place,
+pub struct InputFile {
+    pub location: InputLocation,
     /// The size on disk, or `None` for pipes.
     pub size: Option<u64>,
     /// The compression format. That of a pipe is detected when it is opened.
@@ -51,20 +51,20 @@ pub struct Input {
 
 /// A path that is skipped, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{place}: {why}")]
-pub struct Problem {
-    pub place: Place,
+#[error("{location}: {reason}")]
+pub struct WalkProblem {
+    pub location: InputLocation,
     /// The reason, with advice.
-    pub why: String,
+    pub reason: String,
 }
 
 /// The inputs found by [`walk`], and the paths that it skipped.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Walk {
+pub struct WalkResult {
     /// In argument order, and sorted within each directory.
-    pub inputs: Vec<Input>,
+    pub inputs: Vec<InputFile>,
     /// At most [`MAX_PROBLEMS`].
-    pub problems: Vec<Problem>,
+    pub problems: Vec<WalkProblem>,
     /// The number of problems beyond that limit.
     pub more_problems: u64,
     /// The number of hidden entries skipped in directories.
@@ -74,10 +74,10 @@ pub struct Walk {
     /// Empty files, at most [`MAX_INPUTS`].
     pub empty: Vec<PathBuf>,
     /// The number of files reached again by another path. Each is read once.
-    pub repeated: u64,
+    pub duplicates: u64,
 }
 
-impl Walk {
+impl WalkResult {
     /// Returns the total size of the inputs whose size is known.
     pub fn known_bytes(&self) -> u64 {
         self.inputs.iter().filter_map(|i| i.size).sum()
@@ -85,7 +85,7 @@ impl Walk {
 }
 
 /// Expands files, directories (recursively) and `-` for standard input.
-pub fn walk(paths: &[PathBuf]) -> Walk {
+pub fn walk(paths: &[PathBuf]) -> WalkResult {
     let mut walker = Walker::default();
     for path in paths {
         if path.as_os_str() == "-" {
@@ -100,100 +100,119 @@ pub fn walk(paths: &[PathBuf]) -> Walk {
 /// Expands `paths` into logs to follow. Their rotated files are returned separately, because
 /// following them would analyze them again after each rename. Logs may be empty, and an explicitly
 /// named one need not exist yet.
-pub fn followed(paths: &[PathBuf]) -> (Walk, Vec<Place>) {
+pub fn walk_followable(paths: &[PathBuf]) -> (WalkResult, Vec<InputLocation>) {
     use Packing::{EventLog, Journal, Tar, Utf16, Zip};
     let mut walked = walk(paths);
-    let whole = |input: &mut Input| matches!(input.packing, EventLog | Journal | Tar | Utf16 | Zip);
-    let whole: Vec<Place> = walked.inputs.extract_if(.., whole).map(|input| input.place).collect();
-    let log = |path, size| Input { place: Place::File(path), size, packing: Packing::Plain };
+    let unfollowable =
+        |input: &mut InputFile| matches!(input.packing, EventLog | Journal | Tar | Utf16 | Zip);
+    let unfollowable: Vec<InputLocation> =
+        walked.inputs.extract_if(.., unfollowable).map(|input| input.location).collect();
+    let log = |path, size| InputFile {
+        location: InputLocation::File(path),
+        size,
+        packing: Packing::Plain,
+    };
     walked.inputs.extend(std::mem::take(&mut walked.empty).into_iter().map(|p| log(p, Some(0))));
     for path in paths.iter().filter(|path| !path.is_dir()) {
-        let place = Place::File(path.clone());
-        if !whole.contains(&place) && walked.inputs.iter().all(|input| input.place != place) {
+        let location = InputLocation::File(path.clone());
+        if !unfollowable.contains(&location)
+            && walked.inputs.iter().all(|input| input.location != location)
+        {
             walked.inputs.push(log(path.clone(), None));
         }
     }
-    let why = "this format cannot be followed: read the file without --follow";
-    walked.problems.extend(whole.into_iter().map(|place| Problem { place, why: why.to_owned() }));
-    let file = |input: &Input| match &input.place {
-        Place::File(path) => Some(path.clone()),
-        Place::Stdin => None,
+    let reason = "this format cannot be followed: read the file without --follow";
+    walked.problems.extend(
+        unfollowable
+            .into_iter()
+            .map(|location| WalkProblem { location, reason: reason.to_owned() }),
+    );
+    let file = |input: &InputFile| match &input.location {
+        InputLocation::File(path) => Some(path.clone()),
+        InputLocation::Stdin => None,
     };
     let all = walked.inputs.iter().filter_map(file).collect();
-    let rotated = |input: &mut Input| file(input).is_some_and(|path| is_rotated(&path, &all));
-    let left_out = walked.inputs.extract_if(.., rotated).map(|input| input.place).collect();
-    (walked, left_out)
+    let rotated = |input: &mut InputFile| file(input).is_some_and(|path| is_rotated(&path, &all));
+    let skipped = walked.inputs.extract_if(.., rotated).map(|input| input.location).collect();
+    (walked, skipped)
 }
 
 #[derive(Default)]
 struct Walker {
-    out: Walk,
+    out: WalkResult,
     /// The device and inode of everything visited.
-    met: BTreeSet<(u64, u64)>,
+    visited: BTreeSet<(u64, u64)>,
     stdin: bool,
 }
 
 impl Walker {
-    fn problem(&mut self, place: Place, why: impl Into<String>) {
-        if self.out.problems.len() < PROBLEMS {
-            self.out.problems.push(Problem { place, why: why.into() });
+    fn problem(&mut self, location: InputLocation, reason: impl Into<String>) {
+        if self.out.problems.len() < MAX_PROBLEMS {
+            self.out.problems.push(WalkProblem { location, reason: reason.into() });
         } else {
             self.out.more_problems += 1;
         }
     }
 
-    fn input(&mut self, input: Input) {
-        if self.out.inputs.len() < INPUTS {
+    fn input(&mut self, input: InputFile) {
+        if self.out.inputs.len() < MAX_INPUTS {
             self.out.inputs.push(input);
         } else {
-            self.problem(input.place, format!("over the limit of {INPUTS} inputs: name fewer"));
+            self.problem(
+                input.location,
+                format!("over the limit of {MAX_INPUTS} inputs: name fewer"),
+            );
         }
     }
 
     fn stdin(&mut self) {
         if std::mem::replace(&mut self.stdin, true) {
-            self.out.repeated += 1;
+            self.out.duplicates += 1;
         } else {
-            self.input(Input { place: Place::Stdin, size: None, packing: Packing::Plain });
+            self.input(InputFile {
+                location: InputLocation::Stdin,
+                size: None,
+                packing: Packing::Plain,
+            });
         }
     }
 
-    fn visit(&mut self, path: &Path, named: bool, depth: usize) {
-        let place = || Place::File(path.to_owned());
+    fn visit(&mut self, path: &Path, explicit: bool, depth: usize) {
+        let location = || InputLocation::File(path.to_owned());
         let meta = match fs::metadata(path) {
             Ok(meta) => meta,
-            Err(e) => return self.problem(place(), e.to_string()),
+            Err(e) => return self.problem(location(), e.to_string()),
         };
         let kind = meta.file_type();
-        if !self.met.insert((meta.dev(), meta.ino())) {
-            self.out.repeated += 1;
+        if !self.visited.insert((meta.dev(), meta.ino())) {
+            self.out.duplicates += 1;
         } else if kind.is_dir() {
-            self.folder(path, depth);
+            self.visit_dir(path, depth);
         } else if kind.is_file() {
-            self.file(path, &meta);
-        } else if !named {
+            self.visit_file(path, &meta);
+        } else if !explicit {
             self.out.special += 1;
         } else if kind.is_fifo() || kind.is_char_device() {
-            self.input(Input { place: place(), size: None, packing: Packing::Plain });
+            self.input(InputFile { location: location(), size: None, packing: Packing::Plain });
         } else {
-            self.problem(place(), "a socket or block device is not read");
+            self.problem(location(), "a socket or block device is not read");
         }
     }
 
-    fn folder(&mut self, path: &Path, depth: usize) {
-        if depth >= DEPTH {
-            let why = format!("folders deeper than {DEPTH} are not read");
-            return self.problem(Place::File(path.to_owned()), why);
+    fn visit_dir(&mut self, path: &Path, depth: usize) {
+        if depth >= MAX_DEPTH {
+            let reason = format!("folders deeper than {MAX_DEPTH} are not read");
+            return self.problem(InputLocation::File(path.to_owned()), reason);
         }
         let mut children = Vec::new();
         let entries = match fs::read_dir(path) {
             Ok(entries) => entries,
-            Err(e) => return self.problem(Place::File(path.to_owned()), e.to_string()),
+            Err(e) => return self.problem(InputLocation::File(path.to_owned()), e.to_string()),
         };
         for entry in entries {
             match entry {
                 Ok(entry) => children.push(entry.path()),
-                Err(e) => self.problem(Place::File(path.to_owned()), e.to_string()),
+                Err(e) => self.problem(InputLocation::File(path.to_owned()), e.to_string()),
             }
         }
         children.sort();
@@ -207,10 +226,10 @@ impl Walker {
         }
     }
 
-    fn file(&mut self, path: &Path, meta: &Metadata) {
-        let place = Place::File(path.to_owned());
+    fn visit_file(&mut self, path: &Path, meta: &Metadata) {
+        let location = InputLocation::File(path.to_owned());
         if meta.len() == 0 {
-            if self.out.empty.len() < INPUTS {
+            if self.out.empty.len() < MAX_INPUTS {
                 self.out.empty.push(path.to_owned());
             }
             return;
@@ -219,9 +238,9 @@ impl Walker {
         let read =
             File::open(path).and_then(|file| file.take(SNIFF_BYTES as u64).read_to_end(&mut head));
         match read.map(|_| sniff(&head)) {
-            Ok(Ok(packing)) => self.input(Input { place, size: Some(meta.len()), packing }),
-            Ok(Err(why)) => self.problem(place, why),
-            Err(e) => self.problem(place, e.to_string()),
+            Ok(Ok(packing)) => self.input(InputFile { location, size: Some(meta.len()), packing }),
+            Ok(Err(reason)) => self.problem(location, reason),
+            Err(e) => self.problem(location, e.to_string()),
         }
     }
 }
@@ -231,16 +250,16 @@ mod tests {
     use super::*;
     use std::os::unix::fs::symlink;
 
-    fn names(walk: &Walk, root: &Path) -> Vec<String> {
-        let name = |i: &Input| match &i.place {
-            Place::File(p) => p.strip_prefix(root).unwrap().display().to_string(),
-            Place::Stdin => "-".into(),
+    fn names(walk: &WalkResult, root: &Path) -> Vec<String> {
+        let name = |i: &InputFile| match &i.location {
+            InputLocation::File(p) => p.strip_prefix(root).unwrap().display().to_string(),
+            InputLocation::Stdin => "-".into(),
         };
         walk.inputs.iter().map(name).collect()
     }
 
     #[test]
-    fn folders_are_walked_in_order_and_files_met_once() {
+    fn walk_is_sorted_and_deduplicated() {
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path();
         fs::create_dir_all(root.join("b/deep")).unwrap();
@@ -256,13 +275,13 @@ mod tests {
         assert_eq!(names(&w, root), ["a.log", "b/2.log", "b/deep/1.log", "c.log", "-"]);
         assert_eq!((w.hidden, w.special, w.empty.len()), (2, 1, 1));
         // The file link, the root link, the repeated file and the repeated stdin.
-        assert_eq!(w.repeated, 4);
+        assert_eq!(w.duplicates, 4);
         assert_eq!(w.known_bytes(), 20);
         assert!(w.problems.is_empty(), "{:?}", w.problems);
     }
 
     #[test]
-    fn a_hidden_file_is_read_when_it_is_named() {
+    fn explicit_hidden_file_is_included() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join(".log");
         fs::write(&path, "text\n").unwrap();
@@ -270,11 +289,11 @@ mod tests {
     }
 
     #[test]
-    fn a_pipe_is_read_when_it_is_named() {
+    fn explicit_pipe_is_included() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("pipe");
-        let made = std::process::Command::new("mkfifo").arg(&path).status();
-        if !made.is_ok_and(|s| s.success()) {
+        let status = std::process::Command::new("mkfifo").arg(&path).status();
+        if !status.is_ok_and(|s| s.success()) {
             println!("skipped: no mkfifo here");
             return;
         }
@@ -284,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_is_a_problem_with_its_reason() {
+    fn unreadable_paths_are_reported_with_reason() {
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path();
         fs::write(root.join("a.lz4"), b"\x04\x22\x4d\x18....").unwrap();

@@ -15,7 +15,7 @@ use std::sync::Arc;
 ///
 /// # Errors
 /// Fails if a file is unreadable or invalid.
-pub fn server(
+pub fn server_config(
     certificate: &Path,
     key: &Path,
     clients: Option<&Path>,
@@ -32,8 +32,8 @@ pub fn server(
         None => builder.with_no_client_auth(),
         Some(clients) => builder.with_client_cert_verifier(verifier(clients)?),
     };
-    let made = builder.with_single_cert(chain, secret);
-    let mut config = made.map_err(|e| content(certificate, e.to_string()))?;
+    let built = builder.with_single_cert(chain, secret);
+    let mut config = built.map_err(|e| content(certificate, e.to_string()))?;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     Ok(config)
 }
@@ -42,10 +42,10 @@ pub fn server(
 fn verifier(authorities: &Path) -> Result<Arc<dyn ClientCertVerifier>, Error> {
     let content = |reason: String| Error::Content { path: authorities.to_owned(), reason };
     let mut roots = RootCertStore::empty();
-    for one in CertificateDer::pem_slice_iter(read(authorities)?.as_bytes()) {
-        let one = one.map_err(|e| content(e.to_string()))?;
-        roots.add(one).map_err(|e| content(e.to_string()))?;
+    for certificate in CertificateDer::pem_slice_iter(read(authorities)?.as_bytes()) {
+        let certificate = certificate.map_err(|e| content(e.to_string()))?;
+        roots.add(certificate).map_err(|e| content(e.to_string()))?;
     }
-    let made = WebPkiClientVerifier::builder(Arc::new(roots)).build();
-    made.map_err(|e| content(e.to_string()))
+    let built = WebPkiClientVerifier::builder(Arc::new(roots)).build();
+    built.map_err(|e| content(e.to_string()))
 }

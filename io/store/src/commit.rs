@@ -1,12 +1,12 @@
 //! The single write path, which applies all changes of a batch in one transaction.
 
-use crate::limits::THREATS;
-use crate::tables::{checkpoints, counts, entities, examples, exceptions, hours, ledger, threats};
-use crate::{Count, EntityState, LedgerEntry, Result};
+use crate::limits::MAX_FINDINGS;
+use crate::tables::{checkpoints, counts, entities, examples, exceptions, findings, hours, ledger};
+use crate::{EntityState, LedgerEntry, Result, SegmentCount};
+use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::{Example, Finding, FindingId, HourCounts};
 use redb::WriteTransaction;
 use std::collections::BTreeMap;
-use threat::exception::{ExceptionId, Hidden};
-use threat::{Example, HourCounts, Threat, ThreatId};
 
 /// The changes of one or more batches, which are stored atomically.
 #[derive(Clone, Debug, Default)]
@@ -14,30 +14,30 @@ pub struct Commit {
     /// Source positions and actor state, by name.
     pub checkpoints: Vec<(String, Vec<u8>)>,
     /// Checkpoints to delete, before `checkpoints` are written.
-    pub forget_checkpoints: Vec<String>,
+    pub remove_checkpoints: Vec<String>,
     /// One entry per batch, in source order.
     pub ledger: Vec<LedgerEntry>,
     /// The full state of each changed finding. Beyond [`MAX_FINDINGS`], the least recently seen
     /// findings are evicted.
-    pub threats: Vec<Threat>,
+    pub findings: Vec<Finding>,
     /// The per-segment counts of these findings. A count whose offset does not exceed the stored
     /// one is ignored.
-    pub counts: Vec<Count>,
+    pub counts: Vec<SegmentCount>,
     /// Examples by finding and index, which must be below
-    /// [`MAX_FINDING_EXAMPLES`](threat::limits::MAX_FINDING_EXAMPLES).
-    pub examples: Vec<(ThreatId, u32, Example)>,
+    /// [`MAX_FINDING_EXAMPLES`](domain::limits::MAX_FINDING_EXAMPLES).
+    pub examples: Vec<(FindingId, u32, Example)>,
     /// Findings to delete with their counts and examples, before the others are written.
-    pub forget_threats: Vec<ThreatId>,
+    pub remove_findings: Vec<FindingId>,
     /// Entity state entries, which replace older ones.
     pub entities: Vec<EntityState>,
     /// Entity state entries to delete, by workload, kind and key, before `entities` are written.
-    pub forget_entities: Vec<(u32, u8, u64)>,
+    pub remove_entities: Vec<(u32, u8, u64)>,
     /// Hourly counts to add to the stored ones.
     pub hours: Vec<HourCounts>,
     /// Hourly counts from other nodes, merged by taking the maximum of each count.
-    pub told_hours: Vec<HourCounts>,
+    pub peer_hours: Vec<HourCounts>,
     /// Suppression counts to add to the stored ones.
-    pub hidden: BTreeMap<ExceptionId, Hidden>,
+    pub suppressed: BTreeMap<ExceptionId, SuppressionCounts>,
     /// Whether to fsync before [`Store::commit`](crate::Store::commit) returns. Otherwise a crash
     /// may lose this commit and all later ones, but never part of a commit.
     pub durable: bool,
@@ -45,7 +45,7 @@ pub struct Commit {
 
 /// The outcome of a commit, including the entries ignored to make replays idempotent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Committed {
+pub struct CommitOutcome {
     /// Counts whose offset did not exceed the stored one.
     pub stale_counts: u64,
     /// Ledger entries for ranges that were already accounted for.
@@ -55,47 +55,47 @@ pub struct Committed {
 }
 
 /// Applies the changes to `txn` without committing it.
-pub(crate) fn apply(txn: &WriteTransaction, c: &Commit) -> Result<Committed> {
-    forget(txn, &c.forget_threats)?;
-    if !(c.checkpoints.is_empty() && c.forget_checkpoints.is_empty()) {
-        checkpoints::write(txn, &c.checkpoints, &c.forget_checkpoints)?;
+pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOutcome> {
+    remove_findings(txn, &commit.remove_findings)?;
+    if !(commit.checkpoints.is_empty() && commit.remove_checkpoints.is_empty()) {
+        checkpoints::write(txn, &commit.checkpoints, &commit.remove_checkpoints)?;
     }
-    if !(c.entities.is_empty() && c.forget_entities.is_empty()) {
-        entities::write(txn, &c.entities, &c.forget_entities)?;
+    if !(commit.entities.is_empty() && commit.remove_entities.is_empty()) {
+        entities::write(txn, &commit.entities, &commit.remove_entities)?;
     }
-    if !(c.hours.is_empty() && c.told_hours.is_empty()) {
-        hours::write(txn, &c.hours, &c.told_hours)?;
+    if !(commit.hours.is_empty() && commit.peer_hours.is_empty()) {
+        hours::write(txn, &commit.hours, &commit.peer_hours)?;
     }
-    if !c.hidden.is_empty() {
-        exceptions::hide(txn, &c.hidden)?;
+    if !commit.suppressed.is_empty() {
+        exceptions::add_suppressed(txn, &commit.suppressed)?;
     }
-    let mut done = Committed::default();
-    if !c.ledger.is_empty() {
-        done.stale_ledger = ledger::write(txn, &c.ledger)?;
+    let mut outcome = CommitOutcome::default();
+    if !commit.ledger.is_empty() {
+        outcome.stale_ledger = ledger::write(txn, &commit.ledger)?;
     }
-    if !c.threats.is_empty() {
-        threats::write(txn, &c.threats)?;
+    if !commit.findings.is_empty() {
+        findings::write(txn, &commit.findings)?;
     }
-    if !c.counts.is_empty() {
-        done.stale_counts = counts::write(txn, &c.counts)?;
+    if !commit.counts.is_empty() {
+        outcome.stale_counts = counts::write(txn, &commit.counts)?;
     }
-    if !c.examples.is_empty() {
-        examples::write(txn, &c.examples)?;
+    if !commit.examples.is_empty() {
+        examples::write(txn, &commit.examples)?;
     }
-    if !c.threats.is_empty() {
-        let oldest = threats::oldest(txn, THREATS)?;
-        done.evicted = oldest.len() as u64;
-        forget(txn, &oldest)?;
+    if !commit.findings.is_empty() {
+        let oldest = findings::oldest(txn, MAX_FINDINGS)?;
+        outcome.evicted = oldest.len() as u64;
+        remove_findings(txn, &oldest)?;
     }
-    Ok(done)
+    Ok(outcome)
 }
 
 /// Deletes findings with their counts and examples.
-fn forget(txn: &WriteTransaction, those: &[ThreatId]) -> Result<()> {
-    if !those.is_empty() {
-        threats::remove(txn, those)?;
-        counts::remove(txn, those)?;
-        examples::remove(txn, those)?;
+fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Result<()> {
+    if !ids.is_empty() {
+        findings::remove(txn, ids)?;
+        counts::remove(txn, ids)?;
+        examples::remove(txn, ids)?;
     }
     Ok(())
 }

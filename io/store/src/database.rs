@@ -1,7 +1,7 @@
 //! A redb file with a versioned schema. [`Store`](crate::Store) is one such file, and other crates
 //! use this module for their own.
 
-use crate::file::{self, Lock};
+use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;
 use crate::migrate::migrate;
 use crate::{Error, Result};
@@ -9,7 +9,7 @@ use redb::{Durability, ReadTransaction, ReadableDatabase, StorageBackend, WriteT
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub use crate::migrate::{Schema, Step, raise_schema};
+pub use crate::migrate::{MigrationStep, Schema, raise_schema};
 
 /// A database file locked by this process. Share it by reference: readers run concurrently with the
 /// single writer.
@@ -21,7 +21,7 @@ pub struct Database {
     incarnation: u64,
     /// Set after a fatal error, after which all writes are refused.
     failed: AtomicBool,
-    _lock: Option<Lock>,
+    _lock: Option<FileLock>,
 }
 
 /// Returns the builder used for every database.
@@ -51,8 +51,8 @@ impl Database {
     /// # Errors
     /// See [`Self::open`].
     pub fn open_up_to(path: &Path, schema: &Schema, newest: u32, cache: usize) -> Result<Self> {
-        file::make_folder(path)?;
-        let lock = Lock::take(path)?;
+        file::create_parent_dir(path)?;
+        let lock = FileLock::acquire(path)?;
         if !path.try_exists().map_err(Error::files(path))? {
             file::create(path, |new| {
                 let db = builder(cache).create(new)?;
@@ -93,7 +93,12 @@ impl Database {
         Self::new(db, schema, newest, None)
     }
 
-    fn new(db: redb::Database, schema: &Schema, newest: u32, lock: Option<Lock>) -> Result<Self> {
+    fn new(
+        db: redb::Database,
+        schema: &Schema,
+        newest: u32,
+        lock: Option<FileLock>,
+    ) -> Result<Self> {
         let incarnation = migrate(&db, schema, newest)?;
         Ok(Self { db, incarnation, failed: AtomicBool::new(false), _lock: lock })
     }
@@ -118,7 +123,7 @@ impl Database {
         if self.failed.load(Ordering::Acquire) {
             return Err(Error::Fatal(Box::new(redb::Error::PreviousIo)));
         }
-        self.guard(begin(&self.db, durable).and_then(|txn| {
+        self.track_failure(begin(&self.db, durable).and_then(|txn| {
             let value = f(&txn)?;
             txn.commit()?;
             Ok(value)
@@ -130,7 +135,7 @@ impl Database {
     /// # Errors
     /// Returns a fatal error if the disk fails.
     pub fn read(&self) -> Result<ReadTransaction> {
-        self.guard(self.db.begin_read().map_err(Error::from))
+        self.track_failure(self.db.begin_read().map_err(Error::from))
     }
 
     /// Closes the file. Dropping the database does so too, but ignores errors.
@@ -142,7 +147,7 @@ impl Database {
     }
 
     /// Marks the database as failed if `result` is a fatal error.
-    fn guard<T>(&self, result: Result<T>) -> Result<T> {
+    fn track_failure<T>(&self, result: Result<T>) -> Result<T> {
         if result.as_ref().is_err_and(Error::is_fatal) {
             self.failed.store(true, Ordering::Release);
         }

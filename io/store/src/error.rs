@@ -1,7 +1,7 @@
 //! Storage errors.
 
+use domain::codec;
 use std::path::PathBuf;
-use threat::codec;
 
 const NEWER: &str = "the state was written by a newer release";
 const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newer release, or \
@@ -31,10 +31,10 @@ pub enum Error {
     Fatal(#[source] Box<redb::Error>),
     /// The stored data is corrupt. **Exit the process.** A node must wipe its state and rejoin as a
     /// new node.
-    #[error("the state is corrupt ({what}): move it away and start with an empty one")]
+    #[error("the state is corrupt ({detail}): move it away and start with an empty one")]
     Corrupt {
         /// The defect and its location.
-        what: String,
+        detail: String,
     },
     /// The file was written by a newer build.
     #[error("{NEWER} (schema {found}, this build knows {known}): {NEWER_ADVICE}")]
@@ -45,16 +45,16 @@ pub enum Error {
         known: u32,
     },
     /// A record is intact, but in a format that only a newer build can read. **Exit the process.**
-    #[error("{NEWER} ({what}): {NEWER_ADVICE}")]
+    #[error("{NEWER} ({detail}): {NEWER_ADVICE}")]
     NewerRecord {
         /// The record and the decoding error.
-        what: String,
+        detail: String,
     },
     /// A value exceeds its limit. Nothing was written.
-    #[error("{what}: {found} is over the limit of {limit}")]
+    #[error("{subject}: {found} is over the limit of {limit}")]
     Limit {
         /// The kind of value.
-        what: &'static str,
+        subject: &'static str,
         found: usize,
         limit: usize,
     },
@@ -75,10 +75,7 @@ pub enum Error {
     Encode(#[from] codec::Error),
     /// A file system operation failed, such as creating the directory, locking or renaming.
     #[error("{path}: {source}")]
-    Files {
-        path: PathBuf,
-        source: std::io::Error,
-    },
+    Files { path: PathBuf, source: std::io::Error },
 }
 
 impl Error {
@@ -88,12 +85,12 @@ impl Error {
     }
 
     /// Classifies a failure to decode `subject`, whose bytes have passed their checksum.
-    pub fn undecodable(what: &str, error: &codec::Error) -> Self {
-        let what = format!("{what}: {error}");
+    pub fn undecodable(subject: &str, error: &codec::Error) -> Self {
+        let subject = format!("{subject}: {error}");
         if error.suggests_newer_release() {
-            Self::NewerRecord { what }
+            Self::NewerRecord { detail: subject }
         } else {
-            Self::Corrupt { what }
+            Self::Corrupt { detail: subject }
         }
     }
 
@@ -107,10 +104,10 @@ impl Error {
 impl From<redb::Error> for Error {
     fn from(error: redb::Error) -> Self {
         match error {
-            redb::Error::Corrupted(what) => Self::Corrupt { what },
+            redb::Error::Corrupted(detail) => Self::Corrupt { detail },
             // The file does not start with a database header.
             redb::Error::Io(error) if error.kind() == std::io::ErrorKind::InvalidData => {
-                Self::Corrupt { what: error.to_string() }
+                Self::Corrupt { detail: error.to_string() }
             }
             redb::Error::DatabaseAlreadyOpen => {
                 Self::InUse { path: PathBuf::new(), holder: "another process".into() }
@@ -140,6 +137,6 @@ from_redb!(
 );
 
 /// Fails if `found` exceeds `limit`.
-pub(crate) fn check(what: &'static str, found: usize, limit: usize) -> Result<(), Error> {
-    if found > limit { Err(Error::Limit { what, found, limit }) } else { Ok(()) }
+pub(crate) fn check_limit(subject: &'static str, found: usize, limit: usize) -> Result<(), Error> {
+    if found > limit { Err(Error::Limit { subject, found, limit }) } else { Ok(()) }
 }

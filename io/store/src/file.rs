@@ -7,19 +7,19 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 /// Only the owner may read the state, because examples contain raw log lines.
-const FOLDER_MODE: u32 = 0o700;
+const DIR_MODE: u32 = 0o700;
 
 /// The maximum number of bytes read from a lock file to identify its holder.
-const HOLDER_BYTES: u64 = 32;
+const MAX_HOLDER_BYTES: u64 = 32;
 
-fn beside(path: &Path, suffix: &str) -> PathBuf {
+fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(suffix);
     name.into()
 }
 
 /// Returns the directory that contains `path`.
-fn folder(path: &Path) -> &Path {
+fn parent_dir(path: &Path) -> &Path {
     match path.parent() {
         Some(p) if !p.as_os_str().is_empty() => p,
         _ => Path::new("."),
@@ -27,24 +27,24 @@ fn folder(path: &Path) -> &Path {
 }
 
 /// Creates the directory of `path` if it is missing.
-pub(crate) fn make_folder(path: &Path) -> Result<()> {
-    let folder = folder(path);
-    DirBuilder::new().recursive(true).mode(FOLDER_MODE).create(folder).map_err(Error::files(folder))
+pub(crate) fn create_parent_dir(path: &Path) -> Result<()> {
+    let dir = parent_dir(path);
+    DirBuilder::new().recursive(true).mode(DIR_MODE).create(dir).map_err(Error::files(dir))
 }
 
 /// An exclusive lock on a path, held until dropped. The kernel releases it however the process
 /// exits.
 #[derive(Debug)]
-pub struct Lock(#[expect(dead_code, reason = "held for its lock")] File);
+pub struct FileLock(#[expect(dead_code, reason = "held for its lock")] File);
 
-impl Lock {
+impl FileLock {
     /// Locks `path` through a sibling `.lock` file.
     ///
     /// # Errors
     /// Returns [`Error::InUse`] with the holder if the path is locked, and [`Error::Files`] on I/O
     /// errors.
-    pub fn take(path: &Path) -> Result<Self> {
-        let name = beside(path, ".lock");
+    pub fn acquire(path: &Path) -> Result<Self> {
+        let name = with_suffix(path, ".lock");
         let mut file = OpenOptions::new()
             .read(true)
             .write(true)
@@ -56,7 +56,7 @@ impl Lock {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
                 let mut holder = String::new();
-                let _ = (&file).take(HOLDER_BYTES).read_to_string(&mut holder);
+                let _ = (&file).take(MAX_HOLDER_BYTES).read_to_string(&mut holder);
                 let holder = match holder.trim().parse::<u32>() {
                     Ok(pid) => format!("process {pid}"),
                     Err(_) => "another process".into(),
@@ -79,7 +79,7 @@ impl Lock {
 /// `create` writes it under a temporary name. It is then synced and renamed, and the directory is
 /// synced. A crash before the rename leaves no file at `path`.
 pub(crate) fn create(path: &Path, create: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    let new = beside(path, ".new");
+    let new = with_suffix(path, ".new");
     match fs::remove_file(&new) {
         Err(e) if e.kind() != std::io::ErrorKind::NotFound => return Err(Error::files(&new)(e)),
         _ => {}
@@ -87,6 +87,6 @@ pub(crate) fn create(path: &Path, create: impl FnOnce(&Path) -> Result<()>) -> R
     create(&new)?;
     File::open(&new).and_then(|f| f.sync_all()).map_err(Error::files(&new))?;
     fs::rename(&new, path).map_err(Error::files(path))?;
-    let folder = folder(path);
-    File::open(folder).and_then(|f| f.sync_all()).map_err(Error::files(folder))
+    let dir = parent_dir(path);
+    File::open(dir).and_then(|f| f.sync_all()).map_err(Error::files(dir))
 }

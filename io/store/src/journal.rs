@@ -15,18 +15,18 @@
 
 use crate::limits::SECTOR;
 use crate::{Error, Result, file};
+use domain::mutants::{Mutant, is_live};
 use redb::StorageBackend;
 use redb::backends::FileBackend;
 use std::fs::OpenOptions;
 use std::path::Path;
-use threat::mutants::{Mutant, is_live};
 
 /// The size of a frame header: generation, frame count of the previous generation, index within
 /// this generation, length and checksum.
-const HEADER: usize = 24;
+const HEADER_BYTES: usize = 24;
 
 /// The size of each write when zero-filling a new file.
-const ZEROS: usize = 64 << 10;
+const ZERO_FILL_BYTES: usize = 64 << 10;
 
 /// An open journal file.
 #[derive(Debug)]
@@ -35,32 +35,32 @@ pub struct Journal {
     area: u64,
     generation: u64,
     /// The number of frames in the previous generation.
-    before: u32,
+    previous_frames: u32,
     /// The number of frames in this generation.
     frames: u32,
     /// The offset of the next frame within the area.
-    at: u64,
+    offset: u64,
     buffer: Vec<u8>,
 }
 
 /// The valid frames of one generation.
-struct Found {
+struct ScannedArea {
     frames: Vec<Vec<u8>>,
     /// The frame count of the previous generation, according to these frames.
-    before: u32,
+    previous_frames: u32,
 }
 
-fn disk(error: std::io::Error) -> Error {
+fn disk_error(error: std::io::Error) -> Error {
     redb::Error::Io(error).into()
 }
 
-fn number<const N: usize>(header: &[u8], at: usize) -> [u8; N] {
+fn array_at<const N: usize>(header: &[u8], at: usize) -> [u8; N] {
     let mut bytes = [0; N];
     bytes.copy_from_slice(&header[at..at + N]);
     bytes
 }
 
-fn sum(header: &[u8], bytes: &[u8]) -> u32 {
+fn checksum(header: &[u8], bytes: &[u8]) -> u32 {
     let mut h = crc32fast::Hasher::new();
     h.update(header);
     h.update(bytes);
@@ -68,8 +68,8 @@ fn sum(header: &[u8], bytes: &[u8]) -> u32 {
 }
 
 /// Returns the on-disk size of a frame with a payload of `length` bytes.
-fn taken(length: usize) -> u64 {
-    ((HEADER + length) as u64).next_multiple_of(SECTOR)
+fn frame_size(length: usize) -> u64 {
+    ((HEADER_BYTES + length) as u64).next_multiple_of(SECTOR)
 }
 
 impl Journal {
@@ -82,8 +82,8 @@ impl Journal {
         let files = || Error::files(path);
         if !path.try_exists().map_err(files())? {
             file::create(path, |new| {
-                let made = OpenOptions::new().read(true).write(true).create_new(true).open(new);
-                let backend = FileBackend::new(made.map_err(Error::files(new))?)?;
+                let created = OpenOptions::new().read(true).write(true).create_new(true).open(new);
+                let backend = FileBackend::new(created.map_err(Error::files(new))?)?;
                 Self::with_backend(backend, area).map(|_| ())
             })?;
         }
@@ -97,25 +97,25 @@ impl Journal {
     /// Returns [`Error::Fatal`] if the backend fails.
     pub fn with_backend(backend: impl StorageBackend, area: u64) -> Result<Self> {
         let area = area.next_multiple_of(SECTOR);
-        let zeros = vec![0; ZEROS];
+        let zeros = vec![0; ZERO_FILL_BYTES];
         // Write zeros instead of only extending the file, because an fsync of a never-written block
         // must wait for the file system's own journal.
-        let mut length = backend.len().map_err(disk)?;
+        let mut length = backend.len().map_err(disk_error)?;
         if length < area * 2 {
-            backend.set_len(area * 2).map_err(disk)?;
+            backend.set_len(area * 2).map_err(disk_error)?;
             while length < area * 2 {
-                let some = (area * 2 - length).min(ZEROS as u64);
-                backend.write(length, &zeros[..some as usize]).map_err(disk)?;
-                length += some;
+                let count = (area * 2 - length).min(ZERO_FILL_BYTES as u64);
+                backend.write(length, &zeros[..count as usize]).map_err(disk_error)?;
+                length += count;
             }
-            backend.sync_data().map_err(disk)?;
+            backend.sync_data().map_err(disk_error)?;
         }
         let backend = Box::new(backend);
-        let (generation, before, frames, at, buffer) = (0, 0, 0, 0, Vec::new());
-        Ok(Self { backend, area, generation, before, frames, at, buffer })
+        let (generation, previous_frames, frames, offset, buffer) = (0, 0, 0, 0, Vec::new());
+        Ok(Self { backend, area, generation, previous_frames, frames, offset, buffer })
     }
 
-    fn start(&self, generation: u64) -> u64 {
+    fn area_offset(&self, generation: u64) -> u64 {
         (generation % 2) * self.area
     }
 
@@ -126,33 +126,37 @@ impl Journal {
     /// if the disk fails.
     pub fn replay(&self, from: u64) -> Result<Vec<Vec<u8>>> {
         let (mut first, second) = (self.scan(from)?, self.scan(from + 1)?);
-        if !second.frames.is_empty() && second.before as usize != first.frames.len() {
-            return Err(damaged());
+        if !second.frames.is_empty() && second.previous_frames as usize != first.frames.len() {
+            return Err(corrupt_frame());
         }
         first.frames.extend(second.frames);
         Ok(first.frames)
     }
 
-    fn scan(&self, generation: u64) -> Result<Found> {
+    fn scan(&self, generation: u64) -> Result<ScannedArea> {
         let mut area = vec![0; self.area as usize];
-        self.backend.read(self.start(generation), &mut area).map_err(disk)?;
-        let mut found = Found { frames: Vec::new(), before: 0 };
+        self.backend.read(self.area_offset(generation), &mut area).map_err(disk_error)?;
+        let mut scanned = ScannedArea { frames: Vec::new(), previous_frames: 0 };
         let mut rest = area.as_slice();
-        while let Some((before, frame)) = frame(rest, generation, found.frames.len() as u32) {
-            found.before = before;
-            found.frames.push(frame.to_vec());
-            rest = rest.get(taken(frame.len()) as usize..).unwrap_or_default();
+        while let Some((previous_frames, frame)) =
+            parse_frame(rest, generation, scanned.frames.len() as u32)
+        {
+            scanned.previous_frames = previous_frames;
+            scanned.frames.push(frame.to_vec());
+            rest = rest.get(frame_size(frame.len()) as usize..).unwrap_or_default();
         }
         // Only the last frame may be torn.
-        let more = rest.chunks(SECTOR as usize).enumerate().skip(1).any(|(n, sector)| {
-            let later = |header: &[u8]| {
-                let number = u32::from_le_bytes(number(header, 12));
-                let rest = &rest[n * SECTOR as usize..];
-                number as usize > found.frames.len() && frame(rest, generation, number).is_some()
-            };
-            sector.get(..HEADER).is_some_and(later)
-        });
-        if more { Err(damaged()) } else { Ok(found) }
+        let has_later_frame =
+            rest.chunks(SECTOR as usize).enumerate().skip(1).any(|(n, sector)| {
+                let later = |header: &[u8]| {
+                    let number = u32::from_le_bytes(array_at(header, 12));
+                    let rest = &rest[n * SECTOR as usize..];
+                    number as usize > scanned.frames.len()
+                        && parse_frame(rest, generation, number).is_some()
+                };
+                sector.get(..HEADER_BYTES).is_some_and(later)
+            });
+        if has_later_frame { Err(corrupt_frame()) } else { Ok(scanned) }
     }
 
     /// Returns whether nothing was ever appended. Frames are never erased, only overwritten.
@@ -160,10 +164,10 @@ impl Journal {
     /// # Errors
     /// Returns [`Error::Fatal`] if the disk fails.
     pub fn is_blank(&self) -> Result<bool> {
-        let mut header = [0; HEADER];
+        let mut header = [0; HEADER_BYTES];
         for generation in 0..2 {
-            self.backend.read(self.start(generation), &mut header).map_err(disk)?;
-            if header != [0; HEADER] {
+            self.backend.read(self.area_offset(generation), &mut header).map_err(disk_error)?;
+            if header != [0; HEADER_BYTES] {
                 return Ok(false);
             }
         }
@@ -171,9 +175,9 @@ impl Journal {
     }
 
     /// Starts a generation. The previous contents of its area must already be in the database.
-    pub fn begin(&mut self, generation: u64) {
-        (self.generation, self.before) = (generation, self.frames);
-        (self.frames, self.at) = (0, 0);
+    pub fn start_generation(&mut self, generation: u64) {
+        (self.generation, self.previous_frames) = (generation, self.frames);
+        (self.frames, self.offset) = (0, 0);
     }
 
     /// Returns the generation being written.
@@ -188,53 +192,55 @@ impl Journal {
     /// Returns [`Error::Fatal`] if the disk fails. The outcome is then unknown, and the process
     /// must exit.
     pub fn append(&mut self, bytes: &[u8]) -> Result<bool> {
-        let takes = taken(bytes.len());
-        if self.at + takes > self.area {
+        let size = frame_size(bytes.len());
+        if self.offset + size > self.area {
             return Ok(false);
         }
         self.buffer.clear();
         self.buffer.extend(self.generation.to_le_bytes());
-        self.buffer.extend(self.before.to_le_bytes());
+        self.buffer.extend(self.previous_frames.to_le_bytes());
         self.buffer.extend(self.frames.to_le_bytes());
         self.buffer.extend((bytes.len() as u32).to_le_bytes());
-        self.buffer.extend(sum(&self.buffer, bytes).to_le_bytes());
+        self.buffer.extend(checksum(&self.buffer, bytes).to_le_bytes());
         self.buffer.extend(bytes);
-        self.buffer.resize(takes as usize, 0);
-        self.backend.write(self.start(self.generation) + self.at, &self.buffer).map_err(disk)?;
+        self.buffer.resize(size as usize, 0);
+        self.backend
+            .write(self.area_offset(self.generation) + self.offset, &self.buffer)
+            .map_err(disk_error)?;
         if !is_live(Mutant::JournalNotSynced) {
-            let synced = self.backend.sync_data().map_err(disk);
+            let synced = self.backend.sync_data().map_err(disk_error);
             if !is_live(Mutant::FailedSyncForgotten) {
                 synced?;
             }
         }
-        self.at += takes;
+        self.offset += size;
         self.frames += 1;
         Ok(true)
     }
 }
 
-fn damaged() -> Error {
-    Error::Corrupt { what: "a frame of the journal that others follow".into() }
+fn corrupt_frame() -> Error {
+    Error::Corrupt { detail: "a frame of the journal that others follow".into() }
 }
 
 /// Parses the frame at the start of `area`, if it has the given generation and index and a valid
 /// checksum. Returns the previous generation's frame count and the payload.
-fn frame(area: &[u8], generation: u64, wanted: u32) -> Option<(u32, &[u8])> {
-    let (header, rest) = area.split_at_checked(HEADER)?;
-    let (before, length) = (u32::from_le_bytes(number(header, 8)), number(header, 16));
+fn parse_frame(area: &[u8], generation: u64, index: u32) -> Option<(u32, &[u8])> {
+    let (header, rest) = area.split_at_checked(HEADER_BYTES)?;
+    let (previous_frames, length) = (u32::from_le_bytes(array_at(header, 8)), array_at(header, 16));
     let bytes = rest.get(..u32::from_le_bytes(length) as usize)?;
-    let (said, told) = header.split_at(HEADER - 4);
-    let right = u64::from_le_bytes(number(header, 0)) == generation
-        && u32::from_le_bytes(number(header, 12)) == wanted
-        && sum(said, bytes).to_le_bytes() == *told;
-    right.then_some((before, bytes))
+    let (fields, stored_checksum) = header.split_at(HEADER_BYTES - 4);
+    let is_valid = u64::from_le_bytes(array_at(header, 0)) == generation
+        && u32::from_le_bytes(array_at(header, 12)) == index
+        && checksum(fields, bytes).to_le_bytes() == *stored_checksum;
+    is_valid.then_some((previous_frames, bytes))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::sim::SimDisk;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     const AREA: u64 = 8 * SECTOR;
 
@@ -242,51 +248,51 @@ mod tests {
     fn run(journal: &mut Journal, rng: &mut Rng, database: &mut Database) {
         for _ in 0..200 {
             let bytes: Vec<u8> = (0..rng.below(900)).map(|_| rng.below(256) as u8).collect();
-            database.flying = Some(bytes.clone());
+            database.in_flight = Some(bytes.clone());
             match journal.append(&bytes) {
                 Ok(true) => database.area.push(bytes),
                 Ok(false) => {
                     // By now the previous area has been flushed.
                     let area = std::mem::take(&mut database.area);
-                    let former = std::mem::replace(&mut database.former, area);
-                    database.moved.extend(former);
+                    let previous = std::mem::replace(&mut database.previous, area);
+                    database.flushed.extend(previous);
                     database.generation = journal.generation();
-                    journal.begin(journal.generation() + 1);
+                    journal.start_generation(journal.generation() + 1);
                 }
                 Err(_) => return,
             }
-            database.flying = None;
+            database.in_flight = None;
         }
     }
 
     #[derive(Default)]
     struct Database {
         generation: u64,
-        moved: Vec<Vec<u8>>,
+        flushed: Vec<Vec<u8>>,
         /// Frames that are acknowledged but only in the journal.
-        former: Vec<Vec<u8>>,
+        previous: Vec<Vec<u8>>,
         area: Vec<Vec<u8>>,
-        flying: Option<Vec<u8>>,
+        in_flight: Option<Vec<u8>>,
     }
 
     #[test]
-    fn what_was_acknowledged_is_found_after_each_power_cut() {
+    fn acknowledged_frames_survive_power_cuts() {
         let mut found_in_journal = 0;
         for seed in 0..60 {
             let (sim, mut rng) = (SimDisk::new(seed), Rng::fork(seed, "journal"));
             let mut database = Database::default();
             for _ in 0..8 {
                 let mut journal = Journal::with_backend(sim.backend(), AREA).unwrap();
-                let found = journal.replay(database.generation).unwrap();
-                let known: Vec<_> =
-                    database.former.drain(..).chain(database.area.drain(..)).collect();
-                assert_eq!(found[..known.len()], known);
-                let more = found.get(known.len()..).unwrap();
-                assert!(more.is_empty() || more == [database.flying.clone().unwrap()]);
-                found_in_journal += found.len();
-                database.moved.extend(found);
+                let scanned = journal.replay(database.generation).unwrap();
+                let acknowledged: Vec<_> =
+                    database.previous.drain(..).chain(database.area.drain(..)).collect();
+                assert_eq!(scanned[..acknowledged.len()], acknowledged);
+                let extra = scanned.get(acknowledged.len()..).unwrap();
+                assert!(extra.is_empty() || extra == [database.in_flight.clone().unwrap()]);
+                found_in_journal += scanned.len();
+                database.flushed.extend(scanned);
                 database.generation += 2;
-                journal.begin(database.generation);
+                journal.start_generation(database.generation);
                 sim.cut_after(rng.below(120) as u64);
                 run(&mut journal, &mut rng, &mut database);
                 sim.power_cut();
@@ -296,13 +302,13 @@ mod tests {
     }
 
     #[test]
-    fn damage_before_the_end_is_told() {
+    fn damage_before_last_frame_is_reported() {
         let sim = SimDisk::new(1);
         let mut journal = Journal::with_backend(sim.backend(), AREA).unwrap();
-        journal.begin(6);
+        journal.start_generation(6);
         for n in 0..12u8 {
             if !journal.append(&[n; 40]).unwrap() {
-                journal.begin(7);
+                journal.start_generation(7);
                 assert!(journal.append(&[n; 40]).unwrap());
             }
         }
@@ -321,11 +327,11 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_made_once_and_found_again() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("a.journal");
+    fn reopened_file_replays_frames() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("a.journal");
         let mut journal = Journal::open(&path, AREA).unwrap();
-        journal.begin(1);
+        journal.start_generation(1);
         assert!(journal.append(b"hello").unwrap());
         assert!(!journal.append(&[0; AREA as usize]).unwrap(), "it does not fit");
         drop(journal);

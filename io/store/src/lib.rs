@@ -29,16 +29,16 @@ pub mod tables;
 mod tests;
 mod view;
 
-pub use commit::{Commit, Committed};
+pub use commit::{Commit, CommitOutcome};
 pub use error::Error;
-pub use file::Lock;
+pub use file::FileLock;
 pub use store::Store;
-pub use tables::bundles::Bundle;
-pub use tables::counts::Count;
+pub use tables::bundles::BundleEntry;
+pub use tables::counts::SegmentCount;
 pub use tables::entities::EntityState;
+pub use tables::findings::{FindingKey, FindingOrder, FindingQuery};
 pub use tables::ledger::{Ledger, LedgerEntry};
-pub use tables::threats::{Order, Query, ThreatKey};
-pub use view::View;
+pub use view::StoreView;
 
 /// The result type of this crate.
 pub type Result<T> = std::result::Result<T, Error>;

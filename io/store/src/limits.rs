@@ -9,51 +9,51 @@ pub const CACHE_BYTES_SIMULATED: usize = 8 << 20;
 
 /// The number of individual ledger entries retained per source. Older ones are folded into a sum.
 /// At 256 events per batch, this covers the last million events in about 1 MB.
-pub const LEDGER_KEPT: u64 = 4_096;
+pub const MAX_LEDGER_ENTRIES: u64 = 4_096;
 
 /// The number of ledger entries folded at once, which amortizes the cost.
-pub const LEDGER_FOLD: u64 = 256;
+pub const LEDGER_FOLD_ENTRIES: u64 = 256;
 
 /// The maximum size of a checkpoint, which fits the hot entities of a shard.
-pub const CHECKPOINT_BYTES: usize = 256 << 20;
+pub const MAX_CHECKPOINT_BYTES: usize = 256 << 20;
 
 /// The maximum size of an entity state entry. The largest real one is about 1,100 bytes.
-pub const ENTITY_BYTES: usize = 4_096;
+pub const MAX_ENTITY_BYTES: usize = 4_096;
 
 /// The maximum size of a checkpoint, source or segment name.
-pub const KEY_BYTES: usize = 4_096;
+pub const MAX_KEY_BYTES: usize = 4_096;
 
 /// The number of most recent node-hours retained: over ten weeks for a hundred nodes, at about 200
 /// bytes each with a few sources.
-pub const HOURS: u64 = 1 << 18;
+pub const MAX_HOURS: u64 = 1 << 18;
 
 /// The approximate size of a page of hourly counts, which fits into one transport frame.
 pub const HOURS_PAGE_BYTES: usize = 1 << 20;
 
 /// The maximum size of a model bundle.
-pub const BLOB_BYTES: usize = 256 << 20;
+pub const MAX_BLOB_BYTES: usize = 256 << 20;
 
 /// The maximum size of a bundle's metadata.
-pub const METADATA_BYTES: usize = 1 << 20;
+pub const MAX_METADATA_BYTES: usize = 1 << 20;
 
 /// The maximum number of analyst labels. Each has up to three examples that are applied to every
 /// new bundle, at about a millisecond per label.
-pub const LABELS: usize = 4_096;
+pub const MAX_LABELS: usize = 4_096;
 
 /// The maximum number of exceptions. Each is checked against every flagged verdict, and more would
 /// be unmanageable.
-pub const EXCEPTIONS: usize = 1_024;
+pub const MAX_EXCEPTIONS: usize = 1_024;
 
 /// The number of most recently seen findings retained. A million take up to about 10 GB with their
 /// examples, and last six weeks at a thousand per hour or decades at a hundred per day.
-pub const THREATS: u64 = 1 << 20;
+pub const MAX_FINDINGS: u64 = 1 << 20;
 
 /// The maximum number of findings per query. Paginate with the last finding's key.
-pub const LIST_THREATS: usize = 10_000;
+pub const MAX_LISTED_FINDINGS: usize = 10_000;
 
 /// The maximum number of IDs that a prefix search returns: enough to report an ambiguity and its
 /// candidates.
-pub const FIND_IDS: usize = 16;
+pub const MAX_PREFIX_MATCHES: usize = 16;
 
 /// The smallest unit that a disk writes atomically, in bytes.
 pub const SECTOR: u64 = 512;

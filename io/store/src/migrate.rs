@@ -9,7 +9,7 @@ use crate::{Error, Result};
 use redb::{Database, WriteTransaction};
 
 /// A function that migrates a file from one schema version to the next.
-pub type Step = fn(&WriteTransaction) -> Result<()>;
+pub type MigrationStep = fn(&WriteTransaction) -> Result<()>;
 
 /// The tables of a file and the migrations that lead to them.
 #[derive(Clone, Copy, Debug)]
@@ -17,9 +17,9 @@ pub struct Schema {
     /// The schema version before the first step.
     pub first: u32,
     /// Step `i` migrates from version `first + i` to the next.
-    pub steps: &'static [Step],
+    pub steps: &'static [MigrationStep],
     /// Creates all missing tables, so that reads succeed on an empty file.
-    pub create: Step,
+    pub create: MigrationStep,
 }
 
 impl Schema {
@@ -47,10 +47,10 @@ pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64
     if found > known {
         return Err(Error::Newer { found, known });
     }
-    let done = found
+    let applied = found
         .checked_sub(first)
-        .ok_or_else(|| Error::Corrupt { what: format!("schema {found} was never written") })?;
-    for step in steps.iter().skip(done as usize) {
+        .ok_or_else(|| Error::Corrupt { detail: format!("schema {found} was never written") })?;
+    for step in steps.iter().skip(applied as usize) {
         step(&txn)?;
     }
     schema.create(&txn)?;
@@ -86,7 +86,7 @@ mod tests {
     use redb::{ReadableDatabase, ReadableTable};
 
     /// Writes this test's schema 0: checkpoints as raw bytes, without version or checksum.
-    fn bare(db: &Database) {
+    fn write_schema_0(db: &Database) {
         let txn = db.begin_write().unwrap();
         {
             let mut t = txn.open_table(checkpoints::TABLE).unwrap();
@@ -126,7 +126,7 @@ mod tests {
         })
     }
 
-    const fn of(steps: &'static [Step]) -> Schema {
+    const fn schema_with(steps: &'static [MigrationStep]) -> Schema {
         Schema { first: 0, steps, create: tables::create }
     }
 
@@ -135,30 +135,30 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_schema_0_goes_through_1_to_2_once() {
+    fn each_migration_step_runs_once() {
         let disk = SimDisk::new(1);
         let db = Database::builder().create_with_backend(disk.backend()).unwrap();
-        bare(&db);
-        assert_eq!(migrate(&db, &of(&[seal]), 0).unwrap(), 1);
+        write_schema_0(&db);
+        assert_eq!(migrate(&db, &schema_with(&[seal]), 0).unwrap(), 1);
         assert_eq!(names(&db), ["a", "b"]);
-        assert_eq!(migrate(&db, &of(&[seal, rename]), 0).unwrap(), 2);
-        assert_eq!(migrate(&db, &of(&[seal, rename]), 0).unwrap(), 3);
+        assert_eq!(migrate(&db, &schema_with(&[seal, rename]), 0).unwrap(), 2);
+        assert_eq!(migrate(&db, &schema_with(&[seal, rename]), 0).unwrap(), 3);
         assert_eq!(names(&db), ["source/a", "source/b"]);
         let read = db.begin_read().unwrap();
         assert_eq!(checkpoints::get(&read, "source/b").unwrap().unwrap(), b"two");
-        let newer = migrate(&db, &of(&[seal]), 0).unwrap_err();
+        let newer = migrate(&db, &schema_with(&[seal]), 0).unwrap_err();
         assert!(matches!(newer, Error::Newer { found: 2, known: 1 }), "{newer}");
     }
 
     #[test]
-    fn a_power_cut_leaves_the_old_schema_or_the_new_one() {
+    fn migration_is_atomic_under_power_cuts() {
         let (mut old, mut new) = (0, 0);
         for seed in 0..60 {
             let disk = SimDisk::new(seed);
             let db = Database::builder().create_with_backend(disk.backend()).unwrap();
-            bare(&db);
+            write_schema_0(&db);
             disk.cut_after(seed % 30);
-            let _ = migrate(&db, &of(&[seal, rename]), 0);
+            let _ = migrate(&db, &schema_with(&[seal, rename]), 0);
             disk.power_cut();
             drop(db);
             let db = Database::builder().create_with_backend(disk.backend()).unwrap();
@@ -171,7 +171,7 @@ mod tests {
                 new += 1;
                 assert_eq!(names(&db), ["source/a", "source/b"], "seed {seed}");
             }
-            migrate(&db, &of(&[seal, rename]), 0).unwrap();
+            migrate(&db, &schema_with(&[seal, rename]), 0).unwrap();
             assert_eq!(names(&db), ["source/a", "source/b"]);
         }
         assert!(old > 0 && new > 0, "the cuts must hit both sides: {old} old, {new} new");

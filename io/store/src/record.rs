@@ -5,8 +5,8 @@
 //! does not protect against tampering.
 
 use crate::{Error, Result};
+use domain::codec;
 use serde::{Serialize, de::DeserializeOwned};
-use threat::codec;
 
 /// The size of the trailing CRC-32 (IEEE 802.3, little-endian).
 const CRC_BYTES: usize = 4;
@@ -37,7 +37,7 @@ pub fn seal_bytes(version: u8, key: &[u8], value: &[u8]) -> Vec<u8> {
 
 /// Verifies a record's checksum and returns its version byte and value.
 fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
-    let corrupt = |why: &str| Error::Corrupt { what: format!("a record of {table} {why}") };
+    let corrupt = |defect: &str| Error::Corrupt { detail: format!("a record of {table} {defect}") };
     let at = stored.len().checked_sub(CRC_BYTES).ok_or_else(|| corrupt("is cut off"))?;
     let (frame, sum) = stored.split_at(at);
     if crc(key, frame) == sum { Ok(frame) } else { Err(corrupt("fails its checksum")) }
@@ -72,7 +72,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn records_round_trip_and_any_flipped_bit_is_found(
+        fn records_round_trip_and_bit_flips_are_detected(
             key: Vec<u8>, value: Vec<u8>, bit: usize,
         ) {
             let sealed = seal_bytes(1, &key, &value);
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn another_key_version_or_a_stump_is_found() {
+    fn wrong_key_wrong_version_and_truncation_are_detected() {
         let sealed = seal(1, b"a", &7u32).unwrap();
         assert_eq!(open::<u32>("t", 1, b"a", &sealed).unwrap(), 7);
         assert!(open::<u32>("t", 1, b"b", &sealed).unwrap_err().is_fatal());

@@ -4,10 +4,10 @@
 //! lost, so writes can be lost, torn and reordered. A prefix of the length changes survives. All
 //! choices derive from the seed. The disk honors sync unless configured to ignore it.
 
+use domain::entropy::Rng;
 use redb::StorageBackend;
 use std::io::{Error, ErrorKind, Result};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use threat::entropy::Rng;
 
 pub use crate::limits::SECTOR;
 
@@ -27,10 +27,10 @@ struct Inner {
     /// The operations since the last sync, in order.
     unsynced: Vec<Op>,
     /// Incremented on every crash, which invalidates existing backends.
-    life: u64,
+    incarnation: u64,
     /// The number of writes, syncs and length changes until the power fails.
     cut_in: Option<u64>,
-    off: bool,
+    is_off: bool,
     fail_sync: bool,
     full: bool,
     ignore_sync: bool,
@@ -50,9 +50,9 @@ impl SimDisk {
             durable: Vec::new(),
             current: Vec::new(),
             unsynced: Vec::new(),
-            life: 0,
+            incarnation: 0,
             cut_in: None,
-            off: false,
+            is_off: false,
             fail_sync: false,
             full: false,
             ignore_sync: false,
@@ -68,7 +68,7 @@ impl SimDisk {
 
     /// Returns a redb backend that is valid until the next crash.
     pub fn backend(&self) -> SimBackend {
-        SimBackend { disk: self.clone(), life: self.lock().life }
+        SimBackend { disk: self.clone(), incarnation: self.lock().incarnation }
     }
 
     /// Fails the power after `operations` more writes, syncs and length changes. All later ones
@@ -82,17 +82,17 @@ impl SimDisk {
     pub fn power_cut(&self) {
         let disk = &mut *self.lock();
         let ops = std::mem::take(&mut disk.unsynced);
-        disk.settle(ops);
+        disk.persist_partially(ops);
         disk.current.clone_from(&disk.durable);
-        disk.life += 1;
-        (disk.off, disk.cut_in, disk.fail_sync) = (false, None, false);
+        disk.incarnation += 1;
+        (disk.is_off, disk.cut_in, disk.fail_sync) = (false, None, false);
     }
 
     /// Simulates a process crash: existing backends become invalid, but the page cache survives.
     pub fn kill(&self) {
         let disk = &mut *self.lock();
-        disk.life += 1;
-        (disk.off, disk.cut_in) = (false, None);
+        disk.incarnation += 1;
+        (disk.is_off, disk.cut_in) = (false, None);
     }
 
     /// Makes the next sync fail.
@@ -104,7 +104,7 @@ impl SimDisk {
     }
 
     /// Sets whether the disk is full. Overwrites then fail too, as on copy-on-write file systems.
-    pub fn fill(&self, full: bool) {
+    pub fn set_full(&self, full: bool) {
         self.lock().full = full;
     }
 
@@ -144,8 +144,8 @@ impl SimDisk {
     }
 
     /// Returns whether the power is on, in which case a failure cannot be attributed to it.
-    pub fn powered(&self) -> bool {
-        !self.lock().off
+    pub fn is_powered(&self) -> bool {
+        !self.lock().is_off
     }
 
     /// Returns the BLAKE3 hash of the durable contents, which is equal for equal runs.
@@ -181,35 +181,35 @@ impl SimDisk {
     /// Returns every offset at which `bytes` are stored.
     pub fn find(&self, bytes: &[u8]) -> Vec<u64> {
         let disk = self.lock();
-        let places = disk.current.windows(bytes.len()).enumerate();
-        places.filter(|(_, w)| *w == bytes).map(|(i, _)| i as u64).collect()
+        let windows = disk.current.windows(bytes.len()).enumerate();
+        windows.filter(|(_, w)| *w == bytes).map(|(i, _)| i as u64).collect()
     }
 }
 
 impl Inner {
     /// Persists a random subset of `ops`, as after a power cut or a failed sync.
-    fn settle(&mut self, ops: Vec<Op>) {
+    fn persist_partially(&mut self, ops: Vec<Op>) {
         // A prefix of the length changes survives, as on a journaling file system.
         let lengths = ops.iter().filter(|op| matches!(op, Op::Length(_))).count();
-        let mut kept = self.rng.below(lengths + 1);
+        let mut surviving_lengths = self.rng.below(lengths + 1);
         // Vary the survival rate per cut, so that losing all and losing none both occur.
-        let keep = [0.0, 0.1, 0.5, 0.9, 1.0][self.rng.below(5)];
+        let survival_rate = [0.0, 0.1, 0.5, 0.9, 1.0][self.rng.below(5)];
         for op in ops {
             match op {
-                Op::Length(len) if kept > 0 => {
-                    kept -= 1;
+                Op::Length(len) if surviving_lengths > 0 => {
+                    surviving_lengths -= 1;
                     self.durable.resize(len as usize, 0);
                 }
                 Op::Length(_) => {}
                 Op::Write { at, data } => {
-                    let mut done = 0;
-                    while done < data.len() {
-                        let place = at + done as u64;
-                        let n = ((SECTOR - place % SECTOR) as usize).min(data.len() - done);
-                        if self.rng.chance(keep) {
-                            put(&mut self.durable, place, &data[done..done + n]);
+                    let mut written = 0;
+                    while written < data.len() {
+                        let offset = at + written as u64;
+                        let n = ((SECTOR - offset % SECTOR) as usize).min(data.len() - written);
+                        if self.rng.chance(survival_rate) {
+                            put(&mut self.durable, offset, &data[written..written + n]);
                         }
-                        done += n;
+                        written += n;
                     }
                 }
             }
@@ -226,7 +226,7 @@ impl Inner {
     }
 
     /// Fails if the disk is full.
-    fn room(&self) -> Result<()> {
+    fn check_space(&self) -> Result<()> {
         if self.full { Err(ErrorKind::StorageFull.into()) } else { Ok(()) }
     }
 
@@ -234,11 +234,11 @@ impl Inner {
     fn step(&mut self) -> Result<()> {
         self.changes += 1;
         match self.cut_in {
-            Some(0) => self.off = true,
+            Some(0) => self.is_off = true,
             Some(n) => self.cut_in = Some(n - 1),
             None => {}
         }
-        if self.off { Err(Error::other("the power is off")) } else { Ok(()) }
+        if self.is_off { Err(Error::other("the power is off")) } else { Ok(()) }
     }
 }
 
@@ -253,13 +253,13 @@ fn put(image: &mut [u8], at: u64, data: &[u8]) {
 #[derive(Debug)]
 pub struct SimBackend {
     disk: SimDisk,
-    life: u64,
+    incarnation: u64,
 }
 
 impl SimBackend {
-    fn alive(&self) -> Result<MutexGuard<'_, Inner>> {
+    fn lock_if_current(&self) -> Result<MutexGuard<'_, Inner>> {
         let disk = self.disk.lock();
-        if disk.life == self.life && !disk.off {
+        if disk.incarnation == self.incarnation && !disk.is_off {
             Ok(disk)
         } else {
             Err(Error::other("the power is off"))
@@ -269,11 +269,11 @@ impl SimBackend {
 
 impl StorageBackend for SimBackend {
     fn len(&self) -> Result<u64> {
-        Ok(self.alive()?.current.len() as u64)
+        Ok(self.lock_if_current()?.current.len() as u64)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> Result<()> {
-        let disk = self.alive()?;
+        let disk = self.lock_if_current()?;
         let at = offset as usize;
         let bytes = disk.current.get(at..at + out.len());
         out.copy_from_slice(bytes.ok_or_else(|| Error::from(ErrorKind::UnexpectedEof))?);
@@ -281,8 +281,8 @@ impl StorageBackend for SimBackend {
     }
 
     fn set_len(&self, len: u64) -> Result<()> {
-        let mut disk = self.alive()?;
-        disk.room()?;
+        let mut disk = self.lock_if_current()?;
+        disk.check_space()?;
         disk.step()?;
         disk.current.resize(len as usize, 0);
         disk.unsynced.push(Op::Length(len));
@@ -290,12 +290,12 @@ impl StorageBackend for SimBackend {
     }
 
     fn sync_data(&self) -> Result<()> {
-        let mut disk = self.alive()?;
+        let mut disk = self.lock_if_current()?;
         disk.step()?;
         disk.syncs += 1;
         if std::mem::take(&mut disk.fail_sync) {
             let ops = std::mem::take(&mut disk.unsynced);
-            disk.settle(ops);
+            disk.persist_partially(ops);
             return Err(Error::other("sync failed"));
         }
         if !disk.ignore_sync {
@@ -305,8 +305,8 @@ impl StorageBackend for SimBackend {
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> Result<()> {
-        let mut disk = self.alive()?;
-        disk.room()?;
+        let mut disk = self.lock_if_current()?;
+        disk.check_space()?;
         // The write during which the power fails may partially reach the disk.
         let powered = disk.step();
         let end = offset as usize + data.len();

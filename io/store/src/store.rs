@@ -4,12 +4,12 @@ use crate::database::Database;
 use crate::limits::CACHE_BYTES;
 use crate::migrate::SCHEMA;
 use crate::tables::{blobs, bundles, exceptions, labels};
-use crate::{Bundle, Commit, Committed, Result, View, commit};
+use crate::{BundleEntry, Commit, CommitOutcome, Result, StoreView, commit};
+use domain::exception::{Exception, ExceptionId};
+use domain::{FindingId, Label};
 use redb::{StorageBackend, WriteTransaction};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
-use threat::exception::{Exception, ExceptionId};
-use threat::{Label, ThreatId};
 
 /// The durable state of a node, in one file. Share it by reference: readers run concurrently with
 /// the single writer.
@@ -43,10 +43,10 @@ impl Store {
     /// After a fatal error (see [`Error::is_fatal`](crate::Error::is_fatal)), the outcome is
     /// unknown, all further writes fail, and the process must exit. After any other error, nothing
     /// was stored.
-    pub fn commit(&self, commit: &Commit) -> Result<Committed> {
-        let done = self.write(commit.durable, |txn| commit::apply(txn, commit))?;
-        self.1.fetch_add(done.evicted, Ordering::Relaxed);
-        Ok(done)
+    pub fn commit(&self, commit: &Commit) -> Result<CommitOutcome> {
+        let outcome = self.write(commit.durable, |txn| commit::apply(txn, commit))?;
+        self.1.fetch_add(outcome.evicted, Ordering::Relaxed);
+        Ok(outcome)
     }
 
     /// Returns the sum of [`CommitOutcome::evicted`] since the store was opened.
@@ -72,7 +72,7 @@ impl Store {
 
     /// Stores a bundle and its bytes atomically and durably. Sets `bundle.hash` to their BLAKE3
     /// hash and returns it.
-    pub fn put_bundle(&self, mut bundle: Bundle, bytes: &[u8]) -> Result<[u8; 32]> {
+    pub fn put_bundle(&self, mut bundle: BundleEntry, bytes: &[u8]) -> Result<[u8; 32]> {
         self.write(true, |txn| {
             bundle.hash = blobs::write(txn, bytes)?;
             bundles::write(txn, &bundle)?;
@@ -96,7 +96,7 @@ impl Store {
     }
 
     /// Durably removes a finding's label, and returns whether it existed.
-    pub fn remove_label(&self, finding: ThreatId) -> Result<bool> {
+    pub fn remove_label(&self, finding: FindingId) -> Result<bool> {
         self.write(true, |txn| labels::remove(txn, finding))
     }
 
@@ -115,8 +115,8 @@ impl Store {
     }
 
     /// Returns a snapshot as of the last commit.
-    pub fn view(&self) -> Result<View> {
-        self.0.read().map(View::new)
+    pub fn view(&self) -> Result<StoreView> {
+        self.0.read().map(StoreView::new)
     }
 
     /// Closes the file. Dropping the store does so too, but ignores errors.

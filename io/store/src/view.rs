@@ -1,22 +1,22 @@
 //! Consistent snapshot reads, unaffected by later commits.
 
 use crate::tables::{
-    blobs, bundles, checkpoints, counts, entities, examples, exceptions, hours, labels, ledger,
-    meta, threats,
+    blobs, bundles, checkpoints, counts, entities, examples, exceptions, findings, hours, labels,
+    ledger, meta,
 };
-use crate::{Bundle, Count, EntityState, Ledger, Query, Result};
+use crate::{BundleEntry, EntityState, FindingQuery, Ledger, Result, SegmentCount};
+use domain::exception::{Exception, ExceptionId, SuppressionCounts};
+use domain::{Example, Finding, FindingId, HourCounts, Label};
 use redb::ReadTransaction;
 use std::collections::BTreeMap;
-use threat::exception::{Exception, ExceptionId, Hidden};
-use threat::{Example, HourCounts, Label, Threat, ThreatId};
 
 /// A snapshot of the store as of one commit. Every record is verified on read, and a damaged one
 /// yields [`Error::Corrupt`](crate::Error::Corrupt).
-pub struct View {
+pub struct StoreView {
     txn: ReadTransaction,
 }
 
-impl View {
+impl StoreView {
     pub(crate) const fn new(txn: ReadTransaction) -> Self {
         Self { txn }
     }
@@ -31,8 +31,8 @@ impl View {
     }
 
     /// Calls `f` for each entity state entry of a workload, ordered by kind and key.
-    pub fn each_entity(&self, workload: u32, f: impl FnMut(EntityState)) -> Result<()> {
-        entities::each(&self.txn, workload, f)
+    pub fn for_each_entity(&self, workload: u32, f: impl FnMut(EntityState)) -> Result<()> {
+        entities::for_each(&self.txn, workload, f)
     }
 
     /// Returns a page of about `bytes` bytes of a workload's entity state following `after`, and
@@ -43,37 +43,37 @@ impl View {
         after: Option<(u8, u64)>,
         bytes: usize,
     ) -> Result<(Vec<EntityState>, bool)> {
-        entities::some(&self.txn, workload, after, bytes)
+        entities::page(&self.txn, workload, after, bytes)
     }
 
-    pub fn threat(&self, id: ThreatId) -> Result<Option<Threat>> {
-        threats::get(&self.txn, id)
+    pub fn finding(&self, id: FindingId) -> Result<Option<Finding>> {
+        findings::get(&self.txn, id)
     }
 
-    pub fn threat_count(&self) -> Result<u64> {
-        threats::len(&self.txn)
+    pub fn finding_count(&self) -> Result<u64> {
+        findings::len(&self.txn)
     }
 
     /// Returns one page of findings, at most
     /// [`MAX_LISTED_FINDINGS`](crate::limits::MAX_LISTED_FINDINGS).
-    pub fn threats(&self, query: &Query) -> Result<Vec<Threat>> {
-        threats::list(&self.txn, query)
+    pub fn findings(&self, query: &FindingQuery) -> Result<Vec<Finding>> {
+        findings::list(&self.txn, query)
     }
 
     /// Calls `f` for each finding, in ID order.
-    pub fn each_threat(&self, f: impl FnMut(Threat)) -> Result<()> {
-        threats::each(&self.txn, f)
+    pub fn for_each_finding(&self, f: impl FnMut(Finding)) -> Result<()> {
+        findings::for_each(&self.txn, f)
     }
 
     /// Returns up to [`MAX_PREFIX_MATCHES`](crate::limits::MAX_PREFIX_MATCHES) IDs whose
     /// hexadecimal form starts with `prefix`.
-    pub fn find_threats(&self, prefix: &str) -> Result<Vec<ThreatId>> {
-        threats::find(&self.txn, prefix)
+    pub fn finding_ids_with_prefix(&self, prefix: &str) -> Result<Vec<FindingId>> {
+        findings::find(&self.txn, prefix)
     }
 
     /// Returns a finding's examples, in index order.
-    pub fn examples(&self, id: ThreatId) -> Result<Vec<Example>> {
-        examples::of(&self.txn, id)
+    pub fn examples(&self, id: FindingId) -> Result<Vec<Example>> {
+        examples::get(&self.txn, id)
     }
 
     /// Returns all labels, ordered by finding ID.
@@ -87,40 +87,40 @@ impl View {
     }
 
     /// Returns the suppression counts of each exception.
-    pub fn hidden(&self) -> Result<BTreeMap<ExceptionId, Hidden>> {
-        exceptions::hidden(&self.txn)
+    pub fn suppressed(&self) -> Result<BTreeMap<ExceptionId, SuppressionCounts>> {
+        exceptions::suppressed(&self.txn)
     }
 
     /// Returns a finding's counts per segment, which sum to its total count.
-    pub fn counts(&self, id: ThreatId) -> Result<Vec<Count>> {
-        counts::of(&self.txn, id)
+    pub fn counts(&self, id: FindingId) -> Result<Vec<SegmentCount>> {
+        counts::get(&self.txn, id)
     }
 
     /// Calls `f` for each node's hourly counts from hour `from` on, in order.
-    pub fn each_hour(&self, from: i64, f: impl FnMut(HourCounts)) -> Result<()> {
-        hours::each(&self.txn, from, f)
+    pub fn for_each_hour(&self, from: i64, f: impl FnMut(HourCounts)) -> Result<()> {
+        hours::for_each(&self.txn, from, f)
     }
 
     /// Returns up to `limit` `(hour, node, sum of counts)` tuples following `after`. If
     /// `inclusive`, starts at `after` itself.
-    pub fn hour_heads(
+    pub fn hour_digests(
         &self,
         after: Option<(i64, u64)>,
-        with: bool,
-        most: usize,
+        inclusive: bool,
+        limit: usize,
     ) -> Result<Vec<(i64, u64, u64)>> {
-        hours::heads(&self.txn, after, with, most)
+        hours::digests(&self.txn, after, inclusive, limit)
     }
 
     /// Returns the counts that exist for the `(hour, node)` keys, up to about
     /// [`HOURS_PAGE_BYTES`](crate::limits::HOURS_PAGE_BYTES).
-    pub fn hours(&self, of: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
-        hours::some(&self.txn, of)
+    pub fn hours(&self, keys: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
+        hours::get_many(&self.txn, keys)
     }
 
     /// Returns the ledger of a source.
     pub fn ledger(&self, source: &str) -> Result<Ledger> {
-        ledger::of(&self.txn, source)
+        ledger::get(&self.txn, source)
     }
 
     /// Returns the sorted names of the sources in the ledger.
@@ -138,22 +138,22 @@ impl View {
         blobs::get(&self.txn, hash)
     }
 
-    pub fn bundle(&self, version: u64) -> Result<Option<Bundle>> {
+    pub fn bundle(&self, version: u64) -> Result<Option<BundleEntry>> {
         bundles::get(&self.txn, version)
     }
 
     /// Returns the bundle with the highest version.
-    pub fn latest_bundle(&self) -> Result<Option<Bundle>> {
+    pub fn latest_bundle(&self) -> Result<Option<BundleEntry>> {
         bundles::latest(&self.txn)
     }
 
     /// Returns all bundles, oldest first.
-    pub fn bundles(&self) -> Result<Vec<Bundle>> {
+    pub fn bundles(&self) -> Result<Vec<BundleEntry>> {
         bundles::all(&self.txn)
     }
 
     /// Returns the file's schema version.
     pub fn schema(&self) -> Result<u64> {
-        meta::need(&self.txn.open_table(meta::TABLE)?, meta::SCHEMA)
+        meta::require(&self.txn.open_table(meta::TABLE)?, meta::SCHEMA)
     }
 }

@@ -9,39 +9,39 @@ use std::cell::Cell;
 use std::ops::Range;
 
 /// The maximum nesting of elements and templates. Real records have about six levels.
-const DEPTH: usize = 32;
+const MAX_DEPTH: usize = 32;
 
 /// The total size to which the records of one chunk may expand, which defeats templates that repeat
 /// a value or include themselves. Typical chunks expand fivefold.
-const ROOM: usize = 8 << 20;
+const MAX_EXPANDED_BYTES: usize = 8 << 20;
 
 /// A decoder for the records of one chunk.
-pub(crate) struct Records<'a> {
+pub(crate) struct RecordDecoder<'a> {
     chunk: &'a [u8],
-    room: Cell<usize>,
+    budget: Cell<usize>,
 }
 
 /// A bounded read position within a chunk.
 #[derive(Clone, Copy)]
-struct At<'a> {
+struct ChunkCursor<'a> {
     chunk: &'a [u8],
-    at: usize,
+    pos: usize,
     end: usize,
 }
 
-impl<'a> At<'a> {
+impl<'a> ChunkCursor<'a> {
     fn take(&mut self, bytes: usize) -> Option<&'a [u8]> {
-        let end = self.at.checked_add(bytes).filter(|end| *end <= self.end)?;
-        let taken = self.chunk.get(self.at..end)?;
-        self.at = end;
+        let end = self.pos.checked_add(bytes).filter(|end| *end <= self.end)?;
+        let taken = self.chunk.get(self.pos..end)?;
+        self.pos = end;
         Some(taken)
     }
 
     /// Splits off a cursor over the next `bytes` bytes.
-    fn part(&mut self, bytes: usize) -> Option<Self> {
-        let at = self.at;
+    fn split(&mut self, bytes: usize) -> Option<Self> {
+        let pos = self.pos;
         self.take(bytes)?;
-        Some(Self { at, end: self.at, ..*self })
+        Some(Self { pos, end: self.pos, ..*self })
     }
 
     fn u8(&mut self) -> Option<u8> {
@@ -75,9 +75,9 @@ fn utf16(bytes: &[u8]) -> String {
 }
 
 /// A substitution value for a template.
-enum Given<'a> {
+enum Substitution<'a> {
     Value(Json),
-    Xml(At<'a>),
+    Xml(ChunkCursor<'a>),
 }
 
 enum Item {
@@ -91,15 +91,15 @@ struct Element {
     content: Vec<Item>,
 }
 
-impl<'a> Records<'a> {
+impl<'a> RecordDecoder<'a> {
     pub const fn new(chunk: &'a [u8]) -> Self {
-        Self { chunk, room: Cell::new(ROOM) }
+        Self { chunk, budget: Cell::new(MAX_EXPANDED_BYTES) }
     }
 
     /// Appends the record in the range `record` to `out` as a line of JSON.
     pub fn write(&self, record: Range<usize>, out: &mut Vec<u8>) -> Option<()> {
-        let mut at = At { chunk: self.chunk, at: record.start, end: record.end };
-        let content = self.content(&mut at, None, 0)?;
+        let mut cursor = ChunkCursor { chunk: self.chunk, pos: record.start, end: record.end };
+        let content = self.content(&mut cursor, None, 0)?;
         let event = Element { name: String::new(), attributes: Vec::new(), content }.json();
         let before = out.len();
         let written = event.is_object() && serde_json::to_writer(&mut *out, &event).is_ok();
@@ -111,8 +111,8 @@ impl<'a> Records<'a> {
         Some(())
     }
 
-    fn pay(&self, bytes: usize) -> Option<()> {
-        self.room.set(self.room.get().checked_sub(bytes)?);
+    fn charge(&self, bytes: usize) -> Option<()> {
+        self.budget.set(self.budget.get().checked_sub(bytes)?);
         Some(())
     }
 
@@ -120,91 +120,91 @@ impl<'a> Records<'a> {
     /// substitutions.
     fn content(
         &self,
-        at: &mut At<'a>,
-        values: Option<&[Given<'a>]>,
+        cursor: &mut ChunkCursor<'a>,
+        values: Option<&[Substitution<'a>]>,
         depth: usize,
     ) -> Option<Vec<Item>> {
         let mut content = Vec::new();
-        while depth < DEPTH && at.at < at.end {
-            self.pay(1)?;
-            let token = at.u8()?;
+        while depth < MAX_DEPTH && cursor.pos < cursor.end {
+            self.charge(1)?;
+            let token = cursor.u8()?;
             match token & !0x40 {
                 0x00 | 0x04 => return Some(content),
-                0x01 => content.push(Item::Element(self.element(token, at, values, depth)?)),
+                0x01 => content.push(Item::Element(self.element(token, cursor, values, depth)?)),
                 0x0a => {
-                    self.name(at)?;
+                    self.name(cursor)?;
                 }
                 0x0b => {
-                    at.text()?;
+                    cursor.text()?;
                 }
-                0x0c => content.extend(self.instance(at, depth)?),
+                0x0c => content.extend(self.instance(cursor, depth)?),
                 0x0f => {
-                    at.take(3)?;
+                    cursor.take(3)?;
                 }
-                token => content.extend(self.value(token, at, values, depth)?),
+                token => content.extend(self.value(token, cursor, values, depth)?),
             }
         }
-        (depth < DEPTH).then_some(content)
+        (depth < MAX_DEPTH).then_some(content)
     }
 
     fn element(
         &self,
         token: u8,
-        at: &mut At<'a>,
-        values: Option<&[Given<'a>]>,
+        cursor: &mut ChunkCursor<'a>,
+        values: Option<&[Substitution<'a>]>,
         depth: usize,
     ) -> Option<Element> {
         if values.is_some() {
-            at.u16()?; // Dependency identifier.
+            cursor.u16()?; // Dependency identifier.
         }
-        at.u32()?;
-        let name = self.name(at)?;
+        cursor.u32()?;
+        let name = self.name(cursor)?;
         if token & 0x40 != 0 {
-            at.u32()?;
+            cursor.u32()?;
         }
         let mut attributes: Vec<(String, Vec<Item>)> = Vec::new();
         loop {
-            self.pay(1)?;
-            match at.u8()? & !0x40 {
+            self.charge(1)?;
+            match cursor.u8()? & !0x40 {
                 0x02 => {
-                    let content = self.content(at, values, depth + 1)?;
+                    let content = self.content(cursor, values, depth + 1)?;
                     return Some(Element { name, attributes, content });
                 }
                 0x03 => return Some(Element { name, attributes, content: Vec::new() }),
-                0x06 => attributes.push((self.name(at)?, Vec::new())),
+                0x06 => attributes.push((self.name(cursor)?, Vec::new())),
                 token => {
-                    attributes.last_mut()?.1.extend(self.value(token, at, values, depth)?);
+                    attributes.last_mut()?.1.extend(self.value(token, cursor, values, depth)?);
                 }
             }
         }
     }
 
     /// Parses a name reference. The name is stored inline at its first use.
-    fn name(&self, at: &mut At<'a>) -> Option<String> {
-        let place = at.u32()?;
-        let mut there = At { chunk: self.chunk, at: place, end: self.chunk.len() };
-        there.take(6)?;
-        let name = there.text()?;
-        there.take(2)?;
-        if place == at.at {
-            at.at = there.at;
+    fn name(&self, cursor: &mut ChunkCursor<'a>) -> Option<String> {
+        let offset = cursor.u32()?;
+        let mut target = ChunkCursor { chunk: self.chunk, pos: offset, end: self.chunk.len() };
+        target.take(6)?;
+        let name = target.text()?;
+        target.take(2)?;
+        if offset == cursor.pos {
+            cursor.pos = target.pos;
         }
-        self.pay(name.len())?;
+        self.charge(name.len())?;
         Some(name)
     }
 
     fn value(
         &self,
         token: u8,
-        at: &mut At<'a>,
-        values: Option<&[Given<'a>]>,
+        cursor: &mut ChunkCursor<'a>,
+        values: Option<&[Substitution<'a>]>,
         depth: usize,
     ) -> Option<Vec<Item>> {
         let text = match token {
-            0x05 if at.u8()? == 0x01 => at.text()?,
-            0x07 => at.text()?,
-            0x08 => char::from_u32(at.u16()? as u32)?.to_string(),
-            0x09 => match self.name(at)?.as_str() {
+            0x05 if cursor.u8()? == 0x01 => cursor.text()?,
+            0x07 => cursor.text()?,
+            0x08 => char::from_u32(cursor.u16()? as u32)?.to_string(),
+            0x09 => match self.name(cursor)?.as_str() {
                 "lt" => "<".to_owned(),
                 "gt" => ">".to_owned(),
                 "amp" => "&".to_owned(),
@@ -213,42 +213,42 @@ impl<'a> Records<'a> {
                 other => format!("&{other};"),
             },
             0x0d | 0x0e => {
-                let number = at.u16()?;
-                at.u8()?;
+                let number = cursor.u16()?;
+                cursor.u8()?;
                 return match values?.get(number)? {
-                    Given::Xml(xml) => self.content(&mut { *xml }, None, depth + 1),
-                    Given::Value(value) => {
-                        self.pay(value.as_str().map_or(8, str::len))?;
+                    Substitution::Xml(xml) => self.content(&mut { *xml }, None, depth + 1),
+                    Substitution::Value(value) => {
+                        self.charge(value.as_str().map_or(8, str::len))?;
                         Some(vec![Item::Value(value.clone())])
                     }
                 };
             }
             _ => return None,
         };
-        self.pay(text.len())?;
+        self.charge(text.len())?;
         Some(vec![Item::Value(text.into())])
     }
 
     /// Parses a template instance and its substitution values.
-    fn instance(&self, at: &mut At<'a>, depth: usize) -> Option<Vec<Item>> {
-        at.take(5)?;
-        let place = at.u32()?;
-        let mut template = At { chunk: self.chunk, at: place, end: self.chunk.len() };
+    fn instance(&self, cursor: &mut ChunkCursor<'a>, depth: usize) -> Option<Vec<Item>> {
+        cursor.take(5)?;
+        let offset = cursor.u32()?;
+        let mut template = ChunkCursor { chunk: self.chunk, pos: offset, end: self.chunk.len() };
         template.take(20)?;
         let size = template.u32()?;
-        let mut template = template.part(size)?;
-        if place == at.at {
-            at.at = template.end;
+        let mut template = template.split(size)?;
+        if offset == cursor.pos {
+            cursor.pos = template.end;
         }
-        let count = at.u32()?;
-        let kinds = at.take(count.checked_mul(4)?)?;
+        let count = cursor.u32()?;
+        let kinds = cursor.take(count.checked_mul(4)?)?;
         let mut values = Vec::new();
         for [low, high, kind, _] in kinds.as_chunks::<4>().0 {
-            let part = at.part(u16::from_le_bytes([*low, *high]).into())?;
-            self.pay(part.end - part.at)?;
+            let part = cursor.split(u16::from_le_bytes([*low, *high]).into())?;
+            self.charge(part.end - part.pos)?;
             values.push(match kind {
-                0x21 => Given::Xml(part),
-                _ => Given::Value(json(*kind, &part.chunk[part.at..part.end])),
+                0x21 => Substitution::Xml(part),
+                _ => Substitution::Value(json(*kind, &part.chunk[part.pos..part.end])),
             });
         }
         self.content(&mut template, Some(&values), depth + 1)
@@ -318,7 +318,7 @@ fn sid(bytes: &[u8]) -> String {
 }
 
 /// Combines values into one, concatenating them as text if there are several.
-fn whole(mut values: Vec<Json>) -> Json {
+fn concat_values(mut values: Vec<Json>) -> Json {
     if values.len() < 2 {
         return values.pop().unwrap_or_default();
     }
@@ -337,8 +337,8 @@ impl Element {
             match item {
                 Item::Value(value) => values.push(value),
                 Item::Element(element) => {
-                    let (name, value) = element.member();
-                    add(&mut members, name, value);
+                    let (name, value) = element.into_member();
+                    add_member(&mut members, name, value);
                 }
             }
         }
@@ -348,7 +348,7 @@ impl Element {
                 Item::Value(value) => Some(value),
                 Item::Element(_) => None,
             });
-            let value = whole(values.collect());
+            let value = concat_values(values.collect());
             if !value.is_null() {
                 attributes.insert(name, value);
             }
@@ -356,7 +356,7 @@ impl Element {
         if !attributes.is_empty() {
             members.insert("#attributes".to_owned(), attributes.into());
         }
-        let value = whole(values);
+        let value = concat_values(values);
         if members.is_empty() {
             return value;
         }
@@ -367,7 +367,7 @@ impl Element {
     }
 
     /// Returns the element's JSON name and value. A named `Data` element uses its `Name` attribute.
-    fn member(mut self) -> (String, Json) {
+    fn into_member(mut self) -> (String, Json) {
         if matches!(self.name.as_str(), "Data" | "ComplexData")
             && let [(_, name)] = self.attributes.as_slice()
             && let [Item::Value(Json::String(name))] = name.as_slice()
@@ -380,7 +380,7 @@ impl Element {
 }
 
 /// Adds a member, collecting repeated names into a list.
-fn add(members: &mut Map<String, Json>, name: String, value: Json) {
+fn add_member(members: &mut Map<String, Json>, name: String, value: Json) {
     match members.get_mut(&name) {
         None => {
             members.insert(name, value);

@@ -8,41 +8,41 @@ use std::io::{self, BufReader, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The size of the input buffer in front of a decoder.
-const PACKED_BYTES: usize = 64 << 10;
+const INPUT_BUFFER_BYTES: usize = 64 << 10;
 
 /// A boxed byte stream.
-pub(crate) type Bytes = Box<dyn Read + Send>;
+pub(crate) type ByteStream = Box<dyn Read + Send>;
 
 /// A truncated or corrupt input. All data before the defect has already been returned.
 ///
 /// It is carried inside an [`io::Error`]; see [`CorruptInput::from_io_error`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{} data are {what}", packing.name())]
-pub struct Damage {
+#[error("{} data are {detail}", packing.name())]
+pub struct CorruptInput {
     /// The format in which the defect was found.
     pub packing: Packing,
     /// `cut off`, `damaged`, or advice for the user.
-    pub what: &'static str,
+    pub detail: &'static str,
 }
 
-impl Damage {
+impl CorruptInput {
     /// Extracts the defect from an I/O error, if it carries one.
-    pub fn of(error: &io::Error) -> Option<Self> {
+    pub fn from_io_error(error: &io::Error) -> Option<Self> {
         error.get_ref()?.downcast_ref().copied()
     }
 
-    pub(crate) fn cut(packing: Packing) -> io::Error {
-        let damage = Self { packing, what: "cut off" };
+    pub(crate) fn truncated(packing: Packing) -> io::Error {
+        let damage = Self { packing, detail: "cut off" };
         io::Error::new(io::ErrorKind::UnexpectedEof, damage)
     }
 
     pub(crate) fn damaged(packing: Packing) -> io::Error {
-        Self { packing, what: "damaged" }.into()
+        Self { packing, detail: "damaged" }.into()
     }
 }
 
-impl From<Damage> for io::Error {
-    fn from(damage: Damage) -> Self {
+impl From<CorruptInput> for io::Error {
+    fn from(damage: CorruptInput) -> Self {
         Self::new(io::ErrorKind::InvalidData, damage)
     }
 }
@@ -50,56 +50,56 @@ impl From<Damage> for io::Error {
 /// The state of a decoder's input. It is tracked separately, because each decoder reports
 /// truncation differently.
 #[derive(Default)]
-enum Below {
+enum InputState {
     #[default]
     Open,
     Ended,
     Failed(io::Error),
 }
 
-struct Watched {
-    inner: Bytes,
-    below: Arc<Mutex<Below>>,
+struct TrackedInput {
+    inner: ByteStream,
+    input_state: Arc<Mutex<InputState>>,
 }
 
-impl Read for Watched {
+impl Read for TrackedInput {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let (below, told) = match self.inner.read(buf) {
-            Ok(0) if !buf.is_empty() => (Below::Ended, Ok(0)),
+        let (input_state, result) = match self.inner.read(buf) {
+            Ok(0) if !buf.is_empty() => (InputState::Ended, Ok(0)),
             Err(e) if e.kind() != io::ErrorKind::Interrupted => {
                 let kind = e.kind();
-                (Below::Failed(e), Err(kind.into()))
+                (InputState::Failed(e), Err(kind.into()))
             }
             read => return read,
         };
-        *self.below.lock().unwrap_or_else(PoisonError::into_inner) = below;
-        told
+        *self.input_state.lock().unwrap_or_else(PoisonError::into_inner) = input_state;
+        result
     }
 }
 
 /// A decompressor for streams of one or more members.
-pub(crate) struct Decoder {
-    inner: Bytes,
+pub(crate) struct Decompressor {
+    inner: ByteStream,
     packing: Packing,
-    below: Arc<Mutex<Below>>,
+    input_state: Arc<Mutex<InputState>>,
 }
 
-impl Decoder {
-    pub fn new(packing: Packing, packed: Bytes) -> Self {
-        let below = Arc::default();
-        let packed = Watched { inner: packed, below: Arc::clone(&below) };
-        let packed = BufReader::with_capacity(PACKED_BYTES, packed);
-        let inner: Bytes = match packing {
+impl Decompressor {
+    pub fn new(packing: Packing, packed: ByteStream) -> Self {
+        let input_state = Arc::default();
+        let packed = TrackedInput { inner: packed, input_state: Arc::clone(&input_state) };
+        let packed = BufReader::with_capacity(INPUT_BUFFER_BYTES, packed);
+        let inner: ByteStream = match packing {
             Packing::Zstd => Box::new(Zstd::new(packed)),
             Packing::Bzip2 => Box::new(MultiBzDecoder::new(packed)),
             Packing::Xz => Box::new(Xz::new(packed)),
             _ => Box::new(MultiGzDecoder::new(packed)),
         };
-        Self { inner, packing, below }
+        Self { inner, packing, input_state }
     }
 }
 
-impl Read for Decoder {
+impl Read for Decompressor {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         self.inner.read(buf).map_err(|error| {
             if error.kind() == io::ErrorKind::Interrupted {
@@ -107,14 +107,14 @@ impl Read for Decoder {
             }
             // After an error, some decoders would report a clean end of stream.
             self.inner = Box::new(io::empty());
-            if Damage::of(&error).is_some() {
+            if CorruptInput::from_io_error(&error).is_some() {
                 return error;
             }
-            let mut below = self.below.lock().unwrap_or_else(PoisonError::into_inner);
-            match std::mem::take(&mut *below) {
-                Below::Open => Damage::damaged(self.packing),
-                Below::Ended => Damage::cut(self.packing),
-                Below::Failed(error) => error,
+            let mut input_state = self.input_state.lock().unwrap_or_else(PoisonError::into_inner);
+            match std::mem::take(&mut *input_state) {
+                InputState::Open => CorruptInput::damaged(self.packing),
+                InputState::Ended => CorruptInput::truncated(self.packing),
+                InputState::Failed(error) => error,
             }
         })
     }

@@ -3,8 +3,8 @@
 //! A log is a header followed by independent 64 KiB chunks. A full log overwrites its oldest chunk,
 //! so the oldest record may be anywhere in the file.
 
-use crate::binxml::Records;
-use crate::notes::Notes;
+use crate::binxml::RecordDecoder;
+use crate::diagnostics::Diagnostics;
 use crate::open::Seekable;
 use flate2::Crc;
 use std::io::{self, Read, SeekFrom};
@@ -13,7 +13,7 @@ use std::ops::Range;
 
 /// The maximum size of a streamed event log, which must be buffered in memory. Hardening guides
 /// recommend 192 MiB for the Security log.
-pub(crate) const SPOOLED_BYTES: u64 = 256 << 20;
+pub(crate) const MAX_SPOOLED_BYTES: u64 = 256 << 20;
 
 const HEADER_BYTES: u64 = 4 << 10;
 const CHUNK_BYTES: u64 = 64 << 10;
@@ -27,65 +27,65 @@ const RECORD_FOOTER_BYTES: usize = 4;
 const DIRTY: u32 = 1;
 const UNCHECKED: u32 = 4;
 
-fn number<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
+fn array_at<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
     bytes.get(at..)?.first_chunk().copied()
 }
 
 fn u32_at(bytes: &[u8], at: usize) -> u32 {
-    number(bytes, at).map_or(0, u32::from_le_bytes)
+    array_at(bytes, at).map_or(0, u32::from_le_bytes)
 }
 
 fn u64_at(bytes: &[u8], at: usize) -> u64 {
-    number(bytes, at).map_or(0, u64::from_le_bytes)
+    array_at(bytes, at).map_or(0, u64::from_le_bytes)
 }
 
 /// A reader that yields an event log as JSON lines.
 pub(crate) struct EventLog {
     file: Box<dyn Seekable>,
-    notes: Notes,
+    diagnostics: Diagnostics,
     dirty: bool,
     /// The unread chunks, oldest first.
     chunks: Chain<Range<u64>, Range<u64>>,
     text: Vec<u8>,
-    given: usize,
+    consumed: usize,
     /// The error that truncated the input, returned after the available records.
-    broken: Option<io::Error>,
+    pending_error: Option<io::Error>,
 }
 
 impl EventLog {
     pub fn new(
         mut file: Box<dyn Seekable>,
-        broken: Option<io::Error>,
-        notes: Notes,
+        pending_error: Option<io::Error>,
+        diagnostics: Diagnostics,
     ) -> io::Result<Self> {
         let bytes = file.seek(SeekFrom::End(0))?;
         let header = read_at(&mut file, 0, 128)?;
         let chunks = bytes.saturating_sub(HEADER_BYTES).div_ceil(CHUNK_BYTES);
-        let oldest = oldest(&mut file, chunks)?;
+        let oldest = oldest_chunk(&mut file, chunks)?;
         Ok(Self {
             file,
-            notes,
+            diagnostics,
             dirty: u32_at(&header, 120) & DIRTY != 0,
             chunks: (oldest..chunks).chain(0..oldest),
             text: Vec::new(),
-            given: 0,
-            broken,
+            consumed: 0,
+            pending_error,
         })
     }
 
     /// Converts one chunk to text.
-    fn chunk(&mut self, number: u64) -> io::Result<()> {
+    fn convert_chunk(&mut self, number: u64) -> io::Result<()> {
         let chunk = read_at(&mut self.file, HEADER_BYTES + number * CHUNK_BYTES, CHUNK_BYTES)?;
         if chunk.iter().all(|b| *b == 0) {
             return Ok(()); // Preallocated but unused.
         }
         // A chunk that was still being written has stale checksums.
-        if !is_chunk(&chunk) || !self.dirty && !is_whole(&chunk) {
-            self.notes.damaged_chunk();
+        if !is_chunk(&chunk) || !self.dirty && !has_valid_checksums(&chunk) {
+            self.diagnostics.damaged_chunk();
             return Ok(());
         }
         let free = u32_at(&chunk, 48) as usize;
-        let records = Records::new(&chunk);
+        let records = RecordDecoder::new(&chunk);
         let (mut at, mut last) = (CHUNK_HEADER_BYTES, None);
         loop {
             let (size, id) = (u32_at(&chunk, at + 4) as usize, u64_at(&chunk, at + 8));
@@ -99,12 +99,12 @@ impl EventLog {
             }
             let content = at + RECORD_HEADER_BYTES..at + size - RECORD_FOOTER_BYTES;
             if records.write(content, &mut self.text).is_none() {
-                self.notes.damaged_record();
+                self.diagnostics.damaged_record();
             }
             (at, last) = (at + size, Some(id));
         }
         if at < free {
-            self.notes.damaged_record();
+            self.diagnostics.damaged_record();
         }
         Ok(())
     }
@@ -112,25 +112,25 @@ impl EventLog {
 
 impl Read for EventLog {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        while self.given == self.text.len() {
+        while self.consumed == self.text.len() {
             self.text.clear();
-            self.given = 0;
+            self.consumed = 0;
             match self.chunks.next() {
-                Some(number) => self.chunk(number)?,
-                None => return self.broken.take().map_or(Ok(0), Err),
+                Some(number) => self.convert_chunk(number)?,
+                None => return self.pending_error.take().map_or(Ok(0), Err),
             }
         }
-        let n = (&self.text[self.given..]).read(buf)?;
-        self.given += n;
+        let n = (&self.text[self.consumed..]).read(buf)?;
+        self.consumed += n;
         Ok(n)
     }
 }
 
 /// Reads up to `limit` bytes at offset `at`.
-fn read_at(file: &mut Box<dyn Seekable>, at: u64, most: u64) -> io::Result<Vec<u8>> {
+fn read_at(file: &mut Box<dyn Seekable>, at: u64, limit: u64) -> io::Result<Vec<u8>> {
     file.seek(SeekFrom::Start(at))?;
-    let mut bytes = Vec::with_capacity(most as usize);
-    file.take(most).read_to_end(&mut bytes)?;
+    let mut bytes = Vec::with_capacity(limit as usize);
+    file.take(limit).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
@@ -139,7 +139,7 @@ fn is_chunk(chunk: &[u8]) -> bool {
 }
 
 /// Returns the index of the chunk with the oldest records.
-fn oldest(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
+fn oldest_chunk(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     let mut oldest = (u64::MAX, 0);
     for number in 0..chunks {
         let header = read_at(file, HEADER_BYTES + number * CHUNK_BYTES, 40)?;
@@ -152,7 +152,7 @@ fn oldest(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
 }
 
 /// Returns whether a chunk's checksums are valid.
-fn is_whole(chunk: &[u8]) -> bool {
+fn has_valid_checksums(chunk: &[u8]) -> bool {
     let sum = |parts: &[Option<&[u8]>]| {
         let mut crc = Crc::new();
         parts.iter().flatten().for_each(|part| crc.update(part));

@@ -6,11 +6,11 @@ use crate::zip::Zip;
 use std::io::{self, Read};
 
 /// A streaming reader over the files in a zip archive.
-pub struct Files(Zip);
+pub struct ZipFiles(Zip);
 
-impl Files {
+impl ZipFiles {
     /// Creates a reader. `archive` must be positioned at its first byte.
-    pub fn of(archive: impl Read + Send + 'static) -> Self {
+    pub fn new(archive: impl Read + Send + 'static) -> Self {
         Self(Zip::new(Box::new(archive)))
     }
 
@@ -22,7 +22,7 @@ impl Files {
     /// `max_bytes` when extracted.
     pub fn next(
         &mut self,
-        most: usize,
+        max_bytes: usize,
         is_wanted: impl Fn(&str) -> bool,
     ) -> io::Result<Option<(String, Vec<u8>)>> {
         while let Some(member) = self.0.next()? {
@@ -30,16 +30,16 @@ impl Files {
                 continue;
             }
             if member.packing != Ok(Packing::Plain) {
-                let why = member.packing.err().unwrap_or("packed in a rare way");
-                return Err(io::Error::other(format!("{}: {why}", member.name)));
+                let reason = member.packing.err().unwrap_or("packed in a rare way");
+                return Err(io::Error::other(format!("{}: {reason}", member.name)));
             }
             let (mut bytes, mut block) = (Vec::new(), [0; 16 << 10]);
             loop {
                 match self.0.read(&mut block)? {
                     0 => return Ok(Some((member.name, bytes))),
-                    n if bytes.len() + n > most => {
-                        let why = format!("{}: more than {most} bytes", member.name);
-                        return Err(io::Error::other(why));
+                    n if bytes.len() + n > max_bytes => {
+                        let reason = format!("{}: more than {max_bytes} bytes", member.name);
+                        return Err(io::Error::other(reason));
                     }
                     n => bytes.extend_from_slice(&block[..n]),
                 }

@@ -1,6 +1,6 @@
 //! Multi-member Zstandard and XZ readers, built on decoders that handle one member.
 
-use crate::codec::Damage;
+use crate::codec::CorruptInput;
 use crate::packing::Packing;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
@@ -8,14 +8,14 @@ use std::io::{self, BufRead, Read};
 use xz4rust::{XzDecoder, XzError, XzNextBlockResult};
 
 /// The maximum window size: the default limit of `zstd`, and twice the window of `xz -9`.
-const WINDOW_BYTES: usize = 128 << 20;
+const MAX_WINDOW_BYTES: usize = 128 << 20;
 
 /// The window size of a typical stream, that of `xz -6`.
-const USUAL_WINDOW_BYTES: usize = 8 << 20;
+const TYPICAL_WINDOW_BYTES: usize = 8 << 20;
 
-const TOO_WIDE: &str = "packed with a window of over 128 MiB: decompress them first";
+const WINDOW_TOO_LARGE: &str = "packed with a window of over 128 MiB: decompress them first";
 
-const DICTIONARY: &str = "packed with a dictionary: decompress them first (zstd -D)";
+const NEEDS_DICTIONARY: &str = "packed with a dictionary: decompress them first (zstd -D)";
 
 /// An empty last block followed by a checksum.
 const LAST_BLOCK: [u8; 7] = [1, 0, 0, 0, 0, 0, 0];
@@ -25,20 +25,20 @@ pub(crate) struct Zstd<R> {
     packed: R,
     frame: FrameDecoder,
     in_frame: bool,
-    broken: Option<io::Error>,
+    pending_error: Option<io::Error>,
 }
 
 impl<R: BufRead> Zstd<R> {
     pub fn new(packed: R) -> Self {
         let mut frame = FrameDecoder::new();
-        frame.set_max_window_size(WINDOW_BYTES as u64);
-        Self { packed, frame, in_frame: false, broken: None }
+        frame.set_max_window_size(MAX_WINDOW_BYTES as u64);
+        Self { packed, frame, in_frame: false, pending_error: None }
     }
 
-    fn block(&mut self) {
+    fn decode_block(&mut self) {
         let one = BlockDecodingStrategy::UptoBlocks(1);
         if let Err(error) = self.frame.decode_blocks(&mut self.packed, one) {
-            self.broken = Some(io::Error::other(error));
+            self.pending_error = Some(io::Error::other(error));
             // The decoder withholds its window until the last block, so supply an empty one to
             // flush it. A failure is harmless, because the original error is reported.
             let _ = self.frame.decode_blocks(&LAST_BLOCK[..], BlockDecodingStrategy::All);
@@ -46,7 +46,7 @@ impl<R: BufRead> Zstd<R> {
     }
 
     /// Starts the next frame. Returns `false` if there is none.
-    fn next(&mut self) -> io::Result<bool> {
+    fn next_frame(&mut self) -> io::Result<bool> {
         if self.packed.fill_buf()?.is_empty() {
             return Ok(false);
         }
@@ -62,10 +62,14 @@ impl<R: BufRead> Zstd<R> {
                 }
             }
             Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
-                return Err(Damage { packing: Packing::Zstd, what: TOO_WIDE }.into());
+                return Err(
+                    CorruptInput { packing: Packing::Zstd, detail: WINDOW_TOO_LARGE }.into()
+                );
             }
             Err(FrameDecoderError::DictNotProvided { .. }) => {
-                return Err(Damage { packing: Packing::Zstd, what: DICTIONARY }.into());
+                return Err(
+                    CorruptInput { packing: Packing::Zstd, detail: NEEDS_DICTIONARY }.into()
+                );
             }
             Err(error) => return Err(io::Error::other(error)),
         }
@@ -80,19 +84,19 @@ impl<R: BufRead> Read for Zstd<R> {
             if n > 0 || buf.is_empty() {
                 return Ok(n);
             }
-            if let Some(error) = self.broken.take() {
+            if let Some(error) = self.pending_error.take() {
                 return Err(error);
             }
             if self.in_frame && !self.frame.is_finished() {
-                self.block();
+                self.decode_block();
                 continue;
             }
-            let told = self.frame.get_checksum_from_data();
-            if self.in_frame && told.is_some() && told != self.frame.get_calculated_checksum() {
-                return Err(Damage::damaged(Packing::Zstd));
+            let stored = self.frame.get_checksum_from_data();
+            if self.in_frame && stored.is_some() && stored != self.frame.get_calculated_checksum() {
+                return Err(CorruptInput::damaged(Packing::Zstd));
             }
             self.in_frame = false;
-            if !self.next()? {
+            if !self.next_frame()? {
                 return Ok(0);
             }
         }
@@ -103,13 +107,14 @@ impl<R: BufRead> Read for Zstd<R> {
 pub(crate) struct Xz<R> {
     packed: R,
     stream: Box<XzDecoder<'static>>,
-    between: bool,
+    between_streams: bool,
 }
 
 impl<R: BufRead> Xz<R> {
     pub fn new(packed: R) -> Self {
-        let stream = XzDecoder::in_heap_with_alloc_dict_size(USUAL_WINDOW_BYTES, WINDOW_BYTES);
-        Self { packed, stream, between: false }
+        let stream =
+            XzDecoder::in_heap_with_alloc_dict_size(TYPICAL_WINDOW_BYTES, MAX_WINDOW_BYTES);
+        Self { packed, stream, between_streams: false }
     }
 }
 
@@ -117,7 +122,7 @@ impl<R: BufRead> Read for Xz<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         loop {
             let packed = self.packed.fill_buf()?;
-            if self.between {
+            if self.between_streams {
                 // Streams may be padded with zeros.
                 let zeros = packed.iter().take_while(|b| **b == 0).count();
                 if packed.is_empty() {
@@ -128,23 +133,25 @@ impl<R: BufRead> Read for Xz<R> {
                     continue;
                 }
                 self.stream.reset();
-                self.between = false;
+                self.between_streams = false;
             }
             if packed.is_empty() {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
-            let (taken, n) = match self.stream.decode(packed, buf) {
-                Ok(XzNextBlockResult::NeedMoreData(taken, n)) => (taken, n),
-                Ok(XzNextBlockResult::EndOfStream(taken, n)) => {
-                    self.between = true;
-                    (taken, n)
+            let (consumed, n) = match self.stream.decode(packed, buf) {
+                Ok(XzNextBlockResult::NeedMoreData(consumed, n)) => (consumed, n),
+                Ok(XzNextBlockResult::EndOfStream(consumed, n)) => {
+                    self.between_streams = true;
+                    (consumed, n)
                 }
                 Err(XzError::DictionaryTooLarge(_)) => {
-                    return Err(Damage { packing: Packing::Xz, what: TOO_WIDE }.into());
+                    return Err(
+                        CorruptInput { packing: Packing::Xz, detail: WINDOW_TOO_LARGE }.into()
+                    );
                 }
                 Err(error) => return Err(io::Error::other(error)),
             };
-            self.packed.consume(taken);
+            self.packed.consume(consumed);
             if n > 0 || buf.is_empty() {
                 return Ok(n);
             }

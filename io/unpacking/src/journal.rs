@@ -4,36 +4,36 @@
 //! An entry has one line per field and ends with an empty line. A binary field is a line with only
 //! its name, followed by the value's length and bytes.
 
-use crate::codec::{Bytes, Damage};
-use crate::notes::Notes;
+use crate::codec::{ByteStream, CorruptInput};
+use crate::diagnostics::Diagnostics;
 use crate::packing::Packing;
 use serde_json::{Map, Value};
 use std::io::{self, BufRead, BufReader, Read};
 
 /// The maximum size of a field. The journal also stores core dumps.
-const FIELD_BYTES: u64 = 1 << 20;
+const MAX_FIELD_BYTES: u64 = 1 << 20;
 
 /// The maximum total size of an entry's fields. A larger entry is treated as corrupt.
-const ENTRY_BYTES: usize = 16 << 20;
+const MAX_ENTRY_BYTES: usize = 16 << 20;
 
 /// A reader that yields a journal export as JSON lines.
-pub(crate) struct Journal {
-    export: BufReader<Bytes>,
-    notes: Notes,
+pub(crate) struct JournalExport {
+    export: BufReader<ByteStream>,
+    diagnostics: Diagnostics,
     text: Vec<u8>,
-    given: usize,
+    consumed: usize,
 }
 
-impl Journal {
-    pub fn new(export: Bytes, notes: Notes) -> Self {
-        Self { export: BufReader::new(export), notes, text: Vec::new(), given: 0 }
+impl JournalExport {
+    pub fn new(export: ByteStream, diagnostics: Diagnostics) -> Self {
+        Self { export: BufReader::new(export), diagnostics, text: Vec::new(), consumed: 0 }
     }
 
     /// Converts the next entry to a line. Produces nothing at the end of the input.
-    fn entry(&mut self) -> io::Result<()> {
+    fn convert_entry(&mut self) -> io::Result<()> {
         let mut fields = Map::new();
         let mut bytes = 0;
-        while let Some((name, value)) = self.field()? {
+        while let Some((name, value)) = self.read_field()? {
             if name.is_empty() {
                 if fields.is_empty() {
                     continue; // Skip consecutive empty lines.
@@ -42,8 +42,8 @@ impl Journal {
             }
             let Some(value) = value else { continue };
             bytes += name.len() + value.len();
-            if bytes > ENTRY_BYTES {
-                return Err(Damage::damaged(Packing::Journal));
+            if bytes > MAX_ENTRY_BYTES {
+                return Err(CorruptInput::damaged(Packing::Journal));
             }
             match fields.get_mut(&name) {
                 None => drop(fields.insert(name, Value::String(value))),
@@ -60,15 +60,19 @@ impl Journal {
 
     /// Reads the next field. The value is `None` if it is too long, and the name is empty at the
     /// end of an entry.
-    fn field(&mut self) -> io::Result<Option<(String, Option<String>)>> {
+    fn read_field(&mut self) -> io::Result<Option<(String, Option<String>)>> {
         let mut line = Vec::new();
-        let read = (&mut self.export).take(FIELD_BYTES).read_until(b'\n', &mut line)?;
+        let read = (&mut self.export).take(MAX_FIELD_BYTES).read_until(b'\n', &mut line)?;
         if read == 0 {
             return Ok(None);
         }
         if line.pop() != Some(b'\n') {
-            let cut = (read as u64) < FIELD_BYTES;
-            return Err(if cut { Damage::cut } else { Damage::damaged }(Packing::Journal));
+            let is_truncated = (read as u64) < MAX_FIELD_BYTES;
+            return Err(
+                if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged }(
+                    Packing::Journal,
+                ),
+            );
         }
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         if let Some(at) = line.iter().position(|b| *b == b'=') {
@@ -78,49 +82,49 @@ impl Journal {
             return Ok(Some((String::new(), None)));
         }
         let mut length = [0; 8];
-        self.whole(|export| export.read_exact(&mut length))?;
+        self.read_required(|export| export.read_exact(&mut length))?;
         let length = u64::from_le_bytes(length);
         let mut value = Vec::new();
-        let kept = length <= FIELD_BYTES;
+        let fits = length <= MAX_FIELD_BYTES;
         let mut rest = (&mut self.export).take(length);
-        let read = if kept {
+        let read = if fits {
             rest.read_to_end(&mut value)? as u64
         } else {
-            self.notes.long_field();
+            self.diagnostics.long_field();
             io::copy(&mut rest, &mut io::sink())?
         };
         if read < length {
-            return Err(Damage::cut(Packing::Journal));
+            return Err(CorruptInput::truncated(Packing::Journal));
         }
         let mut end = [0];
-        self.whole(|export| export.read_exact(&mut end))?;
+        self.read_required(|export| export.read_exact(&mut end))?;
         if end != *b"\n" {
-            return Err(Damage::damaged(Packing::Journal));
+            return Err(CorruptInput::damaged(Packing::Journal));
         }
-        Ok(Some((text(&line), kept.then(|| text(&value)))))
+        Ok(Some((text(&line), fits.then(|| text(&value)))))
     }
 
     /// Runs a read that must succeed, reporting EOF as truncation.
-    fn whole(
+    fn read_required(
         &mut self,
-        read: impl FnOnce(&mut BufReader<Bytes>) -> io::Result<()>,
+        read: impl FnOnce(&mut BufReader<ByteStream>) -> io::Result<()>,
     ) -> io::Result<()> {
         read(&mut self.export).map_err(|error| match error.kind() {
-            io::ErrorKind::UnexpectedEof => Damage::cut(Packing::Journal),
+            io::ErrorKind::UnexpectedEof => CorruptInput::truncated(Packing::Journal),
             _ => error,
         })
     }
 }
 
-impl Read for Journal {
+impl Read for JournalExport {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        if self.given == self.text.len() {
+        if self.consumed == self.text.len() {
             self.text.clear();
-            self.given = 0;
-            self.entry()?;
+            self.consumed = 0;
+            self.convert_entry()?;
         }
-        let n = (&self.text[self.given..]).read(buf)?;
-        self.given += n;
+        let n = (&self.text[self.consumed..]).read(buf)?;
+        self.consumed += n;
         Ok(n)
     }
 }

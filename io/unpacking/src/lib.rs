@@ -9,20 +9,20 @@
 
 mod binxml;
 mod codec;
+mod diagnostics;
 mod event_log;
 mod files;
 mod frames;
 mod journal;
 mod members;
-mod notes;
 mod open;
 mod packing;
 mod tar;
 mod text;
 mod zip;
 
-pub use codec::Damage;
-pub use files::Files;
+pub use codec::CorruptInput;
+pub use files::ZipFiles;
 pub use open::{Error, Seekable, Source, Unpacked};
 pub use packing::{Packing, SNIFF_BYTES, sniff};
 

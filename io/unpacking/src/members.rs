@@ -1,8 +1,8 @@
 //! Concatenates the members of an archive into one text stream.
 
-use crate::codec::{Bytes, Decoder};
-use crate::notes::Notes;
-use crate::open::{Source, Within, open};
+use crate::codec::{ByteStream, Decompressor};
+use crate::diagnostics::Diagnostics;
+use crate::open::{Nesting, Source, open};
 use crate::packing::Packing;
 use std::io::{self, Cursor, Read};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -25,9 +25,9 @@ pub(crate) struct Member {
 }
 
 /// A reader for the current member of a shared archive.
-struct Present(Arc<Mutex<dyn Archive>>);
+struct CurrentMember(Arc<Mutex<dyn Archive>>);
 
-impl Read for Present {
+impl Read for CurrentMember {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).read(buf)
     }
@@ -37,22 +37,26 @@ impl Read for Present {
 /// diagnostics.
 pub(crate) struct Members {
     archive: Arc<Mutex<dyn Archive>>,
-    within: Within,
-    notes: Notes,
-    present: Option<(String, Bytes)>,
+    nesting: Nesting,
+    diagnostics: Diagnostics,
+    current: Option<(String, ByteStream)>,
     /// The member whose read failed, and the error.
     failed: Option<(String, io::Error)>,
-    in_line: bool,
+    mid_line: bool,
 }
 
 impl Members {
-    pub fn new(archive: impl Archive + 'static, within: Within, notes: Notes) -> Self {
+    pub fn new(
+        archive: impl Archive + 'static,
+        nesting: Nesting,
+        diagnostics: Diagnostics,
+    ) -> Self {
         let archive = Arc::new(Mutex::new(archive));
-        Self { archive, within, notes, present: None, failed: None, in_line: false }
+        Self { archive, nesting, diagnostics, current: None, failed: None, mid_line: false }
     }
 
     /// Opens the next text member. Returns `false` if there is none.
-    fn next(&mut self) -> io::Result<bool> {
+    fn open_next(&mut self) -> io::Result<bool> {
         loop {
             let next = self.archive.lock().unwrap_or_else(PoisonError::into_inner).next();
             if let Some((name, error)) = self.failed.take() {
@@ -60,24 +64,25 @@ impl Members {
                     // The archive itself failed, not just the member.
                     return Err(error);
                 }
-                self.notes.member(&name, &format!("{error}, and not read further"));
+                self.diagnostics.skipped_member(&name, &format!("{error}, and not read further"));
             }
             let Some(Member { name, packing }) = next? else { return Ok(false) };
             let opened = packing.map_err(str::to_owned).and_then(|packing| {
-                let mut bytes: Bytes = Box::new(Present(Arc::clone(&self.archive)));
+                let mut bytes: ByteStream = Box::new(CurrentMember(Arc::clone(&self.archive)));
                 if packing != Packing::Plain {
-                    bytes = Box::new(Decoder::new(packing, bytes));
+                    bytes = Box::new(Decompressor::new(packing, bytes));
                 }
-                open(Source::Stream(bytes), self.within, &self.notes).map_err(|e| e.to_string())
+                open(Source::Stream(bytes), self.nesting, &self.diagnostics)
+                    .map_err(|e| e.to_string())
             });
             match opened {
                 Ok((_, text)) => {
                     // The previous member may lack a final newline.
-                    let end = if self.in_line { "\n" } else { "" };
-                    self.present = Some((name, Box::new(Cursor::new(end).chain(text))));
+                    let end = if self.mid_line { "\n" } else { "" };
+                    self.current = Some((name, Box::new(Cursor::new(end).chain(text))));
                     return Ok(true);
                 }
-                Err(why) => self.notes.member(&name, &why),
+                Err(reason) => self.diagnostics.skipped_member(&name, &reason),
             }
         }
     }
@@ -89,8 +94,8 @@ impl Read for Members {
             return Ok(0);
         }
         loop {
-            let Some((name, mut text)) = self.present.take() else {
-                if self.next()? {
+            let Some((name, mut text)) = self.current.take() else {
+                if self.open_next()? {
                     continue;
                 }
                 return Ok(0);
@@ -98,12 +103,12 @@ impl Read for Members {
             match text.read(buf) {
                 Ok(0) => {}
                 Ok(n) => {
-                    self.in_line = buf[n - 1] != b'\n';
-                    self.present = Some((name, text));
+                    self.mid_line = buf[n - 1] != b'\n';
+                    self.current = Some((name, text));
                     return Ok(n);
                 }
                 Err(e) if e.kind() == io::ErrorKind::Interrupted => {
-                    self.present = Some((name, text));
+                    self.current = Some((name, text));
                     return Err(e);
                 }
                 Err(e) => self.failed = Some((name, e)),

@@ -42,7 +42,7 @@ impl Packing {
     }
 }
 
-const PACKED: &[(&[u8], Packing)] = &[
+const MAGIC_NUMBERS: &[(&[u8], Packing)] = &[
     (b"\x1f\x8b\x08", Packing::Gzip),
     (b"\x28\xb5\x2f\xfd", Packing::Zstd),
     (b"\xfd7zXZ\0", Packing::Xz),
@@ -78,10 +78,10 @@ const BINARY: &str = "a binary file is not supported";
 /// # Errors
 /// Returns a message that names the unsupported format and gives advice.
 pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
-    if let Some((_, why)) = UNSUPPORTED.iter().find(|(magic, _)| head.starts_with(magic)) {
-        return Err(why);
+    if let Some((_, reason)) = UNSUPPORTED.iter().find(|(magic, _)| head.starts_with(magic)) {
+        return Err(reason);
     }
-    if let Some((_, packing)) = PACKED.iter().find(|(magic, _)| head.starts_with(magic)) {
+    if let Some((_, packing)) = MAGIC_NUMBERS.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Ok(*packing);
     }
     if head.starts_with(b"BZh") && head.get(4..10) == Some(b"1AY&SY") {
@@ -140,13 +140,13 @@ pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
     let text: Vec<u8> = head.iter().copied().filter(|b| *b != 0).collect();
     let first = head.iter().position(|b| *b != 0).unwrap_or(head.len());
     // Zero-padded tables of short names, such as `lastlog`, have no newlines.
-    let lines = !head[first..].contains(&0) || text.contains(&b'\n');
-    let whole = match std::str::from_utf8(&text) {
+    let has_lines = !head[first..].contains(&0) || text.contains(&b'\n');
+    let is_utf8 = match std::str::from_utf8(&text) {
         Ok(_) => true,
         // The last character may continue beyond `head`.
         Err(e) => e.error_len().is_none() || !head[first..].contains(&0),
     };
-    if lines && whole && !text.iter().copied().any(is_control) {
+    if has_lines && is_utf8 && !text.iter().copied().any(is_control) {
         Ok(Encoding::Bytes)
     } else {
         Err(BINARY)
@@ -158,8 +158,8 @@ pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
 fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
     let units: Vec<u16> = head.as_chunks::<2>().0.iter().map(|pair| encoding.unit(*pair)).collect();
     let ascii = units.iter().filter(|unit| **unit < 0x80).count();
-    let letters = |unit: &u16| u8::try_from(*unit).map_or(true, |b| b != 0 && !is_control(b));
-    !units.is_empty() && ascii * 2 > units.len() && units.iter().all(letters)
+    let is_text_unit = |unit: &u16| u8::try_from(*unit).map_or(true, |b| b != 0 && !is_control(b));
+    !units.is_empty() && ascii * 2 > units.len() && units.iter().all(is_text_unit)
 }
 
 /// Returns whether `byte` is a control character that logs do not contain. Whitespace and terminal

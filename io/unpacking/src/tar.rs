@@ -1,34 +1,34 @@
 //! A streaming tar reader. Each file has a 512-byte header and is padded to a multiple of 512
 //! bytes.
 
-use crate::codec::{Bytes, Damage};
+use crate::codec::{ByteStream, CorruptInput};
 use crate::members::{Archive, Member};
 use crate::packing::Packing;
 use std::io::{self, Read};
 
-const BLOCK: usize = 512;
+const BLOCK_BYTES: usize = 512;
 
 /// A tar archive, read sequentially.
 pub(crate) struct Tar {
-    packed: Bytes,
+    packed: ByteStream,
     /// The unread bytes of the current file, which `padding` follows.
-    left: u64,
-    filling: u64,
+    remaining: u64,
+    padding: u64,
 }
 
 impl Tar {
-    pub const fn new(packed: Bytes) -> Self {
-        Self { packed, left: 0, filling: 0 }
+    pub const fn new(packed: ByteStream) -> Self {
+        Self { packed, remaining: 0, padding: 0 }
     }
 
     fn skip(&mut self, bytes: u64) -> io::Result<()> {
         let skipped = io::copy(&mut (&mut self.packed).take(bytes), &mut io::sink())?;
-        if skipped < bytes { Err(Damage::cut(Packing::Tar)) } else { Ok(()) }
+        if skipped < bytes { Err(CorruptInput::truncated(Packing::Tar)) } else { Ok(()) }
     }
 }
 
 /// Parses a numeric field: octal digits, or base-256 for large values.
-fn size(field: &[u8]) -> Option<u64> {
+fn parse_number(field: &[u8]) -> Option<u64> {
     if let Some((0x80, number)) = field.split_first() {
         let (high, low) = number.split_last_chunk()?;
         return high.iter().all(|b| *b == 0).then_some(u64::from_be_bytes(*low));
@@ -38,22 +38,22 @@ fn size(field: &[u8]) -> Option<u64> {
 }
 
 /// Verifies the header checksum, for which the checksum field counts as spaces.
-fn is_whole(header: &[u8; BLOCK]) -> bool {
+fn has_valid_checksum(header: &[u8; BLOCK_BYTES]) -> bool {
     let sum: u64 = header.iter().map(|b| u64::from(*b)).sum();
     let field = &header[148..156];
-    let without = sum - field.iter().map(|b| u64::from(*b)).sum::<u64>() + 8 * u64::from(b' ');
-    size(field) == Some(without)
+    let computed = sum - field.iter().map(|b| u64::from(*b)).sum::<u64>() + 8 * u64::from(b' ');
+    parse_number(field) == Some(computed)
 }
 
 impl Archive for Tar {
     fn next(&mut self) -> io::Result<Option<Member>> {
         loop {
-            self.skip(self.left.saturating_add(self.filling))?;
-            (self.left, self.filling) = (0, 0);
-            let mut header = [0; BLOCK];
+            self.skip(self.remaining.saturating_add(self.padding))?;
+            (self.remaining, self.padding) = (0, 0);
+            let mut header = [0; BLOCK_BYTES];
             self.packed.read_exact(&mut header).map_err(|e| match e.kind() {
-                io::ErrorKind::UnexpectedEof if Damage::of(&e).is_none() => {
-                    Damage::cut(Packing::Tar)
+                io::ErrorKind::UnexpectedEof if CorruptInput::from_io_error(&e).is_none() => {
+                    CorruptInput::truncated(Packing::Tar)
                 }
                 _ => e,
             })?;
@@ -61,9 +61,9 @@ impl Archive for Tar {
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
             }
-            let size = size(&header[124..136]).filter(|_| is_whole(&header));
-            let Some(size) = size else { return Err(Damage::damaged(Packing::Tar)) };
-            (self.left, self.filling) = (size, size.wrapping_neg() % BLOCK as u64);
+            let size = parse_number(&header[124..136]).filter(|_| has_valid_checksum(&header));
+            let Some(size) = size else { return Err(CorruptInput::damaged(Packing::Tar)) };
+            (self.remaining, self.padding) = (size, size.wrapping_neg() % BLOCK_BYTES as u64);
             // Yield only regular files. Directories, links and extension headers such as long names
             // are skipped.
             if matches!(header[156], b'0' | b'7' | 0) {
@@ -75,12 +75,13 @@ impl Archive for Tar {
     }
 
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let most = usize::try_from(self.left).map_or(buf.len(), |left| left.min(buf.len()));
-        let n = self.packed.read(&mut buf[..most])?;
-        if n == 0 && most > 0 {
-            return Err(Damage::cut(Packing::Tar));
+        let limit =
+            usize::try_from(self.remaining).map_or(buf.len(), |remaining| remaining.min(buf.len()));
+        let n = self.packed.read(&mut buf[..limit])?;
+        if n == 0 && limit > 0 {
+            return Err(CorruptInput::truncated(Packing::Tar));
         }
-        self.left -= n as u64;
+        self.remaining -= n as u64;
         Ok(n)
     }
 }

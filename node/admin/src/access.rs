@@ -1,20 +1,20 @@
 //! Management of the API's credentials: sign-in links, sessions and API keys.
 
-use super::asking::unexpected;
-use super::{Cluster, Error, Outcome};
+use super::client::unexpected;
+use super::{ClusterClient, CommitOutcome, Error};
 use cluster::control::{ControlRequest, ControlResponse};
+use coordination::control_log::access::{AccessControl, AccessToken, TokenId, TokenKind};
+use coordination::control_log::{Command, RegionScopes, audit};
+use coordination::roles::Role;
+use domain::{Text, Timestamp};
 use host::clock::{Clock as _, SystemClock};
 use host::entropy::secret;
-use regions::control_log::access::{Access, Kind, Pass, PassId};
-use regions::control_log::{Command, Reach, audit};
-use regions::roles::Role;
 use std::collections::BTreeSet;
-use threat::{Text, Timestamp};
 
 /// A newly generated secret, shown only once, with the command that activates it.
-pub struct Made {
+pub struct IssuedToken {
     pub secret: String,
-    pub id: PassId,
+    pub id: TokenId,
     /// The expiry time.
     pub until: Timestamp,
     /// The command that stores the token in the control log.
@@ -22,26 +22,26 @@ pub struct Made {
 }
 
 /// Generates an access token for `name` that is valid for `seconds`.
-pub fn pass(kind: Kind, name: &str, role: Role, by: &str, seconds: f64) -> Made {
-    let begins = match kind {
-        Kind::Link => "wfl_",
-        Kind::Session => "wfs_",
-        Kind::Key => "wfk_",
+pub fn issue_token(kind: TokenKind, name: &str, role: Role, by: &str, seconds: f64) -> IssuedToken {
+    let prefix = match kind {
+        TokenKind::Link => "wfl_",
+        TokenKind::Session => "wfs_",
+        TokenKind::Key => "wfk_",
     };
-    let secret = format!("{begins}{}", secret());
+    let secret = format!("{prefix}{}", secret());
     let since = SystemClock::start().wall();
-    let (id, until) = (PassId::of(secret.as_bytes()), since.plus_secs(seconds));
-    let pass = Pass { kind, name: name.into(), role, by: by.into(), since, until };
-    Made { secret, id, until, command: Command::AddPass { id, pass: Box::new(pass) } }
+    let (id, until) = (TokenId::from_secret(secret.as_bytes()), since.plus_secs(seconds));
+    let token = AccessToken { kind, name: name.into(), role, by: by.into(), since, until };
+    IssuedToken { secret, id, until, command: Command::AddPass { id, pass: Box::new(token) } }
 }
 
-impl Made {
+impl IssuedToken {
     /// Limits the token's writes to `regions`. An empty list leaves it unrestricted.
     #[must_use]
-    pub fn within(self, regions: &[String]) -> Self {
+    pub fn limited_to(self, regions: &[String]) -> Self {
         let command = match self.command {
-            Command::AddPass { id, pass } if !regions.is_empty() => {
-                Command::AddPassIn { id, pass, regions: set(regions) }
+            Command::AddPass { id, pass: token } if !regions.is_empty() => {
+                Command::AddPassIn { id, pass: token, regions: region_set(regions) }
             }
             command => command,
         };
@@ -50,7 +50,7 @@ impl Made {
 }
 
 /// Converts region names to the set that the control log stores.
-pub fn set(regions: &[String]) -> BTreeSet<Text> {
+pub fn region_set(regions: &[String]) -> BTreeSet<Text> {
     regions.iter().map(|region| region.as_str().into()).collect()
 }
 
@@ -58,32 +58,32 @@ pub fn set(regions: &[String]) -> BTreeSet<Text> {
 ///
 /// # Errors
 /// Returns [`Error::Unknown`] or [`Error::Ambiguous`] unless exactly one matches.
-pub fn find_pass(access: &Access, prefix: &str) -> Result<(PassId, Pass), Error> {
-    let all = access.passes().iter().filter(|(_, pass)| pass.kind != Kind::Session);
+pub fn find_token(access: &AccessControl, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
+    let all = access.tokens().iter().filter(|(_, token)| token.kind != TokenKind::Session);
     let mut found: Vec<_> = all.filter(|(id, _)| id.to_string().starts_with(prefix)).collect();
     match (found.pop(), found.len()) {
-        (Some((id, pass)), 0) => Ok((*id, pass.clone())),
+        (Some((id, token)), 0) => Ok((*id, token.clone())),
         (Some(_), more) => Err(Error::Ambiguous {
-            what: "keys",
+            kind: "keys",
             prefix: prefix.to_owned(),
             matching: more as u64 + 1,
-            some: found.iter().map(|(id, pass)| format!("{id} {}", pass.name)).collect(),
+            examples: found.iter().map(|(id, token)| format!("{id} {}", token.name)).collect(),
         }),
         (None, _) => {
-            let keys = access.passes().iter().filter(|(_, pass)| pass.kind == Kind::Key);
-            let known = keys.map(|(id, pass)| format!("{id} ({})", pass.name)).collect();
-            Err(Error::Unknown { what: "key", name: prefix.to_owned(), known })
+            let keys = access.tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
+            let known = keys.map(|(id, token)| format!("{id} ({})", token.name)).collect();
+            Err(Error::Unknown { kind: "key", name: prefix.to_owned(), known })
         }
     }
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Returns all users and access tokens, without password hashes.
     ///
     /// # Errors
     /// Fails if the leader cannot be reached or rejects the request.
-    pub async fn access(&self) -> Result<Access, Error> {
-        match self.leader(&ControlRequest::Access).await? {
+    pub async fn access(&self) -> Result<AccessControl, Error> {
+        match self.call_leader(&ControlRequest::Access).await? {
             ControlResponse::Access(access) => Ok(*access),
             other => unexpected(&other),
         }
@@ -93,12 +93,12 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if the leader cannot be reached.
-    pub async fn reach(&self) -> Result<Reach, Error> {
-        match self.leader(&ControlRequest::Reach).await {
-            Ok(ControlResponse::Reach(reach)) => Ok(*reach),
+    pub async fn region_scopes(&self) -> Result<RegionScopes, Error> {
+        match self.call_leader(&ControlRequest::Reach).await {
+            Ok(ControlResponse::Reach(scopes)) => Ok(*scopes),
             Ok(other) => unexpected(&other),
             // An older release does not know this request, and has no region scopes.
-            Err(Error::Declined(_)) => Ok(Reach::default()),
+            Err(Error::Declined(_)) => Ok(RegionScopes::default()),
             Err(error) => Err(error),
         }
     }
@@ -107,25 +107,25 @@ impl Cluster {
     ///
     /// # Errors
     /// See [`ClusterClient::propose`].
-    pub async fn admit(
+    pub async fn create_token(
         &self,
-        kind: Kind,
+        kind: TokenKind,
         name: &str,
         role: Role,
         secs: f64,
         regions: &[String],
-    ) -> Result<Made, Error> {
-        let made = pass(kind, name, role, "", secs).within(regions);
-        self.propose(made.command.clone()).await?;
-        Ok(made)
+    ) -> Result<IssuedToken, Error> {
+        let issued = issue_token(kind, name, role, "", secs).limited_to(regions);
+        self.propose(issued.command.clone()).await?;
+        Ok(issued)
     }
 
     /// Revokes the link or API key whose ID starts with `prefix`.
     ///
     /// # Errors
     /// Fails unless exactly one token matches, or if the change cannot be committed.
-    pub async fn revoke(&self, prefix: &str) -> Result<(PassId, Pass), Error> {
-        let found = find_pass(&self.access().await?, prefix)?;
+    pub async fn revoke(&self, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
+        let found = find_token(&self.access().await?, prefix)?;
         self.propose(Command::EndPass(found.0)).await?;
         Ok(found)
     }
@@ -135,11 +135,11 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Unknown`] if there is no such user. Also fails if the change cannot be
     /// committed.
-    pub async fn lock(&self, name: &str, locked: bool) -> Result<Outcome, Error> {
+    pub async fn set_user_locked(&self, name: &str, locked: bool) -> Result<CommitOutcome, Error> {
         let access = self.access().await?;
-        let Some(person) = access.people().get(name) else {
-            let known = access.people().keys().map(ToString::to_string).collect();
-            return Err(Error::Unknown { what: "person", name: name.to_owned(), known });
+        let Some(person) = access.users().get(name) else {
+            let known = access.users().keys().map(ToString::to_string).collect();
+            return Err(Error::Unknown { kind: "person", name: name.to_owned(), known });
         };
         let (role, now) = (person.role, SystemClock::start().wall());
         self.propose(Command::PutPerson { name: name.into(), role, locked, now }).await
@@ -150,8 +150,11 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if the leader cannot be reached or rejects the request.
-    pub async fn audit(&self, after: u64) -> Result<(audit::Link, Vec<Noted>), Error> {
-        match self.leader(&ControlRequest::Audit { after }).await? {
+    pub async fn audit(
+        &self,
+        after: u64,
+    ) -> Result<(audit::ChainHash, Vec<NumberedAuditEntry>), Error> {
+        match self.call_leader(&ControlRequest::Audit { after }).await? {
             ControlResponse::Audit(before, entries) => Ok((before, entries)),
             other => unexpected(&other),
         }
@@ -159,4 +162,4 @@ impl Cluster {
 }
 
 /// An audit entry with its number and hash.
-pub type Noted = (u64, audit::Entry, audit::Link);
+pub type NumberedAuditEntry = (u64, audit::AuditEntry, audit::ChainHash);

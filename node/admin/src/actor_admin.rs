@@ -7,19 +7,20 @@
 
 pub mod message;
 
-use crate::node_health::Health;
-use actors::observe::{Directory, Listing};
+use crate::node_health::HealthChecker;
+use actors::observe::{ActorListing, Directory};
 use actors::ports::Clock;
 use actors::service::Service;
 use cluster::BoxFuture;
-use cluster::fabric::{Caller, Fabric};
-use cluster::member::{Me, View};
+use cluster::member::{ControlLogReader, LocalNode};
 use cluster::rpc::{self, Error};
+use cluster::transport::{Caller, Transport};
+use coordination::roles::{Permission, Resource};
 use message::{
-    Act, ActorView, FailureView, Mailbox, NodeActors, StewardRequest, StewardResponse, encode,
+    ActorAdminRequest, ActorAdminResponse, ActorCommand, ActorView, FailureView, MailboxStats,
+    NodeActors, encode,
 };
-use pipeline::supervision_tree::{bears_restart, bears_stop};
-use regions::roles::{Permission, Resource};
+use pipeline::supervision_tree::{is_restartable, is_stoppable};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
@@ -28,69 +29,75 @@ use tokio::time::sleep;
 
 /// The time allowed for a peer to respond: enough for a handshake over the slowest link, but less
 /// than the original caller waits.
-const ASK_TIME: Duration = Duration::from_millis(1_500);
+const PEER_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// The window for mailbox rates: long enough for an actor that gets one message per second.
-const RATES_OVER: Duration = Duration::from_secs(5);
+const RATE_WINDOW: Duration = Duration::from_secs(5);
 
 /// The most actors reported per node. A node with the maximum number of shards has a third of this.
-const ACTORS: usize = 512;
+const MAX_ACTORS: usize = 512;
 
 /// The total size of the actor states that one node reports. One state takes a few hundred bytes.
-const STATE_BYTES: usize = 128 << 10;
+const MAX_STATE_BYTES: usize = 128 << 10;
 
 /// The size limit for one response. The transport allows 4 MiB.
-const ANSWER_BYTES: usize = 3 << 20;
+const MAX_RESPONSE_BYTES: usize = 3 << 20;
 
 /// Serves actor requests for a node, once initialized.
 #[derive(Default)]
-pub struct Steward {
-    node: OnceLock<Node>,
+pub struct ActorAdmin {
+    node: OnceLock<NodeContext>,
     watched: OnceLock<(Directory, Arc<dyn Clock>)>,
-    rates: Mutex<BTreeMap<String, Rate>>,
+    rates: Mutex<BTreeMap<String, MailboxRate>>,
 }
 
 /// The node's identity and its handles to the cluster.
-struct Node {
-    me: Me,
-    view: View,
-    fabric: Arc<Fabric>,
-    health: Arc<Health>,
+struct NodeContext {
+    local: LocalNode,
+    view: ControlLogReader,
+    transport: Arc<Transport>,
+    health: Arc<HealthChecker>,
 }
 
 /// An actor's totals at the last sample, and its rates between the last two samples.
 #[derive(Clone, Copy, Debug, Default)]
-struct Rate {
+struct MailboxRate {
     handled: u64,
     busy: Duration,
     per_second: f64,
     handling_ms: f64,
 }
 
-impl Steward {
+impl ActorAdmin {
     /// Supplies the node's context. Requests are refused until this is called.
-    pub fn begin(&self, me: Me, view: View, fabric: Arc<Fabric>, health: Arc<Health>) {
+    pub fn init(
+        &self,
+        local: LocalNode,
+        view: ControlLogReader,
+        transport: Arc<Transport>,
+        health: Arc<HealthChecker>,
+    ) {
         // Only the first call has an effect.
-        let _ = self.node.set(Node { me, view, fabric, health });
+        let _ = self.node.set(NodeContext { local, view, transport, health });
     }
 
     /// Returns a service that samples the mailbox rates of the tree it runs in.
     pub fn service(self: &Arc<Self>) -> Service {
-        let steward = Arc::clone(self);
-        Service::new("steward", move |place| {
-            let (steward, context) = (Arc::clone(&steward), place.context.clone());
+        let admin = Arc::clone(self);
+        Service::new("steward", move |child| {
+            let (admin, context) = (Arc::clone(&admin), child.context.clone());
             Box::pin(async move {
                 // Every incarnation runs in the same tree, so the first value stays valid.
-                let _ = steward.watched.set((context.directory.clone(), context.clock));
+                let _ = admin.watched.set((context.directory.clone(), context.clock));
                 loop {
-                    steward.measure(&context.directory);
-                    sleep(RATES_OVER).await;
+                    admin.measure(&context.directory);
+                    sleep(RATE_WINDOW).await;
                 }
             })
         })
     }
 
-    fn rates(&self) -> MutexGuard<'_, BTreeMap<String, Rate>> {
+    fn rates(&self) -> MutexGuard<'_, BTreeMap<String, MailboxRate>> {
         // The map is consistent after every change, so poisoning can be ignored.
         self.rates.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -103,84 +110,92 @@ impl Steward {
             let last = before.get(&listing.path).copied().unwrap_or_default();
             let (handled, busy) = (mailbox.handled(), mailbox.busy);
             let more = handled.saturating_sub(last.handled) as f64;
-            let per_second = more / RATES_OVER.as_secs_f64();
+            let per_second = more / RATE_WINDOW.as_secs_f64();
             let took = busy.saturating_sub(last.busy).as_secs_f64() * 1e3;
             let handling_ms = if more > 0.0 { took / more } else { 0.0 };
-            rates.insert(listing.path, Rate { handled, busy, per_second, handling_ms });
+            rates.insert(listing.path, MailboxRate { handled, busy, per_second, handling_ms });
         }
     }
 
     /// Handles a request, independently of how it arrived.
-    pub async fn answer_to(&self, request: StewardRequest) -> StewardResponse {
+    pub async fn handle_request(&self, request: ActorAdminRequest) -> ActorAdminResponse {
         let Some(node) = self.node.get() else {
-            return StewardResponse::Refused("this node is starting; ask again".into());
+            return ActorAdminResponse::Refused("this node is starting; ask again".into());
         };
         match request {
-            StewardRequest::Here { states } => StewardResponse::Actors(vec![NodeActors {
-                node: node.me.name.clone(),
-                region: node.me.region.clone(),
-                actors: self.here(states),
-            }]),
-            StewardRequest::Everywhere { node: only, states } => {
-                self.everywhere(node, only.as_deref(), states).await
+            ActorAdminRequest::ListLocal { states } => {
+                ActorAdminResponse::Actors(vec![NodeActors {
+                    node: node.local.name.clone(),
+                    region: node.local.region.clone(),
+                    actors: self.local_actors(states),
+                }])
             }
-            StewardRequest::Health => StewardResponse::Health(node.health.view()),
-            StewardRequest::Act { path, act } => match self.act(&path, act) {
-                Ok(()) => StewardResponse::Done,
-                Err(reason) => StewardResponse::Refused(reason),
+            ActorAdminRequest::ListCluster { node: only, states } => {
+                self.cluster_actors(node, only.as_deref(), states).await
+            }
+            ActorAdminRequest::Health => ActorAdminResponse::Health(node.health.view()),
+            ActorAdminRequest::Command { path, act: command } => match self.execute(&path, command)
+            {
+                Ok(()) => ActorAdminResponse::Done,
+                Err(reason) => ActorAdminResponse::Refused(reason),
             },
         }
     }
 
-    fn here(&self, states: bool) -> Result<Vec<ActorView>, String> {
+    fn local_actors(&self, states: bool) -> Result<Vec<ActorView>, String> {
         let (directory, clock) = self.watched.get().ok_or("its actors are starting")?;
-        let (now, mut left) = (clock.now(), if states { STATE_BYTES } else { 0 });
+        let (now, mut budget) = (clock.now(), if states { MAX_STATE_BYTES } else { 0 });
         let rates = self.rates().clone();
-        let all = directory.list().into_iter().take(ACTORS);
-        Ok(all.map(|listing| view(listing, &rates, now, &mut left)).collect())
+        let all = directory.list().into_iter().take(MAX_ACTORS);
+        Ok(all.map(|listing| actor_view(listing, &rates, now, &mut budget)).collect())
     }
 
     /// Executes a command on a local actor.
-    fn act(&self, path: &str, act: Act) -> Result<(), String> {
+    fn execute(&self, path: &str, command: ActorCommand) -> Result<(), String> {
         let (directory, _) = self.watched.get().ok_or("its actors are starting")?;
-        tracing::warn!(path, ?act, "somebody asked for it");
+        tracing::warn!(path, ?command, "somebody asked for it");
         let actor = || directory.actor(path).ok_or_else(|| format!("{path} is not up"));
-        let done = match act {
-            Act::Stop | Act::Start if !bears_stop(path) => {
+        let done = match command {
+            ActorCommand::Stop | ActorCommand::Start if !is_stoppable(path) => {
                 return Err(format!("{path} is needed: the node does not work without it"));
             }
-            Act::Stop => {
-                directory.suspend(path, false);
-                directory.stop(path, true)
+            ActorCommand::Stop => {
+                directory.set_suspended(path, false);
+                directory.set_stopped(path, true)
             }
-            Act::Start => directory.stop(path, false),
-            Act::Restart if !bears_restart(path) => {
+            ActorCommand::Start => directory.set_stopped(path, false),
+            ActorCommand::Restart if !is_restartable(path) => {
                 return Err(format!("{path} holds events: a restart of it would end the node"));
             }
-            Act::Restart => {
+            ActorCommand::Restart => {
                 let actor = actor()?;
-                directory.suspend(path, false);
+                directory.set_suspended(path, false);
                 actor.kill();
                 true
             }
-            Act::Suspend | Act::Resume => {
+            ActorCommand::Suspend | ActorCommand::Resume => {
                 actor()?;
-                directory.suspend(path, act == Act::Suspend)
+                directory.set_suspended(path, command == ActorCommand::Suspend)
             }
         };
         if done { Ok(()) } else { Err(format!("{path} gets no messages")) }
     }
 
-    async fn everywhere(&self, own: &Node, only: Option<&str>, states: bool) -> StewardResponse {
+    async fn cluster_actors(
+        &self,
+        own: &NodeContext,
+        only: Option<&str>,
+        states: bool,
+    ) -> ActorAdminResponse {
         let members = own.view.read(|log| {
-            let there = log.nodes().present().iter().filter(|(_, n)| n.admitted);
-            let member = |(id, n): (&u64, &regions::control_log::Node)| {
+            let admitted = log.nodes().members().iter().filter(|(_, n)| n.admitted);
+            let member = |(id, n): (&u64, &coordination::control_log::Node)| {
                 (*id, n.name.to_string(), n.region.to_string(), n.address.to_string())
             };
-            there.map(member).collect::<Vec<_>>()
+            admitted.map(member).collect::<Vec<_>>()
         });
         let Some(mut members) = members else {
-            return StewardResponse::Refused("this node is about to end".into());
+            return ActorAdminResponse::Refused("this node is about to end".into());
         };
         if let Some(only) = only {
             let names: Vec<String> = members.iter().map(|(_, name, ..)| name.clone()).collect();
@@ -188,20 +203,26 @@ impl Steward {
             if members.is_empty() {
                 let names = names.join(", ");
                 let reason = format!("no member is named {only}; there are {names}");
-                return StewardResponse::Refused(reason);
+                return ActorAdminResponse::Refused(reason);
             }
         }
-        let mut asked = JoinSet::new();
+        let mut tasks = JoinSet::new();
         let mut found: BTreeMap<u64, NodeActors> = BTreeMap::new();
         for (id, node, region, address) in members {
-            if id == own.me.id {
-                found.insert(id, NodeActors { node, region, actors: self.here(states) });
+            if id == own.local.id {
+                found.insert(id, NodeActors { node, region, actors: self.local_actors(states) });
                 continue;
             }
-            let fabric = Arc::clone(&own.fabric);
-            asked.spawn(async move {
-                let told = ask(&fabric, &address, &StewardRequest::Here { states }, ASK_TIME).await;
-                let actors = told.map_err(|error| error.to_string()).and_then(|mut nodes| {
+            let transport = Arc::clone(&own.transport);
+            tasks.spawn(async move {
+                let result = fetch_actors(
+                    &transport,
+                    &address,
+                    &ActorAdminRequest::ListLocal { states },
+                    PEER_TIMEOUT,
+                )
+                .await;
+                let actors = result.map_err(|error| error.to_string()).and_then(|mut nodes| {
                     match nodes.pop() {
                         Some(found) if found.node == node => found.actors,
                         _ => Err("another node answers there".into()),
@@ -210,32 +231,32 @@ impl Steward {
                 (id, NodeActors { node, region, actors })
             });
         }
-        let mut left = ANSWER_BYTES;
+        let mut budget = MAX_RESPONSE_BYTES;
         // If a task panics, its node is visibly missing from the response.
-        while let Some(told) = asked.join_next().await {
-            let Ok((id, mut node)) = told else { continue };
-            match left.checked_sub(encode(&node).map_or(0, |bytes| bytes.len())) {
-                Some(rest) => left = rest,
+        while let Some(result) = tasks.join_next().await {
+            let Ok((id, mut node)) = result else { continue };
+            match budget.checked_sub(encode(&node).map_or(0, |bytes| bytes.len())) {
+                Some(rest) => budget = rest,
                 None => node.actors = Err("too much for one answer: ask for it by name".into()),
             }
             found.insert(id, node);
         }
-        StewardResponse::Actors(found.into_values().collect())
+        ActorAdminResponse::Actors(found.into_values().collect())
     }
 }
 
 /// Builds an actor's view, including its state if that fits into `budget` bytes.
-fn view(
-    listing: Listing,
-    rates: &BTreeMap<String, Rate>,
+fn actor_view(
+    listing: ActorListing,
+    rates: &BTreeMap<String, MailboxRate>,
     now: Duration,
-    left: &mut usize,
+    budget: &mut usize,
 ) -> ActorView {
     let rate = rates.get(&listing.path).copied().unwrap_or_default();
     let ms = |time: Duration| time.as_millis() as u64;
-    let mailbox = listing.mailbox.map(|mailbox| Mailbox {
+    let mailbox = listing.mailbox.map(|mailbox| MailboxStats {
         depth: mailbox.depth as u64,
-        most: mailbox.high_water as u64,
+        max_depth: mailbox.high_water as u64,
         handled: mailbox.handled(),
         lost: mailbox.lost,
         per_second: rate.per_second,
@@ -246,10 +267,10 @@ fn view(
         reason: failure.reason.to_string(),
     });
     // A supervisor's state only repeats the listings of its children.
-    let observation = listing.observation.filter(|_| *left > 0 && !listing.supervisor);
+    let observation = listing.observation.filter(|_| *budget > 0 && !listing.supervisor);
     let state = observation.as_ref().and_then(|o| serde_json::to_string(&*o.value).ok());
-    let state = state.filter(|state| state.len() <= *left);
-    *left -= state.as_ref().map_or(0, String::len);
+    let state = state.filter(|state| state.len() <= *budget);
+    *budget -= state.as_ref().map_or(0, String::len);
     ActorView {
         status: listing.status,
         restarts: listing.restarts,
@@ -261,14 +282,14 @@ fn view(
     }
 }
 
-impl rpc::Service for Steward {
+impl rpc::Service for ActorAdmin {
     const NAME: &'static str = "actors";
-    type Request = StewardRequest;
-    type Response = StewardResponse;
+    type Request = ActorAdminRequest;
+    type Response = ActorAdminResponse;
 
-    fn permission(request: &StewardRequest) -> Permission {
+    fn permission(request: &ActorAdminRequest) -> Permission {
         match request {
-            StewardRequest::Act { .. } => Permission::Write(Resource::Members),
+            ActorAdminRequest::Command { .. } => Permission::Write(Resource::Members),
             _ => Permission::Read,
         }
     }
@@ -276,11 +297,11 @@ impl rpc::Service for Steward {
     fn handle(
         self: Arc<Self>,
         _: &Caller,
-        request: StewardRequest,
-    ) -> BoxFuture<'_, Result<StewardResponse, Error>> {
+        request: ActorAdminRequest,
+    ) -> BoxFuture<'_, Result<ActorAdminResponse, Error>> {
         Box::pin(async move {
-            match self.answer_to(request).await {
-                StewardResponse::Refused(reason) => Err(Error::Rejected(reason)),
+            match self.handle_request(request).await {
+                ActorAdminResponse::Refused(reason) => Err(Error::Rejected(reason)),
                 response => Ok(response),
             }
         })
@@ -288,14 +309,14 @@ impl rpc::Service for Steward {
 }
 
 /// Lists actors through the node at `address`.
-pub async fn ask(
-    fabric: &Fabric,
+pub async fn fetch_actors(
+    transport: &Transport,
     address: &str,
-    request: &StewardRequest,
-    within: Duration,
+    request: &ActorAdminRequest,
+    timeout: Duration,
 ) -> Result<Vec<NodeActors>, Error> {
-    match rpc::call::<Steward>(fabric, address, request, within).await? {
-        StewardResponse::Actors(nodes) => Ok(nodes),
+    match rpc::call::<ActorAdmin>(transport, address, request, timeout).await? {
+        ActorAdminResponse::Actors(nodes) => Ok(nodes),
         other => Err(Error::unexpected(&other)),
     }
 }

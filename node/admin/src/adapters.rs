@@ -2,4 +2,4 @@
 
 pub mod backup;
 pub mod cluster_files;
-pub mod joining;
+pub mod enrollment;

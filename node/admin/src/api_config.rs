@@ -1,8 +1,8 @@
 //! API configuration: listen address, TLS and OIDC.
 
+use coordination::roles::Role;
 use host::http::is_safe;
 use host::timezone::Timezone;
-use regions::roles::Role;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -13,12 +13,12 @@ pub const OFF: &str = "off";
 
 /// The default offset from a node's peer port to its API port, so that nodes on one machine do not
 /// collide.
-const FROM_NODE: u16 = 500;
+const API_PORT_OFFSET: u16 = 500;
 
 /// The `[api]` section of a node's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Settings {
+pub struct ApiConfig {
     /// An address and port, or [`OFF`]. Defaults to loopback, on the node's peer port plus 500.
     pub listen: Option<String>,
     /// The server's PEM certificate chain, leaf first. Required for any address other than
@@ -27,7 +27,7 @@ pub struct Settings {
     /// The certificate's PEM private key.
     pub key: Option<PathBuf>,
     /// An optional OIDC identity provider.
-    pub openid: Option<OpenId>,
+    pub openid: Option<OidcConfig>,
     /// The time zone for log timestamps without one, by API key name. Defaults to UTC.
     pub timezones: BTreeMap<String, Timezone>,
 }
@@ -35,7 +35,7 @@ pub struct Settings {
 /// The `[api.openid]` section: an issuer trusted to authenticate users and API clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct OpenId {
+pub struct OidcConfig {
     /// The issuer URL, exactly as it appears in the `iss` claim.
     pub issuer: String,
     /// The required `aud` of access tokens. If unset, access tokens are rejected.
@@ -45,22 +45,22 @@ pub struct OpenId {
     /// A file that holds the OAuth client secret, if there is one.
     pub client_secret: Option<PathBuf>,
     /// The scopes to request in addition to `openid`.
-    #[serde(default = "usual_scopes")]
+    #[serde(default = "default_scopes")]
     pub scopes: String,
     /// The API's external URL, if it cannot be derived from the request, as behind a
     /// TLS-terminating proxy.
     pub url: Option<String>,
     /// The claim that lists a user's groups, or a JSON pointer such as `/realm_access/roles`.
-    #[serde(default = "usual_claim")]
+    #[serde(default = "default_claim")]
     pub claim: String,
     /// The mapping from groups to roles. The first matching entry applies.
-    pub groups: Vec<Group>,
+    pub groups: Vec<GroupMapping>,
 }
 
 /// The access granted to the members of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Group {
+pub struct GroupMapping {
     /// The group's name at the issuer.
     pub name: String,
     pub role: Role,
@@ -69,20 +69,20 @@ pub struct Group {
     pub regions: Vec<String>,
 }
 
-fn usual_claim() -> String {
+fn default_claim() -> String {
     "groups".into()
 }
 
-fn usual_scopes() -> String {
+fn default_scopes() -> String {
     "profile email".into()
 }
 
-impl OpenId {
+impl OidcConfig {
     /// Validates the configuration without contacting the issuer.
     ///
     /// # Errors
     /// Returns a message that describes the problem and its fix.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn validate(&self) -> Result<(), String> {
         if !is_safe(&self.issuer) {
             let issuer = &self.issuer;
             return Err(format!("{issuer:?} is no issuer: it begins with https://"));
@@ -106,7 +106,7 @@ impl OpenId {
     }
 }
 
-impl Settings {
+impl ApiConfig {
     /// Returns the API's listen address for a node whose peer address is `node`, or `None` if the
     /// API is disabled.
     ///
@@ -125,7 +125,9 @@ impl Settings {
                 let port = node.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
                 let port = match port.unwrap_or_default() {
                     0 => 0,
-                    port => port.checked_add(FROM_NODE).unwrap_or_else(|| port - FROM_NODE),
+                    port => {
+                        port.checked_add(API_PORT_OFFSET).unwrap_or_else(|| port - API_PORT_OFFSET)
+                    }
                 };
                 SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), port)
             }
@@ -146,48 +148,48 @@ mod tests {
     use super::*;
 
     #[test]
-    fn others_than_this_machine_are_answered_by_tls_alone() {
+    fn listen_address_defaults_to_loopback_and_otherwise_requires_tls() {
         let at = |listen: Option<&str>, tls: bool, node: &str| {
             let file = tls.then(|| PathBuf::from("a"));
             let listen = listen.map(Into::into);
             let settings =
-                Settings { listen, certificate: file.clone(), key: file, ..Settings::default() };
+                ApiConfig { listen, certificate: file.clone(), key: file, ..ApiConfig::default() };
             settings.address(node).map(|at| at.map(|at| at.to_string()))
         };
-        let own = |port: u16| Ok(Some(format!("127.0.0.1:{port}")));
-        assert_eq!(at(None, false, "0.0.0.0:7801"), own(8301));
-        assert_eq!(at(None, false, "10.0.0.1:65300"), own(64800));
-        assert_eq!(at(None, false, "127.0.0.1:80"), own(580));
-        assert_eq!(at(None, false, "127.0.0.1:0"), own(0));
+        let loopback = |port: u16| Ok(Some(format!("127.0.0.1:{port}")));
+        assert_eq!(at(None, false, "0.0.0.0:7801"), loopback(8301));
+        assert_eq!(at(None, false, "10.0.0.1:65300"), loopback(64800));
+        assert_eq!(at(None, false, "127.0.0.1:80"), loopback(580));
+        assert_eq!(at(None, false, "127.0.0.1:0"), loopback(0));
         assert_eq!(at(Some("off"), false, "a:1"), Ok(None));
         assert_eq!(at(Some("[::1]:9"), false, "a:1"), Ok(Some("[::1]:9".into())));
         assert!(at(Some("0.0.0.0:80"), false, "a:1").unwrap_err().contains("`certificate`"));
         assert_eq!(at(Some("0.0.0.0:80"), true, "a:1"), Ok(Some("0.0.0.0:80".into())));
         assert!(at(Some("here"), true, "a:1").unwrap_err().contains("127.0.0.1:8300"));
-        let half = Settings { key: Some("a".into()), ..Settings::default() };
-        assert!(half.address("a:1").is_err());
+        let key_only = ApiConfig { key: Some("a".into()), ..ApiConfig::default() };
+        assert!(key_only.address("a:1").is_err());
     }
 
     #[test]
-    fn an_issuer_is_believed_in_one_meaning_alone() {
+    fn unsafe_or_incomplete_oidc_config_is_rejected() {
         let text = |more: &str| {
             let groups = "[[groups]]\nname = \"soc\"\nrole = \"analyst\"\n";
             format!("issuer = \"https://a.example\"\naudience = \"b\"\n{more}\n{groups}")
         };
-        let check = |text: &str| toml::from_str::<OpenId>(text).unwrap().check();
+        let check = |text: &str| toml::from_str::<OidcConfig>(text).unwrap().validate();
         let good = text("client_id = \"c\"");
         assert_eq!(check(&good), Ok(()));
-        for (from, to, told) in [
+        for (from, to, expected) in [
             ("https://a", "http://a", "begins with https://"),
             ("\"c\"", "\"b\"", "have to differ"),
             ("\"c\"", "\"c\"\nurl = \"a\"", "https://watchfire.example.com"),
         ] {
             let error = check(&good.replace(from, to)).unwrap_err();
-            assert!(error.contains(told), "{to}: {error}");
+            assert!(error.contains(expected), "{to}: {error}");
         }
-        let nobody = "issuer = \"https://a.example\"\ngroups = []\n";
-        assert!(check(nobody).unwrap_err().contains("`client_id` for people"));
-        let nobody = format!("{nobody}audience = \"b\"");
-        assert!(check(&nobody).unwrap_err().contains("nobody gets in"));
+        let no_groups = "issuer = \"https://a.example\"\ngroups = []\n";
+        assert!(check(no_groups).unwrap_err().contains("`client_id` for people"));
+        let no_groups = format!("{no_groups}audience = \"b\"");
+        assert!(check(&no_groups).unwrap_err().contains("nobody gets in"));
     }
 }

@@ -1,12 +1,12 @@
 //! Staged rollout of model bundles, from a file to all nodes.
 
-use super::{Answers, Cluster, Error, Outcome};
-use cluster::fabric::Fabric;
+use super::{ClusterClient, CommitOutcome, Error, NodeResults};
+use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
+use coordination::control_log::Command;
 use detection::bundle::Bundle;
-use models::rollout::asking::{self, hash_of};
-use models::rollout::message::{BundleView, Standing};
-use regions::control_log::Command;
+use models::rollout::client::{self, hex_hash};
+use models::rollout::message::{BundleView, RolloutStatus};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -26,17 +26,17 @@ pub enum BundleStep {
 /// The state of bundles and playbooks on every member.
 pub struct Rollouts {
     /// Each member's status, by name.
-    pub nodes: Answers<Standing>,
+    pub nodes: NodeResults<RolloutStatus>,
     /// The status of the member with the highest applied index.
-    pub known: Standing,
+    pub latest: RolloutStatus,
 }
 
 impl Rollouts {
     fn bundle(&self, version: u64) -> Result<&BundleView, Error> {
-        self.known.bundles.get(&version).ok_or_else(|| Error::Unknown {
-            what: "bundle",
+        self.latest.bundles.get(&version).ok_or_else(|| Error::Unknown {
+            kind: "bundle",
             name: version.to_string(),
-            known: self.known.bundles.keys().map(u64::to_string).collect(),
+            known: self.latest.bundles.keys().map(u64::to_string).collect(),
         })
     }
 
@@ -46,23 +46,24 @@ impl Rollouts {
     /// Returns [`Error::Unknown`] if the bundle or the canary region does not exist.
     pub fn plan(&self, version: u64, step: &BundleStep) -> Result<String, Error> {
         let bundle = self.bundle(version)?;
-        let there = || self.nodes.values().flatten();
-        let has = |s: &&Standing| s.held.get(&version).is_some_and(|h| h == "ready");
-        let (all, active) = (self.nodes.len(), named(self.known.active));
+        let reachable = || self.nodes.values().flatten();
+        let is_ready =
+            |s: &&RolloutStatus| s.local_state.get(&version).is_some_and(|h| h == "ready");
+        let (all, active) = (self.nodes.len(), describe_version(self.latest.active));
         Ok(match step {
             BundleStep::Shadow => format!(
                 "the {all} nodes judge a sample of their events with bundle {version}, without \
                  effect"
             ),
             BundleStep::Canary(region) => {
-                let nodes = there().filter(|s| s.region == *region);
+                let nodes = reachable().filter(|s| s.region == *region);
                 // An unreachable node might belong to that region.
                 if nodes.clone().next().is_none() && self.nodes.values().all(Result::is_ok) {
-                    let known: BTreeSet<String> = there().map(|s| s.region.clone()).collect();
+                    let known: BTreeSet<String> = reachable().map(|s| s.region.clone()).collect();
                     let (name, known) = (region.clone(), known.into_iter().collect());
-                    return Err(Error::Unknown { what: "region", name, known });
+                    return Err(Error::Unknown { kind: "region", name, known });
                 }
-                let ready = nodes.clone().filter(has).count();
+                let ready = nodes.clone().filter(is_ready).count();
                 format!(
                     "the {} nodes of {region} use bundle {version}, which {ready} of them have \
                      ready; other regions keep {active}",
@@ -72,7 +73,7 @@ impl Rollouts {
             BundleStep::Activate => format!(
                 "all nodes use bundle {version} instead of {active}; {} of {all} have it ready, \
                  the others follow later",
-                there().filter(has).count()
+                reachable().filter(is_ready).count()
             ),
             BundleStep::Rollback if bundle.stage == "active" => format!(
                 "bundle {version} is rolled back; all nodes use the former one, or the models that \
@@ -85,27 +86,27 @@ impl Rollouts {
     }
 }
 
-fn named(version: Option<u64>) -> String {
+fn describe_version(version: Option<u64>) -> String {
     version.map_or_else(|| "the models that they learned".into(), |v| format!("bundle {v}"))
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Returns the state of bundles and playbooks on every member.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn rollouts(&self) -> Result<Rollouts, Error> {
-        let ask = |fabric: Arc<Fabric>, address: String| async move {
-            Ok(asking::standing(&fabric, &address).await?)
+        let request = |transport: Arc<Transport>, address: String| async move {
+            Ok(client::status(&transport, &address).await?)
         };
-        let nodes = self.each(ask).await?;
-        let known = nodes.values().flatten().max_by_key(|s| s.applied).cloned();
-        let why = |(name, said): (&String, &Result<_, Error>)| {
-            Some((name.clone(), said.as_ref().err()?.to_string()))
+        let nodes = self.broadcast(request).await?;
+        let latest = nodes.values().flatten().max_by_key(|s| s.applied).cloned();
+        let to_error = |(name, result): (&String, &Result<_, Error>)| {
+            Some((name.clone(), result.as_ref().err()?.to_string()))
         };
-        match known {
-            Some(known) => Ok(Rollouts { nodes, known }),
-            None => Err(Error::NoAnswer(nodes.iter().filter_map(why).collect())),
+        match latest {
+            Some(latest) => Ok(Rollouts { nodes, latest }),
+            None => Err(Error::Unreachable(nodes.iter().filter_map(to_error).collect())),
         }
     }
 
@@ -117,9 +118,9 @@ impl Cluster {
     pub async fn plan_bundle(&self, bytes: &[u8], auto: bool) -> Result<String, Error> {
         let tested = Bundle::decode(bytes).and_then(|bundle| bundle.self_test());
         tested.map_err(|error| Error::Declined(format!("it does not pass its test: {error}")))?;
-        let hash = hash_of(bytes);
+        let hash = hex_hash(bytes);
         let all = self.rollouts().await?;
-        let known = all.known.bundles.iter().find(|(_, bundle)| bundle.hash == hash);
+        let known = all.latest.bundles.iter().find(|(_, bundle)| bundle.hash == hash);
         let nodes = all.nodes.len();
         Ok(match known {
             Some((version, _)) => format!("nothing: it is bundle {version} already"),
@@ -138,8 +139,8 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn register_bundle(&self, bytes: &[u8], auto: bool) -> Result<u64, Error> {
-        self.hand(|address| {
-            Box::pin(async move { asking::register(&self.fabric, &address, bytes, auto).await })
+        self.try_nodes(|address| {
+            Box::pin(async move { client::register(&self.transport, &address, bytes, auto).await })
         })
         .await
     }
@@ -152,24 +153,26 @@ impl Cluster {
         let hash = blake3::Hash::from_hex(&self.rollouts().await?.bundle(version)?.hash);
         let hash = hash.map_err(|error| Error::Declined(error.to_string()))?.into();
         self.submit(|address| {
-            Box::pin(async move { asking::pull(&self.fabric, &address, hash).await })
+            Box::pin(async move { client::download(&self.transport, &address, hash).await })
         })
         .await
     }
 
     /// Runs `request` against each seed node in turn until one responds.
-    pub(super) async fn hand<'a, T>(
+    pub(super) async fn try_nodes<'a, T>(
         &'a self,
-        hand: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
+        request: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
     ) -> Result<T, Error> {
-        let mut why = Vec::new();
+        let mut errors = Vec::new();
         for address in &self.nodes {
-            match hand(address.clone()).await {
-                Err(rpc::Error::Transport(error)) => why.push((address.clone(), error.to_string())),
-                done => return Ok(done?),
+            match request(address.clone()).await {
+                Err(rpc::Error::Transport(error)) => {
+                    errors.push((address.clone(), error.to_string()))
+                }
+                result => return Ok(result?),
             }
         }
-        Err(Error::NoAnswer(why))
+        Err(Error::Unreachable(errors))
     }
 
     /// Sends a change as [`Self::try_nodes`] does. Once a response is lost, any later failure is an
@@ -193,26 +196,26 @@ impl Cluster {
                         None => Error::Declined(reason),
                     });
                 }
-                done => return Ok(done?),
+                result => return Ok(result?),
             }
         }
-        Err(lost.map_or(Error::NoAnswer(unreachable), Error::OutcomeUnknown))
+        Err(lost.map_or(Error::Unreachable(unreachable), Error::OutcomeUnknown))
     }
 
     /// Promotes or rolls back a bundle. Activation and rollback succeed only if the active bundle
     /// has not changed since `observed`. `reason` is stored in the bundle's history.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
+    /// See [`ClusterClient::propose`].
     pub async fn step_bundle(
         &self,
         version: u64,
         step: BundleStep,
-        why: &str,
-        known: &Standing,
-    ) -> Result<Outcome, Error> {
-        let expected_epoch = known.epoch;
-        let evidence = why.into();
+        reason: &str,
+        observed: &RolloutStatus,
+    ) -> Result<CommitOutcome, Error> {
+        let expected_epoch = observed.epoch;
+        let evidence = reason.into();
         self.propose(match step {
             BundleStep::Shadow => Command::ShadowBundle { version, evidence },
             BundleStep::Canary(region) => {
@@ -227,8 +230,8 @@ impl Cluster {
     /// Deletes a bundle that is not in use.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
-    pub async fn retire_bundle(&self, version: u64) -> Result<Outcome, Error> {
+    /// See [`ClusterClient::propose`].
+    pub async fn retire_bundle(&self, version: u64) -> Result<CommitOutcome, Error> {
         self.propose(Command::RetireBundle { version }).await
     }
 }

@@ -1,25 +1,25 @@
 //! The TOML configuration of nodes and operators.
 
-use crate::api_config::Settings;
-use cluster::consensus::Profile;
-use cluster::fabric::Identity;
+use crate::api_config::ApiConfig;
+use cluster::consensus::TimingProfile;
 use cluster::replication::limits::RETENTION;
+use cluster::transport::Identity;
+use coordination::features::FeatureLevel;
 use datapath::traces;
 use detection::calibration::Budget;
 use host::timezone::Timezone;
 use ingest::{nats, syslog};
-use regions::features::Level;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
 
 /// The longest simulated round trip, in milliseconds: that of a satellite link.
-const WAN_MS: u64 = 1_000;
+const MAX_WAN_MS: u64 = 1_000;
 
-const DAY: u64 = 24 * 3_600;
+const SECS_PER_DAY: u64 = 24 * 3_600;
 
 /// The longest retention of closed findings, in days: ten years, as auditors require.
-const RETENTION_DAYS: u32 = 3_660;
+const MAX_RETENTION_DAYS: u32 = 3_660;
 
 /// The configuration of a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -49,33 +49,34 @@ pub struct NodeConfig {
     pub profile: String,
     /// Makes the node advertise a lower feature level than its release has, which keeps the
     /// cluster's level from rising.
-    pub feature_level: Option<Level>,
-    pub tls: Tls,
+    pub feature_level: Option<FeatureLevel>,
+    pub tls: TlsConfig,
     /// The simulated round trip to other regions in milliseconds, for testing several datacenters
     /// on one machine.
     #[serde(default)]
     pub wan_ms: u64,
     #[serde(default)]
-    pub detection: Detection,
+    pub detection: DetectionConfig,
     #[serde(default)]
-    pub threats: Threats,
+    #[serde(rename = "threats")]
+    pub findings: FindingsConfig,
     /// Local logs that the node follows.
     #[serde(default)]
-    pub logs: Vec<Logs>,
+    pub logs: Vec<LogsConfig>,
     #[serde(default)]
-    pub syslog: Vec<syslog::Settings>,
+    pub syslog: Vec<syslog::SyslogConfig>,
     #[serde(default)]
-    pub nats: Vec<nats::Settings>,
+    pub nats: Vec<nats::NatsConfig>,
     /// The trace exporter, if any.
-    pub traces: Option<traces::Settings>,
+    pub traces: Option<traces::TracesConfig>,
     #[serde(default)]
-    pub api: Settings,
+    pub api: ApiConfig,
 }
 
 /// A `[[logs]]` entry: logs that a node ships to its cluster.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Logs {
+pub struct LogsConfig {
     /// A file or directory.
     pub path: PathBuf,
     /// The time zone of timestamps that have none; UTC by default.
@@ -86,7 +87,7 @@ pub struct Logs {
 /// The `[detection]` section.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Detection {
+pub struct DetectionConfig {
     /// The accepted false positive rate, in the syntax of `detect --budget`.
     pub budget: Budget,
     /// Files or directories of Sigma rules, in addition to the built-in ones.
@@ -101,7 +102,7 @@ pub struct Detection {
     pub seed: u64,
 }
 
-impl Default for Detection {
+impl Default for DetectionConfig {
     fn default() -> Self {
         Self {
             budget: Budget::PerMillion(10.0),
@@ -117,21 +118,21 @@ impl Default for Detection {
 /// The `[threats]` section, which configures the replicated findings.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Threats {
+pub struct FindingsConfig {
     /// The days for which closed findings are retained. The leader's value applies.
     pub retention_days: u32,
 }
 
-impl Default for Threats {
+impl Default for FindingsConfig {
     fn default() -> Self {
-        Self { retention_days: (RETENTION.as_secs() / DAY) as u32 }
+        Self { retention_days: (RETENTION.as_secs() / SECS_PER_DAY) as u32 }
     }
 }
 
 /// The `[tls]` section: paths of PEM files.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Tls {
+pub struct TlsConfig {
     /// The trusted CA certificates.
     pub authorities: PathBuf,
     /// This party's certificate.
@@ -148,7 +149,7 @@ pub struct Tls {
 pub struct OperatorConfig {
     /// The nodes to contact, as `host:port`.
     pub nodes: Vec<String>,
-    pub tls: Tls,
+    pub tls: TlsConfig,
 }
 
 /// An invalid configuration.
@@ -159,10 +160,7 @@ pub enum Error {
     Toml(#[from] toml::de::Error),
     /// A field has an invalid value.
     #[error("{field}: {reason}")]
-    Value {
-        field: &'static str,
-        reason: String,
-    },
+    Value { field: &'static str, reason: String },
 }
 
 fn lan() -> String {
@@ -180,23 +178,27 @@ impl NodeConfig {
         let (cluster, region, name) = (&config.cluster, &config.region, &config.name);
         Identity::node(cluster, region, name)
             .map_err(|e| value("cluster, region, name", e.to_string()))?;
-        address("listen", &config.listen)?;
+        check_address("listen", &config.listen)?;
         if let Some(advertised) = &config.advertise {
-            address("advertise", advertised)?;
+            check_address("advertise", advertised)?;
         }
-        config.seeds.iter().try_for_each(|s| address("seeds", s))?;
-        config.tls.renew.iter().try_for_each(|r| address("tls.renew", r))?;
+        config.seeds.iter().try_for_each(|s| check_address("seeds", s))?;
+        config.tls.renew.iter().try_for_each(|r| check_address("tls.renew", r))?;
         if config.profile().is_none() {
             let reason = format!("{:?} is none of lan, wan80 and wan150", config.profile);
             return Err(value("profile", reason));
         }
-        let levels = Level::BASE..=Level::CURRENT;
+        let levels = FeatureLevel::BASE..=FeatureLevel::CURRENT;
         if let Some(level) = config.feature_level.filter(|level| !levels.contains(level)) {
-            let reason = format!("{level} is not between {} and {}", Level::BASE, Level::CURRENT);
+            let reason = format!(
+                "{level} is not between {} and {}",
+                FeatureLevel::BASE,
+                FeatureLevel::CURRENT
+            );
             return Err(value("feature_level", reason));
         }
-        if config.wan_ms > WAN_MS {
-            let reason = format!("{} is over {WAN_MS}, what a satellite takes", config.wan_ms);
+        if config.wan_ms > MAX_WAN_MS {
+            let reason = format!("{} is over {MAX_WAN_MS}, what a satellite takes", config.wan_ms);
             return Err(value("wan_ms", reason));
         }
         let api = config.api.address(&config.listen);
@@ -211,28 +213,29 @@ impl NodeConfig {
             traces.check().map_err(|reason| value("traces", reason))?;
         }
         if let Some(openid) = &config.api.openid {
-            openid.check().map_err(|reason| value("api.openid", reason))?;
+            openid.validate().map_err(|reason| value("api.openid", reason))?;
         }
-        let days = config.threats.retention_days;
-        if !(1..=RETENTION_DAYS).contains(&days) {
-            let reason = format!("{days} days: closed threats are kept for 1 to {RETENTION_DAYS}");
+        let days = config.findings.retention_days;
+        if !(1..=MAX_RETENTION_DAYS).contains(&days) {
+            let reason =
+                format!("{days} days: closed threats are kept for 1 to {MAX_RETENTION_DAYS}");
             return Err(value("threats.retention_days", reason));
         }
         Ok(config)
     }
 
     /// Returns the consensus timeouts, if the profile name is valid.
-    pub fn profile(&self) -> Option<Profile> {
-        Profile::named(&self.profile)
+    pub fn profile(&self) -> Option<TimingProfile> {
+        TimingProfile::from_name(&self.profile)
     }
 
     /// Returns the retention period of closed findings.
     pub fn retention(&self) -> Duration {
-        Duration::from_secs(u64::from(self.threats.retention_days) * DAY)
+        Duration::from_secs(u64::from(self.findings.retention_days) * SECS_PER_DAY)
     }
 
     /// Returns the simulated one-way latency to other regions.
-    pub const fn one_way(&self) -> Duration {
+    pub const fn one_way_delay(&self) -> Duration {
         Duration::from_micros(self.wan_ms * 500)
     }
 }
@@ -257,7 +260,7 @@ impl OperatorConfig {
     /// Fails if the TOML or a value is invalid.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
-        config.nodes.iter().try_for_each(|n| address("nodes", n))?;
+        config.nodes.iter().try_for_each(|n| check_address("nodes", n))?;
         if config.nodes.is_empty() {
             return Err(Error::Value { field: "nodes", reason: "name at least one".into() });
         }
@@ -270,7 +273,7 @@ impl OperatorConfig {
 }
 
 /// Checks that `text` has the form `host:port`.
-pub(crate) fn address(field: &'static str, text: &str) -> Result<(), Error> {
+pub(crate) fn check_address(field: &'static str, text: &str) -> Result<(), Error> {
     let port = text.rsplit_once(':').and_then(|(host, port)| {
         (!host.is_empty()).then_some(())?;
         port.parse::<u16>().ok()
@@ -284,7 +287,7 @@ pub(crate) fn address(field: &'static str, text: &str) -> Result<(), Error> {
 /// The values for a commented [`NodeConfig`] file, as written by `watchfire up` and `config
 /// template`.
 #[derive(Clone, Debug, Serialize)]
-pub struct Template {
+pub struct NodeConfigTemplate {
     pub cluster: String,
     pub region: String,
     pub name: String,
@@ -301,7 +304,7 @@ pub struct Template {
     pub wan_ms: u64,
 }
 
-impl Template {
+impl NodeConfigTemplate {
     /// Returns the file's text. It expects the certificates in the same directory, named after the
     /// node.
     pub fn text(&self) -> String {
@@ -314,7 +317,7 @@ impl Template {
             None => "# advertise = \"HOST:PORT\"  # where others reach it, if not there".into(),
             Some(address) => format!("advertise = {address:?}  # where others reach it"),
         };
-        let days = Threats::default().retention_days;
+        let days = FindingsConfig::default().retention_days;
         format!(
             "# A node of a Watchfire cluster: `watchfire node --config THIS`\n\
              cluster = {cluster:?}\n\
@@ -361,8 +364,8 @@ impl Template {
 pub(crate) mod tests {
     use super::*;
 
-    pub(crate) fn template(region: &str, name: &str) -> Template {
-        Template {
+    pub(crate) fn template(region: &str, name: &str) -> NodeConfigTemplate {
+        NodeConfigTemplate {
             cluster: "demo".into(),
             region: region.into(),
             name: name.into(),
@@ -381,19 +384,19 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_template_is_a_configuration() {
+    fn template_parses_as_config() {
         let config = config("eu", "eu-1");
         assert_eq!((&*config.name, config.votes, config.wan_ms), ("eu-1", true, 80));
-        assert_eq!(config.profile(), Some(Profile::WAN_80));
-        assert_eq!(config.one_way(), Duration::from_millis(40));
+        assert_eq!(config.profile(), Some(TimingProfile::WAN_80));
+        assert_eq!(config.one_way_delay(), Duration::from_millis(40));
         assert_eq!(config.seeds, ["127.0.0.1:7802"]);
         assert_eq!(config.retention(), RETENTION);
     }
 
     #[test]
-    fn errors_say_where_and_what() {
+    fn errors_name_field_and_reason() {
         let good = template("eu", "eu-1").text();
-        for (from, to, told) in [
+        for (from, to, expected) in [
             ("votes = true", "vote = true", "line 9"),
             ("votes = true", "votes = 3", "expected a boolean"),
             (
@@ -410,7 +413,7 @@ pub(crate) mod tests {
         ] {
             assert!(good.contains(from), "{from}");
             let error = NodeConfig::parse(&good.replace(from, to)).unwrap_err().to_string();
-            assert!(error.contains(told), "{told}: {error}");
+            assert!(error.contains(expected), "{expected}: {error}");
         }
         let none = "nodes = []\n[tls]\nauthorities = \"a\"\ncertificate = \"b\"\nkey = \"c\"\n";
         assert!(OperatorConfig::parse(none).is_err());

@@ -1,42 +1,42 @@
 //! Distribution of rules and indicator lists to all nodes of a cluster.
 
-use super::asking::{NODE_TIME, unexpected};
-use super::{Answers, Cluster, Error, Outcome};
-use cluster::fabric::Fabric;
+use super::client::{NODE_TIMEOUT, unexpected};
+use super::{ClusterClient, CommitOutcome, Error, NodeResults};
+use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
-use models::rollout::asking;
+use coordination::control_log::Command;
+use models::rollout::client;
 use models::rollout::message::{DocumentView, ModelRequest, ModelResponse};
-use pipeline::adapters::documents::{pack, unpack};
-use regions::control_log::Command;
+use pipeline::adapters::documents::{compress, decompress};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The number of polls before nodes that have not loaded the documents are reported.
-const ASKED: usize = 50;
+const MAX_POLLS: usize = 50;
 
-const PAUSE: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A node's documents, by name.
 pub type Documents = BTreeMap<String, DocumentView>;
 
-async fn documents(fabric: &Fabric, address: &str) -> Result<Documents, rpc::Error> {
-    match asking::ask(fabric, address, &ModelRequest::Documents, &[]).await? {
+async fn documents(transport: &Transport, address: &str) -> Result<Documents, rpc::Error> {
+    match client::call(transport, address, &ModelRequest::Documents, &[]).await? {
         ModelResponse::Documents(all) => Ok(all),
         other => Err(rpc::Error::unexpected(&other)),
     }
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Lists the distributed documents, as seen by the first reachable node.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn documents(&self) -> Result<Documents, Error> {
-        let ask = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(async move { documents(&self.fabric, &address).await })
+        let request = |address: String| -> BoxFuture<'_, _> {
+            Box::pin(async move { documents(&self.transport, &address).await })
         };
-        self.hand(ask).await
+        self.try_nodes(request).await
     }
 
     /// Downloads a document's content.
@@ -45,9 +45,10 @@ impl Cluster {
     /// Returns [`Error::Unreachable`], or [`Error::Unexpected`] if the content is corrupt.
     pub async fn document(&self, view: &DocumentView) -> Result<Vec<u8>, Error> {
         let pull = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(async move { asking::pull(&self.fabric, &address, view.hash).await })
+            Box::pin(async move { client::download(&self.transport, &address, view.hash).await })
         };
-        unpack(&self.hand(pull).await?).map_err(|error| Error::Unexpected(error.to_string()))
+        decompress(&self.try_nodes(pull).await?)
+            .map_err(|error| Error::Unexpected(error.to_string()))
     }
 
     /// Distributes a document to all nodes, provided that its current version is
@@ -55,23 +56,39 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] or [`Error::Unreachable`].
-    pub async fn give(&self, name: &str, known: Option<u64>, text: &[u8]) -> Result<(), Error> {
-        let packed = &pack(text);
-        let give = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(
-                async move { asking::give(&self.fabric, &address, (name, known), packed).await },
-            )
+    pub async fn put_document(
+        &self,
+        name: &str,
+        expected_version: Option<u64>,
+        text: &[u8],
+    ) -> Result<(), Error> {
+        let packed = &compress(text);
+        let upload = |address: String| -> BoxFuture<'_, _> {
+            Box::pin(async move {
+                client::put_document(&self.transport, &address, (name, expected_version), packed)
+                    .await
+            })
         };
-        self.submit(give).await
+        self.submit(upload).await
     }
 
     /// Removes a document from all nodes.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
-    pub async fn take_away(&self, name: &str, known: u64) -> Result<Outcome, Error> {
+    /// See [`ClusterClient::propose`].
+    pub async fn remove_document(
+        &self,
+        name: &str,
+        expected_version: u64,
+    ) -> Result<CommitOutcome, Error> {
         let (name, by) = (name.into(), Default::default());
-        self.propose(Command::PutDocument { name, expected: Some(known), hash: None, by }).await
+        self.propose(Command::PutDocument {
+            name,
+            expected: Some(expected_version),
+            hash: None,
+            by,
+        })
+        .await
     }
 
     /// Waits until all nodes use the current documents. Returns the number of nodes, and the reason
@@ -79,36 +96,36 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn used_by(&self) -> Result<(usize, BTreeMap<String, String>), Error> {
-        let mut asked = 0;
+    pub async fn wait_for_documents(&self) -> Result<(usize, BTreeMap<String, String>), Error> {
+        let mut polls = 0;
         loop {
-            let meant = self.documents().await?;
-            let answers: Answers<Documents> = self.each(ask).await?;
-            let behind = |(name, answer): (&String, &Result<Documents, Error>)| {
-                let why = match answer {
+            let expected = self.documents().await?;
+            let results: NodeResults<Documents> = self.broadcast(fetch_documents).await?;
+            let behind = |(name, result): (&String, &Result<Documents, Error>)| {
+                let reason = match result {
                     Err(error) => Some(error.to_string()),
-                    Ok(all) if all.keys().ne(meant.keys()) => Some("it is behind".to_owned()),
+                    Ok(all) if all.keys().ne(expected.keys()) => Some("it is behind".to_owned()),
                     Ok(all) => all.iter().find_map(|(name, one)| match &one.problem {
                         Some(problem) => Some(format!("{name}: {problem}")),
-                        None if one.hash != meant[name].hash => Some("it is behind".to_owned()),
+                        None if one.hash != expected[name].hash => Some("it is behind".to_owned()),
                         None => None,
                     }),
                 };
-                Some((name.clone(), why?))
+                Some((name.clone(), reason?))
             };
-            let missing: BTreeMap<String, String> = answers.iter().filter_map(behind).collect();
-            asked += 1;
-            if missing.is_empty() || asked == ASKED {
-                return Ok((answers.len(), missing));
+            let missing: BTreeMap<String, String> = results.iter().filter_map(behind).collect();
+            polls += 1;
+            if missing.is_empty() || polls == MAX_POLLS {
+                return Ok((results.len(), missing));
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }
 
-async fn ask(fabric: Arc<Fabric>, address: String) -> Result<Documents, Error> {
-    match tokio::time::timeout(NODE_TIME, documents(&fabric, &address)).await {
-        Ok(answer) => Ok(answer?),
+async fn fetch_documents(transport: Arc<Transport>, address: String) -> Result<Documents, Error> {
+    match tokio::time::timeout(NODE_TIMEOUT, documents(&transport, &address)).await {
+        Ok(result) => Ok(result?),
         Err(_) => unexpected(&"no answer in time"),
     }
 }

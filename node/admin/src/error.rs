@@ -2,8 +2,8 @@
 
 use crate::adapters::cluster_files;
 use cluster::{control, rpc};
+use coordination::control_log::Rejection;
 use pipeline::{explanation, labels};
-use regions::control_log::Refusal;
 use std::fmt::Write as _;
 
 /// A failed operation, or one with an unknown outcome.
@@ -13,8 +13,8 @@ pub enum Error {
     #[error(transparent)]
     Files(#[from] cluster_files::Error),
     /// No node responded. Holds each address with its error.
-    #[error("no node answers{}", lines(.0))]
-    NoAnswer(Vec<(String, String)>),
+    #[error("no node answers{}", format_node_errors(.0))]
+    Unreachable(Vec<(String, String)>),
     /// A control request failed, or there is no leader.
     #[error(transparent)]
     Control(#[from] control::Error),
@@ -28,37 +28,37 @@ pub enum Error {
     #[error(transparent)]
     Label(#[from] labels::Error),
     /// The named object does not exist.
-    #[error("no {what} is named {name}{}", there_are(.known))]
+    #[error("no {kind} is named {name}{}", format_alternatives(.known))]
     Unknown {
         /// The kind of object.
-        what: &'static str,
+        kind: &'static str,
         name: String,
         /// The names that do exist.
         known: Vec<String>,
     },
     /// No finding has this ID or ID prefix.
-    #[error("no finding begins with {prefix}; {place} knows {known} threats")]
-    NoThreat {
+    #[error("no finding begins with {prefix}; {location} knows {known} threats")]
+    FindingNotFound {
         prefix: String,
         /// The node or store that was searched.
-        place: String,
+        location: String,
         /// The number of findings it holds.
         known: u64,
     },
     /// The ID prefix matches several objects.
-    #[error("{matching} {what} begin with {prefix}, give more digits:\n  {}", .some.join("\n  "))]
+    #[error("{matching} {kind} begin with {prefix}, give more digits:\n  {}", .examples.join("\n  "))]
     Ambiguous {
         /// The kind of object.
-        what: &'static str,
+        kind: &'static str,
         prefix: String,
         /// The number of matches.
         matching: u64,
         /// A sample of the matches.
-        some: Vec<String>,
+        examples: Vec<String>,
     },
     /// The control log rejected the command. Nothing was changed.
     #[error("refused: {0}")]
-    Refused(Refusal),
+    Refused(Rejection),
     /// A node rejected the request. Nothing was changed.
     #[error("refused: {0}")]
     Declined(String),
@@ -81,13 +81,13 @@ impl From<rpc::Error> for Error {
     }
 }
 
-fn lines(all: &[(String, String)]) -> String {
-    all.iter().fold(String::new(), |mut text, (address, why)| {
-        let _ = write!(text, "\n  {address}: {why}");
+fn format_node_errors(all: &[(String, String)]) -> String {
+    all.iter().fold(String::new(), |mut text, (address, error)| {
+        let _ = write!(text, "\n  {address}: {error}");
         text
     })
 }
 
-fn there_are(all: &[String]) -> String {
+fn format_alternatives(all: &[String]) -> String {
     if all.is_empty() { String::new() } else { format!("; there are {}", all.join(", ")) }
 }

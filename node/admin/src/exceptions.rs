@@ -1,34 +1,34 @@
 //! Operations on exceptions, which suppress known benign findings in `detect` or in a cluster.
 
-use super::asking::unexpected;
-use super::findings::data;
-use super::{Error, Findings, Outcome};
+use super::client::unexpected;
+use super::findings::data_request;
+use super::{CommitOutcome, Error, FindingSource};
 use cluster::control::{ControlRequest, ControlResponse};
-use cluster::fabric::Fabric;
-use cluster::replication::{Query, Record};
+use cluster::replication::{FindingQuery, ReplicatedFinding};
+use cluster::transport::Transport;
+use coordination::control_log::Command;
 use datapath::message::{DataRequest, DataResponse};
-use detection::exceptions::{hides, network, proposed};
+use detection::exceptions::{parse_network, propose, suppresses};
+use domain::exception::{Exception, ExceptionId, SuppressionCounts};
+use domain::{Finding, FindingId, Timestamp};
 use host::clock::{Clock as _, SystemClock};
 use pipeline::findings::FindingRef;
-use regions::control_log::Command;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::exception::{Exception, ExceptionId, Hidden};
-use threat::{Threat, ThreatId, Timestamp};
 
 /// The number of a cluster's findings scanned to preview an exception.
-const MOST: u32 = 10_000;
+const MAX_SCANNED: u32 = 10_000;
 
 /// The reason recorded for an exception created by labelling a finding as expected.
-pub const EXPECTED: &str = "labelled as expected";
+pub const EXPECTED_REASON: &str = "labelled as expected";
 
 /// The default lifetime of an exception.
-pub const USUAL_DAYS: u16 = 30;
+pub const DEFAULT_EXCEPTION_DAYS: u16 = 30;
 
 /// An exception with its suppression counts.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Excepted {
+pub struct ExceptionStatus {
     pub id: String,
     /// A description of the activity it matches.
     pub scope: String,
@@ -37,40 +37,42 @@ pub struct Excepted {
     /// Whether the exception has expired.
     pub is_over: bool,
     /// The activity it has suppressed.
-    pub hidden: Hidden,
+    pub hidden: SuppressionCounts,
 }
 
 /// The stored findings that an exception would have suppressed.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Effect {
+pub struct ExceptionPreview {
     /// The number of findings scanned.
-    pub of: u64,
+    pub scanned: u64,
     /// The matching findings, newest first.
-    pub hidden: Vec<Threat>,
+    pub hidden: Vec<Finding>,
 }
 
-impl Findings {
+impl FindingSource {
     /// Returns all exceptions with their suppression counts, and the errors of nodes that did not
     /// report counts.
     ///
     /// # Errors
     /// Fails if the store cannot be read or the cluster cannot be reached.
-    pub async fn exceptions(&self) -> Result<(Vec<Excepted>, BTreeMap<String, String>), Error> {
+    pub async fn exceptions(
+        &self,
+    ) -> Result<(Vec<ExceptionStatus>, BTreeMap<String, String>), Error> {
         let now = SystemClock::start().wall();
         let mut missing = BTreeMap::new();
         let (all, hidden) = match self {
-            Self::State(store) => {
+            Self::Local(store) => {
                 let view = store.view()?;
-                (view.exceptions()?, view.hidden()?)
+                (view.exceptions()?, view.suppressed()?)
             }
             Self::Cluster(cluster, _) => {
-                let all = match cluster.leader(&ControlRequest::Exceptions).await? {
+                let all = match cluster.call_leader(&ControlRequest::Exceptions).await? {
                     ControlResponse::Exceptions(all) => all,
                     other => return unexpected(&other),
                 };
-                let mut sums: BTreeMap<ExceptionId, Hidden> = BTreeMap::new();
-                for (name, answer) in cluster.each(hidden_by).await? {
-                    match answer {
+                let mut sums: BTreeMap<ExceptionId, SuppressionCounts> = BTreeMap::new();
+                for (name, result) in cluster.broadcast(fetch_suppressed).await? {
+                    match result {
                         Ok(hidden) => hidden
                             .iter()
                             .for_each(|(id, more)| sums.entry(*id).or_default().add(more)),
@@ -80,7 +82,7 @@ impl Findings {
                 (all, sums)
             }
         };
-        let listed = |exception: Exception| Excepted {
+        let listed = |exception: Exception| ExceptionStatus {
             id: exception.id().to_string(),
             scope: exception.scope(),
             is_over: exception.until <= now,
@@ -95,12 +97,12 @@ impl Findings {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if the exception is invalid. Also fails if it cannot be stored.
-    pub async fn except(&self, exception: Exception) -> Result<Outcome, Error> {
-        check(&exception)?;
+    pub async fn add_exception(&self, exception: Exception) -> Result<CommitOutcome, Error> {
+        validate(&exception)?;
         match self {
-            Self::State(store) => {
+            Self::Local(store) => {
                 store.put_exception(&exception)?;
-                Ok(Outcome::Applied)
+                Ok(CommitOutcome::Applied)
             }
             Self::Cluster(cluster, _) => {
                 cluster.propose(Command::AddException(Box::new(exception))).await
@@ -113,24 +115,24 @@ impl Findings {
     /// # Errors
     /// Returns [`Error::Unknown`] or [`Error::Ambiguous`] unless exactly one matches. Also fails if
     /// the change cannot be stored.
-    pub async fn unexcept(&self, prefix: &str) -> Result<Exception, Error> {
+    pub async fn remove_exception(&self, prefix: &str) -> Result<Exception, Error> {
         let (mut all, _) = self.exceptions().await?;
         let known = all.iter().map(|one| one.id.clone()).collect::<Vec<_>>();
         all.retain(|one| one.id.starts_with(&prefix.to_lowercase()));
         let found = match all.len() {
             1 => all.remove(0).exception,
             0 => {
-                let (what, name) = ("exception", prefix.to_owned());
-                return Err(Error::Unknown { what, name, known });
+                let (kind, name) = ("exception", prefix.to_owned());
+                return Err(Error::Unknown { kind, name, known });
             }
             more => {
-                let some = all.iter().map(|one| format!("{} {}", one.id, one.scope)).collect();
+                let examples = all.iter().map(|one| format!("{} {}", one.id, one.scope)).collect();
                 let (matching, prefix) = (more as u64, prefix.to_owned());
-                return Err(Error::Ambiguous { what: "exceptions", prefix, matching, some });
+                return Err(Error::Ambiguous { kind: "exceptions", prefix, matching, examples });
             }
         };
         match self {
-            Self::State(store) => drop(store.remove_exception(found.id())?),
+            Self::Local(store) => drop(store.remove_exception(found.id())?),
             Self::Cluster(cluster, _) => {
                 cluster.propose(Command::RemoveException(found.id())).await?;
             }
@@ -142,8 +144,8 @@ impl Findings {
     ///
     /// # Errors
     /// Fails if the finding cannot be read.
-    pub fn exception_for(&self, finding: &Record) -> Result<Exception, Error> {
-        Ok(proposed(&self.whole(finding)?))
+    pub fn exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
+        Ok(propose(&self.full_finding(finding)?))
     }
 
     /// Labels findings as expected by adding the narrowest exception for each. If `expected` is
@@ -151,19 +153,25 @@ impl Findings {
     ///
     /// # Errors
     /// Fails if a finding cannot be read or an exception cannot be changed.
-    pub async fn expect(&self, ids: &[ThreatId], expected: bool) -> Result<(), Error> {
+    pub async fn set_expected(&self, ids: &[FindingId], expected: bool) -> Result<(), Error> {
         let mut all = BTreeMap::new();
         for id in ids {
-            let named = self.exception_for(&self.threat(&FindingRef::Id(*id)).await?.1)?;
-            all.insert(named.id(), named);
+            let exception = self.exception_for(&self.get(&FindingRef::Id(*id)).await?.1)?;
+            all.insert(exception.id(), exception);
         }
         let added = now();
-        let until = added.plus_secs(f64::from(USUAL_DAYS) * 86_400.0);
-        for (id, named) in all {
+        let until = added.plus_secs(f64::from(DEFAULT_EXCEPTION_DAYS) * 86_400.0);
+        for (id, exception) in all {
             if expected {
-                self.except(Exception { reason: EXPECTED.into(), added, until, ..named }).await?;
+                self.add_exception(Exception {
+                    reason: EXPECTED_REASON.into(),
+                    added,
+                    until,
+                    ..exception
+                })
+                .await?;
             } else {
-                self.unexcept(&id.to_string()).await?;
+                self.remove_exception(&id.to_string()).await?;
             }
         }
         Ok(())
@@ -173,43 +181,49 @@ impl Findings {
     ///
     /// # Errors
     /// Fails if the findings cannot be read.
-    pub async fn would_hide(&self, exception: &Exception) -> Result<Effect, Error> {
-        let mut effect = Effect::default();
-        let mut look = |threat: Threat| {
-            effect.of += 1;
-            if hides(exception, &threat) {
-                effect.hidden.push(threat);
+    pub async fn preview_exception(
+        &self,
+        exception: &Exception,
+    ) -> Result<ExceptionPreview, Error> {
+        let mut preview = ExceptionPreview::default();
+        let mut visit = |finding: Finding| {
+            preview.scanned += 1;
+            if suppresses(exception, &finding) {
+                preview.hidden.push(finding);
             }
         };
         match self {
-            Self::State(store) => store.view()?.each_threat(look)?,
+            Self::Local(store) => store.view()?.for_each_finding(visit)?,
             Self::Cluster(..) => {
-                let all = self.threats(Query { most: MOST, ..Query::default() }).await?;
-                all.records.iter().for_each(|record| look(record.threat()));
+                let all = self
+                    .list(FindingQuery { limit: MAX_SCANNED, ..FindingQuery::default() })
+                    .await?;
+                all.records.iter().for_each(|record| visit(record.to_finding()));
             }
         }
-        effect.hidden.sort_by_key(|threat| std::cmp::Reverse(threat.last_seen));
-        Ok(effect)
+        preview.hidden.sort_by_key(|finding| std::cmp::Reverse(finding.last_seen));
+        Ok(preview)
     }
 }
 
 /// Fetches one node's suppression counts.
-async fn hidden_by(
-    fabric: Arc<Fabric>,
+async fn fetch_suppressed(
+    transport: Arc<Transport>,
     address: String,
-) -> Result<BTreeMap<ExceptionId, Hidden>, Error> {
-    match data(&fabric, &address, &DataRequest::Hidden).await? {
+) -> Result<BTreeMap<ExceptionId, SuppressionCounts>, Error> {
+    match data_request(&transport, &address, &DataRequest::Hidden).await? {
         DataResponse::Hidden(hidden) => Ok(hidden),
         other => unexpected(&other),
     }
 }
 
-fn check(exception: &Exception) -> Result<(), Error> {
-    exception.check().map_err(|error| Error::Declined(error.to_string()))?;
+fn validate(exception: &Exception) -> Result<(), Error> {
+    exception.validate().map_err(|error| Error::Declined(error.to_string()))?;
     // A malformed network would be treated as a host name and suppress nothing.
-    let places = [&exception.host, &exception.address];
-    let wrong = places.into_iter().flatten().find(|p| p.contains('/') && network(p).is_none());
-    match wrong {
+    let fields = [&exception.host, &exception.address];
+    let malformed =
+        fields.into_iter().flatten().find(|p| p.contains('/') && parse_network(p).is_none());
+    match malformed {
         Some(text) => {
             Err(Error::Declined(format!("{text} is no network; write it as 10.1.0.0/16")))
         }

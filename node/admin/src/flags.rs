@@ -1,19 +1,19 @@
 //! Cluster-wide flags, stored in the control log.
 
-use super::asking::unexpected;
-use super::{Cluster, Error, Outcome};
+use super::client::unexpected;
+use super::{ClusterClient, CommitOutcome, Error};
 use cluster::control::{ControlRequest, ControlResponse};
-use regions::control_log::Command;
+use coordination::control_log::Command;
 use std::collections::BTreeMap;
 
-impl Cluster {
+impl ClusterClient {
     /// Returns the flags and the log index that they reflect. With `local`, any node responds
     /// immediately with possibly stale state; otherwise the read is linearizable.
     ///
     /// # Errors
     /// Fails if no suitable node can be reached.
     pub async fn flags(&self, local: bool) -> Result<(u64, BTreeMap<String, String>), Error> {
-        match self.leader(&ControlRequest::Flags { linearizable: !local }).await? {
+        match self.call_leader(&ControlRequest::Flags { linearizable: !local }).await? {
             ControlResponse::Flags(applied, flags) => Ok((applied, flags)),
             other => unexpected(&other),
         }
@@ -22,8 +22,8 @@ impl Cluster {
     /// Sets a flag, or clears it if `value` is `None`.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
-    pub async fn set_flag(&self, name: &str, value: Option<&str>) -> Result<Outcome, Error> {
+    /// See [`ClusterClient::propose`].
+    pub async fn set_flag(&self, name: &str, value: Option<&str>) -> Result<CommitOutcome, Error> {
         self.propose(Command::SetFlag { name: name.into(), value: value.map(Into::into) }).await
     }
 }

@@ -1,16 +1,17 @@
 //! Forecast queries.
 
-use super::{Error, Node};
-use datapath::forecast_client::Heard;
-use report::forecasting::Wanted;
+use super::{Error, NodeClient};
+use datapath::forecast_client::ForecastResponse;
+use report::forecasting::OutlookQuery;
 
-impl Node {
+impl NodeClient {
     /// Returns the node's forecasts of the cluster's hourly counts.
     ///
     /// # Errors
     /// Returns [`Error::Declined`] with the reason for the failure.
-    pub async fn forecasts(&self, wanted: &Wanted) -> Result<Heard, Error> {
-        let asked = datapath::forecast_client::ask(&self.fabric, &self.address, wanted).await;
-        asked.map_err(|why| Error::Declined(format!("{}: {why}", self.address)))
+    pub async fn forecasts(&self, query: &OutlookQuery) -> Result<ForecastResponse, Error> {
+        let result =
+            datapath::forecast_client::fetch_forecasts(&self.transport, &self.address, query).await;
+        result.map_err(|reason| Error::Declined(format!("{}: {reason}", self.address)))
     }
 }

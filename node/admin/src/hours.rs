@@ -1,14 +1,14 @@
 //! Queries for hourly counts.
 
-use super::asking::unexpected;
-use super::findings::data;
-use super::{Error, Findings};
-use datapath::limits::ROWS;
+use super::client::unexpected;
+use super::findings::data_request;
+use super::{Error, FindingSource};
+use datapath::limits::MAX_HOUR_ROWS;
 use datapath::message::{DataRequest, DataResponse};
 use forecast::History;
 use std::ops::Range;
 
-impl Findings {
+impl FindingSource {
     /// Returns the counts for `hours`, given as hours of event time since the Unix epoch. In a
     /// cluster, one node supplies its copy of all nodes' counts.
     ///
@@ -17,8 +17,8 @@ impl Findings {
     pub async fn history(&self, hours: Range<i64>) -> Result<History, Error> {
         let mut history = History::default();
         let node = match self {
-            Self::State(store) => {
-                store.view()?.each_hour(hours.start, |counts| {
+            Self::Local(store) => {
+                store.view()?.for_each_hour(hours.start, |counts| {
                     if hours.contains(&counts.hour) {
                         history.add(&counts);
                     }
@@ -30,29 +30,29 @@ impl Findings {
         // Start after the last possible key of the preceding hour.
         let mut after = Some((hours.start - 1, u64::MAX));
         loop {
-            let ask = DataRequest::HourHeads { after };
-            let heads = match data(&node.fabric, &node.address, &ask).await? {
+            let request = DataRequest::HourHeads { after };
+            let heads = match data_request(&node.transport, &node.address, &request).await? {
                 DataResponse::HourHeads(heads) => heads,
                 other => return unexpected(&other),
             };
             after = heads.last().map(|(hour, node, _)| (*hour, *node));
-            let wanted = heads.iter().filter(|(hour, ..)| hours.contains(hour));
-            let mut wanted: Vec<(i64, u64)> =
-                wanted.map(|(hour, node, _)| (*hour, *node)).collect();
-            let over = after.is_none_or(|(hour, _)| hour >= hours.end);
-            while !wanted.is_empty() {
-                let some = wanted[..wanted.len().min(ROWS)].to_vec();
-                let ask = DataRequest::Hours(some);
-                let told = match data(&node.fabric, &node.address, &ask).await? {
+            let pending = heads.iter().filter(|(hour, ..)| hours.contains(hour));
+            let mut pending: Vec<(i64, u64)> =
+                pending.map(|(hour, node, _)| (*hour, *node)).collect();
+            let is_last_page = after.is_none_or(|(hour, _)| hour >= hours.end);
+            while !pending.is_empty() {
+                let keys = pending[..pending.len().min(MAX_HOUR_ROWS)].to_vec();
+                let request = DataRequest::Hours(keys);
+                let rows = match data_request(&node.transport, &node.address, &request).await? {
                     // A response may cover only the first of the requested keys.
-                    DataResponse::Hours(told) if !told.is_empty() => told,
+                    DataResponse::Hours(rows) if !rows.is_empty() => rows,
                     DataResponse::Hours(_) => break,
                     other => return unexpected(&other),
                 };
-                told.iter().for_each(|counts| history.add(counts));
-                wanted.retain(|key| !told.iter().any(|counts| (counts.hour, counts.node) == *key));
+                rows.iter().for_each(|counts| history.add(counts));
+                pending.retain(|key| !rows.iter().any(|counts| (counts.hour, counts.node) == *key));
             }
-            if over {
+            if is_last_page {
                 return Ok(history);
             }
         }

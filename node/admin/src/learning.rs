@@ -1,13 +1,15 @@
 //! Operations to inspect, configure and trigger a cluster's retraining.
 
-use super::{Cluster, Error};
-use cluster::fabric::Fabric;
+use super::{ClusterClient, Error};
+use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
 use detection::tally::NewDevice;
 use models::retraining::Retraining;
-use models::retraining::agreed::{ASKED, MODE, Mode, SCHEDULE, set};
-use models::retraining::message::{Ask, Insights, NewDevices, Scored, Scoring, Status};
-use models::rollout::asking::ASK_TIME;
+use models::retraining::cluster_state::{LearningMode, MODE, REQUESTED, SCHEDULE, set};
+use models::retraining::message::{
+    LearningRequest, LearningStatus, ModelInsights, NewDevices, ScoreRequest, ScoreResponse,
+};
+use models::rollout::client::REQUEST_TIMEOUT;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
@@ -15,15 +17,15 @@ use std::time::Duration;
 use utoipa::ToSchema;
 
 /// The time to wait for a node's new devices before omitting them.
-const PATIENCE: Duration = Duration::from_secs(3);
+const NEW_DEVICES_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// An update to the retraining settings. Omitted fields are unchanged.
 #[derive(Clone, Copy, Debug, Default, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schema(as = LearningSettings)]
-pub struct Steering {
+pub struct RetrainingUpdate {
     /// The retraining mode. `paused` also cancels a cycle in progress.
-    pub mode: Option<Mode>,
+    pub mode: Option<LearningMode>,
     /// The hours between cycles, 1 to 8,760.
     pub hours: Option<u32>,
     /// The number of new labels that triggers an early cycle, 1 to 4,096.
@@ -34,31 +36,34 @@ pub struct Steering {
     pub percent: Option<u32>,
 }
 
-impl Cluster {
-    async fn about_learning<T: DeserializeOwned>(&self, ask: &Ask) -> Result<T, Error> {
-        let tell = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(
-                async move { rpc::call::<Retraining>(&self.fabric, &address, ask, ASK_TIME).await },
-            )
+impl ClusterClient {
+    async fn retraining_request<T: DeserializeOwned>(
+        &self,
+        request: &LearningRequest,
+    ) -> Result<T, Error> {
+        let send = |address: String| -> BoxFuture<'_, _> {
+            Box::pin(async move {
+                rpc::call::<Retraining>(&self.transport, &address, request, REQUEST_TIMEOUT).await
+            })
         };
-        let said = serde_json::from_slice(&self.hand(tell).await?);
-        said.map_err(|error| Error::Declined(format!("not an answer about learning: {error}")))
+        let response = serde_json::from_slice(&self.try_nodes(send).await?);
+        response.map_err(|error| Error::Declined(format!("not an answer about learning: {error}")))
     }
 
     /// Returns the retraining status.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn learning(&self) -> Result<Status, Error> {
-        self.about_learning(&Ask::Status).await
+    pub async fn retraining_status(&self) -> Result<LearningStatus, Error> {
+        self.retraining_request(&LearningRequest::Status).await
     }
 
     /// Returns the drift, feature importance and quality of the active models.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn insights(&self) -> Result<Insights, Error> {
-        self.about_learning(&Ask::Insights).await
+    pub async fn insights(&self) -> Result<ModelInsights, Error> {
+        self.retraining_request(&LearningRequest::Insights).await
     }
 
     /// Returns the devices absent from the models' training data, with their most unusual events.
@@ -66,13 +71,19 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn new_devices(&self) -> Result<NewDevices, Error> {
-        let ask = |fabric: Arc<Fabric>, address: String| async move {
-            let said = rpc::call::<Retraining>(&fabric, &address, &Ask::NewDevices, PATIENCE).await;
-            Ok(serde_json::from_slice::<Vec<NewDevice>>(&said?).ok())
+        let request = |transport: Arc<Transport>, address: String| async move {
+            let response = rpc::call::<Retraining>(
+                &transport,
+                &address,
+                &LearningRequest::NewDevices,
+                NEW_DEVICES_TIMEOUT,
+            )
+            .await;
+            Ok(serde_json::from_slice::<Vec<NewDevice>>(&response?).ok())
         };
         let mut all = NewDevices::default();
-        for (node, said) in self.each(ask).await? {
-            match said {
+        for (node, response) in self.broadcast(request).await? {
+            match response {
                 Ok(Some(devices)) => all.devices.extend(devices),
                 _ => all.missing.push(node),
             }
@@ -85,46 +96,49 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if the request is invalid, or [`Error::Unreachable`].
-    pub async fn score(&self, scoring: Scoring) -> Result<Scored, Error> {
-        self.about_learning(&Ask::Score(scoring)).await
+    pub async fn score(&self, scoring: ScoreRequest) -> Result<ScoreResponse, Error> {
+        self.retraining_request(&LearningRequest::Score(scoring)).await
     }
 
     /// Requests a training cycle, or joins the one in progress. Returns its number.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
+    /// See [`ClusterClient::propose`].
     pub async fn retrain(&self) -> Result<u64, Error> {
-        let number = self.learning().await?.agreed.next();
-        self.propose(set(ASKED, Some(number))).await.map(|_| number)
+        let number = self.retraining_status().await?.state.next_cycle();
+        self.propose(set(REQUESTED, Some(number))).await.map(|_| number)
     }
 
     /// Updates the retraining settings and returns the resulting status.
     ///
     /// # Errors
-    /// Returns [`Error::Declined`] if a value is out of range. See also [`Cluster::propose`].
-    pub async fn steer_learning(&self, to: Steering) -> Result<Status, Error> {
-        let mut status = self.learning().await?;
-        let (before, schedule) = (status.agreed.schedule, &mut status.agreed.schedule);
-        for (name, wanted, (least, most), value) in [
-            ("hours", to.hours, (1, 8_760), &mut schedule.hours),
-            ("labels", to.labels, (1, 4_096), &mut schedule.labels),
-            ("trials", to.trials, (0, 30), &mut schedule.trials),
-            ("percent", to.percent, (1, 100), &mut schedule.percent),
+    /// Returns [`Error::Declined`] if a value is out of range. See also [`ClusterClient::propose`].
+    pub async fn update_retraining(
+        &self,
+        update: RetrainingUpdate,
+    ) -> Result<LearningStatus, Error> {
+        let mut status = self.retraining_status().await?;
+        let (before, schedule) = (status.state.schedule, &mut status.state.schedule);
+        for (name, requested, (min, max), value) in [
+            ("hours", update.hours, (1, 8_760), &mut schedule.hours),
+            ("labels", update.labels, (1, 4_096), &mut schedule.labels),
+            ("trials", update.trials, (0, 30), &mut schedule.trials),
+            ("percent", update.percent, (1, 100), &mut schedule.percent),
         ] {
-            if wanted.is_some_and(|wanted| !(least..=most).contains(&wanted)) {
-                return Err(Error::Declined(format!("{name}: from {least} to {most}")));
+            if requested.is_some_and(|requested| !(min..=max).contains(&requested)) {
+                return Err(Error::Declined(format!("{name}: from {min} to {max}")));
             }
-            *value = wanted.unwrap_or(*value);
+            *value = requested.unwrap_or(*value);
         }
         if *schedule != before {
             self.propose(set(SCHEDULE, Some(schedule))).await?;
         }
-        if let Some(mode) = to.mode {
+        if let Some(mode) = update.mode {
             self.propose(set(MODE, Some(mode))).await?;
-            status.agreed.mode = mode;
+            status.state.mode = mode;
         }
-        if to.mode == Some(Mode::Paused) {
-            self.propose(set(ASKED, None::<u64>)).await?;
+        if update.mode == Some(LearningMode::Paused) {
+            self.propose(set(REQUESTED, None::<u64>)).await?;
         }
         Ok(status)
     }

@@ -2,15 +2,15 @@
 //! the HTTP API are thin layers over them. Most changes can be planned as a dry run first.
 //!
 //! The receiving node authorizes each request by the role in the caller's certificate
-//! ([`cluster::fabric::Role`]) and audits changes under the certificate's name.
+//! ([`cluster::transport::Role`]) and audits changes under the certificate's name.
 
 mod access;
 pub mod actor_admin;
 mod actors;
 pub mod adapters;
 pub mod api_config;
-mod asking;
 mod bundles;
+mod client;
 pub mod config;
 mod documents;
 mod error;
@@ -25,7 +25,7 @@ mod logs;
 mod members;
 pub mod node_health;
 mod notify;
-mod picture;
+mod placement;
 mod playbooks;
 mod regions;
 pub mod renewal;
@@ -33,30 +33,37 @@ mod responses;
 mod sources;
 mod status;
 mod survey;
-mod threats;
+mod triage;
 mod workloads;
 
-pub use self::learning::Steering;
-pub use access::{Made, Noted, find_pass, pass, set};
-pub use asking::{Answers, Cluster, Node, operator};
+pub use self::learning::RetrainingUpdate;
+pub use access::{IssuedToken, NumberedAuditEntry, find_token, issue_token, region_set};
 pub use bundles::{BundleStep, Rollouts};
+pub use client::{ClusterClient, NodeClient, NodeResults, operator};
 pub use documents::Documents;
 pub use error::Error;
-pub use exceptions::{EXPECTED, Effect, Excepted, USUAL_DAYS, now};
-pub use findings::{Findings, MOST, ThreatChange, assignee, grouped, incidents, label_of};
-pub use members::{Barred, MembershipChange, MembershipPlan};
-pub use playbooks::Published;
-pub use regions::{MovePlan, Moved, NodeInRegion, RegionStatus, RegionsStatus, WorkloadStatus};
-pub use sources::Judged;
+pub use exceptions::{
+    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, now,
+};
+pub use findings::{
+    FindingSource, MAX_GROUPED_FINDINGS, TriageResult, assignee, group_incidents, incidents,
+    label_of,
+};
+pub use members::{DenyList, MembershipChange, MembershipPlan};
+pub use playbooks::PublishedPlaybook;
+pub use regions::{
+    MoveOutcome, MovePlan, NodeInRegion, RegionStatus, RegionsStatus, WorkloadStatus,
+};
+pub use sources::SourceProgress;
 pub use status::MemberStatus;
-pub use survey::{Says, Seat, Survey};
-pub use threats::{ThreatList, changes};
+pub use survey::{ClusterSurvey, MemberSummary, NodeReport};
+pub use triage::{FindingList, describe_changes};
 
-pub use ::regions::control_log::access::Kind;
+pub use ::coordination::control_log::access::TokenKind;
 
 /// The outcome of a change that the control log committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum CommitOutcome {
     /// The change was applied.
     Applied,
     /// The state already matched.

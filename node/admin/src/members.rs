@@ -1,12 +1,12 @@
 //! Cluster membership operations: voters, removal and the certificate deny list.
 
-use super::asking::{NODE_TIME, ask, leader, member, propose, unexpected};
-use super::{Answers, Cluster, Error, Outcome};
+use super::client::{NODE_TIMEOUT, call, call_leader, member, propose, unexpected};
+use super::{ClusterClient, CommitOutcome, Error, NodeResults};
 use cluster::control::Error::{NoLeader, Unreachable};
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
-use cluster::coordinator::Link;
-use cluster::fabric::{Caller, Who};
-use regions::control_log::Command;
+use cluster::coordinator::PeerLiveness;
+use cluster::transport::{Caller, Principal};
+use coordination::control_log::Command;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -14,7 +14,7 @@ use utoipa::ToSchema;
 
 /// A voter whose last heartbeat at the leader is older than this does not count towards a quorum.
 /// Nodes send heartbeats twice a second.
-const SILENT_MS: u64 = 2_000;
+const MAX_SILENCE_MS: u64 = 2_000;
 
 /// A change to one member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -45,35 +45,35 @@ pub struct MembershipPlan {
 
 impl MembershipPlan {
     /// Returns the quorum size after the change.
-    pub const fn majority(&self) -> usize {
+    pub const fn quorum(&self) -> usize {
         self.voters.len() / 2 + 1
     }
 
     /// Returns whether the reachable voters would form a quorum.
-    pub const fn agrees(&self) -> bool {
-        self.voters.len() - self.silent.len() >= self.majority()
+    pub const fn has_quorum(&self) -> bool {
+        self.voters.len() - self.silent.len() >= self.quorum()
     }
 }
 
 impl fmt::Display for MembershipPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let word = match self.change {
+        let effect = match self.change {
             MembershipChange::Promote => "becomes a voter",
             MembershipChange::Demote => "becomes a learner without a vote",
             MembershipChange::Remove { .. } => "is removed for good; its id is never used again",
         };
-        let (count, majority) = (self.voters.len(), self.majority());
+        let (count, quorum) = (self.voters.len(), self.quorum());
         write!(
             f,
-            "{} {word}. The voters are then {}: the quorum is {majority} of {count}, {} may fail",
+            "{} {effect}. The voters are then {}: the quorum is {quorum} of {count}, {} may fail",
             self.name,
             self.voters.join(", "),
-            count.saturating_sub(majority)
+            count.saturating_sub(quorum)
         )?;
         if count % 2 == 0 {
             f.write_str("; one voter less would tolerate as many failures")?;
         }
-        if !self.agrees() {
+        if !self.has_quorum() {
             let silent = self.silent.join(", ");
             write!(f, ". NOTHING COULD BE AGREED ON: {silent} does not answer")?;
         }
@@ -87,14 +87,15 @@ impl fmt::Display for MembershipPlan {
 
 /// The certificate deny list. No node accepts certificates issued to these names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, ToSchema)]
-pub struct Barred {
+#[schema(as = Barred)]
+pub struct DenyList {
     /// Denied node names.
     pub nodes: Vec<String>,
     /// Denied operator names.
     pub operators: Vec<String>,
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Plans a membership change without applying it.
     ///
     /// # Errors
@@ -104,19 +105,19 @@ impl Cluster {
         name: &str,
         change: MembershipChange,
     ) -> Result<MembershipPlan, Error> {
-        planned(&self.statuses().await?, &self.heard().await?, name, change)
+        plan_change(&self.statuses().await?, &self.live_nodes().await?, name, change)
     }
 
     /// Returns the leader and the nodes that it has recent heartbeats from. Empty without a leader.
-    async fn heard(&self) -> Result<BTreeSet<u64>, Error> {
-        let view = match self.leader(&ControlRequest::LeaderRegions).await {
+    async fn live_nodes(&self) -> Result<BTreeSet<u64>, Error> {
+        let view = match self.call_leader(&ControlRequest::LeaderRegions).await {
             Ok(ControlResponse::Regions(view)) => view,
             Ok(other) => return unexpected(&other),
             Err(_) => return Ok(BTreeSet::new()),
         };
-        let now = |link: &Link| link.heard_ms.is_some_and(|ms| ms < SILENT_MS);
-        let heard = view.links.iter().filter(|(_, link)| now(link)).map(|(id, _)| *id);
-        Ok(heard.chain([view.node]).collect())
+        let is_recent = |link: &PeerLiveness| link.heard_ms.is_some_and(|ms| ms < MAX_SILENCE_MS);
+        let live = view.links.iter().filter(|(_, link)| is_recent(link)).map(|(id, _)| *id);
+        Ok(live.chain([view.node]).collect())
     }
 
     /// Applies a membership change and returns its plan.
@@ -130,14 +131,14 @@ impl Cluster {
         name: &str,
         change: MembershipChange,
     ) -> Result<MembershipPlan, Error> {
-        let answers = self.statuses().await?;
-        let plan = planned(&answers, &self.heard().await?, name, change)?;
-        if !plan.agrees() {
+        let statuses = self.statuses().await?;
+        let plan = plan_change(&statuses, &self.live_nodes().await?, name, change)?;
+        if !plan.has_quorum() {
             let silent = plan.silent.join(", ");
             return Err(Error::Declined(format!(
                 "without {name} {} of {} voters would have to agree, and {silent} does not answer: \
                  bring it back or remove it first",
-                plan.majority(),
+                plan.quorum(),
                 plan.voters.len()
             )));
         }
@@ -150,14 +151,14 @@ impl Cluster {
         };
         if change == (MembershipChange::Remove { bar: true }) {
             // Go through the other nodes, because the denied one will be cut off.
-            let all = answers.values().flatten().flat_map(|s| s.members.values());
+            let all = statuses.values().flatten().flat_map(|s| s.members.values());
             nodes = all.filter(|m| m.name != name).map(|m| m.address.clone()).collect();
             nodes.sort_unstable();
             nodes.dedup();
             let command = Command::Bar { name: name.into(), operator: false };
-            propose(&self.fabric, &nodes, command).await?;
+            propose(&self.transport, &nodes, command).await?;
         }
-        match leader(&self.fabric, &nodes, &request).await {
+        match call_leader(&self.transport, &nodes, &request).await {
             Ok(ControlResponse::Done) => Ok(plan),
             Ok(other) => unexpected(&other),
             // The request timed out, possibly while a leader was applying it.
@@ -172,16 +173,16 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if it is not, and another error if that cannot be determined.
-    pub async fn knows(&self, caller: &Caller) -> Result<(), Error> {
-        let (identity, barred) = (&caller.identity, self.barred().await?);
-        let answers = self.statuses().await?;
-        let newest = answers.values().flatten().max_by_key(|status| status.applied);
+    pub async fn verify_member(&self, caller: &Caller) -> Result<(), Error> {
+        let (identity, deny_list) = (&caller.identity, self.deny_list().await?);
+        let statuses = self.statuses().await?;
+        let newest = statuses.values().flatten().max_by_key(|status| status.applied);
         let member = newest.and_then(|status| status.members.get(&caller.node));
-        match &identity.who {
-            Who::Node { name, .. } if barred.nodes.contains(name) => {
+        match &identity.principal {
+            Principal::Node { name, .. } if deny_list.nodes.contains(name) => {
                 Err(Error::Declined(format!("{identity} is barred")))
             }
-            Who::Node { name, region }
+            Principal::Node { name, region }
                 if member.is_some_and(|m| (&m.name, &m.region) == (name, region)) =>
             {
                 Ok(())
@@ -194,8 +195,8 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
-    pub async fn has_member(&self, name: &str) -> Result<(), Error> {
-        member(&self.first().await?.1, name).map(|_| ())
+    pub async fn require_member(&self, name: &str) -> Result<(), Error> {
+        member(&self.first_reachable().await?.1, name).map(|_| ())
     }
 
     /// Makes a member snapshot the control log and compact its log.
@@ -204,7 +205,7 @@ impl Cluster {
     /// Fails if the member is unknown, unreachable or rejects the request.
     pub async fn snapshot(&self, name: &str) -> Result<(), Error> {
         let node = self.node(Some(name)).await?;
-        match ask(&node.fabric, &node.address, &ControlRequest::Snapshot, NODE_TIME).await? {
+        match call(&node.transport, &node.address, &ControlRequest::Snapshot, NODE_TIMEOUT).await? {
             ControlResponse::Done => Ok(()),
             other => unexpected(&other),
         }
@@ -213,11 +214,19 @@ impl Cluster {
     /// Adds a node or operator name to the deny list, or removes it.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
-    pub async fn bar(&self, name: &str, operator: bool, bars: bool) -> Result<Outcome, Error> {
+    /// See [`ClusterClient::propose`].
+    pub async fn set_denied(
+        &self,
+        name: &str,
+        operator: bool,
+        denied: bool,
+    ) -> Result<CommitOutcome, Error> {
         let name = name.into();
-        let command =
-            if bars { Command::Bar { name, operator } } else { Command::Unbar { name, operator } };
+        let command = if denied {
+            Command::Bar { name, operator }
+        } else {
+            Command::Unbar { name, operator }
+        };
         self.propose(command).await
     }
 
@@ -225,38 +234,38 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if the leader cannot be reached.
-    pub async fn barred(&self) -> Result<Barred, Error> {
-        match self.leader(&ControlRequest::Barred).await? {
-            ControlResponse::Barred(nodes, operators) => Ok(Barred { nodes, operators }),
+    pub async fn deny_list(&self) -> Result<DenyList, Error> {
+        match self.call_leader(&ControlRequest::Barred).await? {
+            ControlResponse::Barred(nodes, operators) => Ok(DenyList { nodes, operators }),
             other => unexpected(&other),
         }
     }
 }
 
-fn planned(
-    answers: &Answers<NodeStatus>,
-    heard: &BTreeSet<u64>,
+fn plan_change(
+    statuses: &NodeResults<NodeStatus>,
+    live: &BTreeSet<u64>,
     name: &str,
     change: MembershipChange,
 ) -> Result<MembershipPlan, Error> {
-    let Some(known) = answers.values().flatten().max_by_key(|s| s.applied) else {
-        let why = |(name, said): (&String, &Result<NodeStatus, Error>)| {
-            Some((name.clone(), said.as_ref().err()?.to_string()))
+    let Some(latest) = statuses.values().flatten().max_by_key(|s| s.applied) else {
+        let to_error = |(name, result): (&String, &Result<NodeStatus, Error>)| {
+            Some((name.clone(), result.as_ref().err()?.to_string()))
         };
-        return Err(Error::NoAnswer(answers.iter().filter_map(why).collect()));
+        return Err(Error::Unreachable(statuses.iter().filter_map(to_error).collect()));
     };
-    member(known, name)?;
-    let id = known.members.iter().find(|(_, m)| m.name == name).map(|(id, _)| *id);
-    let mut voters = known.voters.clone();
+    member(latest, name)?;
+    let id = latest.members.iter().find(|(_, m)| m.name == name).map(|(id, _)| *id);
+    let mut voters = latest.voters.clone();
     if change == MembershipChange::Promote {
         voters.extend(id);
     } else {
         voters.retain(|voter| Some(*voter) != id);
     }
-    let name_of = |id: &u64| known.members.get(id).map_or("?", |m| &m.name).to_owned();
+    let name_of = |id: &u64| latest.members.get(id).map_or("?", |m| &m.name).to_owned();
     // A node that this machine cannot reach may still be connected to the leader.
-    let answers = |id: &u64| answers.get(&name_of(id)).is_some_and(Result::is_ok);
-    let silent = voters.iter().filter(|id| !answers(id) && !heard.contains(id));
+    let statuses = |id: &u64| statuses.get(&name_of(id)).is_some_and(Result::is_ok);
+    let silent = voters.iter().filter(|id| !statuses(id) && !live.contains(id));
     let silent = silent.map(name_of).collect();
     let voters = voters.iter().map(name_of).collect();
     Ok(MembershipPlan { name: name.to_owned(), change, voters, silent })

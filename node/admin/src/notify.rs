@@ -1,14 +1,14 @@
 //! Operations on notification channels and their delivery log.
 
-use super::asking::NODE_TIME;
-use super::{Cluster, Error};
-use cluster::fabric::Fabric;
+use super::client::NODE_TIMEOUT;
+use super::{ClusterClient, Error};
 use cluster::rpc;
+use cluster::transport::Transport;
 use host::clock::wall;
 use host::entropy::secret;
-use notify::Sinks;
-use notify::config::{Config, Wanted};
-use notify::message::{Ask, Noted, Said, View};
+use notify::Notifier;
+use notify::config::{ChannelConfig, ChannelSpec};
+use notify::message::{ChannelView, DeliveryLogEntry, NotifyRequest, NotifyResponse};
 use pipeline::adapters::documents::channel_document;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,41 +16,41 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 /// The time allowed for a node to report the result of a test notification.
-const TEST_TIME: Duration = Duration::from_secs(6);
+const TEST_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// The number of polls while waiting for a channel to reach its sending node, followed by their
 /// interval.
-const TRIES: usize = 15;
-const PAUSE: Duration = Duration::from_millis(300);
+const MAX_POLLS: usize = 15;
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Unreachable nodes, each with its error.
-pub type Missing = BTreeMap<String, String>;
+pub type NodeErrors = BTreeMap<String, String>;
 
-async fn ask(
-    fabric: Arc<Fabric>,
+async fn call(
+    transport: Arc<Transport>,
     address: String,
-    ask: Ask,
-    within: Duration,
-) -> Result<Said, Error> {
-    Ok(rpc::call::<Sinks>(&fabric, &address, &ask, within).await?)
+    request: NotifyRequest,
+    time_limit: Duration,
+) -> Result<NotifyResponse, Error> {
+    Ok(rpc::call::<Notifier>(&transport, &address, &request, time_limit).await?)
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Returns all channels with their status and without secrets.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn targets(&self) -> Result<(Vec<View>, Missing), Error> {
-        let (mut all, mut missing) = (BTreeMap::<String, View>::new(), Missing::new());
-        let list = |fabric, address| ask(fabric, address, Ask::List, NODE_TIME);
-        for (node, answer) in self.each(list).await? {
-            match answer {
-                Ok(Said::Targets(targets)) => {
-                    for view in targets {
+    pub async fn channels(&self) -> Result<(Vec<ChannelView>, NodeErrors), Error> {
+        let (mut all, mut missing) = (BTreeMap::<String, ChannelView>::new(), NodeErrors::new());
+        let list = |transport, address| call(transport, address, NotifyRequest::List, NODE_TIMEOUT);
+        for (node, response) in self.broadcast(list).await? {
+            match response {
+                Ok(NotifyResponse::Channels(channels)) => {
+                    for view in channels {
                         let known = all.entry(view.name.clone()).or_insert_with(|| view.clone());
                         // Prefer the best-informed view: only the sending node has the status, and
                         // some nodes may not have the channel yet.
-                        if view.knows() > known.knows() {
+                        if view.completeness() > known.completeness() {
                             *known = view;
                         }
                     }
@@ -66,17 +66,18 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if the configuration is invalid, or [`Error::Unreachable`].
-    pub async fn add_target(&self, name: &str, wanted: Wanted, by: &str) -> Result<(), Error> {
-        let config = Config::new(name, wanted, by, wall(), secret()).map_err(Error::Declined)?;
+    pub async fn put_channel(&self, name: &str, spec: ChannelSpec, by: &str) -> Result<(), Error> {
+        let config =
+            ChannelConfig::new(name, spec, by, wall(), secret()).map_err(Error::Declined)?;
         let name = channel_document(name);
-        let known = self.documents().await?.get(&name).map(|view| view.version);
-        self.give(&name, known, &config.text()).await?;
-        for _ in 0..TRIES {
+        let current_version = self.documents().await?.get(&name).map(|view| view.version);
+        self.put_document(&name, current_version, &config.text()).await?;
+        for _ in 0..MAX_POLLS {
             let all = self.documents().await?;
             if all.get(&name).is_none_or(|view| view.problem.is_none()) {
                 break;
             }
-            sleep(PAUSE / 10).await;
+            sleep(POLL_INTERVAL / 10).await;
         }
         Ok(())
     }
@@ -85,11 +86,13 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Unknown`] or [`Error::Unreachable`].
-    pub async fn remove_target(&self, name: &str) -> Result<(), Error> {
+    pub async fn remove_channel(&self, name: &str) -> Result<(), Error> {
         let all = self.documents().await?;
         match all.get(&channel_document(name)) {
-            Some(view) => self.take_away(&channel_document(name), view.version).await.map(drop),
-            None => Err(self.no_target(name).await?),
+            Some(view) => {
+                self.remove_document(&channel_document(name), view.version).await.map(drop)
+            }
+            None => Err(self.missing_channel_error(name).await?),
         }
     }
 
@@ -97,13 +100,15 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] with the delivery error, or [`Error::Unknown`].
-    pub async fn test_target(&self, name: &str) -> Result<(), Error> {
-        let test = |fabric, address| ask(fabric, address, Ask::Test(name.into()), TEST_TIME);
-        for _ in 0..TRIES {
-            for answer in self.each(test).await?.into_values().flatten() {
-                match answer {
-                    Said::Done => return Ok(()),
-                    Said::Failed(reason) => return Err(Error::Declined(reason)),
+    pub async fn test_channel(&self, name: &str) -> Result<(), Error> {
+        let test = |transport, address| {
+            call(transport, address, NotifyRequest::Test(name.into()), TEST_TIMEOUT)
+        };
+        for _ in 0..MAX_POLLS {
+            for response in self.broadcast(test).await?.into_values().flatten() {
+                match response {
+                    NotifyResponse::Done => return Ok(()),
+                    NotifyResponse::Failed(reason) => return Err(Error::Declined(reason)),
                     _ => {}
                 }
             }
@@ -111,30 +116,30 @@ impl Cluster {
                 break;
             }
             // A new channel takes a moment to reach all nodes.
-            sleep(PAUSE).await;
+            sleep(POLL_INTERVAL).await;
         }
-        Err(self.no_target(name).await?)
+        Err(self.missing_channel_error(name).await?)
     }
 
-    async fn no_target(&self, name: &str) -> Result<Error, Error> {
-        let known: Vec<String> = self.targets().await?.0.into_iter().map(|t| t.name).collect();
+    async fn missing_channel_error(&self, name: &str) -> Result<Error, Error> {
+        let known: Vec<String> = self.channels().await?.0.into_iter().map(|t| t.name).collect();
         if known.iter().any(|known| known == name) {
             let reason = "no node sends to it at this moment: try again in some seconds";
             return Ok(Error::Declined(reason.into()));
         }
-        Ok(Error::Unknown { what: "target", name: name.into(), known })
+        Ok(Error::Unknown { kind: "target", name: name.into(), known })
     }
 
     /// Returns the recent deliveries of all nodes, oldest first.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn messages(&self) -> Result<(Vec<Noted>, Missing), Error> {
-        let (mut all, mut missing) = (Vec::new(), Missing::new());
-        let log = |fabric, address| ask(fabric, address, Ask::Log, NODE_TIME);
-        for (node, answer) in self.each(log).await? {
-            match answer {
-                Ok(Said::Log(noted)) => all.extend(noted),
+    pub async fn deliveries(&self) -> Result<(Vec<DeliveryLogEntry>, NodeErrors), Error> {
+        let (mut all, mut missing) = (Vec::new(), NodeErrors::new());
+        let log = |transport, address| call(transport, address, NotifyRequest::Log, NODE_TIMEOUT);
+        for (node, response) in self.broadcast(log).await? {
+            match response {
+                Ok(NotifyResponse::Log(entries)) => all.extend(entries),
                 Ok(other) => drop(missing.insert(node, format!("{other:?}"))),
                 Err(error) => drop(missing.insert(node, error.to_string())),
             }

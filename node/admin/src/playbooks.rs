@@ -1,31 +1,32 @@
 //! Operations to publish and activate response playbooks.
 
-use super::{Cluster, Error, Outcome};
+use super::{ClusterClient, CommitOutcome, Error};
 use cluster::BoxFuture;
-use models::rollout::asking::{self, hash_of};
+use coordination::control_log::Command;
+use models::rollout::client::{self, hex_hash};
 use models::rollout::message::PlaybookView;
 use models::rollout::playbook_name;
-use regions::control_log::Command;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// A published playbook version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
-pub struct Published {
+#[schema(as = Published)]
+pub struct PublishedPlaybook {
     /// The playbook's name.
     pub name: String,
     /// The version number.
     pub version: u64,
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Returns all playbooks, by name.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn playbooks(&self) -> Result<BTreeMap<String, PlaybookView>, Error> {
-        Ok(self.rollouts().await?.known.playbooks)
+        Ok(self.rollouts().await?.latest.playbooks)
     }
 
     /// Describes the effect of publishing a playbook.
@@ -35,8 +36,8 @@ impl Cluster {
     pub async fn plan_playbook(&self, bytes: &[u8]) -> Result<String, Error> {
         let name = playbook_name(bytes).map_err(Error::Declined)?;
         let all = self.rollouts().await?;
-        let versions = all.known.playbooks.get(&name).map(|p| &p.versions);
-        let hash = hash_of(bytes);
+        let versions = all.latest.playbooks.get(&name).map(|p| &p.versions);
+        let hash = hex_hash(bytes);
         Ok(match versions.and_then(|v| v.iter().find(|(_, known)| **known == hash)) {
             Some((version, _)) => format!("nothing: it is version {version} of {name} already"),
             None => format!(
@@ -52,13 +53,13 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] or [`Error::Unreachable`].
-    pub async fn publish_playbook(&self, bytes: &[u8]) -> Result<Published, Error> {
+    pub async fn publish_playbook(&self, bytes: &[u8]) -> Result<PublishedPlaybook, Error> {
         playbook_name(bytes).map_err(Error::Declined)?;
         let publish = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(async move { asking::publish(&self.fabric, &address, bytes).await })
+            Box::pin(async move { client::publish(&self.transport, &address, bytes).await })
         };
         let (name, version) = self.submit(publish).await?;
-        Ok(Published { name, version })
+        Ok(PublishedPlaybook { name, version })
     }
 
     /// Describes the effect of activating a playbook version.
@@ -68,13 +69,13 @@ impl Cluster {
     pub async fn plan_activation(&self, name: &str, version: u64) -> Result<String, Error> {
         let all = self.playbooks().await?;
         let playbook = all.get(name).ok_or_else(|| Error::Unknown {
-            what: "playbook",
+            kind: "playbook",
             name: name.to_owned(),
             known: all.keys().cloned().collect(),
         })?;
         if !playbook.versions.contains_key(&version) {
             return Err(Error::Unknown {
-                what: "version",
+                kind: "version",
                 name: version.to_string(),
                 known: playbook.versions.keys().map(u64::to_string).collect(),
             });
@@ -87,8 +88,12 @@ impl Cluster {
     /// Activates a playbook version.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
-    pub async fn activate_playbook(&self, name: &str, version: u64) -> Result<Outcome, Error> {
+    /// See [`ClusterClient::propose`].
+    pub async fn activate_playbook(
+        &self,
+        name: &str,
+        version: u64,
+    ) -> Result<CommitOutcome, Error> {
         self.propose(Command::ActivatePlaybook { name: name.into(), version }).await
     }
 }

@@ -1,23 +1,23 @@
 //! Region health, and the operations that drain, fail over or isolate a whole region.
 
-use super::asking::unexpected;
-use super::picture::Picture;
-use super::{Cluster, Error};
+use super::client::unexpected;
+use super::placement::PlacementSnapshot;
+use super::{ClusterClient, Error};
 use cluster::control::{ControlRequest, ControlResponse};
-use cluster::coordinator::{Moves, View};
-use regions::balancer::Score;
-use regions::failure_detector::State;
-use regions::orders::{self, Order};
+use cluster::coordinator::{MovePreview, PlacementStatus};
+use coordination::balancer::BalanceScore;
+use coordination::directives::{self, RegionDirective};
+use coordination::failure_detector::Liveness;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 /// Long enough for a lease to expire, plus the latency of the slowest link.
-const MOVE_TIME: Duration = Duration::from_secs(20);
+const MOVE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The interval between checks on the progress of a move.
-const AGAIN: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The status of all regions and workloads, as the leader sees them.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -36,7 +36,7 @@ pub struct RegionsStatus {
     #[serde(skip)]
     pub failed_names: Vec<String>,
     /// The evenness of the workload distribution.
-    pub balance: Score,
+    pub balance: BalanceScore,
     /// `balance` as a single number.
     pub score: f64,
     /// The workloads that no node can take, each with the reason.
@@ -53,7 +53,7 @@ pub struct RegionStatus {
     /// Whether a majority of the region's nodes respond and can commit writes to a quorum.
     pub durable: bool,
     /// The operator's drain, failover or isolation order, if any.
-    pub order: Option<Order>,
+    pub order: Option<RegionDirective>,
     /// The number of workloads homed here.
     pub home: usize,
     /// The number of workloads that the region's nodes own.
@@ -78,7 +78,7 @@ pub struct NodeInRegion {
     /// The time since the node last received a complete checkpoint.
     pub checkpoint_held_ms: Option<u64>,
     /// The node's state in the leader's failure detector.
-    pub state: State,
+    pub state: Liveness,
     /// The age of the node's last heartbeat at the leader.
     pub heard_ms: Option<u64>,
 }
@@ -115,7 +115,7 @@ pub struct MovePlan {
 
 /// The outcome of a set of workload moves.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Moved {
+pub struct MoveOutcome {
     /// Moves whose new owner is active.
     pub done: Vec<String>,
     /// The moves that did not complete in time, with their state. The leader continues them.
@@ -126,9 +126,9 @@ pub struct Moved {
     pub unreachable: BTreeMap<String, String>,
 }
 
-impl Moved {
+impl MoveOutcome {
     /// Returns whether every move completed.
-    pub const fn is_whole(&self) -> bool {
+    pub const fn is_complete(&self) -> bool {
         self.missing.is_empty() && self.unplaced.is_empty()
     }
 
@@ -138,58 +138,70 @@ impl Moved {
     }
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Returns the health of all regions and workloads.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn regions(&self) -> Result<RegionsStatus, Error> {
-        Ok(status(&Picture::take(self).await?))
+        Ok(status(&PlacementSnapshot::fetch(self).await?))
     }
 
     /// Plans the moves that would follow from setting a region's order, or clearing it with `None`.
     ///
     /// # Errors
     /// Fails if the region is unknown or the leader cannot be reached.
-    pub async fn plan_order(&self, region: &str, order: Option<Order>) -> Result<MovePlan, Error> {
+    pub async fn plan_order(
+        &self,
+        region: &str,
+        order: Option<RegionDirective>,
+    ) -> Result<MovePlan, Error> {
         let moves = self.would_move(region, order).await?;
-        let picture = Picture::take(self).await?;
+        let snapshot = PlacementSnapshot::fetch(self).await?;
         let first = match order {
             Some(order) => format!("store the order in the control log: {region} {order}"),
             None => format!("remove the order for {region} from the control log"),
         };
-        let steps = moves.steps.iter().map(|step| picture.step(step));
+        let steps = moves.steps.iter().map(|step| snapshot.describe_move(step));
         let mut to = BTreeMap::new();
         for step in &moves.steps {
-            *to.entry(picture.region_of(step.to).to_owned()).or_default() += 1;
+            *to.entry(snapshot.region_of(step.to).to_owned()).or_default() += 1;
         }
         let steps = [first].into_iter().chain(steps).collect();
-        Ok(MovePlan { steps, unplaced: stays(&moves), to })
+        Ok(MovePlan { steps, unplaced: describe_unplaced(&moves), to })
     }
 
     /// Sets or clears a region's order, and waits for its workloads to move.
     ///
     /// # Errors
     /// Fails if the region is unknown or the order cannot be committed.
-    pub async fn order(&self, region: &str, order: Option<Order>) -> Result<Moved, Error> {
+    pub async fn set_region_order(
+        &self,
+        region: &str,
+        order: Option<RegionDirective>,
+    ) -> Result<MoveOutcome, Error> {
         let moves = self.would_move(region, order).await?;
-        self.propose(orders::command(region, order)).await?;
+        self.propose(directives::command(region, order)).await?;
         let to = moves.steps.iter().map(|step| (step.workload, step.to)).collect();
-        Ok(Moved { unplaced: stays(&moves), ..self.moved(&to).await? })
+        Ok(MoveOutcome { unplaced: describe_unplaced(&moves), ..self.wait_for_moves(&to).await? })
     }
 
-    async fn would_move(&self, region: &str, order: Option<Order>) -> Result<Moves, Error> {
+    async fn would_move(
+        &self,
+        region: &str,
+        order: Option<RegionDirective>,
+    ) -> Result<MovePreview, Error> {
         let request = ControlRequest::WouldMove { region: region.to_owned(), order };
-        match self.leader(&request).await {
+        match self.call_leader(&request).await {
             Ok(ControlResponse::Moves(moves)) => Ok(*moves),
             Ok(other) => unexpected(&other),
-            Err(Error::Declined(why)) => {
+            Err(Error::Declined(reason)) => {
                 let known = self.regions().await?.regions;
                 let is_known = known.contains_key(region);
                 let (name, known) = (region.to_owned(), known.into_keys().collect());
                 Err(match is_known {
-                    true => Error::Declined(why),
-                    false => Error::Unknown { what: "region", name, known },
+                    true => Error::Declined(reason),
+                    false => Error::Unknown { kind: "region", name, known },
                 })
             }
             Err(error) => Err(error),
@@ -197,85 +209,90 @@ impl Cluster {
     }
 
     /// Waits until each workload is active on its target node.
-    pub(super) async fn moved(&self, to: &BTreeMap<u32, u64>) -> Result<Moved, Error> {
+    pub(super) async fn wait_for_moves(
+        &self,
+        to: &BTreeMap<u32, u64>,
+    ) -> Result<MoveOutcome, Error> {
         let unseen = |workload: &u32| format!("workload {workload}: no node has said how it is");
-        let mut moved = Moved { missing: to.keys().map(unseen).collect(), ..Moved::default() };
+        let mut outcome =
+            MoveOutcome { missing: to.keys().map(unseen).collect(), ..MoveOutcome::default() };
         let waiting = async {
             loop {
-                moved = became(&Picture::take(self).await?, to);
-                if moved.missing.is_empty() {
+                outcome = move_outcome(&PlacementSnapshot::fetch(self).await?, to);
+                if outcome.missing.is_empty() {
                     return Ok::<(), Error>(());
                 }
-                sleep(AGAIN).await;
+                sleep(POLL_INTERVAL).await;
             }
         };
         // Workloads that have not moved by the deadline are reported as missing.
-        timeout(MOVE_TIME, waiting).await.unwrap_or(Ok(()))?;
-        Ok(moved)
+        timeout(MOVE_TIMEOUT, waiting).await.unwrap_or(Ok(()))?;
+        Ok(outcome)
     }
 }
 
 /// Derives the health of all regions and workloads from a snapshot.
-pub(super) fn status(picture: &Picture) -> RegionsStatus {
-    let View { node, leads, applied, failed, balance, unplaced, .. } = picture.agreed().clone();
-    let regions = picture.regions().into_iter();
-    let workloads = picture.agreed().workloads.iter();
+pub(super) fn status(snapshot: &PlacementSnapshot) -> RegionsStatus {
+    let PlacementStatus { node, leads, applied, failed, balance, unplaced, .. } =
+        snapshot.authoritative().clone();
+    let regions = snapshot.regions().into_iter();
+    let workloads = snapshot.authoritative().workloads.iter();
     RegionsStatus {
-        seen_by: picture.name(node).to_owned(),
+        seen_by: snapshot.name(node).to_owned(),
         leads,
         applied,
-        regions: regions.map(|r| (r.to_owned(), region(picture, r))).collect(),
-        workloads: workloads.map(|(n, w)| (*n, picture.workload(*n, w))).collect(),
-        failed_names: failed.iter().map(|subject| picture.subject(subject)).collect(),
+        regions: regions.map(|r| (r.to_owned(), region_status(snapshot, r))).collect(),
+        workloads: workloads.map(|(n, w)| (*n, snapshot.workload(*n, w))).collect(),
+        failed_names: failed.iter().map(|subject| snapshot.subject(subject)).collect(),
         failed,
         score: balance.value(),
         balance,
         unplaced,
-        unreachable: picture.unreachable(),
+        unreachable: snapshot.unreachable(),
     }
 }
 
 /// Compares each workload's owner with its target node.
-fn became(picture: &Picture, to: &BTreeMap<u32, u64>) -> Moved {
-    let mut moved = Moved { unreachable: picture.unreachable(), ..Moved::default() };
+fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOutcome {
+    let mut outcome = MoveOutcome { unreachable: snapshot.unreachable(), ..MoveOutcome::default() };
     for (number, expected) in to {
-        let Some(workload) = picture.agreed().workloads.get(number) else { continue };
-        let owner = workload.owner.map_or("nobody", |owner| picture.name(owner));
-        let served = picture.is_served(*number, workload);
+        let Some(workload) = snapshot.authoritative().workloads.get(number) else { continue };
+        let owner = workload.owner.map_or("nobody", |owner| snapshot.name(owner));
+        let served = snapshot.is_served(*number, workload);
         let word = if served { "is active" } else { "is not active yet" };
         let text = format!("workload {number}: {owner} {word}, epoch {}", workload.epoch);
         if workload.owner == Some(*expected) && served {
-            moved.done.push(text);
+            outcome.done.push(text);
         } else {
-            let expected = picture.name(*expected);
-            moved.missing.push(format!("{text}; it should move to {expected}"));
+            let expected = snapshot.name(*expected);
+            outcome.missing.push(format!("{text}; it should move to {expected}"));
         }
     }
-    moved
+    outcome
 }
 
-fn stays(moves: &Moves) -> Vec<String> {
+fn describe_unplaced(moves: &MovePreview) -> Vec<String> {
     let text = |(workload, reason): (&u32, &String)| {
         format!("workload {workload}: stays, no node can take it; {reason}")
     };
     moves.unplaced.iter().map(text).collect()
 }
 
-fn region(picture: &Picture, region: &str) -> RegionStatus {
-    let agreed = picture.agreed();
-    let ids = picture.nodes_of(region);
-    let nodes = ids.iter().map(|id| (picture.name(*id).to_owned(), node(picture, *id)));
+fn region_status(snapshot: &PlacementSnapshot, region: &str) -> RegionStatus {
+    let placement = snapshot.authoritative();
+    let ids = snapshot.nodes_of(region);
+    let nodes = ids.iter().map(|id| (snapshot.name(*id).to_owned(), node_status(snapshot, *id)));
     let nodes: BTreeMap<String, NodeInRegion> = nodes.collect();
-    let home = || agreed.workloads.iter().filter(|(_, w)| w.home == region);
-    let unserved = home().filter(|(number, w)| !picture.is_served(**number, w));
+    let home = || placement.workloads.iter().filter(|(_, w)| w.home == region);
+    let unserved = home().filter(|(number, w)| !snapshot.is_served(**number, w));
     let unserved: Vec<u32> = unserved.map(|(number, _)| *number).collect();
-    let owned = agreed.workloads.values().filter(|w| w.owner.is_some_and(|o| ids.contains(&o)));
-    let well = |id: &&u64| picture.node(**id).is_some_and(|(status, _)| status.durable);
+    let owned = placement.workloads.values().filter(|w| w.owner.is_some_and(|o| ids.contains(&o)));
+    let is_durable = |id: &&u64| snapshot.node(**id).is_some_and(|(status, _)| status.durable);
     let ages = nodes.values().map(|node| node.heard_ms).collect::<Option<Vec<u64>>>();
     RegionStatus {
         serving: unserved.is_empty(),
-        durable: 2 * ids.iter().filter(well).count() > ids.len(),
-        order: agreed.orders.get(region).copied(),
+        durable: 2 * ids.iter().filter(is_durable).count() > ids.len(),
+        order: placement.orders.get(region).copied(),
         home: home().count(),
         owned: owned.count(),
         unserved,
@@ -284,16 +301,16 @@ fn region(picture: &Picture, region: &str) -> RegionStatus {
     }
 }
 
-fn node(picture: &Picture, id: u64) -> NodeInRegion {
-    let view = picture.node(id).map(|(_, view)| view);
+fn node_status(snapshot: &PlacementSnapshot, id: u64) -> NodeInRegion {
+    let view = snapshot.node(id).map(|(_, view)| view);
     // The leader has no link to itself.
-    let link = picture.agreed().links.get(&id);
+    let link = snapshot.authoritative().links.get(&id);
     NodeInRegion {
         reachable: view.is_some(),
         leases: view.map_or(0, |view| view.leases.len()),
         checkpoint_sent_ms: view.and_then(|view| view.checkpoints.sent_ms),
         checkpoint_held_ms: view.and_then(|view| view.checkpoints.held_ms),
-        state: link.map_or(State::Alive, |link| link.state),
+        state: link.map_or(Liveness::Alive, |link| link.state),
         heard_ms: link.map_or(Some(0), |link| link.heard_ms),
     }
 }

@@ -6,31 +6,31 @@
 
 mod authority;
 
-use crate::adapters::cluster_files::{self, RENEWED};
-use crate::config::Tls;
-use ::cluster::fabric::authority::pair;
-use ::cluster::fabric::{Credentials, Error as LinkError, Fabric, Lane, accepted};
-pub use authority::Authority;
+use crate::adapters::cluster_files::{self, RENEWED_FILE};
+use crate::config::TlsConfig;
+use ::cluster::transport::authority::generate_key;
+use ::cluster::transport::{Credentials, Error as LinkError, Lane, Transport, verify_certificate};
+pub use authority::RenewalServer;
+use domain::codec;
 use host::clock;
 use host::files::{self, read, write};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
-use threat::codec;
 
 /// The wire format version.
-const FORMAT: u8 = 1;
+const FORMAT_VERSION: u8 = 1;
 
 /// Allows for connecting to the authority and for its response.
-const ASK_TIME: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Serialize, Deserialize)]
-struct Request {
+struct RenewalRequest {
     public_key: Vec<u8>,
 }
 
 #[derive(Serialize, Deserialize)]
-enum Response {
+enum RenewalResponse {
     /// The new certificate, in PEM.
     Renewed(String),
     /// The reason for the refusal.
@@ -51,7 +51,7 @@ pub enum Error {
     Codec(#[from] codec::Error),
     /// The new certificate has another identity or does not extend the validity.
     #[error("its certificate is for another node, or does not last longer")]
-    Useless,
+    Unusable,
     /// A certificate or key file cannot be read or written.
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
@@ -60,43 +60,46 @@ pub enum Error {
 }
 
 /// The client that renews a node's certificate.
-pub struct Renewal {
+pub struct CertificateRenewer {
     /// The authority's address and the trusted CA certificates.
-    pub tls: Tls,
+    pub tls: TlsConfig,
     /// The directory that stores the renewed certificate.
-    pub data: PathBuf,
+    pub data_dir: PathBuf,
 }
 
-impl Renewal {
+impl CertificateRenewer {
     /// Once the certificate is in the last third of its lifetime, obtains a new one, persists it
     /// and switches to it.
     ///
     /// # Errors
     /// Returns an error if renewal fails. The node then keeps its current certificate.
-    pub async fn renew(&self, fabric: &Fabric) -> Result<(), Error> {
-        let (Some(address), Some(valid)) = (&self.tls.renew, fabric.valid()) else { return Ok(()) };
-        let life = valid.end.duration_since(valid.start).unwrap_or_default();
-        if clock::now() < valid.end - life / 3 {
+    pub async fn renew(&self, transport: &Transport) -> Result<(), Error> {
+        let (Some(address), Some(valid)) = (&self.tls.renew, transport.validity()) else {
+            return Ok(());
+        };
+        let lifetime = valid.end.duration_since(valid.start).unwrap_or_default();
+        if clock::now() < valid.end - lifetime / 3 {
             return Ok(());
         }
-        let pair = pair()?;
-        let request = codec::encode(FORMAT, &Request { public_key: pair.public_key })?;
-        let answer = fabric.ask(address, 0, Lane::Control, request, ASK_TIME).await?;
-        let certificate = match codec::decode(FORMAT, &answer)? {
-            Response::Renewed(certificate) => certificate,
-            Response::Refused(reason) => return Err(Error::Refused(reason)),
+        let pair = generate_key()?;
+        let request =
+            codec::encode(FORMAT_VERSION, &RenewalRequest { public_key: pair.public_key })?;
+        let response = transport.call(address, 0, Lane::Control, request, REQUEST_TIMEOUT).await?;
+        let certificate = match codec::decode(FORMAT_VERSION, &response)? {
+            RenewalResponse::Renewed(certificate) => certificate,
+            RenewalResponse::Refused(reason) => return Err(Error::Refused(reason)),
         };
         // Any member could respond at that address, so validate the certificate before using it.
         let authorities = read(&self.tls.authorities)?;
-        accepted(&authorities, &certificate, clock::now())?;
-        let new = Credentials::of_pem(&authorities, &certificate, &pair.key)?;
-        if *new.identity() != fabric.identity() || new.valid().end <= valid.end {
-            return Err(Error::Useless);
+        verify_certificate(&authorities, &certificate, clock::now())?;
+        let new = Credentials::from_pem(&authorities, &certificate, &pair.key)?;
+        if *new.identity() != transport.identity() || new.validity().end <= valid.end {
+            return Err(Error::Unusable);
         }
-        let kept = format!("{certificate}{}", pair.key);
-        write(&self.data.join(RENEWED), kept.as_bytes(), true)?;
+        let pem = format!("{certificate}{}", pair.key);
+        write(&self.data_dir.join(RENEWED_FILE), pem.as_bytes(), true)?;
         tracing::info!(target: "audit", "the certificate of this node was renewed by {address}");
-        fabric.rotate(new);
+        transport.rotate(new);
         Ok(())
     }
 }

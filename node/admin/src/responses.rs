@@ -1,31 +1,41 @@
 //! Operations on playbook runs and on the configuration of response integrations.
 
-use super::asking::unexpected;
-use super::{Cluster, Error, Outcome};
+use super::client::unexpected;
+use super::{ClusterClient, CommitOutcome, Error};
 use cluster::{BoxFuture, rpc};
+use coordination::control_log::RESPONSES_STOPPED_FLAG;
 use host::entropy::secret;
-use models::rollout::asking::ASK_TIME;
+use models::rollout::client::REQUEST_TIMEOUT;
 use pipeline::adapters::documents::RESPONSE_CONFIG;
-use regions::control_log::STOPPED;
-use respond::Responses;
+use respond::ResponseService;
 use respond::message::{
-    Arm, Ask, Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply, Said,
+    AnswerRequest, ComparisonArm, PlaybookPlan, PlaybookProposal, PlaybookRequest,
+    PlaybookResponse, ReplayReport, ReplayRequest, RunDetail, RunSummary, StartRunRequest,
 };
 
-impl Cluster {
-    async fn about_responses(&self, ask: &Ask) -> Result<Said, Error> {
-        let tell = |address: String| -> BoxFuture<'_, _> {
+impl ClusterClient {
+    async fn playbook_request(&self, request: &PlaybookRequest) -> Result<PlaybookResponse, Error> {
+        let send = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move {
-                match rpc::call::<Responses>(&self.fabric, &address, ask, ASK_TIME).await? {
+                match rpc::call::<ResponseService>(
+                    &self.transport,
+                    &address,
+                    request,
+                    REQUEST_TIMEOUT,
+                )
+                .await?
+                {
                     // Older nodes send their failures in this form.
-                    Said::Failed(reason) => Err(rpc::Error::from_reason(reason)),
-                    said => Ok(said),
+                    PlaybookResponse::Failed(reason) => Err(rpc::Error::from_reason(reason)),
+                    response => Ok(response),
                 }
             })
         };
-        match ask {
-            Ask::Begin(..) | Ask::Answer { .. } | Ask::Stop { .. } => self.submit(tell).await,
-            _ => self.hand(tell).await,
+        match request {
+            PlaybookRequest::Start(..)
+            | PlaybookRequest::Answer { .. }
+            | PlaybookRequest::Stop { .. } => self.submit(send).await,
+            _ => self.try_nodes(send).await,
         }
     }
 
@@ -33,9 +43,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn runs(&self) -> Result<Vec<Brief>, Error> {
-        match self.about_responses(&Ask::List).await? {
-            Said::Runs(runs) => Ok(runs),
+    pub async fn runs(&self) -> Result<Vec<RunSummary>, Error> {
+        match self.playbook_request(&PlaybookRequest::List).await? {
+            PlaybookResponse::Runs(runs) => Ok(runs),
             other => unexpected(&other),
         }
     }
@@ -44,9 +54,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if there is no such run, or [`Error::Unreachable`].
-    pub async fn run_of(&self, id: &str) -> Result<Detail, Error> {
-        match self.about_responses(&Ask::Show(id.to_owned())).await? {
-            Said::Run(detail) => Ok(*detail),
+    pub async fn get_run(&self, id: &str) -> Result<RunDetail, Error> {
+        match self.playbook_request(&PlaybookRequest::Show(id.to_owned())).await? {
+            PlaybookResponse::Run(detail) => Ok(*detail),
             other => unexpected(&other),
         }
     }
@@ -55,9 +65,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if there is no such finding, or [`Error::Unreachable`].
-    pub async fn proposals(&self, finding: &str) -> Result<Vec<Proposal>, Error> {
-        match self.about_responses(&Ask::Propose(finding.to_owned())).await? {
-            Said::Proposals(proposals) => Ok(proposals),
+    pub async fn proposals(&self, finding: &str) -> Result<Vec<PlaybookProposal>, Error> {
+        match self.playbook_request(&PlaybookRequest::Propose(finding.to_owned())).await? {
+            PlaybookResponse::Proposals(proposals) => Ok(proposals),
             other => unexpected(&other),
         }
     }
@@ -66,9 +76,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if it cannot run with these inputs, or [`Error::Unreachable`].
-    pub async fn plan_run(&self, begin: Begin) -> Result<Plan, Error> {
-        match self.about_responses(&Ask::Plan(begin)).await? {
-            Said::Plan(plan) => Ok(plan),
+    pub async fn plan_run(&self, start: StartRunRequest) -> Result<PlaybookPlan, Error> {
+        match self.playbook_request(&PlaybookRequest::Plan(start)).await? {
+            PlaybookResponse::Plan(plan) => Ok(plan),
             other => unexpected(&other),
         }
     }
@@ -77,9 +87,9 @@ impl Cluster {
     ///
     /// # Errors
     /// See [`Self::plan_run`].
-    pub async fn replay_playbook(&self, replay: Replay) -> Result<Replayed, Error> {
-        match self.about_responses(&Ask::Replay(replay)).await? {
-            Said::Replayed(replayed) => Ok(replayed),
+    pub async fn replay_playbook(&self, replay: ReplayRequest) -> Result<ReplayReport, Error> {
+        match self.playbook_request(&PlaybookRequest::Replay(replay)).await? {
+            PlaybookResponse::Replayed(replayed) => Ok(replayed),
             other => unexpected(&other),
         }
     }
@@ -88,9 +98,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if either is not active, or [`Error::Unreachable`].
-    pub async fn compare_playbooks(&self, names: [String; 2]) -> Result<[Arm; 2], Error> {
-        match self.about_responses(&Ask::Compare(names)).await? {
-            Said::Compared(arms) => Ok(arms),
+    pub async fn compare_playbooks(&self, names: [String; 2]) -> Result<[ComparisonArm; 2], Error> {
+        match self.playbook_request(&PlaybookRequest::Compare(names)).await? {
+            PlaybookResponse::Compared(arms) => Ok(arms),
             other => unexpected(&other),
         }
     }
@@ -99,11 +109,11 @@ impl Cluster {
     ///
     /// # Errors
     /// See [`Self::plan_run`].
-    pub async fn begin_run(&self, mut begin: Begin, by: &str) -> Result<String, Error> {
+    pub async fn start_run(&self, mut start: StartRunRequest, by: &str) -> Result<String, Error> {
         // A client-chosen ID makes a retry on another node idempotent.
-        begin.id.get_or_insert_with(|| secret()[..12].to_owned());
-        match self.about_responses(&Ask::Begin(begin, by.to_owned())).await? {
-            Said::Begun(id) => Ok(id),
+        start.id.get_or_insert_with(|| secret()[..12].to_owned());
+        match self.playbook_request(&PlaybookRequest::Start(start, by.to_owned())).await? {
+            PlaybookResponse::Started(id) => Ok(id),
             other => unexpected(&other),
         }
     }
@@ -112,15 +122,20 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error::Declined`] if the prompt is not pending, or [`Error::Unreachable`].
-    pub async fn answer_run(&self, run: &str, mut reply: Reply, by: &str) -> Result<(), Error> {
+    pub async fn answer_run(
+        &self,
+        run: &str,
+        mut reply: AnswerRequest,
+        by: &str,
+    ) -> Result<(), Error> {
         // Pin the prompt, so that a retry is not applied to the next one.
         if reply.question.is_none()
-            && let [question] = &self.run_of(run).await?.questions[..]
+            && let [question] = &self.get_run(run).await?.questions[..]
         {
             reply.question = Some(question.key.clone());
         }
         let (run, by) = (run.to_owned(), by.to_owned());
-        self.about_responses(&Ask::Answer { run, reply, by }).await.map(drop)
+        self.playbook_request(&PlaybookRequest::Answer { run, reply, by }).await.map(drop)
     }
 
     /// Stops a run and undoes its actions.
@@ -128,16 +143,16 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Declined`] if there is no such run, or [`Error::Unreachable`].
     pub async fn stop_run(&self, run: &str, by: &str) -> Result<(), Error> {
-        let ask = Ask::Stop { run: run.to_owned(), by: by.to_owned() };
-        self.about_responses(&ask).await.map(drop)
+        let request = PlaybookRequest::Stop { run: run.to_owned(), by: by.to_owned() };
+        self.playbook_request(&request).await.map(drop)
     }
 
     /// Sets or clears the emergency stop for all responses.
     ///
     /// # Errors
-    /// See [`Cluster::propose`].
-    pub async fn stop_responses(&self, stopped: bool) -> Result<Outcome, Error> {
-        self.set_flag(STOPPED, stopped.then_some("1")).await
+    /// See [`ClusterClient::propose`].
+    pub async fn stop_responses(&self, stopped: bool) -> Result<CommitOutcome, Error> {
+        self.set_flag(RESPONSES_STOPPED_FLAG, stopped.then_some("1")).await
     }
 
     /// Returns whether the emergency stop is set.
@@ -145,7 +160,7 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn are_responses_stopped(&self) -> Result<bool, Error> {
-        Ok(self.flags(true).await?.1.contains_key(STOPPED))
+        Ok(self.flags(true).await?.1.contains_key(RESPONSES_STOPPED_FLAG))
     }
 
     /// Replaces the configuration of response integrations and their permitted actions.
@@ -153,7 +168,7 @@ impl Cluster {
     /// # Errors
     /// Returns [`Error::Declined`] if it is invalid, or [`Error::Unreachable`].
     pub async fn configure_responses(&self, text: &[u8]) -> Result<(), Error> {
-        let known = self.documents().await?.get(RESPONSE_CONFIG).map(|view| view.version);
-        self.give(RESPONSE_CONFIG, known, text).await
+        let current_version = self.documents().await?.get(RESPONSE_CONFIG).map(|view| view.version);
+        self.put_document(RESPONSE_CONFIG, current_version, text).await
     }
 }

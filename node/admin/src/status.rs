@@ -1,10 +1,10 @@
 //! The status of each member as operators see it, checked against the leader's.
 
-use super::asking::{NODE_TIME, status};
-use super::{Answers, Cluster, Error};
+use super::client::{NODE_TIMEOUT, status};
+use super::{ClusterClient, Error, NodeResults};
 use cluster::control::{self, NodeStatus};
-use cluster::fabric::Fabric;
-use regions::features::Level;
+use cluster::transport::Transport;
+use coordination::features::FeatureLevel;
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,26 +24,26 @@ pub struct MemberStatus {
     /// The member's release, or `None` for releases that do not advertise it.
     pub release: Option<String>,
     /// The feature level that the member supports, or `None` if that request failed.
-    pub feature_level: Option<Level>,
+    pub feature_level: Option<FeatureLevel>,
 }
 
-impl Cluster {
+impl ClusterClient {
     /// Returns each member's status. A member that lags behind the leader and makes no progress is
     /// reported as not serving regardless of its own claim, because older releases always claim to
     /// serve.
     ///
     /// # Errors
     /// Returns [`Error::Unreachable`] if no node responds.
-    pub async fn member_statuses(&self) -> Result<Answers<MemberStatus>, Error> {
-        let answers = self.statuses().await?;
-        let leaders = answers.values().flatten().filter(|s| s.role == "leader" && s.durable);
+    pub async fn member_statuses(&self) -> Result<NodeResults<MemberStatus>, Error> {
+        let statuses = self.statuses().await?;
+        let leaders = statuses.values().flatten().filter(|s| s.role == "leader" && s.durable);
         let committed = leaders.map(|leader| leader.applied).max().unwrap_or_default();
         let mut checks = JoinSet::new();
-        for (name, answer) in answers {
-            let fabric = Arc::clone(&self.fabric);
+        for (name, result) in statuses {
+            let transport = Arc::clone(&self.transport);
             checks.spawn(async move {
-                match answer {
-                    Ok(status) => (name, Ok(check(&fabric, status, committed).await)),
+                match result {
+                    Ok(status) => (name, Ok(check(&transport, status, committed).await)),
                     Err(error) => (name, Err(error)),
                 }
             });
@@ -52,20 +52,21 @@ impl Cluster {
     }
 }
 
-async fn check(fabric: &Fabric, mut status: NodeStatus, committed: u64) -> MemberStatus {
+async fn check(transport: &Transport, mut status: NodeStatus, committed: u64) -> MemberStatus {
     if status.serving && status.applied < committed {
-        status.serving = timeout(NODE_TIME, advances(fabric, &status)).await.is_ok();
+        status.serving = timeout(NODE_TIMEOUT, wait_for_progress(transport, &status)).await.is_ok();
     }
-    let capabilities = control::capabilities(fabric, &status.address, 0, NODE_TIME).await.ok();
+    let capabilities =
+        control::capabilities(transport, &status.address, 0, NODE_TIMEOUT).await.ok();
     let feature_level = capabilities.as_ref().map(|capabilities| capabilities.level);
     let release = capabilities.and_then(|capabilities| capabilities.release);
     MemberStatus { status, release, feature_level }
 }
 
 /// Waits until the member's applied index exceeds that in `before`.
-async fn advances(fabric: &Fabric, before: &NodeStatus) {
+async fn wait_for_progress(transport: &Transport, before: &NodeStatus) {
     let has_advanced = |now: NodeStatus| now.applied > before.applied;
-    while !status(fabric, &before.address, false).await.is_ok_and(has_advanced) {
+    while !status(transport, &before.address, false).await.is_ok_and(has_advanced) {
         sleep(POLL_INTERVAL).await;
     }
 }

@@ -1,23 +1,23 @@
 //! Manual workload moves.
 
-use super::picture::Picture;
-use super::{Cluster, Error, MovePlan, Moved};
-use regions::control_log::{Command, Refusal};
+use super::placement::PlacementSnapshot;
+use super::{ClusterClient, Error, MoveOutcome, MovePlan};
+use coordination::control_log::{Command, Rejection};
 
 /// The number of attempts for a move that races with another placement change.
-const TRIES: usize = 4;
+const MAX_ATTEMPTS: usize = 4;
 
 /// Control log commands, each with its description.
-type Steps = Vec<(String, Command)>;
+type MoveSteps = Vec<(String, Command)>;
 
-impl Cluster {
+impl ClusterClient {
     /// Plans moving a workload to the named node.
     ///
     /// # Errors
     /// Returns [`Error::Unknown`], [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn plan_move(&self, workload: u32, to: &str) -> Result<MovePlan, Error> {
-        let picture = Picture::take(self).await?;
-        let steps = first_steps(&picture, workload, to)?;
+        let snapshot = PlacementSnapshot::fetch(self).await?;
+        let steps = first_steps(&snapshot, workload, to)?;
         let steps = steps.into_iter().map(|(text, _)| text).collect();
         Ok(MovePlan { steps, ..MovePlan::default() })
     }
@@ -30,56 +30,54 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails as [`Self::plan_move`] does, or if a step cannot be committed.
-    pub async fn move_workload(&self, workload: u32, to: &str) -> Result<Moved, Error> {
-        let mut picture = Picture::take(self).await?;
-        first_steps(&picture, workload, to)?;
-        let to = picture.by_name(to)?;
-        for left in (0..TRIES).rev() {
+    pub async fn move_workload(&self, workload: u32, to: &str) -> Result<MoveOutcome, Error> {
+        let mut snapshot = PlacementSnapshot::fetch(self).await?;
+        first_steps(&snapshot, workload, to)?;
+        let to = snapshot.by_name(to)?;
+        for attempts_left in (0..MAX_ATTEMPTS).rev() {
             let mut overtaken = false;
-            for (_, command) in steps(&picture, workload, to)? {
+            for (_, command) in steps(&snapshot, workload, to)? {
                 match self.propose(command).await {
-                    Err(Error::Refused(Refusal::StaleEpoch { .. } | Refusal::Placed { .. }))
-                        if left > 0 =>
-                    {
+                    Err(Error::Refused(
+                        Rejection::StaleEpoch { .. } | Rejection::Placed { .. },
+                    )) if attempts_left > 0 => {
                         overtaken = true;
                         break;
                     }
-                    done => drop(done?),
+                    result => drop(result?),
                 }
             }
             if !overtaken {
                 break;
             }
-            picture = Picture::take(self).await?;
+            snapshot = PlacementSnapshot::fetch(self).await?;
         }
-        self.moved(&[(workload, to)].into()).await
+        self.wait_for_moves(&[(workload, to)].into()).await
     }
 }
 
 /// Returns the steps of a move, or an error if the named node already owns the workload.
-fn first_steps(picture: &Picture, workload: u32, to: &str) -> Result<Steps, Error> {
-    let steps = steps(picture, workload, picture.by_name(to)?)?;
+fn first_steps(snapshot: &PlacementSnapshot, workload: u32, to: &str) -> Result<MoveSteps, Error> {
+    let steps = steps(snapshot, workload, snapshot.by_name(to)?)?;
     if steps.is_empty() {
         return Err(Error::Declined(format!("{to} owns workload {workload} already")));
     }
     Ok(steps)
 }
 
-fn steps(picture: &Picture, number: u32, to: u64) -> Result<Steps, Error> {
-    let known = picture.agreed().workloads.get(&number).ok_or_else(|| Error::Unknown {
-        what: "workload",
-        name: number.to_string(),
-        known: Vec::new(),
+fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps, Error> {
+    let current = snapshot.authoritative().workloads.get(&number).ok_or_else(|| {
+        Error::Unknown { kind: "workload", name: number.to_string(), known: Vec::new() }
     })?;
-    let (name, region) = (picture.name(to), picture.region_of(to));
-    if let Some(order) = picture.agreed().orders.get(region) {
+    let (name, region) = (snapshot.name(to), snapshot.region_of(to));
+    if let Some(order) = snapshot.authoritative().orders.get(region) {
         return Err(Error::Declined(format!(
             "{region} has the order {order}: workloads that move there would leave at once; \
              `watchfire region failback {region}` ends the order"
         )));
     }
     let mut steps = Vec::new();
-    let (home, epoch) = (&known.home, known.epoch);
+    let (home, epoch) = (&current.home, current.epoch);
     if home != region {
         // The old home becomes the failover region, because it holds the workload's state.
         let command = Command::RehomeWorkload {
@@ -87,14 +85,14 @@ fn steps(picture: &Picture, number: u32, to: u64) -> Result<Steps, Error> {
             home: region.into(),
             failover: home.as_str().into(),
             expected_home: home.as_str().into(),
-            expected_failover: known.failover.as_str().into(),
+            expected_failover: current.failover.as_str().into(),
             expected_epoch: epoch,
         };
         let text = format!("workload {number}: home {home} -> {region}, failover region {home}");
         steps.push((text, command));
     }
-    if known.owner != Some(to) {
-        let from = known.owner.map_or("nobody", |owner| picture.name(owner));
+    if current.owner != Some(to) {
+        let from = current.owner.map_or("nobody", |owner| snapshot.name(owner));
         let text = format!("workload {number}: {from} -> {name} ({region}), epoch {epoch}");
         let command =
             Command::AssignWorkload { workload: number, owner: Some(to), expected_epoch: epoch };

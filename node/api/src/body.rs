@@ -1,13 +1,13 @@
 //! Helpers for reading and deserializing request bodies.
 
-use super::limits::BODY_TIME;
+use super::limits::BODY_TIMEOUT;
 use super::problem::Problem;
 use axum::body::{Body, Bytes, to_bytes};
 use axum::http::StatusCode;
+use domain::FindingId;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value, from_value};
-use threat::ThreatId;
 use tokio::time::timeout;
 
 /// The number of hex digits in a finding ID.
@@ -17,15 +17,16 @@ const ID_DIGITS: usize = 32;
 ///
 /// # Errors
 /// Returns 408 if the body does not arrive in time, and 413 if it is too large.
-pub async fn whole(body: Body, limit: usize) -> Result<Bytes, Problem> {
-    match timeout(BODY_TIME, to_bytes(body, limit)).await {
+pub async fn read_body(body: Body, limit: usize) -> Result<Bytes, Problem> {
+    match timeout(BODY_TIMEOUT, to_bytes(body, limit)).await {
         Ok(Ok(bytes)) => Ok(bytes),
         Ok(Err(error)) => {
             let detail = format!("a body has at most {limit} bytes here: {error}");
             Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, detail))
         }
         Err(_) => {
-            let detail = format!("the body did not come whole in {BODY_TIME:?}: nothing was done");
+            let detail =
+                format!("the body did not come whole in {BODY_TIMEOUT:?}: nothing was done");
             Err(Problem::new(StatusCode::REQUEST_TIMEOUT, detail))
         }
     }
@@ -44,13 +45,15 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Object<T> {
 }
 
 /// Deserializes full finding IDs. Prefixes are rejected because they would parse as a different ID.
-pub fn ids<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<ThreatId>, D::Error> {
+pub fn deserialize_ids<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<FindingId>, D::Error> {
     let all = Vec::<String>::deserialize(deserializer)?;
-    let read = |id: &String| {
+    let parse = |id: &String| {
         let id = Some(id).filter(|id| id.len() == ID_DIGITS).and_then(|id| id.parse().ok());
         id.ok_or_else(|| {
             D::Error::custom(format!("an id has {ID_DIGITS} digits, 0 to 9 and a to f"))
         })
     };
-    all.iter().map(read).collect()
+    all.iter().map(parse).collect()
 }

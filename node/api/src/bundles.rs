@@ -1,9 +1,9 @@
 //! Endpoints to list, upload, promote and roll back model bundles and playbooks.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
-use super::problem::{Problem, unfit};
-use admin::{BundleStep, Published};
+use super::problem::{Problem, unprocessable};
+use admin::{BundleStep, PublishedPlaybook};
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, Query, State};
@@ -21,39 +21,41 @@ use utoipa::{IntoParams, ToSchema};
     responses((status = 200, description = "What is known, and what nodes use.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn bundles(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
-    let all = api.cluster()?.rollouts().await?;
-    let nodes = all.nodes.iter().map(|(name, said)| match said {
+pub async fn bundles(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+    let rollouts = api.cluster()?.rollouts().await?;
+    let nodes = rollouts.nodes.iter().map(|(name, status)| match status {
         Ok(s) => {
-            let uses = json!({ "uses": s.uses, "meant": s.meant, "bundle": s.bundle });
+            let uses = json!({ "uses": s.uses, "meant": s.assigned, "bundle": s.bundle });
             (name.clone(), uses)
         }
-        Err(why) => (name.clone(), json!({ "unreachable": why.to_string() })),
+        Err(error) => (name.clone(), json!({ "unreachable": error.to_string() })),
     });
-    let (nodes, known) = (nodes.collect::<Map<_, _>>(), &all.known);
+    let (nodes, state) = (nodes.collect::<Map<_, _>>(), &rollouts.latest);
     Ok(Json(json!({
-        "active": known.active,
-        "epoch": known.epoch,
-        "bundles": known.bundles,
-        "playbooks": known.playbooks,
+        "active": state.active,
+        "epoch": state.epoch,
+        "bundles": state.bundles,
+        "playbooks": state.playbooks,
         "nodes": nodes,
     })))
 }
 
 /// A change that was applied or planned.
 #[derive(Serialize, ToSchema)]
-pub struct Step {
+#[schema(as = Step)]
+pub struct ChangeSummary {
     /// Whether this was a dry run.
     plan: bool,
     /// A description of the change.
-    what: String,
+    #[serde(rename = "what")]
+    description: String,
 }
 
 /// Options for a bundle upload.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-pub struct Registration {
+pub struct UploadBundleQuery {
     /// Promote the bundle automatically through shadow, canary and activation, as far as the
     /// evidence allows.
     #[serde(default)]
@@ -62,7 +64,8 @@ pub struct Registration {
 
 /// A registered bundle.
 #[derive(Serialize, ToSchema)]
-pub struct Registered {
+#[schema(as = Registered)]
+pub struct RegisteredBundle {
     /// The version assigned to the bundle.
     version: u64,
 }
@@ -75,24 +78,25 @@ pub struct Registered {
     post,
     path = "/api/v1/bundles",
     tag = "cluster",
-    params(Registration),
+    params(UploadBundleQuery),
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 201, description = "It is known.", body = Registered)),
+    responses((status = 201, description = "It is known.", body = RegisteredBundle)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn register(
-    State(api): State<Arc<Shared>>,
-    Query(Registration { auto }): Query<Registration>,
+    State(api): State<Arc<ApiState>>,
+    Query(UploadBundleQuery { auto }): Query<UploadBundleQuery>,
     bundle: Bytes,
-) -> Result<(StatusCode, Json<Registered>), Problem> {
-    let version = api.cluster()?.register_bundle(&bundle, auto).await.map_err(unfit)?;
-    Ok((StatusCode::CREATED, Json(Registered { version })))
+) -> Result<(StatusCode, Json<RegisteredBundle>), Problem> {
+    let version = api.cluster()?.register_bundle(&bundle, auto).await.map_err(unprocessable)?;
+    Ok((StatusCode::CREATED, Json(RegisteredBundle { version })))
 }
 
 /// The rollout stage of a bundle.
 #[derive(Clone, Copy, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
-enum Stage {
+#[schema(as = Stage)]
+enum BundleStage {
     /// Nodes score a sample of their events with the bundle, without acting on the results.
     Shadow,
     /// One region uses the bundle.
@@ -106,9 +110,10 @@ enum Stage {
 /// A request to move a bundle to another stage.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewStage {
+#[schema(as = NewStage)]
+pub struct StageRequest {
     /// The target stage.
-    stage: Stage,
+    stage: BundleStage,
     /// The canary region.
     region: Option<String>,
     /// The reason, stored in the bundle's history.
@@ -125,31 +130,31 @@ pub struct NewStage {
     path = "/api/v1/bundles/{version}/stage",
     tag = "cluster",
     params(("version" = u64, Path, description = "Its version.")),
-    request_body = NewStage,
-    responses((status = 200, description = "What was done, or would be.", body = Step)),
+    request_body = StageRequest,
+    responses((status = 200, description = "What was done, or would be.", body = ChangeSummary)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn step(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(version): Path<u64>,
-    Json(Object(NewStage { stage, region, reason, plan })): Json<Object<NewStage>>,
-) -> Result<Json<Step>, Problem> {
-    let missing = |detail: &str| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail);
+    Json(Object(StageRequest { stage, region, reason, plan })): Json<Object<StageRequest>>,
+) -> Result<Json<ChangeSummary>, Problem> {
+    let invalid = |detail: &str| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail);
     let step = match (stage, region) {
-        (Stage::Canary, Some(region)) => BundleStep::Canary(region),
-        (Stage::Canary, None) => return Err(missing("region: name the one that tries it")),
-        (_, Some(_)) => return Err(missing("region: a canary alone has one")),
-        (Stage::Shadow, None) => BundleStep::Shadow,
-        (Stage::Active, None) => BundleStep::Activate,
-        (Stage::RolledBack, None) => BundleStep::Rollback,
+        (BundleStage::Canary, Some(region)) => BundleStep::Canary(region),
+        (BundleStage::Canary, None) => return Err(invalid("region: name the one that tries it")),
+        (_, Some(_)) => return Err(invalid("region: a canary alone has one")),
+        (BundleStage::Shadow, None) => BundleStep::Shadow,
+        (BundleStage::Active, None) => BundleStep::Activate,
+        (BundleStage::RolledBack, None) => BundleStep::Rollback,
     };
     let cluster = api.cluster()?;
-    let all = cluster.rollouts().await?;
-    let what = all.plan(version, &step)?;
+    let rollouts = cluster.rollouts().await?;
+    let description = rollouts.plan(version, &step)?;
     if !plan {
-        cluster.step_bundle(version, step, &reason, &all.known).await?;
+        cluster.step_bundle(version, step, &reason, &rollouts.latest).await?;
     }
-    Ok(Json(Step { plan, what }))
+    Ok(Json(ChangeSummary { plan, description }))
 }
 
 /// Delete a bundle that is not in use
@@ -162,7 +167,7 @@ pub async fn step(
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn retire(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(version): Path<u64>,
 ) -> Result<StatusCode, Problem> {
     api.cluster()?.retire_bundle(version).await?;
@@ -177,7 +182,7 @@ pub async fn retire(
     responses((status = 200, description = "Their versions, by name.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn playbooks(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
+pub async fn playbooks(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
     Ok(Json(json!(api.cluster()?.playbooks().await?)))
 }
 
@@ -190,21 +195,22 @@ pub async fn playbooks(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Pr
     path = "/api/v1/playbooks",
     tag = "cluster",
     request_body = Object,
-    responses((status = 201, description = "Its name and version.", body = Published)),
+    responses((status = 201, description = "Its name and version.", body = PublishedPlaybook)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn publish(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     playbook: Bytes,
-) -> Result<(StatusCode, Json<Published>), Problem> {
-    let published = api.cluster()?.publish_playbook(&playbook).await.map_err(unfit)?;
+) -> Result<(StatusCode, Json<PublishedPlaybook>), Problem> {
+    let published = api.cluster()?.publish_playbook(&playbook).await.map_err(unprocessable)?;
     Ok((StatusCode::CREATED, Json(published)))
 }
 
 /// A request to activate a playbook version.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Activation {
+#[schema(as = Activation)]
+pub struct ActivationRequest {
     /// The version to activate.
     version: u64,
     /// Dry run: describe the change without applying it.
@@ -222,19 +228,19 @@ pub struct Activation {
     path = "/api/v1/playbooks/{name}/active",
     tag = "cluster",
     params(("name" = String, Path, description = "The playbook.")),
-    request_body = Activation,
-    responses((status = 200, description = "What was done, or would be.", body = Step)),
+    request_body = ActivationRequest,
+    responses((status = 200, description = "What was done, or would be.", body = ChangeSummary)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn activate(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
-    Json(Object(Activation { version, plan, .. })): Json<Object<Activation>>,
-) -> Result<Json<Step>, Problem> {
+    Json(Object(ActivationRequest { version, plan, .. })): Json<Object<ActivationRequest>>,
+) -> Result<Json<ChangeSummary>, Problem> {
     let cluster = api.cluster()?;
-    let what = cluster.plan_activation(&name, version).await?;
+    let description = cluster.plan_activation(&name, version).await?;
     if !plan {
         cluster.activate_playbook(&name, version).await?;
     }
-    Ok(Json(Step { plan, what }))
+    Ok(Json(ChangeSummary { plan, description }))
 }

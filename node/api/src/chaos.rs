@@ -13,14 +13,14 @@ pub const SEEDS: RangeInclusive<u64> = 1..=10_000;
 pub const MINUTES: RangeInclusive<u16> = 1..=60;
 
 /// The number of runs retained: several weeks of daily use.
-pub const KEPT: usize = 50;
+pub const MAX_RETAINED_RUNS: usize = 50;
 
 /// The total size of retained reports: enough for 50 runs that all fail.
-pub const KEPT_BYTES: u64 = 256 << 20;
+pub const MAX_RETAINED_BYTES: u64 = 256 << 20;
 
 /// A run gets one in this many of the machine's threads, and at least one. Detection always has
 /// priority.
-pub const SHARE: usize = 4;
+pub const THREAD_DIVISOR: usize = 4;
 
 /// The environment that a simulated cluster runs in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -43,12 +43,14 @@ impl World {
 
 /// A built-in experiment.
 #[derive(Clone, Debug, Serialize, ToSchema)]
-pub struct Known {
+#[schema(as = Known)]
+pub struct ExperimentInfo {
     /// The experiment's name.
     #[schema(example = "leader-loss")]
     pub name: String,
     /// A description of the experiment.
-    pub about: String,
+    #[serde(rename = "about")]
+    pub description: String,
     /// The worlds that the experiment supports. The first is the default.
     pub worlds: Vec<World>,
 }
@@ -56,42 +58,44 @@ pub struct Known {
 /// A request to run an experiment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Wanted {
+#[schema(as = Wanted)]
+pub struct ExperimentRequest {
     /// The name of the experiment.
     #[schema(example = "leader-loss")]
     pub experiment: String,
     /// The world to run in. Defaults to the experiment's first world.
     pub world: Option<World>,
     /// The first seed.
-    #[serde(default = "Wanted::first")]
+    #[serde(default = "ExperimentRequest::default_first")]
     #[schema(minimum = 1, default = 1)]
     pub first: u64,
     /// The number of seeds.
-    #[serde(default = "Wanted::seeds")]
+    #[serde(default = "ExperimentRequest::default_seeds")]
     #[schema(minimum = 1, maximum = 10_000, default = 100)]
     pub seeds: u64,
     /// The time limit in minutes.
-    #[serde(default = "Wanted::minutes")]
+    #[serde(default = "ExperimentRequest::default_minutes")]
     #[schema(minimum = 1, maximum = 60, default = 10)]
     pub minutes: u16,
 }
 
-impl Wanted {
-    const fn first() -> u64 {
+impl ExperimentRequest {
+    const fn default_first() -> u64 {
         1
     }
 
-    const fn seeds() -> u64 {
+    const fn default_seeds() -> u64 {
         100
     }
 
-    const fn minutes() -> u16 {
+    const fn default_minutes() -> u16 {
         10
     }
 
     /// Creates a request with default parameters.
-    pub fn usual(experiment: &str) -> Self {
-        let (first, seeds, minutes) = (Self::first(), Self::seeds(), Self::minutes());
+    pub fn with_defaults(experiment: &str) -> Self {
+        let (first, seeds, minutes) =
+            (Self::default_first(), Self::default_seeds(), Self::default_minutes());
         Self { experiment: experiment.to_owned(), world: None, first, seeds, minutes }
     }
 
@@ -99,52 +103,58 @@ impl Wanted {
     ///
     /// # Errors
     /// Returns [`Error::Invalid`] if the experiment, world or a parameter is not permitted.
-    pub fn check(&self, known: &[Known]) -> Result<(World, String), Error> {
-        let wrong = |what: String| Err(Error::Wrong(what));
-        let Some(experiment) = known.iter().find(|known| known.name == self.experiment) else {
-            return wrong(format!("experiment: there is none named {:?}", self.experiment));
+    pub fn validate(&self, available: &[ExperimentInfo]) -> Result<(World, String), Error> {
+        let invalid = |message: String| Err(Error::Invalid(message));
+        let Some(experiment) = available.iter().find(|available| available.name == self.experiment)
+        else {
+            return invalid(format!("experiment: there is none named {:?}", self.experiment));
         };
         let world = self.world.or(experiment.worlds.first().copied());
         let Some(world) = world.filter(|world| experiment.worlds.contains(world)) else {
             let names: Vec<_> = experiment.worlds.iter().map(|world| world.name()).collect();
-            return wrong(format!("world: {} runs {}", self.experiment, names.join(" or ")));
+            return invalid(format!("world: {} runs {}", self.experiment, names.join(" or ")));
         };
         if !SEEDS.contains(&self.seeds) {
-            return wrong(format!("seeds: {} to {}", SEEDS.start(), SEEDS.end()));
+            return invalid(format!("seeds: {} to {}", SEEDS.start(), SEEDS.end()));
         }
         if !MINUTES.contains(&self.minutes) {
-            return wrong(format!("minutes: {} to {}", MINUTES.start(), MINUTES.end()));
+            return invalid(format!("minutes: {} to {}", MINUTES.start(), MINUTES.end()));
         }
         match self.first.checked_add(self.seeds - 1) {
             Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
-            _ => wrong("first: a seed is a number from 1 on".into()),
+            _ => invalid("first: a seed is a number from 1 on".into()),
         }
     }
 }
 
 /// An invariant violation.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
-pub struct Broken {
+#[schema(as = Broken)]
+pub struct InvariantViolation {
     /// The invariant's ID.
     #[schema(example = "R2")]
     pub invariant: String,
     /// The statement of the invariant.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub statement: String,
     /// The time of the violation, in seconds since the start of the run.
     pub seconds: f64,
     /// A description of the violation.
-    pub what: String,
+    #[serde(rename = "what")]
+    pub description: String,
 }
 
 /// The report for one seed.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
-pub struct Report {
+#[schema(as = Report)]
+pub struct SeedReport {
     /// The seed.
     pub seed: u64,
     /// `pass`, `fail` or `inconclusive`.
     pub verdict: String,
     /// The invariant violation, if any.
-    pub broken: Option<Broken>,
+    #[serde(rename = "broken")]
+    pub violation: Option<InvariantViolation>,
     /// The reasons for an inconclusive result.
     pub doubts: Vec<String>,
     /// The output of the latest replay.
@@ -154,7 +164,8 @@ pub struct Report {
 
 /// The progress of a run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
-pub struct Far {
+#[schema(as = Far)]
+pub struct RunProgress {
     /// Seeds that passed.
     pub passed: u64,
     /// Seeds that broke an invariant.
@@ -165,16 +176,16 @@ pub struct Far {
     pub verdict: Option<String>,
     /// Reports for the failed seeds, the first passing seed and the first inconclusive one.
     #[serde(default)]
-    pub reports: Vec<Report>,
+    pub reports: Vec<SeedReport>,
 }
 
-impl Far {
+impl RunProgress {
     /// Parses a progress line printed by `watchfire simulate run`.
-    pub fn read(line: &str) -> Option<Self> {
-        let mut said: serde_json::Value = serde_json::from_str(line).ok()?;
+    pub fn parse(line: &str) -> Option<Self> {
+        let mut value: serde_json::Value = serde_json::from_str(line).ok()?;
         // In the CLI's output, `reports` lists file names and `runs` holds their content.
-        said["reports"] = said.get_mut("runs").map_or_else(|| json!([]), serde_json::Value::take);
-        serde_json::from_value(said).ok()
+        value["reports"] = value.get_mut("runs").map_or_else(|| json!([]), serde_json::Value::take);
+        serde_json::from_value(value).ok()
     }
 
     /// Returns the number of finished seeds.
@@ -185,21 +196,26 @@ impl Far {
 
 /// A run of an experiment.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
-pub struct Run {
+#[schema(as = Run)]
+pub struct ExperimentRun {
     /// The run's number on this node.
     pub number: u32,
     /// The request that started the run.
-    pub asked: Wanted,
+    #[serde(rename = "asked")]
+    pub request: ExperimentRequest,
     /// The user that started the run.
     pub by: String,
     /// The start time.
-    pub began: String,
+    #[serde(rename = "began")]
+    pub started_at: String,
     /// Whether the run is in progress.
     pub running: bool,
     /// The reason that the run ended before its last seed, if it did.
-    pub cut: Option<String>,
+    #[serde(rename = "cut")]
+    pub abort_reason: Option<String>,
     /// The run's progress.
-    pub far: Far,
+    #[serde(rename = "far")]
+    pub progress: RunProgress,
 }
 
 /// An error from an experiment operation.
@@ -210,7 +226,7 @@ pub enum Error {
     Unknown(String),
     /// The request is invalid.
     #[error("{0}")]
-    Wrong(String),
+    Invalid(String),
     /// Another run is in progress. Runs are serialized so that any slowdown can be attributed.
     #[error("run {0} is under way on this node: wait for it, or stop it")]
     Busy(u32),
@@ -224,25 +240,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_asked_for_has_limits_that_are_told() {
-        let known = |name: &str, worlds| Known { name: name.into(), about: String::new(), worlds };
+    fn invalid_request_error_names_the_limit() {
+        let available = |name: &str, worlds| ExperimentInfo {
+            name: name.into(),
+            description: String::new(),
+            worlds,
+        };
         let all = [
-            known("a", vec![World::Virtual, World::InProcess]),
-            known("b", vec![World::InProcess]),
+            available("a", vec![World::Virtual, World::InProcess]),
+            available("b", vec![World::InProcess]),
         ];
-        let usual = Wanted::usual("a");
-        assert_eq!(usual.check(&all).unwrap(), (World::Virtual, "1..100".into()));
-        for (wrong, told) in [
-            (Wanted::usual("c"), "none named"),
-            (Wanted { world: Some(World::Virtual), ..Wanted::usual("b") }, "in-process"),
-            (Wanted { seeds: 0, ..usual.clone() }, "1 to 10000"),
-            (Wanted { seeds: 10_001, ..usual.clone() }, "1 to 10000"),
-            (Wanted { minutes: 61, ..usual.clone() }, "1 to 60"),
-            (Wanted { first: 0, ..usual.clone() }, "from 1 on"),
-            (Wanted { first: u64::MAX, ..usual.clone() }, "from 1 on"),
+        let defaults = ExperimentRequest::with_defaults("a");
+        assert_eq!(defaults.validate(&all).unwrap(), (World::Virtual, "1..100".into()));
+        for (invalid, expected) in [
+            (ExperimentRequest::with_defaults("c"), "none named"),
+            (
+                ExperimentRequest {
+                    world: Some(World::Virtual),
+                    ..ExperimentRequest::with_defaults("b")
+                },
+                "in-process",
+            ),
+            (ExperimentRequest { seeds: 0, ..defaults.clone() }, "1 to 10000"),
+            (ExperimentRequest { seeds: 10_001, ..defaults.clone() }, "1 to 10000"),
+            (ExperimentRequest { minutes: 61, ..defaults.clone() }, "1 to 60"),
+            (ExperimentRequest { first: 0, ..defaults.clone() }, "from 1 on"),
+            (ExperimentRequest { first: u64::MAX, ..defaults.clone() }, "from 1 on"),
         ] {
-            let error = wrong.check(&all).unwrap_err().to_string();
-            assert!(error.contains(told), "{error}");
+            let error = invalid.validate(&all).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
         }
     }
 }

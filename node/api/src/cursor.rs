@@ -7,8 +7,8 @@ use serde::de::DeserializeOwned;
 use std::fmt::Write as _;
 
 /// Encodes a list position as a cursor (hex-encoded JSON).
-pub fn position(at: &impl Serialize) -> String {
-    let bytes = serde_json::to_vec(at).unwrap_or_default();
+pub fn encode_cursor(position: &impl Serialize) -> String {
+    let bytes = serde_json::to_vec(position).unwrap_or_default();
     bytes.iter().fold(String::new(), |mut text, byte| {
         let _ = write!(text, "{byte:02x}");
         text
@@ -19,10 +19,10 @@ pub fn position(at: &impl Serialize) -> String {
 ///
 /// # Errors
 /// Returns 400 if the cursor is malformed.
-pub fn read_position<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
+pub fn decode_cursor<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
     let bytes: Option<Vec<u8>> = text.as_bytes().chunks(2).map(byte).collect();
-    let read = bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let decoded = bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let detail = "cursor: give `next_cursor` of the page before as it is";
-    read.ok_or_else(|| Problem::new(StatusCode::BAD_REQUEST, detail))
+    decoded.ok_or_else(|| Problem::new(StatusCode::BAD_REQUEST, detail))
 }

@@ -1,12 +1,12 @@
 //! Endpoint that returns all dashboard metrics in one response.
 
-use super::Shared;
+use super::ApiState;
 use super::problem::Problem;
 use axum::Json;
 use axum::extract::State;
-use cluster::replication::Query;
+use cluster::replication::FindingQuery;
 use forecast::{Measure, Subject};
-use pipeline::findings::view::{ThreatView, level};
+use pipeline::findings::view::{FindingView, severity_name};
 use report::terminal::incident_json;
 use serde::Serialize;
 use serde_json::Value;
@@ -15,22 +15,23 @@ use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// The number of top findings and incidents to return.
-const TOP: usize = 10;
+const TOP_COUNT: usize = 10;
 
-const DAY: i64 = 24;
+const HOURS_PER_DAY: i64 = 24;
 
 /// Dashboard metrics.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Metrics {
+#[schema(as = Metrics)]
+pub struct DashboardMetrics {
     /// Counts for the last 24 hours.
     real_time_stats: Statistics,
     /// The most severe open findings.
-    top_threats: Vec<ThreatView>,
+    top_threats: Vec<FindingView>,
     /// Throughput and cluster health.
     performance_metrics: Performance,
     /// Incidents that need attention.
-    alert_summary: Alerts,
+    alert_summary: AlertSummary,
 }
 
 /// Counts for the last 24 hours, by event time.
@@ -64,7 +65,8 @@ struct Performance {
 /// Incidents that need attention.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-struct Alerts {
+#[schema(as = Alerts)]
+struct AlertSummary {
     /// The number of open incidents.
     incidents: usize,
     /// The number of open incidents per severity.
@@ -79,48 +81,48 @@ struct Alerts {
     get,
     path = "/api/threat/dashboard-metrics",
     tag = "findings",
-    responses((status = 200, description = "As things are now.", body = Metrics)),
+    responses((status = 200, description = "As things are now.", body = DashboardMetrics)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn metrics(State(api): State<Arc<Shared>>) -> Result<Json<Metrics>, Problem> {
+pub async fn metrics(State(api): State<Arc<ApiState>>) -> Result<Json<DashboardMetrics>, Problem> {
     let now = api.clock.wall().hour();
-    let history = api.findings.history(now - DAY..now + 1).await?;
+    let history = api.findings.history(now - HOURS_PER_DAY..now + 1).await?;
     let sum = |measure, hours| history.counts(&Subject::all(measure), hours).sum::<u64>();
-    let day = |measure| sum(measure, now + 1 - DAY..now + 1);
-    let open = Query { open: true, most: TOP as u32, ..Query::default() };
-    let open = api.findings.threats(open).await?;
+    let day = |measure| sum(measure, now + 1 - HOURS_PER_DAY..now + 1);
+    let open = FindingQuery { open: true, limit: TOP_COUNT as u32, ..FindingQuery::default() };
+    let open = api.findings.list(open).await?;
     let (incidents, _) = api.findings.incidents().await?;
     let mut by_severity = BTreeMap::new();
     for incident in &incidents {
-        *by_severity.entry(level(incident.severity)).or_default() += 1;
+        *by_severity.entry(severity_name(incident.severity)).or_default() += 1;
     }
     let (nodes_up, nodes, durable) = match api.findings.cluster() {
         // A standalone `detect` run is a single node.
         None => (1, 1, true),
         Some(cluster) => {
-            let all = cluster.statuses().await?;
-            let up = all.values().flatten().count();
-            (up, all.len(), all.values().flatten().any(|status| status.durable))
+            let statuses = cluster.statuses().await?;
+            let up = statuses.values().flatten().count();
+            (up, statuses.len(), statuses.values().flatten().any(|status| status.durable))
         }
     };
-    Ok(Json(Metrics {
+    Ok(Json(DashboardMetrics {
         real_time_stats: Statistics {
             events: day(Measure::Events(None)),
             attacks: day(Measure::Attacks(None)),
-            new_threats: day(Measure::Threats(None)),
-            known_threats: open.known,
+            new_threats: day(Measure::Findings(None)),
+            known_threats: open.total,
         },
-        top_threats: open.records.iter().map(ThreatView::from).collect(),
+        top_threats: open.records.iter().map(FindingView::from).collect(),
         performance_metrics: Performance {
             events_per_second: sum(Measure::Events(None), now - 1..now) as f64 / 3_600.0,
             nodes_up,
             nodes,
             durable,
         },
-        alert_summary: Alerts {
+        alert_summary: AlertSummary {
             incidents: incidents.len(),
             by_severity,
-            most_severe: incidents.iter().take(TOP).map(incident_json).collect(),
+            most_severe: incidents.iter().take(TOP_COUNT).map(incident_json).collect(),
         },
     }))
 }

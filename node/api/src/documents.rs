@@ -1,13 +1,13 @@
 //! Endpoints for custom rules and indicator lists, which are distributed to all nodes.
 
-use super::Shared;
-use super::problem::{Problem, unfit};
+use super::ApiState;
+use super::problem::{Problem, unprocessable};
 use admin::Error;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
-use pipeline::adapters::documents::is_name;
+use pipeline::adapters::documents::is_valid_name;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +15,8 @@ use utoipa::ToSchema;
 
 /// A rule or indicator file distributed to all nodes.
 #[derive(Serialize, ToSchema)]
-pub struct DocumentView {
+#[schema(as = DocumentView)]
+pub struct DocumentSummary {
     /// The user that last changed the file.
     by: String,
     /// The error that prevents the responding node from using the file, if any.
@@ -28,16 +29,16 @@ pub struct DocumentView {
     path = "/api/v1/documents",
     tag = "cluster",
     responses((status = 200, description = "What all nodes use, by name.",
-               body = BTreeMap<String, DocumentView>)),
+               body = BTreeMap<String, DocumentSummary>)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn documents(
-    State(api): State<Arc<Shared>>,
-) -> Result<Json<BTreeMap<String, DocumentView>>, Problem> {
+    State(api): State<Arc<ApiState>>,
+) -> Result<Json<BTreeMap<String, DocumentSummary>>, Problem> {
     // Notification channels are documents too, but have their own routes.
-    let all = api.cluster()?.documents().await?.into_iter().filter(|(name, _)| is_name(name));
-    let view = |(name, one): (String, models::rollout::message::DocumentView)| {
-        (name, DocumentView { by: one.by, problem: one.problem })
+    let all = api.cluster()?.documents().await?.into_iter().filter(|(name, _)| is_valid_name(name));
+    let view = |(name, document): (String, models::rollout::message::DocumentView)| {
+        (name, DocumentSummary { by: document.by, problem: document.problem })
     };
     Ok(Json(all.map(view).collect()))
 }
@@ -54,15 +55,15 @@ pub async fn documents(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn document(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
 ) -> Result<Vec<u8>, Problem> {
     let cluster = api.cluster()?;
     let mut all = cluster.documents().await?;
-    all.retain(|name, _| is_name(name));
+    all.retain(|name, _| is_valid_name(name));
     let Some(view) = all.get(&name) else {
         let known = all.into_keys().collect();
-        return Err(Error::Unknown { what: "document", name, known }.into());
+        return Err(Error::Unknown { kind: "document", name, known }.into());
     };
     Ok(cluster.document(view).await?)
 }
@@ -82,17 +83,17 @@ pub async fn document(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn put_document(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
     text: Bytes,
 ) -> Result<StatusCode, Problem> {
-    if !is_name(&name) {
+    if !is_valid_name(&name) {
         let detail = format!("{name:?}: there are rules.json and indicators/NAME.jsonl");
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
     }
     let cluster = api.cluster()?;
-    let known = cluster.documents().await?.get(&name).map(|view| view.version);
-    cluster.give(&name, known, &text).await.map_err(unfit)?;
+    let current_version = cluster.documents().await?.get(&name).map(|view| view.version);
+    cluster.put_document(&name, current_version, &text).await.map_err(unprocessable)?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -107,14 +108,14 @@ pub async fn put_document(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn remove_document(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let cluster = api.cluster()?;
-    let known = cluster.documents().await?.get(&name).map(|view| view.version);
-    let Some(known) = known.filter(|_| is_name(&name)) else {
-        return Err(Error::Unknown { what: "document", name, known: Vec::new() }.into());
+    let current_version = cluster.documents().await?.get(&name).map(|view| view.version);
+    let Some(current_version) = current_version.filter(|_| is_valid_name(&name)) else {
+        return Err(Error::Unknown { kind: "document", name, known: Vec::new() }.into());
     };
-    cluster.take_away(&name, known).await?;
+    cluster.remove_document(&name, current_version).await?;
     Ok(StatusCode::NO_CONTENT)
 }

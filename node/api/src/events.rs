@@ -1,28 +1,28 @@
 //! The change stream over Server-Sent Events, and the subscription logic it shares with WebSocket.
 
-use super::Shared;
-use super::findings::severity;
-use super::hub::{OVER, Told, Whom};
-use super::limits::{PING, STREAMS};
+use super::ApiState;
+use super::findings::parse_severity;
+use super::hub::{Audience, CLOSED, StreamEvent};
+use super::limits::{MAX_STREAMS, PING_INTERVAL};
 use super::problem::Problem;
 use actors::losses::Loss;
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::IntoResponse;
 use axum::response::sse::{Event, Sse};
+use domain::{FindingClass, Severity};
 use futures_util::stream;
 use serde::Deserialize;
 use serde_json::json;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{Severity, ThreatClass};
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::timeout;
 use utoipa::IntoParams;
 
 /// The reconnection delay advertised to clients.
-const AGAIN: Duration = Duration::from_secs(2);
+const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
 /// The topics that clients can subscribe to.
 const TOPICS: [&str; 2] = ["finding", "audit"];
@@ -31,7 +31,7 @@ const TOPICS: [&str; 2] = ["finding", "audit"];
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-pub struct Topics {
+pub struct StreamQuery {
     /// A comma-separated list of `finding` and `audit`. Defaults to both.
     topics: Option<String>,
     /// The minimum severity of findings.
@@ -48,58 +48,58 @@ pub struct Topics {
 }
 
 /// A parsed and validated stream query.
-pub struct Wanted {
+pub struct StreamFilter {
     topics: Option<Vec<String>>,
     severity: Severity,
-    classes: Option<Vec<ThreatClass>>,
+    classes: Option<Vec<FindingClass>>,
     entity: Option<String>,
-    not: Whom,
+    excluded_audience: Audience,
 }
 
-impl Wanted {
-    fn of(topics: &Topics) -> Result<Self, Problem> {
-        let unfit = |detail: String| Problem::new(StatusCode::BAD_REQUEST, detail);
-        let each = |all: &Option<String>| -> Option<Vec<String>> {
+impl StreamFilter {
+    fn from_query(topics: &StreamQuery) -> Result<Self, Problem> {
+        let bad_request = |detail: String| Problem::new(StatusCode::BAD_REQUEST, detail);
+        let split_list = |all: &Option<String>| -> Option<Vec<String>> {
             Some(all.as_ref()?.split(',').map(|one| one.trim().to_owned()).collect())
         };
-        let chosen = each(&topics.topics);
+        let chosen = split_list(&topics.topics);
         if let Some(other) = chosen.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
-            return Err(unfit(format!(
+            return Err(bad_request(format!(
                 "{other:?} is no topic: there are {}",
                 TOPICS.join(" and ")
             )));
         }
         let class = |name: String| {
-            let found = ThreatClass::ALL.into_iter().find(|class| class.name() == name);
-            let known = || ThreatClass::ALL.map(ThreatClass::name).join(", ");
-            found.ok_or_else(|| unfit(format!("{name:?} is no class: there are {}", known())))
+            let found = FindingClass::ALL.into_iter().find(|class| class.name() == name);
+            let known = || FindingClass::ALL.map(FindingClass::name).join(", ");
+            found.ok_or_else(|| bad_request(format!("{name:?} is no class: there are {}", known())))
         };
-        let classes = each(&topics.class).map(|all| all.into_iter().map(class).collect());
-        let each_alone = topics.unfold || topics.entity.is_some();
+        let classes = split_list(&topics.class).map(|all| all.into_iter().map(class).collect());
+        let is_ungrouped = topics.unfold || topics.entity.is_some();
         Ok(Self {
             topics: chosen,
-            severity: topics.severity.as_deref().map_or(Ok(Severity::ALL[0]), severity)?,
+            severity: topics.severity.as_deref().map_or(Ok(Severity::ALL[0]), parse_severity)?,
             classes: classes.transpose()?,
             entity: topics.entity.clone(),
-            not: if each_alone { Whom::Folded } else { Whom::Unfolded },
+            excluded_audience: if is_ungrouped { Audience::Grouped } else { Audience::Ungrouped },
         })
     }
 
     /// Returns whether `event` passes the filter.
-    pub fn wants(&self, told: &Told) -> bool {
-        let topic = if told.class.is_some() { TOPICS[0] } else { told.name };
+    pub fn matches(&self, event: &StreamEvent) -> bool {
+        let topic = if event.class.is_some() { TOPICS[0] } else { event.name };
         let class = |class| self.classes.as_ref().is_none_or(|all| all.contains(&class));
-        told.whom != self.not
+        event.audience != self.excluded_audience
             && self.topics.as_ref().is_none_or(|all| all.iter().any(|one| one == topic))
-            && told.severity >= self.severity
-            && told.class.is_none_or(class)
-            && (told.class.is_none()
-                || self.entity.as_ref().is_none_or(|part| told.entity.contains(part)))
+            && event.severity >= self.severity
+            && event.class.is_none_or(class)
+            && (event.class.is_none()
+                || self.entity.as_ref().is_none_or(|part| event.entity.contains(part)))
     }
 }
 
 /// An event as sent to a client.
-pub struct Entry {
+pub struct StreamMessage {
     /// The position to resume from after this event.
     pub id: String,
     pub name: &'static str,
@@ -108,77 +108,94 @@ pub struct Entry {
 }
 
 /// A client's position in the change stream.
-pub struct Cursor {
-    wanted: Wanted,
+pub struct StreamCursor {
+    filter: StreamFilter,
     next: u64,
     /// A message to send before any event.
-    first: Option<Entry>,
+    pending: Option<StreamMessage>,
 }
 
-impl Cursor {
+impl StreamCursor {
     /// Creates a cursor that resumes after `last_event_id`, or starts at the present for a new
     /// client.
     ///
     /// # Errors
     /// Returns 400 for an unknown topic, class or severity.
-    pub fn of(api: &Shared, topics: &Topics, known: Option<String>) -> Result<Self, Problem> {
-        let (wanted, next) = (Wanted::of(topics)?, *api.hub.news().borrow());
-        let mut cursor = Self { wanted, next, first: None };
-        if let Some(known) = known.or_else(|| topics.after.clone()) {
-            match known.parse().ok().and_then(|known| api.hub.resume(&known)) {
+    pub fn new(
+        api: &ApiState,
+        topics: &StreamQuery,
+        last_event_id: Option<String>,
+    ) -> Result<Self, Problem> {
+        let (filter, next) = (StreamFilter::from_query(topics)?, *api.hub.subscribe().borrow());
+        let mut cursor = Self { filter, next, pending: None };
+        if let Some(last_event_id) = last_event_id.or_else(|| topics.after.clone()) {
+            match last_event_id
+                .parse()
+                .ok()
+                .and_then(|last_event_id| api.hub.resume(&last_event_id))
+            {
                 Some(number) => cursor.next = number,
-                None => cursor.first = Some(cursor.entry(api, None, "resync", SNAPSHOT.into())),
+                None => {
+                    cursor.pending =
+                        Some(cursor.control_message(api, None, "resync", RESYNC_PAYLOAD.into()))
+                }
             }
         }
         Ok(cursor)
     }
 
-    fn entry(&self, api: &Shared, last: Option<&Told>, name: &'static str, data: String) -> Entry {
-        Entry { id: api.hub.position(self.next, last).to_string(), name, data }
+    fn control_message(
+        &self,
+        api: &ApiState,
+        last: Option<&StreamEvent>,
+        name: &'static str,
+        data: String,
+    ) -> StreamMessage {
+        StreamMessage { id: api.hub.position(self.next, last).to_string(), name, data }
     }
 
     /// Returns the next message, if one is available.
-    pub fn look(&mut self, api: &Shared) -> Option<Entry> {
-        if let Some(first) = self.first.take() {
+    pub fn next_message(&mut self, api: &ApiState) -> Option<StreamMessage> {
+        if let Some(first) = self.pending.take() {
             return Some(first);
         }
         let before = self.next;
-        let (missed, found) = api.hub.after(&mut self.next, &self.wanted);
+        let (missed, found) = api.hub.next_matching(&mut self.next, &self.filter);
         if missed > 0 {
             api.monitor.losses().record(Loss::StreamEventMissed, missed);
             // Rewind so that the next call returns the event just found.
             self.next = before + missed;
             let data = json!({ "missed": missed, "snapshot": "/api/v1/findings" }).to_string();
-            return Some(self.entry(api, None, "lagged", data));
+            return Some(self.control_message(api, None, "lagged", data));
         }
-        let (number, told) = found?;
-        let id = api.hub.position(number, Some(&told)).to_string();
-        Some(Entry { id, name: told.name, data: told.data.clone() })
+        let (number, event) = found?;
+        let id = api.hub.position(number, Some(&event)).to_string();
+        Some(StreamMessage { id, name: event.name, data: event.data.clone() })
     }
 
     /// Returns a keep-alive message. It carries the current position, so that an idle client can
     /// still resume without a gap.
-    pub fn ping(&self, api: &Shared) -> Entry {
-        self.entry(api, None, "ping", "{}".into())
+    pub fn ping(&self, api: &ApiState) -> StreamMessage {
+        self.control_message(api, None, "ping", "{}".into())
     }
 }
 
 /// The state of an open SSE stream.
-struct Reading {
-    api: Arc<Shared>,
-    cursor: Cursor,
+struct SseState {
+    api: Arc<ApiState>,
+    cursor: StreamCursor,
     /// The request headers, used to re-check the credentials before each message.
-    who: HeaderMap,
-    news: watch::Receiver<u64>,
-    _room: OwnedSemaphorePermit,
+    credentials: HeaderMap,
+    updates: watch::Receiver<u64>,
+    _permit: OwnedSemaphorePermit,
 }
 
-impl Shared {
+impl ApiState {
     /// Acquires a permit for one more stream, or returns 503 at the limit.
-    pub fn room(&self) -> Result<OwnedSemaphorePermit, Problem> {
-        Arc::clone(&self.hub.room).try_acquire_owned().map_err(|_| {
+    pub fn acquire_stream_permit(&self) -> Result<OwnedSemaphorePermit, Problem> {
+        Arc::clone(&self.hub.stream_permits).try_acquire_owned().map_err(|_| {
             self.monitor.losses().record(Loss::StreamRefused, 1);
-            let detail = format!("{STREAMS} streams are open here: ask another node");
+            let detail = format!("{MAX_STREAMS} streams are open here: ask another node");
             Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail)
         })
     }
@@ -198,42 +215,43 @@ impl Shared {
     get,
     path = "/api/v1/events",
     tag = "events",
-    params(Topics),
+    params(StreamQuery),
     responses((status = 200, description = "A stream without end.", body = String,
                content_type = "text/event-stream")),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn events(
-    State(api): State<Arc<Shared>>,
-    Query(topics): Query<Topics>,
+    State(api): State<Arc<ApiState>>,
+    Query(topics): Query<StreamQuery>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
-    let room = api.room()?;
-    let known = headers.get("last-event-id").and_then(|id| id.to_str().ok().map(str::to_owned));
-    let news = api.hub.news();
-    let cursor = Cursor::of(&api, &topics, known)?;
-    let reading = Reading { api, cursor, who: headers, news, _room: room };
-    Ok(Sse::new(stream::unfold(reading, step)))
+    let permit = api.acquire_stream_permit()?;
+    let last_event_id =
+        headers.get("last-event-id").and_then(|id| id.to_str().ok().map(str::to_owned));
+    let updates = api.hub.subscribe();
+    let cursor = StreamCursor::new(&api, &topics, last_event_id)?;
+    let state = SseState { api, cursor, credentials: headers, updates, _permit: permit };
+    Ok(Sse::new(stream::unfold(state, next_sse_event)))
 }
 
 /// The payload of `resync`: the endpoint that serves the full current state.
-const SNAPSHOT: &str = r#"{"snapshot":"/api/v1/findings"}"#;
+const RESYNC_PAYLOAD: &str = r#"{"snapshot":"/api/v1/findings"}"#;
 
-async fn step(mut reading: Reading) -> Option<(Result<Event, Infallible>, Reading)> {
+async fn next_sse_event(mut state: SseState) -> Option<(Result<Event, Infallible>, SseState)> {
     loop {
-        let over = *reading.news.borrow_and_update() == OVER;
-        if over || !reading.api.can_read(&reading.who) {
+        let is_closed = *state.updates.borrow_and_update() == CLOSED;
+        if is_closed || !state.api.can_read(&state.credentials) {
             return None;
         }
-        let entry = match reading.cursor.look(&reading.api) {
-            Some(entry) => entry,
-            None => match timeout(PING, reading.news.changed()).await {
+        let message = match state.cursor.next_message(&state.api) {
+            Some(message) => message,
+            None => match timeout(PING_INTERVAL, state.updates.changed()).await {
                 Ok(Ok(())) => continue,
                 Ok(Err(_)) => return None,
-                Err(_) => reading.cursor.ping(&reading.api),
+                Err(_) => state.cursor.ping(&state.api),
             },
         };
-        let event = Event::default().id(entry.id).event(entry.name).data(entry.data);
-        return Some((Ok(event.retry(AGAIN)), reading));
+        let event = Event::default().id(message.id).event(message.name).data(message.data);
+        return Some((Ok(event.retry(RECONNECT_DELAY)), state));
     }
 }

@@ -1,20 +1,20 @@
 //! Endpoints for exceptions, which suppress known benign findings.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
-use super::limits::{DAY_SECS, EXCEPTION_DAYS};
+use super::limits::{EXCEPTION_DAYS, SECS_PER_DAY};
 use super::problem::Problem;
-use admin::USUAL_DAYS;
+use admin::DEFAULT_EXCEPTION_DAYS;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
+use coordination::control_log::access::AuthenticatedCaller;
+use domain::Text;
+use domain::exception::Exception;
 use pipeline::findings::parse_finding_id;
-use regions::control_log::access::Caller;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::sync::Arc;
-use threat::Text;
-use threat::exception::Exception;
 use utoipa::ToSchema;
 
 /// The activity to suppress. All given conditions must match.
@@ -38,18 +38,19 @@ pub struct NewException {
     #[schema(example = "our own scanner")]
     reason: String,
     /// The number of days until the exception expires.
-    #[serde(default = "usual_days")]
+    #[serde(default = "default_days")]
     #[schema(minimum = 1, maximum = 3650, default = 30)]
     days: u16,
 }
 
-const fn usual_days() -> u16 {
-    USUAL_DAYS
+const fn default_days() -> u16 {
+    DEFAULT_EXCEPTION_DAYS
 }
 
 /// A newly created exception.
 #[derive(Serialize, ToSchema)]
-pub struct Added {
+#[schema(as = Added)]
+pub struct CreatedException {
     /// The exception's ID.
     id: String,
     /// A description of the activity it matches.
@@ -64,7 +65,7 @@ pub struct Added {
     responses((status = 200, description = "All, with what each has hidden.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn exceptions(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
+pub async fn exceptions(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
     let (all, missing) = api.findings.exceptions().await?;
     Ok(Json(json!({ "exceptions": all, "missing": missing })))
 }
@@ -75,48 +76,50 @@ pub async fn exceptions(State(api): State<Arc<Shared>>) -> Result<Json<Value>, P
     path = "/api/v1/exceptions",
     tag = "findings",
     request_body = NewException,
-    responses((status = 201, description = "It holds from now on.", body = Added)),
+    responses((status = 201, description = "It holds from now on.", body = CreatedException)),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn except(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(new)): Json<Object<NewException>>,
-) -> Result<(StatusCode, Json<Added>), Problem> {
+) -> Result<(StatusCode, Json<CreatedException>), Problem> {
     if !EXCEPTION_DAYS.contains(&new.days) {
-        let (least, most) = (EXCEPTION_DAYS.start(), EXCEPTION_DAYS.end());
-        let detail = format!("an exception holds for {least} to {most} days");
+        let (min, max) = (EXCEPTION_DAYS.start(), EXCEPTION_DAYS.end());
+        let detail = format!("an exception holds for {min} to {max} days");
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
     }
     let added = api.clock.wall();
-    let given = |text: Option<String>| text.filter(|text| !text.trim().is_empty()).map(Text::from);
-    let mut named = Exception {
-        host: given(new.host),
-        account: given(new.account),
-        address: given(new.address),
+    let non_empty =
+        |text: Option<String>| text.filter(|text| !text.trim().is_empty()).map(Text::from);
+    let mut conditions = Exception {
+        host: non_empty(new.host),
+        account: non_empty(new.account),
+        address: non_empty(new.address),
         rules: new.rules.into_iter().map(Text::from).collect(),
         ..Exception::default()
     };
     if let Some(finding) = &new.finding {
-        let wrong = |why: String| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, why);
-        if named != Exception::default() {
-            return Err(wrong("name a finding, or a host, account, address and rules".into()));
+        let invalid = |detail: String| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail);
+        if conditions != Exception::default() {
+            return Err(invalid("name a finding, or a host, account, address and rules".into()));
         }
-        let finding = parse_finding_id(finding).map_err(|error| wrong(error.to_string()))?;
-        named = api.findings.exception_for(&api.findings.threat(&finding).await?.1)?;
+        let finding = parse_finding_id(finding).map_err(|error| invalid(error.to_string()))?;
+        conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;
     }
-    let until = added.plus_secs(f64::from(new.days) * DAY_SECS);
-    let exception = Exception { reason: new.reason.into(), by: caller.name, added, until, ..named };
+    let until = added.plus_secs(f64::from(new.days) * SECS_PER_DAY);
+    let exception =
+        Exception { reason: new.reason.into(), by: caller.name, added, until, ..conditions };
     if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
         let detail = "rules: each has an id or a title";
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
     }
     let (id, scope) = (exception.id().to_string(), exception.scope());
-    if let Err(error) = exception.check() {
+    if let Err(error) = exception.validate() {
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string()));
     }
-    api.findings.except(exception).await?;
-    Ok((StatusCode::CREATED, Json(Added { id, scope })))
+    api.findings.add_exception(exception).await?;
+    Ok((StatusCode::CREATED, Json(CreatedException { id, scope })))
 }
 
 /// Remove an exception
@@ -129,9 +132,9 @@ pub async fn except(
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn unexcept(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    api.findings.unexcept(&id).await?;
+    api.findings.remove_exception(&id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -1,16 +1,16 @@
 //! Endpoints for chaos experiments. The node that receives the request runs the simulated cluster
 //! alongside its normal work.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
 use super::problem::Problem;
-use crate::adapters::experiments::Experiments;
-use crate::chaos::{Error, Known, Run, Wanted};
+use crate::adapters::experiments::ExperimentRunner;
+use crate::chaos::{Error, ExperimentInfo, ExperimentRequest, ExperimentRun};
 use axum::extract::{Path, State};
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use axum::http::{HeaderName, StatusCode};
 use axum::{Extension, Json};
-use regions::control_log::access::Caller;
+use coordination::control_log::access::AuthenticatedCaller;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use utoipa::ToSchema;
@@ -18,7 +18,7 @@ use utoipa::ToSchema;
 /// The CSP for HTML reports. A report has inline styles and scripts, which its own embedded policy
 /// restricts further. The sandbox gives it an opaque origin, so it cannot reach the console or its
 /// session.
-const POLICY: &str = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; \
+const REPORT_CSP: &str = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; \
                       style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; \
                       frame-ancestors 'none'";
 
@@ -26,7 +26,7 @@ impl From<Error> for Problem {
     fn from(error: Error) -> Self {
         let status = match error {
             Error::Unknown(_) => StatusCode::NOT_FOUND,
-            Error::Wrong(_) => StatusCode::UNPROCESSABLE_ENTITY,
+            Error::Invalid(_) => StatusCode::UNPROCESSABLE_ENTITY,
             Error::Busy(_) => StatusCode::CONFLICT,
             Error::Host(_) => StatusCode::INTERNAL_SERVER_ERROR,
         };
@@ -34,20 +34,22 @@ impl From<Error> for Problem {
     }
 }
 
-impl Shared {
-    fn simulates(&self) -> Result<&Arc<Experiments>, Problem> {
-        let none = || Problem::new(StatusCode::NOT_FOUND, "this program was built without them");
-        self.experiments().ok_or_else(none)
+impl ApiState {
+    fn require_experiments(&self) -> Result<&Arc<ExperimentRunner>, Problem> {
+        let unavailable =
+            || Problem::new(StatusCode::NOT_FOUND, "this program was built without them");
+        self.experiments().ok_or_else(unavailable)
     }
 }
 
 /// A node's experiments and runs.
 #[derive(Serialize, ToSchema)]
-pub struct All {
+#[schema(as = All)]
+pub struct ExperimentList {
     /// The built-in experiments.
-    experiments: Vec<Known>,
+    experiments: Vec<ExperimentInfo>,
     /// The retained runs, newest first.
-    runs: Vec<Run>,
+    runs: Vec<ExperimentRun>,
 }
 
 /// List chaos experiments and their runs
@@ -55,12 +57,14 @@ pub struct All {
     get,
     path = "/api/v1/experiments",
     tag = "chaos",
-    responses((status = 200, description = "Those of this node.", body = All)),
+    responses((status = 200, description = "Those of this node.", body = ExperimentList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn experiments(State(api): State<Arc<Shared>>) -> Result<Json<All>, Problem> {
-    let all = api.simulates()?;
-    Ok(Json(All { experiments: all.known.clone(), runs: all.runs() }))
+pub async fn experiments(
+    State(api): State<Arc<ApiState>>,
+) -> Result<Json<ExperimentList>, Problem> {
+    let all = api.require_experiments()?;
+    Ok(Json(ExperimentList { experiments: all.catalog.clone(), runs: all.runs() }))
 }
 
 /// Run a chaos experiment
@@ -71,16 +75,16 @@ pub async fn experiments(State(api): State<Arc<Shared>>) -> Result<Json<All>, Pr
     post,
     path = "/api/v1/experiments/runs",
     tag = "chaos",
-    request_body = Wanted,
-    responses((status = 201, description = "It has begun.", body = Run)),
+    request_body = ExperimentRequest,
+    responses((status = 201, description = "It has begun.", body = ExperimentRun)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn run_experiment(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    Json(Object(wanted)): Json<Object<Wanted>>,
-) -> Result<(StatusCode, Json<Run>), Problem> {
-    Ok((StatusCode::CREATED, Json(api.simulates()?.start(wanted, &caller.name)?)))
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Json(Object(request)): Json<Object<ExperimentRequest>>,
+) -> Result<(StatusCode, Json<ExperimentRun>), Problem> {
+    Ok((StatusCode::CREATED, Json(api.require_experiments()?.start(request, &caller.name)?)))
 }
 
 /// Stop a run
@@ -95,18 +99,19 @@ pub async fn run_experiment(
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn stop_experiment(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Path(number): Path<u32>,
 ) -> Result<StatusCode, Problem> {
-    api.simulates()?.stop(number, &caller.name)?;
+    api.require_experiments()?.stop(number, &caller.name)?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// A request to replay a seed.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Again {
+#[schema(as = Again)]
+pub struct ReplayRequest {
     /// The seed to replay. It must have a report.
     seed: u64,
 }
@@ -119,16 +124,16 @@ pub struct Again {
     path = "/api/v1/experiments/runs/{number}/replays",
     tag = "chaos",
     params(("number" = u32, Path, description = "The run.")),
-    request_body = Again,
+    request_body = ReplayRequest,
     responses((status = 202, description = "It has begun.")),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn replay_experiment(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(number): Path<u32>,
-    Json(Object(Again { seed })): Json<Object<Again>>,
+    Json(Object(ReplayRequest { seed })): Json<Object<ReplayRequest>>,
 ) -> Result<StatusCode, Problem> {
-    api.simulates()?.replay(number, seed)?;
+    api.require_experiments()?.replay(number, seed)?;
     Ok(StatusCode::ACCEPTED)
 }
 
@@ -148,18 +153,18 @@ pub async fn replay_experiment(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn experiment_report(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path((number, file)): Path<(u32, String)>,
 ) -> Result<([(HeaderName, String); 2], Vec<u8>), Problem> {
-    let named = file.split_once('.').and_then(|(seed, kind)| Some((seed.parse().ok()?, kind)));
-    let named = named.filter(|(_, kind)| ["json", "html"].contains(kind));
+    let parsed = file.split_once('.').and_then(|(seed, kind)| Some((seed.parse().ok()?, kind)));
+    let parsed = parsed.filter(|(_, kind)| ["json", "html"].contains(kind));
     let unknown = || Problem::new(StatusCode::NOT_FOUND, "reports are SEED.json and SEED.html");
-    let (seed, kind) = named.ok_or_else(unknown)?;
-    let (run, text) = api.simulates()?.report(number, seed, kind)?;
+    let (seed, kind) = parsed.ok_or_else(unknown)?;
+    let (run, text) = api.require_experiments()?.report(number, seed, kind)?;
     let headers = if kind == "html" {
-        [(CONTENT_TYPE, "text/html".into()), (CONTENT_SECURITY_POLICY, POLICY.into())]
+        [(CONTENT_TYPE, "text/html".into()), (CONTENT_SECURITY_POLICY, REPORT_CSP.into())]
     } else {
-        let name = format!("attachment; filename=\"{}-{seed}.json\"", run.asked.experiment);
+        let name = format!("attachment; filename=\"{}-{seed}.json\"", run.request.experiment);
         [(CONTENT_TYPE, "application/json".into()), (CONTENT_DISPOSITION, name)]
     };
     Ok((headers, text))

@@ -1,36 +1,36 @@
 //! Endpoints to list, explain and triage findings, singly or in bulk.
 
-use super::Shared;
-use super::body::{Object, ids};
-use super::cursor::{position, read_position};
-use super::limits::{IDS, PAGE};
+use super::ApiState;
+use super::body::{Object, deserialize_ids};
+use super::cursor::{decode_cursor, encode_cursor};
+use super::limits::{BULK_SIZES, PAGE_SIZES};
 use super::problem::Problem;
-use admin::changes;
+use admin::describe_changes;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::header::{ETAG, HeaderMap, IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use cluster::control::CONFLICT;
-use cluster::replication::{Query as Wanted, Rank, Record, Said};
+use cluster::replication::{FindingQuery as Wanted, FindingRank, ReplicatedFinding, TriageUpdate};
+use coordination::findings::TriageStatus;
 use detection::calibration::Budget;
-use pipeline::explanation::Depth;
-use pipeline::findings::view::ThreatView;
-use pipeline::findings::{FindingRef, Stored, parse_finding_id};
-use regions::threats::Status;
+use domain::{Classification, FindingId, Severity};
+use pipeline::explanation::ExplainOptions;
+use pipeline::findings::view::FindingView;
+use pipeline::findings::{FindingRef, StoredVerdict, parse_finding_id};
 use report::evidence::rules_json;
 use report::terminal::incident_json;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 use std::sync::Arc;
-use threat::{Classification, Severity, ThreatId};
 use utoipa::{IntoParams, ToSchema};
 
 /// Filters and pagination for a list of findings.
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-pub struct Filter {
+pub struct FindingFilter {
     /// The minimum severity: `informational`, `low`, `medium`, `high` or `critical`.
     severity: Option<String>,
     /// Exclude closed findings.
@@ -45,25 +45,25 @@ pub struct Filter {
     cursor: Option<String>,
 }
 
-impl Filter {
-    pub(super) fn wanted(&self) -> Result<Wanted, Problem> {
+impl FindingFilter {
+    pub(super) fn to_query(&self) -> Result<Wanted, Problem> {
         let limit = self.limit.unwrap_or(100);
-        if !PAGE.contains(&limit) {
-            let detail = format!("limit: {} to {}", PAGE.start(), PAGE.end());
+        if !PAGE_SIZES.contains(&limit) {
+            let detail = format!("limit: {} to {}", PAGE_SIZES.start(), PAGE_SIZES.end());
             return Err(Problem::new(StatusCode::BAD_REQUEST, detail));
         }
         Ok(Wanted {
-            severity: self.severity.as_deref().map(severity).transpose()?,
+            severity: self.severity.as_deref().map(parse_severity).transpose()?,
             open: self.open,
             entity: self.entity.clone(),
-            after: self.cursor.as_deref().map(read_position::<Rank>).transpose()?,
-            most: limit,
+            after: self.cursor.as_deref().map(decode_cursor::<FindingRank>).transpose()?,
+            limit,
             ..Wanted::default()
         })
     }
 }
 
-pub(super) fn severity(text: &str) -> Result<Severity, Problem> {
+pub(super) fn parse_severity(text: &str) -> Result<Severity, Problem> {
     Severity::parse(text).ok_or_else(|| {
         let levels = Severity::ALL.map(|level| level.name().to_lowercase()).join(", ");
         Problem::new(StatusCode::BAD_REQUEST, format!("{text:?} is no severity: use {levels}"))
@@ -72,9 +72,11 @@ pub(super) fn severity(text: &str) -> Result<Severity, Problem> {
 
 /// A page of findings.
 #[derive(Serialize, ToSchema)]
-pub struct Findings {
+#[schema(as = Findings)]
+pub struct FindingPage {
     /// The findings, ordered by severity and then by recency.
-    threats: Vec<ThreatView>,
+    #[serde(rename = "threats")]
+    findings: Vec<FindingView>,
     /// The cursor for the next page; null on the last page.
     next_cursor: Option<String>,
     /// The number of matching findings on this and later pages.
@@ -90,42 +92,50 @@ pub struct Findings {
     get,
     path = "/api/v1/findings",
     tag = "findings",
-    params(Filter),
-    responses((status = 200, description = "A page of them.", body = Findings)),
+    params(FindingFilter),
+    responses((status = 200, description = "A page of them.", body = FindingPage)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn findings(
-    State(api): State<Arc<Shared>>,
-    Query(filter): Query<Filter>,
-) -> Result<Json<Findings>, Problem> {
-    let found = api.findings.threats(filter.wanted()?).await?;
-    let more = found.matching > found.records.len() as u64;
-    let next_cursor = found.records.last().filter(|_| more).map(|r| position(&Rank::of(r)));
-    let threats = found.records.iter().map(ThreatView::from).collect();
-    let (matching, known, node) = (found.matching, found.known, found.node);
-    Ok(Json(Findings { threats, next_cursor, matching, known, node }))
+    State(api): State<Arc<ApiState>>,
+    Query(filter): Query<FindingFilter>,
+) -> Result<Json<FindingPage>, Problem> {
+    let page = api.findings.list(filter.to_query()?).await?;
+    let has_more = page.matching > page.records.len() as u64;
+    let next_cursor = page
+        .records
+        .last()
+        .filter(|_| has_more)
+        .map(|r| encode_cursor(&FindingRank::from_record(r)));
+    let findings = page.records.iter().map(FindingView::from).collect();
+    let (matching, known, node) = (page.matching, page.total, page.node);
+    Ok(Json(FindingPage { findings, next_cursor, matching, known, node }))
 }
 
 /// Returns a finding's ETag: a hash of its triage state, then a hash of the whole finding.
-fn tag(view: &ThreatView) -> String {
-    let half = |text: Vec<u8>| blake3::hash(&text).to_hex()[..16].to_owned();
-    let said = serde_json::to_vec(&view.handled()).unwrap_or_default();
-    format!("\"{}-{}\"", half(said), half(serde_json::to_vec(view).unwrap_or_default()))
+fn etag(view: &FindingView) -> String {
+    let short_hash = |text: Vec<u8>| blake3::hash(&text).to_hex()[..16].to_owned();
+    let triage_state = serde_json::to_vec(&view.handled()).unwrap_or_default();
+    format!(
+        "\"{}-{}\"",
+        short_hash(triage_state),
+        short_hash(serde_json::to_vec(view).unwrap_or_default())
+    )
 }
 
 /// Returns whether the triage state is unchanged since `known` was issued. New events do not count
 /// as a change.
-fn is_as_said(known: &HeaderValue, view: &ThreatView) -> bool {
-    let said = |tag: &str| tag.split('-').next().map(str::to_owned);
-    known.to_str().is_ok_and(|known| said(known) == said(&tag(view)))
+fn is_triage_unchanged(known: &HeaderValue, view: &FindingView) -> bool {
+    let triage_hash = |tag: &str| tag.split('-').next().map(str::to_owned);
+    known.to_str().is_ok_and(|known| triage_hash(known) == triage_hash(&etag(view)))
 }
 
-pub(super) fn named(id: &str) -> Result<FindingRef, Problem> {
+pub(super) fn parse_id(id: &str) -> Result<FindingRef, Problem> {
     parse_finding_id(id).map_err(|error| Problem::new(StatusCode::BAD_REQUEST, error.to_string()))
 }
 
-fn tagged(view: ThreatView) -> (AppendHeaders<[(HeaderName, String); 1]>, Json<ThreatView>) {
-    (AppendHeaders([(ETAG, tag(&view))]), Json(view))
+fn with_etag(view: FindingView) -> (AppendHeaders<[(HeaderName, String); 1]>, Json<FindingView>) {
+    (AppendHeaders([(ETAG, etag(&view))]), Json(view))
 }
 
 /// Show a finding
@@ -135,22 +145,22 @@ fn tagged(view: ThreatView) -> (AppendHeaders<[(HeaderName, String); 1]>, Json<T
     tag = "findings",
     params(("id" = String, Path, description = "Its id, or the first six digits or more.")),
     responses(
-        (status = 200, description = "It, with an `ETag`.", body = ThreatView),
+        (status = 200, description = "It, with an `ETag`.", body = FindingView),
         (status = 304, description = "It is as `If-None-Match` has it."),
     ),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn finding(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (_, record) = api.findings.threat(&named(&id)?).await?;
-    let view = ThreatView::from(&record);
-    if headers.get(IF_NONE_MATCH).is_some_and(|known| known.as_bytes() == tag(&view).as_bytes()) {
+    let (_, record) = api.findings.get(&parse_id(&id)?).await?;
+    let view = FindingView::from(&record);
+    if headers.get(IF_NONE_MATCH).is_some_and(|known| known.as_bytes() == etag(&view).as_bytes()) {
         return Ok(StatusCode::NOT_MODIFIED.into_response());
     }
-    Ok(tagged(view).into_response())
+    Ok(with_etag(view).into_response())
 }
 
 /// Explain a finding
@@ -167,18 +177,18 @@ pub async fn finding(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn explanation(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(id): Path<String>,
 ) -> Result<Json<Value>, Problem> {
-    let (_, record) = api.findings.threat(&named(&id)?).await?;
-    let depth = Depth { budget: Budget::PerMillion(10.0), verify: false };
+    let (_, record) = api.findings.get(&parse_id(&id)?).await?;
+    let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
     let (explained, missing) = api.findings.explain(record.id, &depth).await?;
-    let examples = explained
-        .iter()
-        .map(|one| json!({ "verdict": Stored::from(&one.example), "models": one.models }));
+    let examples = explained.iter().map(
+        |item| json!({ "verdict": StoredVerdict::from(&item.example), "models": item.models }),
+    );
     let examples: Vec<Value> = examples.collect();
-    let threat = ThreatView::from(&record);
-    let rules = rules_json(explained.iter().map(|one| &one.example));
+    let threat = FindingView::from(&record);
+    let rules = rules_json(explained.iter().map(|item| &item.example));
     Ok(Json(json!({
         "threat": threat, "examples": examples, "matched_rules": rules, "missing": missing,
     })))
@@ -196,7 +206,8 @@ enum Stands {
 /// The analyst's classification of a finding.
 #[derive(Clone, Copy, Debug, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-enum Turned {
+#[schema(as = Turned)]
+enum TriageClassification {
     TruePositive,
     FalsePositive,
 }
@@ -204,66 +215,67 @@ enum Turned {
 /// A triage update. Only the given fields change; `null` clears a field.
 #[derive(Clone, Debug, Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Change {
+#[schema(as = Change)]
+pub struct TriageRequest {
     /// The triage status.
     status: Option<Stands>,
     /// The assigned user.
-    #[serde(default, deserialize_with = "given")]
+    #[serde(default, deserialize_with = "deserialize_present")]
     #[schema(value_type = Option<String>)]
     assignee: Option<Option<String>>,
     /// The classification, which is used as a training label.
-    #[serde(default, deserialize_with = "given")]
-    #[schema(value_type = Option<Turned>)]
-    classification: Option<Option<Turned>>,
+    #[serde(default, deserialize_with = "deserialize_present")]
+    #[schema(value_type = Option<TriageClassification>)]
+    classification: Option<Option<TriageClassification>>,
     /// A severity that overrides the detected one.
-    #[serde(default, deserialize_with = "given")]
+    #[serde(default, deserialize_with = "deserialize_present")]
     #[schema(value_type = Option<String>, example = "high")]
     severity: Option<Option<String>>,
 }
 
 /// Distinguishes a `null` field from an absent one.
-fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
+fn deserialize_present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
     deserializer: D,
 ) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(deserializer).map(Some)
 }
 
-impl Change {
+impl TriageRequest {
     /// Returns the names of the fields that are present.
     pub(super) fn fields(&self) -> Vec<&'static str> {
-        let given = [
+        let present = [
             ("status", self.status.is_some()),
             ("assignee", self.assignee.is_some()),
             ("classification", self.classification.is_some()),
             ("severity", self.severity.is_some()),
         ];
-        given.into_iter().filter(|(_, given)| *given).map(|(name, _)| name).collect()
+        present.into_iter().filter(|(_, present)| *present).map(|(name, _)| name).collect()
     }
 
-    fn said(self) -> Result<Said, Problem> {
+    fn into_update(self) -> Result<TriageUpdate, Problem> {
         let status = self.status.map(|status| match status {
-            Stands::Open => Status::Open,
-            Stands::InProgress => Status::InProgress,
-            Stands::Closed => Status::Closed,
+            Stands::Open => TriageStatus::Open,
+            Stands::InProgress => TriageStatus::InProgress,
+            Stands::Closed => TriageStatus::Closed,
         });
-        let classification = self.classification.map(|turned| {
-            turned.map(|turned| match turned {
-                Turned::TruePositive => Classification::TruePositive,
-                Turned::FalsePositive => Classification::FalsePositive,
+        let classification = self.classification.map(|label| {
+            label.map(|label| match label {
+                TriageClassification::TruePositive => Classification::TruePositive,
+                TriageClassification::FalsePositive => Classification::FalsePositive,
             })
         });
-        let level = |level: Option<String>| level.as_deref().map(severity).transpose();
-        let said = Said {
+        let level = |level: Option<String>| level.as_deref().map(parse_severity).transpose();
+        let update = TriageUpdate {
             status,
             assignee: self.assignee.map(|name| name.map(Into::into)),
             classification,
             severity: self.severity.map(level).transpose()?,
         };
-        if said == Said::default() {
+        if update == TriageUpdate::default() {
             let detail = "say what changes: status, assignee, classification or severity";
             return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
         }
-        Ok(said)
+        Ok(update)
     }
 }
 
@@ -277,65 +289,68 @@ impl Change {
     path = "/api/v1/findings/{id}",
     tag = "findings",
     params(("id" = String, Path, description = "Its id, or the first six digits or more.")),
-    request_body = Change,
+    request_body = TriageRequest,
     responses(
-        (status = 200, description = "It as it is now, on the disk of a node.", body = ThreatView),
+        (status = 200, description = "It as it is now, on the disk of a node.", body = FindingView),
         (status = 412, description = "It is not as `If-Match` has it.", body = Problem,
          content_type = "application/problem+json"),
     ),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn triage(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(id): Path<String>,
     headers: HeaderMap,
-    Json(Object(change)): Json<Object<Change>>,
+    Json(Object(change)): Json<Object<TriageRequest>>,
 ) -> Result<impl IntoResponse, Problem> {
-    let said = change.said()?;
+    let update = change.into_update()?;
     // Makes the read and the update atomic on this node.
-    let _alone = api.triage.lock().await;
-    let (_, record) = api.findings.threat(&named(&id)?).await?;
-    let view = ThreatView::from(&record);
+    let _guard = api.triage_lock.lock().await;
+    let (_, record) = api.findings.get(&parse_id(&id)?).await?;
+    let view = FindingView::from(&record);
     let conflict = || Problem::new(StatusCode::PRECONDITION_FAILED, CONFLICT);
     let condition = headers.get(IF_MATCH).filter(|known| *known != "*");
-    if condition.is_some_and(|known| !is_as_said(known, &view)) {
+    if condition.is_some_and(|known| !is_triage_unchanged(known, &view)) {
         return Err(conflict());
     }
-    let changed: Record = match &api.findings {
-        _ if changes(&record, &said).is_empty() => record,
-        admin::Findings::Cluster(_, node) if condition.is_some() => {
-            node.handle_if(record, &said).await?.ok_or_else(conflict)?
+    let changed: ReplicatedFinding = match &api.findings {
+        _ if describe_changes(&record, &update).is_empty() => record,
+        admin::FindingSource::Cluster(_, node) if condition.is_some() => {
+            node.triage_if_unchanged(record, &update).await?.ok_or_else(conflict)?
         }
-        findings => findings.handle(record, &said).await?.record,
+        findings => findings.triage(record, &update).await?.record,
     };
-    Ok(tagged(ThreatView::from(&changed)))
+    Ok(with_etag(FindingView::from(&changed)))
 }
 
 /// A triage update for many findings.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Many {
+#[schema(as = Many)]
+pub struct BulkTriageRequest {
     /// Up to 10,000 full finding IDs.
     #[schema(value_type = Vec<String>, min_items = 1, max_items = 10_000)]
-    #[serde(deserialize_with = "ids")]
-    pub(super) ids: Vec<ThreatId>,
+    #[serde(deserialize_with = "deserialize_ids")]
+    pub(super) ids: Vec<FindingId>,
     /// The update to apply to each finding.
-    #[schema(value_type = Change)]
-    pub(super) change: Object<Change>,
+    #[schema(value_type = TriageRequest)]
+    pub(super) change: Object<TriageRequest>,
 }
 
 /// The result of a bulk triage update.
 #[derive(Serialize, ToSchema)]
-pub struct Done {
+#[schema(as = Done)]
+pub struct BulkTriageResponse {
     /// The number of findings that are in the requested state.
     changed: usize,
     /// The findings that could not be updated.
-    failed: Vec<NotDone>,
+    failed: Vec<TriageFailure>,
 }
 
 /// A finding that could not be updated.
 #[derive(Serialize, ToSchema)]
-struct NotDone {
+#[schema(as = NotDone)]
+struct TriageFailure {
     /// The finding's ID.
     id: String,
     /// The error message.
@@ -349,28 +364,30 @@ struct NotDone {
     post,
     path = "/api/v1/findings/changes",
     tag = "findings",
-    request_body = Many,
-    responses((status = 200, description = "What became of each.", body = Done)),
+    request_body = BulkTriageRequest,
+    responses((status = 200, description = "What became of each.", body = BulkTriageResponse)),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn triage_many(
-    State(api): State<Arc<Shared>>,
-    Json(Object(Many { mut ids, change: Object(change) })): Json<Object<Many>>,
-) -> Result<Json<Done>, Problem> {
+    State(api): State<Arc<ApiState>>,
+    Json(Object(BulkTriageRequest { mut ids, change: Object(change) })): Json<
+        Object<BulkTriageRequest>,
+    >,
+) -> Result<Json<BulkTriageResponse>, Problem> {
     ids.sort_unstable();
     ids.dedup();
-    if !IDS.contains(&ids.len()) {
-        let detail = format!("ids: {} to {}", IDS.start(), IDS.end());
+    if !BULK_SIZES.contains(&ids.len()) {
+        let detail = format!("ids: {} to {}", BULK_SIZES.start(), BULK_SIZES.end());
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
     }
     let count = ids.len();
-    let failed = api.findings.handle_all(ids, &change.said()?).await;
-    let told = |(id, why): &(ThreatId, admin::Error)| NotDone {
+    let failed = api.findings.triage_all(ids, &change.into_update()?).await;
+    let to_failure = |(id, error): &(FindingId, admin::Error)| TriageFailure {
         id: id.to_string(),
-        detail: why.to_string(),
+        detail: error.to_string(),
     };
-    let failed: Vec<NotDone> = failed.iter().map(told).collect();
-    Ok(Json(Done { changed: count - failed.len(), failed }))
+    let failed: Vec<TriageFailure> = failed.iter().map(to_failure).collect();
+    Ok(Json(BulkTriageResponse { changed: count - failed.len(), failed }))
 }
 
 /// Pagination for the list of incidents.
@@ -398,7 +415,7 @@ pub struct IncidentPage {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn incidents(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Query(IncidentPage { limit, offset }): Query<IncidentPage>,
 ) -> Result<impl IntoResponse, Problem> {
     let (all, omitted) = api.findings.incidents().await?;

@@ -1,6 +1,6 @@
 //! The health check endpoint.
 
-use super::Shared;
+use super::ApiState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -32,8 +32,8 @@ pub struct Health {
     ),
     extensions(("x-permission" = json!("none"))),
 )]
-pub async fn health(State(api): State<Arc<Shared>>) -> (StatusCode, Json<Health>) {
-    let (serving, durable) = api.agreement.lights();
+pub async fn health(State(api): State<Arc<ApiState>>) -> (StatusCode, Json<Health>) {
+    let (serving, durable) = api.control.health();
     let code = if serving { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     (code, Json(Health { serving, durable }))
 }

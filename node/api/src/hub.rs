@@ -5,11 +5,14 @@
 //! which the node had seen everything its peers had. A client can therefore resume on any node; a
 //! different node replays from the watermark.
 
-use super::events::Wanted;
-use super::folding::{Change, Folding, Group, Kind};
-use super::limits::{FOLD, RING, RING_BYTES, SETTLED, STREAMS};
-use cluster::replication::Record;
-use pipeline::findings::view::{ThreatView, classification, level, status};
+use super::coalescer::{CoalescedChange, Coalescer, FindingGroup, GroupKey};
+use super::events::StreamFilter;
+use super::limits::{
+    COALESCE_WINDOW, CONVERGENCE_TIME, MAX_BUFFERED_BYTES, MAX_BUFFERED_EVENTS, MAX_STREAMS,
+};
+use cluster::replication::ReplicatedFinding;
+use domain::{FindingClass, Severity, Timestamp, lock};
+use pipeline::findings::view::{FindingView, classification_name, severity_name, status_name};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::VecDeque;
@@ -19,58 +22,57 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use text::time;
-use threat::{Severity, ThreatClass, Timestamp, lock};
 use tokio::sync::{Semaphore, watch};
 
 /// The sentinel sequence number that closes all streams at shutdown.
-pub const OVER: u64 = u64::MAX;
+pub const CLOSED: u64 = u64::MAX;
 
 /// The subscribers that receive an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Whom {
+pub enum Audience {
     All,
     /// Subscribers that receive similar findings as groups.
-    Folded,
+    Grouped,
     /// Subscribers that receive each finding separately.
-    Unfolded,
+    Ungrouped,
 }
 
 /// An event in the ring buffer.
-pub struct Told {
+pub struct StreamEvent {
     pub name: &'static str,
     /// The finding's severity. Other events are critical, so that no severity filter drops them.
     pub severity: Severity,
     /// The class, for finding events.
-    pub class: Option<ThreatClass>,
+    pub class: Option<FindingClass>,
     /// The affected entity, for single-finding events.
     pub entity: String,
-    pub whom: Whom,
+    pub audience: Audience,
     /// The JSON payload.
     pub data: String,
     /// The publication time by this node's clock, in Unix milliseconds.
-    at: i64,
+    published_at: i64,
     /// The node's watermark at publication.
-    whole: i64,
+    watermark: i64,
 }
 
 /// A resumable position in the stream, used as the event ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Position {
+pub struct StreamPosition {
     /// Identifies one run of one node.
     pub run: String,
     /// The number of events consumed in that run.
     pub number: u64,
     /// The client has seen all events, from any node, before this time in Unix milliseconds.
-    pub whole: i64,
+    pub watermark: i64,
 }
 
-impl fmt::Display for Position {
+impl fmt::Display for StreamPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}-{}", self.run, self.number, self.whole)
+        write!(f, "{}-{}-{}", self.run, self.number, self.watermark)
     }
 }
 
-impl FromStr for Position {
+impl FromStr for StreamPosition {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
@@ -78,7 +80,7 @@ impl FromStr for Position {
         let mut next = || parts.next().ok_or(());
         let run = next()?.to_owned();
         let number = next()?.parse().map_err(drop)?;
-        Ok(Self { run, number, whole: next()?.parse().map_err(drop)? })
+        Ok(Self { run, number, watermark: next()?.parse().map_err(drop)? })
     }
 }
 
@@ -86,164 +88,173 @@ impl FromStr for Position {
 struct Ring {
     /// The sequence number of the oldest retained event.
     first: u64,
-    kept: VecDeque<Arc<Told>>,
+    events: VecDeque<Arc<StreamEvent>>,
     bytes: usize,
     /// All events since this time, in Unix milliseconds, are retained.
     since: i64,
 }
 
 /// Fans out events to all open streams.
-pub struct Hub {
+pub struct EventHub {
     run: String,
     ring: Mutex<Ring>,
-    folding: Mutex<Folding>,
+    coalescer: Mutex<Coalescer>,
     /// The sequence number of the next event.
     next: watch::Sender<u64>,
     /// The time of the last tick, in Unix milliseconds.
     now: AtomicI64,
-    whole: AtomicI64,
+    watermark: AtomicI64,
     /// Limits the number of concurrent streams.
-    pub room: Arc<Semaphore>,
+    pub stream_permits: Arc<Semaphore>,
 }
 
-impl Hub {
+impl EventHub {
     /// Creates the hub for the run named `run`, which starts at `now`.
     pub fn new(run: String, now: Timestamp) -> Self {
-        let ring = Ring { first: 0, kept: VecDeque::new(), bytes: 0, since: now.millis() };
+        let ring = Ring { first: 0, events: VecDeque::new(), bytes: 0, since: now.millis() };
         Self {
             run,
             ring: Mutex::new(ring),
-            folding: Mutex::default(),
+            coalescer: Mutex::default(),
             next: watch::Sender::new(0),
             now: AtomicI64::new(now.millis()),
-            whole: AtomicI64::new(0),
-            room: Arc::new(Semaphore::new(STREAMS)),
+            watermark: AtomicI64::new(0),
+            stream_permits: Arc::new(Semaphore::new(MAX_STREAMS)),
         }
     }
 
     /// Publishes an event other than a finding to all subscribers.
-    pub fn tell(&self, name: &'static str, data: &impl Serialize) {
-        self.push(name, Severity::Critical, None, String::new(), Whom::All, data);
+    pub fn publish(&self, name: &'static str, data: &impl Serialize) {
+        self.push(name, Severity::Critical, None, String::new(), Audience::All, data);
     }
 
     fn push(
         &self,
         name: &'static str,
         severity: Severity,
-        class: Option<ThreatClass>,
+        class: Option<FindingClass>,
         entity: String,
-        whom: Whom,
+        audience: Audience,
         data: &impl Serialize,
     ) {
         let data = serde_json::to_string(data).unwrap_or_default();
-        let (at, whole) = (self.now.load(Ordering::Relaxed), self.whole.load(Ordering::Relaxed));
+        let (published_at, watermark) =
+            (self.now.load(Ordering::Relaxed), self.watermark.load(Ordering::Relaxed));
         let mut ring = lock(&self.ring);
         ring.bytes += data.len();
-        let told = Told { name, severity, class, entity, whom, data, at, whole };
-        ring.kept.push_back(Arc::new(told));
-        while ring.kept.len() > RING || ring.bytes > RING_BYTES {
-            let Some(gone) = ring.kept.pop_front() else { break };
-            (ring.first, ring.bytes) = (ring.first + 1, ring.bytes - gone.data.len());
+        let event =
+            StreamEvent { name, severity, class, entity, audience, data, published_at, watermark };
+        ring.events.push_back(Arc::new(event));
+        while ring.events.len() > MAX_BUFFERED_EVENTS || ring.bytes > MAX_BUFFERED_BYTES {
+            let Some(evicted) = ring.events.pop_front() else { break };
+            (ring.first, ring.bytes) = (ring.first + 1, ring.bytes - evicted.data.len());
             // Other events with the same timestamp may have been evicted too.
-            ring.since = gone.at + 1;
+            ring.since = evicted.published_at + 1;
         }
-        let next = ring.first + ring.kept.len() as u64;
+        let next = ring.first + ring.events.len() as u64;
         drop(ring);
         self.next.send_replace(next);
     }
 
     /// Waits until the hub is closed.
-    pub async fn over(&self) {
-        let _dropped = self.next.subscribe().wait_for(|next| *next == OVER).await.is_err();
+    pub async fn closed(&self) {
+        let _dropped = self.next.subscribe().wait_for(|next| *next == CLOSED).await.is_err();
     }
 
     /// Closes all streams.
-    pub fn end(&self) {
-        self.next.send_replace(OVER);
+    pub fn close(&self) {
+        self.next.send_replace(CLOSED);
     }
 
     /// Publishes changed findings, subject to coalescing.
-    pub fn changed(&self, records: Vec<Record>, now: Duration) {
-        lock(&self.folding).changed(records, now, |change| self.change(change));
+    pub fn publish_findings(&self, records: Vec<ReplicatedFinding>, now: Duration) {
+        lock(&self.coalescer).push(records, now, |change| self.publish_change(change));
     }
 
     /// Advances the watermark and flushes coalesced changes that are due. `stale` is the longest
     /// time in milliseconds that any member may have been partitioned, or `None` if some member has
     /// never been reached.
     pub fn tick(&self, now: Duration, wall: Timestamp, stale: Option<u64>) {
-        let late = stale.map(|ms| ms as i64 + (SETTLED + FOLD).as_millis() as i64);
+        let lag =
+            stale.map(|ms| ms as i64 + (CONVERGENCE_TIME + COALESCE_WINDOW).as_millis() as i64);
         self.now.store(wall.millis(), Ordering::Relaxed);
-        self.whole.store(late.map_or(0, |late| wall.millis() - late), Ordering::Relaxed);
-        lock(&self.folding).tick(now, |change| self.change(change));
+        self.watermark.store(lag.map_or(0, |lag| wall.millis() - lag), Ordering::Relaxed);
+        lock(&self.coalescer).tick(now, |change| self.publish_change(change));
     }
 
-    fn change(&self, change: Change) {
-        let (record, whom) = match change {
-            Change::First(record) => (record, Whom::All),
-            Change::Each(record) => (record, Whom::Unfolded),
-            Change::Only(record) => (record, Whom::Folded),
-            Change::Many(kind, group) => return self.many(&kind, &group),
+    fn publish_change(&self, change: CoalescedChange) {
+        let (record, audience) = match change {
+            CoalescedChange::First(record) => (record, Audience::All),
+            CoalescedChange::Each(record) => (record, Audience::Ungrouped),
+            CoalescedChange::Only(record) => (record, Audience::Grouped),
+            CoalescedChange::Many(key, group) => return self.publish_group(&key, &group),
         };
         let (class, entity) = (Some(record.class), record.entity.to_string());
-        let view = ThreatView::from(&record);
-        self.push("finding", record.gravity(), class, entity, whom, &view);
+        let view = FindingView::from(&record);
+        self.push("finding", record.effective_severity(), class, entity, audience, &view);
     }
 
-    fn many(&self, kind: &Kind, group: &Group) {
+    fn publish_group(&self, key: &GroupKey, group: &FindingGroup) {
         let data = json!({
             "count": group.ids.len(),
-            "class": kind.class.name(),
-            "technique": kind.technique,
-            "severity": level(kind.severity),
-            "status": status(kind.status),
-            "classification": kind.classification.map(|said| classification(Some(said))),
+            "class": key.class.name(),
+            "technique": key.technique,
+            "severity": severity_name(key.severity),
+            "status": status_name(key.status),
+            "classification": key.classification.map(|label| classification_name(Some(label))),
             "first_seen": time(group.first_seen),
             "last_seen": time(group.last_seen),
             "ids": group.ids,
         });
-        let class = Some(kind.class);
-        self.push("findings", kind.severity, class, String::new(), Whom::Folded, &data);
+        let class = Some(key.class);
+        self.push("findings", key.severity, class, String::new(), Audience::Grouped, &data);
     }
 
     /// Returns the number of open streams.
-    pub fn open(&self) -> usize {
-        STREAMS - self.room.available_permits()
+    pub fn open_streams(&self) -> usize {
+        MAX_STREAMS - self.stream_permits.available_permits()
     }
 
     /// Returns a receiver that is notified of each new event.
-    pub fn news(&self) -> watch::Receiver<u64> {
+    pub fn subscribe(&self) -> watch::Receiver<u64> {
         self.next.subscribe()
     }
 
     /// Returns the position of a client that has consumed `number` events, ending with `last`. Pass
     /// `None` for a client that has just caught up.
-    pub fn position(&self, number: u64, last: Option<&Told>) -> Position {
-        let whole = last.map_or_else(|| self.whole.load(Ordering::Relaxed), |told| told.whole);
-        Position { run: self.run.clone(), number, whole }
+    pub fn position(&self, number: u64, last: Option<&StreamEvent>) -> StreamPosition {
+        let watermark =
+            last.map_or_else(|| self.watermark.load(Ordering::Relaxed), |event| event.watermark);
+        StreamPosition { run: self.run.clone(), number, watermark }
     }
 
     /// Returns the sequence number at which to resume after `position`, or `None` if the events
     /// have been evicted or the position is invalid.
-    pub fn resume(&self, known: &Position) -> Option<u64> {
+    pub fn resume(&self, position: &StreamPosition) -> Option<u64> {
         let ring = lock(&self.ring);
-        let next = ring.first + ring.kept.len() as u64;
-        if known.run == self.run {
-            return (known.number <= next).then_some(known.number);
+        let next = ring.first + ring.events.len() as u64;
+        if position.run == self.run {
+            return (position.number <= next).then_some(position.number);
         }
-        let later = ring.kept.iter().position(|told| told.at >= known.whole);
-        (ring.since <= known.whole).then(|| later.map_or(next, |later| ring.first + later as u64))
+        let index = ring.events.iter().position(|event| event.published_at >= position.watermark);
+        (ring.since <= position.watermark)
+            .then(|| index.map_or(next, |index| ring.first + index as u64))
     }
 
     /// Advances `next` to just past the first event that matches `filter`. Returns the number of
     /// events evicted before they were read, and the matching event with the new value of `next`.
-    pub fn after(&self, next: &mut u64, wanted: &Wanted) -> (u64, Option<(u64, Arc<Told>)>) {
+    pub fn next_matching(
+        &self,
+        next: &mut u64,
+        filter: &StreamFilter,
+    ) -> (u64, Option<(u64, Arc<StreamEvent>)>) {
         let ring = lock(&self.ring);
         let missed = ring.first.saturating_sub(*next);
         *next = (*next).max(ring.first);
-        while let Some(told) = ring.kept.get((*next - ring.first) as usize) {
+        while let Some(event) = ring.events.get((*next - ring.first) as usize) {
             *next += 1;
-            if wanted.wants(told) {
-                return (missed, Some((*next, Arc::clone(told))));
+            if filter.matches(event) {
+                return (missed, Some((*next, Arc::clone(event))));
             }
         }
         (missed, None)

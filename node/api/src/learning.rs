@@ -1,14 +1,14 @@
 //! Endpoints for model status, feature importance, drift and retraining.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
-use super::problem::{Problem, unfit};
-use admin::Steering;
+use super::problem::{Problem, unprocessable};
+use admin::RetrainingUpdate;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use learning::insight::{Feature, Insight};
-use models::retraining::message::{Scored, Scoring};
+use learning::insight::{ClassInsight, FeatureInsight};
+use models::retraining::message::{ScoreRequest, ScoreResponse};
 use serde_json::{Map, Value, json};
 use std::sync::Arc;
 
@@ -24,25 +24,27 @@ use std::sync::Arc;
     responses((status = 200, description = "How they stand.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn model_status(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
+pub async fn model_status(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
     let cluster = api.cluster()?;
-    let (learning, seen, all, new) = tokio::try_join!(
-        cluster.learning(),
+    let (learning, insights, rollouts, new_devices) = tokio::try_join!(
+        cluster.retraining_status(),
         cluster.insights(),
         cluster.rollouts(),
         cluster.new_devices()
     )?;
-    let nodes = all.nodes.into_iter().map(|(name, said)| match said {
-        Ok(it) => (name, json!({ "region": it.region, "version": it.uses, "bundle": it.bundle })),
-        Err(why) => (name, json!({ "unreachable": why.to_string() })),
+    let nodes = rollouts.nodes.into_iter().map(|(name, status)| match status {
+        Ok(node) => {
+            (name, json!({ "region": node.region, "version": node.uses, "bundle": node.bundle }))
+        }
+        Err(error) => (name, json!({ "unreachable": error.to_string() })),
     });
     Ok(Json(json!({
         "nodes": nodes.collect::<Map<_, _>>(),
         "learning": learning,
-        "drifted": seen.classes.iter().any(|class| class.drifted),
-        "truePositives": seen.true_positives,
-        "falsePositives": seen.false_positives,
-        "newDevices": new,
+        "drifted": insights.classes.iter().any(|class| class.drifted),
+        "truePositives": insights.true_positives,
+        "falsePositives": insights.false_positives,
+        "newDevices": new_devices,
     })))
 }
 
@@ -56,7 +58,7 @@ pub async fn model_status(State(api): State<Arc<Shared>>) -> Result<Json<Value>,
     responses((status = 200, description = "How they stand.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn post_model_status(api: State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
+pub async fn post_model_status(api: State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
     model_status(api).await
 }
 
@@ -70,17 +72,17 @@ pub async fn post_model_status(api: State<Arc<Shared>>) -> Result<Json<Value>, P
     responses((status = 200, description = "By class of events.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn feature_importance(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
-    let seen = api.cluster()?.insights().await?;
-    let feature = |it: &Feature| json!({ "name": it.name, "importance": it.importance });
-    let class = |it: &Insight| {
+pub async fn feature_importance(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+    let insights = api.cluster()?.insights().await?;
+    let feature = |it: &FeatureInsight| json!({ "name": it.name, "importance": it.importance });
+    let class = |it: &ClassInsight| {
         let features: Value = it.features.iter().map(feature).collect();
         json!({ "class": it.class, "features": features })
     };
     Ok(Json(json!({
-        "bundle": seen.bundle,
+        "bundle": insights.bundle,
         "method": "mean share in what raises the voters' highest recent scores",
-        "classes": seen.classes.iter().map(class).collect::<Value>(),
+        "classes": insights.classes.iter().map(class).collect::<Value>(),
     })))
 }
 
@@ -95,10 +97,13 @@ pub async fn feature_importance(State(api): State<Arc<Shared>>) -> Result<Json<V
     responses((status = 200, description = "By class of events.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn drift_detection(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
-    let seen = api.cluster()?.insights().await?;
-    let action = if seen.classes.iter().any(|class| class.drifted) { "retrain" } else { "none" };
-    Ok(Json(json!({ "bundle": seen.bundle, "classes": seen.classes, "suggestedAction": action })))
+pub async fn drift_detection(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+    let insights = api.cluster()?.insights().await?;
+    let action =
+        if insights.classes.iter().any(|class| class.drifted) { "retrain" } else { "none" };
+    Ok(Json(
+        json!({ "bundle": insights.bundle, "classes": insights.classes, "suggestedAction": action }),
+    ))
 }
 
 /// Start a training cycle
@@ -113,7 +118,7 @@ pub async fn drift_detection(State(api): State<Arc<Shared>>) -> Result<Json<Valu
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn retraining(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
 ) -> Result<(StatusCode, Json<Value>), Problem> {
     Ok((StatusCode::ACCEPTED, Json(json!({ "cycle": api.cluster()?.retrain().await? }))))
 }
@@ -123,15 +128,15 @@ pub async fn retraining(
     patch,
     path = "/api/v1/learning",
     tag = "learning",
-    request_body = Steering,
+    request_body = RetrainingUpdate,
     responses((status = 200, description = "How it stands then.", body = Object)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn steer_learning(
-    State(api): State<Arc<Shared>>,
-    Json(Object(to)): Json<Object<Steering>>,
+    State(api): State<Arc<ApiState>>,
+    Json(Object(request)): Json<Object<RetrainingUpdate>>,
 ) -> Result<Json<Value>, Problem> {
-    Ok(Json(json!(api.cluster()?.steer_learning(to).await.map_err(unfit)?)))
+    Ok(Json(json!(api.cluster()?.update_retraining(request).await.map_err(unprocessable)?)))
 }
 
 /// Score records without side effects
@@ -142,13 +147,13 @@ pub async fn steer_learning(
     post,
     path = "/api/ml/custom-scoring",
     tag = "learning",
-    request_body = Scoring,
-    responses((status = 200, description = "A score for each event.", body = Scored)),
+    request_body = ScoreRequest,
+    responses((status = 200, description = "A score for each event.", body = ScoreResponse)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn custom_scoring(
-    State(api): State<Arc<Shared>>,
-    Json(Object(scoring)): Json<Object<Scoring>>,
-) -> Result<Json<Scored>, Problem> {
-    api.cluster()?.score(scoring).await.map(Json).map_err(unfit)
+    State(api): State<Arc<ApiState>>,
+    Json(Object(scoring)): Json<Object<ScoreRequest>>,
+) -> Result<Json<ScoreResponse>, Problem> {
+    api.cluster()?.score(scoring).await.map(Json).map_err(unprocessable)
 }

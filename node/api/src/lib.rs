@@ -4,25 +4,28 @@
 //! the [operations](admin) that commands call, too. What holds for all requests stands
 //! in `around`, connections are in `serving`.
 
-mod acting;
+mod actor_commands;
 pub mod adapters;
-mod agreement;
-mod around;
 mod audit;
 pub mod body;
 mod bundles;
 pub mod chaos;
+mod coalescer;
+mod common;
+mod compat;
+mod control;
 mod cursor;
 mod dashboard;
 mod documents;
 mod events;
 mod exceptions;
 mod experiments;
+mod explanations;
 mod findings;
-mod folding;
 pub mod guard;
 mod health;
 mod hub;
+mod idempotency;
 mod issuer;
 mod learning;
 pub mod limits;
@@ -36,53 +39,53 @@ mod openid;
 mod passwords;
 mod people;
 pub mod problem;
-mod rates;
-mod reach;
-mod reasons;
-mod repeats;
+mod rate_limit;
+mod region_scope;
 mod responses;
-mod serving;
+mod server;
 mod sessions;
 mod shippers;
 mod signatures;
 mod socket;
-mod threat;
 mod tokens;
 mod trends;
 mod upload;
 
-use admin::api_config::Settings;
-pub use agreement::Agreement;
-pub use problem::PROBLEM;
-pub use tokens::is_marked;
+use admin::api_config::ApiConfig;
+pub use control::ControlLogHandle;
+pub use problem::PROBLEM_MEDIA_TYPE;
+pub use tokens::is_oidc_user;
 
 use crate::adapters::audit::AuditFile;
-use crate::adapters::experiments::Experiments;
-use ::threat::Timestamp;
+use crate::adapters::experiments::ExperimentRunner;
+use ::domain::Timestamp;
 use actors::ports::Clock;
 use actors::service::Service;
-use admin::{Findings, pass};
+use admin::{FindingSource, issue_token};
 use axum::extract::DefaultBodyLimit;
 use axum::http::StatusCode;
 use axum::{Router, middleware};
-use cluster::replication::{Record, Replication};
-use cluster::tcp::Door;
-use datapath::traces::Traces;
+use cluster::replication::{ReplicatedFinding, Replication};
+use cluster::tcp::PeerListener;
+use coordination::control_log::ControlLog;
+use coordination::control_log::access::TokenKind;
+use coordination::roles::Role;
+use datapath::traces::Tracer;
 use guard::Guard;
 use host::clock::SystemClock;
 use host::{entropy, files, web};
-use hub::Hub;
+use hub::EventHub;
+use idempotency::IdempotencyCache;
 use issuer::Issuer;
-use limits::{BURST, FILE_BYTES, GUESSES, GUESSES_PER_SECOND, LINK_SECS, PER_SECOND};
+use limits::{
+    LINK_TTL_SECS, MAX_FILE_BYTES, PASSWORD_ATTEMPT_BURST, PASSWORD_ATTEMPTS_PER_SECOND,
+    REQUEST_BURST, REQUESTS_PER_SECOND,
+};
 use monitor::Monitor;
-use passwords::Passwords;
+use passwords::PasswordService;
 use problem::Problem;
-use rates::Rates;
-use regions::control_log::ControlLog;
-use regions::control_log::access::Kind;
-use regions::roles::Role;
-use repeats::Repeats;
-use respond::Changed;
+use rate_limit::RateLimiter;
+use respond::FindingChanges;
 use rustls::version::TLS13;
 use serde_json::Value;
 use std::net::SocketAddr;
@@ -98,14 +101,14 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 /// Delay before retrying to bind an address that is in use.
-const AGAIN: Duration = Duration::from_secs(5);
+const BIND_RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Interval between polls for changes, and so the maximum delay that polling adds to a stream
 /// event.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Maximum wait for this node to apply a committed command.
-const HEARD_WITHIN: Duration = Duration::from_secs(4);
+const APPLY_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// An error that prevents the API from starting.
 #[derive(Debug, thiserror::Error)]
@@ -119,7 +122,7 @@ pub enum Error {
 }
 
 /// The name of the first administrator.
-pub const FIRST: &str = "admin";
+pub const FIRST_ADMIN: &str = "admin";
 
 /// Returns the path of a sign-in link. The secret goes in the fragment, which browsers do not send,
 /// so it never appears in a server log.
@@ -128,80 +131,87 @@ pub fn sign_in_path(secret: &str) -> String {
 }
 
 /// State shared by all request handlers.
-pub struct Shared {
-    pub agreement: Agreement,
-    findings: Findings,
+pub struct ApiState {
+    pub control: ControlLogHandle,
+    findings: FindingSource,
     /// Fans out changes to event streams.
-    pub hub: Hub,
+    pub hub: EventHub,
     /// The node's local copy of the audit log.
-    kept_audit: Option<AuditFile>,
-    audit_file_problem: Arc<audit::FileProblem>,
+    audit_file: Option<AuditFile>,
+    audit_file_problem: Arc<audit::AuditFileHealth>,
     clock: Arc<dyn Clock>,
     /// The session cookie name. It includes the cluster name because browsers send a host's cookies
     /// to all of its ports.
     cookie: String,
     /// Whether connections use TLS.
     secure: bool,
-    rates: Rates,
+    rate_limiter: RateLimiter,
     /// Per-user rate limit on password attempts.
-    guesses: Rates,
-    passwords: Passwords,
-    repeats: Repeats,
+    password_attempts: RateLimiter,
+    passwords: PasswordService,
+    idempotency: IdempotencyCache,
     /// The ingest state of a cluster node.
     pub uploads: Option<Arc<Uploads>>,
     /// Serializes triage updates on this node.
-    triage: tokio::sync::Mutex<()>,
+    triage_lock: tokio::sync::Mutex<()>,
     /// The trusted OIDC issuer, if configured.
     issuer: Option<Arc<Issuer>>,
     /// Chaos experiments; set only if the binary includes the simulator.
-    experiments: OnceLock<Arc<Experiments>>,
+    experiments: OnceLock<Arc<ExperimentRunner>>,
     /// The losses, warnings and metrics of the node's subsystems.
     pub monitor: Arc<Monitor>,
 }
 
-impl Shared {
+impl ApiState {
     /// Creates the API state for the cluster named `cluster`.
     pub fn new(
-        agreement: Agreement,
-        findings: Findings,
+        control: ControlLogHandle,
+        findings: FindingSource,
         cluster: &str,
-        kept_audit: Option<AuditFile>,
+        audit_file: Option<AuditFile>,
         secure: bool,
     ) -> Self {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let (monitor, audit_file_problem) = (Arc::<Monitor>::default(), Arc::default());
-        monitor.register_weak::<audit::FileProblem>(&audit_file_problem);
+        monitor.register_weak::<audit::AuditFileHealth>(&audit_file_problem);
         Self {
             audit_file_problem,
-            agreement,
+            control,
             findings,
-            hub: Hub::new(entropy::secret()[..12].to_owned(), clock.wall()),
-            kept_audit,
+            hub: EventHub::new(entropy::secret()[..12].to_owned(), clock.wall()),
+            audit_file,
             cookie: format!("watchfire-{cluster}"),
             secure,
-            rates: Rates::new(Arc::clone(&clock), PER_SECOND, BURST),
-            guesses: Rates::new(Arc::clone(&clock), GUESSES_PER_SECOND, GUESSES),
+            rate_limiter: RateLimiter::new(Arc::clone(&clock), REQUESTS_PER_SECOND, REQUEST_BURST),
+            password_attempts: RateLimiter::new(
+                Arc::clone(&clock),
+                PASSWORD_ATTEMPTS_PER_SECOND,
+                PASSWORD_ATTEMPT_BURST,
+            ),
             clock,
-            passwords: Passwords::default(),
-            repeats: Repeats::default(),
+            passwords: PasswordService::default(),
+            idempotency: IdempotencyCache::default(),
             uploads: None,
-            triage: tokio::sync::Mutex::default(),
+            triage_lock: tokio::sync::Mutex::default(),
             issuer: None,
             experiments: OnceLock::new(),
             monitor,
         }
     }
 
-    pub fn experiments(&self) -> Option<&Arc<Experiments>> {
+    pub fn experiments(&self) -> Option<&Arc<ExperimentRunner>> {
         self.experiments.get()
     }
 
     /// Polls the local control log until `query` returns a value, so that a handler can read its
     /// own committed write.
-    async fn soon<T>(&self, look: impl Fn(&ControlLog) -> Option<T>) -> Result<T, Problem> {
-        let until = self.clock.now() + HEARD_WITHIN;
-        while self.clock.now() < until {
-            if let Some(found) = self.agreement.read(&look)? {
+    async fn wait_for_applied<T>(
+        &self,
+        query: impl Fn(&ControlLog) -> Option<T>,
+    ) -> Result<T, Problem> {
+        let deadline = self.clock.now() + APPLY_TIMEOUT;
+        while self.clock.now() < deadline {
+            if let Some(found) = self.control.read(&query)? {
                 return Ok(found);
             }
             sleep(Duration::from_millis(5)).await;
@@ -214,55 +224,74 @@ impl Shared {
 /// Pages for browsers that share the API's server and access control.
 pub trait Frontend: Send + Sync {
     /// Returns the permissions of the pages, for the guard.
-    fn permissions(&self) -> guard::Needs;
+    fn permissions(&self) -> guard::RouteRequirements;
 
     /// Returns the pages. Forms are submitted as requests to `api`.
     fn routes(self: Arc<Self>, guard: Arc<Guard>, api: Router, openapi: &Value) -> Router;
 
-    fn findings_changed(&self, findings: &[Record]);
+    fn findings_changed(&self, findings: &[ReplicatedFinding]);
 }
 
 /// A node's API server. It outlives the incarnations of its actor.
 pub struct Api {
-    shared: Arc<Shared>,
+    state: Arc<ApiState>,
     frontend: Option<Arc<dyn Frontend>>,
-    settings: Settings,
+    settings: ApiConfig,
     /// The configured listen address, or `None` if the API is disabled.
-    wanted: Option<SocketAddr>,
+    listen_address: Option<SocketAddr>,
     /// The bound address, once listening.
     bound: watch::Sender<Option<SocketAddr>>,
-    ends: watch::Sender<bool>,
-    ended: watch::Sender<bool>,
+    shutdown_requested: watch::Sender<bool>,
+    shutdown_complete: watch::Sender<bool>,
 }
 
 impl Api {
     /// Creates the API, which starts listening once its [service](Self::service) runs.
-    pub fn new(mut shared: Shared, settings: Settings, wanted: Option<SocketAddr>) -> Self {
+    pub fn new(
+        mut state: ApiState,
+        settings: ApiConfig,
+        listen_address: Option<SocketAddr>,
+    ) -> Self {
         let issuer = settings.openid.clone();
-        shared.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&shared.clock)));
-        let (bound, ends, ended) = (watch::Sender::new(None), watch::Sender::new(false), false);
-        let ended = watch::Sender::new(ended);
-        Self { shared: Arc::new(shared), frontend: None, settings, wanted, bound, ends, ended }
+        state.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&state.clock)));
+        let (bound, shutdown_requested, shutdown_complete) =
+            (watch::Sender::new(None), watch::Sender::new(false), false);
+        let shutdown_complete = watch::Sender::new(shutdown_complete);
+        Self {
+            state: Arc::new(state),
+            frontend: None,
+            settings,
+            listen_address,
+            bound,
+            shutdown_requested,
+            shutdown_complete,
+        }
     }
 
     /// Also serves the frontend that `create` returns.
     pub fn with_frontend<F: Frontend + 'static>(
         self,
-        create: impl FnOnce(Arc<Shared>) -> F,
+        create: impl FnOnce(Arc<ApiState>) -> F,
     ) -> Self {
-        Self { frontend: Some(Arc::new(create(Arc::clone(&self.shared)))), ..self }
+        Self { frontend: Some(Arc::new(create(Arc::clone(&self.state)))), ..self }
     }
 
     /// Enables chaos experiments. Call this before the API starts listening.
-    pub fn simulate(&self, experiments: Experiments) {
+    pub fn enable_experiments(&self, experiments: ExperimentRunner) {
         // Only the first call has an effect.
-        let _given = self.shared.experiments.set(Arc::new(experiments));
+        let _result = self.state.experiments.set(Arc::new(experiments));
     }
 
     /// Creates a standalone API over the findings of a single run.
-    pub fn alone(findings: Findings, address: SocketAddr) -> Self {
-        let shared = Shared::new(Agreement::Alone(Box::default()), findings, "run", None, false);
-        Self::new(shared, Settings::default(), Some(address))
+    pub fn standalone(findings: FindingSource, address: SocketAddr) -> Self {
+        let state = ApiState::new(
+            ControlLogHandle::Standalone(Box::default()),
+            findings,
+            "run",
+            None,
+            false,
+        );
+        Self::new(state, ApiConfig::default(), Some(address))
     }
 
     /// Serves requests until [`Self::shutdown`] is called.
@@ -270,7 +299,7 @@ impl Api {
     /// # Errors
     /// Returns an error if the TLS files cannot be loaded or a route declares no permission.
     pub async fn run(&self) -> Result<(), Error> {
-        match self.wanted {
+        match self.listen_address {
             Some(address) => self.listen(address).await,
             None => Ok(()),
         }
@@ -278,7 +307,7 @@ impl Api {
 
     /// Waits until the API is listening and returns its base URL, or `None` if it is disabled.
     pub async fn address(&self) -> Option<String> {
-        self.wanted?;
+        self.listen_address?;
         let mut bound = self.bound.subscribe();
         let address = (*bound.wait_for(Option::is_some).await.ok()?)?;
         let scheme = if self.settings.certificate.is_some() { "https" } else { "http" };
@@ -286,45 +315,47 @@ impl Api {
     }
 
     /// Forwards changes of replicated findings to event streams, the console, traces and `changed`.
-    pub fn follow_findings(&self, threats: &Replication, traces: Traces, changed: Changed) {
-        let (shared, frontend) = (Arc::clone(&self.shared), self.frontend.clone());
-        threats.follow(Box::new(move |records| {
-            traces.told(&records);
+    pub fn follow_findings(&self, findings: &Replication, traces: Tracer, changed: FindingChanges) {
+        let (state, frontend) = (Arc::clone(&self.state), self.frontend.clone());
+        findings.set_listener(Box::new(move |records| {
+            traces.findings_changed(&records);
             if changed.receiver_count() > 0 {
                 // The last receiver may have just been dropped.
                 let _ = changed.send(Arc::new(records.clone()));
             }
             frontend.iter().for_each(|frontend| frontend.findings_changed(&records));
-            shared.hub.changed(records, shared.clock.now());
+            state.hub.publish_findings(records, state.clock.now());
         }));
     }
 
     /// Returns whether no user has signed in yet.
-    pub fn is_new(&self) -> bool {
-        let is_new = |log: &ControlLog| log.access().people().is_empty();
-        self.shared.agreement.read(is_new).unwrap_or_default()
+    pub fn has_no_users(&self) -> bool {
+        let is_new = |log: &ControlLog| log.access().users().is_empty();
+        self.state.control.read(is_new).unwrap_or_default()
     }
 
     /// Creates a sign-in link for the first administrator and returns its path. Returns `None` once
     /// any user has signed in.
-    pub async fn first_link(&self) -> Option<String> {
-        if !self.is_new() {
+    pub async fn create_bootstrap_link(&self) -> Option<String> {
+        if !self.has_no_users() {
             return None;
         }
-        let made = pass(Kind::Link, FIRST, Role::Admin, FIRST, LINK_SECS);
-        self.shared.agreement.propose(made.command).await.ok()?;
-        Some(sign_in_path(&made.secret))
+        let token =
+            issue_token(TokenKind::Link, FIRST_ADMIN, Role::Admin, FIRST_ADMIN, LINK_TTL_SECS);
+        self.state.control.propose(token.command).await.ok()?;
+        Some(sign_in_path(&token.secret))
     }
 
     /// Stops accepting connections and waits briefly for in-flight requests.
-    pub async fn end(&self) {
-        let listens = self.bound.borrow().is_some();
-        self.shared.hub.end();
-        self.ends.send_replace(true);
-        if listens {
-            let mut ended = self.ended.subscribe();
+    pub async fn shutdown(&self) {
+        let is_listening = self.bound.borrow().is_some();
+        self.state.hub.close();
+        self.shutdown_requested.send_replace(true);
+        if is_listening {
+            let mut ended = self.shutdown_complete.subscribe();
             // `self` holds the sender, so the channel cannot close first.
-            let _ = tokio::time::timeout(limits::END_TIME, ended.wait_for(|ended| *ended)).await;
+            let _ = tokio::time::timeout(limits::SHUTDOWN_TIMEOUT, ended.wait_for(|ended| *ended))
+                .await;
         }
     }
 
@@ -347,78 +378,80 @@ impl Api {
     async fn listen(&self, address: SocketAddr) -> Result<(), Error> {
         let app = self.app().map_err(Error::Route)?;
         let tls = match (&self.settings.certificate, &self.settings.key) {
-            (Some(certificate), Some(key)) => Some(web::server(certificate, key, None, &[&TLS13])?),
+            (Some(certificate), Some(key)) => {
+                Some(web::server_config(certificate, key, None, &[&TLS13])?)
+            }
             _ => None,
         };
         // A restarted actor binds the same address as its previous incarnation.
-        let wanted = self.bound.borrow().unwrap_or(address);
-        let mut told = false;
-        let door = loop {
-            match Door::bind(&wanted.to_string()).await {
-                Ok(door) => break door,
-                Err(error) if !told => {
-                    told = true;
+        let listen_address = self.bound.borrow().unwrap_or(address);
+        let mut warned = false;
+        let listener = loop {
+            match PeerListener::bind(&listen_address.to_string()).await {
+                Ok(listener) => break listener,
+                Err(error) if !warned => {
+                    warned = true;
                     tracing::warn!(
-                        "no API yet: {wanted}: {error}; `listen` under [api] names another place"
+                        "no API yet: {listen_address}: {error}; `listen` under [api] names another place"
                     );
                 }
                 Err(_) => {}
             }
-            sleep(AGAIN).await;
+            sleep(BIND_RETRY_INTERVAL).await;
         };
-        self.bound.send_replace(door.address().ok());
+        self.bound.send_replace(listener.address().ok());
         let tls = tls.map(|tls| TlsAcceptor::from(Arc::new(tls)));
-        let losses = self.shared.monitor.losses();
+        let losses = self.state.monitor.losses();
         tokio::select! {
-            () = serving::serve(Box::new(door), tls, app, self.ends.subscribe(), losses) => {}
-            () = self.follow() => {}
+            () = server::serve(Box::new(listener), tls, app, self.shutdown_requested.subscribe(), losses) => {}
+            () = self.poll_changes() => {}
         }
-        self.ended.send_replace(true);
+        self.shutdown_complete.send_replace(true);
         Ok(())
     }
 
     /// Periodically flushes stream events and appends to the local audit file.
-    async fn follow(&self) {
-        let last = self.shared.kept_audit.as_ref().map_or(Ok(0), AuditFile::last);
-        let mut known = last.unwrap_or_else(|error| {
-            self.shared
+    async fn poll_changes(&self) {
+        let last = self.state.audit_file.as_ref().map_or(Ok(0), AuditFile::last_number);
+        let mut last_audit_number = last.unwrap_or_else(|error| {
+            self.state
                 .audit_file_problem
                 .set(Some(format!("{error}; repair it and restart the node")));
             u64::MAX
         });
         loop {
-            let Shared { hub, clock, agreement, .. } = &*self.shared;
-            hub.tick(clock.now(), clock.wall(), agreement.staleness());
-            self.shared.follow_audit(&mut known);
-            sleep(LOOK_EVERY).await;
+            let ApiState { hub, clock, control, .. } = &*self.state;
+            hub.tick(clock.now(), clock.wall(), control.staleness());
+            self.state.sync_audit_log(&mut last_audit_number);
+            sleep(POLL_INTERVAL).await;
         }
     }
 
     fn app(&self) -> Result<Router, String> {
-        let in_cluster = self.shared.findings.cluster().is_some();
-        let simulates = self.shared.experiments().is_some();
-        let (routes, described) = described(in_cluster, simulates).split_for_parts();
-        let all = openapi::describe(&described).map_err(|error| error.to_string())?;
-        let shared = Arc::clone(&self.shared);
-        let mut needs = guard::needs(&described)?;
-        needs.extend(self.frontend.iter().flat_map(|frontend| frontend.permissions()));
-        let guard = Arc::new(Guard { needs, shared });
-        let admit = middleware::from_fn_with_state(Arc::clone(&guard), guard::admit);
-        let routes = routes.route_layer(admit).with_state(Arc::clone(&self.shared));
-        let pages = self.frontend.clone().map(|it| it.routes(guard, routes.clone(), &all));
-        let losses = self.shared.monitor.losses().clone();
+        let in_cluster = self.state.findings.cluster().is_some();
+        let has_experiments = self.state.experiments().is_some();
+        let (routes, openapi) = api_routes(in_cluster, has_experiments).split_for_parts();
+        let spec = openapi::openapi_document(&openapi).map_err(|error| error.to_string())?;
+        let state = Arc::clone(&self.state);
+        let mut requirements = guard::route_requirements(&openapi)?;
+        requirements.extend(self.frontend.iter().flat_map(|frontend| frontend.permissions()));
+        let guard = Arc::new(Guard { requirements, state });
+        let admit = middleware::from_fn_with_state(Arc::clone(&guard), guard::authorize);
+        let routes = routes.route_layer(admit).with_state(Arc::clone(&self.state));
+        let pages = self.frontend.clone().map(|it| it.routes(guard, routes.clone(), &spec));
+        let losses = self.state.monitor.losses().clone();
         Ok(routes
             .merge(pages.unwrap_or_default())
-            .fallback(around::nothing)
-            .layer(DefaultBodyLimit::max(FILE_BYTES))
-            .layer(middleware::from_fn_with_state(losses, around::answer))
+            .fallback(common::not_found)
+            .layer(DefaultBodyLimit::max(MAX_FILE_BYTES))
+            .layer(middleware::from_fn_with_state(losses, common::wrap_request))
             .layer(CompressionLayer::new().quality(CompressionLevel::Fastest)))
     }
 }
 
 /// Returns all routes with their OpenAPI descriptions. Cluster and experiment routes are included
 /// only where available.
-fn described(in_cluster: bool, simulates: bool) -> OpenApiRouter<Arc<Shared>> {
+fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiState>> {
     let routes = OpenApiRouter::new()
         .routes(routes!(health::health))
         .routes(routes!(sessions::sign_in))
@@ -439,17 +472,17 @@ fn described(in_cluster: bool, simulates: bool) -> OpenApiRouter<Arc<Shared>> {
         .routes(routes!(findings::incidents))
         .routes(routes!(exceptions::exceptions, exceptions::except))
         .routes(routes!(exceptions::unexcept))
-        .routes(routes!(threat::export))
+        .routes(routes!(compat::export))
         .routes(routes!(trends::trends))
         .routes(routes!(dashboard::metrics))
-        .routes(routes!(reasons::explain))
-        .routes(routes!(threat::bulk))
+        .routes(routes!(explanations::explain))
+        .routes(routes!(compat::bulk))
         .routes(routes!(events::events))
         .routes(routes!(socket::socket));
     if !in_cluster {
         return routes;
     }
-    let routes = if simulates { routes.merge(simulated()) } else { routes };
+    let routes = if has_experiments { routes.merge(experiment_routes()) } else { routes };
     routes
         .routes(routes!(metrics::read_metrics))
         .routes(routes!(logs::send))
@@ -486,12 +519,12 @@ fn described(in_cluster: bool, simulates: bool) -> OpenApiRouter<Arc<Shared>> {
         .routes(routes!(notify::test_target))
         .routes(routes!(notify::messages))
         .routes(routes!(nodes::actors))
-        .routes(routes!(acting::act))
+        .routes(routes!(actor_commands::act))
         .routes(routes!(nodes::forecasts))
-        .merge(responses())
+        .merge(response_routes())
 }
 
-fn responses() -> OpenApiRouter<Arc<Shared>> {
+fn response_routes() -> OpenApiRouter<Arc<ApiState>> {
     OpenApiRouter::new()
         .routes(routes!(learning::model_status, learning::post_model_status))
         .routes(routes!(learning::feature_importance))
@@ -509,7 +542,7 @@ fn responses() -> OpenApiRouter<Arc<Shared>> {
         .routes(routes!(responses::undo))
 }
 
-fn simulated() -> OpenApiRouter<Arc<Shared>> {
+fn experiment_routes() -> OpenApiRouter<Arc<ApiState>> {
     OpenApiRouter::new()
         .routes(routes!(experiments::experiments))
         .routes(routes!(experiments::run_experiment))
@@ -519,8 +552,8 @@ fn simulated() -> OpenApiRouter<Arc<Shared>> {
 }
 
 /// Accessors for console pages.
-impl Shared {
-    pub const fn findings(&self) -> &Findings {
+impl ApiState {
+    pub const fn findings(&self) -> &FindingSource {
         &self.findings
     }
 

@@ -1,31 +1,31 @@
 //! Log ingest endpoints. Records are analyzed before they are acknowledged.
 
-use super::Shared;
+use super::ApiState;
 use super::problem::Problem;
 use super::upload::Upload;
 use axum::Json;
 use axum::extract::{Query, State};
 use axum::http::StatusCode;
-use cluster::replication::Record;
+use cluster::replication::ReplicatedFinding;
 use datapath::message::Durability;
 use detection::incidents::group;
-use detection::tally::Names;
-use ingest::gateway::Outcome;
-use pipeline::findings::view::ThreatView;
+use detection::tally::HostNames;
+use domain::FindingClass;
+use domain::entity::Entity;
+use ingest::gateway::PushOutcome;
+use pipeline::findings::view::FindingView;
 use report::terminal::incident_json;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::ThreatClass;
-use threat::entity::Entity;
 use utoipa::{IntoParams, ToSchema};
 
 /// Options for log ingestion.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-pub struct Wanted {
+pub struct IngestQuery {
     /// The durability guaranteed by a successful response: verdicts are on one disk (`local`, the
     /// default), on two disks in the region (`region`), or in two regions (`global`).
     durability: Option<String>,
@@ -37,26 +37,30 @@ pub struct Wanted {
 
 /// The result of ingesting records.
 #[derive(Serialize, ToSchema)]
-pub struct Taken {
+#[schema(as = Taken)]
+pub struct IngestResponse {
     /// The number of events analyzed.
     events: u64,
     /// The number of records that could not be parsed.
-    set_aside: u64,
+    #[serde(rename = "set_aside")]
+    rejected: u64,
     /// A sample of the records that could not be parsed.
-    examples: Vec<SetAside>,
+    examples: Vec<RejectedRecord>,
     /// The number of `events` that no parser or rule covers, by originating program.
     unrecognised: BTreeMap<String, u64>,
 }
 
 /// A record that could not be parsed.
 #[derive(Serialize, ToSchema)]
-struct SetAside {
+#[schema(as = SetAside)]
+struct RejectedRecord {
     /// The line number.
     line: u64,
     /// The parse error.
     reason: String,
     /// The start of the record.
-    begins: String,
+    #[serde(rename = "begins")]
+    prefix: String,
 }
 
 /// Ingest log records
@@ -69,28 +73,31 @@ struct SetAside {
     post,
     path = "/api/v1/logs",
     tag = "logs",
-    params(Wanted),
+    params(IngestQuery),
     request_body(content = String, content_type = "application/octet-stream"),
     responses(
-        (status = 200, description = "What became of them.", body = Taken),
+        (status = 200, description = "What became of them.", body = IngestResponse),
         (status = 422, description = "No record could be parsed.", body = Problem),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn send(Query(wanted): Query<Wanted>, upload: Upload) -> Result<Json<Taken>, Problem> {
-    let durability = wanted.durability.as_deref().unwrap_or(Durability::Local.name());
+pub async fn send(
+    Query(query): Query<IngestQuery>,
+    upload: Upload,
+) -> Result<Json<IngestResponse>, Problem> {
+    let durability = query.durability.as_deref().unwrap_or(Durability::Local.name());
     let invalid = |e: String| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, e));
     let outcome = analyze(&upload, durability.parse().map_err(invalid)?).await?;
-    let example = |(line, reason, begins)| SetAside { line, reason, begins };
-    Ok(Json(Taken {
+    let example = |(line, reason, prefix)| RejectedRecord { line, reason, prefix };
+    Ok(Json(IngestResponse {
         events: outcome.counts.events,
-        set_aside: outcome.counts.quarantined,
+        rejected: outcome.counts.quarantined,
         examples: outcome.examples.into_iter().map(example).collect(),
         unrecognised: outcome.tally.unsupported.into_iter().collect(),
     }))
 }
 
-async fn analyze(upload: &Upload, durability: Durability) -> Result<Outcome, Problem> {
+async fn analyze(upload: &Upload, durability: Durability) -> Result<PushOutcome, Problem> {
     let outcome = upload.submit(durability, &mut |_, _| ()).await?;
     match parse_failure(&outcome) {
         // Not 400, which syslog-ng retries forever.
@@ -100,7 +107,7 @@ async fn analyze(upload: &Upload, durability: Durability) -> Result<Outcome, Pro
 }
 
 /// Returns the cause if a request had records and none of them could be parsed.
-pub fn parse_failure(outcome: &Outcome) -> Option<String> {
+pub fn parse_failure(outcome: &PushOutcome) -> Option<String> {
     let (line, reason, _) = outcome.examples.first().filter(|_| outcome.counts.events == 0)?;
     let count = outcome.counts.quarantined;
     Some(format!("no record could be parsed ({count} rejected); line {line}: {reason}"))
@@ -109,36 +116,39 @@ pub fn parse_failure(outcome: &Outcome) -> Option<String> {
 /// The findings and incidents for the submitted records.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Told {
+#[schema(as = Told)]
+pub struct DetectionResponse {
     /// The number of events analyzed.
     events: u64,
     /// The number of records that could not be parsed.
-    set_aside: u64,
+    #[serde(rename = "setAside")]
+    rejected: u64,
     /// The findings that the records contributed to, most severe first.
-    threats: Vec<ThreatView>,
+    #[serde(rename = "threats")]
+    findings: Vec<FindingView>,
     /// The same findings grouped into incidents with recommended steps, in the format of
     /// `/api/v1/incidents`.
     #[schema(value_type = Vec<Object>)]
     incidents: Vec<Value>,
 }
 
-impl Shared {
+impl ApiState {
     /// Analyzes an upload and returns those of its findings that pass `filter`.
-    async fn told(
+    async fn analyze_and_report(
         &self,
         upload: &Upload,
-        wanted: impl Fn(&Record) -> bool,
-    ) -> Result<Json<Told>, Problem> {
+        filter: impl Fn(&ReplicatedFinding) -> bool,
+    ) -> Result<Json<DetectionResponse>, Problem> {
         let cluster = self.cluster()?;
         let outcome = analyze(upload, Durability::Local).await?;
-        let mut found = cluster.found_in(&outcome.start).await?;
-        found.retain(wanted);
-        let threats: Vec<_> = found.iter().map(Record::threat).collect();
-        Ok(Json(Told {
+        let mut records = cluster.findings_since(&outcome.start).await?;
+        records.retain(filter);
+        let findings: Vec<_> = records.iter().map(ReplicatedFinding::to_finding).collect();
+        Ok(Json(DetectionResponse {
             events: outcome.counts.events,
-            set_aside: outcome.counts.quarantined,
-            threats: found.iter().map(ThreatView::from).collect(),
-            incidents: group(&threats, &Names::default()).iter().map(incident_json).collect(),
+            rejected: outcome.counts.quarantined,
+            findings: records.iter().map(FindingView::from).collect(),
+            incidents: group(&findings, &HostNames::default()).iter().map(incident_json).collect(),
         }))
     }
 }
@@ -151,11 +161,14 @@ impl Shared {
     path = "/api/threat/detect-realtime",
     tag = "logs",
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What they tell.", body = Told)),
+    responses((status = 200, description = "What they tell.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn detect(State(api): State<Arc<Shared>>, upload: Upload) -> Result<Json<Told>, Problem> {
-    api.told(&upload, |_| true).await
+pub async fn detect(
+    State(api): State<Arc<ApiState>>,
+    upload: Upload,
+) -> Result<Json<DetectionResponse>, Problem> {
+    api.analyze_and_report(&upload, |_| true).await
 }
 
 /// Analyze account and host behavior
@@ -166,18 +179,18 @@ pub async fn detect(State(api): State<Arc<Shared>>, upload: Upload) -> Result<Js
     path = "/api/threat/analyze-behavior",
     tag = "logs",
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What they tell.", body = Told)),
+    responses((status = 200, description = "What they tell.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn behaviour(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     upload: Upload,
-) -> Result<Json<Told>, Problem> {
-    let is_behaviour = |record: &Record| {
+) -> Result<Json<DetectionResponse>, Problem> {
+    let is_behaviour = |record: &ReplicatedFinding| {
         matches!(record.entity, Entity::User(_))
-            || matches!(record.class, ThreatClass::InsiderMisuse | ThreatClass::Anomaly)
+            || matches!(record.class, FindingClass::InsiderMisuse | FindingClass::Anomaly)
     };
-    api.told(&upload, is_behaviour).await
+    api.analyze_and_report(&upload, is_behaviour).await
 }
 
 /// Analyze network traffic
@@ -189,14 +202,15 @@ pub async fn behaviour(
     path = "/api/threat/monitor-network",
     tag = "logs",
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What they tell.", body = Told)),
+    responses((status = 200, description = "What they tell.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn network(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     upload: Upload,
-) -> Result<Json<Told>, Problem> {
-    let is_network =
-        |record: &Record| matches!(record.entity, Entity::Host(_)) && !record.class.is_on_host();
-    api.told(&upload, is_network).await
+) -> Result<Json<DetectionResponse>, Problem> {
+    let is_network = |record: &ReplicatedFinding| {
+        matches!(record.entity, Entity::Host(_)) && !record.class.is_on_host()
+    };
+    api.analyze_and_report(&upload, is_network).await
 }

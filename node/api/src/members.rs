@@ -1,15 +1,15 @@
 //! Endpoints for cluster membership, the certificate deny list and flags.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
 use super::problem::Problem;
-use admin::{Barred, Error, MembershipChange};
+use admin::{DenyList, Error, MembershipChange};
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
-use regions::control_log::access::Caller;
-use regions::control_log::limits::FLAG_BYTES;
-use regions::roles::{Permission, Resource};
+use coordination::control_log::access::AuthenticatedCaller;
+use coordination::control_log::limits::MAX_FLAG_BYTES;
+use coordination::roles::{Permission, Resource};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -24,22 +24,25 @@ use utoipa::{IntoParams, ToSchema};
     responses((status = 200, description = "How each is, by name.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn members(State(api): State<Arc<Shared>>) -> Result<Json<Map<String, Value>>, Problem> {
-    let answers = api.cluster()?.member_statuses().await?;
-    let value = |(name, said): (String, Result<_, Error>)| {
-        let value = match said {
+pub async fn members(
+    State(api): State<Arc<ApiState>>,
+) -> Result<Json<Map<String, Value>>, Problem> {
+    let statuses = api.cluster()?.member_statuses().await?;
+    let value = |(name, result): (String, Result<_, Error>)| {
+        let value = match result {
             Ok(status) => json!(status),
-            Err(why) => json!({ "name": name, "unreachable": why.to_string() }),
+            Err(error) => json!({ "name": name, "unreachable": error.to_string() }),
         };
         (name, value)
     };
-    Ok(Json(answers.into_iter().map(value).collect()))
+    Ok(Json(statuses.into_iter().map(value).collect()))
 }
 
 /// A request to promote or demote a member.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Vote {
+#[schema(as = Vote)]
+pub struct VoteRequest {
     /// Whether the member should be a voter.
     votes: bool,
     /// Dry run: return the resulting voters without changing anything.
@@ -53,24 +56,24 @@ pub struct Vote {
     path = "/api/v1/members/{name}/vote",
     tag = "cluster",
     params(("name" = String, Path, description = "The member.")),
-    request_body = Vote,
+    request_body = VoteRequest,
     responses((status = 200, description = "Who votes then.", body = Object)),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn vote(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
-    Json(Object(Vote { votes, plan })): Json<Object<Vote>>,
+    Json(Object(VoteRequest { votes, plan })): Json<Object<VoteRequest>>,
 ) -> Result<Json<Value>, Problem> {
     let change = if votes { MembershipChange::Promote } else { MembershipChange::Demote };
-    api.member(&name, change, plan).await
+    api.change_member(&name, change, plan).await
 }
 
 /// Options for removing a member.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-pub struct Removal {
+pub struct RemoveMemberQuery {
     /// Add the member to the certificate deny list first, so that its key stops working
     /// immediately.
     #[serde(default)]
@@ -87,20 +90,20 @@ pub struct Removal {
     delete,
     path = "/api/v1/members/{name}",
     tag = "cluster",
-    params(("name" = String, Path, description = "The member."), Removal),
+    params(("name" = String, Path, description = "The member."), RemoveMemberQuery),
     responses((status = 200, description = "Who votes then.", body = Object)),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn remove(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
-    Query(Removal { bar, plan }): Query<Removal>,
+    Query(RemoveMemberQuery { bar, plan }): Query<RemoveMemberQuery>,
 ) -> Result<Json<Value>, Problem> {
-    api.member(&name, MembershipChange::Remove { bar }, plan).await
+    api.change_member(&name, MembershipChange::Remove { bar }, plan).await
 }
 
-impl Shared {
-    async fn member(
+impl ApiState {
+    async fn change_member(
         &self,
         name: &str,
         change: MembershipChange,
@@ -120,17 +123,18 @@ impl Shared {
     path = "/api/v1/barred",
     tag = "cluster",
     responses((status = 200, description = "Names whose certificates no node takes.",
-               body = Barred)),
+               body = DenyList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn barred(State(api): State<Arc<Shared>>) -> Result<Json<Barred>, Problem> {
-    Ok(Json(api.cluster()?.barred().await?))
+pub async fn barred(State(api): State<Arc<ApiState>>) -> Result<Json<DenyList>, Problem> {
+    Ok(Json(api.cluster()?.deny_list().await?))
 }
 
 /// The kind of principal that a certificate identifies.
 #[derive(Clone, Copy, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub enum Whose {
+#[schema(as = Whose)]
+pub enum PrincipalKind {
     /// A node.
     Node,
     /// An operator.
@@ -144,16 +148,16 @@ pub enum Whose {
     put,
     path = "/api/v1/barred/{whose}/{name}",
     tag = "cluster",
-    params(("whose" = inline(Whose), Path, description = "Whose name it is."),
+    params(("whose" = inline(PrincipalKind), Path, description = "Whose name it is."),
            ("name" = String, Path, description = "The name.")),
     responses((status = 204, description = "It is barred.")),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn bar(
-    State(api): State<Arc<Shared>>,
-    Path((whose, name)): Path<(Whose, String)>,
+    State(api): State<Arc<ApiState>>,
+    Path((kind, name)): Path<(PrincipalKind, String)>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.bar(&name, matches!(whose, Whose::Operator), true).await?;
+    api.cluster()?.set_denied(&name, matches!(kind, PrincipalKind::Operator), true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -162,16 +166,16 @@ pub async fn bar(
     delete,
     path = "/api/v1/barred/{whose}/{name}",
     tag = "cluster",
-    params(("whose" = inline(Whose), Path, description = "Whose name it is."),
+    params(("whose" = inline(PrincipalKind), Path, description = "Whose name it is."),
            ("name" = String, Path, description = "The name.")),
     responses((status = 204, description = "It is not barred any more.")),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn unbar(
-    State(api): State<Arc<Shared>>,
-    Path((whose, name)): Path<(Whose, String)>,
+    State(api): State<Arc<ApiState>>,
+    Path((kind, name)): Path<(PrincipalKind, String)>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.bar(&name, matches!(whose, Whose::Operator), false).await?;
+    api.cluster()?.set_denied(&name, matches!(kind, PrincipalKind::Operator), false).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -185,7 +189,7 @@ pub async fn unbar(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn flags(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
 ) -> Result<Json<BTreeMap<String, String>>, Problem> {
     Ok(Json(api.cluster()?.flags(false).await?.1))
 }
@@ -193,7 +197,8 @@ pub async fn flags(
 /// A request to set a flag.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Flag {
+#[schema(as = Flag)]
+pub struct FlagRequest {
     /// The new value.
     value: String,
 }
@@ -204,21 +209,21 @@ pub struct Flag {
     path = "/api/v1/flags/{name}",
     tag = "cluster",
     params(("name" = String, Path, description = "The flag.")),
-    request_body = Flag,
+    request_body = FlagRequest,
     responses((status = 204, description = "All nodes agree on it.")),
     extensions(("x-permission" = json!("flags:write"))),
 )]
 pub async fn set_flag(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Path(name): Path<String>,
-    Json(Object(Flag { value })): Json<Object<Flag>>,
+    Json(Object(FlagRequest { value })): Json<Object<FlagRequest>>,
 ) -> Result<StatusCode, Problem> {
-    if value.len() > FLAG_BYTES {
-        let detail = format!("value: at most {FLAG_BYTES} bytes");
+    if value.len() > MAX_FLAG_BYTES {
+        let detail = format!("value: at most {MAX_FLAG_BYTES} bytes");
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
     }
-    api.flag(&caller, &name, Some(&value)).await
+    api.update_flag(&caller, &name, Some(&value)).await
 }
 
 /// Clear a flag
@@ -231,23 +236,23 @@ pub async fn set_flag(
     extensions(("x-permission" = json!("flags:write"))),
 )]
 pub async fn clear_flag(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    api.flag(&caller, &name, None).await
+    api.update_flag(&caller, &name, None).await
 }
 
-impl Shared {
-    async fn flag(
+impl ApiState {
+    async fn update_flag(
         &self,
-        caller: &Caller,
+        caller: &AuthenticatedCaller,
         name: &str,
         value: Option<&str>,
     ) -> Result<StatusCode, Problem> {
-        let needed = Permission::Write(Resource::of_flag(name));
-        if !caller.role.may(needed) {
-            let detail = format!("the role {} has no permission for {needed}", caller.role);
+        let required = Permission::Write(Resource::for_flag(name));
+        if !caller.role.allows(required) {
+            let detail = format!("the role {} has no permission for {required}", caller.role);
             return Err(Problem::new(StatusCode::FORBIDDEN, detail));
         }
         self.cluster()?.set_flag(name, value).await?;

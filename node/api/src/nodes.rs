@@ -1,24 +1,24 @@
 //! Endpoints for regions, workloads, actors and forecasts. They return the same JSON as the CLI.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
 use super::problem::Problem;
-use admin::Cluster;
+use admin::ClusterClient;
 use axum::Json;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
-use regions::orders::Order;
+use coordination::directives::RegionDirective;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
-impl Shared {
+impl ApiState {
     /// Returns the cluster client.
     ///
     /// # Errors
     /// Returns 404 in standalone mode.
-    pub(super) fn cluster(&self) -> Result<&Cluster, Problem> {
+    pub(super) fn cluster(&self) -> Result<&ClusterClient, Problem> {
         self.findings.cluster().ok_or_else(|| {
             Problem::new(StatusCode::NOT_FOUND, "these are the findings of one run, not a cluster")
         })
@@ -33,18 +33,19 @@ impl Shared {
     responses((status = 200, description = "Their health, as the leader sees it.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn regions(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
+pub async fn regions(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
     Ok(Json(json!(api.cluster()?.regions().await?)))
 }
 
 /// A request to take a region out of service.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewOrder {
+#[schema(as = NewOrder)]
+pub struct RegionOrderRequest {
     /// `drain` moves workloads off the region's nodes gracefully, `failover` treats the region as
     /// failed, and `isolate` treats it as partitioned.
     #[schema(value_type = String, example = "drain")]
-    order: Order,
+    order: RegionDirective,
     /// Dry run: list the workloads that would move.
     #[serde(default)]
     plan: bool,
@@ -63,19 +64,19 @@ pub struct NewOrder {
     path = "/api/v1/regions/{name}/order",
     tag = "cluster",
     params(("name" = String, Path, description = "The region.")),
-    request_body = NewOrder,
+    request_body = RegionOrderRequest,
     responses((status = 200, description = "What moved, or would.", body = Object)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn order(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
-    Json(Object(NewOrder { order, plan, .. })): Json<Object<NewOrder>>,
+    Json(Object(RegionOrderRequest { order, plan, .. })): Json<Object<RegionOrderRequest>>,
 ) -> Result<Json<Value>, Problem> {
     let cluster = api.cluster()?;
     Ok(Json(match plan {
         true => json!(cluster.plan_order(&name, Some(order)).await?),
-        false => json!(cluster.order(&name, Some(order)).await?),
+        false => json!(cluster.set_region_order(&name, Some(order)).await?),
     }))
 }
 
@@ -89,16 +90,17 @@ pub async fn order(
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn end_order(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
 ) -> Result<Json<Value>, Problem> {
-    Ok(Json(json!(api.cluster()?.order(&name, None).await?)))
+    Ok(Json(json!(api.cluster()?.set_region_order(&name, None).await?)))
 }
 
 /// A request to move a workload.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Owner {
+#[schema(as = Owner)]
+pub struct MoveWorkloadRequest {
     /// The name of the target node.
     node: String,
     /// Dry run: describe the move without applying it.
@@ -114,14 +116,14 @@ pub struct Owner {
     path = "/api/v1/workloads/{number}/owner",
     tag = "cluster",
     params(("number" = u32, Path, description = "The workload, as `/api/v1/regions` has it.")),
-    request_body = Owner,
+    request_body = MoveWorkloadRequest,
     responses((status = 200, description = "What moved, or would.", body = Object)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn own(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(workload): Path<u32>,
-    Json(Object(Owner { node, plan })): Json<Object<Owner>>,
+    Json(Object(MoveWorkloadRequest { node, plan })): Json<Object<MoveWorkloadRequest>>,
 ) -> Result<Json<Value>, Problem> {
     let cluster = api.cluster()?;
     Ok(Json(match plan {
@@ -138,11 +140,11 @@ pub async fn own(
     responses((status = 200, description = "Those of all nodes.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn actors(State(api): State<Arc<Shared>>) -> Result<Json<Vec<Value>>, Problem> {
+pub async fn actors(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<Value>>, Problem> {
     let nodes = api.cluster()?.actors(None, false).await?;
     let value = |node: &admin::actor_admin::message::NodeActors| match &node.actors {
         Ok(actors) => json!({ "node": node.node, "region": node.region, "actors": actors }),
-        Err(why) => json!({ "node": node.node, "region": node.region, "unreachable": why }),
+        Err(error) => json!({ "node": node.node, "region": node.region, "unreachable": error }),
     };
     Ok(Json(nodes.iter().map(value).collect()))
 }
@@ -151,7 +153,7 @@ pub async fn actors(State(api): State<Arc<Shared>>) -> Result<Json<Vec<Value>>, 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-pub struct Subject {
+pub struct ForecastParams {
     /// The region. Defaults to all regions combined.
     region: Option<String>,
     /// The finding or event class. Defaults to each class and their total.
@@ -163,15 +165,15 @@ pub struct Subject {
     get,
     path = "/api/v1/forecasts",
     tag = "cluster",
-    params(Subject),
+    params(ForecastParams),
     responses((status = 200, description = "Hourly counts with intervals.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn forecasts(
-    State(api): State<Arc<Shared>>,
-    Query(Subject { region, class }): Query<Subject>,
+    State(api): State<Arc<ApiState>>,
+    Query(ForecastParams { region, class }): Query<ForecastParams>,
 ) -> Result<Json<Value>, Problem> {
     let node = api.cluster()?.node(None).await?;
-    let wanted = report::forecasting::Wanted { region, class, ..Default::default() };
-    Ok(Json(json!(node.forecasts(&wanted).await?.outlooks)))
+    let query = report::forecasting::OutlookQuery { region, class, ..Default::default() };
+    Ok(Json(json!(node.forecasts(&query).await?.outlooks)))
 }

@@ -1,50 +1,53 @@
 //! Endpoints for notification channels. Channel secrets are write-only.
 
-use super::Shared;
-use super::problem::{Problem, unfit};
+use super::ApiState;
+use super::problem::{Problem, unprocessable};
 use admin::Error;
 use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
-use notify::config::{Wanted, unread};
-use notify::message::{Noted, View};
-use regions::control_log::access::Caller;
+use coordination::control_log::access::AuthenticatedCaller;
+use notify::config::{ChannelSpec, describe_parse_error};
+use notify::message::{ChannelView, DeliveryLogEntry};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// The path prefix of the routes whose bodies contain secrets.
-pub const TARGETS: &str = "/api/v1/notify/targets/";
+pub const CHANNELS_PATH: &str = "/api/v1/notify/targets/";
 
 /// All notification channels.
 #[derive(Serialize, ToSchema)]
-pub struct Targets {
+#[schema(as = Targets)]
+pub struct ChannelList {
     /// The channels, ordered by name.
-    targets: Vec<View>,
+    #[serde(rename = "targets")]
+    channels: Vec<ChannelView>,
     /// Unreachable nodes, each with its error.
     missing: BTreeMap<String, String>,
 }
 
 /// The delivery log.
 #[derive(Serialize, ToSchema)]
-pub struct Messages {
+#[schema(as = Messages)]
+pub struct DeliveryLog {
     /// The deliveries, oldest first.
-    messages: Vec<Noted>,
+    messages: Vec<DeliveryLogEntry>,
     /// Unreachable nodes, each with its error.
     missing: BTreeMap<String, String>,
 }
 
 /// Returns the audit detail for a channel definition: its type, destination and filter, without
 /// secrets.
-pub fn noted(body: &[u8]) -> String {
-    match serde_json::from_slice::<Wanted>(body) {
-        Ok(wanted) => {
-            let filter = serde_json::to_string(&wanted.filter).unwrap_or_default();
-            format!("{} at {}, {filter}", wanted.target.kind(), wanted.target.place())
+pub fn audit_detail(body: &[u8]) -> String {
+    match serde_json::from_slice::<ChannelSpec>(body) {
+        Ok(config) => {
+            let filter = serde_json::to_string(&config.filter).unwrap_or_default();
+            format!("{} at {}, {filter}", config.target.kind(), config.target.destination())
         }
-        Err(error) => unread(&error),
+        Err(error) => describe_parse_error(&error),
     }
 }
 
@@ -55,12 +58,12 @@ pub fn noted(body: &[u8]) -> String {
     get,
     path = "/api/v1/notify/targets",
     tag = "notify",
-    responses((status = 200, description = "All, and how it is with each.", body = Targets)),
+    responses((status = 200, description = "All, and how it is with each.", body = ChannelList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn targets(State(api): State<Arc<Shared>>) -> Result<Json<Targets>, Problem> {
-    let (targets, missing) = api.cluster()?.targets().await?;
-    Ok(Json(Targets { targets, missing }))
+pub async fn targets(State(api): State<Arc<ApiState>>) -> Result<Json<ChannelList>, Problem> {
+    let (channels, missing) = api.cluster()?.channels().await?;
+    Ok(Json(ChannelList { channels, missing }))
 }
 
 /// Add or update a notification channel
@@ -72,20 +75,21 @@ pub async fn targets(State(api): State<Arc<Shared>>) -> Result<Json<Targets>, Pr
     path = "/api/v1/notify/targets/{name}",
     tag = "notify",
     params(("name" = String, Path, description = "Lower-case letters, digits, `-` and `_`.")),
-    request_body = Wanted,
+    request_body = ChannelSpec,
     responses((status = 204, description = "It is told of findings from now on.")),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn put_target(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Path(name): Path<String>,
     body: Bytes,
 ) -> Result<StatusCode, Problem> {
     // Serde's error message could quote a secret.
-    let wanted = serde_json::from_slice::<Wanted>(&body)
-        .map_err(|error| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, unread(&error)))?;
-    api.cluster()?.add_target(&name, wanted, &caller.name).await.map_err(unfit)?;
+    let config = serde_json::from_slice::<ChannelSpec>(&body).map_err(|error| {
+        Problem::new(StatusCode::UNPROCESSABLE_ENTITY, describe_parse_error(&error))
+    })?;
+    api.cluster()?.put_channel(&name, config, &caller.name).await.map_err(unprocessable)?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -99,10 +103,10 @@ pub async fn put_target(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn remove_target(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.remove_target(&name).await?;
+    api.cluster()?.remove_channel(&name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -116,10 +120,10 @@ pub async fn remove_target(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn test_target(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    match api.cluster()?.test_target(&name).await {
+    match api.cluster()?.test_channel(&name).await {
         Ok(()) => Ok(StatusCode::NO_CONTENT),
         Err(Error::Declined(reason)) => Err(Problem::new(StatusCode::BAD_GATEWAY, reason)),
         Err(error) => Err(error.into()),
@@ -133,10 +137,10 @@ pub async fn test_target(
     get,
     path = "/api/v1/notify/log",
     tag = "notify",
-    responses((status = 200, description = "Of all nodes.", body = Messages)),
+    responses((status = 200, description = "Of all nodes.", body = DeliveryLog)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn messages(State(api): State<Arc<Shared>>) -> Result<Json<Messages>, Problem> {
-    let (messages, missing) = api.cluster()?.messages().await?;
-    Ok(Json(Messages { messages, missing }))
+pub async fn messages(State(api): State<Arc<ApiState>>) -> Result<Json<DeliveryLog>, Problem> {
+    let (messages, missing) = api.cluster()?.deliveries().await?;
+    Ok(Json(DeliveryLog { messages, missing }))
 }

@@ -1,6 +1,6 @@
 //! Completes the generated OpenAPI document.
 
-use super::problem::PROBLEM;
+use super::problem::PROBLEM_MEDIA_TYPE;
 use serde_json::{Value, json};
 use utoipa::openapi::OpenApi;
 
@@ -9,15 +9,15 @@ use utoipa::openapi::OpenApi;
 ///
 /// # Errors
 /// Returns an error if serialization fails, which is not expected.
-pub fn describe(routes: &OpenApi) -> Result<Value, serde_json::Error> {
-    let mut all = serde_json::to_value(routes)?;
-    all["info"] = json!({
+pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
+    let mut spec = serde_json::to_value(routes)?;
+    spec["info"] = json!({
         "title": "Watchfire",
         "version": host::VERSION,
         "description": "Reads security logs and says who is attacked, or behaves like an attacker.",
         "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
     });
-    all["components"]["securitySchemes"] = json!({
+    spec["components"]["securitySchemes"] = json!({
         "key": { "type": "http", "scheme": "bearer", "description": "A key of a program." },
         "session": {
             "type": "apiKey",
@@ -28,22 +28,23 @@ pub fn describe(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     });
     let problem = json!({
         "description": "It was not done: the answer says why.",
-        "content": { PROBLEM: { "schema": { "$ref": "#/components/schemas/Problem" } } },
+        "content": { PROBLEM_MEDIA_TYPE: { "schema": { "$ref": "#/components/schemas/Problem" } } },
     });
-    let mut busy = problem.clone();
-    busy["description"] = json!("Too many requests: `Retry-After` has the seconds to wait.");
-    let paths = all["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
+    let mut rate_limited = problem.clone();
+    rate_limited["description"] =
+        json!("Too many requests: `Retry-After` has the seconds to wait.");
+    let paths = spec["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
     for operation in paths.flat_map(|path| path.as_object_mut()).flat_map(|p| p.values_mut()) {
         if operation.get("responses").is_none() {
             continue;
         }
         operation["responses"]["default"] = problem.clone();
-        operation["responses"]["429"] = busy.clone();
+        operation["responses"]["429"] = rate_limited.clone();
         if operation["x-permission"] != "none" {
             operation["security"] = json!([{ "key": [] }, { "session": [] }]);
         }
     }
-    Ok(all)
+    Ok(spec)
 }
 
 /// The page's sections in order, as (OpenAPI tag, description).

@@ -1,51 +1,54 @@
 //! Password hashing with Argon2id at its default cost. Only hashes are stored.
 
 use super::problem::Problem;
-use actors::ports::Threads;
+use actors::ports::ThreadMode;
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHasher as _, PasswordVerifier as _};
 use axum::http::StatusCode;
+use domain::Text;
 use host::entropy::random_bytes;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
-use threat::Text;
 use tokio::sync::Semaphore;
 
 /// Each hash takes 19 MiB and briefly occupies a CPU.
-const AT_ONCE: usize = 2;
+const MAX_CONCURRENT_HASHES: usize = 2;
 
 /// The permitted password lengths in characters. Shorter ones are guessable.
-pub const LENGTH: RangeInclusive<usize> = 12..=128;
+pub const PASSWORD_LENGTHS: RangeInclusive<usize> = 12..=128;
 
 /// Verified in place of a missing hash, so that timing does not reveal whether a user has a
 /// password.
-const NOBODY: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA\
+const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA\
                       $AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// Hashes and verifies passwords on blocking threads, with bounded concurrency.
-pub struct Passwords {
-    room: Arc<Semaphore>,
-    threads: Threads,
+pub struct PasswordService {
+    permits: Arc<Semaphore>,
+    threads: ThreadMode,
 }
 
-impl Default for Passwords {
+impl Default for PasswordService {
     fn default() -> Self {
-        Self { room: Arc::new(Semaphore::new(AT_ONCE)), threads: Threads::default() }
+        Self {
+            permits: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
+            threads: ThreadMode::default(),
+        }
     }
 }
 
-impl Passwords {
+impl PasswordService {
     /// Hashes a new password.
     ///
     /// # Errors
     /// Returns 422 if the password is too short or too long.
     pub async fn hash(&self, password: String) -> Result<Text, Problem> {
-        if !LENGTH.contains(&password.chars().count()) {
-            let (least, most) = (LENGTH.start(), LENGTH.end());
-            let detail = format!("a password has {least} to {most} characters");
+        if !PASSWORD_LENGTHS.contains(&password.chars().count()) {
+            let (min, max) = (PASSWORD_LENGTHS.start(), PASSWORD_LENGTHS.end());
+            let detail = format!("a password has {min} to {max} characters");
             return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
         }
-        let hash = self.look(move || {
+        let hash = self.run_blocking(move || {
             let salt = random_bytes();
             let hash = Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
             hash.map(|hash| Text::from(hash.to_string())).map_err(|error| error.to_string())
@@ -57,25 +60,27 @@ impl Passwords {
     ///
     /// # Errors
     /// Returns 503 if the node is shutting down.
-    pub async fn fits(&self, password: String, hash: Option<Text>) -> Result<bool, Problem> {
-        self.look(move || {
-            let known = hash.as_deref().unwrap_or(NOBODY);
-            Argon2::default().verify_password(password.as_bytes(), known).is_ok() && hash.is_some()
+    pub async fn verify(&self, password: String, hash: Option<Text>) -> Result<bool, Problem> {
+        self.run_blocking(move || {
+            let expected = hash.as_deref().unwrap_or(DUMMY_HASH);
+            Argon2::default().verify_password(password.as_bytes(), expected).is_ok()
+                && hash.is_some()
         })
         .await
     }
 
-    async fn look<T: Send + 'static>(
+    async fn run_blocking<T: Send + 'static>(
         &self,
-        look: impl FnOnce() -> T + Send + 'static,
+        job: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Problem> {
-        let ending = |_| Problem::new(StatusCode::SERVICE_UNAVAILABLE, "this node is about to end");
-        let room = Arc::clone(&self.room)
+        let shutting_down =
+            |_| Problem::new(StatusCode::SERVICE_UNAVAILABLE, "this node is about to end");
+        let permit = Arc::clone(&self.permits)
             .acquire_owned()
             .await
-            .map_err(|error| ending(error.to_string()))?;
+            .map_err(|error| shutting_down(error.to_string()))?;
         // The job outlives a cancelled caller, so it holds the permit itself.
-        let looked = self.threads.wait(move || (look(), room).0).await;
-        looked.map_err(|error| ending(error.to_string()))
+        let result = self.threads.run_blocking(move || (job(), permit).0).await;
+        result.map_err(|error| shutting_down(error.to_string()))
     }
 }

@@ -1,26 +1,29 @@
 //! Endpoints for users, invitation links and API keys.
 
 use super::body::Object;
-use super::limits::{DAY_SECS, KEY_DAYS, LINK_SECS};
+use super::limits::{KEY_DAYS, LINK_TTL_SECS, SECS_PER_DAY};
 use super::problem::Problem;
-use super::{Shared, sign_in_path};
-use admin::{find_pass, pass, set};
+use super::{ApiState, sign_in_path};
+use admin::{find_token, issue_token, region_set};
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
-use regions::control_log::access::{Caller, Kind, Pass, PassId, Person};
-use regions::control_log::{Command, ControlLog, Reach};
-use regions::roles::Role;
+use coordination::control_log::access::{
+    AccessToken, AuthenticatedCaller, TokenId, TokenKind, User,
+};
+use coordination::control_log::{Command, ControlLog, RegionScopes};
+use coordination::roles::Role;
+use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use text::time;
-use threat::Text;
 use utoipa::ToSchema;
 
 /// A user account.
 #[derive(Serialize, ToSchema)]
-pub struct PersonView {
+#[schema(as = PersonView)]
+pub struct UserView {
     /// The user's name.
     name: String,
     /// The user's role.
@@ -36,27 +39,28 @@ pub struct PersonView {
     regions: Vec<String>,
 }
 
-impl PersonView {
-    fn of((name, person): (&Text, &Person), reach: &Reach) -> Self {
+impl UserView {
+    fn new((name, person): (&Text, &User), scopes: &RegionScopes) -> Self {
         Self {
             name: name.to_string(),
             role: person.role,
             locked: person.locked,
             has_password: person.password.is_some(),
             since: time(person.since),
-            regions: texts(&reach.of_person(name)),
+            regions: to_strings(&scopes.for_user(name)),
         }
     }
 }
 
-fn texts(regions: &BTreeSet<Text>) -> Vec<String> {
+fn to_strings(regions: &BTreeSet<Text>) -> Vec<String> {
     regions.iter().map(ToString::to_string).collect()
 }
 
 /// An update to a user's access.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct PersonChange {
+#[schema(as = PersonChange)]
+pub struct UpdateUserRequest {
     /// The user's role.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
@@ -71,7 +75,8 @@ pub struct PersonChange {
 /// A request to invite a user.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Invitation {
+#[schema(as = Invitation)]
+pub struct InviteRequest {
     /// The user's name.
     #[schema(example = "ann", min_length = 1, max_length = 64)]
     name: String,
@@ -85,7 +90,8 @@ pub struct Invitation {
 
 /// A single-use sign-in link.
 #[derive(Serialize, ToSchema)]
-pub struct Invited {
+#[schema(as = Invited)]
+pub struct InviteResponse {
     /// The link's path. Prefix it with the API address of any node.
     #[schema(example = "/sign-in#wfl_…")]
     link: String,
@@ -96,7 +102,8 @@ pub struct Invited {
 /// A request to create an API key.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewKey {
+#[schema(as = NewKey)]
+pub struct CreateKeyRequest {
     /// The name of the client that uses the key.
     #[schema(example = "nightly-report", min_length = 1, max_length = 64)]
     name: String,
@@ -104,7 +111,7 @@ pub struct NewKey {
     #[schema(value_type = String, example = "viewer")]
     role: Role,
     /// The number of days until the key expires.
-    #[serde(default = "usual_days")]
+    #[serde(default = "default_days")]
     #[schema(minimum = 1, maximum = 3650, default = 90)]
     days: u16,
     /// The regions in which the key may make changes. Empty means all.
@@ -112,13 +119,14 @@ pub struct NewKey {
     regions: Vec<String>,
 }
 
-const fn usual_days() -> u16 {
+const fn default_days() -> u16 {
     90
 }
 
 /// A new API key. The secret is shown only once.
 #[derive(Serialize, ToSchema)]
-pub struct KeyMade {
+#[schema(as = KeyMade)]
+pub struct CreateKeyResponse {
     /// The secret, for `Authorization: Bearer KEY`.
     key: String,
     /// The key's ID.
@@ -148,15 +156,15 @@ pub struct KeyView {
 }
 
 impl KeyView {
-    fn of((id, pass): (&PassId, &Pass), reach: &Reach) -> Self {
+    fn new((id, token): (&TokenId, &AccessToken), scopes: &RegionScopes) -> Self {
         Self {
             id: id.to_string(),
-            name: pass.name.to_string(),
-            role: pass.role,
-            by: pass.by.to_string(),
-            since: time(pass.since),
-            until: time(pass.until),
-            regions: texts(&reach.of_pass(id)),
+            name: token.name.to_string(),
+            role: token.role,
+            by: token.by.to_string(),
+            since: time(token.since),
+            until: time(token.until),
+            regions: to_strings(&scopes.for_token(id)),
         }
     }
 }
@@ -166,12 +174,16 @@ impl KeyView {
     get,
     path = "/api/v1/people",
     tag = "access",
-    responses((status = 200, description = "All who may sign in.", body = [PersonView])),
+    responses((status = 200, description = "All who may sign in.", body = [UserView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn people(State(api): State<Arc<Shared>>) -> Result<Json<Vec<PersonView>>, Problem> {
-    let all = api.agreement.read(|log| {
-        log.access().people().iter().map(|person| PersonView::of(person, log.reach())).collect()
+pub async fn people(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<UserView>>, Problem> {
+    let all = api.control.read(|log| {
+        log.access()
+            .users()
+            .iter()
+            .map(|person| UserView::new(person, log.region_scopes()))
+            .collect()
     });
     Ok(Json(all?))
 }
@@ -182,41 +194,41 @@ pub async fn people(State(api): State<Arc<Shared>>) -> Result<Json<Vec<PersonVie
     path = "/api/v1/people/{name}",
     tag = "access",
     params(("name" = String, Path, description = "The person's name.")),
-    request_body = PersonChange,
+    request_body = UpdateUserRequest,
     responses((status = 204, description = "It counts from now on, also for their sessions.")),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn change_person(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
-    Json(Object(new)): Json<Object<PersonChange>>,
+    Json(Object(request)): Json<Object<UpdateUserRequest>>,
 ) -> Result<StatusCode, Problem> {
-    if !api.agreement.read(|log| log.access().people().contains_key(&*name))? {
+    if !api.control.read(|log| log.access().users().contains_key(&*name))? {
         let detail = format!("nobody is called {name}; `POST /api/v1/links` invites people");
         return Err(Problem::new(StatusCode::NOT_FOUND, detail));
     }
-    let everywhere = new.regions.as_ref().is_none_or(Vec::is_empty);
-    let stays = !new.locked && new.role == Role::Admin && everywhere;
-    if !stays && api.agreement.read(|log| is_last_admin(log, &name))? {
+    let unrestricted = request.regions.as_ref().is_none_or(Vec::is_empty);
+    let remains_admin = !request.locked && request.role == Role::Admin && unrestricted;
+    if !remains_admin && api.control.read(|log| is_last_admin(log, &name))? {
         let detail = format!("{name} is the only administrator: make another one first");
         return Err(Problem::new(StatusCode::CONFLICT, detail));
     }
     let (name, now) = (name.into(), api.clock.wall());
-    let PersonChange { role, locked, regions } = new;
-    let command = match regions.map(|regions| set(&regions)) {
+    let UpdateUserRequest { role, locked, regions } = request;
+    let command = match regions.map(|regions| region_set(&regions)) {
         None => Command::PutPerson { name, role, locked, now },
         Some(regions) => Command::PutPersonIn { name, role, regions, locked: Some(locked), now },
     };
-    api.agreement.propose(command).await?;
+    api.control.propose(command).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Returns whether `name` is the only enabled administrator that is not limited to regions.
 fn is_last_admin(log: &ControlLog, name: &str) -> bool {
-    let people = log.access().people().iter();
-    let admins = people.filter(|(_, one)| one.role == Role::Admin && !one.locked);
-    let everywhere = admins.filter(|(name, _)| log.reach().of_person(name).is_empty());
-    everywhere.map(|(name, _)| &**name).eq([name])
+    let people = log.access().users().iter();
+    let admins = people.filter(|(_, user)| user.role == Role::Admin && !user.locked);
+    let unrestricted = admins.filter(|(name, _)| log.region_scopes().for_user(name).is_empty());
+    unrestricted.map(|(name, _)| &**name).eq([name])
 }
 
 /// Remove a user
@@ -229,14 +241,14 @@ fn is_last_admin(log: &ControlLog, name: &str) -> bool {
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn remove_person(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    if api.agreement.read(|log| is_last_admin(log, &name))? {
+    if api.control.read(|log| is_last_admin(log, &name))? {
         let detail = format!("{name} is the only administrator: make another one first");
         return Err(Problem::new(StatusCode::CONFLICT, detail));
     }
-    api.agreement.propose(Command::RemovePerson(name.into())).await?;
+    api.control.propose(Command::RemovePerson(name.into())).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -248,19 +260,21 @@ pub async fn remove_person(
     post,
     path = "/api/v1/links",
     tag = "access",
-    request_body = Invitation,
-    responses((status = 201, description = "The link, which is told once.", body = Invited)),
+    request_body = InviteRequest,
+    responses((status = 201, description = "The link, which is told once.", body = InviteResponse)),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn invite(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    Json(Object(new)): Json<Object<Invitation>>,
-) -> Result<(StatusCode, Json<Invited>), Problem> {
-    let made = pass(Kind::Link, &new.name, new.role, &caller.name, LINK_SECS).within(&new.regions);
-    api.agreement.propose(made.command).await?;
-    let link = sign_in_path(&made.secret);
-    Ok((StatusCode::CREATED, Json(Invited { link, until: time(made.until) })))
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Json(Object(request)): Json<Object<InviteRequest>>,
+) -> Result<(StatusCode, Json<InviteResponse>), Problem> {
+    let issued =
+        issue_token(TokenKind::Link, &request.name, request.role, &caller.name, LINK_TTL_SECS)
+            .limited_to(&request.regions);
+    api.control.propose(issued.command).await?;
+    let link = sign_in_path(&issued.secret);
+    Ok((StatusCode::CREATED, Json(InviteResponse { link, until: time(issued.until) })))
 }
 
 /// List API keys
@@ -271,10 +285,10 @@ pub async fn invite(
     responses((status = 200, description = "All keys, without their secrets.", body = [KeyView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn keys(State(api): State<Arc<Shared>>) -> Result<Json<Vec<KeyView>>, Problem> {
-    let all = api.agreement.read(|log| {
-        let keys = log.access().passes().iter().filter(|(_, pass)| pass.kind == Kind::Key);
-        keys.map(|key| KeyView::of(key, log.reach())).collect()
+pub async fn keys(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<KeyView>>, Problem> {
+    let all = api.control.read(|log| {
+        let keys = log.access().tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
+        keys.map(|key| KeyView::new(key, log.region_scopes())).collect()
     });
     Ok(Json(all?))
 }
@@ -284,25 +298,26 @@ pub async fn keys(State(api): State<Arc<Shared>>) -> Result<Json<Vec<KeyView>>, 
     post,
     path = "/api/v1/keys",
     tag = "access",
-    request_body = NewKey,
-    responses((status = 201, description = "The key, which is told once.", body = KeyMade)),
+    request_body = CreateKeyRequest,
+    responses((status = 201, description = "The key, which is told once.", body = CreateKeyResponse)),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn make_key(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    Json(Object(new)): Json<Object<NewKey>>,
-) -> Result<(StatusCode, Json<KeyMade>), Problem> {
-    if !KEY_DAYS.contains(&new.days) {
-        let (least, most) = (KEY_DAYS.start(), KEY_DAYS.end());
-        let detail = format!("a key holds for {least} to {most} days");
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Json(Object(request)): Json<Object<CreateKeyRequest>>,
+) -> Result<(StatusCode, Json<CreateKeyResponse>), Problem> {
+    if !KEY_DAYS.contains(&request.days) {
+        let (min, max) = (KEY_DAYS.start(), KEY_DAYS.end());
+        let detail = format!("a key holds for {min} to {max} days");
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
     }
-    let seconds = f64::from(new.days) * DAY_SECS;
-    let made = pass(Kind::Key, &new.name, new.role, &caller.name, seconds).within(&new.regions);
-    api.agreement.propose(made.command).await?;
-    let (id, until) = (made.id.to_string(), time(made.until));
-    Ok((StatusCode::CREATED, Json(KeyMade { key: made.secret, id, until })))
+    let seconds = f64::from(request.days) * SECS_PER_DAY;
+    let issued = issue_token(TokenKind::Key, &request.name, request.role, &caller.name, seconds)
+        .limited_to(&request.regions);
+    api.control.propose(issued.command).await?;
+    let (id, until) = (issued.id.to_string(), time(issued.until));
+    Ok((StatusCode::CREATED, Json(CreateKeyResponse { key: issued.secret, id, until })))
 }
 
 /// Revoke an API key
@@ -315,10 +330,10 @@ pub async fn make_key(
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn revoke_key(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let (id, _) = api.agreement.read(|log| find_pass(log.access(), &id))??;
-    api.agreement.propose(Command::EndPass(id)).await?;
+    let (id, _) = api.control.read(|log| find_token(log.access(), &id))??;
+    api.control.propose(Command::EndPass(id)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

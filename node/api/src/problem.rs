@@ -4,12 +4,12 @@ use admin::Error;
 use axum::http::header::{CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
-use regions::control_log::Refusal;
+use coordination::control_log::Rejection;
 use serde::Serialize;
 use utoipa::ToSchema;
 
 /// The media type of problem details.
-pub const PROBLEM: &str = "application/problem+json";
+pub const PROBLEM_MEDIA_TYPE: &str = "application/problem+json";
 
 /// An error response in the RFC 9457 format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
@@ -31,7 +31,7 @@ pub struct Problem {
     pub(super) detail: String,
     /// The `Retry-After` value in seconds.
     #[serde(skip)]
-    again: u32,
+    retry_after_secs: u32,
 }
 
 impl Problem {
@@ -42,29 +42,29 @@ impl Problem {
             title,
             status: status.as_u16(),
             detail: detail.into(),
-            again: 1,
+            retry_after_secs: 1,
         }
     }
 
     /// Sets the `Retry-After` value, which is sent with 429 and 503.
-    pub fn after(self, seconds: u32) -> Self {
-        Self { again: seconds, ..self }
+    pub fn with_retry_after(self, seconds: u32) -> Self {
+        Self { retry_after_secs: seconds, ..self }
     }
 }
 
 impl From<Error> for Problem {
     fn from(error: Error) -> Self {
         let status = match &error {
-            Error::Unknown { .. } | Error::NoThreat { .. } => StatusCode::NOT_FOUND,
-            Error::Refused(Refusal::Unknown(..)) => StatusCode::NOT_FOUND,
-            Error::Refused(Refusal::LinkUsed) => StatusCode::UNAUTHORIZED,
-            Error::Refused(Refusal::Empty(_) | Refusal::TooLarge(..) | Refusal::Exception(_)) => {
-                StatusCode::UNPROCESSABLE_ENTITY
-            }
+            Error::Unknown { .. } | Error::FindingNotFound { .. } => StatusCode::NOT_FOUND,
+            Error::Refused(Rejection::Unknown(..)) => StatusCode::NOT_FOUND,
+            Error::Refused(Rejection::LinkUsed) => StatusCode::UNAUTHORIZED,
+            Error::Refused(
+                Rejection::Empty(_) | Rejection::TooLarge(..) | Rejection::Exception(_),
+            ) => StatusCode::UNPROCESSABLE_ENTITY,
             Error::Ambiguous { .. } | Error::Refused(_) | Error::Declined(_) => {
                 StatusCode::CONFLICT
             }
-            Error::NoAnswer(_) | Error::Control(_) | Error::OutcomeUnknown(_) => {
+            Error::Unreachable(_) | Error::Control(_) | Error::OutcomeUnknown(_) => {
                 StatusCode::SERVICE_UNAVAILABLE
             }
             Error::Files(_)
@@ -78,9 +78,9 @@ impl From<Error> for Problem {
 }
 
 /// Converts an error, mapping a node's rejection of the input to 422 instead of 409.
-pub fn unfit(error: Error) -> Problem {
+pub fn unprocessable(error: Error) -> Problem {
     match error {
-        Error::Declined(why) => Problem::new(StatusCode::UNPROCESSABLE_ENTITY, why),
+        Error::Declined(reason) => Problem::new(StatusCode::UNPROCESSABLE_ENTITY, reason),
         other => other.into(),
     }
 }
@@ -91,12 +91,12 @@ impl IntoResponse for Problem {
         let body = serde_json::to_vec(&self).unwrap_or_default();
         let mut response = (status, body).into_response();
         let headers = response.headers_mut();
-        headers.insert(CONTENT_TYPE, HeaderValue::from_static(PROBLEM));
+        headers.insert(CONTENT_TYPE, HeaderValue::from_static(PROBLEM_MEDIA_TYPE));
         if status == StatusCode::UNAUTHORIZED {
             headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
         if matches!(status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) {
-            headers.insert(RETRY_AFTER, HeaderValue::from(self.again));
+            headers.insert(RETRY_AFTER, HeaderValue::from(self.retry_after_secs));
         }
         response
     }

@@ -1,13 +1,16 @@
 //! Endpoints for playbook runs.
 
-use super::Shared;
-use super::problem::{Problem, unfit};
+use super::ApiState;
+use super::problem::{Problem, unprocessable};
 use admin::Error;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
-use regions::control_log::access::Caller;
-use respond::message::{Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply};
+use coordination::control_log::access::AuthenticatedCaller;
+use respond::message::{
+    AnswerRequest, PlaybookPlan, PlaybookProposal, ReplayReport, ReplayRequest, RunDetail,
+    RunSummary, StartRunRequest,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::sync::Arc;
@@ -15,41 +18,44 @@ use text::visible;
 use utoipa::{IntoParams, ToSchema};
 
 /// The most characters of a request body recorded in the audit log.
-const NOTED: usize = 300;
+const MAX_AUDIT_CHARS: usize = 300;
 
 /// The path prefix of the routes whose bodies may contain secrets.
-pub const RUNS: &str = "/api/v1/responses";
+pub const RUNS_PATH: &str = "/api/v1/responses";
 
 /// Returns the audit detail for a request body, with the playbook document and variable values
 /// redacted.
-pub fn noted(body: &[u8]) -> String {
-    let mut told: Value = serde_json::from_slice(body).unwrap_or_default();
-    if let Some(document) = told.get_mut("document") {
+pub fn audit_detail(body: &[u8]) -> String {
+    let mut redacted: Value = serde_json::from_slice(body).unwrap_or_default();
+    if let Some(document) = redacted.get_mut("document") {
         *document = "…".into();
     }
-    if let Some(values) = told.get_mut("values").and_then(Value::as_object_mut) {
+    if let Some(values) = redacted.get_mut("values").and_then(Value::as_object_mut) {
         values.values_mut().for_each(|value| *value = "…".into());
     }
-    visible(&told.to_string()).chars().take(NOTED).collect()
+    visible(&redacted.to_string()).chars().take(MAX_AUDIT_CHARS).collect()
 }
 
 /// All playbook runs.
 #[derive(Serialize, ToSchema)]
-pub struct Runs {
+#[schema(as = Runs)]
+pub struct RunList {
     /// The runs, newest first.
-    runs: Vec<Brief>,
+    runs: Vec<RunSummary>,
 }
 
 /// The playbooks recommended for a finding.
 #[derive(Serialize, ToSchema)]
-pub struct Proposals {
+#[schema(as = Proposals)]
+pub struct ProposalList {
     /// The best match first; playbooks that do not apply come last.
-    proposals: Vec<Proposal>,
+    proposals: Vec<PlaybookProposal>,
 }
 
 /// A newly started run.
 #[derive(Serialize, ToSchema)]
-pub struct Begun {
+#[schema(as = Begun)]
+pub struct StartRunResponse {
     /// The run's ID.
     id: String,
 }
@@ -57,14 +63,15 @@ pub struct Begun {
 /// The state of the emergency stop for all responses.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Stopped {
+#[schema(as = Stopped)]
+pub struct EmergencyStopRequest {
     /// No further actions are executed while this is true.
     stopped: bool,
 }
 
 /// Identifies a finding.
 #[derive(Deserialize, IntoParams)]
-pub struct Of {
+pub struct ProposalQuery {
     /// The finding's ID.
     finding: String,
 }
@@ -74,11 +81,11 @@ pub struct Of {
     get,
     path = "/api/v1/responses",
     tag = "responses",
-    responses((status = 200, description = "The latest first.", body = Runs)),
+    responses((status = 200, description = "The latest first.", body = RunList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn runs(State(api): State<Arc<Shared>>) -> Result<Json<Runs>, Problem> {
-    Ok(Json(Runs { runs: api.cluster()?.runs().await? }))
+pub async fn runs(State(api): State<Arc<ApiState>>) -> Result<Json<RunList>, Problem> {
+    Ok(Json(RunList { runs: api.cluster()?.runs().await? }))
 }
 
 /// Recommend playbooks for a finding
@@ -88,15 +95,17 @@ pub async fn runs(State(api): State<Arc<Shared>>) -> Result<Json<Runs>, Problem>
     get,
     path = "/api/v1/responses/proposals",
     tag = "responses",
-    params(Of),
-    responses((status = 200, description = "The best first.", body = Proposals)),
+    params(ProposalQuery),
+    responses((status = 200, description = "The best first.", body = ProposalList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn proposals(
-    State(api): State<Arc<Shared>>,
-    Query(of): Query<Of>,
-) -> Result<Json<Proposals>, Problem> {
-    Ok(Json(Proposals { proposals: api.cluster()?.proposals(&of.finding).await.map_err(missing)? }))
+    State(api): State<Arc<ApiState>>,
+    Query(query): Query<ProposalQuery>,
+) -> Result<Json<ProposalList>, Problem> {
+    Ok(Json(ProposalList {
+        proposals: api.cluster()?.proposals(&query.finding).await.map_err(not_found)?,
+    }))
 }
 
 /// Dry-run a playbook
@@ -106,15 +115,15 @@ pub async fn proposals(
     post,
     path = "/api/v1/responses/plan",
     tag = "responses",
-    request_body = Begin,
-    responses((status = 200, description = "Step by step.", body = Plan)),
+    request_body = StartRunRequest,
+    responses((status = 200, description = "Step by step.", body = PlaybookPlan)),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn plan(
-    State(api): State<Arc<Shared>>,
-    Json(begin): Json<Begin>,
-) -> Result<Json<Plan>, Problem> {
-    api.cluster()?.plan_run(begin).await.map(Json).map_err(unfit)
+    State(api): State<Arc<ApiState>>,
+    Json(request): Json<StartRunRequest>,
+) -> Result<Json<PlaybookPlan>, Problem> {
+    api.cluster()?.plan_run(request).await.map(Json).map_err(unprocessable)
 }
 
 /// Replay a playbook against past findings
@@ -125,15 +134,15 @@ pub async fn plan(
     post,
     path = "/api/v1/responses/replay",
     tag = "responses",
-    request_body = Replay,
-    responses((status = 200, description = "The latest first.", body = Replayed)),
+    request_body = ReplayRequest,
+    responses((status = 200, description = "The latest first.", body = ReplayReport)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn replay_playbook(
-    State(api): State<Arc<Shared>>,
-    Json(replay): Json<Replay>,
-) -> Result<Json<Replayed>, Problem> {
-    api.cluster()?.replay_playbook(replay).await.map(Json).map_err(unfit)
+    State(api): State<Arc<ApiState>>,
+    Json(replay): Json<ReplayRequest>,
+) -> Result<Json<ReplayReport>, Problem> {
+    api.cluster()?.replay_playbook(replay).await.map(Json).map_err(unprocessable)
 }
 
 /// Run a playbook
@@ -141,17 +150,17 @@ pub async fn replay_playbook(
     post,
     path = "/api/v1/responses",
     tag = "responses",
-    request_body = Begin,
-    responses((status = 201, description = "It has begun.", body = Begun)),
+    request_body = StartRunRequest,
+    responses((status = 201, description = "It has begun.", body = StartRunResponse)),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn begin_run(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    Json(begin): Json<Begin>,
-) -> Result<(StatusCode, Json<Begun>), Problem> {
-    let id = api.cluster()?.begin_run(begin, &caller.name).await.map_err(unfit)?;
-    Ok((StatusCode::CREATED, Json(Begun { id })))
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Json(request): Json<StartRunRequest>,
+) -> Result<(StatusCode, Json<StartRunResponse>), Problem> {
+    let id = api.cluster()?.start_run(request, &caller.name).await.map_err(unprocessable)?;
+    Ok((StatusCode::CREATED, Json(StartRunResponse { id })))
 }
 
 /// Stop or resume all responses
@@ -159,15 +168,15 @@ pub async fn begin_run(
     put,
     path = "/api/v1/responses/stopped",
     tag = "responses",
-    request_body = Stopped,
+    request_body = EmergencyStopRequest,
     responses((status = 204, description = "All nodes know it.")),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn stop_all(
-    State(api): State<Arc<Shared>>,
-    Json(wanted): Json<Stopped>,
+    State(api): State<Arc<ApiState>>,
+    Json(request): Json<EmergencyStopRequest>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.stop_responses(wanted.stopped).await?;
+    api.cluster()?.stop_responses(request.stopped).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -179,14 +188,14 @@ pub async fn stop_all(
     path = "/api/v1/responses/{id}",
     tag = "responses",
     params(("id" = String, Path, description = "The run.")),
-    responses((status = 200, description = "The run.", body = Detail)),
+    responses((status = 200, description = "The run.", body = RunDetail)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn run(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     Path(id): Path<String>,
-) -> Result<Json<Detail>, Problem> {
-    api.cluster()?.run_of(&id).await.map(Json).map_err(missing)
+) -> Result<Json<RunDetail>, Problem> {
+    api.cluster()?.get_run(&id).await.map(Json).map_err(not_found)
 }
 
 /// Respond to a run's pending prompt or approval
@@ -195,17 +204,17 @@ pub async fn run(
     path = "/api/v1/responses/{id}/answers",
     tag = "responses",
     params(("id" = String, Path, description = "The run.")),
-    request_body = Reply,
+    request_body = AnswerRequest,
     responses((status = 204, description = "It was told.")),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn answer(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Path(id): Path<String>,
-    Json(reply): Json<Reply>,
+    Json(reply): Json<AnswerRequest>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.answer_run(&id, reply, &caller.name).await.map_err(unfit)?;
+    api.cluster()?.answer_run(&id, reply, &caller.name).await.map_err(unprocessable)?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -221,18 +230,18 @@ pub async fn answer(
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn undo(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.stop_run(&id, &caller.name).await.map_err(missing)?;
+    api.cluster()?.stop_run(&id, &caller.name).await.map_err(not_found)?;
     Ok(StatusCode::ACCEPTED)
 }
 
 /// Converts an error, mapping a node's rejection to 404 because it means an unknown run or finding.
-fn missing(error: Error) -> Problem {
+fn not_found(error: Error) -> Problem {
     match error {
-        Error::Declined(why) => Problem::new(StatusCode::NOT_FOUND, why),
+        Error::Declined(reason) => Problem::new(StatusCode::NOT_FOUND, reason),
         other => other.into(),
     }
 }
@@ -240,9 +249,9 @@ fn missing(error: Error) -> Problem {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn any_body_is_noted_without_its_secrets() {
-        assert_eq!(super::noted(b"[1]"), "[1]");
-        let noted = super::noted(br#"{"document":"secret","values":{"a":"secret"}}"#);
-        assert!(!noted.contains("secret"), "{noted}");
+    fn audit_detail_redacts_secrets() {
+        assert_eq!(super::audit_detail(b"[1]"), "[1]");
+        let detail = super::audit_detail(br#"{"document":"secret","values":{"a":"secret"}}"#);
+        assert!(!detail.contains("secret"), "{detail}");
     }
 }

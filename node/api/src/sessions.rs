@@ -1,28 +1,29 @@
 //! Endpoints for sessions and passwords.
 
 use super::body::Object;
-use super::guard::shown;
-use super::limits::{OPENID_SECS, SESSION_SECS};
+use super::guard::extract_secret;
+use super::limits::{OIDC_SESSION_TTL_SECS, SESSION_TTL_SECS};
 use super::problem::Problem;
-use super::{Shared, openid, tokens};
-use admin::{Made, pass};
+use super::{ApiState, openid, tokens};
+use admin::{IssuedToken, issue_token};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::{HeaderMap, SET_COOKIE};
 use axum::response::{AppendHeaders, IntoResponse};
 use axum::{Extension, Json};
-use regions::control_log::access::{Caller, Kind, PassId};
-use regions::control_log::{Command, ControlLog};
-use regions::roles::{Permission, Role};
+use coordination::control_log::access::{AuthenticatedCaller, TokenId, TokenKind};
+use coordination::control_log::{Command, ControlLog};
+use coordination::roles::{Permission, Role};
+use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use threat::{Text, Timestamp};
 use utoipa::ToSchema;
 
 /// Sign-in credentials.
 #[derive(Deserialize, ToSchema)]
 #[serde(untagged)]
-pub enum SignIn {
+#[schema(as = SignIn)]
+pub enum SignInRequest {
     /// A single-use sign-in link.
     Link {
         /// The part of the link after `#`.
@@ -48,7 +49,8 @@ pub enum SignIn {
 
 /// The authenticated caller.
 #[derive(Serialize, ToSchema)]
-pub struct Me {
+#[schema(as = Me)]
+pub struct CurrentUser {
     /// The name of the user or API key.
     name: String,
     /// The role.
@@ -73,23 +75,23 @@ pub struct Password {
 
 /// The time during which a session started from a link may reset a forgotten password. After that,
 /// a stolen or unattended session cannot take over the account.
-const RESET_SECS: f64 = 15.0 * 60.0;
+const RESET_WINDOW_SECS: f64 = 15.0 * 60.0;
 
 /// The creator recorded for password sessions. A session from a link records the link's creator.
 const BY_PASSWORD: &str = "(password)";
 
 /// Returns the hash of the password that the session's holder must provide to set a new one.
-fn required_password(log: &ControlLog, session: &PassId, now: Timestamp) -> Option<Text> {
-    let session = log.access().passes().get(session)?;
-    let is_reset = *session.by != *BY_PASSWORD && now.since(session.since) < RESET_SECS;
-    log.access().people().get(&session.name)?.password.clone().filter(|_| !is_reset)
+fn required_password(log: &ControlLog, session: &TokenId, now: Timestamp) -> Option<Text> {
+    let session = log.access().tokens().get(session)?;
+    let is_reset = *session.by != *BY_PASSWORD && now.since(session.since) < RESET_WINDOW_SECS;
+    log.access().users().get(&session.name)?.password.clone().filter(|_| !is_reset)
 }
 
-fn me(caller: &Caller) -> Me {
+fn current_user(caller: &AuthenticatedCaller) -> CurrentUser {
     let writes = caller.role.writes().iter().map(|resource| Permission::Write(*resource));
     let permissions =
-        [Permission::Read].into_iter().filter(|read| caller.role.may(*read)).chain(writes);
-    Me {
+        [Permission::Read].into_iter().filter(|read| caller.role.allows(*read)).chain(writes);
+    CurrentUser {
         name: caller.name.to_string(),
         role: caller.role,
         permissions: permissions.map(|permission| permission.to_string()).collect(),
@@ -104,55 +106,56 @@ fn me(caller: &Caller) -> Me {
     post,
     path = "/api/v1/sessions",
     tag = "access",
-    request_body = SignIn,
-    responses((status = 201, description = "Signed in.", body = Me)),
+    request_body = SignInRequest,
+    responses((status = 201, description = "Signed in.", body = CurrentUser)),
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn sign_in(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     headers: HeaderMap,
-    Json(Object(shown)): Json<Object<SignIn>>,
+    Json(Object(credentials)): Json<Object<SignInRequest>>,
 ) -> Result<impl IntoResponse, Problem> {
     let mut cookies = Vec::new();
-    let (by, seconds, made) = match shown {
-        SignIn::Link { link } => {
-            let session = pass(Kind::Session, "", Role::Viewer, "", SESSION_SECS);
-            let (link, now) = (PassId::of(link.as_bytes()), api.clock.wall());
-            let used = Command::UseLink { link, session: session.id, now, until: session.until };
-            ("a link", SESSION_SECS, Made { command: used, ..session })
+    let (method, seconds, issued) = match credentials {
+        SignInRequest::Link { link } => {
+            let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
+            let (link, now) = (TokenId::from_secret(link.as_bytes()), api.clock.wall());
+            let redeem = Command::UseLink { link, session: session.id, now, until: session.until };
+            ("a link", SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
         }
-        SignIn::Code { code, state } => {
-            let session = openid::end(&api, &headers, code, &state).await?;
-            cookies.push((SET_COOKIE, cookie(&api, &api.try_cookie(), "", 0.0)));
-            ("OpenID Connect", OPENID_SECS, session)
+        SignInRequest::Code { code, state } => {
+            let session = openid::complete_login(&api, &headers, code, &state).await?;
+            cookies.push((SET_COOKIE, build_cookie(&api, &api.login_cookie_name(), "", 0.0)));
+            ("OpenID Connect", OIDC_SESSION_TTL_SECS, session)
         }
-        SignIn::Password { name, password } => {
+        SignInRequest::Password { name, password } => {
             // Limit attempts per user, regardless of their source address.
-            api.guesses.take(&name)?;
-            let hash = api.agreement.read(|log| {
-                let person = log.access().people().get(&*name)?;
+            api.password_attempts.acquire(&name)?;
+            let hash = api.control.read(|log| {
+                let person = log.access().users().get(&*name)?;
                 person.password.clone().filter(|_| !person.locked)
             })?;
-            if !api.passwords.fits(password, hash).await? {
+            if !api.passwords.verify(password, hash).await? {
                 let detail = "there is no such person with this password";
                 return Err(Problem::new(StatusCode::UNAUTHORIZED, detail));
             }
-            let session = pass(Kind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_SECS);
-            ("a password", SESSION_SECS, session)
+            let session =
+                issue_token(TokenKind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_TTL_SECS);
+            ("a password", SESSION_TTL_SECS, session)
         }
     };
-    let Made { secret, id, command, .. } = made;
-    api.agreement.propose(command).await?;
+    let IssuedToken { secret, id, command, .. } = issued;
+    api.control.propose(command).await?;
     // A follower applies the committed session slightly later than the leader.
-    let caller = api.soon(|log| log.caller(&id, api.clock.wall())).await?;
+    let caller = api.wait_for_applied(|log| log.authenticate(&id, api.clock.wall())).await?;
     // Audit before releasing the secret, so that no sign-in goes unrecorded.
-    api.note(&caller, "POST /api/v1/sessions", format!("signed in by {by}")).await?;
-    cookies.push((SET_COOKIE, cookie(&api, &api.cookie, &secret, seconds)));
-    Ok((StatusCode::CREATED, AppendHeaders(cookies), Json(me(&caller))))
+    api.audit(&caller, "POST /api/v1/sessions", format!("signed in by {method}")).await?;
+    cookies.push((SET_COOKIE, build_cookie(&api, &api.cookie, &secret, seconds)));
+    Ok((StatusCode::CREATED, AppendHeaders(cookies), Json(current_user(&caller))))
 }
 
 /// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
-pub fn cookie(api: &Shared, name: &str, secret: &str, seconds: f64) -> String {
+pub fn build_cookie(api: &ApiState, name: &str, secret: &str, seconds: f64) -> String {
     let secure = if api.secure { "; Secure" } else { "" };
     format!("{name}={secret}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
 }
@@ -168,17 +171,20 @@ pub fn cookie(api: &Shared, name: &str, secret: &str, seconds: f64) -> String {
     extensions(("x-permission" = json!("me:write"))),
 )]
 pub async fn sign_out(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
-    let secret = shown(&headers, &api.cookie).unwrap_or_default();
-    if caller.kind != Some(Kind::Session) {
+    let secret = extract_secret(&headers, &api.cookie).unwrap_or_default();
+    if caller.kind != Some(TokenKind::Session) {
         let detail = "only browsers have sessions; `DELETE /api/v1/keys/{id}` revokes a key";
         return Err(Problem::new(StatusCode::CONFLICT, detail));
     }
-    api.agreement.propose(Command::EndPass(PassId::of(secret.as_bytes()))).await?;
-    Ok((StatusCode::NO_CONTENT, AppendHeaders([(SET_COOKIE, cookie(&api, &api.cookie, "", 0.0))])))
+    api.control.propose(Command::EndPass(TokenId::from_secret(secret.as_bytes()))).await?;
+    Ok((
+        StatusCode::NO_CONTENT,
+        AppendHeaders([(SET_COOKIE, build_cookie(&api, &api.cookie, "", 0.0))]),
+    ))
 }
 
 /// Get the current user
@@ -186,11 +192,11 @@ pub async fn sign_out(
     get,
     path = "/api/v1/me",
     tag = "access",
-    responses((status = 200, description = "Whoever asks.", body = Me)),
+    responses((status = 200, description = "Whoever asks.", body = CurrentUser)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn who(Extension(caller): Extension<Caller>) -> Json<Me> {
-    Json(me(&caller))
+pub async fn who(Extension(caller): Extension<AuthenticatedCaller>) -> Json<CurrentUser> {
+    Json(current_user(&caller))
 }
 
 /// Set your password
@@ -206,30 +212,31 @@ pub async fn who(Extension(caller): Extension<Caller>) -> Json<Me> {
     extensions(("x-permission" = json!("me:write"))),
 )]
 pub async fn set_password(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
+    State(api): State<Arc<ApiState>>,
+    Extension(caller): Extension<AuthenticatedCaller>,
     headers: HeaderMap,
-    Json(Object(new)): Json<Object<Password>>,
+    Json(Object(request)): Json<Object<Password>>,
 ) -> Result<StatusCode, Problem> {
-    if caller.kind != Some(Kind::Session) {
+    if caller.kind != Some(TokenKind::Session) {
         let detail = "only who is signed in by a browser sets a password";
         return Err(Problem::new(StatusCode::CONFLICT, detail));
     }
-    if tokens::is_marked(&caller.name) {
+    if tokens::is_oidc_user(&caller.name) {
         let detail = "the issuer has your password: with one here, you would stay when you left it";
         return Err(Problem::new(StatusCode::CONFLICT, detail));
     }
-    let keep = shown(&headers, &api.cookie).map(|secret| PassId::of(secret.as_bytes()));
-    let required = api.agreement.read(|log| required_password(log, &keep?, api.clock.wall()))?;
+    let keep =
+        extract_secret(&headers, &api.cookie).map(|secret| TokenId::from_secret(secret.as_bytes()));
+    let required = api.control.read(|log| required_password(log, &keep?, api.clock.wall()))?;
     if required.is_some() {
-        api.guesses.take(&caller.name)?;
-        if !api.passwords.fits(new.current_password.unwrap_or_default(), required).await? {
+        api.password_attempts.acquire(&caller.name)?;
+        if !api.passwords.verify(request.current_password.unwrap_or_default(), required).await? {
             let detail = "the current password is missing or wrong. If you forgot it, ask an \
                           administrator for a new sign-in link";
             return Err(Problem::new(StatusCode::FORBIDDEN, detail));
         }
     }
-    let (name, hash) = (caller.name, api.passwords.hash(new.password).await?);
-    api.agreement.propose(Command::SetPassword { name, hash, keep }).await?;
+    let (name, hash) = (caller.name, api.passwords.hash(request.password).await?);
+    api.control.propose(Command::SetPassword { name, hash, keep }).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -4,7 +4,7 @@
 mod bulk;
 mod hec;
 
-use super::Shared;
+use super::ApiState;
 use super::logs::parse_failure;
 use super::problem::Problem;
 use super::upload::Upload;
@@ -15,7 +15,7 @@ use axum::http::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use datapath::accounting::Reason;
+use datapath::accounting::RejectReason;
 use datapath::message::Durability;
 use serde::Serialize;
 use std::sync::Arc;
@@ -23,9 +23,9 @@ use utoipa::ToSchema;
 
 /// Rewrites the `Authorization` schemes that shippers use to `Bearer KEY`. Accepts `Splunk KEY`,
 /// `ApiKey KEY`, and `Basic` with any user name and the key as the password.
-pub fn read_key(headers: &mut HeaderMap) {
-    let key = |shown: &str| -> Option<String> {
-        let (scheme, rest) = shown.split_once(' ')?;
+pub fn normalize_authorization(headers: &mut HeaderMap) {
+    let key = |header: &str| -> Option<String> {
+        let (scheme, rest) = header.split_once(' ')?;
         match scheme.to_ascii_lowercase().as_str() {
             "bearer" | "splunk" | "apikey" => Some(rest.trim().to_owned()),
             "basic" => {
@@ -35,8 +35,8 @@ pub fn read_key(headers: &mut HeaderMap) {
             _ => None,
         }
     };
-    let shown = headers.get(AUTHORIZATION).and_then(|shown| key(shown.to_str().ok()?));
-    if let Some(bearer) = shown.and_then(|key| HeaderValue::try_from(format!("Bearer {key}")).ok())
+    let header = headers.get(AUTHORIZATION).and_then(|header| key(header.to_str().ok()?));
+    if let Some(bearer) = header.and_then(|key| HeaderValue::try_from(format!("Bearer {key}")).ok())
     {
         headers.insert(AUTHORIZATION, bearer);
     }
@@ -44,7 +44,8 @@ pub fn read_key(headers: &mut HeaderMap) {
 
 /// A Splunk HEC response.
 #[derive(Serialize, ToSchema)]
-pub struct Collected {
+#[schema(as = Collected)]
+pub struct HecResponse {
     /// The status message.
     #[schema(example = "Success")]
     text: &'static str,
@@ -63,8 +64,8 @@ pub struct Collected {
     tag = "logs",
     request_body(content = String, content_type = "application/json"),
     responses(
-        (status = 200, description = "They are judged.", body = Collected),
-        (status = 400, description = "They cannot be read.", body = Collected),
+        (status = 200, description = "They are judged.", body = HecResponse),
+        (status = 400, description = "They cannot be read.", body = HecResponse),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
@@ -75,21 +76,21 @@ pub async fn collect(mut upload: Upload) -> Result<Response, Problem> {
 
 async fn collect_records(
     upload: &Upload,
-    invalid: Option<hec::Invalid>,
+    invalid: Option<hec::InvalidEnvelopes>,
 ) -> Result<Response, Problem> {
     if upload.records.is_empty() && invalid.is_none() {
         return Ok(hec::error(hec::NO_DATA, None, None));
     }
     let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
-    if let Some(hec::Invalid { count, code, number, reason }) = invalid {
-        upload.gateway().stats().reject(&upload.source, Reason::Malformed, count, &reason);
+    if let Some(hec::InvalidEnvelopes { count, code, number, reason }) = invalid {
+        upload.gateway().stats().reject(&upload.source, RejectReason::Malformed, count, &reason);
         if outcome.counts.events == 0 {
             return Ok(hec::error(code, Some(number), Some(&reason)));
         }
     }
     Ok(match parse_failure(&outcome) {
         Some(reason) => hec::error(hec::INVALID_FORMAT, Some(0), Some(&reason)),
-        None => Json(Collected { text: "Success", code: 0 }).into_response(),
+        None => Json(HecResponse { text: "Success", code: 0 }).into_response(),
     })
 }
 
@@ -100,8 +101,8 @@ async fn collect_records(
     tag = "logs",
     request_body(content = String, content_type = "application/json"),
     responses(
-        (status = 200, description = "They are judged.", body = Collected),
-        (status = 400, description = "They cannot be read.", body = Collected),
+        (status = 200, description = "They are judged.", body = HecResponse),
+        (status = 400, description = "They cannot be read.", body = HecResponse),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
@@ -116,8 +117,8 @@ pub async fn collect_too(upload: Upload) -> Result<Response, Problem> {
     tag = "logs",
     request_body(content = String, content_type = "text/plain"),
     responses(
-        (status = 200, description = "They are judged.", body = Collected),
-        (status = 400, description = "They cannot be read.", body = Collected),
+        (status = 200, description = "They are judged.", body = HecResponse),
+        (status = 400, description = "They cannot be read.", body = HecResponse),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
@@ -130,23 +131,24 @@ pub async fn collect_lines(upload: Upload) -> Result<Response, Problem> {
     get,
     path = "/services/collector/health",
     tag = "logs",
-    responses((status = 200, description = "They are.", body = Collected)),
+    responses((status = 200, description = "They are.", body = HecResponse)),
     extensions(("x-permission" = json!("none"))),
 )]
-pub async fn collects() -> Json<Collected> {
-    Json(Collected { text: "HEC is healthy", code: 17 })
+pub async fn collects() -> Json<HecResponse> {
+    Json(HecResponse { text: "HEC is healthy", code: 17 })
 }
 
 /// An Elasticsearch bulk response.
 #[derive(Serialize, ToSchema)]
-pub struct Indexed {
+#[schema(as = Indexed)]
+pub struct BulkResponse {
     /// The processing time in milliseconds.
     took: u64,
     /// Whether any document was rejected.
     errors: bool,
     /// The result for each document.
     #[schema(value_type = Vec<Object>)]
-    items: Vec<bulk::Item>,
+    items: Vec<bulk::BulkItem>,
 }
 
 /// Ingest documents (Elasticsearch bulk API)
@@ -158,31 +160,31 @@ pub struct Indexed {
     path = "/_bulk",
     tag = "logs",
     request_body(content = String, content_type = "application/x-ndjson"),
-    responses((status = 200, description = "What became of each.", body = Indexed)),
+    responses((status = 200, description = "What became of each.", body = BulkResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn take_documents(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     mut upload: Upload,
-) -> Result<Json<Indexed>, Problem> {
+) -> Result<Json<BulkResponse>, Problem> {
     let started = api.clock.now();
     let actions = upload.convert(bulk::to_lines).await?;
-    let bulk::Actions { mut items, ids } =
+    let bulk::BulkActions { mut items, ids } =
         actions.map_err(|detail| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, detail)))?;
     upload.key = upload.key.take().or(ids.map(|hash| hash.as_bytes().to_vec()));
     let mut invalid = items.iter().filter_map(|item| item.error.as_ref());
     let (count, example) = (invalid.clone().count() as u64, invalid.next().cloned());
-    let mut on_rejection = |line: u64, error: &intake::Error| {
+    let mut on_rejection = |line: u64, error: &parsers::Error| {
         if let Some(item) = items.get_mut(line as usize - 1) {
             item.error = Some(error.to_string());
         }
     };
     upload.submit(Durability::Local, &mut on_rejection).await?;
     if let Some(example) = example {
-        upload.gateway().stats().reject(&upload.source, Reason::Malformed, count, &example);
+        upload.gateway().stats().reject(&upload.source, RejectReason::Malformed, count, &example);
     }
     let took = api.clock.now().saturating_sub(started).as_millis() as u64;
-    Ok(Json(Indexed { took, errors: items.iter().any(|item| item.error.is_some()), items }))
+    Ok(Json(BulkResponse { took, errors: items.iter().any(|item| item.error.is_some()), items }))
 }
 
 /// Ingest documents (Elasticsearch bulk API, with an index)
@@ -192,14 +194,14 @@ pub async fn take_documents(
     tag = "logs",
     params(("index" = String, Path, description = "Any name: it has no effect.")),
     request_body(content = String, content_type = "application/x-ndjson"),
-    responses((status = 200, description = "What became of each.", body = Indexed)),
+    responses((status = 200, description = "What became of each.", body = BulkResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn take_documents_of(
-    api: State<Arc<Shared>>,
+    api: State<Arc<ApiState>>,
     Path(_): Path<String>,
     upload: Upload,
-) -> Result<Json<Indexed>, Problem> {
+) -> Result<Json<BulkResponse>, Problem> {
     take_documents(api, upload).await
 }
 
@@ -221,8 +223,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_read_however_shippers_show_it() {
-        for (shown, read) in [
+    fn shipper_auth_schemes_normalize_to_bearer() {
+        for (header, expected) in [
             ("Splunk wfk_1", "Bearer wfk_1"),
             ("ApiKey wfk_1", "Bearer wfk_1"),
             ("Basic YW55OndmazE=", "Bearer wfk1"),
@@ -230,9 +232,9 @@ mod tests {
             ("Basic ?", "Basic ?"),
         ] {
             let mut headers = HeaderMap::new();
-            headers.insert(AUTHORIZATION, shown.parse().unwrap());
-            read_key(&mut headers);
-            assert_eq!(headers[AUTHORIZATION], read);
+            headers.insert(AUTHORIZATION, header.parse().unwrap());
+            normalize_authorization(&mut headers);
+            assert_eq!(headers[AUTHORIZATION], expected);
         }
     }
 }

@@ -11,7 +11,8 @@ use ring::signature::{
 };
 
 /// The accepted JWT algorithms. Shared-secret algorithms and `none` are deliberately excluded.
-pub const TAKEN: [Algorithm; 3] = [Algorithm::EdDSA, Algorithm::ES256, Algorithm::RS256];
+pub const ACCEPTED_ALGORITHMS: [Algorithm; 3] =
+    [Algorithm::EdDSA, Algorithm::ES256, Algorithm::RS256];
 
 static PROVIDER: CryptoProvider = CryptoProvider {
     signer_factory: |_, _| Err(ErrorKind::UnsupportedAlgorithm.into()),
@@ -22,39 +23,39 @@ static PROVIDER: CryptoProvider = CryptoProvider {
 /// Installs the provider for this process.
 pub fn install() {
     // Fails harmlessly if another API instance has already installed it.
-    let _is_there = PROVIDER.install_default().is_err();
+    let _already_installed = PROVIDER.install_default().is_err();
 }
 
-struct Check(Algorithm, DecodingKey);
+struct RingVerifier(Algorithm, DecodingKey);
 
 fn verifier(algorithm: &Algorithm, key: &DecodingKey) -> Result<Box<dyn JwtVerifier>> {
-    let fits = matches!(
+    let matches_key = matches!(
         (algorithm, key.family()),
         (Algorithm::EdDSA, AlgorithmFamily::Ed)
             | (Algorithm::ES256, AlgorithmFamily::Ec)
             | (Algorithm::RS256, AlgorithmFamily::Rsa)
     );
-    if !fits {
+    if !matches_key {
         return Err(ErrorKind::InvalidAlgorithm.into());
     }
-    Ok(Box::new(Check(*algorithm, key.clone())))
+    Ok(Box::new(RingVerifier(*algorithm, key.clone())))
 }
 
-impl JwtVerifier for Check {
+impl JwtVerifier for RingVerifier {
     fn algorithm(&self) -> Algorithm {
         self.0
     }
 }
 
-impl Verifier<Vec<u8>> for Check {
+impl Verifier<Vec<u8>> for RingVerifier {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> std::result::Result<(), Error> {
-        let by = |algorithm: &'static dyn VerificationAlgorithm, key: &[u8]| {
+        let verify_with = |algorithm: &'static dyn VerificationAlgorithm, key: &[u8]| {
             UnparsedPublicKey::new(algorithm, key).verify(message, signature)
         };
         let verified = match (self.0, self.1.kind()) {
-            (Algorithm::EdDSA, DecodingKeyKind::SecretOrDer(key)) => by(&ED25519, key),
+            (Algorithm::EdDSA, DecodingKeyKind::SecretOrDer(key)) => verify_with(&ED25519, key),
             (Algorithm::ES256, DecodingKeyKind::SecretOrDer(key)) => {
-                by(&ECDSA_P256_SHA256_FIXED, key)
+                verify_with(&ECDSA_P256_SHA256_FIXED, key)
             }
             (Algorithm::RS256, DecodingKeyKind::RsaModulusExponent { n, e }) => {
                 RsaPublicKeyComponents { n, e }.verify(
@@ -87,14 +88,14 @@ mod tests {
      lQI-lBbecZd7Jzd2L8rev03sKGseGJnGDdLl3B1_2bPHMDwarhI7Mmvpg1w6qtzTd57LZqDF7XJz3Q";
 
     #[test]
-    fn what_openssl_signed_by_rsa_is_taken_and_nothing_else() {
+    fn openssl_rsa_signature_verifies_only_as_rs256() {
         install();
         let key = DecodingKey::from_rsa_components(MODULUS, "AQAB").unwrap();
-        let fits = |message: &[u8], kind| verify(SIGNATURE, message, &key, kind);
-        assert_eq!(fits(b"eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiI3In0", Algorithm::RS256), Ok(true));
-        assert_eq!(fits(b"eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiI3Ink", Algorithm::RS256), Ok(false));
+        let check = |message: &[u8], kind| verify(SIGNATURE, message, &key, kind);
+        assert_eq!(check(b"eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiI3In0", Algorithm::RS256), Ok(true));
+        assert_eq!(check(b"eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiI3Ink", Algorithm::RS256), Ok(false));
         for other in [Algorithm::HS256, Algorithm::RS384, Algorithm::ES256] {
-            assert!(fits(b"eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiI3In0", other).is_err(), "{other:?}");
+            assert!(check(b"eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiI3In0", other).is_err(), "{other:?}");
         }
     }
 }

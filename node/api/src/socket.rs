@@ -1,11 +1,11 @@
 //! The change stream over WebSocket. One socket multiplexes several channels, each with its own
 //! filter, priority and credit-based flow control.
 
-use super::Shared;
-use super::events::{Cursor, Entry, Topics};
-use super::guard::same_site;
-use super::hub::OVER;
-use super::limits::PING;
+use super::ApiState;
+use super::events::{StreamCursor, StreamMessage, StreamQuery};
+use super::guard::check_same_origin;
+use super::hub::CLOSED;
+use super::limits::PING_INTERVAL;
 use super::problem::Problem;
 use axum::extract::State;
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
@@ -19,24 +19,25 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 /// The most channels on one socket.
-const CHANNELS: usize = 32;
+const MAX_CHANNELS: usize = 32;
 
 /// The size limit for a client message.
-const SAID_BYTES: usize = 4 << 10;
+const MAX_MESSAGE_BYTES: usize = 4 << 10;
 
 /// A client that accepts no data for this long is disconnected.
-const PATIENCE: Duration = Duration::from_secs(30);
+const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A control message from the client.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "do")]
-enum Said {
+enum ClientMessage {
     /// Opens a channel, replacing any channel of the same name.
     Subscribe {
         channel: String,
         /// The same filter as the query of `/api/v1/events`.
         #[serde(default)]
-        wants: Topics,
+        #[serde(rename = "wants")]
+        filter: StreamQuery,
         /// Channels with a higher priority are served first.
         #[serde(default)]
         priority: u8,
@@ -54,8 +55,8 @@ enum Said {
     },
 }
 
-struct Channel {
-    cursor: Cursor,
+struct Subscription {
+    cursor: StreamCursor,
     priority: u8,
     credit: Option<u32>,
 }
@@ -77,81 +78,89 @@ struct Channel {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn socket(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<ApiState>>,
     headers: HeaderMap,
     upgrade: WebSocketUpgrade,
 ) -> Result<Response, Problem> {
     // Browsers let any page open a WebSocket with this origin's cookies.
-    same_site(&headers)?;
-    let room = api.room()?;
-    let upgrade = upgrade.max_message_size(SAID_BYTES).max_frame_size(SAID_BYTES);
+    check_same_origin(&headers)?;
+    let permit = api.acquire_stream_permit()?;
+    let upgrade = upgrade.max_message_size(MAX_MESSAGE_BYTES).max_frame_size(MAX_MESSAGE_BYTES);
     Ok(upgrade.on_upgrade(async move |mut socket| {
-        talk(&api, &headers, &mut socket).await;
-        drop(room);
+        serve_socket(&api, &headers, &mut socket).await;
+        drop(permit);
     }))
 }
 
-async fn talk(api: &Shared, who: &HeaderMap, socket: &mut WebSocket) {
-    let (mut channels, mut news) = (BTreeMap::new(), api.hub.news());
+async fn serve_socket(api: &ApiState, credentials: &HeaderMap, socket: &mut WebSocket) {
+    let (mut channels, mut updates) = (BTreeMap::new(), api.hub.subscribe());
     loop {
-        if *news.borrow_and_update() == OVER || !api.can_read(who) {
+        if *updates.borrow_and_update() == CLOSED || !api.can_read(credentials) {
             return;
         }
-        let text = match next(api, &mut channels) {
-            Some((channel, entry)) => told(&channel, &entry),
+        let text = match next_message(api, &mut channels) {
+            Some((channel, message)) => encode_message(&channel, &message),
             None => tokio::select! {
-                changed = news.changed() => match changed {
+                changed = updates.changed() => match changed {
                     Ok(()) => continue,
                     Err(_) => return,
                 },
-                said = socket.recv() => match said {
-                    Some(Ok(Message::Text(text))) => match hear(api, &mut channels, &text) {
+                received = socket.recv() => match received {
+                    Some(Ok(Message::Text(text))) => match handle_message(api, &mut channels, &text) {
                         Ok(()) => continue,
                         Err(error) => json!({ "error": error }).to_string(),
                     },
                     Some(Ok(Message::Close(_)) | Err(_)) | None => return,
                     Some(Ok(_)) => continue,
                 },
-                () = sleep(PING) => r#"{"event":"ping"}"#.to_owned(),
+                () = sleep(PING_INTERVAL) => r#"{"event":"ping"}"#.to_owned(),
             },
         };
-        if !matches!(timeout(PATIENCE, socket.send(Message::text(text))).await, Ok(Ok(()))) {
+        if !matches!(timeout(SEND_TIMEOUT, socket.send(Message::text(text))).await, Ok(Ok(()))) {
             return;
         }
     }
 }
 
 /// Returns the next message of the highest-priority channel that has both a message and credit.
-fn next(api: &Shared, channels: &mut BTreeMap<String, Channel>) -> Option<(String, Entry)> {
-    let mut open: Vec<_> = channels.iter_mut().filter(|(_, c)| c.credit != Some(0)).collect();
-    open.sort_by_key(|(_, channel)| std::cmp::Reverse(channel.priority));
-    open.into_iter().find_map(|(name, channel)| {
-        let entry = channel.cursor.look(api)?;
+fn next_message(
+    api: &ApiState,
+    channels: &mut BTreeMap<String, Subscription>,
+) -> Option<(String, StreamMessage)> {
+    let mut ready: Vec<_> = channels.iter_mut().filter(|(_, c)| c.credit != Some(0)).collect();
+    ready.sort_by_key(|(_, channel)| std::cmp::Reverse(channel.priority));
+    ready.into_iter().find_map(|(name, channel)| {
+        let message = channel.cursor.next_message(api)?;
         channel.credit = channel.credit.map(|credit| credit - 1);
-        Some((name.clone(), entry))
+        Some((name.clone(), message))
     })
 }
 
-fn told(channel: &str, entry: &Entry) -> String {
-    let Entry { id, name, data } = entry;
+fn encode_message(channel: &str, message: &StreamMessage) -> String {
+    let StreamMessage { id, name, data } = message;
     // `data` is already JSON.
     format!(r#"{{"channel":{},"event":"{name}","id":"{id}","data":{data}}}"#, json!(channel))
 }
 
-fn hear(api: &Shared, channels: &mut BTreeMap<String, Channel>, text: &str) -> Result<(), String> {
+fn handle_message(
+    api: &ApiState,
+    channels: &mut BTreeMap<String, Subscription>,
+    text: &str,
+) -> Result<(), String> {
     match serde_json::from_str(text).map_err(|error| error.to_string())? {
-        Said::Subscribe { channel, wants, priority, credit } => {
-            if channels.len() >= CHANNELS && !channels.contains_key(&channel) {
-                return Err(format!("a socket has at most {CHANNELS} channels"));
+        ClientMessage::Subscribe { channel, filter, priority, credit } => {
+            if channels.len() >= MAX_CHANNELS && !channels.contains_key(&channel) {
+                return Err(format!("a socket has at most {MAX_CHANNELS} channels"));
             }
-            let cursor = Cursor::of(api, &wants, None).map_err(|problem| problem.detail)?;
-            channels.insert(channel, Channel { cursor, priority, credit });
+            let cursor = StreamCursor::new(api, &filter, None).map_err(|problem| problem.detail)?;
+            channels.insert(channel, Subscription { cursor, priority, credit });
         }
-        Said::Unsubscribe { channel } => drop(channels.remove(&channel)),
-        Said::Credit { channel, more } => {
-            let known = channels.get_mut(&channel);
-            let known = known.ok_or_else(|| format!("there is no channel {channel:?}"))?;
-            known.credit = known.credit.map(|credit| credit.saturating_add(more));
+        ClientMessage::Unsubscribe { channel } => drop(channels.remove(&channel)),
+        ClientMessage::Credit { channel, more } => {
+            let subscription = channels.get_mut(&channel);
+            let subscription =
+                subscription.ok_or_else(|| format!("there is no channel {channel:?}"))?;
+            subscription.credit = subscription.credit.map(|credit| credit.saturating_add(more));
         }
     }
     Ok(())

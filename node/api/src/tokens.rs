@@ -3,53 +3,54 @@
 
 use super::issuer::Issuer;
 use super::problem::Problem;
-use super::signatures::TAKEN;
-use admin::api_config::Group;
-use admin::set;
+use super::signatures::ACCEPTED_ALGORITHMS;
+use admin::api_config::GroupMapping;
+use admin::region_set;
 use axum::http::StatusCode;
+use coordination::control_log::AccessControl;
+use coordination::control_log::access::AuthenticatedCaller;
+use domain::Text;
 use jsonwebtoken::errors::ErrorKind;
 use jsonwebtoken::{Header, Validation, decode, decode_header};
-use regions::control_log::Access;
-use regions::control_log::access::Caller;
 use serde_json::Value;
-use threat::Text;
 
 /// The required claims, in addition to `iat`.
-const NEEDED: [&str; 4] = ["iss", "sub", "aud", "exp"];
+const REQUIRED_CLAIMS: [&str; 4] = ["iss", "sub", "aud", "exp"];
 
 /// The tolerated clock skew.
-const SKEW: u64 = 60;
+const MAX_CLOCK_SKEW_SECS: u64 = 60;
 
 /// The claims used for a display name, in order of preference. They do not establish identity.
-const NAMES: [&str; 3] = ["preferred_username", "email", "sub"];
+const NAME_CLAIMS: [&str; 3] = ["preferred_username", "email", "sub"];
 
 /// The size limit for the display name, which leaves room for the suffix.
-const NAME_BYTES: usize = 40;
+const MAX_NAME_BYTES: usize = 40;
 
 /// The length of the identity suffix: enough hex digits to make a collision infeasible.
-const MARK_DIGITS: usize = 16;
+const SUFFIX_DIGITS: usize = 16;
 
 /// Returns whether a secret is a JWT. API keys and session secrets contain no dots.
-pub fn is_token(shown: &str) -> bool {
-    shown.contains('.')
+pub fn is_jwt(secret: &str) -> bool {
+    secret.contains('.')
 }
 
 /// Returns whether `name` has the suffix that marks an OIDC user.
-pub fn is_marked(name: &str) -> bool {
-    let mark = name.rsplit_once('~').map(|(_, mark)| mark);
-    mark.is_some_and(|m| m.len() == MARK_DIGITS && m.chars().all(|c| c.is_ascii_hexdigit()))
+pub fn is_oidc_user(name: &str) -> bool {
+    let suffix = name.rsplit_once('~').map(|(_, suffix)| suffix);
+    suffix.is_some_and(|m| m.len() == SUFFIX_DIGITS && m.chars().all(|c| c.is_ascii_hexdigit()))
 }
 
 /// Decodes a token's header without verifying the token.
 ///
 /// # Errors
 /// Returns 401 if the token is malformed or its algorithm is not accepted.
-pub fn header(token: &str) -> Result<Header, Problem> {
-    let header = decode_header(token).ok().filter(|header| TAKEN.contains(&header.alg));
-    header.ok_or_else(|| refused("this is no token that is signed by EdDSA, ES256 or RS256"))
+pub fn parse_header(token: &str) -> Result<Header, Problem> {
+    let header =
+        decode_header(token).ok().filter(|header| ACCEPTED_ALGORITHMS.contains(&header.alg));
+    header.ok_or_else(|| unauthorized("this is no token that is signed by EdDSA, ES256 or RS256"))
 }
 
-fn refused(detail: impl Into<String>) -> Problem {
+fn unauthorized(detail: impl Into<String>) -> Problem {
     Problem::new(StatusCode::UNAUTHORIZED, detail)
 }
 
@@ -59,41 +60,45 @@ impl Issuer {
     /// # Errors
     /// Returns 401 if the token is invalid, 403 if its subject has no access, and 503 until the
     /// issuer's metadata has been fetched.
-    pub fn caller(&self, token: &str, access: &Access) -> Result<Caller, Problem> {
-        let header = header(token)?;
+    pub fn authenticate(
+        &self,
+        token: &str,
+        access: &AccessControl,
+    ) -> Result<AuthenticatedCaller, Problem> {
+        let header = parse_header(token)?;
         // The same keys also sign other token types, such as ID and logout tokens.
         let kind = header.typ.as_deref().unwrap_or("jwt").to_lowercase();
         if !["jwt", "at+jwt"].contains(&kind.trim_start_matches("application/")) {
-            return Err(refused("this is no access token"));
+            return Err(unauthorized("this is no access token"));
         }
         let Some(audience) = &self.settings.audience else {
-            return Err(refused(
+            return Err(unauthorized(
                 "no tokens are taken here; `audience` under [api.openid] has it so",
             ));
         };
-        let claims = self.claims(token, &header, audience)?;
+        let claims = self.verify(token, &header, audience)?;
         if claims.get("cnf").is_some() {
-            return Err(refused(
+            return Err(unauthorized(
                 "the token counts only with proof of a key, which is not taken here",
             ));
         }
-        self.known(&claims, access)
+        self.resolve_caller(&claims, access)
     }
 
     /// Verifies a token for `audience` and returns its claims.
     ///
     /// # Errors
     /// Returns 401 if the token is invalid, and 503 until the issuer's metadata has been fetched.
-    pub fn claims(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
-        self.about()?;
-        let key = self.key(header).ok_or_else(|| refused("the issuer has no such key"))?;
-        let mut wanted = Validation::new(header.alg);
-        wanted.set_issuer(&[&self.settings.issuer]);
-        wanted.set_audience(&[audience]);
-        wanted.set_required_spec_claims(&NEEDED);
-        (wanted.leeway, wanted.validate_nbf) = (SKEW, true);
-        let claims = decode::<Value>(token, &key, &wanted).map_err(|error| {
-            refused(match error.kind() {
+    pub fn verify(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
+        self.discovery()?;
+        let key = self.key(header).ok_or_else(|| unauthorized("the issuer has no such key"))?;
+        let mut validation = Validation::new(header.alg);
+        validation.set_issuer(&[&self.settings.issuer]);
+        validation.set_audience(&[audience]);
+        validation.set_required_spec_claims(&REQUIRED_CLAIMS);
+        (validation.leeway, validation.validate_nbf) = (MAX_CLOCK_SKEW_SECS, true);
+        let claims = decode::<Value>(token, &key, &validation).map_err(|error| {
+            unauthorized(match error.kind() {
                 ErrorKind::InvalidSignature => "no key of the issuer made the signature".into(),
                 ErrorKind::ExpiredSignature => "the token has ended: get a new one".into(),
                 ErrorKind::ImmatureSignature => {
@@ -110,7 +115,7 @@ impl Issuer {
         })?;
         let claims = claims.claims;
         if !claims["iat"].is_number() || claims["sub"] == "" {
-            return Err(refused("the token has no `iat` or no `sub`"));
+            return Err(unauthorized("the token has no `iat` or no `sub`"));
         }
         Ok(claims)
     }
@@ -119,46 +124,52 @@ impl Issuer {
     ///
     /// # Errors
     /// Returns 403 if the user is disabled or in no configured group.
-    pub fn known(&self, claims: &Value, access: &Access) -> Result<Caller, Problem> {
-        let refused = |detail: String| Problem::new(StatusCode::FORBIDDEN, detail);
-        let name = self.name(claims, access);
-        if access.people().get(&name).is_some_and(|person| person.locked) {
-            return Err(refused(format!("an administrator keeps {name} out")));
+    pub fn resolve_caller(
+        &self,
+        claims: &Value,
+        access: &AccessControl,
+    ) -> Result<AuthenticatedCaller, Problem> {
+        let forbidden = |detail: String| Problem::new(StatusCode::FORBIDDEN, detail);
+        let name = self.user_name(claims, access);
+        if access.users().get(&name).is_some_and(|person| person.locked) {
+            return Err(forbidden(format!("an administrator keeps {name} out")));
         }
-        let Some(group) = self.group(claims) else {
+        let Some(group) = self.find_group(claims) else {
             let claim = &self.settings.claim;
-            return Err(refused(format!("{name} is in no group that may come in, by `{claim}`")));
+            return Err(forbidden(format!("{name} is in no group that may come in, by `{claim}`")));
         };
-        let regions = set(&group.regions);
-        Ok(Caller { name, role: group.role, kind: None, regions })
+        let regions = region_set(&group.regions);
+        Ok(AuthenticatedCaller { name, role: group.role, kind: None, regions })
     }
 
     /// Returns the local user name: a display name plus a hash of the issuer and subject. The
     /// suffix keeps OIDC users distinct from local accounts, and stable when they are renamed at
     /// the issuer.
-    fn name(&self, claims: &Value, access: &Access) -> Text {
+    fn user_name(&self, claims: &Value, access: &AccessControl) -> Text {
         let subject = claims["sub"].as_str().unwrap_or_default();
         let hash = blake3::hash(format!("{}\0{subject}", self.settings.issuer).as_bytes()).to_hex();
-        let mark = format!("~{}", &hash[..MARK_DIGITS]);
-        if let Some(name) = access.people().keys().find(|name| name.ends_with(&mark)) {
+        let suffix = format!("~{}", &hash[..SUFFIX_DIGITS]);
+        if let Some(name) = access.users().keys().find(|name| name.ends_with(&suffix)) {
             return name.clone();
         }
-        let words = NAMES.iter().find_map(|claim| claims[claim].as_str()).unwrap_or_default();
-        let fits = |c: &char| c.is_alphanumeric() || "@.-_+".contains(*c);
-        let words: String = words.chars().filter(fits).collect();
-        format!("{}{mark}", &words[..words.floor_char_boundary(NAME_BYTES)]).into()
+        let display_name =
+            NAME_CLAIMS.iter().find_map(|claim| claims[claim].as_str()).unwrap_or_default();
+        let is_allowed = |c: &char| c.is_alphanumeric() || "@.-_+".contains(*c);
+        let display_name: String = display_name.chars().filter(is_allowed).collect();
+        format!("{}{suffix}", &display_name[..display_name.floor_char_boundary(MAX_NAME_BYTES)])
+            .into()
     }
 
     /// Returns the first configured group that the claims include.
-    fn group(&self, claims: &Value) -> Option<&Group> {
+    fn find_group(&self, claims: &Value) -> Option<&GroupMapping> {
         let claim = &self.settings.claim;
-        let found = claims.get(claim).or_else(|| claims.pointer(claim))?;
-        let is_in = |group: &&Group| match found {
+        let value = claims.get(claim).or_else(|| claims.pointer(claim))?;
+        let is_member = |group: &&GroupMapping| match value {
             Value::Array(all) => all.iter().any(|one| *one == *group.name),
             // `scope` is a space-separated list, whereas a group name may contain spaces.
             Value::String(all) if claim == "scope" => all.split(' ').any(|one| one == group.name),
             one => *one == *group.name,
         };
-        self.settings.groups.iter().find(is_in)
+        self.settings.groups.iter().find(is_member)
     }
 }

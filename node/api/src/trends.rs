@@ -1,26 +1,26 @@
 //! Endpoints for trend analysis and predictions of hourly counts.
 
-use super::Shared;
+use super::ApiState;
 use super::body::Object;
-use super::limits::{FORECAST_HOURS, POINTS};
+use super::limits::{FORECAST_HOURS, MAX_TREND_POINTS};
 use super::problem::Problem;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use domain::{EventClass, FindingClass, Timestamp};
 use forecast::trend::Trend;
 use forecast::{Forecast, Measure, Subject};
-use report::forecasting::Wanted;
+use report::forecasting::OutlookQuery;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::time;
-use threat::{EventClass, ThreatClass, Timestamp};
 use utoipa::ToSchema;
 
 /// A trend is reported only if its p-value is below this.
-const SURE: f64 = 0.05;
+const SIGNIFICANCE_LEVEL: f64 = 0.05;
 
 /// The start of the first Monday after the Unix epoch, in hours.
-const MONDAY: i64 = 4 * 24;
+const FIRST_MONDAY_HOUR: i64 = 4 * 24;
 
 /// The width of a time bucket.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, ToSchema)]
@@ -34,7 +34,7 @@ enum Granularity {
 
 impl Granularity {
     /// Returns the hours per bucket and the buckets per seasonal cycle.
-    const fn steps(self) -> (i64, usize) {
+    const fn bucket_shape(self) -> (i64, usize) {
         match self {
             Self::Hourly => (1, 24),
             Self::Daily => (24, 7),
@@ -43,9 +43,9 @@ impl Granularity {
     }
 
     /// Returns the first hour of the bucket that contains `hour`. Weeks start on Monday.
-    const fn start(self, hour: i64) -> i64 {
-        let from = if matches!(self, Self::Weekly) { MONDAY } else { 0 };
-        hour - (hour - from).rem_euclid(self.steps().0)
+    const fn bucket_start(self, hour: i64) -> i64 {
+        let from = if matches!(self, Self::Weekly) { FIRST_MONDAY_HOUR } else { 0 };
+        hour - (hour - from).rem_euclid(self.bucket_shape().0)
     }
 }
 
@@ -64,7 +64,8 @@ pub struct TimeRange {
 /// A request for trend analysis.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub struct Trends {
+#[schema(as = Trends)]
+pub struct TrendRequest {
     /// The range of event times to analyze.
     time_range: TimeRange,
     /// `threats`, `attacks`, `events`, a finding class such as `scan`, or an event class such as
@@ -100,12 +101,13 @@ struct TrendView {
     /// The p-value: the probability of such counts if there were no trend.
     chance: f64,
     /// The count per bucket.
-    points: Vec<Point>,
+    points: Vec<TrendPoint>,
 }
 
 /// The count in one bucket.
 #[derive(Serialize, ToSchema)]
-struct Point {
+#[schema(as = Point)]
+struct TrendPoint {
     /// The start of the bucket.
     time: String,
     /// The count.
@@ -122,36 +124,39 @@ struct Point {
     post,
     path = "/api/threat/trend-analysis",
     tag = "findings",
-    request_body = Trends,
+    request_body = TrendRequest,
     responses((status = 200, description = "By category.", body = TrendList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn trends(
-    State(api): State<Arc<Shared>>,
-    Json(Object(Trends { time_range, categories, granularity })): Json<Object<Trends>>,
+    State(api): State<Arc<ApiState>>,
+    Json(Object(TrendRequest { time_range, categories, granularity })): Json<Object<TrendRequest>>,
 ) -> Result<Json<TrendList>, Problem> {
-    let (hours, season) = granularity.steps();
-    let start = granularity.start(moment("start", &time_range.start)?.hour());
-    let end = moment("end", &time_range.end)?.plus_secs(-1e-6).hour() + 1;
+    let (hours, season) = granularity.bucket_shape();
+    let start = granularity.bucket_start(parse_time("start", &time_range.start)?.hour());
+    let end = parse_time("end", &time_range.end)?.plus_secs(-1e-6).hour() + 1;
     let steps = (end - start + hours - 1).div_euclid(hours);
-    if !(1..=POINTS).contains(&steps) {
-        let detail = format!("timeRange: it has {steps} steps, and may have 1 to {POINTS}");
-        return Err(unfit(detail));
+    if !(1..=MAX_TREND_POINTS).contains(&steps) {
+        let detail =
+            format!("timeRange: it has {steps} steps, and may have 1 to {MAX_TREND_POINTS}");
+        return Err(invalid(detail));
     }
-    let measures = categories.iter().map(|name| measure(name)).collect::<Result<Vec<_>, _>>()?;
+    let measures =
+        categories.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
     let history = api.findings.history(start..end).await?;
     let now = api.clock.wall().hour();
-    let of = |measure: Measure| {
+    let trend_for = |measure: Measure| {
         let counts: Vec<u64> = history.counts(&Subject::all(measure), start..end).collect();
-        let sums: Vec<u64> = counts.chunks(hours as usize).map(|some| some.iter().sum()).collect();
-        let over = (0..steps).take_while(|step| start + (step + 1) * hours <= now.min(end));
-        let whole: Vec<f64> = over.map(|step| sums[step as usize] as f64).collect();
-        let trend = Trend::of(&whole, season);
+        let sums: Vec<u64> =
+            counts.chunks(hours as usize).map(|bucket| bucket.iter().sum()).collect();
+        let finished = (0..steps).take_while(|step| start + (step + 1) * hours <= now.min(end));
+        let complete: Vec<f64> = finished.map(|step| sums[step as usize] as f64).collect();
+        let trend = Trend::estimate(&complete, season);
         TrendView {
             category: category(measure),
             total: sums.iter().sum(),
             direction: match trend {
-                Trend { chance, .. } if chance >= SURE => "steady",
+                Trend { chance, .. } if chance >= SIGNIFICANCE_LEVEL => "steady",
                 Trend { rises: false, .. } => "falling",
                 _ => "rising",
             },
@@ -161,43 +166,43 @@ pub async fn trends(
         }
     };
     let trends = if measures.is_empty() {
-        let all = ThreatClass::ALL.iter().map(|class| of(Measure::Threats(Some(*class))));
+        let all = FindingClass::ALL.iter().map(|class| trend_for(Measure::Findings(Some(*class))));
         all.filter(|trend| trend.total > 0).collect()
     } else {
-        measures.into_iter().map(of).collect()
+        measures.into_iter().map(trend_for).collect()
     };
     Ok(Json(TrendList { granularity, trends }))
 }
 
-fn point((hour, count): (i64, u64)) -> Point {
-    Point { time: time(Timestamp::from_micros(hour * 3_600_000_000)), count }
+fn point((hour, count): (i64, u64)) -> TrendPoint {
+    TrendPoint { time: time(Timestamp::from_micros(hour * 3_600_000_000)), count }
 }
 
-fn unfit(detail: impl Into<String>) -> Problem {
+fn invalid(detail: impl Into<String>) -> Problem {
     Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail)
 }
 
-fn moment(name: &str, text: &str) -> Result<Timestamp, Problem> {
+fn parse_time(name: &str, text: &str) -> Result<Timestamp, Problem> {
     let time = text.parse::<jiff::Timestamp>().map_err(|_| {
-        unfit(format!("{name}: {text:?} is no time as 2026-12-01T00:00:00Z is one"))
+        invalid(format!("{name}: {text:?} is no time as 2026-12-01T00:00:00Z is one"))
     })?;
     Ok(Timestamp::from_micros(time.as_microsecond()))
 }
 
 /// Parses a category name.
-fn measure(name: &str) -> Result<Measure, Problem> {
-    let threats = || ThreatClass::ALL.into_iter().find(|class| class.name() == name);
+fn parse_measure(name: &str) -> Result<Measure, Problem> {
+    let finding_class = || FindingClass::ALL.into_iter().find(|class| class.name() == name);
     let events = || EventClass::ALL.into_iter().find(|class| class.name() == name);
     Ok(match name {
-        "threats" => Measure::Threats(None),
+        "threats" => Measure::Findings(None),
         "attacks" => Measure::Attacks(None),
         "events" => Measure::Events(None),
-        _ => match threats() {
-            Some(class) => Measure::Threats(Some(class)),
+        _ => match finding_class() {
+            Some(class) => Measure::Findings(Some(class)),
             None => Measure::Events(Some(events().ok_or_else(|| {
-                let classes = ThreatClass::ALL.map(ThreatClass::name).join(", ");
+                let classes = FindingClass::ALL.map(FindingClass::name).join(", ");
                 let events = EventClass::ALL.map(EventClass::name).join(", ");
-                unfit(format!(
+                invalid(format!(
                     "nothing is called {name:?}: there are threats, attacks and events; of \
                      threats {classes}; of events {events}"
                 ))
@@ -208,7 +213,7 @@ fn measure(name: &str) -> Result<Measure, Problem> {
 
 fn category(measure: Measure) -> String {
     match measure {
-        Measure::Threats(None) => "threats".into(),
+        Measure::Findings(None) => "threats".into(),
         Measure::Attacks(_) => "attacks".into(),
         Measure::Events(None) => "events".into(),
         _ => measure.class().unwrap_or_default().into(),
@@ -218,7 +223,8 @@ fn category(measure: Measure) -> String {
 /// A request for predictions.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub struct Predicted {
+#[schema(as = Predicted)]
+pub struct PredictionRequest {
     /// The metrics to predict, named like the `categories` of `trend-analysis`.
     #[schema(min_items = 1)]
     target_metrics: Vec<String>,
@@ -245,7 +251,7 @@ struct Prediction {
     /// The forecasting methods and their weights. Empty if there is no forecast.
     methods: Vec<MethodView>,
     /// The prediction for each hour.
-    points: Vec<Expected>,
+    points: Vec<PredictedPoint>,
     /// The reason if no forecast is available.
     missing: Option<String>,
 }
@@ -261,7 +267,8 @@ struct MethodView {
 
 /// The prediction for one hour.
 #[derive(Serialize, ToSchema)]
-struct Expected {
+#[schema(as = Expected)]
+struct PredictedPoint {
     /// The start of the hour.
     time: String,
     /// The expected count.
@@ -279,55 +286,60 @@ struct Expected {
     post,
     path = "/api/threat/predictive-modeling",
     tag = "findings",
-    request_body = Predicted,
+    request_body = PredictionRequest,
     responses((status = 200, description = "By metric.", body = Predictions)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn predictions(
-    State(api): State<Arc<Shared>>,
-    Json(Object(asked)): Json<Object<Predicted>>,
+    State(api): State<Arc<ApiState>>,
+    Json(Object(request)): Json<Object<PredictionRequest>>,
 ) -> Result<Json<Predictions>, Problem> {
-    let Predicted { target_metrics, forecast_period, confidence_level } = asked;
+    let PredictionRequest { target_metrics, forecast_period, confidence_level } = request;
     if !FORECAST_HOURS.contains(&forecast_period) {
-        let (least, most) = FORECAST_HOURS.into_inner();
-        return Err(unfit(format!("forecastPeriod: {least} to {most} hours")));
+        let (min, max) = FORECAST_HOURS.into_inner();
+        return Err(invalid(format!("forecastPeriod: {min} to {max} hours")));
     }
     if !(0.5..=0.99).contains(&confidence_level) {
-        return Err(unfit("confidenceLevel: 0.5 to 0.99"));
+        return Err(invalid("confidenceLevel: 0.5 to 0.99"));
     }
     if target_metrics.is_empty() {
-        return Err(unfit("targetMetrics: name some, such as threats or scan"));
+        return Err(invalid("targetMetrics: name some, such as threats or scan"));
     }
     let measures =
-        target_metrics.iter().map(|name| measure(name)).collect::<Result<Vec<_>, _>>()?;
+        target_metrics.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
     let node = api.cluster()?.node(None).await?;
-    let known = node.forecasts(&Wanted::default()).await?.outlooks;
+    let outlooks = node.forecasts(&OutlookQuery::default()).await?.outlooks;
     let mut predictions = Vec::new();
     for measure in measures {
         let metric = category(measure);
-        let forecast = match known.iter().find(|one| one.subject.measure == measure) {
+        let forecast = match outlooks.iter().find(|one| one.subject.measure == measure) {
             Some(outlook) => outlook.forecast.clone(),
             None => {
                 Err("none of it was seen in an hour that ended a quarter of an hour ago".into())
             }
         };
         predictions.push(match forecast {
-            Ok(forecast) => {
-                predicted(metric, forecast.first(forecast_period as usize), confidence_level)
-            }
-            Err(why) => {
-                Prediction { metric, methods: Vec::new(), points: Vec::new(), missing: Some(why) }
-            }
+            Ok(forecast) => to_prediction(
+                metric,
+                forecast.truncated(forecast_period as usize),
+                confidence_level,
+            ),
+            Err(reason) => Prediction {
+                metric,
+                methods: Vec::new(),
+                points: Vec::new(),
+                missing: Some(reason),
+            },
         });
     }
     Ok(Json(Predictions { predictions }))
 }
 
-fn predicted(metric: String, forecast: Forecast, level: f64) -> Prediction {
+fn to_prediction(metric: String, forecast: Forecast, level: f64) -> Prediction {
     let band = forecast.band(level);
     let methods = forecast.methods.iter();
     let methods = methods.map(|m| MethodView { name: m.kind.name(), weight: m.weight }).collect();
-    let point = |(step, expected): (usize, &f64)| Expected {
+    let point = |(step, expected): (usize, &f64)| PredictedPoint {
         time: time(forecast.time(step)),
         expected: *expected,
         low: band.low[step],
@@ -342,21 +354,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn weeks_begin_on_mondays_and_days_at_midnight() {
-        let hour = |text: &str| moment("at", text).unwrap().hour();
-        let start = |of: Granularity| of.start(hour("2026-12-24T13:45:00Z"));
+    fn buckets_align_to_monday_midnight_and_hour() {
+        let hour = |text: &str| parse_time("at", text).unwrap().hour();
+        let start =
+            |granularity: Granularity| granularity.bucket_start(hour("2026-12-24T13:45:00Z"));
         assert_eq!(start(Granularity::Weekly), hour("2026-12-21T00:00:00Z"));
         assert_eq!(start(Granularity::Daily), hour("2026-12-24T00:00:00Z"));
         assert_eq!(start(Granularity::Hourly), hour("2026-12-24T13:00:00Z"));
     }
 
     #[test]
-    fn each_category_has_a_name_that_finds_it() {
-        let classes = ThreatClass::ALL.map(|class| Measure::Threats(Some(class)));
-        let wholes = [Measure::Threats(None), Measure::Attacks(None), Measure::Events(None)];
-        for one in classes.into_iter().chain(wholes) {
-            assert_eq!(measure(&category(one)).unwrap(), one);
+    fn category_names_round_trip() {
+        let classes = FindingClass::ALL.map(|class| Measure::Findings(Some(class)));
+        let totals = [Measure::Findings(None), Measure::Attacks(None), Measure::Events(None)];
+        for one in classes.into_iter().chain(totals) {
+            assert_eq!(parse_measure(&category(one)).unwrap(), one);
         }
-        assert!(measure("nothing").is_err());
+        assert!(parse_measure("nothing").is_err());
     }
 }

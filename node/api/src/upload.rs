@@ -1,19 +1,19 @@
 //! Reads the body and the options of a request that carries log records.
 
-use super::Shared;
-use super::limits::BODY_TIME;
+use super::ApiState;
+use super::limits::BODY_TIMEOUT;
 use super::problem::Problem;
 use axum::body::Body;
 use axum::extract::{FromRequest, Request};
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_ENCODING, CONTENT_LENGTH, HeaderMap};
 use axum::http::request::Parts;
+use coordination::control_log::access::AuthenticatedCaller;
 use datapath::message::Durability;
 use flate2::read::MultiGzDecoder;
 use futures_util::StreamExt as _;
 use host::timezone::Timezone;
-use ingest::gateway::{self, Gateway, OnRejection, Outcome, Semaphores};
-use regions::control_log::access::Caller;
+use ingest::gateway::{self, Gateway, OnRejection, PushOutcome, Semaphores};
 use std::collections::BTreeMap;
 use std::io::Read as _;
 use std::sync::Arc;
@@ -53,7 +53,7 @@ pub struct Uploads {
 
 impl Uploads {
     /// Counts an ingest request that was refused before its body was read.
-    pub(super) fn record_refusal(&self, caller: &Caller, problem: &Problem) {
+    pub(super) fn record_refusal(&self, caller: &AuthenticatedCaller, problem: &Problem) {
         self.record_error(&source_name(caller), problem);
     }
 
@@ -84,16 +84,18 @@ pub struct Upload {
 }
 
 /// Returns the `source` label of a caller's records.
-fn source_name(caller: &Caller) -> String {
+fn source_name(caller: &AuthenticatedCaller) -> String {
     format!("http:{}", caller.name)
 }
 
-impl FromRequest<Arc<Shared>> for Upload {
+impl FromRequest<Arc<ApiState>> for Upload {
     type Rejection = Problem;
 
-    async fn from_request(request: Request, api: &Arc<Shared>) -> Result<Self, Problem> {
+    async fn from_request(request: Request, api: &Arc<ApiState>) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
-        let (Some(uploads), Some(caller)) = (&api.uploads, parts.extensions.get::<Caller>()) else {
+        let (Some(uploads), Some(caller)) =
+            (&api.uploads, parts.extensions.get::<AuthenticatedCaller>())
+        else {
             return Err(Problem::new(StatusCode::NOT_FOUND, "only cluster nodes ingest logs"));
         };
         let mut upload = Self {
@@ -126,9 +128,9 @@ impl Upload {
         &self,
         durability: Durability,
         on_rejection: OnRejection<'_>,
-    ) -> Result<Outcome, Problem> {
+    ) -> Result<PushOutcome, Problem> {
         let Self { records, source, timezone, .. } = self;
-        let request = gateway::Request { source, records, timezone, durability };
+        let request = gateway::PushRequest { source, records, timezone, durability };
         let outcome = match &self.key {
             Some(key) => self.gateway().submit_once(request, key, on_rejection).await,
             None => self.gateway().submit(request, on_rejection).await,
@@ -164,7 +166,7 @@ impl Upload {
             return Err(too_large());
         }
         let mut frames = body.into_data_stream();
-        while let Some(frame) = timeout(BODY_TIME, frames.next()).await.map_err(|_| stalled())? {
+        while let Some(frame) = timeout(BODY_TIMEOUT, frames.next()).await.map_err(|_| stalled())? {
             let frame = frame.map_err(|_| stalled())?;
             if self.records.len() + frame.len() > MAX_BYTES {
                 return Err(too_large());
@@ -201,9 +203,10 @@ impl Upload {
     /// Waits for a share of the memory budget. A request reserves only once, so it cannot deadlock.
     async fn reserve(&mut self, bytes: usize) {
         if self.budget.is_none() {
-            let of_sender = self.uploads.sender_budgets.acquire(&self.source, bytes as u32).await;
-            let of_node = self.uploads.node_budget.acquire("", bytes as u32).await;
-            self.budget = Some([of_sender, of_node]);
+            let sender_permit =
+                self.uploads.sender_budgets.acquire(&self.source, bytes as u32).await;
+            let node_permit = self.uploads.node_budget.acquire("", bytes as u32).await;
+            self.budget = Some([sender_permit, node_permit]);
         }
     }
 }

@@ -2,42 +2,42 @@
 //! actor's details.
 
 use super::inspect::inspect;
-use super::look::{encoded, failed, fresh, icon, whole};
-use super::{Ask, Part, Sheet};
+use super::widgets::{coarse_duration, error_state, freshness, icon, url_encode};
+use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
 use admin::actor_admin::message::{ActorView, NodeActors};
-use flow::tree::Status;
+use flow::tree::LifecycleStatus;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use text::{list, number, plural, visible};
 
 /// The mailbox depth at which an actor counts as busy. A shard admits eight batches at a time.
-const MANY: u64 = 500;
+const BUSY_MAILBOX_DEPTH: u64 = 500;
 
 /// The number of failures within a minute that counts as a restart storm.
-const STORM: usize = 3;
+const RESTART_STORM_FAILURES: usize = 3;
 
 /// The time for which a failure is shown as a problem.
-const TOLD_MS: u64 = 10 * 60_000;
+const FAILURE_DISPLAY_MS: u64 = 10 * 60_000;
 
-const PROBLEMS: usize = 50;
+const MAX_PROBLEMS: usize = 50;
 
 /// The length of the list of busiest actors.
-const TOP: usize = 100;
+const MAX_BUSIEST: usize = 100;
 
 /// The width in pixels of the strip of all nodes, and the maximum width per node.
-const STRIP: f64 = 274.0;
-const EACH: f64 = 24.0;
+const STRIP_WIDTH: f64 = 274.0;
+const MAX_NODE_WIDTH: f64 = 24.0;
 
 /// An actor together with the name of its node.
 #[derive(Clone, Copy, Debug)]
-pub struct At<'a> {
+pub struct NodeActor<'a> {
     pub node: &'a str,
     pub actor: &'a ActorView,
 }
 
-impl At<'_> {
+impl NodeActor<'_> {
     /// Returns the key that identifies the actor in URLs.
     pub fn key(&self) -> String {
         format!("{}/{}", self.node, self.actor.path)
@@ -52,101 +52,113 @@ pub fn role(path: &str) -> String {
 
 /// A health problem of an actor.
 #[derive(Clone, Debug)]
-pub struct Problem {
+pub struct ActorProblem {
     /// Lower is more severe.
     rank: u8,
     /// The icon name, followed by its CSS class.
     pub icon: &'static str,
     pub class: &'static str,
     /// A short label, followed by a description.
-    pub word: &'static str,
+    pub label: &'static str,
     pub text: String,
 }
 
 /// Returns the actor's most severe problem, if any.
-pub fn problem(actor: &ActorView) -> Option<Problem> {
-    let found = |rank, icon, class, word, text| Some(Problem { rank, icon, class, word, text });
+pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
+    let report =
+        |rank, icon, class, label, text| Some(ActorProblem { rank, icon, class, label, text });
     let recent = actor.failures.iter().filter(|failure| failure.ms_ago < 60_000).count();
-    let last = actor.failures.first().filter(|failure| failure.ms_ago < TOLD_MS);
-    let why = || last.map_or_else(String::new, |last| visible(&last.reason));
+    let last = actor.failures.first().filter(|failure| failure.ms_ago < FAILURE_DISPLAY_MS);
+    let last_reason = || last.map_or_else(String::new, |last| visible(&last.reason));
     match (&actor.status, actor.mailbox) {
-        (Status::Down, _) => found(0, "bad", "bad", "Down", why()),
-        (Status::Stopped, _) => found(1, "clock", "warn", "Stopped", "by somebody".into()),
-        (Status::Suspended, _) => {
+        (LifecycleStatus::Down, _) => report(0, "bad", "bad", "Down", last_reason()),
+        (LifecycleStatus::Stopped, _) => {
+            report(1, "clock", "warn", "Stopped", "by somebody".into())
+        }
+        (LifecycleStatus::Suspended, _) => {
             let waits = actor.mailbox.map_or(0, |mailbox| mailbox.depth);
             let text =
                 format!("by somebody; {} for it", plural(waits, "message waits", "messages wait"));
-            found(1, "clock", "warn", "Suspended", text)
+            report(1, "clock", "warn", "Suspended", text)
         }
-        (_, Some(box_)) if box_.depth > 0 && box_.handled > 0 && box_.per_second == 0.0 => {
+        (_, Some(stats)) if stats.depth > 0 && stats.handled > 0 && stats.per_second == 0.0 => {
             let text = format!(
                 "{} and none was handled for 5 s",
-                plural(box_.depth, "message waits", "messages wait")
+                plural(stats.depth, "message waits", "messages wait")
             );
-            found(1, "bad", "bad", "Stuck", text)
+            report(1, "bad", "bad", "Stuck", text)
         }
-        (Status::Restarting, _) => found(2, "loop", "warn", "Restarting", why()),
-        _ if recent >= STORM => found(
+        (LifecycleStatus::Restarting, _) => report(2, "loop", "warn", "Restarting", last_reason()),
+        _ if recent >= RESTART_STORM_FAILURES => report(
             3,
             "warn",
             "warn",
             "Restart storm",
-            format!("{recent} in the last minute; {}", why()),
+            format!("{recent} in the last minute; {}", last_reason()),
         ),
-        (_, Some(box_)) if box_.depth >= MANY => {
+        (_, Some(stats)) if stats.depth >= BUSY_MAILBOX_DEPTH => {
             let text = format!(
                 "{} messages wait, {:.0} are handled in a second",
-                number(box_.depth),
-                box_.per_second
+                number(stats.depth),
+                stats.per_second
             );
-            found(4, "up", "warn", "Busy", text)
+            report(4, "up", "warn", "Busy", text)
         }
         _ => {
             let last = last?;
-            let ago = whole(Duration::from_millis(last.ms_ago / 10_000 * 10_000));
-            found(5, "loop", "soft", "Was restarted", format!("{ago} ago: {}", why()))
+            let ago = coarse_duration(Duration::from_millis(last.ms_ago / 10_000 * 10_000));
+            report(5, "loop", "soft", "Was restarted", format!("{ago} ago: {}", last_reason()))
         }
     }
 }
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
-    sheet(ask, &api.actors().await, api.now())
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    render(request, &api.actors().await, api.now())
 }
 
-fn sheet(ask: &Ask, heard: &Heard, now: Duration) -> Sheet {
-    let Some(nodes) = &heard.value else {
-        let left = vec![html! { section.panel #tree { (failed(heard.error.as_deref())) } }.into()];
+fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageContent {
+    let Some(nodes) = &cached.value else {
+        let left =
+            vec![html! { section.panel #tree { (error_state(cached.error.as_deref())) } }.into()];
         let head = html! { div.head #head { h1 { "Actors" } } }.into();
-        return Sheet { title: "Actors".into(), class: "actors", head, left, right: Vec::new() };
+        return PageContent {
+            title: "Actors".into(),
+            class: "actors",
+            head,
+            left,
+            right: Vec::new(),
+        };
     };
     // Keep the nodes of a region adjacent.
     let mut nodes: Vec<&NodeActors> = nodes.iter().collect();
     nodes.sort_by(|a, b| (&a.region, &a.node).cmp(&(&b.region, &b.node)));
     let nodes = &nodes[..];
-    let all: Vec<At<'_>> = nodes
+    let all: Vec<NodeActor<'_>> = nodes
         .iter()
-        .flat_map(|node| node.actors.iter().flatten().map(|actor| At { node: &node.node, actor }))
+        .flat_map(|node| {
+            node.actors.iter().flatten().map(|actor| NodeActor { node: &node.node, actor })
+        })
         .collect();
-    let mut problems: Vec<(At<'_>, Problem)> =
-        all.iter().filter_map(|at| Some((*at, problem(at.actor)?))).collect();
+    let mut problems: Vec<(NodeActor<'_>, ActorProblem)> =
+        all.iter().filter_map(|at| Some((*at, diagnose(at.actor)?))).collect();
     problems.sort_by(|(a, one), (b, other)| {
         (one.rank, a.node, &a.actor.path).cmp(&(other.rank, b.node, &b.actor.path))
     });
-    let on = ask.field("on").split_once('/');
-    let chosen = all.iter().find(|at| on == Some((at.node, &at.actor.path))).copied();
-    let chosen = chosen
+    let on = request.param("on").split_once('/');
+    let selected = all.iter().find(|at| on == Some((at.node, &at.actor.path))).copied();
+    let selected = selected
         .or_else(|| problems.first().map(|(at, _)| *at))
         .or_else(|| all.iter().max_by_key(|at| at.actor.mailbox.map(|m| m.handled)).copied());
     let left = vec![
-        lints(&problems, chosen, now, heard),
-        if ask.field("view") == "top" {
-            top(ask, &all, now, heard)
+        problem_list(&problems, selected, now, cached),
+        if request.param("view") == "top" {
+            busiest_table(request, &all, now, cached)
         } else {
-            tree(ask, nodes, &all, now, heard)
+            tree(request, nodes, &all, now, cached)
         },
     ];
-    let right = chosen.map(|at| inspect(ask, at, &all, fresh(heard, now)));
-    Sheet {
+    let right = selected.map(|at| inspect(request, at, &all, freshness(cached, now)));
+    PageContent {
         title: "Actors".into(),
         class: "actors",
         head: head(nodes, all.len(), &problems),
@@ -155,9 +167,9 @@ fn sheet(ask: &Ask, heard: &Heard, now: Duration) -> Sheet {
     }
 }
 
-type Heard = super::sources::Heard<Vec<NodeActors>>;
+type CachedActors = super::cluster_cache::Cached<Vec<NodeActors>>;
 
-fn head(nodes: &[&NodeActors], all: usize, problems: &[(At<'_>, Problem)]) -> Part {
+fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Fragment {
     let bad = problems.iter().filter(|(_, problem)| problem.rank < 5).count() as u64;
     let count = plural(all as u64, "actor", "actors");
     let headline = match bad {
@@ -168,15 +180,15 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(At<'_>, Problem)]) -> Pa
             if bad == 1 { "needs attention" } else { "need attention" }
         ),
     };
-    let silent = nodes.iter().filter(|node| node.actors.is_err());
-    let silent: Vec<String> = silent.map(|node| node.node.clone()).collect();
+    let unreachable = nodes.iter().filter(|node| node.actors.is_err());
+    let unreachable: Vec<String> = unreachable.map(|node| node.node.clone()).collect();
     html! {
         div.head #head { div {
             h1 { (headline) }
             p.lede {
                 "All " (plural(nodes.len() as u64, "node runs", "nodes run"))
                 " the same tree, so it is shown once, with one column per node."
-                @if !silent.is_empty() { " " b { (list(&silent)) } " can't be reached." }
+                @if !unreachable.is_empty() { " " b { (list(&unreachable)) } " can't be reached." }
             }
         } }
     }
@@ -184,34 +196,34 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(At<'_>, Problem)]) -> Pa
 }
 
 /// Returns the URL that selects an actor on this page.
-fn link(at: &At<'_>) -> String {
-    format!("/actors?on={}", encoded(&at.key()))
+fn link(at: &NodeActor<'_>) -> String {
+    format!("/actors?on={}", url_encode(&at.key()))
 }
 
 /// Formats a path for display, without its root.
-pub fn short(path: &str) -> String {
+pub fn display_path(path: &str) -> String {
     path.split('/').skip(1).collect::<Vec<_>>().join(" / ")
 }
 
-fn lints(
-    problems: &[(At<'_>, Problem)],
-    chosen: Option<At<'_>>,
+fn problem_list(
+    problems: &[(NodeActor<'_>, ActorProblem)],
+    selected: Option<NodeActor<'_>>,
     now: Duration,
-    heard: &Heard,
-) -> Part {
+    cached: &CachedActors,
+) -> Fragment {
     html! {
         section.panel #lints aria-labelledby="lints-title" {
             header { h2 #lints-title { "Problems" }
-                span.more { "found by themselves, the worst first" } (fresh(heard, now)) }
+                span.more { "found by themselves, the worst first" } (freshness(cached, now)) }
             @if problems.is_empty() { p.none {
                 "None. What is stuck, restarts or falls behind appears \
                                                 here." } }
-            ol.lints #problems data-hold { @for (at, problem) in problems.iter().take(PROBLEMS) {
-                @let is = chosen.is_some_and(|chosen| chosen.key() == at.key());
+            ol.lints #problems data-hold { @for (at, problem) in problems.iter().take(MAX_PROBLEMS) {
+                @let is = selected.is_some_and(|selected| selected.key() == at.key());
                 li id={ "lint-" (at.key()) } tabindex="-1" data-row
                     aria-current=[is.then_some("true")] {
-                    (icon(problem.icon, problem.class)) b { (problem.word) }
-                    a href=(link(at)) { (at.node) " / " (short(&at.actor.path)) }
+                    (icon(problem.icon, problem.class)) b { (problem.label) }
+                    a href=(link(at)) { (at.node) " / " (display_path(&at.actor.path)) }
                     span { (problem.text) }
                 }
             } }
@@ -221,37 +233,45 @@ fn lints(
 }
 
 /// Returns whether every word of the filter occurs in the node name or the path.
-fn reads(ask: &Ask, node: &str, path: &str) -> bool {
-    let words = ask.field("q").to_lowercase();
-    words.split_whitespace().all(|word| node.contains(word) || path.to_lowercase().contains(word))
+fn matches_filter(request: &PageRequest, node: &str, path: &str) -> bool {
+    let words = request.param("q").to_lowercase();
+    words
+        .split_whitespace()
+        .all(|label| node.contains(label) || path.to_lowercase().contains(label))
 }
 
-fn bar_of_tree(ask: &Ask, now: Duration, heard: &Heard) -> Markup {
+fn tree_toolbar(request: &PageRequest, now: Duration, cached: &CachedActors) -> Markup {
     let views = [("", "All nodes"), ("top", "Busiest")];
     html! {
         header {
             h2 #tree-title { "Supervision tree" }
             form.find-actor role="search" action="/actors" {
-                @if ask.field("view") == "top" { input type="hidden" name="view" value="top"; }
-                input.ask type="search" name="q" data-filter value=(ask.field("q"))
+                @if request.param("view") == "top" { input type="hidden" name="view" value="top"; }
+                input.ask type="search" name="q" data-filter value=(request.param("q"))
                     placeholder="Filter: eu-1 detectors" aria-label="Filter actors";
             }
             nav.chips aria-label="View" { @for (view, name) in views {
-                a.chip aria-current=[(ask.field("view") == view).then_some("true")]
+                a.chip aria-current=[(request.param("view") == view).then_some("true")]
                     href=(if view.is_empty() { "/actors".into() } else {
                         format!("/actors?view={view}") }) {
                     (name) }
             } }
-            (fresh(heard, now))
+            (freshness(cached, now))
         }
     }
 }
 
 /// Renders the supervision tree, with one row for all actors that share a role.
-fn tree(ask: &Ask, nodes: &[&NodeActors], all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
-    let mut roles: Vec<(String, Vec<At<'_>>)> = Vec::new();
+fn tree(
+    request: &PageRequest,
+    nodes: &[&NodeActors],
+    all: &[NodeActor<'_>],
+    now: Duration,
+    cached: &CachedActors,
+) -> Fragment {
+    let mut roles: Vec<(String, Vec<NodeActor<'_>>)> = Vec::new();
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
-    for at in all.iter().filter(|at| reads(ask, at.node, &at.actor.path)) {
+    for at in all.iter().filter(|at| matches_filter(request, at.node, &at.actor.path)) {
         let role = role(&at.actor.path);
         let place = *places.entry(role.clone()).or_insert(roles.len());
         match roles.get_mut(place) {
@@ -261,7 +281,7 @@ fn tree(ask: &Ask, nodes: &[&NodeActors], all: &[At<'_>], now: Duration, heard: 
     }
     html! {
         section.panel #tree aria-labelledby="tree-title" {
-            (bar_of_tree(ask, now, heard))
+            (tree_toolbar(request, now, cached))
             div.scroll { table.tree {
                 thead { tr {
                     th scope="col" { "Actor" } th.r scope="col" { "Actors" }
@@ -280,8 +300,8 @@ fn tree(ask: &Ask, nodes: &[&NodeActors], all: &[At<'_>], now: Duration, heard: 
 }
 
 /// Returns the width of one node's column, including its gap.
-fn width(nodes: &[&NodeActors]) -> f64 {
-    (STRIP / nodes.len().max(1) as f64).min(EACH)
+fn node_width(nodes: &[&NodeActors]) -> f64 {
+    (STRIP_WIDTH / nodes.len().max(1) as f64).min(MAX_NODE_WIDTH)
 }
 
 /// Renders the region labels above the node columns.
@@ -293,7 +313,7 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
             None => names.push((&node.region, 1)),
         }
     }
-    let each = width(nodes);
+    let each = node_width(nodes);
     let mut at = 0.0;
     let places: Vec<(f64, f64, &str)> = names
         .into_iter()
@@ -304,7 +324,7 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
         })
         .collect();
     html! {
-        svg.by-region width=(STRIP) height="18" role="img" aria-label="by node" {
+        svg.by-region width=(STRIP_WIDTH) height="18" role="img" aria-label="by node" {
             @for (from, wide, name) in places {
                 text x=(format!("{from:.1}")) y="11" { (name) }
                 rect x=(format!("{from:.1}")) y="15" width=(format!("{wide:.1}")) height="2" {}
@@ -313,14 +333,14 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
     }
 }
 
-fn row(role: &str, actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
+fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
     let depth = role.matches('/').count().min(5) + 1;
     let mailboxes = || actors.iter().filter_map(|at| at.actor.mailbox);
     let waiting: u64 = mailboxes().map(|mailbox| mailbox.depth).sum();
     let rate: f64 = mailboxes().map(|mailbox| mailbox.per_second).sum();
     let each = mailboxes().map(|mailbox| mailbox.handling_ms).fold(0.0, f64::max);
     let restarts: u64 = actors.iter().map(|at| at.actor.restarts).sum();
-    let worst = actors.iter().filter_map(|at| Some((at, problem(at.actor)?)));
+    let worst = actors.iter().filter_map(|at| Some((at, diagnose(at.actor)?)));
     let worst = worst.filter(|(_, p)| p.rank < 5).min_by_key(|(_, p)| p.rank);
     let name = role.rsplit('/').next().unwrap_or_default();
     let link = worst.as_ref().map(|(at, _)| **at).or(actors.first().copied()).map(|at| link(&at));
@@ -343,16 +363,16 @@ fn row(role: &str, actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
 }
 
 /// Renders one bar per node, whose height shows the mailbox depth.
-fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
-    let each = width(nodes);
+fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
+    let each = node_width(nodes);
     // The actors of one node are contiguous.
     let by_node = actors.chunk_by(|a, b| a.node == b.node);
-    let by_node: BTreeMap<&str, &[At<'_>]> = by_node.map(|own| (own[0].node, own)).collect();
+    let by_node: BTreeMap<&str, &[NodeActor<'_>]> = by_node.map(|own| (own[0].node, own)).collect();
     let bar = |node: &NodeActors| {
         let own = || by_node.get(&*node.node).copied().unwrap_or_default().iter();
         let waits: u64 = own().filter_map(|at| Some(at.actor.mailbox?.depth)).sum();
         let bad =
-            own().filter_map(|at| problem(at.actor)).filter(|p| p.rank < 5).min_by_key(|p| p.rank);
+            own().filter_map(|at| diagnose(at.actor)).filter(|p| p.rank < 5).min_by_key(|p| p.rank);
         // Logarithmic scale.
         let height = (1.0 + 2.0 * (waits as f64 + 1.0).log2()).min(16.0);
         let class = match bad.map(|problem| problem.class) {
@@ -363,14 +383,14 @@ fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
         (class, if class == "v" { height } else { height.max(8.0) }, own().next().is_some())
     };
     html! {
-        svg.strip viewBox=(format!("0 0 {STRIP} 18")) width=(STRIP) height="18" aria-hidden="true" {
+        svg.strip viewBox=(format!("0 0 {STRIP_WIDTH} 18")) width=(STRIP_WIDTH) height="18" aria-hidden="true" {
             @for (n, node) in nodes.iter().enumerate() {
-                @let (class, height, there) = bar(node);
+                @let (class, height, is_present) = bar(node);
                 @let x = format!("{:.1}", n as f64 * each);
                 @let wide = format!("{:.1}", (each - 2.0).max(1.0));
                 @if node.actors.is_err() {
                     rect.off x=(x) y="1" width=(wide) height="16" {}
-                } @else if there {
+                } @else if is_present {
                     rect.t x=(x) y="1" width=(wide) height="16" {}
                     rect class=(class) x=(x) y=(format!("{:.1}", 17.0 - height)) width=(wide)
                         height=(format!("{height:.1}")) { title { (node.node) } }
@@ -381,27 +401,32 @@ fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
 }
 
 /// Renders the actors with the deepest mailboxes.
-fn top(ask: &Ask, all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
-    let mut busiest: Vec<&At<'_>> = all
+fn busiest_table(
+    request: &PageRequest,
+    all: &[NodeActor<'_>],
+    now: Duration,
+    cached: &CachedActors,
+) -> Fragment {
+    let mut busiest: Vec<&NodeActor<'_>> = all
         .iter()
-        .filter(|at| at.actor.mailbox.is_some() && reads(ask, at.node, &at.actor.path))
+        .filter(|at| at.actor.mailbox.is_some() && matches_filter(request, at.node, &at.actor.path))
         .collect();
-    let rank = |at: &&At<'_>| {
+    let rank = |at: &&NodeActor<'_>| {
         let mailbox = at.actor.mailbox.unwrap_or_default();
         (mailbox.depth, (mailbox.per_second * mailbox.handling_ms) as u64)
     };
     busiest.sort_by_key(|at| std::cmp::Reverse(rank(at)));
     html! {
         section.panel #tree aria-labelledby="tree-title" {
-            (bar_of_tree(ask, now, heard))
+            (tree_toolbar(request, now, cached))
             div.scroll { table.rank {
                 thead { tr { th scope="col" { "Actor" } th scope="col" { "Node" }
                     th.r scope="col" { "Waiting" } th.r scope="col" { "Msgs/s" }
                     th.r scope="col" { "ms each" } th.r scope="col" { "Restarts" } } }
-                tbody #busiest data-hold { @for at in busiest.into_iter().take(TOP) {
+                tbody #busiest data-hold { @for at in busiest.into_iter().take(MAX_BUSIEST) {
                     @let mailbox = at.actor.mailbox.unwrap_or_default();
                     tr id={ "top-" (at.key()) } tabindex="-1" data-row {
-                        th scope="row" { a.name href=(link(at)) { (short(&at.actor.path)) } }
+                        th scope="row" { a.name href=(link(at)) { (display_path(&at.actor.path)) } }
                         td { (at.node) } td.r { (number(mailbox.depth)) }
                         td.r { (format!("{:.1}", mailbox.per_second)) }
                         td.r { (format!("{:.2}", mailbox.handling_ms)) }
@@ -417,47 +442,51 @@ fn top(ask: &Ask, all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use admin::actor_admin::message::{FailureView, Mailbox};
-    use regions::roles::Role;
+    use admin::actor_admin::message::{FailureView, MailboxStats};
+    use coordination::roles::Role;
 
     #[test]
-    fn problems_are_found_by_themselves() {
-        let well = ActorView {
+    fn diagnose_detects_each_problem_kind() {
+        let healthy = ActorView {
             path: "node/detection/shard[1]/detectors/bayes".into(),
-            status: Status::Up,
+            status: LifecycleStatus::Up,
             restarts: 0,
             failures: Vec::new(),
-            mailbox: Some(Mailbox { handled: 9, per_second: 1.0, ..Mailbox::default() }),
+            mailbox: Some(MailboxStats { handled: 9, per_second: 1.0, ..MailboxStats::default() }),
             state: None,
             state_age_ms: 0,
         };
-        let word = |actor: &ActorView| problem(actor).map(|problem| problem.word);
-        assert_eq!(role(&well.path), "node/detection/shard/detectors/bayes");
-        assert_eq!(word(&well), None);
-        let mailbox = Some(Mailbox { depth: 3, handled: 9, ..Mailbox::default() });
-        assert_eq!(word(&ActorView { mailbox, ..well.clone() }), Some("Stuck"));
-        assert_eq!(word(&ActorView { status: Status::Down, ..well.clone() }), Some("Down"));
-        let mailbox = Some(Mailbox { depth: 3, handled: 9, ..Mailbox::default() });
-        let held = ActorView { status: Status::Suspended, mailbox, ..well.clone() };
-        assert_eq!(word(&held), Some("Suspended"));
+        let label = |actor: &ActorView| diagnose(actor).map(|problem| problem.label);
+        assert_eq!(role(&healthy.path), "node/detection/shard/detectors/bayes");
+        assert_eq!(label(&healthy), None);
+        let mailbox = Some(MailboxStats { depth: 3, handled: 9, ..MailboxStats::default() });
+        assert_eq!(label(&ActorView { mailbox, ..healthy.clone() }), Some("Stuck"));
+        assert_eq!(
+            label(&ActorView { status: LifecycleStatus::Down, ..healthy.clone() }),
+            Some("Down")
+        );
+        let mailbox = Some(MailboxStats { depth: 3, handled: 9, ..MailboxStats::default() });
+        let suspended =
+            ActorView { status: LifecycleStatus::Suspended, mailbox, ..healthy.clone() };
+        assert_eq!(label(&suspended), Some("Suspended"));
         let failures = vec![FailureView { ms_ago: 5, reason: "NaN".into() }; 3];
-        assert_eq!(word(&ActorView { failures, ..well }), Some("Restart storm"));
+        assert_eq!(label(&ActorView { failures, ..healthy }), Some("Restart storm"));
     }
 
     /// Returns this thread's CPU time. Wall time would be skewed by concurrent tests.
-    fn on_processor() -> Duration {
-        let told = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap();
-        Duration::from_nanos(told.split(' ').next().unwrap().parse().unwrap())
+    fn thread_cpu_time() -> Duration {
+        let schedstat = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap();
+        Duration::from_nanos(schedstat.split(' ').next().unwrap().parse().unwrap())
     }
 
     #[test]
-    fn a_hundred_thousand_actors_are_a_small_page_and_a_quick_one() {
+    fn page_with_100k_actors_is_small_and_scales_linearly() {
         let actor = |n: usize| ActorView {
             path: format!("node/detection/shard[{}]/detectors/{}", n / 5, ["a", "b", "c"][n % 3]),
-            status: if n % 100 == 7 { Status::Down } else { Status::Up },
+            status: if n % 100 == 7 { LifecycleStatus::Down } else { LifecycleStatus::Up },
             restarts: n as u64,
             failures: Vec::new(),
-            mailbox: Some(Mailbox { depth: n as u64, handled: 9, ..Mailbox::default() }),
+            mailbox: Some(MailboxStats { depth: n as u64, handled: 9, ..MailboxStats::default() }),
             state: Some(r#"{"alive":true}"#.into()),
             state_age_ms: 0,
         };
@@ -468,27 +497,28 @@ mod tests {
         };
         let nodes: Vec<NodeActors> = (0..200).map(node).collect();
         let query = BTreeMap::new();
-        let ask = Ask {
+        let request = PageRequest {
             page: "/actors",
             section: "/actors",
             finding: None,
             query,
             role: Role::Viewer,
-            who: None,
+            user: None,
         };
-        let few = Heard { value: Some(nodes[..20].to_vec().into()), ..Heard::default() };
-        let heard = Heard { value: Some(nodes.into()), ..Heard::default() };
-        let timed = |heard: &Heard| {
-            let begun = on_processor();
-            (sheet(&ask, heard, Duration::ZERO), on_processor() - begun)
+        let few =
+            CachedActors { value: Some(nodes[..20].to_vec().into()), ..CachedActors::default() };
+        let cached = CachedActors { value: Some(nodes.into()), ..CachedActors::default() };
+        let timed = |cached: &CachedActors| {
+            let start = thread_cpu_time();
+            (render(&request, cached, Duration::ZERO), thread_cpu_time() - start)
         };
-        let ((_, least), (sheet, took)) = (timed(&few), timed(&heard));
+        let ((_, baseline), (sheet, took)) = (timed(&few), timed(&cached));
         let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
         assert!(sheet.head.0.contains("100,000 actors"), "{:?}", sheet.head);
         // Rendering must scale linearly, regardless of the machine's speed.
         assert!(
-            bytes < 300 << 10 && took < least * 25,
-            "{bytes} B in {took:?}, a tenth in {least:?}"
+            bytes < 300 << 10 && took < baseline * 25,
+            "{bytes} B in {took:?}, a tenth in {baseline:?}"
         );
     }
 }

@@ -1,42 +1,48 @@
 //! The audit page: recent changes, and the integrity of their hash chain.
 
-use super::look::{empty, encoded, icon, when};
-use super::{Ask, Part, Sheet, changes};
+use super::widgets::{empty_state, icon, time_tag, url_encode};
+use super::{Fragment, PageContent, PageRequest, changes};
 use crate::Console;
-use api::adapters::audit::{Line, check};
+use api::adapters::audit::{AuditLine, verify_chain};
+use coordination::control_log::audit::{AuditEntry, ChainHash};
 use maud::html;
-use regions::control_log::audit::{Entry, Link};
 use text::{number, plural, visible};
 
-const ROWS: usize = 100;
+const PAGE_SIZE: usize = 100;
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let now = api.wall();
     // The control log retains only the latest entries; the nodes' audit files have all of them.
-    let read = api.agreement.read(|log| {
+    let read = api.control.read(|log| {
         let (before, entries) = log.audit().after(0);
-        let all: Vec<(u64, Entry, Link)> =
+        let all: Vec<(u64, AuditEntry, ChainHash)> =
             entries.map(|(number, entry, link)| (number, entry.clone(), *link)).collect();
         (before, all, log.audit().count())
     });
     let (before, all, count) = read.unwrap_or_default();
-    let lines: Vec<Line> = all.iter().map(|(n, entry, link)| Line::of(*n, entry, link)).collect();
+    let lines: Vec<AuditLine> =
+        all.iter().map(|(n, entry, link)| AuditLine::new(*n, entry, link)).collect();
     let first = all.first().map_or(0, |(number, ..)| number.saturating_sub(1));
-    let broken = check(&lines, (first, before));
-    let words = ask.field("q").to_lowercase();
-    let reads = |entry: &Entry| {
-        let text =
-            format!("{} {} {} {}", entry.who, entry.what, entry.detail, changes::words(entry));
+    let broken = verify_chain(&lines, (first, before));
+    let words = request.param("q").to_lowercase();
+    let matches_filter = |entry: &AuditEntry| {
+        let text = format!(
+            "{} {} {} {}",
+            entry.actor,
+            entry.action,
+            entry.detail,
+            changes::describe(entry)
+        );
         words.split_whitespace().all(|word| text.to_lowercase().contains(word))
     };
-    let wanted: Vec<&(u64, Entry, Link)> =
-        all.iter().rev().filter(|(_, entry, _)| reads(entry)).collect();
-    let from = ask.field("from").parse().unwrap_or(0).min(wanted.len());
-    let shown = &wanted[from..wanted.len().min(from + ROWS)];
-    let to = |from: usize| format!("/audit?q={}&from={from}", encoded(ask.field("q")));
+    let matching: Vec<&(u64, AuditEntry, ChainHash)> =
+        all.iter().rev().filter(|(_, entry, _)| matches_filter(entry)).collect();
+    let from = request.param("from").parse().unwrap_or(0).min(matching.len());
+    let shown = &matching[from..matching.len().min(from + PAGE_SIZE)];
+    let page_url = |from: usize| format!("/audit?q={}&from={from}", url_encode(request.param("q")));
     let table = html! {
         section.panel #entries aria-label="Entries" {
-            @if shown.is_empty() { (empty("find", "", "Nothing here", &html! {
+            @if shown.is_empty() { (empty_state("find", "", "Nothing here", &html! {
                 @if words.is_empty() { "Nobody has changed anything yet." } @else {
                     a href="/audit" { "Clear the filter" } } })) } @else {
                 div.scroll { table.audit { thead { tr { th scope="col" { "Time" } th scope="col" {
@@ -45,32 +51,32 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
                         } }
                 tbody #rows data-hold { @for (number, entry, _) in shown { tr id={ "entry-" (number)
                     } {
-                    td.num { (when(entry.at, now)) } th scope="row" { b { (visible(&entry.who)) } }
-                    td { (visible(&changes::words(entry))) }
-                    td.mono.soft { details { summary { (visible(&entry.what)) }
+                    td.num { (time_tag(entry.at, now)) } th scope="row" { b { (visible(&entry.actor)) } }
+                    td { (visible(&changes::describe(entry))) }
+                    td.mono.soft { details { summary { (visible(&entry.action)) }
                         (visible(&entry.detail)) } }
                     td.r.soft { (number) }
                 } } } } }
             }
-            @if wanted.len() > ROWS { footer.foot {
-                span { (from + 1) " to " (from + shown.len()) " of " (number(wanted.len() as u64)) }
+            @if matching.len() > PAGE_SIZE { footer.foot {
+                span { (from + 1) " to " (from + shown.len()) " of " (number(matching.len() as u64)) }
                 span.acts {
-                    @if from > 0 { a href=(to(from.saturating_sub(ROWS))) { "Newer" } }
-                    @if from + ROWS < wanted.len() { a href=(to(from + ROWS)) { "Older" } }
+                    @if from > 0 { a href=(page_url(from.saturating_sub(PAGE_SIZE))) { "Newer" } }
+                    @if from + PAGE_SIZE < matching.len() { a href=(page_url(from + PAGE_SIZE)) { "Older" } }
                 }
             } }
         }
     };
-    Sheet {
+    PageContent {
         title: "Audit".into(),
         class: "whole",
-        head: head(ask, count, all.len() as u64, broken.first().map(ToString::to_string)),
+        head: head(request, count, all.len() as u64, broken.first().map(ToString::to_string)),
         left: vec![table.into()],
         right: Vec::new(),
     }
 }
 
-fn head(ask: &Ask, count: u64, here: u64, broken: Option<String>) -> Part {
+fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>) -> Fragment {
     let headline = match (&broken, count) {
         (Some(_), _) => "The audit log was changed".to_owned(),
         (None, 0) => "No changes yet".to_owned(),
@@ -81,10 +87,10 @@ fn head(ask: &Ask, count: u64, here: u64, broken: Option<String>) -> Part {
             div.head { div {
                 h1 { (headline) }
                 @match broken {
-                    Some(why) => { p.say.bad { (icon("bad", "bad")) span { (why) } } }
+                    Some(error) => { p.say.bad { (icon("bad", "bad")) span { (error) } } }
                     None => { p.lede {
                         "Each entry has a hash of itself and of all before it. The latest "
-                            (number(here))
+                            (number(retained))
                         " are here and fit together; " code { "watchfire audit verify --file" }
                         " checks all that a node has kept."
                     } }
@@ -92,7 +98,7 @@ fn head(ask: &Ask, count: u64, here: u64, broken: Option<String>) -> Part {
             } }
             form.filter role="search" action="/audit" { label.query {
                 (icon("find", "")) span.sr { "Filter" }
-                input type="search" name="q" data-filter value=(ask.field("q"))
+                input type="search" name="q" data-filter value=(request.param("q"))
                     placeholder="ann  findings  regions";
             } }
         }

@@ -1,21 +1,21 @@
 //! Human-readable descriptions of audit entries.
 
-use regions::control_log::audit::Entry;
+use coordination::control_log::audit::AuditEntry;
 use serde_json::Value;
 
 /// Describes an audit entry as a phrase that follows the user's name.
-pub fn words(entry: &Entry) -> String {
-    let (method, path) = entry.what.split_once(' ').unwrap_or(("", &entry.what));
+pub fn describe(entry: &AuditEntry) -> String {
+    let (method, path) = entry.action.split_once(' ').unwrap_or(("", &entry.action));
     let path = path.split('?').next().unwrap_or_default();
-    let place = path.strip_prefix("/api/v1/").unwrap_or(path);
-    let steps: Vec<&str> = place.split('/').collect();
+    let resource = path.strip_prefix("/api/v1/").unwrap_or(path);
+    let segments: Vec<&str> = resource.split('/').collect();
     if let Some(status) = entry.detail.strip_prefix("not done: ") {
         return format!("was refused ({status}): {method} {path}");
     }
-    match (method, steps.as_slice()) {
-        ("POST", ["findings", "changes"]) => triage(&entry.detail, "findings"),
+    match (method, segments.as_slice()) {
+        ("POST", ["findings", "changes"]) => describe_triage(&entry.detail, "findings"),
         ("PATCH", ["findings", id]) => {
-            triage(&entry.detail, &format!("finding {}", &id[..id.len().min(12)]))
+            describe_triage(&entry.detail, &format!("finding {}", &id[..id.len().min(12)]))
         }
         ("PUT", ["notify", "targets", name]) => format!("had {name} told of findings"),
         ("DELETE", ["notify", "targets", name]) => format!("removed the target {name}"),
@@ -23,24 +23,25 @@ pub fn words(entry: &Entry) -> String {
         ("POST", ["exceptions"]) => "added an exception".into(),
         ("DELETE", ["exceptions", id]) => format!("removed exception {id}"),
         ("PUT", ["regions", region, "order"]) => {
-            format!("ordered region {region}: {}", field(&entry.detail, "order"))
+            format!("ordered region {region}: {}", json_field(&entry.detail, "order"))
         }
         ("POST", ["actors", "acts"]) => {
-            let [act, node, path] = ["act", "node", "path"].map(|name| field(&entry.detail, name));
-            let done = match &*act {
+            let [act, node, path] =
+                ["act", "node", "path"].map(|name| json_field(&entry.detail, name));
+            let verb = match &*act {
                 "suspend" => "suspended",
                 "resume" => "resumed",
                 "stop" => "stopped",
                 "start" => "started",
                 _ => "restarted",
             };
-            format!("{done} {} on {node}", super::actors::short(&path))
+            format!("{verb} {} on {node}", super::actors::display_path(&path))
         }
         ("PUT", ["bundles", version, "stage"]) => {
-            format!("took bundle {version} to {}", field(&entry.detail, "stage"))
+            format!("took bundle {version} to {}", json_field(&entry.detail, "stage"))
         }
         ("POST", ["experiments", "runs"]) => {
-            format!("started the experiment {}", field(&entry.detail, "experiment"))
+            format!("started the experiment {}", json_field(&entry.detail, "experiment"))
         }
         ("POST", ["experiments", "runs", run, "stop"]) => format!("stopped experiment run {run}"),
         ("POST", ["experiments", "runs", run, _]) => format!("replayed a seed of run {run}"),
@@ -48,19 +49,19 @@ pub fn words(entry: &Entry) -> String {
         ("PUT", ["me", "password"]) => "set a password".into(),
         ("POST", ["sessions"]) => entry.detail.to_string(),
         ("DELETE", ["sessions", "current"]) => "signed out".into(),
-        ("POST", ["links"]) => format!("invited {}", field(&entry.detail, "name")),
-        ("POST", ["keys"]) => format!("made a key for {}", field(&entry.detail, "name")),
+        ("POST", ["links"]) => format!("invited {}", json_field(&entry.detail, "name")),
+        ("POST", ["keys"]) => format!("made a key for {}", json_field(&entry.detail, "name")),
         ("DELETE", ["keys", id]) => format!("revoked key {id}"),
         ("DELETE", ["people", name]) => format!("removed {name}"),
         ("PUT", ["people", name]) => format!("changed who {name} is"),
-        ("", _) => command(path, &entry.detail),
+        ("", _) => describe_command(path, &entry.detail),
         _ => format!("{method} {path}"),
     }
 }
 
 /// Describes a command that an operator issued with a certificate. These are recorded under their
 /// command name, such as `AddPass`.
-fn command(name: &str, detail: &str) -> String {
+fn describe_command(name: &str, detail: &str) -> String {
     let mut words = String::from("by certificate:");
     for letter in name.chars() {
         if letter.is_uppercase() {
@@ -74,23 +75,23 @@ fn command(name: &str, detail: &str) -> String {
 
 /// Extracts a string field from the audited JSON body, which may be truncated and so cannot be
 /// parsed.
-fn field(detail: &str, name: &str) -> String {
+fn json_field(detail: &str, name: &str) -> String {
     let text = detail.split_once(&format!("\"{name}\":\"")).map(|(_, text)| text);
     text.and_then(|text| text.split('"').next()).unwrap_or("…").to_owned()
 }
 
 /// Describes a triage update.
-fn triage(detail: &str, what: &str) -> String {
+fn describe_triage(detail: &str, subject: &str) -> String {
     let change = detail.split_once("\"change\":").map_or(detail, |(_, change)| change);
     let end = change.find('}').map_or(change.len(), |end| end + 1);
-    let said: Value = serde_json::from_str(&change[..end]).unwrap_or_default();
-    let text = |name: &str| said[name].as_str();
+    let update: Value = serde_json::from_str(&change[..end]).unwrap_or_default();
+    let text = |name: &str| update[name].as_str();
     match (text("classification"), text("assignee"), text("status")) {
-        (Some(label), ..) => format!("labelled {what} as {}", label.replace('_', " ")),
-        (_, Some(who), _) => format!("gave {what} to {who}"),
-        (.., Some("closed")) => format!("closed {what}"),
-        (.., Some("open")) => format!("opened {what} again"),
-        _ => format!("changed {what}"),
+        (Some(label), ..) => format!("labelled {subject} as {}", label.replace('_', " ")),
+        (_, Some(assignee), _) => format!("gave {subject} to {assignee}"),
+        (.., Some("closed")) => format!("closed {subject}"),
+        (.., Some("open")) => format!("opened {subject} again"),
+        _ => format!("changed {subject}"),
     }
 }
 
@@ -99,22 +100,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_are_told_in_words() {
-        let told = |what: &str, detail: &str| {
-            words(&Entry {
-                at: threat::Timestamp::from_micros(0),
-                who: "ann".into(),
-                what: what.into(),
+    fn audit_entries_have_readable_descriptions() {
+        let description = |action: &str, detail: &str| {
+            describe(&AuditEntry {
+                at: domain::Timestamp::from_micros(0),
+                actor: "ann".into(),
+                action: action.into(),
                 detail: detail.into(),
             })
         };
         let cut = r#"{"change":{"classification":"false_positive","status":"closed"},"ids":["00"#;
-        let many = told("POST /api/v1/findings/changes", cut);
+        let many = description("POST /api/v1/findings/changes", cut);
         assert_eq!(many, "labelled findings as false positive");
-        let order = told("PUT /api/v1/regions/ap/order", r#"{"order":"drain"}"#);
+        let order = description("PUT /api/v1/regions/ap/order", r#"{"order":"drain"}"#);
         assert_eq!(order, "ordered region ap: drain");
-        assert_eq!(told("PUT /api/v1/new", ""), "PUT /api/v1/new");
-        let pass = told("AddPass", r#"done: { pass: Pass { kind: Link, name: "ann" } }"#);
+        assert_eq!(description("PUT /api/v1/new", ""), "PUT /api/v1/new");
+        let pass = description("AddPass", r#"done: { pass: Pass { kind: Link, name: "ann" } }"#);
         assert_eq!(pass, "by certificate: add pass, ann");
     }
 }

@@ -1,77 +1,84 @@
 //! The cluster page: links between regions, nodes, Raft state, workload ownership, and region
 //! operations with their plans.
 
-use super::look::{ago, bar, failed, fresh, icon};
-use super::map::{MOST, Place, map};
-use super::pace::Rate;
-use super::sources::Heard;
-use super::{Ask, Part, Sheet};
+use super::cluster_cache::Cached;
+use super::map::{MAX_REGIONS, RegionBox, map};
+use super::throughput::NodeRate;
+use super::widgets::{bar, error_state, format_age, freshness, icon};
+use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
-use admin::{Error, MovePlan, RegionStatus, Seat, Survey};
+use admin::{ClusterSurvey, Error, MemberSummary, MovePlan, RegionStatus};
+use coordination::directives::RegionDirective;
+use coordination::roles::Resource;
 use maud::{Markup, html};
-use regions::orders::Order;
-use regions::roles::Resource;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use text::{list, number, plural, visible};
 
 /// A link whose last heartbeat is older than this is shown as down. Nodes send heartbeats twice a
 /// second.
-const SILENT_MS: u64 = 3_000;
+const MAX_SILENCE_MS: u64 = 3_000;
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let (survey, actors) = tokio::join!(api.survey(), api.actors());
     let now = api.now();
-    let Some(seen) = &survey.value else {
-        let why = failed(survey.error.as_deref());
-        let left = vec![html! { section.panel #links { (why) } }.into()];
+    let Some(snapshot) = &survey.value else {
+        let error = error_state(survey.error.as_deref());
+        let left = vec![html! { section.panel #links { (error) } }.into()];
         let head = html! { div.head #head { h1 { "The cluster does not answer" } } }.into();
-        return Sheet { title: "Cluster".into(), class: "cluster", head, left, right: Vec::new() };
+        return PageContent {
+            title: "Cluster".into(),
+            class: "cluster",
+            head,
+            left,
+            right: Vec::new(),
+        };
     };
-    let rates = api.pace.rates(&actors);
-    let (region, order) = wanted(ask, seen);
+    let rates = api.throughput.rates(&actors);
+    let (region, order) = selection(request, snapshot);
     let plan = match (api.findings().cluster(), order) {
         (Some(cluster), Some(order)) => Some(cluster.plan_order(&region, Some(order)).await),
         _ => None,
     };
-    Sheet {
+    PageContent {
         title: "Cluster".into(),
         class: "cluster",
-        head: head(seen),
+        head: head(snapshot),
         left: vec![
-            links(&survey, seen, now),
-            nodes(&survey, seen, &rates, now),
-            raft(&survey, seen, now),
-            workloads(&survey, seen, now),
+            links(&survey, snapshot, now),
+            nodes(&survey, snapshot, &rates, now),
+            raft(&survey, snapshot, now),
+            workloads(&survey, snapshot, now),
         ],
-        right: vec![orders(ask, seen, &region, order, plan)],
+        right: vec![orders(request, snapshot, &region, order, plan)],
     }
 }
 
 /// Returns the region and operation selected in the URL. Defaults to the least healthy region.
-fn wanted(ask: &Ask, seen: &Survey) -> (String, Option<Order>) {
-    let all = &seen.regions.regions;
-    let named = all.keys().find(|name| **name == ask.field("region"));
+fn selection(request: &PageRequest, snapshot: &ClusterSurvey) -> (String, Option<RegionDirective>) {
+    let all = &snapshot.regions.regions;
+    let named = all.keys().find(|name| **name == request.param("region"));
     let worst = || all.iter().min_by_key(|(_, region)| (region.serving, region.durable));
     let region = named.or_else(|| worst().map(|(name, _)| name)).cloned().unwrap_or_default();
-    (region, Order::of(ask.field("order")))
+    (region, RegionDirective::parse(request.param("order")))
 }
 
 /// Returns the names of the region's unreachable nodes.
-fn away(region: &RegionStatus) -> Vec<String> {
-    let away = region.nodes.iter().filter(|(_, node)| !node.reachable);
-    away.map(|(name, _)| name.clone()).collect()
+fn unreachable_nodes(region: &RegionStatus) -> Vec<String> {
+    let unreachable = region.nodes.iter().filter(|(_, node)| !node.reachable);
+    unreachable.map(|(name, _)| name.clone()).collect()
 }
 
-fn head(seen: &Survey) -> Part {
-    let regions = &seen.regions.regions;
-    let lacks = |is: fn(&RegionStatus) -> bool| {
+fn head(snapshot: &ClusterSurvey) -> Fragment {
+    let regions = &snapshot.regions.regions;
+    let regions_without = |is: fn(&RegionStatus) -> bool| {
         let all = regions.iter().filter(|(_, region)| !is(region));
         all.map(|(name, _)| name.clone()).collect::<Vec<_>>()
     };
-    let (resting, fragile) = (lacks(|r| r.serving), lacks(|r| r.durable));
-    let silent: Vec<String> = regions.values().flat_map(away).collect();
-    let headline = match (resting.as_slice(), fragile.as_slice(), silent.as_slice()) {
+    let (not_serving, not_durable) =
+        (regions_without(|r| r.serving), regions_without(|r| r.durable));
+    let silent: Vec<String> = regions.values().flat_map(unreachable_nodes).collect();
+    let headline = match (not_serving.as_slice(), not_durable.as_slice(), silent.as_slice()) {
         ([], [], []) => "All nodes respond".to_owned(),
         ([], [], [one]) => format!("{one} does not respond"),
         ([], [], all) => format!("{} nodes do not respond", all.len()),
@@ -80,7 +87,7 @@ fn head(seen: &Survey) -> Part {
         (all, ..) if all.len() == 1 => format!("Region {} does not serve", all[0]),
         (all, ..) => format!("Regions {} do not serve", list(all)),
     };
-    let nodes = seen.members.len() as u64;
+    let nodes = snapshot.members.len() as u64;
     let orders = regions.iter().filter_map(|(name, region)| Some((name, region.order?)));
     html! {
         div.head #head { div {
@@ -90,7 +97,7 @@ fn head(seen: &Survey) -> Part {
                     "regions")) ". "
                 @if !silent.is_empty() { b { (list(&silent)) } " can't be reached. " }
                 @for (name, order) in orders { b { (name) } " has the order " (order) ". " }
-                @if silent.is_empty() && resting.is_empty() {
+                @if silent.is_empty() && not_serving.is_empty() {
                     "Each workload has an owner, and verdicts are kept on several disks."
                 }
             }
@@ -101,51 +108,61 @@ fn head(seen: &Survey) -> Part {
 
 /// Returns the age in milliseconds of the latest heartbeat that any node in `by` received from
 /// region `from`.
-fn heard(seen: &Survey, from: &str, by: &str) -> Option<u64> {
-    let listeners = seen.members.values().filter(|seat| seat.region == by);
-    let news = listeners.filter_map(|seat| seat.says.as_ref()).flat_map(|says| &says.heard_ms);
-    let is_from = |name: &String| seen.members.get(name).is_some_and(|seat| seat.region == from);
-    news.filter(|(name, _)| is_from(name)).filter_map(|(_, ms)| *ms).min()
+fn heartbeat_age(snapshot: &ClusterSurvey, from: &str, by: &str) -> Option<u64> {
+    let listeners = snapshot.members.values().filter(|member| member.region == by);
+    let heartbeats = listeners
+        .filter_map(|member| member.report.as_ref())
+        .flat_map(|report| &report.heartbeat_age_ms);
+    let is_from =
+        |name: &String| snapshot.members.get(name).is_some_and(|member| member.region == from);
+    heartbeats.filter(|(name, _)| is_from(name)).filter_map(|(_, ms)| *ms).min()
 }
 
-fn links(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
-    let names: Vec<&str> = seen.regions.regions.keys().map(String::as_str).collect();
-    let answers = |region: &str| {
-        let mut all = seen.members.values().filter(|seat| seat.region == region);
-        all.any(|seat| seat.says.is_some())
+fn links(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration) -> Fragment {
+    let names: Vec<&str> = snapshot.regions.regions.keys().map(String::as_str).collect();
+    let is_reachable = |region: &str| {
+        let mut all = snapshot.members.values().filter(|member| member.region == region);
+        all.any(|member| member.report.is_some())
     };
     let pairs = || names.iter().flat_map(|a| names.iter().map(move |b| (*a, *b)));
-    let hears = pairs()
-        .filter(|(from, by)| from != by && answers(by))
-        .map(|(from, by)| ((from, by), heard(seen, from, by).is_some_and(|ms| ms < SILENT_MS)))
+    let link_states = pairs()
+        .filter(|(from, by)| from != by && is_reachable(by))
+        .map(|(from, by)| {
+            ((from, by), heartbeat_age(snapshot, from, by).is_some_and(|ms| ms < MAX_SILENCE_MS))
+        })
         .collect();
-    let leader = seen.members.values().find(|seat| is_leader(seat)).map(|seat| &seat.region);
+    let leader =
+        snapshot.members.values().find(|member| is_leader(member)).map(|member| &member.region);
     let place = |name: &&'_ str| {
-        let region = &seen.regions.regions[*name];
-        let (all, well) = (region.nodes.len(), region.nodes.len() - away(region).len());
-        let count = if all == well {
+        let region = &snapshot.regions.regions[*name];
+        let (all, reachable) =
+            (region.nodes.len(), region.nodes.len() - unreachable_nodes(region).len());
+        let count = if all == reachable {
             plural(all as u64, "node", "nodes")
         } else {
-            format!("{well} of {all} nodes")
+            format!("{reachable} of {all} nodes")
         };
         let leads = leader.is_some_and(|leader| leader == name);
         (count + if leads { ", leader" } else { "" }, !region.serving || !region.durable)
     };
     let notes: Vec<(String, bool)> = names.iter().map(place).collect();
-    let places: Vec<Place<'_>> =
-        names.iter().zip(notes).map(|(name, (note, bad))| Place { name, note, bad }).collect();
-    let cell = |from: &str, by: &str| match heard(seen, from, by) {
-        _ if from == by || !answers(by) => html! { td.r.soft { "–" } },
-        Some(ms) if ms < SILENT_MS => html! { td.r { (ago(ms)) } },
-        Some(ms) => html! { td.r.bad { b { (ago(ms)) } } },
+    let places: Vec<RegionBox<'_>> = names
+        .iter()
+        .zip(notes)
+        .map(|(name, (note, is_unhealthy))| RegionBox { name, note, is_unhealthy })
+        .collect();
+    let cell = |from: &str, by: &str| match heartbeat_age(snapshot, from, by) {
+        _ if from == by || !is_reachable(by) => html! { td.r.soft { "–" } },
+        Some(ms) if ms < MAX_SILENCE_MS => html! { td.r { (format_age(ms)) } },
+        Some(ms) => html! { td.r.bad { b { (format_age(ms)) } } },
         None => html! { td.r.bad { b { "never" } } },
     };
     html! {
         section.panel #links aria-labelledby="links-title" {
             header { h2 #links-title { "Links" } span.more { "one arrow per direction" }
-                (fresh(survey, now)) }
+                (freshness(survey, now)) }
             div.body.cols.links {
-                @if places.len() <= MOST { figure { (map(&places, &hears)) } }
+                @if places.len() <= MAX_REGIONS { figure { (map(&places, &link_states)) } }
                 @if names.len() > 1 { div.scroll { table.plain.heard {
                     caption { "Last message received" }
                     thead { tr { th scope="col" { "From" }
@@ -160,24 +177,24 @@ fn links(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
     .into()
 }
 
-fn is_leader(seat: &Seat) -> bool {
-    seat.says.as_ref().is_some_and(|says| says.role == "leader")
+fn is_leader(member: &MemberSummary) -> bool {
+    member.report.as_ref().is_some_and(|report| report.role == "leader")
 }
 
 fn nodes(
-    survey: &Heard<Survey>,
-    seen: &Survey,
-    rates: &BTreeMap<String, Rate>,
+    survey: &Cached<ClusterSurvey>,
+    snapshot: &ClusterSurvey,
+    rates: &BTreeMap<String, NodeRate>,
     now: Duration,
-) -> Part {
-    let well = seen.members.values().filter(|seat| seat.says.is_some()).count();
-    let most = rates.values().map(|rate| rate.events).fold(1.0, f64::max);
+) -> Fragment {
+    let reachable = snapshot.members.values().filter(|member| member.report.is_some()).count();
+    let max_rate = rates.values().map(|rate| rate.events).fold(1.0, f64::max);
     html! {
         section.panel #nodes aria-labelledby="nodes-title" {
             header { h2 #nodes-title { "Nodes" }
-                span.soft { (well) " of " (seen.members.len()) " respond" } (fresh(survey, now)) }
+                span.soft { (reachable) " of " (snapshot.members.len()) " respond" } (freshness(survey, now)) }
             div.body.cols.three {
-                @for (name, region) in &seen.regions.regions {
+                @for (name, region) in &snapshot.regions.regions {
                     section aria-label={ "Region " (name) } {
                         h3 { (name) " " span.soft {
                             @if region.serving { "serving, " } @else { b.bad { "not serving" } ", "
@@ -188,19 +205,19 @@ fn nodes(
                             thead { tr { th scope="col" { "Node" } th.r scope="col" { "Workloads" }
                                 th.r scope="col" colspan="2" { "Events/s" } } }
                             tbody { @for (node, status) in &region.nodes {
-                                @let seat = seen.members.get(node);
+                                @let member = snapshot.members.get(node);
                                 tr id={ "node-" (node) }
                                     class=[(!status.reachable).then_some("gone-away")] {
-                                    th scope="row" { b { (node) } " " i { (role(seat)) } }
+                                    th scope="row" { b { (node) } " " i { (role(member)) } }
                                     @if status.reachable {
                                         @let rate = rates.get(node).map_or(0.0, |rate| rate.events);
                                         td.r { (status.leases) }
-                                        td.bar { (bar(rate / most, None, "v")) }
+                                        td.bar { (bar(rate / max_rate, None, "v")) }
                                         td.r { (number(rate.round() as u64)) }
                                     } @else {
                                         td colspan="3" { (icon("off", "bad")) " no response"
                                             @if let Some(ms) = status.heard_ms { ", silent for "
-                                                (ago(ms)) } }
+                                                (format_age(ms)) } }
                                     }
                                 }
                             } }
@@ -213,59 +230,60 @@ fn nodes(
     .into()
 }
 
-fn role(seat: Option<&Seat>) -> &str {
-    match seat {
-        Some(seat) if is_leader(seat) => "leader",
-        Some(seat) if seat.votes => "voter",
+fn role(member: Option<&MemberSummary>) -> &str {
+    match member {
+        Some(member) if is_leader(member) => "leader",
+        Some(member) if member.is_voter => "voter",
         _ => "",
     }
 }
 
-fn raft(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
-    let voters: Vec<(&String, &Seat)> =
-        seen.members.iter().filter(|(_, seat)| seat.votes).collect();
-    let applied = |seat: &Seat| seat.says.as_ref().map(|says| says.applied);
-    let last = voters.iter().filter_map(|(_, seat)| applied(seat)).max().unwrap_or(0);
-    let leader = seen.members.iter().find(|(_, seat)| is_leader(seat));
-    let heard = |name: &String| leader?.1.says.as_ref()?.heard_ms.get(name).copied().flatten();
-    let majority = voters.len() / 2 + 1;
+fn raft(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration) -> Fragment {
+    let voters: Vec<(&String, &MemberSummary)> =
+        snapshot.members.iter().filter(|(_, member)| member.is_voter).collect();
+    let applied = |member: &MemberSummary| member.report.as_ref().map(|report| report.applied);
+    let last = voters.iter().filter_map(|(_, member)| applied(member)).max().unwrap_or(0);
+    let leader = snapshot.members.iter().find(|(_, member)| is_leader(member));
+    let leader_heartbeat_age =
+        |name: &String| leader?.1.report.as_ref()?.heartbeat_age_ms.get(name).copied().flatten();
+    let quorum = voters.len() / 2 + 1;
     html! {
         section.panel #raft aria-labelledby="raft-title" {
             header { h2 #raft-title { "Agreement" }
-                span.more { "term " (seen.term) ", "
+                span.more { "term " (snapshot.term) ", "
                     @match leader { Some((name, _)) => { "led by " (name) } None => { b.bad {
                         "no leader" } } } }
-                (fresh(survey, now)) }
+                (freshness(survey, now)) }
             div.body {
                 table.plain.raft {
                     thead { tr { th scope="col" { "Voter" } th scope="col" { "Log applied" }
                         th.r scope="col" { "Behind" } th.r scope="col" { "Heard by the leader" } } }
-                    tbody { @for (name, seat) in &voters { tr {
+                    tbody { @for (name, member) in &voters { tr {
                         th scope="row" { (name) }
-                        @match applied(seat) {
+                        @match applied(member) {
                             Some(applied) => {
                                 td.bar { (bar(applied as f64 / last.max(1) as f64, None, "v")) }
                                 td.r { (number(last - applied)) }
                             }
                             None => { td.bad colspan="2" { "no response" } }
                         }
-                        td.r { @match heard(name) {
-                            _ if is_leader(seat) => { "–" }
-                            Some(ms) => { (ago(ms)) }
+                        td.r { @match leader_heartbeat_age(name) {
+                            _ if is_leader(member) => { "–" }
+                            Some(ms) => { (format_age(ms)) }
                             None => { "never" }
                         } }
                     } } }
                 }
-                p.note { (majority) " of " (plural(voters.len() as u64, "voter has", "voters have"))
-                    " to agree; " (voters.len() - majority) " may fail." }
+                p.note { (quorum) " of " (plural(voters.len() as u64, "voter has", "voters have"))
+                    " to agree; " (voters.len() - quorum) " may fail." }
             }
         }
     }
     .into()
 }
 
-fn workloads(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
-    let all = &seen.regions.workloads;
+fn workloads(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration) -> Fragment {
+    let all = &snapshot.regions.workloads;
     let squares = |home: &str| {
         let own: Vec<_> = all.iter().filter(|(_, workload)| workload.home == home).collect();
         let width = own.len() * 17;
@@ -302,8 +320,8 @@ fn workloads(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
     html! {
         section.panel #workloads aria-labelledby="work-title" {
             header { h2 #work-title { "Workloads" } span.more { "by home region" }
-                (fresh(survey, now)) }
-            ul.body.works { @for home in seen.regions.regions.keys() {
+                (freshness(survey, now)) }
+            ul.body.works { @for home in snapshot.regions.regions.keys() {
                 li { b { (home) } (squares(home)) span { (words(home)) } }
             } }
         }
@@ -312,60 +330,65 @@ fn workloads(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
 }
 
 /// Describes the effect of a region operation.
-const fn means(order: Order) -> &'static str {
+const fn describe_order(order: RegionDirective) -> &'static str {
     match order {
-        Order::Drain => {
+        RegionDirective::Drain => {
             "Its nodes hand over what they have, one workload after the other, and keep running. \
                 Meant \
              for maintenance."
         }
-        Order::Failover => "It counts as failed: other regions take over its workloads.",
-        Order::Isolate => "It counts as cut off: as failed, and none of its nodes may act.",
+        RegionDirective::Failover => "It counts as failed: other regions take over its workloads.",
+        RegionDirective::Isolate => {
+            "It counts as cut off: as failed, and none of its nodes may act."
+        }
     }
 }
 
-const ORDERS: [(Order, &str); 3] =
-    [(Order::Drain, "Drain"), (Order::Failover, "Fail over"), (Order::Isolate, "Isolate")];
+const ORDERS: [(RegionDirective, &str); 3] = [
+    (RegionDirective::Drain, "Drain"),
+    (RegionDirective::Failover, "Fail over"),
+    (RegionDirective::Isolate, "Isolate"),
+];
 
 fn orders(
-    ask: &Ask,
-    seen: &Survey,
+    request: &PageRequest,
+    snapshot: &ClusterSurvey,
     region: &str,
-    order: Option<Order>,
+    order: Option<RegionDirective>,
     plan: Option<Result<MovePlan, Error>>,
-) -> Part {
-    let has = seen.regions.regions.get(region).and_then(|region| region.order);
-    let may = ask.may(Resource::Regions);
-    let troubled = seen.regions.regions.get(region).is_some_and(|r| !r.serving || !r.durable);
+) -> Fragment {
+    let current = snapshot.regions.regions.get(region).and_then(|region| region.order);
+    let can_write = request.can_write(Resource::Regions);
+    let troubled = snapshot.regions.regions.get(region).is_some_and(|r| !r.serving || !r.durable);
     html! {
         section.panel.urgent[troubled] #orders aria-labelledby="orders-title" {
             header { h2 #orders-title { "Orders for a region" } }
             div.body.stack {
                 form.stack method="get" action="/cluster" data-auto {
                     label.field { span { "Region" } select name="region" {
-                        @for name in seen.regions.regions.keys() {
+                        @for name in snapshot.regions.regions.keys() {
                             option value=(name) selected[name == region] { (name) }
                         }
                     } }
-                    @if has.is_none() {
+                    @if current.is_none() {
                         div.seg role="radiogroup" aria-label="Order" {
                             @for (one, name) in ORDERS {
-                                label { input type="radio" name="order" value=(one.word())
+                                label { input type="radio" name="order" value=(one.as_str())
                                     checked[order == Some(one)]; (name) }
                             }
                         }
                     }
                     noscript { button.btn { "Show the plan" } }
                 }
-                @match (has, order) {
-                    (Some(has), _) => { (end(region, has, may)) }
-                    (None, Some(order)) => { (confirm(region, order, plan, may)) }
+                @match (current, order) {
+                    (Some(current), _) => { (resume_form(region, current, can_write)) }
+                    (None, Some(order)) => { (confirm_form(region, order, plan, can_write)) }
                     (None, None) => { p.soft {
                         "Choose an order to see its plan. Nothing happens before you \
                                                 confirm it." } }
                 }
-                @if !may {
-                    p.soft { "Your role " (ask.role)
+                @if !can_write {
+                    p.soft { "Your role " (request.role)
                         " may look; a platform operator may give orders." }
                 }
             }
@@ -374,41 +397,46 @@ fn orders(
     .into()
 }
 
-fn end(region: &str, has: Order, may: bool) -> Markup {
+fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Markup {
     html! {
-        p { b { (region) } " has the order " b { (has) } ". " (means(has)) }
+        p { b { (region) } " has the order " b { (current) } ". " (describe_order(current)) }
         form.stack method="post" action="/do/end-order" {
             input type="hidden" name="region" value=(region);
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
             div.plan { h3 { "What will happen" } ul {
                 li { "Workloads that are at home in " (region) " return, one after the other." } } }
-            (reason("maintenance is over"))
-            div.acts { button.btn.main disabled[!may] { "End the order" } }
+            (reason_field("maintenance is over"))
+            div.acts { button.btn.main disabled[!can_write] { "End the order" } }
         }
     }
 }
 
 /// Renders the input for the reason that is recorded in the audit log.
-pub fn reason(example: &str) -> Markup {
+pub fn reason_field(example: &str) -> Markup {
     html! {
         label.field { span { "Reason (goes to the audit log)" }
             input name="reason" required maxlength="120" placeholder={ "e.g. " (example) }; }
     }
 }
 
-fn confirm(region: &str, order: Order, plan: Option<Result<MovePlan, Error>>, may: bool) -> Markup {
+fn confirm_form(
+    region: &str,
+    order: RegionDirective,
+    plan: Option<Result<MovePlan, Error>>,
+    can_write: bool,
+) -> Markup {
     let plan = match plan {
         Some(Ok(plan)) => plan,
-        Some(Err(error)) => return failed(Some(&error.to_string())),
-        None => return failed(None),
+        Some(Err(error)) => return error_state(Some(&error.to_string())),
+        None => return error_state(None),
     };
     let name = ORDERS.iter().find(|(one, _)| *one == order).map_or("", |(_, name)| name);
     let moves = plan.steps.len().saturating_sub(1) as u64;
     html! {
-        p { (means(order)) }
+        p { (describe_order(order)) }
         form.stack method="post" action="/do/order" {
             input type="hidden" name="region" value=(region);
-            input type="hidden" name="order" value=(order.word());
+            input type="hidden" name="order" value=(order.as_str());
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
             div.plan {
                 h3 { "Plan: " (plural(moves, "move", "moves")) }
@@ -431,8 +459,8 @@ fn confirm(region: &str, order: Order, plan: Option<Result<MovePlan, Error>>, ma
                     nodes are gone" }
                 dt { "Undo" } dd { "end the order" }
             }
-            (reason("new kernel on all nodes"))
-            div.acts { button.btn.main disabled[!may] { (name) " " (region) } }
+            (reason_field("new kernel on all nodes"))
+            div.acts { button.btn.main disabled[!can_write] { (name) " " (region) } }
         }
         p.twin.soft { "The same: " code { "watchfire region " (order) " " (region) } }
     }

@@ -1,6 +1,6 @@
 //! The page that documents the API.
 
-use super::frame::outside;
+use super::layout::bare_page;
 use api::openapi::TAGS;
 use axum::http::HeaderMap;
 use maud::{Markup, PreEscaped, html};
@@ -8,28 +8,31 @@ use serde_json::Value;
 
 /// The pre-rendered body of the API documentation page.
 #[derive(Clone)]
-pub struct Docs(PreEscaped<String>);
+pub struct DocsPage(PreEscaped<String>);
 
-impl Docs {
+impl DocsPage {
     /// Renders the page in the user's chosen theme.
     pub fn page(&self, headers: &HeaderMap) -> String {
-        outside("API", headers, &self.0).into_string()
+        bare_page("API", headers, &self.0).into_string()
     }
 }
 
 /// Renders the documentation from an OpenAPI document.
-pub fn docs(all: &Value) -> Docs {
-    let routes = |part: &str| -> Vec<(String, &str, &Value)> {
-        let paths = all["paths"].as_object().into_iter().flatten();
+pub fn render_docs(spec: &Value) -> DocsPage {
+    let routes = |section: &str| -> Vec<(String, &str, &Value)> {
+        let paths = spec["paths"].as_object().into_iter().flatten();
         let operations = paths.flat_map(|(path, item)| {
-            item.as_object().into_iter().flatten().map(move |(method, it)| (method, &**path, it))
+            item.as_object()
+                .into_iter()
+                .flatten()
+                .map(move |(method, operation)| (method, &**path, operation))
         });
         operations
-            .filter(|(.., it)| it["tags"][0] == part)
-            .map(|(method, path, it)| (method.to_uppercase(), path, it))
+            .filter(|(.., operation)| operation["tags"][0] == section)
+            .map(|(method, path, operation)| (method.to_uppercase(), path, operation))
             .collect()
     };
-    Docs(html! {
+    DocsPage(html! {
         main.docs {
             p.path { a href="/" { "Console" } " /" }
             h1 { "The API of Watchfire" }
@@ -43,20 +46,20 @@ pub fn docs(all: &Value) -> Docs {
                 "curl -H \"Authorization: Bearer $KEY\" \\\n  "
                 "'http://127.0.0.1:8300/api/v1/findings?severity=high&open=true'"
             }
-            @for (part, about) in TAGS.iter().filter(|(part, _)| !routes(part).is_empty()) {
-                h2 id=(part) { (part) }
+            @for (section, about) in TAGS.iter().filter(|(section, _)| !routes(section).is_empty()) {
+                h2 id=(section) { (section) }
                 p.soft { (about) }
-                @for (method, path, it) in routes(part) { (route(&method, path, it, all)) }
+                @for (method, path, operation) in routes(section) { (render_route(&method, path, operation, spec)) }
             }
         }
     })
 }
 
 /// Renders a description, formatting text between backticks as code.
-fn words(value: &Value) -> Markup {
+fn render_description(value: &Value) -> Markup {
     html! {
-        @for (at, part) in text(value).split('`').enumerate() {
-            @if at % 2 == 1 { code { (part) } } @else { (part) }
+        @for (at, segment) in text(value).split('`').enumerate() {
+            @if at % 2 == 1 { code { (segment) } } @else { (segment) }
         }
     }
 }
@@ -65,35 +68,35 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-fn route(method: &str, path: &str, it: &Value, all: &Value) -> Markup {
-    let parameters = it["parameters"].as_array().map(Vec::as_slice).unwrap_or_default();
-    let sent = &it["requestBody"]["content"]["application/json"]["schema"];
-    let answers = it["responses"].as_object().into_iter().flatten();
+fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Markup {
+    let parameters = operation["parameters"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let body_schema = &operation["requestBody"]["content"]["application/json"]["schema"];
+    let responses = operation["responses"].as_object().into_iter().flatten();
     html! {
         details {
             summary {
                 span.method { (method) } " " code { (path) } " "
-                span.soft { (text(&it["summary"])) }
+                span.soft { (text(&operation["summary"])) }
             }
             div {
-                @if it["description"].is_string() { p { (words(&it["description"])) } }
-                p.soft { "Permission: " code { (text(&it["x-permission"])) } }
+                @if operation["description"].is_string() { p { (render_description(&operation["description"])) } }
+                p.soft { "Permission: " code { (text(&operation["x-permission"])) } }
                 @if !parameters.is_empty() {
                     table {
-                        @for one in parameters {
+                        @for parameter in parameters {
                             tr {
-                                td { code { (text(&one["name"])) } }
-                                td { (words(&one["description"])) }
+                                td { code { (text(&parameter["name"])) } }
+                                td { (render_description(&parameter["description"])) }
                             }
                         }
                     }
                 }
-                @if !sent.is_null() { h3 { "Body" } (fields(sent, all)) }
+                @if !body_schema.is_null() { h3 { "Body" } (render_fields(body_schema, spec)) }
                 h3 { "Answers" }
-                @for (status, answer) in answers {
-                    p { code { (status) } " " (words(&answer["description"])) }
-                    @if let Some(json) = answer["content"].get("application/json") {
-                        (fields(&json["schema"], all))
+                @for (status, response) in responses {
+                    p { code { (status) } " " (render_description(&response["description"])) }
+                    @if let Some(json) = response["content"].get("application/json") {
+                        (render_fields(&json["schema"], spec))
                     }
                 }
             }
@@ -102,23 +105,23 @@ fn route(method: &str, path: &str, it: &Value, all: &Value) -> Markup {
 }
 
 /// Renders a schema's properties, if it has any.
-fn fields(schema: &Value, all: &Value) -> Markup {
-    let found = |schema: &Value| {
+fn render_fields(schema: &Value, spec: &Value) -> Markup {
+    let resolve = |schema: &Value| {
         let name = text(&schema["$ref"]).rsplit('/').next().unwrap_or_default().to_owned();
-        all["components"]["schemas"].get(&name).cloned().unwrap_or_else(|| schema.clone())
+        spec["components"]["schemas"].get(&name).cloned().unwrap_or_else(|| schema.clone())
     };
     let items = schema.get("items").unwrap_or(schema);
-    let schema = found(items);
-    let forms = schema["oneOf"].as_array().cloned().unwrap_or_else(|| vec![schema]);
+    let schema = resolve(items);
+    let variants = schema["oneOf"].as_array().cloned().unwrap_or_else(|| vec![schema]);
     html! {
-        @for form in forms {
-            @if let Some(all) = found(&form)["properties"].as_object() {
+        @for variant in variants {
+            @if let Some(spec) = resolve(&variant)["properties"].as_object() {
                 table {
-                    @for (name, field) in all {
+                    @for (name, field) in spec {
                         tr {
                             td { code { (name) } }
-                            td.soft { (kind(field)) }
-                            td { (words(&field["description"])) }
+                            td.soft { (type_name(field)) }
+                            td { (render_description(&field["description"])) }
                         }
                     }
                 }
@@ -127,10 +130,10 @@ fn fields(schema: &Value, all: &Value) -> Markup {
     }
 }
 
-fn kind(field: &Value) -> String {
+fn type_name(field: &Value) -> String {
     match &field["type"] {
-        Value::String(one) => one.clone(),
-        Value::Array(all) => all.iter().map(text).collect::<Vec<_>>().join(" or "),
+        Value::String(name) => name.clone(),
+        Value::Array(types) => types.iter().map(text).collect::<Vec<_>>().join(" or "),
         _ => text(&field["$ref"]).rsplit('/').next().unwrap_or_default().to_owned(),
     }
 }

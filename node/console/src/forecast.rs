@@ -1,53 +1,54 @@
 //! The forecast page: hourly history with prediction intervals for the coming days.
 
-use super::look::{clock, empty, failed, fresh_enough};
-use super::plot::{self, Frame};
-use super::{Ask, Part, Sheet};
+use super::plot::{self, ChartSize};
+use super::widgets::{empty_state, error_state, short_time, slow_freshness};
+use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
-use forecast::windows::Rule;
-use forecast::{Measure, Outlook, Settings};
+use domain::Timestamp;
+use forecast::windows::WindowRule;
+use forecast::{ForecastConfig, Measure, Outlook};
 use maud::{Markup, html};
-use report::forecasting::{Made, notes};
-use report::forecasts::short;
+use report::forecasting::{SeriesForecast, notes};
+use report::forecasts::format_compact;
 use text::{list, visible};
-use threat::Timestamp;
 
 /// Chart sizes. The large chart shows a week of history and the full forecast.
-const LARGE: Frame = Frame { past: 168, next: 72, height: 170.0 };
-const SMALL: Frame = Frame { past: 72, next: 24, height: 70.0 };
+const LARGE_CHART: ChartSize = ChartSize { past: 168, next: 72, height: 170.0 };
+const SMALL_CHART: ChartSize = ChartSize { past: 72, next: 24, height: 70.0 };
 
 /// The number of classes that get their own chart, most frequent first.
-const CLASSES: usize = 12;
+const MAX_CLASS_CHARTS: usize = 12;
 
-const WINDOWS: usize = 12;
+const MAX_WINDOWS: usize = 12;
 
 /// An outlook and, if it has a forecast, the analysis derived from it.
-struct One<'a> {
+struct SeriesView<'a> {
     outlook: &'a Outlook,
-    made: Option<Made>,
+    analysis: Option<SeriesForecast>,
 }
 
-pub async fn page(api: &Console, _: &Ask) -> Sheet {
-    let (heard, now, wall) = (api.outlooks().await, api.now(), api.wall());
-    let hours = Settings::default().horizon;
-    let outlooks = heard.value.as_ref().map_or(&[][..], |heard| &heard.outlooks[..]);
-    let all: Vec<One<'_>> = outlooks
+pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
+    let (cached, now, wall) = (api.outlooks().await, api.now(), api.wall());
+    let hours = ForecastConfig::default().horizon;
+    let outlooks = cached.value.as_ref().map_or(&[][..], |cached| &cached.outlooks[..]);
+    let all: Vec<SeriesView<'_>> = outlooks
         .iter()
         .filter(|outlook| !outlook.series.is_empty())
-        .map(|outlook| One {
+        .map(|outlook| SeriesView {
             outlook,
-            made: Made::of(outlook.clone(), hours, &Rule::default()).ok(),
+            analysis: SeriesForecast::from_outlook(outlook.clone(), hours, &WindowRule::default())
+                .ok(),
         })
         .collect();
-    let (whole, mut classes): (Vec<&One<'_>>, Vec<&One<'_>>) =
-        all.iter().partition(|one| one.outlook.subject.measure.class().is_none());
-    classes.sort_by_key(|one| std::cmp::Reverse(last_day(one.outlook)));
-    let mut left: Vec<Part> =
-        whole.iter().map(|one| large(one, wall, fresh_enough(&heard, now))).collect();
+    let (totals, mut classes): (Vec<&SeriesView<'_>>, Vec<&SeriesView<'_>>) =
+        all.iter().partition(|view| view.outlook.subject.measure.class().is_none());
+    classes.sort_by_key(|view| std::cmp::Reverse(last_day_total(view.outlook)));
+    let mut left: Vec<Fragment> =
+        totals.iter().map(|view| large_chart(view, wall, slow_freshness(&cached, now))).collect();
     if left.is_empty() {
-        let why = match (&heard.value, &heard.error) {
-            (None, Some(error)) => failed(Some(error)),
-            _ => empty(
+        let placeholder = match (&cached.value, &cached.error) {
+            (None, Some(error)) => error_state(Some(error)),
+            _ => empty_state(
                 "clock",
                 "",
                 "There is nothing to go by yet",
@@ -59,14 +60,14 @@ pub async fn page(api: &Console, _: &Ask) -> Sheet {
                 },
             ),
         };
-        left.push(html! { section.panel #forecast-none { (why) } }.into());
+        left.push(html! { section.panel #forecast-none { (placeholder) } }.into());
     }
     let right = if all.is_empty() {
         Vec::new()
     } else {
-        vec![critical(&all, wall), by_class(&classes, wall)]
+        vec![critical_windows(&all, wall), by_class(&classes, wall)]
     };
-    Sheet {
+    PageContent {
         title: "Forecast".into(),
         class: "cluster forecast",
         head: head(&all, wall),
@@ -75,64 +76,66 @@ pub async fn page(api: &Console, _: &Ask) -> Sheet {
     }
 }
 
-fn last_day(outlook: &Outlook) -> u64 {
+fn last_day_total(outlook: &Outlook) -> u64 {
     let values = outlook.series.values();
     values[values.len().saturating_sub(24)..].iter().sum::<f64>() as u64
 }
 
 /// Returns the display name of a measure.
-const fn word(measure: Measure) -> &'static str {
+const fn measure_label(measure: Measure) -> &'static str {
     match measure {
         Measure::Events(_) => "Events",
         Measure::Attacks(_) => "Flagged events",
-        Measure::Threats(_) => "New threats",
+        Measure::Findings(_) => "New threats",
     }
 }
 
-fn head(all: &[One<'_>], now: Timestamp) -> Part {
-    let windows = || all.iter().filter_map(|one| one.made.as_ref()).flat_map(|made| &made.critical);
+fn head(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
+    let windows = || {
+        all.iter().filter_map(|view| view.analysis.as_ref()).flat_map(|analysis| &analysis.critical)
+    };
     let next = windows().min_by_key(|window| window.start);
     let day = |measure: Measure| {
-        let one = all.iter().find(|one| one.outlook.subject.measure == measure)?;
-        let made = one.made.as_ref()?;
-        let sum = made.forecast.sum(0..24.min(made.forecast.mean.len()), 0.8);
+        let view = all.iter().find(|view| view.outlook.subject.measure == measure)?;
+        let analysis = view.analysis.as_ref()?;
+        let sum = analysis.forecast.sum(0..24.min(analysis.forecast.mean.len()), 0.8);
         Some(format!(
             "{} {} (up to {})",
-            short(sum.expected),
-            word(measure).to_lowercase(),
-            short(sum.high)
+            format_compact(sum.expected),
+            measure_label(measure).to_lowercase(),
+            format_compact(sum.high)
         ))
     };
-    let said: Vec<String> =
-        [Measure::Events(None), Measure::Threats(None)].into_iter().filter_map(day).collect();
+    let summaries: Vec<String> =
+        [Measure::Events(None), Measure::Findings(None)].into_iter().filter_map(day).collect();
     html! {
         div.head #head { div {
             h1 { @match next {
-                Some(window) => { "A busy time may begin " (clock(window.start, now)) }
-                None if said.is_empty() => { "No forecast yet" }
+                Some(window) => { "A busy time may begin " (short_time(window.start, now)) }
+                None if summaries.is_empty() => { "No forecast yet" }
                 None => { "The next days look ordinary" }
             } }
-            p.lede { @if said.is_empty() { "It takes some hours of events." }
-                @else { "In the next 24 hours: " (list(&said)) "." } }
+            p.lede { @if summaries.is_empty() { "It takes some hours of events." }
+                @else { "In the next 24 hours: " (list(&summaries)) "." } }
         } }
     }
     .into()
 }
 
-fn large(one: &One<'_>, now: Timestamp, fresh: Markup) -> Part {
-    let subject = &one.outlook.subject;
+fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Fragment {
+    let subject = &view.outlook.subject;
     let id = format!("forecast-{}", subject.to_string().replace(' ', "-"));
-    let critical = one.made.as_ref().map_or(&[][..], |made| &made.critical[..]);
+    let critical = view.analysis.as_ref().map_or(&[][..], |analysis| &analysis.critical[..]);
     html! {
         section.panel id=(id) {
-            header { h2 { (word(subject.measure)) " an hour" } (fresh) }
+            header { h2 { (measure_label(subject.measure)) " an hour" } (fresh) }
             div.body {
-                (plot::hours(one.outlook, LARGE, critical, now))
-                (plot::key(one.outlook.forecast.as_ref().ok()))
-                @match (&one.made, &one.outlook.forecast) {
-                    (Some(made), _) => { ul.notes { @for note in notes(made) { li { (visible(&note))
+                (plot::hourly_chart(view.outlook, LARGE_CHART, critical, now))
+                (plot::legend(view.outlook.forecast.as_ref().ok()))
+                @match (&view.analysis, &view.outlook.forecast) {
+                    (Some(analysis), _) => { ul.notes { @for note in notes(analysis) { li { (visible(&note))
                         } } } }
-                    (None, Err(why)) => { p.note { "No forecast yet: " (visible(why)) "." } }
+                    (None, Err(reason)) => { p.note { "No forecast yet: " (visible(reason)) "." } }
                     _ => {}
                 }
             }
@@ -142,11 +145,13 @@ fn large(one: &One<'_>, now: Timestamp, fresh: Markup) -> Part {
 }
 
 /// Renders the critical windows, in which unusually high counts are likely.
-fn critical(all: &[One<'_>], now: Timestamp) -> Part {
+fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
     let mut windows: Vec<_> = all
         .iter()
-        .filter_map(|one| Some((one.outlook, one.made.as_ref()?)))
-        .flat_map(|(outlook, made)| made.critical.iter().map(move |window| (outlook, window)))
+        .filter_map(|view| Some((view.outlook, view.analysis.as_ref()?)))
+        .flat_map(|(outlook, analysis)| {
+            analysis.critical.iter().map(move |window| (outlook, window))
+        })
         .collect();
     windows.sort_by_key(|(_, window)| window.start);
     html! {
@@ -158,11 +163,11 @@ fn critical(all: &[One<'_>], now: Timestamp) -> Part {
             @else { div.scroll { table {
                 thead { tr { th scope="col" { "What" } th scope="col" { "When" }
                     th.r scope="col" { "Chance" } th.r scope="col" { "Up to" } } }
-                tbody { @for (outlook, window) in windows.iter().take(WINDOWS) { tr {
+                tbody { @for (outlook, window) in windows.iter().take(MAX_WINDOWS) { tr {
                     th scope="row" { (visible(&outlook.subject.to_string())) }
-                    td { (clock(window.start, now)) " to " (clock(window.end, now)) }
+                    td { (short_time(window.start, now)) " to " (short_time(window.end, now)) }
                     td.r { (format!("{:.0}%", window.probability * 100.0)) }
-                    td.r { (short(window.upper)) }
+                    td.r { (format_compact(window.upper)) }
                 } } }
             } } }
         }
@@ -170,13 +175,13 @@ fn critical(all: &[One<'_>], now: Timestamp) -> Part {
     .into()
 }
 
-fn by_class(classes: &[&One<'_>], now: Timestamp) -> Part {
+fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Fragment {
     html! {
         section.panel #classes aria-labelledby="classes-title" {
             header { h2 #classes-title { "By class" } span.more { "the busiest first" } }
-            div.body.stack { @for one in classes.iter().take(CLASSES) {
-                div { h3 { (visible(&one.outlook.subject.to_string())) }
-                    (plot::hours(one.outlook, SMALL, &[], now)) }
+            div.body.stack { @for view in classes.iter().take(MAX_CLASS_CHARTS) {
+                div { h3 { (visible(&view.outlook.subject.to_string())) }
+                    (plot::hourly_chart(view.outlook, SMALL_CHART, &[], now)) }
             } }
         }
     }

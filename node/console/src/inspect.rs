@@ -1,23 +1,23 @@
 //! The actor details panel: mailbox statistics, reported state, failures and commands.
 
-use super::actors::{At, problem, short};
-use super::cluster::reason;
-use super::look::{encoded, icon, whole};
-use super::{Ask, Part};
+use super::actors::{NodeActor, diagnose, display_path};
+use super::cluster::reason_field;
+use super::widgets::{coarse_duration, icon, url_encode};
+use super::{Fragment, PageRequest};
+use coordination::roles::Resource;
 use flow::supervision::Strategy;
-use flow::tree::Status;
+use flow::tree::LifecycleStatus;
 use maud::{Markup, html};
-use pipeline::supervision_tree::{bears_restart, bears_stop, policy_above};
-use regions::roles::Resource;
+use pipeline::supervision_tree::{is_restartable, is_stoppable, supervisor_policy};
 use serde_json::Value;
 use std::time::Duration;
-use text::{cut, number, plural, visible};
+use text::{number, plural, truncate, visible};
 
 /// The number of state fields shown, followed by the number of failures.
-const FIELDS: usize = 40;
-const FAILURES: usize = 6;
+const MAX_FIELDS: usize = 40;
+const MAX_FAILURES: usize = 6;
 
-const fn word(strategy: Strategy) -> &'static str {
+const fn describe_strategy(strategy: Strategy) -> &'static str {
     match strategy {
         Strategy::OneForOne => "it alone is restarted",
         Strategy::RestForOne => "those that rest on it are restarted, too",
@@ -26,17 +26,22 @@ const fn word(strategy: Strategy) -> &'static str {
 }
 
 /// Renders the panel for the actor `at`.
-pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
+pub fn inspect(
+    request: &PageRequest,
+    at: NodeActor<'_>,
+    all: &[NodeActor<'_>],
+    fresh: Markup,
+) -> Fragment {
     let actor = at.actor;
     let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
-    let policy = policy_above(&actor.path);
+    let policy = supervisor_policy(&actor.path);
     let mailbox = actor.mailbox;
     let others = all.iter().filter(|other| other.actor.path == actor.path && other.node != at.node);
-    let to = |node: &str, path: &str| {
+    let actor_url = |node: &str, path: &str| {
         format!(
             "/actors?on={}{}",
-            encoded(&format!("{node}/{path}")),
-            if ask.field("view") == "top" { "&view=top" } else { "" }
+            url_encode(&format!("{node}/{path}")),
+            if request.param("view") == "top" { "&view=top" } else { "" }
         )
     };
     html! {
@@ -45,21 +50,21 @@ pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
                 header.inspected {
                     div {
                         p.path { (at.node) " / "
-                            @if !parent.is_empty() { a href=(to(at.node, parent)) { (short(parent))
+                            @if !parent.is_empty() { a href=(actor_url(at.node, parent)) { (display_path(parent))
                                 } " /" } }
                         h2 #inspect-title { (visible(name)) }
                     }
                     (fresh)
                 }
-                @if let Some(problem) = problem(actor) {
+                @if let Some(problem) = diagnose(actor) {
                     p class={ "say " (problem.class) } { (icon(problem.icon, problem.class))
-                        span { b { (problem.word) ". " } (problem.text) } }
+                        span { b { (problem.label) ". " } (problem.text) } }
                 }
                 dl.facts {
                     dt { "Status" } dd { (actor.status.name()) }
                     @if let Some(mailbox) = mailbox {
                         dt { "Waiting" } dd { b { (number(mailbox.depth)) } ", at most "
-                            (number(mailbox.most)) }
+                            (number(mailbox.max_depth)) }
                         dt { "Handles" } dd { (format!("{:.1} a second, {:.2} ms each",
                             mailbox.per_second,
                             mailbox.handling_ms)) }
@@ -69,24 +74,24 @@ pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
                     }
                     dt { "Restarts" } dd { (number(actor.restarts)) }
                     @if let Some(policy) = policy {
-                        dt { "If it fails" } dd { (word(policy.strategy)) @if
+                        dt { "If it fails" } dd { (describe_strategy(policy.strategy)) @if
                             policy.intensity.restarts == 0 {
                             "; it ends the node, which its service starts again" } @else {
                             "; more than " (policy.intensity.restarts) " times in "
-                            (whole(policy.intensity.window)) " end what is above" } }
+                            (coarse_duration(policy.intensity.window)) " end what is above" } }
                     }
                 }
-                (acts(ask, at))
-                (state(actor.state.as_deref(), actor.state_age_ms))
+                (command_forms(request, at))
+                (render_state(actor.state.as_deref(), actor.state_age_ms))
                 @if !actor.failures.is_empty() {
                     h3 { "Last failures" }
-                    ul.failures { @for failure in actor.failures.iter().take(FAILURES) { li {
-                        span.soft { (whole(Duration::from_millis(failure.ms_ago / 10_000 * 10_000)))
+                    ul.failures { @for failure in actor.failures.iter().take(MAX_FAILURES) { li {
+                        span.soft { (coarse_duration(Duration::from_millis(failure.ms_ago / 10_000 * 10_000)))
                             " ago" }
-                        " " (visible(&cut(&failure.reason, 300))) } } }
+                        " " (visible(&truncate(&failure.reason, 300))) } } }
                 }
                 p.note { "On other nodes: " @for other in others {
-                    a href=(to(other.node, &actor.path)) { (other.node) } " " } }
+                    a href=(actor_url(other.node, &actor.path)) { (other.node) } " " } }
             }
         }
     }
@@ -94,30 +99,34 @@ pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
 }
 
 /// Renders the available commands, each with its consequences.
-fn acts(ask: &Ask, at: At<'_>) -> Markup {
+fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
     let path = &at.actor.path;
     // Only these actors are driven by messages; the others are loops that pull their own work.
     let gets_messages = path.contains("/detection/") || path.contains("/response/");
     let is_detector = path.contains("/detectors/");
     let suspended = "It takes no new messages. They wait, and nothing is lost.";
-    let behind = match (is_detector, bears_restart(path)) {
+    let impact = match (is_detector, is_restartable(path)) {
         (true, _) => "Verdicts come without its vote, some milliseconds later.",
         (false, true) => "What depends on it waits until it goes on.",
         (false, false) => "The node judges no event until it goes on; senders wait.",
     };
     let mut all: Vec<(&str, &str, Vec<&str>)> = Vec::new();
-    if at.actor.status == Status::Stopped {
+    if at.actor.status == LifecycleStatus::Stopped {
         all.push(("start", "Start", vec!["Its supervisor starts it, within a second."]));
-    } else if at.actor.status == Status::Suspended {
+    } else if at.actor.status == LifecycleStatus::Suspended {
         all.push(("resume", "Resume", vec!["It handles what waits, in its order."]));
     } else if gets_messages && at.actor.mailbox.is_some() {
-        all.push(("suspend", "Suspend", vec![suspended, behind]));
+        all.push(("suspend", "Suspend", vec![suspended, impact]));
     }
-    if bears_restart(path) && at.actor.status != Status::Stopped {
-        let alone = "It alone is ended and started again, within a second.";
-        all.push(("restart", "Restart", vec![alone, "A message that it works on is lost."]));
+    if is_restartable(path) && at.actor.status != LifecycleStatus::Stopped {
+        let restart_effect = "It alone is ended and started again, within a second.";
+        all.push((
+            "restart",
+            "Restart",
+            vec![restart_effect, "A message that it works on is lost."],
+        ));
     }
-    if bears_stop(path) && at.actor.status != Status::Stopped {
+    if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
         let until = "It ends, and stays so until somebody starts it or the node starts anew.";
         let without = if is_detector {
             "Verdicts come without its vote; with fewer than two voters the rules decide."
@@ -126,7 +135,7 @@ fn acts(ask: &Ask, at: At<'_>) -> Markup {
         };
         all.push(("stop", "Stop", vec![until, without]));
     }
-    let may = ask.may(Resource::Members);
+    let can_write = request.can_write(Resource::Members);
     html! {
         @if !all.is_empty() { div.do {
             h3 { "Actions" }
@@ -136,21 +145,21 @@ fn acts(ask: &Ask, at: At<'_>) -> Markup {
                     input type="hidden" name="node" value=(at.node);
                     input type="hidden" name="path" value=(path);
                     input type="hidden" name="act" value=(act);
-                    input type="hidden" name="back" value={ "/actors?on=" (encoded(&at.key())) };
+                    input type="hidden" name="back" value={ "/actors?on=" (url_encode(&at.key())) };
                     div.plan { h3 { "What will happen" } ul { @for step in plan { li { (step) } } }
                         }
-                    (reason("it hangs since noon"))
-                    div.acts { button.btn.main disabled[!may] { (name) " on " (at.node) } }
+                    (reason_field("it hangs since noon"))
+                    div.acts { button.btn.main disabled[!can_write] { (name) " on " (at.node) } }
                 }
             } }
-            @if !may { p.soft { "Your role " (ask.role) " may look; a platform operator may act." }
+            @if !can_write { p.soft { "Your role " (request.role) " may look; a platform operator may act." }
                 }
         } }
     }
 }
 
 /// Renders the JSON state that an actor reports.
-fn state(state: Option<&str>, age_ms: u64) -> Markup {
+fn render_state(state: Option<&str>, age_ms: u64) -> Markup {
     let Some(Value::Object(fields)) = state.and_then(|state| serde_json::from_str(state).ok())
     else {
         return html! {};
@@ -161,7 +170,7 @@ fn state(state: Option<&str>, age_ms: u64) -> Markup {
         Value::Null => "–".into(),
         Value::Object(all) if all.is_empty() => "none".into(),
         Value::Array(all) if all.is_empty() => "none".into(),
-        other => visible(&cut(&other.to_string(), 200)),
+        other => visible(&truncate(&other.to_string(), 200)),
     };
     let shown = |value: &Value| match value {
         Value::Object(all) if !all.is_empty() => html! {
@@ -172,12 +181,12 @@ fn state(state: Option<&str>, age_ms: u64) -> Markup {
     };
     html! {
         h3 { "What it says" @if age_ms > 5_000 {
-            " " span.soft { (whole(Duration::from_millis(age_ms))) " ago" } } }
-        dl.facts { @for (name, value) in fields.iter().take(FIELDS) {
+            " " span.soft { (coarse_duration(Duration::from_millis(age_ms))) " ago" } } }
+        dl.facts { @for (name, value) in fields.iter().take(MAX_FIELDS) {
             dt { (visible(&name.replace('_', " "))) } dd { (shown(value)) }
         } }
-        @if fields.len() > FIELDS {
-            p.note { (plural((fields.len() - FIELDS) as u64, "field more", "fields more")) }
+        @if fields.len() > MAX_FIELDS {
+            p.note { (plural((fields.len() - MAX_FIELDS) as u64, "field more", "fields more")) }
         }
     }
 }

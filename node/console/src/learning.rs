@@ -1,37 +1,37 @@
 //! The retraining panels of the models page: training cycles, drift and new devices.
 
-use super::look::failed;
-use super::{Ask, Part};
+use super::widgets::error_state;
+use super::{Fragment, PageRequest};
 use crate::Console;
+use coordination::roles::Resource;
 use maud::{Markup, html};
-use models::retraining::agreed::Mode;
-use models::retraining::message::Status;
-use models::retraining::words;
-use regions::roles::Resource;
+use models::retraining::cluster_state::LearningMode;
+use models::retraining::display;
+use models::retraining::message::LearningStatus;
 
 /// Renders the panels. There are none in standalone mode.
-pub async fn parts(api: &Console, ask: &Ask) -> Vec<Part> {
+pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Fragment> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
-    let (status, seen, new) =
-        tokio::join!(cluster.learning(), cluster.insights(), cluster.new_devices());
+    let (status, insights, new) =
+        tokio::join!(cluster.retraining_status(), cluster.insights(), cluster.new_devices());
     let learning = html! {
         section.panel #learning aria-labelledby="learning-title" {
             header { h2 #learning-title { "Learning" } }
             @match &status {
-                Ok(status) => (cycles(ask, status)),
-                Err(error) => (failed(Some(&error.to_string()))),
+                Ok(status) => (cycles(request, status)),
+                Err(error) => (error_state(Some(&error.to_string()))),
             }
         }
     };
     let drift = html! {
         section.panel #drift aria-labelledby="drift-title" {
             header { h2 #drift-title { "Drift and features" } }
-            @match &seen {
-                Ok(seen) => div.body.stack {
-                    p { (words::quality(seen)) }
-                    @for class in &seen.classes { (told(words::insight(class))) }
+            @match &insights {
+                Ok(insights) => div.body.stack {
+                    p { (display::quality(insights)) }
+                    @for class in &insights.classes { (render_summary(display::drift(class))) }
                 },
-                Err(error) => (failed(Some(&error.to_string()))),
+                Err(error) => (error_state(Some(&error.to_string()))),
             }
         }
     };
@@ -42,41 +42,41 @@ pub async fn parts(api: &Console, ask: &Ask) -> Vec<Part> {
             @match &new {
                 Ok(new) => div.body.stack {
                     @if new.devices.is_empty() { p.soft { "None was seen in the last day." } }
-                    @for device in words::new_devices(new) { (told(device)) }
+                    @for device in display::new_devices(new) { (render_summary(device)) }
                 },
-                Err(error) => (failed(Some(&error.to_string()))),
+                Err(error) => (error_state(Some(&error.to_string()))),
             }
         }
     };
     vec![learning.into(), drift.into(), new.into()]
 }
 
-fn cycles(ask: &Ask, status: &Status) -> Markup {
-    let (may, agreed) = (ask.may(Resource::Bundles), &status.agreed);
+fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
+    let (can_write, state) = (request.can_write(Resource::Bundles), &status.state);
     let modes = [
-        (Mode::On, "on", "Resume"),
-        (Mode::Pinned, "pinned", "Pin what is in use"),
-        (Mode::Paused, "paused", "Pause"),
+        (LearningMode::On, "on", "Resume"),
+        (LearningMode::Pinned, "pinned", "Pin what is in use"),
+        (LearningMode::Paused, "paused", "Pause"),
     ];
     html! {
         div.body.stack {
-            div { @for line in words::standing(status) { p { (line) } } }
+            div { @for line in display::status_lines(status) { p { (line) } } }
             form.acts method="post" action="/do/learning" {
                 input type="hidden" name="back" value="/models";
-                button.btn name="act" value="run" disabled[!may] { "Learn now" }
-                @for (mode, value, title) in modes { @if mode != agreed.mode {
-                    button.btn name="act" value=(value) disabled[!may] { (title) }
+                button.btn name="act" value="run" disabled[!can_write] { "Learn now" }
+                @for (mode, value, title) in modes { @if mode != state.mode {
+                    button.btn name="act" value=(value) disabled[!can_write] { (title) }
                 } }
             }
-            @if let [last, earlier @ ..] = &agreed.cycles[..] {
-                h3 { (words::ended(last)) }
-                @for class in &agreed.tried { (told(words::tried(class))) }
-                @for cycle in earlier { p.soft { (words::ended(cycle)) } }
+            @if let [last, earlier @ ..] = &state.cycles[..] {
+                h3 { (display::cycle_line(last)) }
+                @for class in &state.tried { (render_summary(display::class_result(class))) }
+                @for cycle in earlier { p.soft { (display::cycle_line(cycle)) } }
             }
         }
     }
 }
 
-fn told((line, more): (String, Vec<String>)) -> Markup {
-    html! { div { p { (line) } @for line in more { p.soft { (line) } } } }
+fn render_summary((line, details): (String, Vec<String>)) -> Markup {
+    html! { div { p { (line) } @for line in details { p.soft { (line) } } } }
 }

@@ -1,7 +1,7 @@
 //! Live page updates. Each tab has its own event stream, and all tabs that show the same page share
 //! one rendering.
 
-use super::{Ask, Part, Sheet, overview, pages};
+use super::{Fragment, PageContent, PageRequest, overview, pages};
 use crate::Console;
 use axum::Extension;
 use axum::extract::{Query, State};
@@ -9,82 +9,83 @@ use axum::http::header::HeaderMap;
 use axum::http::{StatusCode, Uri};
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
+use coordination::control_log::access::AuthenticatedCaller;
+use domain::lock;
 use futures_util::stream;
-use regions::control_log::access::Caller;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
-use threat::lock;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{sleep, timeout};
 
 /// The minimum time between two renderings of a page.
-const LEAST: Duration = Duration::from_millis(200);
+const MIN_RENDER_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The interval at which a page is re-rendered without a change notification.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The keep-alive interval. After three times this without a message, the page considers the node
 /// unreachable.
-const PING: Duration = Duration::from_secs(2);
+const PING_INTERVAL: Duration = Duration::from_secs(2);
 
-type Parts = Arc<Vec<Part>>;
+type Fragments = Arc<Vec<Fragment>>;
 
 /// The latest rendering of a page that has viewers.
-struct Scene(watch::Sender<Parts>);
+struct LivePage(watch::Sender<Fragments>);
 
 /// All pages that have viewers.
 #[derive(Default)]
-pub struct Live(Mutex<BTreeMap<Ask, Weak<Scene>>>);
+pub struct LivePages(Mutex<BTreeMap<PageRequest, Weak<LivePage>>>);
 
-impl Live {
+impl LivePages {
     /// Joins the viewers of a page. The first viewer starts its render loop.
-    fn join(&self, api: &Arc<Console>, ask: Ask) -> Arc<Scene> {
+    fn join(&self, api: &Arc<Console>, request: PageRequest) -> Arc<LivePage> {
         let mut all = lock(&self.0);
-        if let Some(scene) = all.get(&ask).and_then(Weak::upgrade) {
-            return scene;
+        if let Some(live_page) = all.get(&request).and_then(Weak::upgrade) {
+            return live_page;
         }
-        all.retain(|_, scene| scene.strong_count() > 0);
-        let scene = Arc::new(Scene(watch::Sender::default()));
-        tokio::spawn(play(Arc::downgrade(api), Arc::downgrade(&scene), ask.clone()));
-        all.insert(ask, Arc::downgrade(&scene));
-        scene
+        all.retain(|_, live_page| live_page.strong_count() > 0);
+        let live_page = Arc::new(LivePage(watch::Sender::default()));
+        tokio::spawn(render_loop(Arc::downgrade(api), Arc::downgrade(&live_page), request.clone()));
+        all.insert(request, Arc::downgrade(&live_page));
+        live_page
     }
 }
 
 /// Collects all fragments of a page that can change.
-fn parts(lights: Part, sheet: Sheet) -> Parts {
-    let title = maud::html! { title #title { (sheet.title) " · Watchfire" } };
-    let first = [title.into(), lights, sheet.head];
-    Arc::new(first.into_iter().chain(sheet.left).chain(sheet.right).collect())
+fn collect_fragments(indicators: Fragment, content: PageContent) -> Fragments {
+    let title = maud::html! { title #title { (content.title) " · Watchfire" } };
+    let first = [title.into(), indicators, content.head];
+    Arc::new(first.into_iter().chain(content.left).chain(content.right).collect())
 }
 
 /// Re-renders a page for as long as it has viewers.
-async fn play(api: Weak<Console>, scene: Weak<Scene>, ask: Ask) {
-    let Some(mut changes) = api.upgrade().map(|api| api.board.follow()) else { return };
+async fn render_loop(api: Weak<Console>, live_page: Weak<LivePage>, request: PageRequest) {
+    let Some(mut changes) = api.upgrade().map(|api| api.findings.subscribe()) else { return };
     loop {
         {
-            let (Some(api), Some(scene)) = (api.upgrade(), scene.upgrade()) else { return };
+            let (Some(api), Some(live_page)) = (api.upgrade(), live_page.upgrade()) else { return };
             changes.mark_unchanged();
-            let (lights, sheet) = tokio::join!(overview::lights(&api), pages::render(&api, &ask));
-            let new = parts(lights, sheet);
-            scene.0.send_if_modified(|parts| {
-                let differs = *parts != new;
-                *parts = new;
+            let (indicators, content) =
+                tokio::join!(overview::status_indicators(&api), pages::render(&api, &request));
+            let new = collect_fragments(indicators, content);
+            live_page.0.send_if_modified(|fragments| {
+                let differs = *fragments != new;
+                *fragments = new;
                 differs
             });
         }
-        sleep(LEAST).await;
+        sleep(MIN_RENDER_INTERVAL).await;
         // Render again on either a change or a timeout.
-        let _told = timeout(LOOK_EVERY, changes.changed()).await.is_ok();
+        let _changed = timeout(POLL_INTERVAL, changes.changed()).await.is_ok();
     }
 }
 
 /// Identifies the page that a tab shows.
 #[derive(Deserialize)]
-pub struct Shows {
+pub struct LiveQuery {
     page: String,
 }
 
@@ -92,52 +93,59 @@ pub struct Shows {
 struct Tab {
     api: Arc<Console>,
     /// Keeps the page's render loop running.
-    _scene: Arc<Scene>,
-    news: watch::Receiver<Parts>,
-    sent: Parts,
-    who: HeaderMap,
-    _room: OwnedSemaphorePermit,
+    _live_page: Arc<LivePage>,
+    updates: watch::Receiver<Fragments>,
+    sent: Fragments,
+    credentials: HeaderMap,
+    _permit: OwnedSemaphorePermit,
 }
 
 /// Streams updates for a page. Each `patch` event carries the fragments that changed.
-pub async fn follow(
+pub async fn stream_page(
     State(api): State<Arc<Console>>,
-    Extension(caller): Extension<Caller>,
-    Query(Shows { page }): Query<Shows>,
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Query(LiveQuery { page }): Query<LiveQuery>,
     headers: HeaderMap,
 ) -> Response {
-    let ask = page.parse::<Uri>().ok().and_then(|uri| Ask::of(&uri, &caller));
-    let Some(mut ask) = ask else { return StatusCode::BAD_REQUEST.into_response() };
+    let request = page.parse::<Uri>().ok().and_then(|uri| PageRequest::from_uri(&uri, &caller));
+    let Some(mut request) = request else { return StatusCode::BAD_REQUEST.into_response() };
     // Drop the selected row from the key, so that all viewers of the list share one rendering.
-    if ask.page == "/threats" {
-        ask.query.remove("on");
+    if request.page == "/threats" {
+        request.query.remove("on");
     }
-    let Ok(room) = api.room() else {
+    let Ok(permit) = api.acquire_stream_permit() else {
         return StatusCode::SERVICE_UNAVAILABLE.into_response();
     };
-    let scene = api.live.join(&api, ask);
-    let news = scene.0.subscribe();
-    let tab = Tab { api, _scene: scene, news, sent: Parts::default(), who: headers, _room: room };
-    Sse::new(stream::unfold(tab, step)).into_response()
+    let live_page = api.live.join(&api, request);
+    let updates = live_page.0.subscribe();
+    let tab = Tab {
+        api,
+        _live_page: live_page,
+        updates,
+        sent: Fragments::default(),
+        credentials: headers,
+        _permit: permit,
+    };
+    Sse::new(stream::unfold(tab, next_event)).into_response()
 }
 
-async fn step(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
+async fn next_event(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
     loop {
-        if !tab.api.can_read(&tab.who) {
+        if !tab.api.can_read(&tab.credentials) {
             return None;
         }
-        let parts = Arc::clone(&tab.news.borrow_and_update());
-        let new = parts.iter().filter(|part| !tab.sent.contains(part));
+        let fragments = Arc::clone(&tab.updates.borrow_and_update());
+        let new = fragments.iter().filter(|fragment| !tab.sent.contains(fragment));
         // SSE treats a carriage return as a line break.
-        let text: String = new.map(|part| part.0.replace('\r', "")).collect();
-        tab.sent = parts;
+        let text: String = new.map(|fragment| fragment.0.replace('\r', "")).collect();
+        tab.sent = fragments;
         if !text.is_empty() {
             return Some((Ok(Event::default().event("patch").data(text)), tab));
         }
         tokio::select! {
-            changed = tab.news.changed() => changed.ok()?,
-            () = tab.api.hub.over() => return None,
-            () = sleep(PING) => {
+            changed = tab.updates.changed() => changed.ok()?,
+            () = tab.api.hub.closed() => return None,
+            () = sleep(PING_INTERVAL) => {
                 return Some((Ok(Event::default().event("ping").data("")), tab));
             }
         }

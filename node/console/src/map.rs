@@ -10,30 +10,30 @@ const HEIGHT: f64 = 212.0;
 const BOX: (f64, f64) = (112.0, 48.0);
 
 /// With more regions than this, only the table is shown.
-pub const MOST: usize = 8;
+pub const MAX_REGIONS: usize = 8;
 
 /// A region in the diagram.
-pub struct Place<'a> {
+pub struct RegionBox<'a> {
     pub name: &'a str,
     /// The caption below the name.
     pub note: String,
     /// Whether the region is unhealthy.
-    pub bad: bool,
+    pub is_unhealthy: bool,
 }
 
 /// Whether each directed link is up, keyed by (from, to) region.
-pub type Hears<'a> = BTreeMap<(&'a str, &'a str), bool>;
+pub type LinkStates<'a> = BTreeMap<(&'a str, &'a str), bool>;
 
 /// Returns the center of box `index` out of `count`.
-fn middle(at: usize, of: usize) -> (f64, f64) {
+fn center(index: usize, count: usize) -> (f64, f64) {
     // Two boxes go side by side, and a third goes below them.
     const FEW: [(f64, f64); 3] = [(86.0, 34.0), (314.0, 34.0), (200.0, 174.0)];
-    match of {
+    match count {
         1 => (WIDTH / 2.0, HEIGHT / 2.0),
-        2 => (FEW[at].0, HEIGHT / 2.0),
-        3 => FEW[at],
+        2 => (FEW[index].0, HEIGHT / 2.0),
+        3 => FEW[index],
         _ => {
-            let angle = 2.0 * PI * at as f64 / of as f64 - PI / 2.0;
+            let angle = 2.0 * PI * index as f64 / count as f64 - PI / 2.0;
             let (wide, high) = ((WIDTH - BOX.0) / 2.0 - 4.0, (HEIGHT - BOX.1) / 2.0 - 4.0);
             (WIDTH / 2.0 + wide * angle.cos(), HEIGHT / 2.0 + high * angle.sin())
         }
@@ -57,15 +57,18 @@ fn line(from: (f64, f64), to: (f64, f64)) -> [(f64, f64); 2] {
 }
 
 /// Renders the diagram.
-pub fn map(places: &[Place<'_>], hears: &Hears<'_>) -> Markup {
-    let at = |n: usize| middle(n, places.len());
-    let cut: Vec<String> = hears
+pub fn map(regions: &[RegionBox<'_>], links: &LinkStates<'_>) -> Markup {
+    let at = |n: usize| center(n, regions.len());
+    let broken: Vec<String> = links
         .iter()
-        .filter(|(_, heard)| !**heard)
+        .filter(|(_, is_up)| !**is_up)
         .map(|((a, b), _)| format!("{b} does not hear {a}"))
         .collect();
-    let label =
-        if cut.is_empty() { "All regions hear each other".to_owned() } else { cut.join("; ") };
+    let label = if broken.is_empty() {
+        "All regions hear each other".to_owned()
+    } else {
+        broken.join("; ")
+    };
     html! {
         svg.map viewBox=(format!("0 0 {WIDTH} {HEIGHT}")) role="img" aria-label=(label) {
             defs {
@@ -74,14 +77,14 @@ pub fn map(places: &[Place<'_>], hears: &Hears<'_>) -> Markup {
                         markerHeight="7" orient="auto" { path d="M0 .8L7 4 0 7.2z" {} }
                 }
             }
-            @for (n, a) in places.iter().enumerate() {
-                @for (m, b) in places.iter().enumerate() {
-                    @if let Some(heard) = hears.get(&(a.name, b.name)) {
+            @for (n, a) in regions.iter().enumerate() {
+                @for (m, b) in regions.iter().enumerate() {
+                    @if let Some(is_up) = links.get(&(a.name, b.name)) {
                         @let [from, to] = line(at(n), at(m));
-                        path class=(if *heard { "link" } else { "link cut" })
-                            marker-end=(if *heard { "url(#tip)" } else { "url(#tip-cut)" })
+                        path class=(if *is_up { "link" } else { "link cut" })
+                            marker-end=(if *is_up { "url(#tip)" } else { "url(#tip-cut)" })
                             d=(format!("M{:.1} {:.1}L{:.1} {:.1}", from.0, from.1, to.0, to.1)) {}
-                        @if !heard {
+                        @if !is_up {
                             @let (x, y) = ((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0);
                             path.cross d=(format!("M{:.1} {:.1}l12 12m0-12l-12 12", x - 6.0, y -
                                 6.0)) {}
@@ -89,13 +92,13 @@ pub fn map(places: &[Place<'_>], hears: &Hears<'_>) -> Markup {
                     }
                 }
             }
-            @for (n, place) in places.iter().enumerate() {
+            @for (n, region) in regions.iter().enumerate() {
                 @let (x, y) = at(n);
-                g class=(if place.bad { "box bad" } else { "box" }) {
+                g class=(if region.is_unhealthy { "box bad" } else { "box" }) {
                     rect x=(format!("{:.1}", x - BOX.0 / 2.0)) y=(format!("{:.1}", y - BOX.1 / 2.0))
                         width=(BOX.0) height=(BOX.1) rx="9" {}
-                    text x=(format!("{x:.1}")) y=(format!("{:.1}", y - 3.0)) { (place.name) }
-                    text.s x=(format!("{x:.1}")) y=(format!("{:.1}", y + 14.0)) { (place.note) }
+                    text x=(format!("{x:.1}")) y=(format!("{:.1}", y - 3.0)) { (region.name) }
+                    text.s x=(format!("{x:.1}")) y=(format!("{:.1}", y + 14.0)) { (region.note) }
                 }
             }
         }

@@ -1,19 +1,21 @@
 //! The models page: each bundle's rollout stage and evidence, the bundle that each node uses, and
 //! rollout steps with their plans.
 
-use super::cluster::reason;
-use super::look::{bar, empty, failed, fresh};
-use super::{Ask, Part, Sheet, learning};
+use super::cluster::reason_field;
+use super::widgets::{bar, empty_state, error_state, freshness};
+use super::{Fragment, PageContent, PageRequest, learning};
 use crate::Console;
 use admin::{BundleStep, Rollouts};
+use coordination::roles::Resource;
+use coordination::rollout::PairedCounts;
+use coordination::rollout::limits::{
+    MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_TOLERATED_ALARM_RATE, SLOW_MICROS,
+};
 use maud::{Markup, html};
-use models::rollout::message::{BundleView, Standing};
-use regions::roles::Resource;
-use regions::rollout::Pairs;
-use regions::rollout::limits::{ALARMS, LACKING, SLOW_MICROS, SLOWER};
+use models::rollout::message::{BundleView, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-use text::{cut, number, plural, visible};
+use text::{number, plural, truncate, visible};
 
 /// The rollout stages in order, as (name, title).
 const STAGES: [(&str, &str); 4] = [
@@ -23,35 +25,48 @@ const STAGES: [(&str, &str); 4] = [
     ("active", "Active"),
 ];
 
-type Heard = super::sources::Heard<Rollouts>;
+type CachedRollouts = super::cluster_cache::Cached<Rollouts>;
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
-    let (heard, now) = (api.rollouts().await, api.now());
-    let Some(all) = &heard.value else {
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let (cached, now) = (api.rollouts().await, api.now());
+    let Some(rollouts) = &cached.value else {
         let left = vec![
-            html! { section.panel #bundles { (failed(heard.error.as_deref())) }
+            html! { section.panel #bundles { (error_state(cached.error.as_deref())) }
             }
             .into(),
         ];
         let head = html! { div.head #head { h1 { "Models" } } }.into();
-        return Sheet { title: "Models".into(), class: "models", head, left, right: Vec::new() };
+        return PageContent {
+            title: "Models".into(),
+            class: "models",
+            head,
+            left,
+            right: Vec::new(),
+        };
     };
-    let known = &all.known.bundles;
+    let known = &rollouts.latest.bundles;
     let trial = known.iter().rev().find(|(_, b)| matches!(&*b.stage, "canary" | "shadow"));
-    let named = ask.field("bundle").parse().ok().and_then(|version| known.get_key_value(&version));
-    let chosen = named.or(trial).or_else(|| known.last_key_value());
-    let mut right = vec![uses(all, &heard, now)];
-    if let Some((version, bundle)) = chosen {
-        right.insert(0, evidence(*version, all, &heard, now));
-        right.push(steps(ask, *version, bundle, all));
+    let named =
+        request.param("bundle").parse().ok().and_then(|version| known.get_key_value(&version));
+    let selected = named.or(trial).or_else(|| known.last_key_value());
+    let mut right = vec![usage_panel(rollouts, &cached, now)];
+    if let Some((version, bundle)) = selected {
+        right.insert(0, evidence(*version, rollouts, &cached, now));
+        right.push(steps_panel(request, *version, bundle, rollouts));
     }
-    let mut left = vec![bundles(all, chosen.map(|(version, _)| *version), &heard, now)];
-    left.extend(learning::parts(api, ask).await);
-    Sheet { title: "Models".into(), class: "models", head: head(all, trial), left, right }
+    let mut left = vec![bundles(rollouts, selected.map(|(version, _)| *version), &cached, now)];
+    left.extend(learning::panels(api, request).await);
+    PageContent {
+        title: "Models".into(),
+        class: "models",
+        head: head(rollouts, trial),
+        left,
+        right,
+    }
 }
 
-fn head(all: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Part {
-    let headline = match (trial, all.known.active) {
+fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Fragment {
+    let headline = match (trial, rollouts.latest.active) {
         (Some((version, bundle)), _) => match &bundle.region {
             Some(region) => format!("Bundle {version} is in canary in {region}"),
             None => format!("Bundle {version} is in {}", bundle.stage),
@@ -62,7 +77,7 @@ fn head(all: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Part {
     html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { @match (trial, all.known.active) {
+            p.lede { @match (trial, rollouts.latest.active) {
                 (Some(_), Some(active)) => { "It is compared with bundle " (active)
                     " on the same events. If it \
                                              does clearly worse, it is rolled back by itself." }
@@ -78,20 +93,25 @@ fn head(all: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Part {
     .into()
 }
 
-fn bundles(all: &Rollouts, chosen: Option<u64>, heard: &Heard, now: Duration) -> Part {
+fn bundles(
+    rollouts: &Rollouts,
+    selected: Option<u64>,
+    cached: &CachedRollouts,
+    now: Duration,
+) -> Fragment {
     html! {
         section.panel #bundles aria-labelledby="ladder-title" {
             header { h2 #ladder-title { "Bundles" }
-                span.more { "taken further step by step, on evidence" } (fresh(heard, now)) }
-            @if all.known.bundles.is_empty() {
-                (empty("model", "", "No bundle is registered", &html! {
+                span.more { "taken further step by step, on evidence" } (freshness(cached, now)) }
+            @if rollouts.latest.bundles.is_empty() {
+                (empty_state("model", "", "No bundle is registered", &html! {
                     "Nodes learn from what they see, and vote once they have seen enough." }))
             } @else { div.scroll { table.ladder {
                 thead { tr { th scope="col" { "Bundle" }
                     @for (_, title) in STAGES { th scope="col" { (title) } } th scope="col" { "Now"
                         } } }
-                tbody #ladder data-hold { @for (version, bundle) in all.known.bundles.iter().rev() {
-                    (rung(*version, bundle, chosen == Some(*version)))
+                tbody #ladder data-hold { @for (version, bundle) in rollouts.latest.bundles.iter().rev() {
+                    (bundle_row(*version, bundle, selected == Some(*version)))
                 } }
             } } }
         }
@@ -99,11 +119,11 @@ fn bundles(all: &Rollouts, chosen: Option<u64>, heard: &Heard, now: Duration) ->
     .into()
 }
 
-fn rung(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
+fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
     // Keep the last step of each kind, since a bundle can be rolled back and promoted again.
     let done: BTreeMap<&str, &str> = bundle.steps.iter().map(|(s, e)| (&**s, &**e)).collect();
     let reached = STAGES.iter().rposition(|(stage, _)| done.keys().any(|s| s.starts_with(stage)));
-    let here = STAGES.iter().position(|(stage, _)| *stage == bundle.stage);
+    let current = STAGES.iter().position(|(stage, _)| *stage == bundle.stage);
     let class = match &*bundle.stage {
         "active" => "ok",
         "canary" | "shadow" => "high",
@@ -116,7 +136,7 @@ fn rung(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
                 " " span.soft.mono { (bundle.hash.get(..8).unwrap_or_default()) } }
             @for (n, (stage, _)) in STAGES.iter().enumerate() {
                 @let is_past = reached.is_some_and(|reached| n <= reached);
-                @let class = match (here == Some(n), is_past) {
+                @let class = match (current == Some(n), is_past) {
                     (true, _) => "step here",
                     (_, true) if reached == Some(n) => "step past end",
                     (_, true) => "step past",
@@ -136,20 +156,20 @@ fn rung(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
 }
 
 /// Sums all nodes' comparisons of a bundle with the one it would replace.
-fn pairs(version: u64, all: &Rollouts) -> Pairs {
-    let mut sum = Pairs::default();
-    let nodes = all.nodes.values().flatten();
+fn total_comparisons(version: u64, rollouts: &Rollouts) -> PairedCounts {
+    let mut sum = PairedCounts::default();
+    let nodes = rollouts.nodes.values().flatten();
     for report in nodes.flat_map(|s| &s.reports).filter(|r| r.version == version) {
         sum.add(&report.pairs);
     }
     sum
 }
 
-fn evidence(version: u64, all: &Rollouts, heard: &Heard, now: Duration) -> Part {
-    let pairs = pairs(version, all);
+fn evidence(version: u64, rollouts: &Rollouts, cached: &CachedRollouts, now: Duration) -> Fragment {
+    let pairs = total_comparisons(version, rollouts);
     let share = |some: u64| some as f64 / pairs.rows.max(1) as f64;
     let each = |micros: u64| micros as f64 / pairs.rows.max(1) as f64;
-    let slow = (each(pairs.took) * SLOWER as f64).max(SLOW_MICROS as f64);
+    let slow = (each(pairs.took) * MAX_SLOWDOWN as f64).max(SLOW_MICROS as f64);
     let gauge = |name: &str, value: String, part: f64, limit: String| {
         html! { tr { th scope="row" { (name) } td.r { b { (value) } }
         td.bar { (bar(part * 0.95, Some(0.95), if part >= 1.0 { "odd" } else { "v" })) }
@@ -160,16 +180,16 @@ fn evidence(version: u64, all: &Rollouts, heard: &Heard, now: Duration) -> Part 
     html! {
         section.panel #evidence aria-labelledby="evidence-title" {
             header { h2 #evidence-title { "Bundle " (version) " beside what it replaces" }
-                (fresh(heard, now)) }
+                (freshness(cached, now)) }
             div.body {
                 @if pairs.rows == 0 { p.soft {
                     "Nothing is measured: it is in no trial, or no event came." } }
                 @else {
                     table.plain.gauges { tbody {
-                        (gauge("New alerts", percent(share(pairs.new)), share(pairs.new) / ALARMS,
-                            format!("of {}", percent(ALARMS))))
-                        (gauge("Missing votes", percent(more), more / LACKING,
-                            format!("of {}", percent(LACKING))))
+                        (gauge("New alerts", percent(share(pairs.new)), share(pairs.new) / MIN_TOLERATED_ALARM_RATE,
+                            format!("of {}", percent(MIN_TOLERATED_ALARM_RATE))))
+                        (gauge("Missing votes", percent(more), more / MAX_EXTRA_MISSING_RATE,
+                            format!("of {}", percent(MAX_EXTRA_MISSING_RATE))))
                         (gauge("Time per event", format!("{:.0} µs", each(pairs.micros)),
                             each(pairs.micros) / slow, format!("of {slow:.0} µs")))
                     } }
@@ -178,10 +198,10 @@ fn evidence(version: u64, all: &Rollouts, heard: &Heard, now: Duration) -> Part 
                             " gone. Clearly over a limit, \
                         it is rolled back by itself." }
                 }
-                @if let Some(bundle) = all.known.bundles.get(&version) {
+                @if let Some(bundle) = rollouts.latest.bundles.get(&version) {
                     details.deeper { summary { "Steps and their evidence" } ol {
-                        @for (step, why) in &bundle.steps { li { b { (visible(step)) } " "
-                            (visible(&cut(why, 300))) } }
+                        @for (step, reason) in &bundle.steps { li { b { (visible(step)) } " "
+                            (visible(&truncate(reason, 300))) } }
                     } }
                 }
             }
@@ -191,39 +211,43 @@ fn evidence(version: u64, all: &Rollouts, heard: &Heard, now: Duration) -> Part 
 }
 
 /// Renders the bundle that each node uses.
-fn uses(all: &Rollouts, heard: &Heard, now: Duration) -> Part {
-    let mut regions: BTreeMap<&str, Vec<&Standing>> = BTreeMap::new();
-    for standing in all.nodes.values().flatten() {
-        regions.entry(&standing.region).or_default().push(standing);
+fn usage_panel(rollouts: &Rollouts, cached: &CachedRollouts, now: Duration) -> Fragment {
+    let mut regions: BTreeMap<&str, Vec<&RolloutStatus>> = BTreeMap::new();
+    for status in rollouts.nodes.values().flatten() {
+        regions.entry(&status.region).or_default().push(status);
     }
-    let silent: Vec<&str> =
-        all.nodes.iter().filter(|(_, said)| said.is_err()).map(|(name, _)| &**name).collect();
-    let words = |nodes: &[&Standing]| {
-        let all: BTreeSet<String> = nodes
+    let unreachable: Vec<&str> = rollouts
+        .nodes
+        .iter()
+        .filter(|(_, result)| result.is_err())
+        .map(|(name, _)| &**name)
+        .collect();
+    let words = |nodes: &[&RolloutStatus]| {
+        let rollouts: BTreeSet<String> = nodes
             .iter()
             .map(|s| {
                 s.uses.map_or_else(|| "their own".into(), |version| format!("bundle {version}"))
             })
             .collect();
-        all.into_iter().collect::<Vec<_>>().join(", ")
+        rollouts.into_iter().collect::<Vec<_>>().join(", ")
     };
     html! {
         section.panel #uses aria-labelledby="uses-title" {
-            header { h2 #uses-title { "Models by node" } (fresh(heard, now)) }
+            header { h2 #uses-title { "Models by node" } (freshness(cached, now)) }
             ul.body.works.uses {
                 @for (region, nodes) in &regions { li { b { (region) }
                     svg width=(nodes.len().min(10) * 15) height="13" aria-hidden="true" {
-                        @for (n, standing) in nodes.iter().take(10).enumerate() {
-                            @let is_new = standing.uses.is_some() && standing.uses !=
-                                all.known.active;
+                        @for (n, status) in nodes.iter().take(10).enumerate() {
+                            @let is_new = status.uses.is_some() && status.uses !=
+                                rollouts.latest.active;
                             rect class=(if is_new { "new" } else { "v" })
                                 x=(format!("{}.5", n * 15)) y=".5"
-                                width="12" height="12" rx="2.5" { title { (standing.name) } }
+                                width="12" height="12" rx="2.5" { title { (status.name) } }
                         }
                     }
                     span { (words(nodes)) }
                 } }
-                @if !silent.is_empty() { li.bad { b {} span { (silent.join(", ")) ": no response" }
+                @if !unreachable.is_empty() { li.bad { b {} span { (unreachable.join(", ")) ": no response" }
                     } }
             }
         }
@@ -232,10 +256,13 @@ fn uses(all: &Rollouts, heard: &Heard, now: Duration) -> Part {
 }
 
 /// Returns the steps available to a bundle, as (form value, label, step).
-fn next(bundle: &BundleView, all: &Rollouts) -> Vec<(&'static str, String, BundleStep)> {
+fn available_steps(
+    bundle: &BundleView,
+    rollouts: &Rollouts,
+) -> Vec<(&'static str, String, BundleStep)> {
     let smallest = || {
         let mut regions: BTreeMap<&str, usize> = BTreeMap::new();
-        all.nodes.values().flatten().for_each(|s| *regions.entry(&s.region).or_default() += 1);
+        rollouts.nodes.values().flatten().for_each(|s| *regions.entry(&s.region).or_default() += 1);
         regions.into_iter().min_by_key(|(_, nodes)| *nodes).map(|(region, _)| region.to_owned())
     };
     let back = ("rolled-back", "Roll back".to_owned(), BundleStep::Rollback);
@@ -256,10 +283,15 @@ fn next(bundle: &BundleView, all: &Rollouts) -> Vec<(&'static str, String, Bundl
     }
 }
 
-fn steps(ask: &Ask, version: u64, bundle: &BundleView, all: &Rollouts) -> Part {
-    let next = next(bundle, all);
-    let chosen = next.iter().find(|(stage, ..)| *stage == ask.field("step"));
-    let may = ask.may(Resource::Bundles);
+fn steps_panel(
+    request: &PageRequest,
+    version: u64,
+    bundle: &BundleView,
+    rollouts: &Rollouts,
+) -> Fragment {
+    let next = available_steps(bundle, rollouts);
+    let selected = next.iter().find(|(stage, ..)| *stage == request.param("step"));
+    let can_write = request.can_write(Resource::Bundles);
     html! {
         section.panel #steps aria-labelledby="steps-title" {
             header { h2 #steps-title { "Bundle " (version) } }
@@ -270,12 +302,12 @@ fn steps(ask: &Ask, version: u64, bundle: &BundleView, all: &Rollouts) -> Part {
                         div.seg role="radiogroup" aria-label="Step" { @for (stage, name, _) in &next
                             {
                             label { input type="radio" name="step" value=(stage)
-                                checked[chosen.is_some_and(|(s, ..)| s == stage)]; (name) }
+                                checked[selected.is_some_and(|(s, ..)| s == stage)]; (name) }
                         } }
                         noscript { button.btn { "Show the plan" } }
                     }
                 }
-                @if let Some((stage, name, step)) = chosen {
+                @if let Some((stage, name, step)) = selected {
                     form.stack method="post" action="/do/bundle" {
                         input type="hidden" name="version" value=(version);
                         input type="hidden" name="stage" value=(stage);
@@ -283,13 +315,13 @@ fn steps(ask: &Ask, version: u64, bundle: &BundleView, all: &Rollouts) -> Part {
                             name="region" value=(region); }
                         input type="hidden" name="back" value={ "/models?bundle=" (version) };
                         div.plan { h3 { "What will happen" } ul { li {
-                            @match all.plan(version, step) { Ok(what) => { (visible(&what)) "." }
-                                Err(why) => { (visible(&why.to_string())) } } } } }
-                        (reason("misses the port 3389 case"))
-                        div.acts { button.btn.main disabled[!may] { (name) } }
+                            @match rollouts.plan(version, step) { Ok(description) => { (visible(&description)) "." }
+                                Err(reason) => { (visible(&reason.to_string())) } } } } }
+                        (reason_field("misses the port 3389 case"))
+                        div.acts { button.btn.main disabled[!can_write] { (name) } }
                     }
                 }
-                @if !may { p.soft { "Your role " (ask.role)
+                @if !can_write { p.soft { "Your role " (request.role)
                     " may look; an ML engineer may change this." } }
             }
         }

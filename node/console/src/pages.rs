@@ -1,8 +1,8 @@
 //! The table of pages. A new page is a module with a function `page`, and a row here.
 
 use super::{
-    Ask, Console, Sheet, actors, audit, chaos, cluster, exceptions, forecast, incident, me, models,
-    notify, overview, playbooks, responses, search, summary, threats,
+    Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, exceptions,
+    findings, forecast, incident, models, notify, overview, playbooks, responses, search, summary,
 };
 use ::cluster::BoxFuture;
 
@@ -11,7 +11,7 @@ pub struct Page {
     pub path: &'static str,
     /// The path of the navigation entry that is highlighted on this page.
     pub section: &'static str,
-    render: for<'a> fn(&'a Console, &'a Ask) -> BoxFuture<'a, Sheet>,
+    render: for<'a> fn(&'a Console, &'a PageRequest) -> BoxFuture<'a, PageContent>,
 }
 
 macro_rules! page {
@@ -23,7 +23,7 @@ macro_rules! page {
 pub const PAGES: &[Page] = &[
     page!("/", "/", overview::page),
     page!("/summary", "/", summary::page),
-    page!("/threats", "/threats", threats::page),
+    page!("/threats", "/threats", findings::page),
     page!("/threats/{id}", "/threats", incident::page),
     page!("/exceptions", "/threats", exceptions::page),
     page!("/notify", "/threats", notify::page),
@@ -36,7 +36,7 @@ pub const PAGES: &[Page] = &[
     page!("/chaos", "/chaos", chaos::page),
     page!("/audit", "/audit", audit::page),
     page!("/search", "/search", search::page),
-    page!("/me", "/me", me::page),
+    page!("/me", "/me", account::page),
 ];
 
 impl Page {
@@ -51,6 +51,6 @@ pub fn find(path: &str) -> Option<&'static Page> {
 }
 
 /// Renders the requested page.
-pub(super) async fn render(console: &Console, request: &Ask) -> Sheet {
+pub(super) async fn render(console: &Console, request: &PageRequest) -> PageContent {
     (find(request.page).unwrap_or(&PAGES[0]).render)(console, request).await
 }

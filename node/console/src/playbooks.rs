@@ -1,25 +1,27 @@
 //! The playbooks page: published response playbooks and their versions.
 
-use super::cluster::reason;
-use super::look::{empty, failed, fresh};
-use super::{Ask, Part, Sheet};
+use super::cluster::reason_field;
+use super::widgets::{empty_state, error_state, freshness};
+use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
 use admin::Rollouts;
+use coordination::roles::Resource;
 use maud::{Markup, html};
 use models::rollout::message::PlaybookView;
-use regions::roles::Resource;
 use std::time::Duration;
 use text::{plural, visible};
 
-type Heard = super::sources::Heard<Rollouts>;
+type CachedRollouts = super::cluster_cache::Cached<Rollouts>;
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
-    let (heard, now) = (api.rollouts().await, api.now());
-    let list = match &heard.value {
-        Some(all) => list(ask, all, &heard, now),
-        None => html! { section.panel #playbooks { (failed(heard.error.as_deref())) } }.into(),
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let (cached, now) = (api.rollouts().await, api.now());
+    let list = match &cached.value {
+        Some(all) => list(request, all, &cached, now),
+        None => {
+            html! { section.panel #playbooks { (error_state(cached.error.as_deref())) } }.into()
+        }
     };
-    let count = heard.value.as_ref().map_or(0, |all| all.known.playbooks.len() as u64);
+    let count = cached.value.as_ref().map_or(0, |all| all.latest.playbooks.len() as u64);
     let headline = match count {
         0 => "No playbooks".to_owned(),
         count => plural(count, "playbook", "playbooks"),
@@ -31,7 +33,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
                 their versions. " a href="/responses" { "What was run" } }
         } }
     };
-    Sheet {
+    PageContent {
         title: "Playbooks".into(),
         class: "whole",
         head: head.into(),
@@ -40,18 +42,18 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     }
 }
 
-fn list(ask: &Ask, all: &Rollouts, heard: &Heard, now: Duration) -> Part {
-    let known = &all.known.playbooks;
+fn list(request: &PageRequest, all: &Rollouts, cached: &CachedRollouts, now: Duration) -> Fragment {
+    let known = &all.latest.playbooks;
     html! {
         section.panel #playbooks aria-labelledby="playbooks-title" {
-            header { h2 #playbooks-title { "By name" } (fresh(heard, now)) }
-            @if known.is_empty() { (empty("act", "", "None is published", &html! {
+            header { h2 #playbooks-title { "By name" } (freshness(cached, now)) }
+            @if known.is_empty() { (empty_state("act", "", "None is published", &html! {
                 "Publish one: " code { "watchfire playbook publish FILE" } })) }
             @else { div.scroll { table.cards {
                 thead { tr { th scope="col" { "Playbook" } th scope="col" { "Active" }
                     th scope="col" { "Versions" } th {} } }
                 tbody #playbook-rows data-hold { @for (name, playbook) in known {
-                    (row(ask, name, playbook))
+                    (row(request, name, playbook))
                 } }
             } } }
         }
@@ -59,8 +61,8 @@ fn list(ask: &Ask, all: &Rollouts, heard: &Heard, now: Duration) -> Part {
     .into()
 }
 
-fn row(ask: &Ask, name: &str, playbook: &PlaybookView) -> Markup {
-    let may = ask.may(Resource::Playbooks);
+fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {
+    let can_write = request.can_write(Resource::Playbooks);
     let others = || playbook.versions.keys().rev().filter(|one| playbook.active != Some(**one));
     html! {
         tr id={ "playbook-" (name) } tabindex="-1" data-row {
@@ -78,8 +80,8 @@ fn row(ask: &Ask, name: &str, playbook: &PlaybookView) -> Markup {
                     input type="hidden" name="name" value=(name);
                     label.field { span { "Version" } select name="version" {
                         @for version in others() { option { (version) } } } }
-                    (reason("tried last week"))
-                    div.acts { button.btn.main disabled[!may] { "Activate" } }
+                    (reason_field("tried last week"))
+                    div.acts { button.btn.main disabled[!can_write] { "Activate" } }
                 }
             } } }
         }

@@ -1,22 +1,22 @@
 //! SVG charts of hourly counts and their forecasts.
 
-use super::look::clock;
-use forecast::windows::Window;
+use super::widgets::short_time;
+use domain::Timestamp;
+use forecast::windows::CriticalWindow;
 use forecast::{Forecast, Outlook};
 use maud::{Markup, html};
-use report::forecasts::short;
+use report::forecasts::format_compact;
 use std::fmt::Write as _;
-use threat::Timestamp;
 
 /// The width of the view box. The chart is stretched to fit its container.
 const WIDTH: f64 = 720.0;
 
 /// The number of labels on the time axis.
-const NAMED: usize = 5;
+const AXIS_LABELS: usize = 5;
 
 /// The time range and height of a chart.
 #[derive(Clone, Copy, Debug)]
-pub struct Frame {
+pub struct ChartSize {
     /// Hours of history.
     pub past: usize,
     /// Hours of forecast.
@@ -60,63 +60,68 @@ impl Scale {
 }
 
 /// Renders history and forecast, with prediction intervals and any critical windows.
-pub fn hours(outlook: &Outlook, frame: Frame, critical: &[Window], now: Timestamp) -> Markup {
+pub fn hourly_chart(
+    outlook: &Outlook,
+    size: ChartSize,
+    critical: &[CriticalWindow],
+    now: Timestamp,
+) -> Markup {
     let values = outlook.series.values();
-    let seen = &values[values.len().saturating_sub(frame.past)..];
+    let observed = &values[values.len().saturating_sub(size.past)..];
     let forecast = outlook.forecast.as_ref().ok();
-    let next = forecast.map_or(0, |forecast| forecast.mean.len().min(frame.next));
+    let next = forecast.map_or(0, |forecast| forecast.mean.len().min(size.next));
     let mean = forecast.map_or(&[][..], |forecast| &forecast.mean[..next]);
     let bands = || forecast.iter().flat_map(|forecast| &forecast.bands);
     let inner = bands().next().map_or(&[][..], |band| &band.high[..next]);
-    let most = seen.iter().chain(mean).chain(inner).copied().fold(1.0, f64::max);
-    let scale = Scale { steps: seen.len() + next, top: most * 1.08, height: frame.height };
-    let first = values.len() - seen.len();
+    let max = observed.iter().chain(mean).chain(inner).copied().fold(1.0, f64::max);
+    let scale = Scale { steps: observed.len() + next, top: max * 1.08, height: size.height };
+    let first = values.len() - observed.len();
     let time = |at: usize| outlook.series.time(first).plus_secs(at as f64 * 3_600.0);
     // Low charts are also narrow, so they get fewer labels.
-    let named = if frame.height < 100.0 { 3 } else { NAMED };
-    let places = (0..named).map(|n| n * scale.steps.saturating_sub(1) / (named - 1));
+    let labels = if size.height < 100.0 { 3 } else { AXIS_LABELS };
+    let positions = (0..labels).map(|n| n * scale.steps.saturating_sub(1) / (labels - 1));
     // The forecast starts at the last observed value.
-    let now_at = seen.len().saturating_sub(1);
+    let now_at = observed.len().saturating_sub(1);
     let label = format!(
         "{} an hour, at most {}; {}",
         outlook.subject,
-        short(seen.iter().copied().fold(0.0, f64::max)),
+        format_compact(observed.iter().copied().fold(0.0, f64::max)),
         if next > 0 { "with a forecast" } else { "no forecast yet" }
     );
     html! {
         figure {
-            svg.plot viewBox=(format!("0 0 {WIDTH} {}", frame.height)) height=(frame.height)
+            svg.plot viewBox=(format!("0 0 {WIDTH} {}", size.height)) height=(size.height)
                 preserveAspectRatio="none" role="img" aria-label=(label) {
-                path.grid d=(grid(frame.height)) {}
+                path.grid d=(grid(size.height)) {}
                 @for window in critical.iter().filter(|window| window.first < next) {
-                    @let (from, to) = (scale.x(seen.len() + window.first),
-                        scale.x(seen.len() + window.last.min(next - 1) + 1));
-                    rect.critical x=(format!("{from:.1}")) y="0" height=(frame.height)
+                    @let (from, to) = (scale.x(observed.len() + window.first),
+                        scale.x(observed.len() + window.last.min(next - 1) + 1));
+                    rect.critical x=(format!("{from:.1}")) y="0" height=(size.height)
                         width=(format!("{:.1}", (to - from).max(3.0))) {}
                 }
                 @for (n, band) in bands().enumerate().collect::<Vec<_>>().into_iter().rev() {
                     @let class = if n == 0 { "usual" } else { "usual wide" };
                     polygon class=(class)
-                        points=(scale.band(seen.len(), &band.low[..next], &band.high[..next])) {}
+                        points=(scale.band(observed.len(), &band.low[..next], &band.high[..next])) {}
                 }
-                polyline.line points=(scale.points(0, seen)) {}
-                polyline.expected points=(scale.points(seen.len(), mean)) {}
+                polyline.line points=(scale.points(0, observed)) {}
+                polyline.expected points=(scale.points(observed.len(), mean)) {}
                 @if next > 0 {
-                    path.limit d=(format!("M{:.1} 0V{}", scale.x(now_at), frame.height)) {}
+                    path.limit d=(format!("M{:.1} 0V{}", scale.x(now_at), size.height)) {}
                 }
             }
             div.axis {
-                @for at in places { span { (clock(time(at), now)) } }
+                @for at in positions { span { (short_time(time(at), now)) } }
             }
         }
     }
 }
 
 /// Renders the recent event rate from (age in seconds, events per second) samples.
-pub fn recent(all: &[(f64, f64)], height: f64) -> Markup {
-    let most = all.iter().map(|(_, value)| *value).fold(1.0, f64::max);
+pub fn rate_chart(all: &[(f64, f64)], height: f64) -> Markup {
+    let max = all.iter().map(|(_, value)| *value).fold(1.0, f64::max);
     let oldest = all.iter().map(|(age, _)| *age).fold(60.0, f64::max);
-    let scale = Scale { steps: 2, top: most * 1.08, height };
+    let scale = Scale { steps: 2, top: max * 1.08, height };
     let points = all
         .iter()
         .map(|(age, value)| format!("{:.1},{:.1}", (1.0 - age / oldest) * WIDTH, scale.y(*value)));
@@ -125,12 +130,12 @@ pub fn recent(all: &[(f64, f64)], height: f64) -> Markup {
         figure {
             svg.plot viewBox=(format!("0 0 {WIDTH} {height}")) height=(height)
                 preserveAspectRatio="none" role="img"
-                aria-label=(format!("events in a second, at most {}", short(most.round()))) {
+                aria-label=(format!("events in a second, at most {}", format_compact(max.round()))) {
                 path.grid d=(grid(height)) {}
                 polyline.line points=(points.join(" ")) {}
             }
             div.axis { span { (format!("{:.0} min ago", (oldest / 60.0).ceil())) }
-                span { "at most " (short(most.round())) } span { "now" } }
+                span { "at most " (format_compact(max.round())) } span { "now" } }
         }
     }
 }
@@ -141,7 +146,7 @@ fn grid(height: f64) -> String {
 }
 
 /// Renders the chart's legend.
-pub fn key(forecast: Option<&Forecast>) -> Markup {
+pub fn legend(forecast: Option<&Forecast>) -> Markup {
     html! {
         ul.key {
             li { i.l {} "counted" }

@@ -1,183 +1,217 @@
 //! Global search over pages, findings, nodes, actors, model bundles, playbooks and region
 //! operations.
 
-use super::actors::short;
-use super::board::Sorted;
-use super::frame::places;
-use super::look::{encoded, icon};
-use super::{Ask, Part, Sheet};
+use super::actors::display_path;
+use super::finding_cache::FindingSnapshot;
+use super::layout::nav_items;
+use super::widgets::{icon, url_encode};
+use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
+use coordination::directives::RegionDirective;
 use maud::html;
-use regions::orders::Order;
 use text::{number, plural, visible};
 
 /// The result limit per kind, followed by the overall limit. The individual pages list the rest.
-const OF_A_KIND: usize = 6;
-const ALL: usize = 24;
+const MAX_PER_KIND: usize = 6;
+const MAX_RESULTS: usize = 24;
 
 /// A search result.
-struct Found {
+struct SearchResult {
     icon: &'static str,
     name: String,
-    what: String,
+    description: String,
     link: String,
 }
 
-impl Found {
-    fn new(icon: &'static str, name: &str, what: impl Into<String>, link: String) -> Self {
-        Self { icon, name: visible(name), what: what.into(), link }
+impl SearchResult {
+    fn new(icon: &'static str, name: &str, description: impl Into<String>, link: String) -> Self {
+        Self { icon, name: visible(name), description: description.into(), link }
     }
 }
 
 /// The lowercased words of a query.
-struct Words(Vec<String>);
+struct SearchTerms(Vec<String>);
 
-impl Words {
+impl SearchTerms {
     /// Returns whether `text` contains every term.
-    fn are_in(&self, text: &str) -> bool {
+    fn all_in(&self, text: &str) -> bool {
         let text = text.to_lowercase();
         self.0.iter().all(|word| text.contains(word))
     }
 }
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
-    let typed = ask.field("q").trim();
-    let words = Words(typed.to_lowercase().split_whitespace().map(str::to_owned).collect());
-    let mut found = pages(api, &words);
-    if !words.0.is_empty() {
-        let (sorted, survey, actors, rollouts) =
-            tokio::join!(api.sorted(), api.survey(), api.actors(), api.rollouts());
-        found.extend(findings(&sorted.unwrap_or_default(), &words, typed));
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let query = request.param("q").trim();
+    let terms = SearchTerms(query.to_lowercase().split_whitespace().map(str::to_owned).collect());
+    let mut found = pages(api, &terms);
+    if !terms.0.is_empty() {
+        let (snapshot, survey, actors, rollouts) =
+            tokio::join!(api.finding_snapshot(), api.survey(), api.actors(), api.rollouts());
+        found.extend(findings(&snapshot.unwrap_or_default(), &terms, query));
         if let Some(survey) = &survey.value {
-            found.extend(nodes(survey, &words));
+            found.extend(nodes(survey, &terms));
         }
         if let Some(all) = &rollouts.value {
-            found.extend(documents(&all.known, &words));
+            found.extend(documents(&all.latest, &terms));
         }
         let nodes = actors.value.iter().flat_map(|nodes| nodes.iter());
         let all = nodes.flat_map(|node| node.actors.iter().flatten().map(move |one| (node, one)));
-        let named = all.filter(|(node, actor)| {
-            let path = short(&actor.path);
+        let matching = all.filter(|(node, actor)| {
+            let path = display_path(&actor.path);
             // A query that names only a node should not list all its actors.
-            words.0.iter().any(|word| path.contains(&**word))
-                && words.are_in(&format!("{} {path}", node.node))
+            terms.0.iter().any(|word| path.contains(&**word))
+                && terms.all_in(&format!("{} {path}", node.node))
         });
-        found.extend(named.take(OF_A_KIND).map(|(node, actor)| {
-            let link = format!("/actors?on={}", encoded(&format!("{}/{}", node.node, actor.path)));
-            Found::new("tree", &short(&actor.path), format!("actor on {}", node.node), link)
+        found.extend(matching.take(MAX_PER_KIND).map(|(node, actor)| {
+            let link =
+                format!("/actors?on={}", url_encode(&format!("{}/{}", node.node, actor.path)));
+            SearchResult::new(
+                "tree",
+                &display_path(&actor.path),
+                format!("actor on {}", node.node),
+                link,
+            )
         }));
     }
-    found.truncate(ALL);
+    found.truncate(MAX_RESULTS);
     let head = html! {
         div #head { div.head { div { h1 { "Search" } } }
             form.filter role="search" action="/search" { label.query {
                 (icon("find", "")) span.sr { "Search" }
-                input type="search" name="q" data-filter value=(typed)
+                input type="search" name="q" data-filter value=(query)
                     placeholder="an address, an account, a node, a page";
             } } }
     };
-    Sheet {
+    PageContent {
         title: "Search".into(),
         class: "whole",
         head: head.into(),
-        left: vec![results(&found, typed)],
+        left: vec![results(&found, query)],
         right: Vec::new(),
     }
 }
 
-fn results(found: &[Found], typed: &str) -> Part {
+fn results(found: &[SearchResult], query: &str) -> Fragment {
     html! {
         section.panel #results aria-label="Results" {
             ul.found { @for one in found { li { a href=(one.link) {
-                (icon(one.icon, "")) b { (one.name) } span.soft { (one.what) }
+                (icon(one.icon, "")) b { (one.name) } span.soft { (one.description) }
             } } } }
-            @if found.is_empty() { p.none { "Nothing has " b { (visible(typed)) } "." } }
+            @if found.is_empty() { p.none { "Nothing has " b { (visible(query)) } "." } }
         }
     }
     .into()
 }
 
-fn pages(api: &Console, words: &Words) -> Vec<Found> {
-    let all = places(api).map(|place| (place.icon, place.name, place.path));
+fn pages(api: &Console, terms: &SearchTerms) -> Vec<SearchResult> {
+    let all = nav_items(api).map(|item| (item.icon, item.name, item.path));
     let more = [
         ("up", "Summary", "/summary"),
         ("off", "Exceptions", "/exceptions"),
         ("up", "Notify", "/notify"),
         ("user", "You", "/me"),
     ];
-    let named = all.chain(more).filter(|(_, name, _)| words.are_in(name));
-    named.map(|(icon, name, path)| Found::new(icon, name, "page", path.to_owned())).collect()
+    let matching = all.chain(more).filter(|(_, name, _)| terms.all_in(name));
+    matching
+        .map(|(icon, name, path)| SearchResult::new(icon, name, "page", path.to_owned()))
+        .collect()
 }
 
 /// Searches findings by ID, entity, class, rule and target.
-fn findings(sorted: &Sorted, words: &Words, typed: &str) -> Vec<Found> {
-    let by_id = typed.parse().ok().and_then(|id| sorted.record(id));
+fn findings(snapshot: &FindingSnapshot, terms: &SearchTerms, query: &str) -> Vec<SearchResult> {
+    let by_id = query.parse().ok().and_then(|id| snapshot.record(id));
     if let Some(record) = by_id {
         let link = format!("/threats/{}", record.id);
-        return vec![Found::new("eye", &record.entity.to_string(), record.class.title(), link)];
+        return vec![SearchResult::new(
+            "eye",
+            &record.entity.to_string(),
+            record.class.title(),
+            link,
+        )];
     }
-    let is_named = |row: &&super::board::Row| {
-        row.first().entity.with_text(|entity| words.are_in(entity))
-            || words.are_in(row.first().class.title())
+    let is_match = |row: &&super::finding_cache::FindingRow| {
+        row.first().entity.with_text(|entity| terms.all_in(entity))
+            || terms.all_in(row.first().class.title())
             || row.records().any(|record| {
-                record.rules.iter().chain(record.targets.iter()).any(|text| words.are_in(text))
+                record.rules.iter().chain(record.targets.iter()).any(|text| terms.all_in(text))
             })
     };
-    let named: Vec<_> = sorted.rows.iter().filter(is_named).collect();
-    let mut found: Vec<Found> = named
+    let matching: Vec<_> = snapshot.rows.iter().filter(is_match).collect();
+    let mut found: Vec<SearchResult> = matching
         .iter()
-        .take(OF_A_KIND)
+        .take(MAX_PER_KIND)
         .map(|row| {
             let first = row.first();
             let state = if row.is_open() { "" } else { ", closed" };
-            let what = format!("{}, {}{state}", first.class.title(), row.severity().name());
-            Found::new("eye", &first.entity.to_string(), what, format!("/threats/{}", first.id))
+            let description = format!("{}, {}{state}", first.class.title(), row.severity().name());
+            SearchResult::new(
+                "eye",
+                &first.entity.to_string(),
+                description,
+                format!("/threats/{}", first.id),
+            )
         })
         .collect();
-    if named.len() > OF_A_KIND {
-        let all = format!("All {} threats with {typed}", number(named.len() as u64));
-        found.push(Found::new("find", &all, "", format!("/threats?q={}", encoded(typed))));
+    if matching.len() > MAX_PER_KIND {
+        let all = format!("All {} threats with {query}", number(matching.len() as u64));
+        found.push(SearchResult::new(
+            "find",
+            &all,
+            "",
+            format!("/threats?q={}", url_encode(query)),
+        ));
     }
     found
 }
 
 /// Searches nodes, regions and region operations.
-fn nodes(survey: &admin::Survey, words: &Words) -> Vec<Found> {
+fn nodes(survey: &admin::ClusterSurvey, terms: &SearchTerms) -> Vec<SearchResult> {
     let regions = &survey.regions.regions;
     let mut found = Vec::new();
     for name in regions.keys() {
-        let page = format!("/cluster?region={}", encoded(name));
-        if words.are_in(&format!("region {name}")) {
-            let its = survey.members.values().filter(|seat| seat.region == *name).count();
-            let what = plural(its as u64, "node", "nodes");
-            found.push(Found::new("net", &format!("Region {name}"), what, page.clone()));
+        let page = format!("/cluster?region={}", url_encode(name));
+        if terms.all_in(&format!("region {name}")) {
+            let node_count =
+                survey.members.values().filter(|member| member.region == *name).count();
+            let description = plural(node_count as u64, "node", "nodes");
+            found.push(SearchResult::new(
+                "net",
+                &format!("Region {name}"),
+                description,
+                page.clone(),
+            ));
         }
-        for (order, word) in [(Order::Drain, "Drain"), (Order::Failover, "Fail over")] {
+        for (order, word) in
+            [(RegionDirective::Drain, "Drain"), (RegionDirective::Failover, "Fail over")]
+        {
             let title = format!("{word} region {name}");
-            if words.are_in(&title) {
-                let link = format!("{page}&order={}", order.word());
-                found.push(Found::new("act", &title, "shows the plan first", link));
+            if terms.all_in(&title) {
+                let link = format!("{page}&order={}", order.as_str());
+                found.push(SearchResult::new("act", &title, "shows the plan first", link));
             }
         }
     }
-    let named = survey.members.iter().filter(|(name, _)| words.are_in(name));
-    found.extend(named.map(|(name, seat)| {
-        let link = format!("/actors?q={}", encoded(name));
-        Found::new("host", name, format!("node in {}", seat.region), link)
+    let matching = survey.members.iter().filter(|(name, _)| terms.all_in(name));
+    found.extend(matching.map(|(name, member)| {
+        let link = format!("/actors?q={}", url_encode(name));
+        SearchResult::new("host", name, format!("node in {}", member.region), link)
     }));
-    found.truncate(2 * OF_A_KIND);
+    found.truncate(2 * MAX_PER_KIND);
     found
 }
 
 /// Searches model bundles and playbooks.
-fn documents(known: &models::rollout::message::Standing, words: &Words) -> Vec<Found> {
-    let bundles = known.bundles.iter().rev().map(|(version, bundle)| {
+fn documents(
+    status: &models::rollout::message::RolloutStatus,
+    terms: &SearchTerms,
+) -> Vec<SearchResult> {
+    let bundles = status.bundles.iter().rev().map(|(version, bundle)| {
         let link = format!("/models?bundle={version}");
-        Found::new("model", &format!("Bundle {version}"), bundle.stage.clone(), link)
+        SearchResult::new("model", &format!("Bundle {version}"), bundle.stage.clone(), link)
     });
-    let playbooks = known.playbooks.keys();
+    let playbooks = status.playbooks.keys();
     let playbooks =
-        playbooks.map(|name| Found::new("act", name, "playbook", "/playbooks".to_owned()));
-    let named = bundles.chain(playbooks).filter(|one| words.are_in(&one.name));
-    named.take(OF_A_KIND).collect()
+        playbooks.map(|name| SearchResult::new("act", name, "playbook", "/playbooks".to_owned()));
+    let matching = bundles.chain(playbooks).filter(|one| terms.all_in(&one.name));
+    matching.take(MAX_PER_KIND).collect()
 }

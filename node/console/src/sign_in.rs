@@ -1,7 +1,7 @@
 //! The sign-in page.
 
-use super::frame::{alone, mark};
-use super::look::encoded;
+use super::layout::{bare_response, logo};
+use super::widgets::url_encode;
 use crate::Console;
 use axum::extract::State;
 use axum::http::header::HeaderMap;
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Returns `to` if it is a path on this origin and `/` otherwise, which prevents open redirects.
-pub fn within(to: Option<&String>) -> &str {
+pub fn safe_redirect(to: Option<&String>) -> &str {
     to.map(String::as_str)
         .filter(|to| {
             to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n'])
@@ -24,36 +24,37 @@ pub fn within(to: Option<&String>) -> &str {
 pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap) -> Response {
     let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(&uri);
     let query = query.map(|query| query.0).unwrap_or_default();
-    let to = within(query.get("to"));
+    let to = safe_redirect(query.get("to"));
     if let (Some(code), Some(state)) = (query.get("code"), query.get("state")) {
-        return back(to, code, state, &headers);
+        return oidc_callback(to, code, state, &headers);
     }
     // An attacker can craft this URL, so show `error` only if it looks like an OAuth error code.
-    let is_word = |why: &&String| why.chars().all(|c| c.is_ascii_lowercase() || c == '_');
-    let why = query.get("error").map(|why| {
-        let why = Some(why).filter(is_word).map_or("for a reason of its own", String::as_str);
-        format!("The company's sign-in did not let you in: {why}")
+    let is_error_code = |error: &&String| error.chars().all(|c| c.is_ascii_lowercase() || c == '_');
+    let error = query.get("error").map(|error| {
+        let error =
+            Some(error).filter(is_error_code).map_or("for a reason of its own", String::as_str);
+        format!("The company's sign-in did not let you in: {error}")
     });
-    form(&api, to, why.as_deref(), &headers)
+    form(&api, to, error.as_deref(), &headers)
 }
 
 /// Returns the sign-in page with an error message.
-pub fn refused(
+pub fn error_page(
     api: &Console,
     to: &str,
     status: StatusCode,
-    why: &str,
+    error: &str,
     headers: &HeaderMap,
 ) -> Response {
-    (status, form(api, to, Some(why), headers)).into_response()
+    (status, form(api, to, Some(error), headers)).into_response()
 }
 
 /// Returns a page that posts the OIDC code. The `SameSite` login cookie is only sent with a request
 /// from one of our own pages.
-fn back(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
+fn oidc_callback(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
-            h1.brand { (mark()) "Watchfire" }
+            h1.brand { (logo()) "Watchfire" }
             form #shown method="post" action="/do/sign-in" {
                 input type="hidden" name="to" value=(to);
                 input type="hidden" name="code" value=(code);
@@ -63,13 +64,13 @@ fn back(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
         }
         script src="/sign-in.js" data-to=(to) {}
     };
-    alone("Sign in", headers, &body)
+    bare_response("Sign in", headers, &body)
 }
 
-fn form(api: &Console, to: &str, why: Option<&str>, headers: &HeaderMap) -> Response {
+fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
-            h1.brand { (mark()) "Watchfire" }
+            h1.brand { (logo()) "Watchfire" }
             form.panel.stack method="post" action="/do/sign-in" {
                 input type="hidden" name="to" value=(to);
                 label.field { span { "Name" }
@@ -77,9 +78,9 @@ fn form(api: &Console, to: &str, why: Option<&str>, headers: &HeaderMap) -> Resp
                 label.field { span { "Password" }
                     input name="password" type="password" autocomplete="current-password"
                         required; }
-                @if let Some(why) = why { p.bad #told role="alert" { (why) } }
+                @if let Some(error) = error { p.bad #told role="alert" { (error) } }
                 button.btn.main { "Sign in" }
-                @if api.signs_in().is_ok() {
+                @if api.oidc_client().is_ok() {
                     a.btn #openid href="/api/v1/openid" { "Use your company's account" }
                 }
             }
@@ -96,12 +97,12 @@ fn form(api: &Console, to: &str, why: Option<&str>, headers: &HeaderMap) -> Resp
         }
         script src="/sign-in.js" data-to=(to) {}
     };
-    alone("Sign in", headers, &body)
+    bare_response("Sign in", headers, &body)
 }
 
 /// Returns the sign-in URL that redirects to `to` afterwards.
-pub fn path(to: &str) -> String {
-    format!("/sign-in?to={}", encoded(to))
+pub fn url(to: &str) -> String {
+    format!("/sign-in?to={}", url_encode(to))
 }
 
 #[cfg(test)]
@@ -109,8 +110,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_is_led_elsewhere() {
-        let to = |to: &str| within(Some(&to.to_owned())).to_owned();
+    fn external_redirects_are_rejected() {
+        let to = |to: &str| safe_redirect(Some(&to.to_owned())).to_owned();
         assert_eq!(to("/threats?view=open"), "/threats?view=open");
         for other in ["https://evil.example", "//evil.example", "/\\evil.example", "/a\r\nb"] {
             assert_eq!(to(other), "/", "{other}");

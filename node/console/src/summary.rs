@@ -1,35 +1,35 @@
 //! The summary page: a report over a day, week or month for occasional readers, suitable for
 //! printing or saving as PDF.
 
-use super::board::Sorted;
-use super::look::{badge, failed, when};
-use super::overview::link;
-use super::threats::word;
-use super::{Ask, Part, Sheet};
+use super::finding_cache::FindingSnapshot;
+use super::findings::classification_label;
+use super::overview::incident_url;
+use super::widgets::{badge, error_state, time_tag};
+use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
-use admin::{assignee, grouped, label_of};
-use cluster::replication::Record;
+use admin::{assignee, group_incidents, label_of};
+use cluster::replication::ReplicatedFinding;
+use coordination::findings::TriageStatus;
+use domain::{Classification, Timestamp};
 use maud::html;
-use regions::threats::Status;
 use std::collections::BTreeMap;
 use text::{number, plural, visible};
-use threat::{Classification, Timestamp};
 
 /// The selectable periods in days, followed by the default.
-const DAYS: [(u16, &str); 3] = [(1, "Day"), (7, "Week"), (30, "Month")];
-const USUAL: u16 = 7;
+const PERIODS: [(u16, &str); 3] = [(1, "Day"), (7, "Week"), (30, "Month")];
+const DEFAULT_DAYS: u16 = 7;
 
 /// The numbers of incidents and entities listed, chosen to fit on two printed pages.
-const INCIDENTS: usize = 12;
-const SOURCES: usize = 8;
+const MAX_INCIDENTS: usize = 12;
+const MAX_ENTITIES: usize = 8;
 
 /// The findings last seen within a period.
 #[derive(Default)]
-struct Found<'a>(Vec<&'a Record>);
+struct PeriodFindings<'a>(Vec<&'a ReplicatedFinding>);
 
-impl<'a> Found<'a> {
-    fn between(sorted: &'a Sorted, from: Timestamp, to: Timestamp) -> Self {
-        let all = sorted.rows.iter().flat_map(|row| row.records());
+impl<'a> PeriodFindings<'a> {
+    fn between(snapshot: &'a FindingSnapshot, from: Timestamp, to: Timestamp) -> Self {
+        let all = snapshot.rows.iter().flat_map(|row| row.records());
         Self(all.filter(|record| record.last_seen >= from && record.last_seen < to).collect())
     }
 
@@ -40,59 +40,73 @@ impl<'a> Found<'a> {
         kinds
     }
 
-    fn count(&self, is: impl Fn(&Record) -> bool) -> u64 {
-        self.0.iter().filter(|record| is(record)).count() as u64
+    fn count(&self, predicate: impl Fn(&ReplicatedFinding) -> bool) -> u64 {
+        self.0.iter().filter(|record| predicate(record)).count() as u64
     }
 }
 
-pub async fn page(api: &Console, ask: &Ask) -> Sheet {
-    let days = ask.field("days").parse().ok();
-    let days = days.filter(|days| DAYS.iter().any(|(one, _)| one == days)).unwrap_or(USUAL);
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let days = request.param("days").parse().ok();
+    let days =
+        days.filter(|days| PERIODS.iter().any(|(one, _)| one == days)).unwrap_or(DEFAULT_DAYS);
     let now = api.wall();
-    let back = |times: f64| now.plus_secs(-f64::from(days) * times * 86_400.0);
-    let sorted = match api.sorted().await {
-        Ok(sorted) => sorted,
+    let periods_ago = |times: f64| now.plus_secs(-f64::from(days) * times * 86_400.0);
+    let snapshot = match api.finding_snapshot().await {
+        Ok(snapshot) => snapshot,
         Err(error) => {
-            let left = vec![html! { section.panel #kinds { (failed(Some(&error.to_string()))) } }];
+            let left =
+                vec![html! { section.panel #kinds { (error_state(Some(&error.to_string()))) } }];
             let head = html! { div.head #head { h1 { "Summary" } } }.into();
-            let left = left.into_iter().map(Part::from).collect();
-            return Sheet { title: "Summary".into(), class: "whole", head, left, right: vec![] };
+            let left = left.into_iter().map(Fragment::from).collect();
+            return PageContent {
+                title: "Summary".into(),
+                class: "whole",
+                head,
+                left,
+                right: vec![],
+            };
         }
     };
-    let found = Found::between(&sorted, back(1.0), now.plus_secs(1.0));
-    let before = Found::between(&sorted, back(2.0), back(1.0));
-    Sheet {
+    let current = PeriodFindings::between(&snapshot, periods_ago(1.0), now.plus_secs(1.0));
+    let previous = PeriodFindings::between(&snapshot, periods_ago(2.0), periods_ago(1.0));
+    PageContent {
         title: "Summary".into(),
         class: "whole",
-        head: head(days, back(1.0), now, &found, &before),
-        left: vec![kinds(&found, &before), incidents(&found, now), sources(&found)],
+        head: head(days, periods_ago(1.0), now, &current, &previous),
+        left: vec![kinds(&current, &previous), incidents(&current, now), sources(&current)],
         right: Vec::new(),
     }
 }
 
-fn head(days: u16, from: Timestamp, now: Timestamp, found: &Found<'_>, before: &Found<'_>) -> Part {
-    let (here, earlier) = (found.0.len() as u64, before.0.len() as u64);
-    let headline = match here {
+fn head(
+    days: u16,
+    from: Timestamp,
+    now: Timestamp,
+    current: &PeriodFindings<'_>,
+    previous: &PeriodFindings<'_>,
+) -> Fragment {
+    let (total, earlier) = (current.0.len() as u64, previous.0.len() as u64);
+    let headline = match total {
         0 => "Nothing was found".to_owned(),
-        here => format!("{} found", plural(here, "threat was", "threats were")),
+        total => format!("{} found", plural(total, "threat was", "threats were")),
     };
-    let change = match here.cmp(&earlier) {
+    let change = match total.cmp(&earlier) {
         std::cmp::Ordering::Equal => "As many as before.".to_owned(),
-        std::cmp::Ordering::Greater => format!("{} more than before.", number(here - earlier)),
-        std::cmp::Ordering::Less => format!("{} fewer than before.", number(earlier - here)),
+        std::cmp::Ordering::Greater => format!("{} more than before.", number(total - earlier)),
+        std::cmp::Ordering::Less => format!("{} fewer than before.", number(earlier - total)),
     };
-    let open = found.count(|record| record.status() != Status::Closed);
-    let said = |label| found.count(|record| label_of(record) == Some(label));
+    let open = current.count(|record| record.status() != TriageStatus::Closed);
+    let count_labelled = |label| current.count(|record| label_of(record) == Some(label));
     html! {
         div.head #head {
             div {
                 h1 { (headline) }
-                p.lede { (when(from, now)) " to " (when(now, now)) " UTC. " (change) " "
+                p.lede { (time_tag(from, now)) " to " (time_tag(now, now)) " UTC. " (change) " "
                     b { (number(open)) } " still open, "
-                    (number(said(Classification::TruePositive))) " confirmed, "
-                    (number(said(Classification::FalsePositive))) " false." }
+                    (number(count_labelled(Classification::TruePositive))) " confirmed, "
+                    (number(count_labelled(Classification::FalsePositive))) " false." }
             }
-            nav.acts aria-label="Length" { @for (one, name) in DAYS {
+            nav.acts aria-label="Length" { @for (one, name) in PERIODS {
                 a.chip aria-current=[(one == days).then_some("true")]
                     href={ "/summary?days=" (one) } { (name) }
             } }
@@ -101,8 +115,8 @@ fn head(days: u16, from: Timestamp, now: Timestamp, found: &Found<'_>, before: &
     .into()
 }
 
-fn kinds(found: &Found<'_>, before: &Found<'_>) -> Part {
-    let (now, earlier) = (found.kinds(), before.kinds());
+fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Fragment {
+    let (now, earlier) = (current.kinds(), previous.kinds());
     let mut all: Vec<(&str, u64, u64)> = Vec::new();
     for kind in now.keys().chain(earlier.keys().filter(|kind| !now.contains_key(*kind))) {
         let count = |kinds: &BTreeMap<_, u64>| kinds.get(kind).copied().unwrap_or_default();
@@ -115,8 +129,8 @@ fn kinds(found: &Found<'_>, before: &Found<'_>) -> Part {
             @if all.is_empty() { p.none { "None, and none before." } } @else { table {
                 thead { tr { th scope="col" { "Kind" } th.r scope="col" { "Now" }
                     th.r scope="col" { "Before" } } }
-                tbody { @for (kind, now, before) in all { tr {
-                    th scope="row" { (kind) } td.r { (number(now)) } td.r.soft { (number(before)) }
+                tbody { @for (kind, now, previous) in all { tr {
+                    th scope="row" { (kind) } td.r { (number(now)) } td.r.soft { (number(previous)) }
                 } } }
             } }
         }
@@ -124,40 +138,40 @@ fn kinds(found: &Found<'_>, before: &Found<'_>) -> Part {
     .into()
 }
 
-fn incidents(found: &Found<'_>, now: Timestamp) -> Part {
-    let is_false = |r: &&&Record| label_of(r) == Some(Classification::FalsePositive);
-    let all = grouped(found.0.iter().filter(|record| !is_false(record)).copied());
-    let known: BTreeMap<_, _> = found.0.iter().map(|record| (record.id, *record)).collect();
+fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Fragment {
+    let is_false = |r: &&&ReplicatedFinding| label_of(r) == Some(Classification::FalsePositive);
+    let all = group_incidents(current.0.iter().filter(|record| !is_false(record)).copied());
+    let by_id: BTreeMap<_, _> = current.0.iter().map(|record| (record.id, *record)).collect();
     html! {
         section.panel #worst aria-labelledby="worst-title" {
             header { h2 #worst-title { "The gravest incidents" } }
             @if all.is_empty() { p.none { "None." } } @else { div.scroll { table { tbody {
-                @for one in all.iter().take(INCIDENTS) {
-                    @let records = || one.threats.iter().filter_map(|id| known.get(id).copied());
+                @for one in all.iter().take(MAX_INCIDENTS) {
+                    @let records = || one.findings.iter().filter_map(|id| by_id.get(id).copied());
                     tr {
                         td { (badge(one.severity)) }
-                        th scope="row" { a.name href=(link(one)) { (visible(&one.title)) } }
-                        td.num { (when(one.first_seen, now)) }
+                        th scope="row" { a.name href=(incident_url(one)) { (visible(&one.title)) } }
+                        td.num { (time_tag(one.first_seen, now)) }
                         td { @match records().find_map(label_of) {
-                            Some(label) => { (word(label)) }
+                            Some(label) => { (classification_label(label)) }
                             None => @match records().find_map(assignee) {
-                                Some(who) => { (visible(who)) " works on it" }
+                                Some(user) => { (visible(user)) " works on it" }
                                 None => { span.soft { "not looked at" } }
                             }
                         } }
                     }
                 }
             } } } }
-            @if all.len() > INCIDENTS { p.none {
-                (plural((all.len() - INCIDENTS) as u64, "incident more", "incidents more")) } }
+            @if all.len() > MAX_INCIDENTS { p.none {
+                (plural((all.len() - MAX_INCIDENTS) as u64, "incident more", "incidents more")) } }
         }
     }
     .into()
 }
 
-fn sources(found: &Found<'_>) -> Part {
+fn sources(current: &PeriodFindings<'_>) -> Fragment {
     let mut verdicts: BTreeMap<String, u64> = BTreeMap::new();
-    for record in &found.0 {
+    for record in &current.0 {
         *verdicts.entry(record.entity.to_string()).or_default() += record.verdicts();
     }
     let mut all: Vec<_> = verdicts.into_iter().collect();
@@ -166,7 +180,7 @@ fn sources(found: &Found<'_>) -> Part {
         section.panel #sources aria-labelledby="sources-title" {
             header { h2 #sources-title { "Hosts and accounts with most verdicts" } }
             @if all.is_empty() { p.none { "None." } } @else { table { tbody {
-                @for (name, count) in all.iter().take(SOURCES) { tr {
+                @for (name, count) in all.iter().take(MAX_ENTITIES) { tr {
                     th.mono scope="row" { (visible(name)) } td.r { (number(*count)) }
                 } }
             } } }

@@ -3,8 +3,9 @@
 
 mod tally;
 
-pub use tally::{Reason, Tally};
+pub use tally::{RejectReason, Tally};
 
+use domain::lock;
 use host::clock::{Clock, SystemClock};
 use monitor::{Metrics, Reporter};
 use pipeline::recognition::is_routine;
@@ -13,7 +14,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use text::{list, number, plural, visible};
-use threat::lock;
 
 /// The time a warning persists after the last rejection.
 const WARNING_TIME: Duration = Duration::from_secs(3_600);
@@ -59,7 +59,7 @@ impl Counter {
 struct SourceCounters {
     received: u64,
     analyzed: u64,
-    rejected: BTreeMap<Reason, Counter>,
+    rejected: BTreeMap<RejectReason, Counter>,
     programs: BTreeMap<String, Counter>,
     errors: Counter,
 }
@@ -91,13 +91,13 @@ impl SourceCounters {
 }
 
 /// Returns the warning about rejected records, unless the reason needs none of its own.
-fn describe(reason: Reason, counter: &Counter) -> Option<String> {
+fn describe(reason: RejectReason, counter: &Counter) -> Option<String> {
     let advice = match reason {
-        Reason::Malformed => "check the sender's output format",
-        Reason::Oversized => "shorten them at the sender",
-        Reason::MissingHeader => "send the log from its first line, or have Zeek write JSON",
-        Reason::Truncated => "check the sender's connection",
-        Reason::Duplicate | Reason::Unsupported => return None,
+        RejectReason::Malformed => "check the sender's output format",
+        RejectReason::Oversized => "shorten them at the sender",
+        RejectReason::MissingHeader => "send the log from its first line, or have Zeek write JSON",
+        RejectReason::Truncated => "check the sender's connection",
+        RejectReason::Duplicate | RejectReason::Unsupported => return None,
     };
     let (records, example) = (plural(counter.recent, "record", "records"), &counter.example);
     Some(format!("{records} rejected as {} ({example}); {advice}", reason.name()))
@@ -146,7 +146,7 @@ impl IngestStats {
     }
 
     /// Counts records that were rejected before they reached a decoder.
-    pub fn reject(&self, source: &str, reason: Reason, count: u64, example: &str) {
+    pub fn reject(&self, source: &str, reason: RejectReason, count: u64, example: &str) {
         if count > 0 {
             let mut tally = Tally::default();
             tally.reject(reason, count, || example.to_owned());
@@ -174,11 +174,11 @@ impl IngestStats {
 impl Reporter for IngestStats {
     fn warnings(&self) -> Vec<String> {
         let now = self.clock.now();
-        let of_source = |(source, counters): (&String, &SourceCounters)| {
+        let source_warnings = |(source, counters): (&String, &SourceCounters)| {
             let source = visible(source);
             counters.warnings(now).into_iter().map(move |text| format!("source {source}: {text}"))
         };
-        lock(&self.sources).iter().flat_map(of_source).collect()
+        lock(&self.sources).iter().flat_map(source_warnings).collect()
     }
 
     fn metrics(&self, out: &mut Metrics) {
@@ -191,7 +191,7 @@ impl Reporter for IngestStats {
         let help = "Received records that were analyzed.";
         out.add(("ingest_analyzed_total", "counter", help), by_source(|it| it.analyzed));
         let rejected = sources.iter().flat_map(|(name, it)| {
-            Reason::ALL.map(|reason| {
+            RejectReason::ALL.map(|reason| {
                 let total = it.rejected.get(&reason).map_or(0, |counter| counter.total);
                 ([("source", name.as_str()), ("reason", reason.name())], total as f64)
             })

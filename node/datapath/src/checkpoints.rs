@@ -10,77 +10,81 @@
 //! Nothing here is fsynced, because a loss costs only freshness. The data becomes durable with the
 //! next verdict commit.
 
-use super::limits::{COMMIT_STATES, PART_STATE_BYTES, STATES};
-use super::message::Checkpoint;
+use super::limits::{MAX_PART_STATE_BYTES, MAX_STATES_PER_COMMIT, MAX_STATES_PER_WORKLOAD};
+use super::message::CheckpointPart;
 use actors::losses::{Loss, Losses};
-use actors::ports::Threads;
+use actors::ports::ThreadMode;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::{Commit, EntityState, Error, Store};
 use tokio::task::JoinError;
 
 /// The key prefix of a workload's checkpoint version.
-const NAME: &str = "entities/";
+const KEY_PREFIX: &str = "entities/";
 
 /// The epoch and sequence number of a checkpoint. Greater is newer.
-pub type Mark = (u64, u64);
+pub type CheckpointVersion = (u64, u64);
 
 /// Stores entity state by workload.
-pub struct Checkpoints {
+pub struct CheckpointStore {
     store: Arc<Store>,
-    threads: Threads,
+    threads: ThreadMode,
     /// Counts entity history that is evicted or does not arrive.
     pub losses: Losses,
-    known: Mutex<BTreeMap<u32, Known>>,
+    workloads: Mutex<BTreeMap<u32, WorkloadState>>,
 }
 
 #[derive(Clone, Copy, Default)]
-struct Known {
-    mark: Mark,
+struct WorkloadState {
+    version: CheckpointVersion,
     /// Entries written since the workload was last pruned.
     written: usize,
 }
 
-impl Checkpoints {
+impl CheckpointStore {
     /// Loads the checkpoint versions from `store`.
     ///
     /// # Errors
     /// Fails if the store fails.
-    pub fn open(store: Arc<Store>, threads: Threads, losses: Losses) -> Result<Self, Error> {
-        let mut known = BTreeMap::new();
+    pub fn open(store: Arc<Store>, threads: ThreadMode, losses: Losses) -> Result<Self, Error> {
+        let mut workloads = BTreeMap::new();
         let view = store.view()?;
-        for name in view.checkpoint_names(NAME)? {
-            let workload = name.strip_prefix(NAME).and_then(|n| n.parse().ok());
+        for name in view.checkpoint_names(KEY_PREFIX)? {
+            let workload = name.strip_prefix(KEY_PREFIX).and_then(|n| n.parse().ok());
             let bytes = view.checkpoint(&name)?.and_then(|b| <[u8; 16]>::try_from(b).ok());
             if let (Some(workload), Some(bytes)) = (workload, bytes) {
-                let both = u128::from_le_bytes(bytes);
-                let mark = ((both >> 64) as u64, both as u64);
-                known.insert(workload, Known { mark, written: STATES });
+                let packed = u128::from_le_bytes(bytes);
+                let version = ((packed >> 64) as u64, packed as u64);
+                workloads
+                    .insert(workload, WorkloadState { version, written: MAX_STATES_PER_WORKLOAD });
             }
         }
-        Ok(Self { store, threads, losses, known: Mutex::new(known) })
+        Ok(Self { store, threads, losses, workloads: Mutex::new(workloads) })
     }
 
     /// Runs `work` on the blocking thread pool.
     ///
     /// # Errors
     /// Fails if `work` panics.
-    pub async fn aside<T: Send + 'static>(
+    pub async fn run_blocking<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> T + Send + 'static,
     ) -> Result<T, JoinError> {
         let this = Arc::clone(self);
-        self.threads.wait(move || work(&this)).await
+        self.threads.run_blocking(move || work(&this)).await
     }
 
-    fn known(&self) -> MutexGuard<'_, BTreeMap<u32, Known>> {
+    fn lock_workloads(&self) -> MutexGuard<'_, BTreeMap<u32, WorkloadState>> {
         // Nothing panics while holding this lock.
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+        self.workloads.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the checkpoint version of every workload.
-    pub fn marks(&self) -> BTreeMap<u32, Mark> {
-        self.known().iter().map(|(workload, known)| (*workload, known.mark)).collect()
+    pub fn versions(&self) -> BTreeMap<u32, CheckpointVersion> {
+        self.lock_workloads()
+            .iter()
+            .map(|(workload, current)| (*workload, current.version))
+            .collect()
     }
 
     /// Returns one page of a workload's state, starting after the entry with the given kind and
@@ -88,12 +92,17 @@ impl Checkpoints {
     ///
     /// # Errors
     /// Fails if the store fails.
-    pub fn part(&self, workload: u32, after: Option<(u8, u64)>) -> Result<Checkpoint, Error> {
+    pub fn read_part(
+        &self,
+        workload: u32,
+        after: Option<(u8, u64)>,
+    ) -> Result<CheckpointPart, Error> {
         // Read the version first, so that the state is at least as new.
-        let (epoch, sequence) = self.known().get(&workload).copied().unwrap_or_default().mark;
+        let (epoch, sequence) =
+            self.lock_workloads().get(&workload).copied().unwrap_or_default().version;
         let view = self.store.view()?;
-        let (states, last) = view.entities(workload, after, PART_STATE_BYTES)?;
-        Ok(Checkpoint { workload, epoch, after: 0, sequence, last, states })
+        let (states, last) = view.entities(workload, after, MAX_PART_STATE_BYTES)?;
+        Ok(CheckpointPart { workload, epoch, after: 0, sequence, last, states })
     }
 
     /// Takes ownership of a workload and fences off older epochs. The local state becomes the
@@ -111,15 +120,15 @@ impl Checkpoints {
         since: Option<u64>,
     ) -> Result<Vec<EntityState>, Error> {
         {
-            let mut all = self.known();
-            let known = all.entry(workload).or_default();
-            if known.mark.0 < epoch {
-                known.mark = (epoch, 1);
-                self.commit(workload, known.mark, Vec::new())?;
+            let mut all = self.lock_workloads();
+            let current = all.entry(workload).or_default();
+            if current.version.0 < epoch {
+                current.version = (epoch, 1);
+                self.commit(workload, current.version, Vec::new())?;
             }
         }
         let mut states = Vec::new();
-        self.store.view()?.each_entity(workload, |state| {
+        self.store.view()?.for_each_entity(workload, |state| {
             if since.is_none_or(|since| state.epoch > since) {
                 states.push(state);
             }
@@ -133,34 +142,34 @@ impl Checkpoints {
     ///
     /// # Errors
     /// Fails if the store fails.
-    pub fn keep(
+    pub fn append(
         &self,
         workload: u32,
         epoch: u64,
         states: &mut [EntityState],
-    ) -> Result<Option<Mark>, Error> {
-        let mut all = self.known();
-        let Some(known) = all.get_mut(&workload).filter(|k| k.mark.0 == epoch) else {
+    ) -> Result<Option<CheckpointVersion>, Error> {
+        let mut all = self.lock_workloads();
+        let Some(current) = all.get_mut(&workload).filter(|k| k.version.0 == epoch) else {
             return Ok(None);
         };
         if states.is_empty() {
-            return Ok(Some(known.mark));
+            return Ok(Some(current.version));
         }
-        let mark = (epoch, known.mark.1 + 1);
+        let version = (epoch, current.version.1 + 1);
         for state in states.iter_mut() {
-            (state.epoch, state.sequence) = mark;
+            (state.epoch, state.sequence) = version;
         }
-        self.write(workload, known, mark, states)?;
-        Ok(Some(mark))
+        self.write(workload, current, version, states)?;
+        Ok(Some(version))
     }
 
     /// Advances the sequence number to that of a replica in the same epoch. A replica can be ahead
     /// if this node lost unsynced checkpoints.
-    pub fn raise(&self, workload: u32, told: Mark) {
-        if let Some(known) = self.known().get_mut(&workload)
-            && known.mark.0 == told.0
+    pub fn advance_to(&self, workload: u32, remote: CheckpointVersion) {
+        if let Some(current) = self.lock_workloads().get_mut(&workload)
+            && current.version.0 == remote.0
         {
-            known.mark.1 = known.mark.1.max(told.1);
+            current.version.1 = current.version.1.max(remote.1);
         }
     }
 
@@ -169,18 +178,18 @@ impl Checkpoints {
     ///
     /// # Errors
     /// Fails if the store fails or an entry exceeds its size limit.
-    pub fn hold(&self, part: &Checkpoint) -> Result<Mark, Error> {
-        let mut all = self.known();
-        let known = all.entry(part.workload).or_default();
-        let (epoch, sequence) = known.mark;
+    pub fn apply_remote(&self, part: &CheckpointPart) -> Result<CheckpointVersion, Error> {
+        let mut all = self.lock_workloads();
+        let current = all.entry(part.workload).or_default();
+        let (epoch, sequence) = current.version;
         let follows = part.epoch == epoch && part.after <= sequence;
         let begins = part.epoch > epoch && part.after == 0;
         if follows || begins {
             let before = if follows { sequence } else { 0 };
             let reached = if part.last { part.sequence.max(before) } else { before };
-            self.write(part.workload, known, (part.epoch, reached), &part.states)?;
+            self.write(part.workload, current, (part.epoch, reached), &part.states)?;
         }
-        Ok(known.mark)
+        Ok(current.version)
     }
 
     /// Returns the entries changed after checkpoint `after` of `epoch`, or all entries if `after`
@@ -188,9 +197,14 @@ impl Checkpoints {
     ///
     /// # Errors
     /// Fails if the store fails.
-    pub fn after(&self, workload: u32, epoch: u64, after: u64) -> Result<Vec<EntityState>, Error> {
+    pub fn changes_after(
+        &self,
+        workload: u32,
+        epoch: u64,
+        after: u64,
+    ) -> Result<Vec<EntityState>, Error> {
         let mut states = Vec::new();
-        self.store.view()?.each_entity(workload, |state| {
+        self.store.view()?.for_each_entity(workload, |state| {
             if after == 0 || state.stamp() > (epoch, after) {
                 states.push(state);
             }
@@ -201,35 +215,40 @@ impl Checkpoints {
     fn write(
         &self,
         workload: u32,
-        known: &mut Known,
-        mark: Mark,
+        current: &mut WorkloadState,
+        version: CheckpointVersion,
         states: &[EntityState],
     ) -> Result<(), Error> {
         // Commit in chunks, because verdicts wait for the same file. The version is written last;
         // until then the data is newer than its version, which is harmless.
-        let ours = |state: &&EntityState| state.workload == workload;
-        let mut parts = states.chunks(COMMIT_STATES).peekable();
+        let in_workload = |state: &&EntityState| state.workload == workload;
+        let mut parts = states.chunks(MAX_STATES_PER_COMMIT).peekable();
         while let Some(part) = parts.next() {
-            let reached = if parts.peek().is_some() { (mark.0, 0) } else { mark };
-            let reached = reached.max(known.mark);
-            self.commit(workload, reached, part.iter().filter(ours).cloned().collect())?;
-            known.mark = reached;
+            let reached = if parts.peek().is_some() { (version.0, 0) } else { version };
+            let reached = reached.max(current.version);
+            self.commit(workload, reached, part.iter().filter(in_workload).cloned().collect())?;
+            current.version = reached;
         }
-        if states.is_empty() && known.mark != mark {
-            self.commit(workload, mark, Vec::new())?;
+        if states.is_empty() && current.version != version {
+            self.commit(workload, version, Vec::new())?;
         }
-        known.mark = known.mark.max(mark);
-        known.written += states.len();
-        if known.written > STATES / 4 {
-            known.written = 0;
+        current.version = current.version.max(version);
+        current.written += states.len();
+        if current.written > MAX_STATES_PER_WORKLOAD / 4 {
+            current.written = 0;
             self.prune(workload)?;
         }
         Ok(())
     }
 
-    fn commit(&self, workload: u32, mark: Mark, entities: Vec<EntityState>) -> Result<(), Error> {
-        let both = u128::from(mark.0) << 64 | u128::from(mark.1);
-        let checkpoints = vec![(format!("{NAME}{workload}"), both.to_le_bytes().to_vec())];
+    fn commit(
+        &self,
+        workload: u32,
+        version: CheckpointVersion,
+        entities: Vec<EntityState>,
+    ) -> Result<(), Error> {
+        let packed = u128::from(version.0) << 64 | u128::from(version.1);
+        let checkpoints = vec![(format!("{KEY_PREFIX}{workload}"), packed.to_le_bytes().to_vec())];
         self.store.commit(&Commit { checkpoints, entities, ..Commit::default() })?;
         Ok(())
     }
@@ -237,16 +256,16 @@ impl Checkpoints {
     /// Evicts the least recently changed entries above the limit.
     fn prune(&self, workload: u32) -> Result<(), Error> {
         let mut all = Vec::new();
-        self.store.view()?.each_entity(workload, |s| all.push((s.stamp(), s.kind, s.key)))?;
-        let over = all.len().saturating_sub(STATES);
-        if over == 0 {
+        self.store.view()?.for_each_entity(workload, |s| all.push((s.stamp(), s.kind, s.key)))?;
+        let excess = all.len().saturating_sub(MAX_STATES_PER_WORKLOAD);
+        if excess == 0 {
             return Ok(());
         }
         all.sort_unstable();
-        let old = all.into_iter().take(over).map(|(_, kind, key)| (workload, kind, key));
-        let forget_entities = old.collect();
-        self.losses.record(Loss::EntityCheckpointEvicted, over as u64);
-        self.store.commit(&Commit { forget_entities, ..Commit::default() })?;
+        let old = all.into_iter().take(excess).map(|(_, kind, key)| (workload, kind, key));
+        let remove_entities = old.collect();
+        self.losses.record(Loss::EntityCheckpointEvicted, excess as u64);
+        self.store.commit(&Commit { remove_entities, ..Commit::default() })?;
         Ok(())
     }
 }

@@ -1,48 +1,48 @@
 //! The detection engine of a cluster node. It admits jobs one at a time and dispatches their events
 //! to the shards. The verdict writer reports when their verdicts are durable.
 
-mod again;
-mod memory;
+mod dedup;
+mod entity_state;
 mod sources;
 
-use super::carrying::Taken;
-use super::checkpoints::Checkpoints;
-use super::keeper::{JOB, Job, Judged, Keeper};
+use super::checkpoint_replication::StateDelta;
+use super::checkpoints::CheckpointStore;
 use super::ledger::Ledger;
-use super::limits::{CLAIM_EVERY, JOBS, JOBS_TOGETHER, SOURCES};
-use super::message::{Batch, Durability, Share};
+use super::limits::{CLAIM_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS, MAX_TRACKED_SOURCES};
+use super::message::{Durability, OwnerBatch, Share};
+use super::verdict_writer::{CompletedJob, JOB_KEY, Job, VerdictWriter};
 use actors::observe::Directory;
-use actors::service::queue;
-use actors::supervise::Place;
+use actors::service::observe_queue;
+use actors::supervise::ChildContext;
 use cluster::BoxFuture;
-use cluster::fabric::Fabric;
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
-use pipeline::dispatcher::Dealer;
-use pipeline::supervision_tree::{Parts, References};
-use sources::{Source, Sources};
+use cluster::transport::Transport;
+use domain::{EventBatch, SourceId, SourceNames, Text};
+use pipeline::dispatcher::ShardDispatcher;
+use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
+use sources::{SourceState, SourceTable};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{EventBatch, SourceId, SourceNames, Text};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Interval, MissedTickBehavior};
 
 /// A request to analyze events that this node owns.
 #[derive(Debug)]
-pub struct Work {
+pub struct AnalyzeRequest {
     pub durability: Durability,
     /// The events, by source. Each share becomes one job.
     pub shares: Vec<Share>,
-    pub tell: oneshot::Sender<Answer>,
+    pub reply: oneshot::Sender<Admission>,
 }
 
 /// The engine's decision on an [`AnalyzeRequest`].
 #[derive(Debug)]
-pub enum Answer {
+pub enum Admission {
     /// Analysis has started. Each receiver yields once its job is done, or has failed to reach the
     /// requested durability.
-    Taken(Vec<oneshot::Receiver<Result<(), String>>>),
+    Accepted(Vec<oneshot::Receiver<Result<(), String>>>),
     /// This node does not hold a lease for all of the entities. Nothing was done.
     NotOwner,
     /// The request cannot be accepted.
@@ -52,25 +52,25 @@ pub enum Answer {
 /// A handle for submitting events to the engine.
 #[derive(Clone, Debug)]
 pub struct Engine {
-    work: mpsc::Sender<Work>,
+    requests: mpsc::Sender<AnalyzeRequest>,
     pub directory: Directory,
 }
 
 /// The dependencies of an [`Engine`].
-pub struct Making {
+pub struct EngineDeps {
     /// The engine registers source names in `sources`.
-    pub parts: Parts,
-    pub keeper: Arc<Keeper>,
+    pub pipeline: PipelineDeps,
+    pub writer: Arc<VerdictWriter>,
     pub ledger: Arc<Ledger>,
     /// The replicated findings.
-    pub threats: Arc<Replication>,
+    pub findings: Arc<Replication>,
     pub view: Arc<dyn ClusterView>,
-    pub fabric: Arc<Fabric>,
-    pub checkpoints: Arc<Checkpoints>,
+    pub transport: Arc<Transport>,
+    pub checkpoints: Arc<CheckpointStore>,
     /// The interval between entity state checkpoints.
-    pub checkpoint_every: Duration,
+    pub checkpoint_interval: Duration,
     /// Receives the captured entity state.
-    pub taken: mpsc::Sender<Taken>,
+    pub deltas: mpsc::Sender<StateDelta>,
 }
 
 /// The reason the engine stopped.
@@ -78,7 +78,7 @@ pub struct Making {
 pub enum Error {
     /// The actors failed to start, or a failure escalated.
     #[error("detection ended: {0}")]
-    Ended(String),
+    Terminated(String),
     /// The store failed.
     #[error(transparent)]
     Store(#[from] store::Error),
@@ -88,48 +88,48 @@ impl Engine {
     /// Creates an engine and its dispatch loop. The loop runs until it fails or all handles are
     /// dropped.
     pub fn new(
-        making: Making,
-        actors: &References,
+        deps: EngineDeps,
+        actors: &ActorHandles,
     ) -> (Self, impl Future<Output = Result<(), Error>> + Send + use<>) {
-        let (work, jobs) = mpsc::channel(JOBS);
-        let (shards, threats) = (actors.dealt_to.clone(), actors.threats.clone());
-        let (models, clock) = (making.parts.models.clone(), Arc::clone(&making.parts.clock));
-        let rules = Arc::clone(&making.parts.rules);
-        let dealing = Dealing {
-            dealer: Dealer::new(shards, threats, models, rules, false, clock),
-            names: making.parts.sources.clone(),
-            making,
-            sources: Sources::new(SOURCES),
+        let (requests, jobs) = mpsc::channel(MAX_QUEUED_JOBS);
+        let (shards, findings) = (actors.shard_inputs.clone(), actors.findings.clone());
+        let (models, clock) = (deps.pipeline.models.clone(), Arc::clone(&deps.pipeline.clock));
+        let rules = Arc::clone(&deps.pipeline.rules);
+        let dispatch_loop = DispatchLoop {
+            dispatcher: ShardDispatcher::new(shards, findings, models, rules, false, clock),
+            names: deps.pipeline.sources.clone(),
+            deps,
+            sources: SourceTable::new(MAX_TRACKED_SOURCES),
             jobs: 0,
             open: BTreeSet::new(),
             closed: 0,
             claimed: BTreeMap::new(),
             owned: BTreeMap::new(),
         };
-        (Self { work, directory: actors.directory.clone() }, dealing.run(jobs))
+        (Self { requests, directory: actors.directory.clone() }, dispatch_loop.run(jobs))
     }
 
     /// Returns a hook that reports the length of the request queue.
-    pub fn waiting(&self) -> impl Fn(&Place) + Send + Sync + use<> {
-        queue(&self.work)
+    pub fn queue_gauge(&self) -> impl Fn(&ChildContext) + Send + Sync + use<> {
+        observe_queue(&self.requests)
     }
 
     /// Submits events for analysis, waiting while the queue is full.
-    pub fn offer(&self, durability: Durability, shares: Vec<Share>) -> BoxFuture<'_, Answer> {
+    pub fn submit(&self, durability: Durability, shares: Vec<Share>) -> BoxFuture<'_, Admission> {
         Box::pin(async move {
-            let gone = || Answer::Refused("this node is about to end".into());
-            let (tell, told) = oneshot::channel();
-            if self.work.send(Work { durability, shares, tell }).await.is_err() {
+            let gone = || Admission::Refused("this node is about to end".into());
+            let (reply, response) = oneshot::channel();
+            if self.requests.send(AnalyzeRequest { durability, shares, reply }).await.is_err() {
                 return gone();
             }
-            told.await.unwrap_or_else(|_| gone())
+            response.await.unwrap_or_else(|_| gone())
         })
     }
 }
 
 /// The next step of the dispatch loop.
-enum Due {
-    Work(Work),
+enum LoopEvent {
+    Request(AnalyzeRequest),
     /// Check for newly owned workloads.
     Claim,
     /// Capture changed entity state.
@@ -143,21 +143,21 @@ struct Timers {
 }
 
 impl Timers {
-    fn new(checkpoint_every: Duration) -> Self {
-        let every = |pause| {
-            let mut timer = tokio::time::interval(pause);
+    fn new(checkpoint_interval: Duration) -> Self {
+        let every = |period| {
+            let mut timer = tokio::time::interval(period);
             timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
             timer
         };
-        Self { claim: every(CLAIM_EVERY), checkpoint: every(checkpoint_every) }
+        Self { claim: every(CLAIM_INTERVAL), checkpoint: every(checkpoint_interval) }
     }
 
     /// Waits for the next timer. The first tick of each is immediate.
-    async fn next(&mut self) -> Due {
+    async fn next(&mut self) -> LoopEvent {
         tokio::select! {
             biased;
-            _ = self.checkpoint.tick() => Due::Checkpoint,
-            _ = self.claim.tick() => Due::Claim,
+            _ = self.checkpoint.tick() => LoopEvent::Checkpoint,
+            _ = self.claim.tick() => LoopEvent::Claim,
         }
     }
 }
@@ -166,23 +166,23 @@ impl Timers {
 type Workloads = Vec<Vec<u32>>;
 
 /// Merges the batches of several sources by time, preserving the order within each source.
-fn merged(mut queues: Vec<VecDeque<EventBatch>>) -> impl Iterator<Item = EventBatch> {
+fn merge_by_time(mut queues: Vec<VecDeque<EventBatch>>) -> impl Iterator<Item = EventBatch> {
     let head =
-        |(place, queue): (usize, &VecDeque<EventBatch>)| Some((queue.front()?.begins(), place));
+        |(index, queue): (usize, &VecDeque<EventBatch>)| Some((queue.front()?.merge_time(), index));
     let mut heads: BTreeSet<_> = queues.iter().enumerate().filter_map(head).collect();
     std::iter::from_fn(move || {
-        let (_, place) = heads.pop_first()?;
-        let batch = queues[place].pop_front();
-        heads.extend(head((place, &queues[place])));
+        let (_, index) = heads.pop_first()?;
+        let batch = queues[index].pop_front();
+        heads.extend(head((index, &queues[index])));
         batch
     })
 }
 
-struct Dealing {
-    making: Making,
-    dealer: Dealer,
+struct DispatchLoop {
+    deps: EngineDeps,
+    dispatcher: ShardDispatcher,
     names: SourceNames,
-    sources: Sources,
+    sources: SourceTable,
     jobs: u64,
     /// The sources of dispatched jobs that await a barrier. While the disk is busy, several jobs
     /// share one barrier (group commit). They never share a source, so their counts are
@@ -196,63 +196,66 @@ struct Dealing {
     owned: BTreeMap<u32, u64>,
 }
 
-impl Dealing {
-    async fn run(mut self, mut jobs: mpsc::Receiver<Work>) -> Result<(), Error> {
+impl DispatchLoop {
+    async fn run(mut self, mut jobs: mpsc::Receiver<AnalyzeRequest>) -> Result<(), Error> {
         // Start change tracking before the first event.
-        self.take().await?;
-        let mut timers = Timers::new(self.making.checkpoint_every);
-        let mut recorded = self.making.keeper.recordings();
+        self.capture_changes().await?;
+        let mut timers = Timers::new(self.deps.checkpoint_interval);
+        let mut recorded = self.deps.writer.subscribe();
         loop {
             let idle = *recorded.borrow_and_update() >= self.closed;
-            if idle || self.open.len() >= JOBS_TOGETHER {
-                self.close().await;
+            if idle || self.open.len() >= MAX_JOBS_PER_COMMIT {
+                self.send_barrier().await;
             }
-            let due = tokio::select! {
+            let event = tokio::select! {
                 _ = recorded.changed(), if !self.open.is_empty() => continue,
-                work = jobs.recv() => match work {
-                    Some(work) => Due::Work(work),
+                request = jobs.recv() => match request {
+                    Some(request) => LoopEvent::Request(request),
                     None => return Ok(()),
                 },
-                due = timers.next() => due,
+                event = timers.next() => event,
             };
-            self.due(due).await?;
+            self.handle_event(event).await?;
         }
     }
 
     /// Sends a barrier for the open jobs, if there are any.
-    async fn close(&mut self) {
+    async fn send_barrier(&mut self) {
         if !std::mem::take(&mut self.open).is_empty() {
             self.closed = self.jobs;
             let number = self.jobs.to_le_bytes().to_vec();
-            self.dealer.barrier(Arc::new(BTreeMap::from([(JOB.to_owned(), number)]))).await;
+            self.dispatcher.barrier(Arc::new(BTreeMap::from([(JOB_KEY.to_owned(), number)]))).await;
         }
     }
 
-    async fn due(&mut self, due: Due) -> Result<(), Error> {
-        match due {
-            Due::Work(work) => self.work(work).await,
-            Due::Claim => self.claim().await,
-            Due::Checkpoint => self.take().await,
+    async fn handle_event(&mut self, event: LoopEvent) -> Result<(), Error> {
+        match event {
+            LoopEvent::Request(request) => self.handle_request(request).await,
+            LoopEvent::Claim => self.claim().await,
+            LoopEvent::Checkpoint => self.capture_changes().await,
         }
     }
 
-    async fn work(&mut self, Work { durability, shares, tell }: Work) -> Result<(), Error> {
+    async fn handle_request(
+        &mut self,
+        AnalyzeRequest { durability, shares, reply }: AnalyzeRequest,
+    ) -> Result<(), Error> {
         // The work proceeds even if the caller has gone away.
         let Some(admitted) = self.admit(durability, &shares).await? else {
-            let _gone = tell.send(Answer::NotOwner);
+            let _gone = reply.send(Admission::NotOwner);
             return Ok(());
         };
         // No barrier may be sent from here until all events of these jobs are dispatched.
-        let (mut doing, mut queues) = (Vec::new(), Vec::new());
+        let (mut pending, mut queues) = (Vec::new(), Vec::new());
         for ((source, mut batches), (id, workloads)) in shares.into_iter().zip(admitted) {
             let range =
                 batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
             let (copies, workloads) =
-                self.leave_out((&source, range), durability, &mut batches, workloads)?;
-            let (tell, done) = oneshot::channel();
-            doing.push(done);
+                self.remove_duplicates((&source, range), durability, &mut batches, workloads)?;
+            let (reply, done) = oneshot::channel();
+            pending.push(done);
             if batches.is_empty() {
-                self.making.keeper.follow(Judged { copies, durability, tell }).await;
+                self.deps.writer.enqueue_empty(CompletedJob { copies, durability, reply }).await;
                 continue;
             }
             let events = batches.iter().zip(workloads).map(|(batch, workloads)| {
@@ -264,16 +267,17 @@ impl Dealing {
                 known.job = self.jobs;
             }
             self.open.insert(source.clone());
-            let job = Job { source, id, range, events: events.collect(), durability, copies, tell };
-            self.making.keeper.expect(self.jobs, job);
-            let batch = |batch: Batch| EventBatch { source: id, ..batch.into_batch() };
+            let job =
+                Job { source, id, range, events: events.collect(), durability, copies, reply };
+            self.deps.writer.register(self.jobs, job);
+            let batch = |batch: OwnerBatch| EventBatch { source: id, ..batch.into_batch() };
             queues.push(batches.into_iter().map(batch).collect());
         }
-        let _gone = tell.send(Answer::Taken(doing));
-        for batch in merged(queues) {
-            self.dealer.deal(batch).await;
+        let _gone = reply.send(Admission::Accepted(pending));
+        for batch in merge_by_time(queues) {
+            self.dispatcher.dispatch(batch).await;
         }
-        self.dealer.flush().await;
+        self.dispatcher.flush().await;
         Ok(())
     }
 
@@ -287,54 +291,55 @@ impl Dealing {
         let mut admitted = Vec::new();
         for (source, batches) in shares {
             if self.open.contains(source) {
-                self.close().await;
+                self.send_barrier().await;
             }
-            let id = self.source(source).await;
+            let id = self.source_id(source).await;
             let Some(workloads) = self.workloads(batches) else { return Ok(None) };
-            if durability > Durability::Local && self.is_under_way(source, batches, &workloads)? {
+            if durability > Durability::Local && self.is_in_flight(source, batches, &workloads)? {
                 // The copies needed are only known once the earlier verdicts are durable.
                 let last = self.sources.get(source).map_or(0, |source| source.job);
-                self.close().await;
-                self.making.keeper.recorded(last).await;
+                self.send_barrier().await;
+                self.deps.writer.wait_recorded(last).await;
             }
             admitted.push((id, workloads));
         }
         // Load a workload's entity state before its first event. That can take seconds, so check
         // ownership again afterwards.
         self.claim().await?;
-        let judged: BTreeSet<&u32> = admitted.iter().flat_map(|it| &it.1).flatten().collect();
-        let acting = self.making.view.acting();
-        let stays = |w: &u32| acting.contains_key(w) && acting.get(w) == self.claimed.get(w);
-        let all_stay = judged.into_iter().all(stays);
-        Ok(all_stay.then_some(admitted))
+        let needed: BTreeSet<&u32> = admitted.iter().flat_map(|it| &it.1).flatten().collect();
+        let leased = self.deps.view.leased_workloads();
+        let is_still_owned =
+            |w: &u32| leased.contains_key(w) && leased.get(w) == self.claimed.get(w);
+        let all_owned = needed.into_iter().all(is_still_owned);
+        Ok(all_owned.then_some(admitted))
     }
 
     /// Returns the local ID of a source, registering the source if necessary.
-    async fn source(&mut self, name: &Text) -> SourceId {
+    async fn source_id(&mut self, name: &Text) -> SourceId {
         if let Some(known) = self.sources.get(name) {
             return known.id;
         }
-        let id = match self.sources.make_room() {
-            Some(Source { id, job, .. }) => {
+        let id = match self.sources.evict_if_full() {
+            Some(SourceState { id, job, .. }) => {
                 // The evicted source's events need their name until they are recorded.
-                self.close().await;
-                self.making.keeper.recorded(job).await;
-                self.dealer.surroundings.forget(id);
+                self.send_barrier().await;
+                self.deps.writer.wait_recorded(job).await;
+                self.dispatcher.cross_shard.reset_source(id);
                 self.names.rename(id, name.clone());
                 id
             }
             None => self.names.add(name.clone()),
         };
-        let source = Source { id, job: self.jobs, ..Source::default() };
-        self.sources.add(name.clone(), source);
+        let source = SourceState { id, job: self.jobs, ..SourceState::default() };
+        self.sources.insert(name.clone(), source);
         id
     }
 
     /// Returns the workload of each event, or `None` unless this node holds leases for all of them.
-    fn workloads(&self, batches: &[Batch]) -> Option<Workloads> {
-        let view = &self.making.view;
+    fn workloads(&self, batches: &[OwnerBatch]) -> Option<Workloads> {
+        let view = &self.deps.view;
         let shards = view.shards();
-        let (mut acts, mut all) = (BTreeSet::new(), Vec::with_capacity(batches.len()));
+        let (mut leased, mut all) = (BTreeSet::new(), Vec::with_capacity(batches.len()));
         let mut known: BTreeMap<usize, u32> = BTreeMap::new();
         for batch in batches {
             let mut workloads = Vec::with_capacity(batch.events.len());
@@ -343,17 +348,17 @@ impl Dealing {
                 let workload = match known.get(&shard) {
                     Some(workload) => *workload,
                     None => {
-                        let owner = view.owner(shard).filter(|o| o.node == view.me());
+                        let owner = view.owner(shard).filter(|o| o.node == view.node_id());
                         let workload = owner?.workload;
                         known.insert(shard, workload);
                         workload
                     }
                 };
-                if !acts.contains(&workload) {
-                    if !view.acts(workload) {
+                if !leased.contains(&workload) {
+                    if !view.has_lease(workload) {
                         return None;
                     }
-                    acts.insert(workload);
+                    leased.insert(workload);
                 }
                 workloads.push(workload);
             }

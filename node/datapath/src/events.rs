@@ -6,16 +6,16 @@
 
 mod field;
 
-use super::limits::PART_EVENTS;
-use super::message::{Batch, Error};
+use super::limits::MAX_PART_EVENTS;
+use super::message::{Error, OwnerBatch};
 use super::split::Portion;
 use cluster::framing;
-use field::{Field, bytes_of};
-use threat::event::{Body, Flow, Origin, RawRef};
-use threat::{Event, codec};
+use domain::event::{Body, Flow, Origin, RawRef};
+use domain::{Event, codec};
+use field::{Field, take_bytes};
 
 /// The header of a batch. The events follow it, and then their raw records.
-struct Head {
+struct BatchHeader {
     start: u64,
     end: u64,
     /// The distinct origins of the events.
@@ -29,16 +29,17 @@ struct Head {
 pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::Error> {
     for portion in portions {
         let mut origins: Vec<&Origin> = Vec::new();
-        let places: Vec<u32> = portion.events().map(|e| place(&mut origins, &e.origin)).collect();
-        let head = Head {
+        let origin_indices: Vec<u32> =
+            portion.events().map(|e| intern_origin(&mut origins, &e.origin)).collect();
+        let header = BatchHeader {
             start: portion.start(),
             end: portion.end(),
             origins: origins.into_iter().cloned().collect(),
-            events: places.len() as u32,
+            events: origin_indices.len() as u32,
             length: portion.bytes() as u32,
         };
-        head.put(out);
-        for (event, origin) in portion.events().zip(places) {
+        header.put(out);
+        for (event, origin) in portion.events().zip(origin_indices) {
             write_one(event, origin, portion.raw(event), out)?;
         }
         portion.events().for_each(|event| out.extend(portion.raw(event)));
@@ -47,7 +48,7 @@ pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::E
 }
 
 /// Returns the index of `origin`, adding it if it is new. Most batches have only one.
-fn place<'a>(seen: &mut Vec<&'a Origin>, origin: &'a Origin) -> u32 {
+fn intern_origin<'a>(seen: &mut Vec<&'a Origin>, origin: &'a Origin) -> u32 {
     let known = seen.iter().position(|o| *o == origin);
     known.unwrap_or_else(|| {
         seen.push(origin);
@@ -91,28 +92,29 @@ fn write_one(
 /// # Errors
 /// Fails on malformed input: too many events, an unknown origin, or raw records that do not match
 /// their declared lengths.
-pub fn read(mut bytes: &[u8]) -> Result<Vec<Batch>, Error> {
-    let all = bytes.len();
-    let from = &mut bytes;
-    let wrong = || Error::from(framing::Error::Length(all));
+pub fn read(mut bytes: &[u8]) -> Result<Vec<OwnerBatch>, Error> {
+    let total_len = bytes.len();
+    let input = &mut bytes;
+    let malformed = || Error::from(framing::Error::Length(total_len));
     let (mut batches, mut count) = (Vec::new(), 0);
-    while !from.is_empty() {
-        let Head { start, end, origins, events, length } = Head::get(from).ok_or_else(wrong)?;
+    while !input.is_empty() {
+        let BatchHeader { start, end, origins, events, length } =
+            BatchHeader::get(input).ok_or_else(malformed)?;
         count += events as usize;
-        if count > PART_EVENTS {
+        if count > MAX_PART_EVENTS {
             return Err(Error::Events(count));
         }
-        let room = Vec::with_capacity(events as usize);
-        let mut batch = Batch { start, end, events: room, ..Batch::default() };
+        let buffer = Vec::with_capacity(events as usize);
+        let mut batch = OwnerBatch { start, end, events: buffer, ..OwnerBatch::default() };
         let mut at = 0u32;
         for _ in 0..events {
-            let event = read_one(from, &origins, at)?.ok_or_else(wrong)?;
-            at = at.checked_add(event.raw.len).ok_or_else(wrong)?;
+            let event = read_one(input, &origins, at)?.ok_or_else(malformed)?;
+            at = at.checked_add(event.raw.len).ok_or_else(malformed)?;
             batch.events.push(event);
         }
-        batch.bytes = bytes_of(from, length as usize).ok_or_else(wrong)?.to_vec();
+        batch.bytes = take_bytes(input, length as usize).ok_or_else(malformed)?.to_vec();
         if length != at {
-            return Err(wrong());
+            return Err(malformed());
         }
         batches.push(batch);
     }
@@ -121,53 +123,53 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<Batch>, Error> {
 
 /// Decodes one event. Returns `None` if it is malformed or its origin is unknown.
 fn read_one(
-    from: &mut &[u8],
+    input: &mut &[u8],
     origins: &[Origin],
     start: u32,
 ) -> Result<Option<Event>, codec::Error> {
-    let Some(mut event) = read_fields(from, origins, start) else { return Ok(None) };
-    match bool::get(from) {
+    let Some(mut event) = read_fields(input, origins, start) else { return Ok(None) };
+    match bool::get(input) {
         Some(true) => {}
-        Some(false) => event.extra = codec::take(from)?,
+        Some(false) => event.extra = codec::take(input)?,
         None => return Ok(None),
     }
-    event.body = match Option::<Flow>::get(from) {
+    event.body = match Option::<Flow>::get(input) {
         Some(Some(flow)) => Body::Flow(flow),
-        Some(None) => codec::take(from)?,
+        Some(None) => codec::take(input)?,
         None => return Ok(None),
     };
     Ok(Some(event))
 }
 
 #[inline]
-fn read_fields(from: &mut &[u8], origins: &[Origin], start: u32) -> Option<Event> {
-    let origin = origins.get(u32::get(from)? as usize)?.clone();
-    let len = Field::get(from)?;
+fn read_fields(input: &mut &[u8], origins: &[Origin], start: u32) -> Option<Event> {
+    let origin = origins.get(u32::get(input)? as usize)?.clone();
+    let len = Field::get(input)?;
     Some(Event {
-        time: Field::get(from)?,
+        time: Field::get(input)?,
         origin,
-        position: Field::get(from)?,
-        src: Field::get(from)?,
-        dst: Field::get(from)?,
-        user: Field::get(from)?,
-        uid: Field::get(from)?,
-        label: Field::get(from)?,
+        position: Field::get(input)?,
+        src: Field::get(input)?,
+        dst: Field::get(input)?,
+        user: Field::get(input)?,
+        uid: Field::get(input)?,
+        label: Field::get(input)?,
         body: Body::Generic,
         extra: Vec::new(),
         raw: RawRef { start, len },
     })
 }
 
-field::by_fields!(Head { start, end, origins, events, length });
+field::by_fields!(BatchHeader { start, end, origins, events, length });
 
 #[cfg(test)]
 mod tests {
     use super::super::split::{Route, split};
     use super::*;
+    use domain::event::{ConnState, Dns, Endpoint, Host, Position, Value};
+    use domain::{EventBatch, Text, Timestamp};
     use proptest::prelude::*;
     use std::net::Ipv4Addr;
-    use threat::event::{ConnState, Dns, Endpoint, Host, Position, Value};
-    use threat::{EventBatch, Text, Timestamp};
 
     fn body(seed: u64) -> Body {
         let some = |n: u64| (!seed.is_multiple_of(n)).then_some(seed / n);
@@ -204,9 +206,9 @@ mod tests {
         event
     }
 
-    fn batch(of: &[(u64, String, Option<String>, Vec<u8>)]) -> EventBatch {
+    fn batch(specs: &[(u64, String, Option<String>, Vec<u8>)]) -> EventBatch {
         let mut batch = EventBatch { end_offset: 900, ..EventBatch::default() };
-        for (seed, host, text, raw) in of {
+        for (seed, host, text, raw) in specs {
             let mut event = event(*seed, host, text.clone(), raw);
             event.raw.start = batch.bytes.len() as u32;
             batch.bytes.extend(raw);
@@ -228,25 +230,25 @@ mod tests {
     proptest! {
         #[test]
         fn events_round_trip_with_their_raw_records(
-            of in prop::collection::vec(prop::collection::vec(any::<Any>(), 1..5), 0..4)
+            specs in prop::collection::vec(prop::collection::vec(any::<Any>(), 1..5), 0..4)
         ) {
-            let batches: Vec<EventBatch> = of.iter().map(|b| batch(b)).collect();
-            let back = read(&bytes_of(&batches)).unwrap();
-            prop_assert_eq!(back.len(), batches.len());
-            for (back, batch) in back.into_iter().zip(&batches) {
-                prop_assert_eq!((back.start, back.end), (7, 900));
-                prop_assert_eq!(&back.events, &batch.events);
-                prop_assert_eq!(&back.bytes, &batch.bytes);
+            let batches: Vec<EventBatch> = specs.iter().map(|b| batch(b)).collect();
+            let decoded = read(&bytes_of(&batches)).unwrap();
+            prop_assert_eq!(decoded.len(), batches.len());
+            for (decoded, batch) in decoded.into_iter().zip(&batches) {
+                prop_assert_eq!((decoded.start, decoded.end), (7, 900));
+                prop_assert_eq!(&decoded.events, &batch.events);
+                prop_assert_eq!(&decoded.bytes, &batch.bytes);
             }
         }
 
         #[test]
-        fn no_bytes_panic(bytes: Vec<u8>) {
+        fn arbitrary_bytes_do_not_panic(bytes: Vec<u8>) {
             let _ = read(&bytes);
         }
 
         #[test]
-        fn no_change_of_a_byte_panics_or_points_outside(at: prop::sample::Index, to: u8) {
+        fn corrupted_byte_keeps_raw_records_in_bounds(at: prop::sample::Index, to: u8) {
             let event = (5, "10.0.0.1".to_owned(), Some("x".to_owned()), vec![1, 2, 3]);
             let mut bytes = bytes_of(&[batch(&[event.clone(), event])]);
             let at = at.index(bytes.len());
@@ -259,19 +261,19 @@ mod tests {
     }
 
     #[test]
-    fn an_address_that_is_written_as_a_name_is_read_as_an_address() {
+    fn address_encoded_as_name_decodes_as_address() {
         let mut named = batch(&[(1, String::new(), None, vec![])]);
         let host = Host::Name("10.0.0.1".into());
         named.events[0].src = Some(Endpoint { host, port: None });
-        let back = read(&bytes_of(&[named])).unwrap();
-        let src = back[0].events[0].src.as_ref().unwrap();
+        let decoded = read(&bytes_of(&[named])).unwrap();
+        let src = decoded[0].events[0].src.as_ref().unwrap();
         assert_eq!(src.host, Host::parse("10.0.0.1"));
     }
 
     #[test]
-    fn more_events_than_a_message_has_are_refused() {
+    fn too_many_events_are_rejected() {
         let (mut bytes, origins) = (Vec::new(), Vec::new());
-        Head { start: 0, end: 1, origins, events: u32::MAX, length: 0 }.put(&mut bytes);
+        BatchHeader { start: 0, end: 1, origins, events: u32::MAX, length: 0 }.put(&mut bytes);
         assert!(matches!(read(&bytes), Err(Error::Events(_))));
     }
 }

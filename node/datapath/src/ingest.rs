@@ -4,26 +4,28 @@
 //! Ingest is stateless between requests. The source position is returned in the response, so the
 //! sender can continue at any node.
 
-mod together;
+mod multi_source;
 
-use super::engine::{Answer, Engine};
+use super::engine::{Admission, Engine};
 use super::limits::{
-    AGAIN, APPEND_BYTES, APPEND_TIME, APPEND_WEIGHT, LOGS_TOGETHER, PARTS_IN_FLIGHT, RECORD_BYTES,
-    SOURCE_BYTES,
+    APPEND_TIMEOUT, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PARTS_IN_FLIGHT, MAX_RECORD_BYTES,
+    MAX_SOURCE_NAME_BYTES, MAX_SOURCES_PER_REQUEST, RETRY_DELAY,
 };
-use super::message::{self, Appended, DataResponse, Durability, Share, decode_told, encode_part};
-use super::split::{Portion, Route, messages, parts, split};
+use super::message::{
+    self, AppendOutcome, DataResponse, Durability, Share, decode_response, encode_part,
+};
+use super::split::{Portion, Route, group_by_part, parts, split};
 use crate::accounting::{IngestStats, Tally};
-use crate::traces::{Followed, Step, Traces};
-use actors::detection::current::Current;
-use cluster::fabric::{Fabric, Lane};
+use crate::traces::{TraceKey, TraceStage, Tracer};
+use actors::detection::provider::ValueProvider;
 use cluster::topology::{ClusterView, Owner};
+use cluster::transport::{Lane, Transport};
 use detection::rules::RuleSet;
-use intake::{Checkpoint, Decoder, Options};
-use pipeline::recognition::Kinds;
+use domain::{EventBatch, SourceId, Text, Timestamp, lock};
+use parsers::{Checkpoint, Decoder, DecoderOptions};
+use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
-use threat::{EventBatch, SourceId, Text, Timestamp, lock};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -31,22 +33,22 @@ use tokio::time::{sleep, timeout};
 /// Decodes sources and routes their events.
 pub struct Ingest {
     pub engine: Engine,
-    pub fabric: Arc<Fabric>,
+    pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
-    pub traces: Traces,
+    pub traces: Tracer,
     /// The counters of received records.
     pub stats: Arc<IngestStats>,
     /// The rules, which decide whether a program's records are supported.
-    pub rules: Arc<dyn Current<RuleSet>>,
+    pub rules: Arc<dyn ValueProvider<RuleSet>>,
     /// Limits the unanswered messages per owner.
-    pub under_way: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
+    pub in_flight: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
 }
 
 /// The parameters of an append request.
-pub struct Append {
+pub struct AppendRequest {
     pub source: Text,
     pub durability: Durability,
-    pub options: Options,
+    pub options: DecoderOptions,
     /// The position returned by the previous response.
     pub at: Option<Box<Checkpoint>>,
     /// Whether these are the source's final bytes.
@@ -61,13 +63,18 @@ struct Decoded {
     /// The total weight. Decoding stops once it reaches [`MAX_APPEND_WEIGHT`].
     weight: usize,
     /// The decoder's rejections, which may reach beyond the last batch.
-    rejections: Vec<(u64, intake::Error)>,
+    rejections: Vec<(u64, parsers::Error)>,
 }
 
 impl Decoded {
-    fn of(mut options: Options, at: Option<&Checkpoint>, bytes: &[u8], last: bool) -> Self {
-        options.max_record_bytes = options.max_record_bytes.min(RECORD_BYTES);
-        options.batch_events = options.batch_events.min(threat::limits::BATCH_EVENTS);
+    fn decode(
+        mut options: DecoderOptions,
+        at: Option<&Checkpoint>,
+        bytes: &[u8],
+        last: bool,
+    ) -> Self {
+        options.max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
+        options.batch_events = options.batch_events.min(domain::limits::MAX_BATCH_EVENTS);
         let mut decoder = match at {
             Some(at) => Decoder::resume(options, at),
             None => Decoder::new(SourceId::default(), options),
@@ -78,14 +85,14 @@ impl Decoded {
             decoder.finish();
         }
         // If a full request does not complete a record, no request will, so flush.
-        let flush = last || bytes.len() == APPEND_BYTES;
+        let flush = last || bytes.len() == MAX_APPEND_BYTES;
         let (mut batches, mut weight) = (Vec::new(), 0);
         let mut start = at.map_or(0, |at| at.offset);
-        while weight < APPEND_WEIGHT
+        while weight < MAX_APPEND_WEIGHT
             && let Some(batch) = decoder.next_batch(flush)
         {
             let end = batch.end_offset;
-            weight += batch.events.iter().map(intake::weight).sum::<usize>();
+            weight += batch.events.iter().map(parsers::weight).sum::<usize>();
             batches.push((batch, start));
             start = end;
         }
@@ -95,7 +102,7 @@ impl Decoded {
 
     /// Counts the records of the batches. The sender repeats those behind the last batch.
     fn tally(&self, rules: &RuleSet) -> Tally {
-        let (mut tally, mut kinds, mut events) = (Tally::default(), Kinds::default(), 0);
+        let (mut tally, mut kinds, mut events) = (Tally::default(), UntypedCounts::default(), 0);
         let counts = self.decoder.counts();
         let behind = counts.quarantined - self.decoder.checkpoint().counts.quarantined;
         for (_, error) in &self.rejections[..self.rejections.len() - behind as usize] {
@@ -114,11 +121,13 @@ impl Decoded {
 pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(), String> {
     let mut seen = BTreeSet::new();
     for name in names {
-        if name.is_empty() || name.len() > SOURCE_BYTES {
-            return Err(format!("a source's name has 1 to {SOURCE_BYTES} bytes"));
+        if name.is_empty() || name.len() > MAX_SOURCE_NAME_BYTES {
+            return Err(format!("a source's name has 1 to {MAX_SOURCE_NAME_BYTES} bytes"));
         }
-        if !seen.insert(name) || seen.len() > LOGS_TOGETHER {
-            return Err(format!("a request has up to {LOGS_TOGETHER} sources, each once"));
+        if !seen.insert(name) || seen.len() > MAX_SOURCES_PER_REQUEST {
+            return Err(format!(
+                "a request has up to {MAX_SOURCES_PER_REQUEST} sources, each once"
+            ));
         }
     }
     Ok(())
@@ -130,30 +139,30 @@ impl Ingest {
     pub async fn append(
         self: &Arc<Self>,
         sender: &str,
-        append: Append,
+        append: AppendRequest,
         bytes: &[u8],
     ) -> DataResponse {
-        let Append { source, durability, options, at, last } = append;
+        let AppendRequest { source, durability, options, at, last } = append;
         if let Err(reason) = check_names([&source].into_iter()) {
             return DataResponse::Refused(reason);
         }
-        if bytes.len() > APPEND_BYTES {
+        if bytes.len() > MAX_APPEND_BYTES {
             return DataResponse::Refused(format!(
-                "at most {APPEND_BYTES} bytes are taken at once"
+                "at most {MAX_APPEND_BYTES} bytes are taken at once"
             ));
         }
-        let decoded = Decoded::of(options, at.as_deref(), bytes, last);
-        let judged_by = match self.analyze(&source, durability, &decoded.batches).await {
-            Ok(judged_by) => judged_by,
+        let decoded = Decoded::decode(options, at.as_deref(), bytes, last);
+        let analyzed_by = match self.analyze(&source, durability, &decoded.batches).await {
+            Ok(analyzed_by) => analyzed_by,
             Err(reason) => {
-                return DataResponse::Appended(Box::new(waiting(at.map(|at| *at), reason)));
+                return DataResponse::Appended(Box::new(unacknowledged(at.map(|at| *at), reason)));
             }
         };
-        self.stats.record(sender, &decoded.tally(&self.rules.now()));
-        let mut appended = appended(&decoded.decoder, judged_by);
+        self.stats.record(sender, &decoded.tally(&self.rules.current()));
+        let mut appended = acknowledged(&decoded.decoder, analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.
         let more = || "the rest has to be asked for again".into();
-        appended.waits = (decoded.weight >= APPEND_WEIGHT).then(more);
+        appended.retry_reason = (decoded.weight >= MAX_APPEND_WEIGHT).then(more);
         DataResponse::Appended(Box::new(appended))
     }
 
@@ -167,75 +176,81 @@ impl Ingest {
         durability: Durability,
         batches: &[(EventBatch, u64)],
     ) -> Result<BTreeMap<u64, u64>, String> {
-        let begun = self.traces.begin();
-        let judging = Judging::new(self, source, durability);
-        let in_time = timeout(APPEND_TIME, judging.all(batches)).await.is_ok();
-        judging.trace(begun);
-        if in_time { Ok(judging.judged()) } else { Err(judging.reasons()) }
+        let started = self.traces.start();
+        let delivery = Delivery::new(self, source, durability);
+        let in_time = timeout(APPEND_TIMEOUT, delivery.run(batches)).await.is_ok();
+        delivery.trace(started);
+        if in_time { Ok(delivery.into_analyzed()) } else { Err(delivery.reasons()) }
     }
 
     /// Returns the semaphore that limits in-flight messages to `node`.
-    fn room(&self, node: u64) -> Arc<Semaphore> {
-        let mut rooms = lock(&self.under_way);
-        let room = rooms.entry(node).or_insert_with(|| Arc::new(Semaphore::new(PARTS_IN_FLIGHT)));
-        Arc::clone(room)
+    fn permits_for(&self, node: u64) -> Arc<Semaphore> {
+        let mut by_node = lock(&self.in_flight);
+        let permits =
+            by_node.entry(node).or_insert_with(|| Arc::new(Semaphore::new(MAX_PARTS_IN_FLIGHT)));
+        Arc::clone(permits)
     }
 
     /// Analyzes events on this node.
-    pub async fn judge_here(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
-        let begun = self.traces.begin();
+    pub async fn analyze_locally(
+        &self,
+        durability: Durability,
+        shares: Vec<Share>,
+    ) -> DataResponse {
+        let started = self.traces.start();
         let span = |(source, batches): &Share| {
             let events = batches.iter().map(|batch| batch.events.len() as u64).sum();
-            (Followed::of(source, batches.last().map_or(0, |batch| batch.end)), events)
+            (TraceKey::new(source, batches.last().map_or(0, |batch| batch.end)), events)
         };
-        let spans: Vec<(Followed, u64)> = shares.iter().map(span).collect();
-        let told = self.judged_here(durability, shares).await;
-        let why = match &told {
-            DataResponse::Waits(why) | DataResponse::Refused(why) => Some(why.as_str()),
+        let spans: Vec<(TraceKey, u64)> = shares.iter().map(span).collect();
+        let response = self.submit_and_wait(durability, shares).await;
+        let reason = match &response {
+            DataResponse::Retry(reason) | DataResponse::Refused(reason) => Some(reason.as_str()),
             _ => None,
         };
-        for (followed, events) in spans {
-            self.traces.end(begun, Step::Judge, followed, events, why);
+        for (trace_key, events) in spans {
+            self.traces.end(started, TraceStage::Analyze, trace_key, events, reason);
         }
-        told
+        response
     }
 
-    async fn judged_here(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
-        let all = match self.engine.offer(durability, shares).await {
-            Answer::Taken(all) => all,
-            Answer::NotOwner => return DataResponse::NotOwner,
-            Answer::Refused(reason) => return DataResponse::Refused(reason),
+    async fn submit_and_wait(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
+        let all = match self.engine.submit(durability, shares).await {
+            Admission::Accepted(all) => all,
+            Admission::NotOwner => return DataResponse::NotOwner,
+            Admission::Refused(reason) => return DataResponse::Refused(reason),
         };
         for done in all {
             if let Err(reason) = done.await.unwrap_or(Err("this node is about to end".into())) {
-                return DataResponse::Waits(reason);
+                return DataResponse::Retry(reason);
             }
         }
-        DataResponse::Judged
+        DataResponse::Analyzed
     }
 
     /// Sends a message to an owner and waits for its verdicts.
-    async fn judge(
+    async fn send_to_owner(
         &self,
         owner: &Owner,
         durability: Durability,
-        message: Message,
+        message: OwnerMessage,
     ) -> Result<(), String> {
-        let told = match message {
-            Message::Here(shares) => self.judge_here(durability, shares).await,
-            Message::There(body) => {
-                let room = self.room(owner.node);
+        let response = match message {
+            OwnerMessage::Local(shares) => self.analyze_locally(durability, shares).await,
+            OwnerMessage::Remote(body) => {
+                let permits = self.permits_for(owner.node);
                 // The semaphore is never closed.
-                let _room = room.acquire().await.map_err(|e| e.to_string())?;
+                let _permit = permits.acquire().await.map_err(|e| e.to_string())?;
                 let (address, node) = (&owner.address, owner.node);
-                let told = self.fabric.ask(address, node, Lane::Data, body, APPEND_TIME).await;
-                let told = told.map_err(|e| e.to_string())?;
-                decode_told(&told).map_err(|e| e.to_string())?
+                let response =
+                    self.transport.call(address, node, Lane::Data, body, APPEND_TIMEOUT).await;
+                let response = response.map_err(|e| e.to_string())?;
+                decode_response(&response).map_err(|e| e.to_string())?
             }
         };
-        match told {
-            DataResponse::Judged => Ok(()),
-            DataResponse::Waits(reason) | DataResponse::Refused(reason) => Err(reason),
+        match response {
+            DataResponse::Analyzed => Ok(()),
+            DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
             DataResponse::NotOwner => Err("it has no lease for these entities now".into()),
             other => Err(format!("unexpected answer: {other:?}")),
         }
@@ -243,30 +258,30 @@ impl Ingest {
 }
 
 /// Returns a result that acknowledges nothing.
-fn waiting(before: Option<Checkpoint>, why: String) -> Appended {
+fn unacknowledged(before: Option<Checkpoint>, reason: String) -> AppendOutcome {
     let counts = before.as_ref().map(|at| at.counts).unwrap_or_default();
-    let (quarantined, judged_by) = (Vec::new(), Vec::new());
-    Appended { at: before, counts, quarantined, judged_by, waits: Some(why) }
+    let (quarantined, analyzed_by) = (Vec::new(), Vec::new());
+    AppendOutcome { at: before, counts, quarantined, analyzed_by, retry_reason: Some(reason) }
 }
 
 /// Returns a result that acknowledges everything decoded.
-fn appended(decoder: &Decoder, judged_by: BTreeMap<u64, u64>) -> Appended {
+fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOutcome {
     let at = decoder.checkpoint().clone();
-    Appended {
+    AppendOutcome {
         counts: at.counts,
         at: Some(at),
-        quarantined: message::set_aside(decoder),
-        judged_by: judged_by.into_iter().collect(),
-        waits: None,
+        quarantined: message::quarantine_samples(decoder),
+        analyzed_by: analyzed_by.into_iter().collect(),
+        retry_reason: None,
     }
 }
 
 /// Events for an owner.
-enum Message {
+enum OwnerMessage {
     /// The owner is this node.
-    Here(Vec<Share>),
+    Local(Vec<Share>),
     /// The encoded request for another node.
-    There(Vec<u8>),
+    Remote(Vec<u8>),
 }
 
 fn share(source: &Text, portions: &[Portion<'_>]) -> Share {
@@ -291,24 +306,24 @@ fn portions<'a>(
 }
 
 /// Delivers the events of one request to their owners.
-struct Judging<'a> {
+struct Delivery<'a> {
     ingest: &'a Arc<Ingest>,
     source: &'a Text,
     durability: Durability,
-    judged: Mutex<BTreeMap<u64, u64>>,
+    analyzed: Mutex<BTreeMap<u64, u64>>,
     /// The number of analyzed events, by the end offset of their message.
     ends: Mutex<BTreeMap<u64, u64>>,
     reasons: Mutex<BTreeMap<String, String>>,
 }
 
-impl<'a> Judging<'a> {
+impl<'a> Delivery<'a> {
     fn new(ingest: &'a Arc<Ingest>, source: &'a Text, durability: Durability) -> Self {
-        let (judged, ends, reasons) = (Mutex::default(), Mutex::default(), Mutex::default());
-        Self { ingest, source, durability, judged, ends, reasons }
+        let (analyzed, ends, reasons) = (Mutex::default(), Mutex::default(), Mutex::default());
+        Self { ingest, source, durability, analyzed, ends, reasons }
     }
 
     /// Retries until all events have verdicts with the requested durability.
-    async fn all(&self, batches: &[(EventBatch, u64)]) {
+    async fn run(&self, batches: &[(EventBatch, u64)]) {
         let shards = self.ingest.view.shards();
         let mut pending: Vec<bool> = vec![true; shards];
         let parts = parts(batches);
@@ -317,14 +332,14 @@ impl<'a> Judging<'a> {
             let route = |shard: usize| match &owners[shard] {
                 _ if !pending[shard] => Route::Done,
                 Some(owner) => Route::To(owner.node),
-                None => Route::Nobody,
+                None => Route::Unowned,
             };
             let routes: Vec<Route> = (0..shards).map(route).collect();
             let failed = match portions(batches, &routes) {
-                Ok(portions) => self.portions_judged(portions, &parts, &owners).await,
+                Ok(portions) => self.send_portions(portions, &parts, &owners).await,
                 Err(shard) => {
                     let reason = "some of the entities have no owner at the moment".to_owned();
-                    self.because(format!("shard {shard}"), reason);
+                    self.record_failure(format!("shard {shard}"), reason);
                     None
                 }
             };
@@ -336,18 +351,18 @@ impl<'a> Judging<'a> {
                     pending[shard] &= owner.as_ref().is_some_and(|o| failed.contains(&o.node));
                 }
             }
-            sleep(AGAIN).await;
+            sleep(RETRY_DELAY).await;
         }
     }
 
     /// Sends each owner its portions and returns the nodes that failed, or `None` if a task did.
-    async fn portions_judged(
+    async fn send_portions(
         &self,
         portions: BTreeMap<u64, Vec<Portion<'_>>>,
         parts: &[(u64, u64)],
         owners: &[Option<Owner>],
     ) -> Option<BTreeSet<u64>> {
-        let (mut asking, mut failed) = (JoinSet::new(), BTreeSet::new());
+        let (mut tasks, mut failed) = (JoinSet::new(), BTreeSet::new());
         for (node, portions) in portions {
             let Some(owner) = owners.iter().flatten().find(|o| o.node == node).cloned() else {
                 continue;
@@ -356,16 +371,16 @@ impl<'a> Judging<'a> {
             let messages = match self.messages(node, portions, parts) {
                 Ok(messages) => messages,
                 Err(error) => {
-                    self.because(format!("node {node}"), error.to_string());
+                    self.record_failure(format!("node {node}"), error.to_string());
                     failed.insert(node);
                     continue;
                 }
             };
-            asking.spawn(async move {
+            tasks.spawn(async move {
                 let mut ends = Vec::new();
                 // Send sequentially, so that a source's events are analyzed in order.
                 for (count, end, message) in messages {
-                    if let Err(reason) = ingest.judge(&owner, durability, message).await {
+                    if let Err(reason) = ingest.send_to_owner(&owner, durability, message).await {
                         return (node, Err(reason));
                     }
                     ends.push((end, count as u64));
@@ -373,16 +388,16 @@ impl<'a> Judging<'a> {
                 (node, Ok(ends))
             });
         }
-        while let Some(answer) = asking.join_next().await {
-            match answer {
+        while let Some(result) = tasks.join_next().await {
+            match result {
                 Ok((node, Ok(ends))) => {
                     for (end, events) in ends {
-                        *lock(&self.judged).entry(node).or_default() += events;
+                        *lock(&self.analyzed).entry(node).or_default() += events;
                         *lock(&self.ends).entry(end).or_default() += events;
                     }
                 }
                 Ok((node, Err(reason))) => {
-                    self.because(format!("node {node}"), reason);
+                    self.record_failure(format!("node {node}"), reason);
                     failed.insert(node);
                 }
                 // The outcome is unknown, so retry everything.
@@ -398,31 +413,31 @@ impl<'a> Judging<'a> {
         node: u64,
         portions: Vec<Portion<'_>>,
         parts: &[(u64, u64)],
-    ) -> Result<Vec<(usize, u64, Message)>, message::Error> {
-        let here = node == self.ingest.view.me();
+    ) -> Result<Vec<(usize, u64, OwnerMessage)>, message::Error> {
+        let is_local = node == self.ingest.view.node_id();
         let message = |portions: Vec<Portion<'_>>| {
             let count = portions.iter().map(Portion::len).sum();
             let end = portions.last().map_or(0, Portion::end);
-            let message = if here {
-                Message::Here(vec![share(self.source, &portions)])
+            let message = if is_local {
+                OwnerMessage::Local(vec![share(self.source, &portions)])
             } else {
-                Message::There(encode_part(self.source, self.durability, &portions)?)
+                OwnerMessage::Remote(encode_part(self.source, self.durability, &portions)?)
             };
             Ok((count, end, message))
         };
-        messages(portions, parts).into_iter().map(message).collect()
+        group_by_part(portions, parts).into_iter().map(message).collect()
     }
 
     /// Emits a span for each analyzed part, with the timing of the whole request.
-    fn trace(&self, begun: Option<Timestamp>) {
+    fn trace(&self, started: Option<Timestamp>) {
         for (end, events) in &*lock(&self.ends) {
-            let followed = Followed::of(self.source, *end);
-            self.ingest.traces.end(begun, Step::Ingest, followed, *events, None);
+            let trace_key = TraceKey::new(self.source, *end);
+            self.ingest.traces.end(started, TraceStage::Ingest, trace_key, *events, None);
         }
     }
 
-    fn because(&self, who: String, reason: String) {
-        lock(&self.reasons).insert(who, reason);
+    fn record_failure(&self, target: String, reason: String) {
+        lock(&self.reasons).insert(target, reason);
     }
 
     fn reasons(&self) -> String {
@@ -430,11 +445,11 @@ impl<'a> Judging<'a> {
         if reasons.is_empty() {
             return "the owners of its entities have not answered yet".into();
         }
-        let all = reasons.iter().map(|(who, why)| format!("{who}: {why}"));
+        let all = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
         all.collect::<Vec<_>>().join("; ")
     }
 
-    fn judged(self) -> BTreeMap<u64, u64> {
-        std::mem::take(&mut *lock(&self.judged))
+    fn into_analyzed(self) -> BTreeMap<u64, u64> {
+        std::mem::take(&mut *lock(&self.analyzed))
     }
 }

@@ -3,36 +3,36 @@
 //! It is keyed by source and workload. Everything before its end offset has a verdict, so events
 //! that are retried after a lost response are recognized and counted once.
 
-use super::keeper::Job;
-use actors::detection::recorder::Accounted;
-use regions::control_log::limits::WORKLOADS;
+use super::verdict_writer::Job;
+use actors::detection::recorder::BatchReceipt;
+use coordination::control_log::limits::MAX_WORKLOADS;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use store::{Commit, LedgerEntry, Store, View};
+use store::{Commit, LedgerEntry, Store, StoreView};
 
 /// The ledger in a node's store.
 pub struct Ledger {
     store: Arc<Store>,
-    writing: Mutex<()>,
+    write_lock: Mutex<()>,
 }
 
 /// Exclusive write access to the ledger. Anything read under the guard is still valid at commit
 /// time.
-pub struct Writing<'a> {
+pub struct LedgerGuard<'a> {
     store: &'a Store,
-    _alone: MutexGuard<'a, ()>,
+    _guard: MutexGuard<'a, ()>,
 }
 
 /// Returns the ledger key of a workload and source.
-pub(super) fn ledger_name(workload: u32, source: &str) -> String {
+pub(super) fn ledger_key(workload: u32, source: &str) -> String {
     format!("{workload}/{source}")
 }
 
 impl Ledger {
     /// Creates the ledger of `store`. It must be the only writer of ledger entries.
     pub fn new(store: Arc<Store>) -> Self {
-        Self { store, writing: Mutex::default() }
+        Self { store, write_lock: Mutex::default() }
     }
 
     /// Returns the offset up to which a source's events in a workload have local verdicts.
@@ -40,7 +40,7 @@ impl Ledger {
     /// # Errors
     /// Fails if the store fails.
     pub fn end(&self, workload: u32, source: &str) -> Result<u64, store::Error> {
-        self.store.view()?.ledger_end(&ledger_name(workload, source))
+        self.store.view()?.ledger_end(&ledger_key(workload, source))
     }
 
     /// Returns the latest entries of a workload and source, in order.
@@ -48,31 +48,31 @@ impl Ledger {
     /// # Errors
     /// Fails if the store fails.
     pub fn latest(&self, workload: u32, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
-        Ok(self.store.view()?.ledger(&ledger_name(workload, source))?.entries)
+        Ok(self.store.view()?.ledger(&ledger_key(workload, source))?.entries)
     }
 
     /// Acquires exclusive write access.
-    pub fn writing(&self) -> Writing<'_> {
+    pub fn lock(&self) -> LedgerGuard<'_> {
         // Commits are atomic, so poisoning is harmless.
-        let alone = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        Writing { store: &self.store, _alone: alone }
+        let guard = self.write_lock.lock().unwrap_or_else(PoisonError::into_inner);
+        LedgerGuard { store: &self.store, _guard: guard }
     }
 
     /// Durably stores entries from other nodes.
     ///
     /// # Errors
     /// Fails if the store fails.
-    pub fn keep(&self, told: Vec<LedgerEntry>) -> Result<(), store::Error> {
-        let writing = self.writing();
-        let ledger = writing.clipped(told)?;
+    pub fn merge_remote(&self, remote: Vec<LedgerEntry>) -> Result<(), store::Error> {
+        let guard = self.lock();
+        let ledger = guard.trim_overlap(remote)?;
         if ledger.is_empty() {
             return Ok(());
         }
-        writing.commit(&Commit { ledger, durable: true, ..Commit::default() })
+        guard.commit(&Commit { ledger, durable: true, ..Commit::default() })
     }
 }
 
-impl Writing<'_> {
+impl LedgerGuard<'_> {
     /// # Errors
     /// Fails if the store fails.
     pub fn commit(&self, commit: &Commit) -> Result<(), store::Error> {
@@ -84,10 +84,10 @@ impl Writing<'_> {
     ///
     /// # Errors
     /// Fails if the store fails.
-    pub fn added(
+    pub fn entries_for(
         &self,
         job: &Job,
-        accounted: &[Accounted],
+        accounted: &[BatchReceipt],
     ) -> Result<Vec<LedgerEntry>, store::Error> {
         let (view, (from, end)) = (self.store.view()?, job.range);
         let mut sums: BTreeMap<u32, LedgerEntry> = BTreeMap::new();
@@ -98,16 +98,16 @@ impl Writing<'_> {
                 let entry = match sums.entry(*workload) {
                     Entry::Occupied(entry) => entry.into_mut(),
                     Entry::Vacant(entry) => {
-                        let source = ledger_name(*workload, &job.source);
+                        let source = ledger_key(*workload, &job.source);
                         let start = view.ledger_end(&source)?.max(from);
-                        let (events, threats, verdicts) = (0, 0, [0; 32]);
-                        entry.insert(LedgerEntry { source, start, end, events, threats, verdicts })
+                        let (events, flagged, verdicts) = (0, 0, [0; 32]);
+                        entry.insert(LedgerEntry { source, start, end, events, flagged, verdicts })
                     }
                 };
                 if *offset >= entry.start {
                     entry.events += 1;
                     // The list is short and sorted.
-                    entry.threats += u64::from(accounted.threats.contains(&row));
+                    entry.flagged += u64::from(accounted.flagged.contains(&row));
                 }
             }
         }
@@ -123,21 +123,24 @@ impl Writing<'_> {
     /// (see [`super::split::parts`]), so both entries count the same events in the overlap and the
     /// local count can be subtracted. A node that analyzed the events in several pieces sends all
     /// of them.
-    fn clipped(&self, mut entries: Vec<LedgerEntry>) -> Result<Vec<LedgerEntry>, store::Error> {
+    fn trim_overlap(
+        &self,
+        mut entries: Vec<LedgerEntry>,
+    ) -> Result<Vec<LedgerEntry>, store::Error> {
         entries.sort_by(|a, b| (&a.source, a.start, a.end).cmp(&(&b.source, b.start, b.end)));
-        let (view, mut left) = (self.store.view()?, Vec::with_capacity(entries.len()));
-        for told in entries.chunk_by(|a, b| a.source == b.source) {
-            let end = view.ledger_end(&told[0].source)?;
-            for (at, entry) in told.iter().enumerate().filter(|(_, entry)| entry.end > end) {
+        let (view, mut trimmed) = (self.store.view()?, Vec::with_capacity(entries.len()));
+        for remote in entries.chunk_by(|a, b| a.source == b.source) {
+            let end = view.ledger_end(&remote[0].source)?;
+            for (at, entry) in remote.iter().enumerate().filter(|(_, entry)| entry.end > end) {
                 if entry.start >= end {
-                    left.push(entry.clone());
+                    trimmed.push(entry.clone());
                 } else {
-                    let known = view.ledger(&entry.source)?.entries;
-                    left.push(behind(end, &known, &told[..=at]));
+                    let local = view.ledger(&entry.source)?.entries;
+                    trimmed.push(suffix_after(end, &local, &remote[..=at]));
                 }
             }
         }
-        Ok(left)
+        Ok(trimmed)
     }
 }
 
@@ -145,11 +148,11 @@ impl Writing<'_> {
 ///
 /// # Errors
 /// Fails if the store fails.
-pub fn known(view: &View, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
+pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
     let mut sums = Vec::new();
     // Look up by key, since there are more sources than workloads.
-    for workload in 0..WORKLOADS as u32 {
-        let name = ledger_name(workload, source);
+    for workload in 0..MAX_WORKLOADS as u32 {
+        let name = ledger_key(workload, source);
         if view.ledger_end(&name)? == 0 {
             continue;
         }
@@ -159,7 +162,7 @@ pub fn known(view: &View, source: &str) -> Result<Vec<LedgerEntry>, store::Error
             start: first.map_or(0, |e| e.start),
             end: ledger.end(),
             events: ledger.events(),
-            threats: ledger.threats(),
+            flagged: ledger.flagged(),
             verdicts: [0; 32],
             source: name,
         });
@@ -168,21 +171,21 @@ pub fn known(view: &View, source: &str) -> Result<Vec<LedgerEntry>, store::Error
 }
 
 /// Returns the part of the last `remote` entry that lies beyond the local `end`.
-fn behind(end: u64, known: &[LedgerEntry], told: &[LedgerEntry]) -> LedgerEntry {
-    let within = |offset: u64| known.iter().any(|k| k.start < offset && offset < k.end);
-    let mut first = told.len() - 1;
-    while first > 0 && within(told[first].start) && told[first - 1].end == told[first].start {
+fn suffix_after(end: u64, local: &[LedgerEntry], remote: &[LedgerEntry]) -> LedgerEntry {
+    let within = |offset: u64| local.iter().any(|k| k.start < offset && offset < k.end);
+    let mut first = remote.len() - 1;
+    while first > 0 && within(remote[first].start) && remote[first - 1].end == remote[first].start {
         first -= 1;
     }
-    let both = known.iter().filter(|k| k.start >= told[first].start);
-    let (events, threats) = both.fold((0, 0), |sum, k| (sum.0 + k.events, sum.1 + k.threats));
-    let all = told[first..].iter();
-    let all = all.fold((0, 0), |sum, e| (sum.0 + e.events, sum.1 + e.threats));
+    let overlap = local.iter().filter(|k| k.start >= remote[first].start);
+    let (events, threats) = overlap.fold((0, 0), |sum, k| (sum.0 + k.events, sum.1 + k.flagged));
+    let all = remote[first..].iter();
+    let all = all.fold((0, 0), |sum, e| (sum.0 + e.events, sum.1 + e.flagged));
     LedgerEntry {
         start: end,
         events: all.0.saturating_sub(events),
         // Two nodes may produce different findings for the same events.
-        threats: all.1.saturating_sub(threats),
-        ..told[told.len() - 1].clone()
+        flagged: all.1.saturating_sub(threats),
+        ..remote[remote.len() - 1].clone()
     }
 }

@@ -14,69 +14,74 @@
 
 pub mod accounting;
 pub mod adapters;
-mod carrying;
+mod checkpoint_fetch;
+mod checkpoint_replication;
 mod checkpoints;
 pub mod client;
-mod copies;
 mod engine;
 mod events;
 pub mod feedback;
-mod fetching;
+mod finding_counts;
 pub mod forecast_client;
-mod handled;
-mod hours;
+mod hourly_counts;
 mod ingest;
-mod keeper;
 mod ledger;
 pub mod limits;
 pub mod message;
 pub mod registers;
-mod sharing;
 mod split;
 pub mod traces;
+mod triage_time;
+mod verdict_replication;
+mod verdict_writer;
 
 pub use engine::Error;
 pub use events::read as read_events;
-pub use hours::history;
-pub use split::{Portion, Route, messages, parts, split};
+pub use hourly_counts::history;
+pub use split::{Portion, Route, group_by_part, parts, split};
 
 use crate::accounting::IngestStats;
-use crate::traces::Traces;
+use crate::traces::Tracer;
 use actors::mailbox::Inbox;
 use actors::observe::Directory;
-use actors::ports::Threads;
-use actors::response::forecaster::{ForecasterMessage, Wanted};
-use actors::service::{Service, queue};
-use carrying::Carrying;
-use checkpoints::Checkpoints;
+use actors::ports::ThreadMode;
+use actors::response::forecaster::{ForecasterMessage, OutlookQuery};
+use actors::service::{Service, observe_queue};
+use checkpoint_replication::CheckpointReplicator;
+use checkpoints::CheckpointStore;
 use cluster::BoxFuture;
-use cluster::fabric::{Answer, Caller, Fabric, Lane, Permission, Resource, Who};
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
-use detection::rules::RuleSet;
-use engine::{Engine, Making};
-use hours::Counted;
-use ingest::{Append, Ingest};
-use keeper::{Keeper, Shared};
-use ledger::Ledger;
-use limits::{ANALYZE_ATTEMPTS, APPENDS, EXPLANATIONS, FORECASTS, HEADS, JUDGED, PRICED, TAKEN};
-use message::{DataRequest, DataResponse};
-use pipeline::adapters::output::Output;
-use pipeline::explanation::{Depth, explain};
-use pipeline::supervision_tree::{
-    Around, EDGE, Forecasts, LEARNING, Node, Parts, References, start_all,
+use cluster::transport::{
+    Caller, Lane, Permission, Principal, RequestHandler, Resource, Transport,
 };
-use regions::control_log::limits::WORKLOADS;
+use coordination::control_log::limits::MAX_WORKLOADS;
+use detection::rules::RuleSet;
+use domain::{EventBatch, FindingId, Text};
+use engine::{Engine, EngineDeps};
+use hourly_counts::HourlyCounts;
+use ingest::{AppendRequest, Ingest};
+use ledger::Ledger;
+use limits::{
+    ANALYZE_ATTEMPTS, MAX_COMPLETED_JOBS, MAX_CONCURRENT_APPENDS, MAX_CONCURRENT_EXPLANATIONS,
+    MAX_CONCURRENT_FORECASTS, MAX_HOUR_DIGESTS, MAX_QUEUED_DELTAS, MIN_EVENTS_FOR_COST,
+};
+use message::{DataRequest, DataResponse};
+use pipeline::adapters::output::FindingsOutput;
+use pipeline::explanation::{ExplainOptions, explain};
+use pipeline::supervision_tree::{
+    ActorHandles, ClusterServices, EDGE, ForecastDeps, LEARNING, Node, PipelineDeps, start_all,
+};
 use registers::Registers;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
-use threat::{EventBatch, Text, ThreatId};
 use tokio::sync::{Semaphore, mpsc, oneshot};
+use verdict_writer::{VerdictWriter, WriterHandle};
 
 /// A node's data path. It serves the data lane once it is running.
 pub struct DataPath {
-    running: OnceLock<Running>,
+    running: OnceLock<RunningState>,
     appends: Semaphore,
     stats: Arc<IngestStats>,
 }
@@ -84,35 +89,35 @@ pub struct DataPath {
 /// The error returned while events temporarily cannot be analyzed.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub struct Unavailable(String);
+pub struct DataPathUnavailable(String);
 
-struct Running {
+struct RunningState {
     ingest: Arc<Ingest>,
     registers: Arc<Registers>,
     store: Arc<Store>,
     ledger: Arc<Ledger>,
-    threats: Arc<Replication>,
-    checkpoints: Arc<Checkpoints>,
-    keeper: Arc<Keeper>,
-    processor_time: fn() -> Duration,
+    findings: Arc<Replication>,
+    checkpoints: Arc<CheckpointStore>,
+    writer: Arc<VerdictWriter>,
+    cpu_time: fn() -> Duration,
     forecaster: Inbox<ForecasterMessage>,
     forecasts: Semaphore,
     explanations: Arc<Semaphore>,
-    threads: Threads,
+    threads: ThreadMode,
 }
 
 /// The dependencies of a [`DataPath`].
-pub struct Needs {
+pub struct DataPathDeps {
     /// The data path replaces the recorder in these with its own.
-    pub parts: Parts,
+    pub pipeline: PipelineDeps,
     pub store: Arc<Store>,
     /// Receives findings, if set.
-    pub output: Option<Output>,
-    pub fabric: Arc<Fabric>,
+    pub output: Option<FindingsOutput>,
+    pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
     /// The replicated findings.
-    pub threats: Arc<Replication>,
-    pub traces: Traces,
+    pub findings: Arc<Replication>,
+    pub traces: Tracer,
     /// The remaining children of the `cluster` branch.
     pub services: Vec<Service>,
     /// The children of the `learning` branch.
@@ -120,14 +125,18 @@ pub struct Needs {
     /// The children of the `edge` branch.
     pub edge: [Service; EDGE.len()],
     /// The interval between entity state checkpoints.
-    pub checkpoint_every: Duration,
+    pub checkpoint_interval: Duration,
     /// Returns the CPU time used by this process.
-    pub processor_time: fn() -> Duration,
+    pub cpu_time: fn() -> Duration,
 }
 
 impl Default for DataPath {
     fn default() -> Self {
-        Self { running: OnceLock::new(), appends: Semaphore::new(APPENDS), stats: Arc::default() }
+        Self {
+            running: OnceLock::new(),
+            appends: Semaphore::new(MAX_CONCURRENT_APPENDS),
+            stats: Arc::default(),
+        }
     }
 }
 
@@ -137,73 +146,87 @@ impl DataPath {
     ///
     /// # Errors
     /// Fails if an actor failure escalates or the disk fails. The node must then exit.
-    pub fn run(self: Arc<Self>, needs: Needs) -> BoxFuture<'static, Result<(), Error>> {
+    pub fn run(self: Arc<Self>, deps: DataPathDeps) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
-            let Needs { mut parts, store, output, fabric, view, threats, services, .. } = needs;
-            let Needs { checkpoint_every, processor_time, traces, learning, edge, .. } = needs;
-            let (threads, forecaster) = (parts.threads, Inbox::new());
-            let checkpoints = Checkpoints::open(Arc::clone(&store), threads, parts.losses.clone())?;
+            let DataPathDeps {
+                mut pipeline,
+                store,
+                output,
+                transport,
+                view,
+                findings,
+                services,
+                ..
+            } = deps;
+            let DataPathDeps { checkpoint_interval, cpu_time, traces, learning, edge, .. } = deps;
+            let (threads, forecaster) = (pipeline.threads, Inbox::new());
+            let checkpoints =
+                CheckpointStore::open(Arc::clone(&store), threads, pipeline.losses.clone())?;
             let checkpoints = Arc::new(checkpoints);
-            let ((judged, placed), (taken, carried)) =
-                (mpsc::channel(JUDGED), mpsc::channel(TAKEN));
-            let copies = copies::service(&fabric, &view, &threats, placed).showing(queue(&judged));
+            let ((completed_tx, completed_rx), (deltas_tx, deltas_rx)) =
+                (mpsc::channel(MAX_COMPLETED_JOBS), mpsc::channel(MAX_QUEUED_DELTAS));
+            let copies = verdict_replication::service(&transport, &view, &findings, completed_rx)
+                .with_observer(observe_queue(&completed_tx));
             let ledger = Arc::new(Ledger::new(Arc::clone(&store)));
-            let keeper = Arc::new(Keeper::new(
+            let writer = Arc::new(VerdictWriter::new(
                 Arc::clone(&ledger),
-                Arc::clone(&threats),
+                Arc::clone(&findings),
                 Arc::clone(&view),
                 output,
-                judged,
-                (threads, Arc::clone(&parts.clock)),
+                completed_tx,
+                (threads, Arc::clone(&pipeline.clock)),
             ));
-            keeper.resume(&parts.known);
-            parts.recorder = Arc::new(Shared(Arc::clone(&keeper)));
-            let hours = Counted::of(&store, &fabric, &view, threads);
-            parts.forecasts = Some(Forecasts { hours: Arc::new(hours), inbox: forecaster.clone() });
-            let carrying = Carrying {
-                fabric: Arc::clone(&fabric),
+            writer.resume(&pipeline.restored_findings);
+            pipeline.recorder = Arc::new(WriterHandle(Arc::clone(&writer)));
+            let hours = HourlyCounts::new(&store, &transport, &view, threads);
+            pipeline.forecasts =
+                Some(ForecastDeps { hours: Arc::new(hours), inbox: forecaster.clone() });
+            let replicator = CheckpointReplicator {
+                transport: Arc::clone(&transport),
                 view: Arc::clone(&view),
-                keeper: Arc::clone(&keeper),
+                writer: Arc::clone(&writer),
                 checkpoints: Arc::clone(&checkpoints),
-                clock: Arc::clone(&parts.clock),
+                clock: Arc::clone(&pipeline.clock),
             };
-            let carrying = carrying.service(carried).showing(queue(&taken));
-            let making = Making {
-                parts: parts.clone(),
-                keeper: Arc::clone(&keeper),
+            let replicator = replicator.service(deltas_rx).with_observer(observe_queue(&deltas_tx));
+            let engine_deps = EngineDeps {
+                pipeline: pipeline.clone(),
+                writer: Arc::clone(&writer),
                 ledger: Arc::clone(&ledger),
-                threats: Arc::clone(&threats),
+                findings: Arc::clone(&findings),
                 view: Arc::clone(&view),
-                fabric: Arc::clone(&fabric),
+                transport: Arc::clone(&transport),
                 checkpoints: Arc::clone(&checkpoints),
-                checkpoint_every,
-                taken,
+                checkpoint_interval,
+                deltas: deltas_tx,
             };
-            let actors = References::new(parts.shards);
-            let (engine, dealing) = Engine::new(making, &actors);
-            let around = Around {
-                cluster: services.into_iter().chain([copies, carrying]).collect(),
-                dealer: Service::once("dealer", Box::pin(async { Ok(dealing.await?) }))
-                    .showing(engine.waiting()),
+            let actors = ActorHandles::new(pipeline.shards);
+            let (engine, dispatch_loop) = Engine::new(engine_deps, &actors);
+            let cluster_services = ClusterServices {
+                cluster: services.into_iter().chain([copies, replicator]).collect(),
+                dispatcher: Service::once("dealer", Box::pin(async { Ok(dispatch_loop.await?) }))
+                    .with_observer(engine.queue_gauge()),
                 learning,
                 edge,
             };
-            let (rules, clock) = (Arc::clone(&parts.rules), Arc::clone(&parts.clock));
-            let node = start_all(parts, actors, Some(around)).await.map_err(ended)?;
-            let (stats, under_way) = (Arc::clone(&self.stats), Default::default());
-            let ingest = Arc::new(Ingest { engine, fabric, view, traces, stats, rules, under_way });
-            let running = Running {
+            let (rules, clock) = (Arc::clone(&pipeline.rules), Arc::clone(&pipeline.clock));
+            let node =
+                start_all(pipeline, actors, Some(cluster_services)).await.map_err(terminated)?;
+            let (stats, in_flight) = (Arc::clone(&self.stats), Default::default());
+            let ingest =
+                Arc::new(Ingest { engine, transport, view, traces, stats, rules, in_flight });
+            let running = RunningState {
                 registers: Registers::new(Arc::clone(&store), &ingest, threads, clock).into(),
                 ingest,
                 store,
                 ledger,
-                threats,
+                findings,
                 checkpoints,
-                keeper,
-                processor_time,
+                writer,
+                cpu_time,
                 forecaster,
-                forecasts: Semaphore::new(FORECASTS),
-                explanations: Arc::new(Semaphore::new(EXPLANATIONS)),
+                forecasts: Semaphore::new(MAX_CONCURRENT_FORECASTS),
+                explanations: Arc::new(Semaphore::new(MAX_CONCURRENT_EXPLANATIONS)),
                 threads,
             };
             self.serve(running, node).await
@@ -211,11 +234,11 @@ impl DataPath {
     }
 
     /// Serves requests until the supervision tree terminates.
-    async fn serve(&self, running: Running, mut node: Node) -> Result<(), Error> {
+    async fn serve(&self, running: RunningState, mut node: Node) -> Result<(), Error> {
         // `run` is called only once.
         let _ = self.running.set(running);
-        let _panicked = (&mut node.ended).await.is_err();
-        Err(Error::Ended(node.why_ended()))
+        let _panicked = (&mut node.terminated).await.is_err();
+        Err(Error::Terminated(node.exit_reason()))
     }
 
     /// Returns the actor directory, once the node is running.
@@ -223,8 +246,10 @@ impl DataPath {
         Some(&self.running.get()?.ingest.engine.directory)
     }
 
-    fn running(&self) -> Result<&Running, Unavailable> {
-        self.running.get().ok_or_else(|| Unavailable("this node's detection is starting".into()))
+    fn running(&self) -> Result<&RunningState, DataPathUnavailable> {
+        self.running
+            .get()
+            .ok_or_else(|| DataPathUnavailable("this node's detection is starting".into()))
     }
 
     /// Returns the counters of received records.
@@ -233,13 +258,13 @@ impl DataPath {
     }
 
     /// Returns the cluster's registers, once the node runs.
-    pub fn registers(&self) -> Result<Arc<Registers>, Unavailable> {
+    pub fn registers(&self) -> Result<Arc<Registers>, DataPathUnavailable> {
         Ok(Arc::clone(&self.running()?.registers))
     }
 
     /// Returns the rules in use, once the node runs.
-    pub fn rules(&self) -> Result<Arc<RuleSet>, Unavailable> {
-        Ok(self.running()?.ingest.rules.now())
+    pub fn rules(&self) -> Result<Arc<RuleSet>, DataPathUnavailable> {
+        Ok(self.running()?.ingest.rules.current())
     }
 
     /// Sends locally decoded batches to the owners of their events and waits for the verdicts. Each
@@ -252,93 +277,97 @@ impl DataPath {
         stream: &Text,
         durability: message::Durability,
         batches: &[(EventBatch, u64)],
-    ) -> Result<(), Unavailable> {
+    ) -> Result<(), DataPathUnavailable> {
         let mut reason = String::new();
         for _ in 0..ANALYZE_ATTEMPTS {
-            let _room = self.appends.acquire().await;
+            let _permit = self.appends.acquire().await;
             match self.running()?.ingest.analyze(stream, durability, batches).await {
                 Ok(_) => return Ok(()),
                 Err(error) => reason = error,
             }
         }
-        Err(Unavailable(reason))
+        Err(DataPathUnavailable(reason))
     }
 
-    async fn answer(&self, caller: &Caller, request: Vec<u8>) -> DataResponse {
+    async fn handle_request(&self, caller: &Caller, request: Vec<u8>) -> DataResponse {
         let running = match self.running() {
             Ok(running) => running,
-            Err(Unavailable(reason)) => return DataResponse::Waits(reason),
+            Err(DataPathUnavailable(reason)) => return DataResponse::Retry(reason),
         };
-        let (ask, behind) = match message::decode(&request) {
+        let (decoded_request, payload) = match message::decode(&request) {
             Ok(decoded) => decoded,
             Err(error) => return DataResponse::Refused(format!("not a message: {error}")),
         };
-        if let Err(reason) = authorize(caller, &ask) {
+        if let Err(reason) = authorize(caller, &decoded_request) {
             return DataResponse::Refused(reason);
         }
-        match ask {
+        match decoded_request {
             DataRequest::Append { source, durability, options, at, last } => {
-                let _room = self.appends.acquire().await;
-                let append = Append { source, durability, options, at, last };
-                running.ingest.append(&source_name(caller), append, behind).await
+                let _permit = self.appends.acquire().await;
+                let append = AppendRequest { source, durability, options, at, last };
+                running.ingest.append(&source_name(caller), append, payload).await
             }
-            DataRequest::Together { durability, pieces } => {
-                let _room = self.appends.acquire().await;
-                running
-                    .ingest
-                    .append_together(&source_name(caller), durability, pieces, behind)
-                    .await
+            DataRequest::MultiAppend { durability, pieces } => {
+                let _permit = self.appends.acquire().await;
+                running.ingest.append_many(&source_name(caller), durability, pieces, payload).await
             }
             DataRequest::Ledger { source } => running.ledger(source.to_string()).await,
             DataRequest::Part { source, durability } => {
-                running.judge(durability, vec![(source, behind.len() as u32)], behind).await
+                running
+                    .analyze_shares(durability, vec![(source, payload.len() as u32)], payload)
+                    .await
             }
             DataRequest::Parts { durability, sources } => {
-                running.judge(durability, sources, behind).await
+                running.analyze_shares(durability, sources, payload).await
             }
             DataRequest::ReadRegisters { prefix } => running.registers.serve_read(&prefix).await,
             DataRequest::WriteRegister(register) => running.registers.serve_write(register).await,
-            DataRequest::Keep(copies) => running.keep(copies).await,
-            DataRequest::Checkpoint(part) => running.hold(part).await,
-            DataRequest::Held => {
-                DataResponse::Held(running.checkpoints.marks().into_iter().collect())
+            DataRequest::Replicate(copies) => running.store_copies(copies).await,
+            DataRequest::Checkpoint(part) => running.store_checkpoint(part).await,
+            DataRequest::CheckpointVersions => DataResponse::CheckpointVersions(
+                running.checkpoints.versions().into_iter().collect(),
+            ),
+            DataRequest::Fetch { workload, after } => {
+                running.checkpoint_part(workload, after).await
             }
-            DataRequest::Fetch { workload, after } => running.part(workload, after).await,
             DataRequest::HourHeads { after } => {
-                let heads = move |view: store::View| view.hour_heads(after, false, HEADS);
+                let heads =
+                    move |view: store::StoreView| view.hour_digests(after, false, MAX_HOUR_DIGESTS);
                 running.read(heads, DataResponse::HourHeads).await
             }
-            DataRequest::Hours(of) => {
-                running.read(move |view| view.hours(&of), DataResponse::Hours).await
+            DataRequest::Hours(keys) => {
+                running.read(move |view| view.hours(&keys), DataResponse::Hours).await
             }
-            DataRequest::Forecasts(wanted) => running.forecasts(wanted).await,
+            DataRequest::Forecasts(query) => running.forecasts(query).await,
             DataRequest::Explain { id, budget, verify } => {
                 running.explain(id, &budget, verify).await
             }
             DataRequest::Examples(id) => {
                 running.read(move |view| view.examples(id), DataResponse::Examples).await
             }
-            DataRequest::Hidden => running.read(|view| view.hidden(), DataResponse::Hidden).await,
+            DataRequest::Hidden => {
+                running.read(|view| view.suppressed(), DataResponse::Hidden).await
+            }
         }
     }
 }
 
 fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
     match request {
-        DataRequest::Append { .. } | DataRequest::Together { .. } => {
-            caller.may(Permission::Write(Resource::Events))
+        DataRequest::Append { .. } | DataRequest::MultiAppend { .. } => {
+            caller.authorize(Permission::Write(Resource::Events))
         }
         DataRequest::Part { .. }
         | DataRequest::Parts { .. }
-        | DataRequest::Keep(_)
+        | DataRequest::Replicate(_)
         | DataRequest::Checkpoint(_)
-        | DataRequest::Held
+        | DataRequest::CheckpointVersions
         | DataRequest::Fetch { .. }
         | DataRequest::HourHeads { .. }
         | DataRequest::Hours(_)
         | DataRequest::ReadRegisters { .. }
         | DataRequest::WriteRegister(_)
-            if !matches!(caller.identity.who, Who::Node { .. }) =>
+            if !matches!(caller.identity.principal, Principal::Node { .. }) =>
         {
             Err("this is between nodes".into())
         }
@@ -346,20 +375,20 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
     }
 }
 
-fn ended(error: impl ToString) -> Error {
-    Error::Ended(error.to_string())
+fn terminated(error: impl ToString) -> Error {
+    Error::Terminated(error.to_string())
 }
 
 /// Returns the name under which a caller's records are counted. A node sends those of `[[logs]]`.
 fn source_name(caller: &Caller) -> String {
-    match &caller.identity.who {
-        Who::Node { name, .. } => format!("logs:{name}"),
-        Who::Operator { name, .. } => format!("send:{name}"),
+    match &caller.identity.principal {
+        Principal::Node { name, .. } => format!("logs:{name}"),
+        Principal::Operator { name, .. } => format!("send:{name}"),
     }
 }
 
-impl Running {
-    async fn judge(
+impl RunningState {
+    async fn analyze_shares(
         &self,
         durability: message::Durability,
         sources: Vec<(Text, u32)>,
@@ -369,44 +398,52 @@ impl Running {
             return DataResponse::Refused(reason);
         }
         match message::decode_shares(sources, events) {
-            Ok(shares) => self.ingest.judge_here(durability, shares).await,
+            Ok(shares) => self.ingest.analyze_locally(durability, shares).await,
             Err(error) => DataResponse::Refused(format!("not a message: {error}")),
         }
     }
 
-    async fn keep(&self, copies: message::Copies) -> DataResponse {
+    async fn store_copies(&self, copies: message::VerdictCopies) -> DataResponse {
         // Findings first: a ledger entry implies that its findings are stored.
-        if let Err(error) = self.threats.fold(copies.threats).await {
+        if let Err(error) = self.findings.merge(copies.findings).await {
             return DataResponse::Refused(error.to_string());
         }
         let ledger = Arc::clone(&self.ledger);
-        let kept = self.threads.wait(move || ledger.keep(copies.ledger)).await;
-        match kept {
-            Ok(Ok(())) => DataResponse::Kept,
+        let stored = self.threads.run_blocking(move || ledger.merge_remote(copies.ledger)).await;
+        match stored {
+            Ok(Ok(())) => DataResponse::Stored,
             Ok(Err(error)) => DataResponse::Refused(error.to_string()),
             Err(error) => DataResponse::Refused(error.to_string()),
         }
     }
 
-    async fn hold(&self, part: Box<message::Checkpoint>) -> DataResponse {
-        if part.workload as usize >= WORKLOADS {
+    async fn store_checkpoint(&self, part: Box<message::CheckpointPart>) -> DataResponse {
+        if part.workload as usize >= MAX_WORKLOADS {
             return DataResponse::Refused(format!("there is no workload {}", part.workload));
         }
-        let whole = part.last.then_some((part.epoch, part.sequence));
-        match self.checkpoints.aside(move |checkpoints| checkpoints.hold(&part)).await {
-            Ok(Ok(mark)) => {
-                if whole == Some(mark) {
-                    self.ingest.view.held();
+        let final_version = part.last.then_some((part.epoch, part.sequence));
+        match self
+            .checkpoints
+            .run_blocking(move |checkpoints| checkpoints.apply_remote(&part))
+            .await
+        {
+            Ok(Ok(version)) => {
+                if final_version == Some(version) {
+                    self.ingest.view.report_checkpoint_received();
                 }
-                DataResponse::Stands(mark.0, mark.1)
+                DataResponse::CheckpointVersion(version.0, version.1)
             }
             Ok(Err(error)) => DataResponse::Refused(error.to_string()),
             Err(error) => DataResponse::Refused(error.to_string()),
         }
     }
 
-    async fn part(&self, workload: u32, after: Option<(u8, u64)>) -> DataResponse {
-        match self.checkpoints.aside(move |checkpoints| checkpoints.part(workload, after)).await {
+    async fn checkpoint_part(&self, workload: u32, after: Option<(u8, u64)>) -> DataResponse {
+        match self
+            .checkpoints
+            .run_blocking(move |checkpoints| checkpoints.read_part(workload, after))
+            .await
+        {
             Ok(Ok(part)) => DataResponse::Part(Box::new(part)),
             Ok(Err(error)) => DataResponse::Refused(error.to_string()),
             Err(error) => DataResponse::Refused(error.to_string()),
@@ -415,37 +452,37 @@ impl Running {
 
     async fn read<T: Send + 'static>(
         &self,
-        read: impl FnOnce(store::View) -> store::Result<T> + Send + 'static,
-        told: impl FnOnce(T) -> DataResponse,
+        read: impl FnOnce(store::StoreView) -> store::Result<T> + Send + 'static,
+        to_response: impl FnOnce(T) -> DataResponse,
     ) -> DataResponse {
         let store = Arc::clone(&self.store);
-        match self.threads.wait(move || read(store.view()?)).await {
-            Ok(Ok(found)) => told(found),
+        match self.threads.run_blocking(move || read(store.view()?)).await {
+            Ok(Ok(found)) => to_response(found),
             Ok(Err(error)) => DataResponse::Refused(error.to_string()),
             Err(error) => DataResponse::Refused(error.to_string()),
         }
     }
 
     /// Returns the process's total CPU time per analyzed event, in microseconds.
-    fn core_micros(&self) -> Option<f64> {
-        let events = self.keeper.judged();
-        let used = (self.processor_time)().as_secs_f64();
-        (events >= PRICED && used > 0.0).then(|| used * 1e6 / events as f64)
+    fn cpu_micros_per_event(&self) -> Option<f64> {
+        let events = self.writer.analyzed_events();
+        let used = (self.cpu_time)().as_secs_f64();
+        (events >= MIN_EVENTS_FOR_COST && used > 0.0).then(|| used * 1e6 / events as f64)
     }
 
-    async fn forecasts(&self, wanted: Wanted) -> DataResponse {
-        let Ok(_room) = self.forecasts.try_acquire() else {
+    async fn forecasts(&self, query: OutlookQuery) -> DataResponse {
+        let Ok(_permit) = self.forecasts.try_acquire() else {
             return DataResponse::Refused("others ask this node for forecasts: ask again".into());
         };
-        let (reply, told) = oneshot::channel();
-        if self.forecaster.send(ForecasterMessage::Ask(wanted, reply)).is_err() {
-            return DataResponse::Waits("this node's forecaster is starting".into());
+        let (reply, response) = oneshot::channel();
+        if self.forecaster.send(ForecasterMessage::Query(query, reply)).is_err() {
+            return DataResponse::Retry("this node's forecaster is starting".into());
         }
-        match told.await {
+        match response.await {
             Ok(outlooks) => {
-                let core_micros = self.core_micros();
-                let minutes_per_threat = handled::minutes(&self.threats).await;
-                DataResponse::Forecasts { outlooks, core_micros, minutes_per_threat }
+                let core_micros = self.cpu_micros_per_event();
+                let minutes_per_finding = triage_time::median_minutes(&self.findings).await;
+                DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding }
             }
             Err(_) => {
                 DataResponse::Refused("this node's forecaster failed: its log says why".into())
@@ -453,18 +490,18 @@ impl Running {
         }
     }
 
-    async fn explain(&self, id: ThreatId, budget: &str, verify: bool) -> DataResponse {
-        let Ok(room) = Arc::clone(&self.explanations).acquire_owned().await else {
+    async fn explain(&self, id: FindingId, budget: &str, verify: bool) -> DataResponse {
+        let Ok(permit) = Arc::clone(&self.explanations).acquire_owned().await else {
             return DataResponse::Refused("this node is about to end".into());
         };
         let budget = match budget.parse() {
             Ok(budget) => budget,
             Err(error) => return DataResponse::Refused(format!("{error}")),
         };
-        let (store, depth) = (Arc::clone(&self.store), Depth { budget, verify });
+        let (store, depth) = (Arc::clone(&self.store), ExplainOptions { budget, verify });
         // The work continues if the caller goes away, so it owns the permit.
-        let work = move || (explain(&store, id, &depth), room).0;
-        match self.threads.wait(work).await {
+        let work = move || (explain(&store, id, &depth), permit).0;
+        match self.threads.run_blocking(work).await {
             Ok(Ok(explained)) => DataResponse::Explained(explained),
             Ok(Err(error)) => DataResponse::Refused(error.to_string()),
             Err(error) => DataResponse::Refused(error.to_string()),
@@ -472,14 +509,20 @@ impl Running {
     }
 
     async fn ledger(&self, source: String) -> DataResponse {
-        self.read(move |view| ledger::known(&view, &source), DataResponse::Ledger).await
+        self.read(move |view| ledger::summarize(&view, &source), DataResponse::Ledger).await
     }
 }
 
-impl Answer for DataPath {
-    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+impl RequestHandler for DataPath {
+    fn handle_request<'a>(
+        &'a self,
+        caller: &'a Caller,
+        request: Vec<u8>,
+    ) -> BoxFuture<'a, Vec<u8>> {
         debug_assert_eq!(caller.lane, Lane::Data);
-        Box::pin(async move { message::encode_told(&self.answer(caller, request).await) })
+        Box::pin(
+            async move { message::encode_response(&self.handle_request(caller, request).await) },
+        )
     }
 }
 

@@ -8,144 +8,144 @@ pub const CHUNK_BYTES: usize = 512 << 10;
 
 /// Bytes per append: two maximum-size records, because the end of one may only be detectable from
 /// the next. The message still fits into a frame if one owner gets all events.
-pub const APPEND_BYTES: usize = 2 * RECORD_BYTES + (4 << 10);
+pub const MAX_APPEND_BYTES: usize = 2 * MAX_RECORD_BYTES + (4 << 10);
 
 /// The largest record sent over the network. It must fit into a frame twice, raw and parsed.
-pub const RECORD_BYTES: usize = 512 << 10;
+pub const MAX_RECORD_BYTES: usize = 512 << 10;
 
 /// Raw bytes per message to an owner, so that the message fits into a frame with its parsed events.
-pub const MESSAGE_BYTES: usize = 1 << 20;
+pub const MAX_MESSAGE_BYTES: usize = 1 << 20;
 
 /// Raw bytes after which a new message always starts. A typical batch still fits after this many.
-pub const PART_BYTES: usize = MESSAGE_BYTES / 2;
+pub const PART_BYTES: usize = MAX_MESSAGE_BYTES / 2;
 
 /// The [weight](intake::weight) per message to an owner, for events that are much larger than their
 /// raw bytes. It leaves room in the frame for a few hundred bytes of overhead per event.
-pub const MESSAGE_WEIGHT: usize = 5 << 19;
+pub const MAX_MESSAGE_WEIGHT: usize = 5 << 19;
 
 /// The weight analyzed per request; the sender resends the rest. Typical records weigh two to three
 /// times their raw size, but some reach a hundred times.
-pub const APPEND_WEIGHT: usize = 4 * APPEND_BYTES;
+pub const MAX_APPEND_WEIGHT: usize = 4 * MAX_APPEND_BYTES;
 
 /// Events per message to an owner. A parsed event takes about the size of its record, plus up to a
 /// few hundred bytes.
-pub const PART_EVENTS: usize = 4_096;
+pub const MAX_PART_EVENTS: usize = 4_096;
 
 /// Sources per request, equal to the number of logs that are merged by time.
-pub const LOGS_TOGETHER: usize = 64;
+pub const MAX_SOURCES_PER_REQUEST: usize = 64;
 
 /// The length of a source name, in bytes.
-pub const SOURCE_BYTES: usize = 1_024;
+pub const MAX_SOURCE_NAME_BYTES: usize = 1_024;
 
 /// Sources tracked in memory, with LRU eviction. The ledger suffices for the others.
-pub const SOURCES: usize = 16_384;
+pub const MAX_TRACKED_SOURCES: usize = 16_384;
 
 /// Requests queued for detection, each at most one frame. Further ones wait at the sender.
-pub const JOBS: usize = 16;
+pub const MAX_QUEUED_JOBS: usize = 16;
 
 /// Jobs per group commit, when they arrive faster than the disk commits them: one full queue.
-pub const JOBS_TOGETHER: usize = JOBS;
+pub const MAX_JOBS_PER_COMMIT: usize = MAX_QUEUED_JOBS;
 
 /// Completed jobs queued for replication.
-pub const JUDGED: usize = 64;
+pub const MAX_COMPLETED_JOBS: usize = 64;
 
 /// Unanswered messages per owner. This is half of a connection's limit, so that verdict replication
 /// always gets through and two nodes cannot deadlock.
-pub const PARTS_IN_FLIGHT: usize = 32;
+pub const MAX_PARTS_IN_FLIGHT: usize = 32;
 
 /// Concurrent appends per node. Further ones wait, which applies backpressure to their senders.
-pub const APPENDS: usize = 32;
+pub const MAX_CONCURRENT_APPENDS: usize = 32;
 
 /// The time after which an append reports its progress. It is shorter than the connection's idle
 /// timeout.
-pub const APPEND_TIME: Duration = Duration::from_secs(3);
+pub const APPEND_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Attempts of [`APPEND_TIMEOUT`] each before pushed records are refused. This covers several owner
 /// failovers.
 pub const ANALYZE_ATTEMPTS: usize = 7;
 
 /// The delay before resending a part that its owner did not accept.
-pub const AGAIN: Duration = Duration::from_millis(100);
+pub const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// The time a peer may take to store a copy.
-pub const KEEP_TIME: Duration = Duration::from_secs(2);
+pub const REPLICATION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Unanswered replication messages per peer. Further ones fail immediately, so that a slow or dead
 /// peer cannot hold memory or delay the others.
-pub const KEEPS_UNDER_WAY: usize = 2;
+pub const MAX_COPIES_IN_FLIGHT: usize = 2;
 
 /// Ledger entries per replication message. Each includes a source name.
-pub const KEPT_ENTRIES: usize = 2_000;
+pub const MAX_ENTRIES_PER_COPY: usize = 2_000;
 
 /// The interval between entity checkpoints, and so the history that a takeover loses. A shorter one
 /// would gain little, since the shortest windows span a minute.
-pub const CHECKPOINT_EVERY: Duration = Duration::from_secs(10);
+pub const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Captured deltas that wait for the previous one to be sent. No capture happens while the queue is
 /// full; changes stay in detection's bounded tables.
-pub const TAKEN: usize = 1;
+pub const MAX_QUEUED_DELTAS: usize = 1;
 
 /// The interval between checks for newly owned workloads. Events do not wait for it: admission
 /// claims the workloads they need.
-pub const CLAIM_EVERY: Duration = Duration::from_millis(250);
+pub const CLAIM_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Entity state entries stored per workload, more than detection holds for one when a node owns a
 /// third of all workloads. At about 150 bytes each they take 10 MB. The least recently changed are
 /// evicted.
-pub const STATES: usize = 65_536;
+pub const MAX_STATES_PER_WORKLOAD: usize = 65_536;
 
 /// Entries per commit. This takes a few milliseconds, during which verdicts may have to wait.
-pub const COMMIT_STATES: usize = 1_024;
+pub const MAX_STATES_PER_COMMIT: usize = 1_024;
 
 /// State bytes per checkpoint part. A ten-second checkpoint takes a few parts, and events on the
 /// same connection can pass between them.
-pub const PART_STATE_BYTES: usize = 256 << 10;
+pub const MAX_PART_STATE_BYTES: usize = 256 << 10;
 
 /// State entries per restore message to a shard.
-pub const RESTORED: usize = 4_096;
+pub const RESTORE_BATCH_SIZE: usize = 4_096;
 
 /// Checkpoint replicas per workload and region. One suffices, because a new owner queries all peers
 /// in its region.
-pub const HOLDERS: usize = 1;
+pub const REPLICAS_PER_REGION: usize = 1;
 
 /// The time peers have to report their checkpoint versions during a takeover. Events wait
 /// meanwhile.
-pub const ASK_HOLDERS_TIME: Duration = Duration::from_secs(1);
+pub const VERSION_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The total time for fetching checkpoints from peers in the region.
-pub const FETCH_TIME: Duration = Duration::from_secs(5);
+pub const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Quarantined records listed in a response.
-pub const SHOWN: usize = 5;
+pub const MAX_QUARANTINE_SAMPLES: usize = 5;
 
 /// Hourly digests per response, about 15 bytes each.
-pub const HEADS: usize = 16_384;
+pub const MAX_HOUR_DIGESTS: usize = 16_384;
 
 /// Hourly rows per request. The store returns up to about a megabyte of them.
-pub const ROWS: usize = 1_024;
+pub const MAX_HOUR_ROWS: usize = 1_024;
 
 /// The timeout of a request for hourly counts.
-pub const HOURS_TIME: Duration = Duration::from_secs(2);
+pub const HOURS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Peers polled for hourly counts each minute. If none responds, the forecaster stalls for a few
 /// seconds.
-pub const TEACHERS: usize = 4;
+pub const HOURS_FANOUT: usize = 4;
 
 /// Concurrent forecast requests. A historical one fits hundreds of models.
-pub const FORECASTS: usize = 4;
+pub const MAX_CONCURRENT_FORECASTS: usize = 4;
 
 /// Concurrent explanations, each of which scores a verdict a thousand times. Further ones wait, so
 /// that detection is not starved.
-pub const EXPLANATIONS: usize = 1;
+pub const MAX_CONCURRENT_EXPLANATIONS: usize = 1;
 
 /// Events required before the CPU cost per event is reported. Startup cost dominates until then.
-pub const PRICED: u64 = 10_000;
+pub const MIN_EVENTS_FOR_COST: u64 = 10_000;
 
 /// The number of most severe findings from which triage time is measured.
-pub const HANDLED: usize = 5_000;
+pub const MAX_TRIAGE_SAMPLES: usize = 5_000;
 
 /// The fewest triaged findings that give a meaningful median.
-pub const HANDLED_LEAST: usize = 5;
+pub const MIN_TRIAGE_SAMPLES: usize = 5;
 
 /// Triage that took longer than a shift was not continuous work.
-pub const HANDLED_MOST: Duration = Duration::from_secs(8 * 3_600);
+pub const MAX_TRIAGE_TIME: Duration = Duration::from_secs(8 * 3_600);

@@ -1,19 +1,19 @@
 //! The requests and responses of the data lane; raw bytes follow them ([`cluster::framing`]).
 
 use super::events;
-use super::limits::{PART_EVENTS, SHOWN};
+use super::limits::{MAX_PART_EVENTS, MAX_QUARANTINE_SAMPLES};
 use super::registers::Register;
 use super::split::Portion;
-use actors::response::forecaster::Wanted;
+use actors::response::forecaster::OutlookQuery;
 use cluster::framing;
+use coordination::findings::ReplicatedFinding;
+use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::{Event, EventBatch, Example, FindingId, HourCounts, IntakeCounts, Text, codec};
 use forecast::Outlook;
-use pipeline::explanation::Explained;
-use regions::threats::Record;
+use pipeline::explanation::ExplainedVerdict;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::{EntityState, LedgerEntry};
-use threat::exception::{ExceptionId, Hidden};
-use threat::{Event, EventBatch, Example, HourCounts, IntakeCounts, Text, ThreatId, codec};
 
 /// The wire format version.
 const VERSION: u8 = 2;
@@ -64,27 +64,24 @@ pub enum DataRequest {
         source: Text,
         durability: Durability,
         /// Parser options, including the year to assume for dates without one.
-        options: intake::Options,
+        options: parsers::DecoderOptions,
         /// The position from the previous response; `None` at the start of the source.
-        at: Option<Box<intake::Checkpoint>>,
+        at: Option<Box<parsers::Checkpoint>>,
         /// Whether these are the source's final bytes.
         last: bool,
     },
     /// Forwards the events in the payload to their owner (see [`super::events`]).
-    Part {
-        source: Text,
-        durability: Durability,
-    },
+    Part { source: Text, durability: Durability },
     /// Stores copies of another node's verdicts.
-    Keep(Copies),
+    #[serde(rename = "Keep")]
+    Replicate(VerdictCopies),
     /// Returns the ledger summary of a source.
-    Ledger {
-        source: Text,
-    },
+    Ledger { source: Text },
     /// Stores part of an entity checkpoint.
-    Checkpoint(Box<Checkpoint>),
+    Checkpoint(Box<CheckpointPart>),
     /// Returns the node's checkpoint versions.
-    Held,
+    #[serde(rename = "Held")]
+    CheckpointVersions,
     /// Returns one page of a workload's checkpoint.
     Fetch {
         workload: u32,
@@ -99,25 +96,26 @@ pub enum DataRequest {
     /// Returns the counts for these hour and node pairs.
     Hours(Vec<(i64, u64)>),
     /// Returns forecasts.
-    Forecasts(Wanted),
+    Forecasts(OutlookQuery),
     /// Explains the verdicts that this node produced for a finding.
     Explain {
-        id: ThreatId,
+        id: FindingId,
         /// The false positive budget that a counterfactual must get under, in command-line syntax.
         budget: String,
         /// Whether to score the verdicts again.
         verify: bool,
     },
     /// Returns this node's example verdicts for a finding. Used between nodes.
-    Examples(ThreatId),
+    Examples(FindingId),
     /// Returns the counts of this node's verdicts that exceptions suppressed.
     Hidden,
     /// Appends whole records of several sources, to be analyzed in time order. Nodes of release
     /// `cd5ee86` reject it.
-    Together {
+    #[serde(rename = "Together")]
+    MultiAppend {
         durability: Durability,
         /// The layout of the payload.
-        pieces: Vec<Piece>,
+        pieces: Vec<SourceSection>,
     },
     /// Forwards events of several sources to their owner.
     Parts {
@@ -136,21 +134,21 @@ pub enum DataRequest {
 
 /// One source's section of a multi-source append.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Piece {
+pub struct SourceSection {
     pub source: Text,
-    pub options: intake::Options,
+    pub options: parsers::DecoderOptions,
     /// The position from the previous response.
-    pub at: Option<Box<intake::Checkpoint>>,
+    pub at: Option<Box<parsers::Checkpoint>>,
     /// The length in the payload, in bytes.
     pub length: u32,
 }
 
 /// The events of one source that one node owns, in source order.
-pub type Share = (Text, Vec<Batch>);
+pub type Share = (Text, Vec<OwnerBatch>);
 
 /// Part of a workload's entity checkpoint.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Checkpoint {
+pub struct CheckpointPart {
     pub workload: u32,
     /// The ownership epoch.
     pub epoch: u64,
@@ -166,16 +164,17 @@ pub struct Checkpoint {
 
 /// The results of analysis that are replicated to other nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Copies {
+pub struct VerdictCopies {
     /// The source ranges, by workload, in which every event has a verdict.
     pub ledger: Vec<LedgerEntry>,
     /// The findings that include those verdicts.
-    pub threats: Vec<Record>,
+    #[serde(rename = "threats")]
+    pub findings: Vec<ReplicatedFinding>,
 }
 
 /// The events of one batch that have the same owner.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Batch {
+pub struct OwnerBatch {
     /// The source offset at which the batch starts.
     pub start: u64,
     /// The source offset at which the batch ends.
@@ -186,7 +185,7 @@ pub struct Batch {
     pub bytes: Vec<u8>,
 }
 
-impl Batch {
+impl OwnerBatch {
     /// Converts this into a batch for detection.
     pub fn into_batch(self) -> EventBatch {
         EventBatch {
@@ -202,26 +201,31 @@ impl Batch {
 #[derive(Debug, Serialize, Deserialize)]
 pub enum DataResponse {
     /// The outcome of an append.
-    Appended(Box<Appended>),
+    Appended(Box<AppendOutcome>),
     /// The events have verdicts with the requested durability.
-    Judged,
+    #[serde(rename = "Judged")]
+    Analyzed,
     /// The request is incomplete and can be retried. Events may have verdicts without the requested
     /// durability.
-    Waits(String),
+    #[serde(rename = "Waits")]
+    Retry(String),
     /// This node does not hold a lease for all of the events. Nothing was done.
     NotOwner,
     /// The data is stored.
-    Kept,
+    #[serde(rename = "Kept")]
+    Stored,
     /// The ledger summary of a source, by workload.
     Ledger(Vec<LedgerEntry>),
     /// The request failed permanently.
     Refused(String),
     /// The workload's resulting checkpoint version: epoch and sequence number.
-    Stands(u64, u64),
+    #[serde(rename = "Stands")]
+    CheckpointVersion(u64, u64),
     /// The checkpoint version of each stored workload.
-    Held(Vec<(u32, (u64, u64))>),
+    #[serde(rename = "Held")]
+    CheckpointVersions(Vec<(u32, (u64, u64))>),
     /// One page of a checkpoint.
-    Part(Box<Checkpoint>),
+    Part(Box<CheckpointPart>),
     /// Hour, node and sum of counts, in order.
     HourHeads(Vec<(i64, u64, u64)>),
     /// The requested hourly counts.
@@ -233,39 +237,43 @@ pub enum DataResponse {
         /// This node's CPU time per event, in microseconds; `None` until there are enough events.
         core_micros: Option<f64>,
         /// The median triage time; `None` until there are enough samples.
-        minutes_per_threat: Option<f64>,
+        #[serde(rename = "minutes_per_threat")]
+        minutes_per_finding: Option<f64>,
     },
     /// The explained verdicts of a finding.
-    Explained(Vec<Explained>),
+    Explained(Vec<ExplainedVerdict>),
     /// The example verdicts of a finding.
     Examples(Vec<Example>),
     /// The verdicts suppressed by each exception.
-    Hidden(BTreeMap<ExceptionId, Hidden>),
+    Hidden(BTreeMap<ExceptionId, SuppressionCounts>),
     /// Every source is fully acknowledged.
-    Together(Vec<Appended>),
+    #[serde(rename = "Together")]
+    MultiAppend(Vec<AppendOutcome>),
     /// The node's copy of some registers.
     Registers(Vec<Register>),
 }
 
 /// The outcome of an append.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Appended {
+pub struct AppendOutcome {
     /// The acknowledged position, to be sent with the next request.
-    pub at: Option<intake::Checkpoint>,
+    pub at: Option<parsers::Checkpoint>,
     /// The source's counts up to that position.
     pub counts: IntakeCounts,
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
     /// The number of events that each node analyzed for this request.
-    pub judged_by: Vec<(u64, u64)>,
+    #[serde(rename = "judged_by")]
+    pub analyzed_by: Vec<(u64, u64)>,
     /// The reason for a partial acknowledgement.
-    pub waits: Option<String>,
+    #[serde(rename = "waits")]
+    pub retry_reason: Option<String>,
 }
 
 /// Returns a sample of the decoder's quarantined records: line, reason and excerpt.
-pub fn set_aside(decoder: &intake::Decoder) -> Vec<(u64, String, String)> {
-    let kept = decoder.quarantine().kept.iter().take(SHOWN);
-    kept.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string())).collect()
+pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<(u64, String, String)> {
+    let samples = decoder.quarantine().records.iter().take(MAX_QUARANTINE_SAMPLES);
+    samples.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string())).collect()
 }
 
 /// A failure to encode or decode a message.
@@ -275,7 +283,7 @@ pub enum Error {
     #[error(transparent)]
     Framing(#[from] framing::Error),
     /// The message has too many events.
-    #[error("{0} events, and a message has at most {PART_EVENTS}")]
+    #[error("{0} events, and a message has at most {MAX_PART_EVENTS}")]
     Events(usize),
 }
 
@@ -289,8 +297,8 @@ impl From<codec::Error> for Error {
 const EVENT_BYTES: usize = 160;
 
 /// Encodes a request, followed by the payload `raw`.
-pub fn encode(ask: &DataRequest, raw: &[u8]) -> Result<Vec<u8>, Error> {
-    Ok(framing::encode(VERSION, ask, raw)?)
+pub fn encode(request: &DataRequest, raw: &[u8]) -> Result<Vec<u8>, Error> {
+    Ok(framing::encode(VERSION, request, raw)?)
 }
 
 /// Encodes the request that forwards one source's events to an owner.
@@ -299,9 +307,9 @@ pub fn encode_part(
     durability: Durability,
     portions: &[Portion<'_>],
 ) -> Result<Vec<u8>, Error> {
-    let room = portions.iter().map(|p| p.len() * EVENT_BYTES + p.bytes()).sum();
+    let capacity = portions.iter().map(|p| p.len() * EVENT_BYTES + p.bytes()).sum();
     let part = DataRequest::Part { source: source.clone(), durability };
-    let mut out = framing::begin(VERSION, &part, room)?;
+    let mut out = framing::encode_header(VERSION, &part, capacity)?;
     events::write(portions, &mut out)?;
     Ok(out)
 }
@@ -327,7 +335,7 @@ pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<
         let own = bytes.split_off(..length as usize).ok_or(framing::Error::Length(all))?;
         let batches = events::read(own)?;
         count += batches.iter().map(|batch| batch.events.len()).sum::<usize>();
-        if count > PART_EVENTS { Err(Error::Events(count)) } else { Ok((source, batches)) }
+        if count > MAX_PART_EVENTS { Err(Error::Events(count)) } else { Ok((source, batches)) }
     };
     sources.into_iter().map(share).collect()
 }
@@ -338,12 +346,12 @@ pub fn decode(bytes: &[u8]) -> Result<(DataRequest, &[u8]), Error> {
 }
 
 /// Encodes a response.
-pub fn encode_told(told: &DataResponse) -> Vec<u8> {
+pub fn encode_response(response: &DataResponse) -> Vec<u8> {
     // Encoding only fails above the size limit, which no response reaches.
-    codec::encode(VERSION, told).unwrap_or_default()
+    codec::encode(VERSION, response).unwrap_or_default()
 }
 
 /// Decodes a response.
-pub fn decode_told(bytes: &[u8]) -> Result<DataResponse, Error> {
+pub fn decode_response(bytes: &[u8]) -> Result<DataResponse, Error> {
     Ok(codec::decode(VERSION, bytes)?)
 }

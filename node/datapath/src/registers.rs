@@ -7,11 +7,12 @@
 //! count as empty replicas, so that ingest continues during a rolling upgrade.
 
 use super::ingest::Ingest;
-use super::limits::KEEP_TIME;
-use super::message::{DataRequest, DataResponse, decode_told, encode};
-use actors::ports::{Clock, Threads};
-use cluster::fabric::{Fabric, Lane};
+use super::limits::REPLICATION_TIMEOUT;
+use super::message::{DataRequest, DataResponse, decode_response, encode};
+use actors::ports::{Clock, ThreadMode};
 use cluster::topology::ClusterView;
+use cluster::transport::{Lane, Transport};
+use domain::{Timestamp, codec, lock};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -21,7 +22,6 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::{Commit, Store};
-use threat::{Timestamp, codec, lock};
 use tokio::sync::mpsc;
 
 /// The prefix of registers in the store's table of checkpoints.
@@ -71,7 +71,7 @@ fn format_error(error: impl ToString) -> Error {
 /// Converts an error to a response. It avoids `Refused`, which earlier releases return and which
 /// counts towards the majority.
 fn failure(error: Error) -> DataResponse {
-    DataResponse::Waits(error.to_string())
+    DataResponse::Retry(error.to_string())
 }
 
 /// The replicas that a write waits for.
@@ -116,20 +116,20 @@ impl Replica {
             Commit { checkpoints: vec![(key, bytes)], durable: true, ..Commit::default() };
         if self.clock.now() >= *swept + SWEEP_INTERVAL {
             *swept = self.clock.now();
-            commit.forget_checkpoints = expired(&view, self.clock.wall())?;
+            commit.remove_checkpoints = expired(&view, self.clock.wall())?;
         }
         self.store.commit(&commit)?;
         Ok(())
     }
 }
 
-fn load(view: &store::View, key: &str) -> Result<Option<Register>, Error> {
+fn load(view: &store::StoreView, key: &str) -> Result<Option<Register>, Error> {
     view.checkpoint(key)?
         .map(|bytes| codec::decode(VERSION, &bytes).map_err(format_error))
         .transpose()
 }
 
-fn expired(view: &store::View, now: Timestamp) -> Result<Vec<String>, Error> {
+fn expired(view: &store::StoreView, now: Timestamp) -> Result<Vec<String>, Error> {
     let mut keys = Vec::new();
     for key in view.checkpoint_names(PREFIX)? {
         if load(view, &key)?.is_some_and(|register| register.expires <= now) {
@@ -142,9 +142,9 @@ fn expired(view: &store::View, now: Timestamp) -> Result<Vec<String>, Error> {
 /// The registers of a cluster, as one node reaches them.
 pub struct Registers {
     local: Arc<Replica>,
-    fabric: Arc<Fabric>,
+    transport: Arc<Transport>,
     view: Arc<dyn ClusterView>,
-    threads: Threads,
+    threads: ThreadMode,
     /// The greatest version seen, so that a write wins over every value that was read before it.
     latest: AtomicI64,
 }
@@ -153,12 +153,12 @@ impl Registers {
     pub(super) fn new(
         store: Arc<Store>,
         ingest: &Ingest,
-        threads: Threads,
+        threads: ThreadMode,
         clock: Arc<dyn Clock>,
     ) -> Self {
         let local = Arc::new(Replica { store, clock, swept: Mutex::default() });
-        let (fabric, view) = (Arc::clone(&ingest.fabric), Arc::clone(&ingest.view));
-        Self { local, fabric, view, threads, latest: AtomicI64::new(0) }
+        let (transport, view) = (Arc::clone(&ingest.transport), Arc::clone(&ingest.view));
+        Self { local, transport, view, threads, latest: AtomicI64::new(0) }
     }
 
     /// Answers another node's read.
@@ -168,7 +168,7 @@ impl Registers {
 
     /// Answers another node's write.
     pub(super) async fn serve_write(&self, register: Register) -> DataResponse {
-        self.save(register).await.map_or_else(failure, |()| DataResponse::Kept)
+        self.save(register).await.map_or_else(failure, |()| DataResponse::Stored)
     }
 
     /// Returns the values whose names start with `prefix`, according to a majority.
@@ -212,12 +212,12 @@ impl Registers {
 
     async fn load(&self, prefix: &str) -> Result<Vec<Register>, Error> {
         let (local, prefix) = (Arc::clone(&self.local), prefix.to_owned());
-        self.threads.wait(move || local.read(&prefix)).await?
+        self.threads.run_blocking(move || local.read(&prefix)).await?
     }
 
     async fn save(&self, register: Register) -> Result<(), Error> {
         let local = Arc::clone(&self.local);
-        self.threads.wait(move || local.write(&register)).await?
+        self.threads.run_blocking(move || local.write(&register)).await?
     }
 
     fn newest_values<T: DeserializeOwned>(&self, mut all: Vec<Register>) -> Result<Vec<T>, Error> {
@@ -240,11 +240,14 @@ impl Registers {
         let wanted = if wait_for == WaitFor::All { peers.len() } else { quorum };
         let (sender, mut receiver) = mpsc::channel(peers.len().max(1));
         for peer in peers {
-            let (fabric, body, sender) = (Arc::clone(&self.fabric), body.clone(), sender.clone());
+            let (transport, body, sender) =
+                (Arc::clone(&self.transport), body.clone(), sender.clone());
             tokio::spawn(async move {
-                let reply = fabric.ask(&peer.address, peer.node, Lane::Data, body, KEEP_TIME).await;
-                match reply.ok().and_then(|bytes| decode_told(&bytes).ok()) {
-                    None | Some(DataResponse::Waits(_)) => {}
+                let reply = transport
+                    .call(&peer.address, peer.node, Lane::Data, body, REPLICATION_TIMEOUT)
+                    .await;
+                match reply.ok().and_then(|bytes| decode_response(&bytes).ok()) {
+                    None | Some(DataResponse::Retry(_)) => {}
                     // The receiver is gone once it has enough responses.
                     Some(response) => drop(sender.try_send(response)),
                 }

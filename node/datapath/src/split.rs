@@ -1,11 +1,11 @@
 //! Splits a source's batches by owner.
 
-use super::limits::{MESSAGE_BYTES, MESSAGE_WEIGHT, PART_BYTES, PART_EVENTS};
-use super::message::Batch;
-use intake::BATCH_BYTES;
+use super::limits::{MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, PART_BYTES};
+use super::message::OwnerBatch;
+use domain::limits::MAX_BATCH_EVENTS;
+use domain::{Event, EventBatch};
+use parsers::MAX_BATCH_WEIGHT;
 use std::collections::BTreeMap;
-use threat::limits::BATCH_EVENTS;
-use threat::{Event, EventBatch};
 
 /// The destination of a shard's events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub enum Route {
     /// The events already have verdicts.
     Done,
     /// The shard has no owner.
-    Nobody,
+    Unowned,
 }
 
 /// The events of a batch that go to one node, in batch order.
@@ -53,7 +53,7 @@ impl<'a> Portion<'a> {
     }
 
     pub fn events(&self) -> impl Iterator<Item = &'a Event> {
-        self.events.iter().map(|place| &self.batch.events[*place])
+        self.events.iter().map(|index| &self.batch.events[*index])
     }
 
     /// Returns the raw record of `event`.
@@ -62,7 +62,7 @@ impl<'a> Portion<'a> {
     }
 
     /// Copies the events into a batch for local analysis.
-    pub fn to_batch(&self) -> Batch {
+    pub fn to_batch(&self) -> OwnerBatch {
         let mut events: Vec<Event> = self.events().cloned().collect();
         let mut bytes = Vec::with_capacity(self.bytes);
         for event in &mut events {
@@ -71,7 +71,7 @@ impl<'a> Portion<'a> {
             event.raw.start = bytes.len() as u32;
             bytes.extend_from_slice(raw);
         }
-        Batch { start: self.start, end: self.end(), events, bytes }
+        OwnerBatch { start: self.start, end: self.end(), events, bytes }
     }
 }
 
@@ -85,18 +85,18 @@ pub fn split<'a>(
     routes: &[Route],
 ) -> Result<BTreeMap<u64, Portion<'a>>, usize> {
     let mut portions: BTreeMap<u64, Portion<'a>> = BTreeMap::new();
-    for (place, event) in batch.events.iter().enumerate() {
+    for (index, event) in batch.events.iter().enumerate() {
         let shard = event.entity_id().shard(routes.len());
         match routes[shard] {
             Route::To(node) => {
                 let end = batch.end_offset;
-                let none = || Portion { batch, start, end, events: Vec::new(), bytes: 0 };
-                let portion = portions.entry(node).or_insert_with(none);
-                portion.events.push(place);
+                let empty = || Portion { batch, start, end, events: Vec::new(), bytes: 0 };
+                let portion = portions.entry(node).or_insert_with(empty);
+                portion.events.push(index);
                 portion.bytes += batch.raw(event).len();
             }
             Route::Done => {}
-            Route::Nobody => return Err(shard),
+            Route::Unowned => return Err(shard),
         }
     }
     Ok(portions)
@@ -111,15 +111,15 @@ pub fn parts(batches: &[(EventBatch, u64)]) -> Vec<(u64, u64)> {
     let mut parts: Vec<(u64, u64)> = Vec::new();
     let (mut bytes, mut events, mut weight) = (0, 0, 0);
     for (batch, start) in batches {
-        let heavy: usize = batch.events.iter().map(intake::weight).sum();
+        let batch_weight: usize = batch.events.iter().map(parsers::weight).sum();
         // Decide by the preceding batches, since the last batch may grow on a retry.
-        let room = bytes < PART_BYTES
-            && events + BATCH_EVENTS <= PART_EVENTS
-            && bytes + batch.bytes.len() <= MESSAGE_BYTES
-            && weight <= MESSAGE_WEIGHT - BATCH_BYTES
-            && weight + heavy <= MESSAGE_WEIGHT;
+        let fits = bytes < PART_BYTES
+            && events + MAX_BATCH_EVENTS <= MAX_PART_EVENTS
+            && bytes + batch.bytes.len() <= MAX_MESSAGE_BYTES
+            && weight <= MAX_MESSAGE_WEIGHT - MAX_BATCH_WEIGHT
+            && weight + batch_weight <= MAX_MESSAGE_WEIGHT;
         match parts.last_mut() {
-            Some((_, end)) if room => *end = batch.end_offset,
+            Some((_, end)) if fits => *end = batch.end_offset,
             _ => {
                 (bytes, events, weight) = (0, 0, 0);
                 parts.push((*start, batch.end_offset));
@@ -127,14 +127,17 @@ pub fn parts(batches: &[(EventBatch, u64)]) -> Vec<(u64, u64)> {
         }
         bytes += batch.bytes.len();
         events += batch.events.len();
-        weight += heavy;
+        weight += batch_weight;
     }
     parts
 }
 
 /// Groups the portions of one source and owner into one message per part, in order. Each message
 /// covers the whole range of its part.
-pub fn messages<'a>(portions: Vec<Portion<'a>>, parts: &[(u64, u64)]) -> Vec<Vec<Portion<'a>>> {
+pub fn group_by_part<'a>(
+    portions: Vec<Portion<'a>>,
+    parts: &[(u64, u64)],
+) -> Vec<Vec<Portion<'a>>> {
     let (mut messages, mut portions) = (Vec::new(), portions.into_iter().peekable());
     for (start, end) in parts {
         let mut message: Vec<Portion<'_>> = Vec::new();
@@ -155,9 +158,9 @@ pub fn messages<'a>(portions: Vec<Portion<'a>>, parts: &[(u64, u64)]) -> Vec<Vec
 #[cfg(test)]
 mod tests {
     use super::*;
+    use domain::Timestamp;
+    use domain::event::{Body, Endpoint, Host, Origin};
     use proptest::prelude::*;
-    use threat::Timestamp;
-    use threat::event::{Body, Endpoint, Host, Origin};
 
     fn batch(hosts: &[u8]) -> EventBatch {
         let mut batch = EventBatch { end_offset: 1_000, ..EventBatch::default() };
@@ -176,7 +179,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn each_event_goes_to_its_owner_once_in_order(hosts: Vec<u8>) {
+        fn each_event_reaches_its_owner_once_in_order(hosts: Vec<u8>) {
             let whole = batch(&hosts);
             let routes: Vec<Route> = (0..256).map(|shard| Route::To(shard % 3)).collect();
             let portions = split(&whole, 5, &routes).unwrap();
@@ -196,7 +199,7 @@ mod tests {
         }
 
         #[test]
-        fn messages_are_cut_alike_for_all_owners_and_keep_limits(
+        fn owners_share_message_boundaries_within_limits(
             sizes in prop::collection::vec(2usize..400_000, 1..40),
             owned: u64,
         ) {
@@ -214,11 +217,11 @@ mod tests {
             }
             for all in owners.into_values() {
                 let count = all.len();
-                let messages = messages(all, &parts);
+                let messages = group_by_part(all, &parts);
                 prop_assert_eq!(messages.iter().map(Vec::len).sum::<usize>(), count);
                 for message in messages {
                     let bytes: usize = message.iter().map(|p| p.batch.bytes.len()).sum();
-                    prop_assert!(bytes <= MESSAGE_BYTES);
+                    prop_assert!(bytes <= MAX_MESSAGE_BYTES);
                     prop_assert!(message.is_sorted_by_key(|p| p.end));
                     let range = (message[0].start, message[message.len() - 1].end);
                     prop_assert!(parts.contains(&range));
@@ -228,21 +231,21 @@ mod tests {
     }
 
     #[test]
-    fn a_last_batch_that_has_grown_moves_no_boundary() {
+    fn growing_last_batch_keeps_boundaries() {
         let request = |last: usize| -> Vec<(EventBatch, u64)> {
-            let sizes = [[BATCH_EVENTS; 15].as_slice(), &[60, last]].concat();
+            let sizes = [[MAX_BATCH_EVENTS; 15].as_slice(), &[60, last]].concat();
             let batch = |(n, size): (u64, &usize)| {
                 (EventBatch { end_offset: n + 1, ..batch(&vec![1; *size]) }, n)
             };
             (0..).zip(&sizes).map(batch).collect()
         };
-        assert_eq!(parts(&request(10)), parts(&request(BATCH_EVENTS)));
+        assert_eq!(parts(&request(10)), parts(&request(MAX_BATCH_EVENTS)));
     }
 
     #[test]
-    fn a_shard_without_an_owner_holds_the_batch_back() {
+    fn unowned_shard_fails_the_split() {
         let whole = batch(&[1, 2, 3]);
-        assert!(split(&whole, 0, &[Route::Nobody]).is_err());
+        assert!(split(&whole, 0, &[Route::Unowned]).is_err());
         assert!(split(&whole, 0, &[Route::Done]).unwrap().is_empty());
     }
 }

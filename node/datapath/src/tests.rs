@@ -1,34 +1,35 @@
 //! Tests the data path with several nodes in one process.
 
 mod accounts;
-mod alike;
 #[path = "../../../tests/process/conn.rs"]
 mod conn;
 mod copies;
 mod entities;
+mod feedback;
 mod hours;
 mod ledger;
 mod long_records;
-mod teaching;
-mod together;
+mod multi_source;
+mod parity;
 mod view;
 
-use super::ledger::ledger_name;
+use super::ledger::ledger_key;
 use super::message::Durability;
 use super::*;
-use crate::client::{Sending, Sent};
-use crate::traces::Traces;
+use crate::client::{SendProgress, SingleLogSender};
+use crate::traces::Tracer;
+use ::coordination::clock::Replica;
 use ::detection::bundle::Bundle;
-use ::regions::clock::Replica;
-use actors::detection::current::Fixed;
 use actors::detection::models::ModelHost;
-use actors::detection::watch::Watch;
-use actors::ports::{Off, Threads};
-use cluster::consensus::Fatal;
-use cluster::fabric::{Credentials, Gate, Identity, MemoryTransport, authority};
-use cluster::replication::{self, Query};
+use actors::detection::observer::VerdictObserver;
+use actors::detection::provider::FixedValue;
+use actors::ports::{NoFaults, ThreadMode};
+use cluster::consensus::FatalHandler;
+use cluster::replication::{self, FindingQuery};
+use cluster::transport::{Credentials, Identity, MemoryConnector, TransportServer, authority};
 use detection::calibration::Budget;
 use detection::rules::RuleSet;
+use domain::{EventBatch, SourceNames};
 use host::{ReadError, SystemClock};
 use pipeline::supervision_tree::{EDGE, LEARNING};
 use std::collections::BTreeMap;
@@ -37,79 +38,79 @@ use std::path::PathBuf;
 use std::sync::Mutex;
 use std::time::{Duration, SystemTime};
 use store::LedgerEntry;
-use threat::{EventBatch, SourceNames};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use view::{Log, View};
+use view::{FakeControlLog, FakeView};
 
 /// The number of shards in test clusters, four per workload.
 const SHARDS: usize = 32;
 
-struct Node {
-    gate: Gate,
-    threats: Arc<Replication>,
+struct TestNode {
+    listener: TransportServer,
+    findings: Arc<Replication>,
     running: JoinHandle<Result<(), Error>>,
 }
 
-impl Node {
+impl TestNode {
     /// Simulates a crash: peers are not notified.
     async fn kill(self) {
-        drop(self.gate);
+        drop(self.listener);
         self.running.abort();
         let _ = self.running.await;
     }
 }
 
-struct World {
-    net: MemoryTransport,
-    authority: authority::Made,
-    folder: tempfile::TempDir,
-    log: Log,
+struct TestCluster {
+    net: MemoryConnector,
+    authority: authority::CertifiedKeyPem,
+    dir: tempfile::TempDir,
+    log: FakeControlLog,
     /// The number of acknowledged events in the log being sent.
     acknowledged: watch::Sender<u64>,
     /// The model bundle for all nodes.
     bundle: Option<Arc<Bundle>>,
 }
 
-impl World {
+impl TestCluster {
     /// Assigns workloads to the nodes round-robin.
     fn new(nodes: &[(u64, &str)]) -> Self {
-        let log = Log::default();
+        let log = FakeControlLog::default();
         {
-            let mut known = log.0.lock().unwrap();
-            known.nodes = nodes.iter().map(|(node, region)| (*node, (*region).into())).collect();
-            known.owners = (0..SHARDS as u32 / 4)
+            let mut state = log.0.lock().unwrap();
+            state.nodes = nodes.iter().map(|(node, region)| (*node, (*region).into())).collect();
+            state.owners = (0..SHARDS as u32 / 4)
                 .map(|workload| (workload, nodes[workload as usize % nodes.len()].0))
                 .collect();
         }
         Self {
-            net: MemoryTransport::default(),
-            authority: authority::found("acme", SystemTime::now()).unwrap(),
-            folder: tempfile::tempdir().unwrap(),
+            net: MemoryConnector::default(),
+            authority: authority::create("acme", SystemTime::now()).unwrap(),
+            dir: tempfile::tempdir().unwrap(),
             log,
             acknowledged: watch::Sender::new(0),
             bundle: None,
         }
     }
 
-    fn fabric(&self, identity: &Identity) -> Arc<Fabric> {
-        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
-        let made = authority::issue(&self.authority.key, identity, now, life).unwrap();
+    fn transport(&self, identity: &Identity) -> Arc<Transport> {
+        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
+        let issued = authority::issue(&self.authority.key, identity, now, life).unwrap();
         let authorities = &self.authority.certificate;
-        let shown = Credentials::of_pem(authorities, &made.certificate, &made.key).unwrap();
-        Arc::new(Fabric::new(shown, Arc::new(self.net.clone()), None, 1))
+        let credentials =
+            Credentials::from_pem(authorities, &issued.certificate, &issued.key).unwrap();
+        Arc::new(Transport::new(credentials, Arc::new(self.net.clone()), None, 1))
     }
 
     fn path(&self, node: u64) -> PathBuf {
-        self.folder.path().join(format!("{node}.redb"))
+        self.dir.path().join(format!("{node}.redb"))
     }
 
-    fn threats(&self, node: u64) -> replication::Storage {
-        let folder = self.folder.path().join(format!("{node}"));
-        std::fs::create_dir_all(&folder).unwrap();
+    fn findings(&self, node: u64) -> replication::ReplicaStorage {
+        let dir = self.dir.path().join(format!("{node}"));
+        std::fs::create_dir_all(&dir).unwrap();
         for _ in 0..200 {
-            let fatal = Fatal::new(|e| panic!("{e}"));
-            match replication::Storage::open(&folder, "acme", fatal) {
+            let fatal = FatalHandler::new(|e| panic!("{e}"));
+            match replication::ReplicaStorage::open(&dir, "acme", fatal) {
                 Err(replication::Error::Store(store::Error::InUse { .. })) => {
                     std::thread::sleep(Duration::from_millis(20));
                 }
@@ -119,66 +120,82 @@ impl World {
         panic!("node {node} does not end")
     }
 
-    async fn start(&self, node: u64) -> Node {
-        let nobody = Arc::new(actors::detection::watch::Nobody);
-        self.start_with(node, nobody, limits::CHECKPOINT_EVERY).await
+    async fn start(&self, node: u64) -> TestNode {
+        let observer = Arc::new(actors::detection::observer::NoopObserver);
+        self.start_with(node, observer, limits::CHECKPOINT_INTERVAL).await
     }
 
-    async fn start_with(&self, node: u64, watch: Arc<dyn Watch>, every: Duration) -> Node {
-        let view = View { me: node, log: self.log.clone() };
+    async fn start_with(
+        &self,
+        node: u64,
+        watch: Arc<dyn VerdictObserver>,
+        interval: Duration,
+    ) -> TestNode {
+        let view = FakeView { me: node, log: self.log.clone() };
         let identity = Identity::node("acme", &view.region(), &format!("n-{node}")).unwrap();
-        let fabric = self.fabric(&identity);
-        fabric.is_node(node);
+        let transport = self.transport(&identity);
+        transport.set_node_id(node);
         let data = Arc::new(DataPath::default());
-        let gate = Gate::open(&fabric, Box::new(self.net.listen(&node.to_string())), data.clone());
+        let listener = TransportServer::start(
+            &transport,
+            Box::new(self.net.listen(&node.to_string())),
+            data.clone(),
+        );
         let store = Arc::new(self.store(node));
         let (rules, _) = RuleSet::load(true, &[]);
-        let parts = Parts {
+        let pipeline = PipelineDeps {
             shards: 2,
-            rules: Arc::new(Fixed(Arc::new(rules))),
+            rules: Arc::new(FixedValue(Arc::new(rules))),
             budget: Budget::PerMillion(10.0),
-            patience: Duration::from_secs(1),
+            stall_timeout: Duration::from_secs(1),
             sources: SourceNames::default(),
-            known: pipeline::recorder::known_threats(&store, &Default::default()).unwrap(),
-            closes: true,
+            restored_findings: pipeline::recorder::load_open_findings(&store, &Default::default())
+                .unwrap(),
+            evict_expired: true,
             models: ModelHost::new(self.bundle.clone()),
-            learns: None,
-            exceptions: Arc::new(Fixed::default()),
-            recorder: Arc::new(pipeline::recorder::Nowhere),
+            learner: None,
+            exceptions: Arc::new(FixedValue::default()),
+            recorder: Arc::new(pipeline::recorder::NullRecorder),
             watch,
             forecasts: None,
             losses: Default::default(),
-            buggify: Arc::new(Off),
-            threads: Threads::default(),
+            buggify: Arc::new(NoFaults),
+            threads: ThreadMode::default(),
             clock: Arc::new(SystemClock::start()),
         };
-        let threats = Replication::new(
+        let findings = Replication::new(
             format!("n-{node}"),
             Replica { node, incarnation: 1 },
-            self.threats(node),
-            Arc::new(|| threat::Timestamp::from_micros(1_000_000)),
-            Arc::clone(&fabric),
+            self.findings(node),
+            Arc::new(|| domain::Timestamp::from_micros(1_000_000)),
+            Arc::clone(&transport),
         );
-        let (view, shared) = (Arc::new(view), Arc::clone(&threats));
-        let needs = Needs {
-            traces: Traces::default(),
-            parts,
+        let (view, shared) = (Arc::new(view), Arc::clone(&findings));
+        let deps = DataPathDeps {
+            traces: Tracer::default(),
+            pipeline,
             store,
             output: None,
-            fabric,
+            transport,
             view,
-            threats: shared,
+            findings: shared,
             services: Vec::new(),
             learning: LEARNING.map(|name| Service::new(name, |_| Box::pin(std::future::pending()))),
             edge: EDGE.map(|name| Service::new(name, |_| Box::pin(std::future::pending()))),
-            checkpoint_every: every,
-            processor_time: || Duration::from_secs(1),
+            checkpoint_interval: interval,
+            cpu_time: || Duration::from_secs(1),
         };
-        Node { gate, threats, running: tokio::spawn(data.run(needs)) }
+        TestNode { listener, findings, running: tokio::spawn(data.run(deps)) }
     }
 
     /// Sends a log, resuming from the position in `sent`.
-    async fn send(&self, log: &[u8], to: &[u64], durability: Durability, sent: &mut Sent) -> bool {
+    async fn send(
+        &self,
+        log: &[u8],
+        to: &[u64],
+        durability: Durability,
+        sent: &mut SendProgress,
+    ) -> bool {
         self.send_as("firewall", log, to, durability, sent).await
     }
 
@@ -188,28 +205,31 @@ impl World {
         log: &[u8],
         to: &[u64],
         durability: Durability,
-        sent: &mut Sent,
+        sent: &mut SendProgress,
     ) -> bool {
-        let fabric = self.fabric(&Identity::operator("acme", "me").unwrap());
-        let sending = Sending {
-            fabric: &fabric,
+        let transport = self.transport(&Identity::operator("acme", "me").unwrap());
+        let sending = SingleLogSender {
+            transport: &transport,
             nodes: to.iter().map(ToString::to_string).collect(),
             source: source.into(),
             durability,
-            options: intake::Options { reference_year: 2026, ..intake::Options::default() },
-            patience: Duration::from_secs(12),
+            options: parsers::DecoderOptions {
+                reference_year: 2026,
+                ..parsers::DecoderOptions::default()
+            },
+            timeout: Duration::from_secs(12),
         };
         let mut rest = &log[sent.at.as_ref().map_or(0, |at| at.offset as usize)..];
-        let read = |held: &mut Vec<u8>| -> Result<usize, ReadError> {
-            let (some, others) = rest.split_at(rest.len().min(50_000));
-            held.extend_from_slice(some);
+        let read = |buffer: &mut Vec<u8>| -> Result<usize, ReadError> {
+            let (chunk, others) = rest.split_at(rest.len().min(50_000));
+            buffer.extend_from_slice(chunk);
             rest = others;
-            Ok(some.len())
+            Ok(chunk.len())
         };
-        let told = |sent: &Sent, _: Option<&str>| {
+        let on_progress = |sent: &SendProgress, _: Option<&str>| {
             self.acknowledged.send_replace(sent.counts.events);
         };
-        sending.send(sent, read, told).await.is_ok()
+        sending.send(sent, read, on_progress).await.is_ok()
     }
 
     /// Opens the store of a killed node, once its actors have released it.
@@ -224,7 +244,7 @@ impl World {
     }
 
     /// Counts the distinct events with a verdict in the stores of these stopped nodes.
-    fn judged(&self, nodes: &[u64]) -> BTreeMap<String, u64> {
+    fn analyzed(&self, nodes: &[u64]) -> BTreeMap<String, u64> {
         let mut entries: BTreeMap<(String, u64), LedgerEntry> = BTreeMap::new();
         for node in nodes {
             let store = self.store(*node);
@@ -233,8 +253,8 @@ impl World {
                 let ledger = view.ledger(&source).unwrap();
                 assert!(ledger.folded.is_none(), "the test's log is short enough");
                 for entry in ledger.entries {
-                    let known = entries.entry((source.clone(), entry.end)).or_insert(entry.clone());
-                    assert_eq!(known.events, entry.events, "two nodes count {source} alike");
+                    let state = entries.entry((source.clone(), entry.end)).or_insert(entry.clone());
+                    assert_eq!(state.events, entry.events, "two nodes count {source} alike");
                 }
             }
         }
@@ -265,51 +285,52 @@ fn log(events: usize) -> Vec<u8> {
 
 /// Returns the expected event count by ledger key.
 fn expected(log: &[u8]) -> BTreeMap<String, u64> {
-    let options = intake::Options { reference_year: 2026, ..intake::Options::default() };
-    let mut decoder = intake::Decoder::new(threat::SourceId(0), options);
+    let options =
+        parsers::DecoderOptions { reference_year: 2026, ..parsers::DecoderOptions::default() };
+    let mut decoder = parsers::Decoder::new(domain::SourceId(0), options);
     decoder.push(log);
     decoder.finish();
     let mut sums = BTreeMap::new();
     while let Some(EventBatch { events, .. }) = decoder.next_batch(true) {
         for event in events {
             let workload = event.entity_id().shard(SHARDS) as u32 / 4;
-            *sums.entry(ledger_name(workload, "firewall")).or_default() += 1;
+            *sums.entry(ledger_key(workload, "firewall")).or_default() += 1;
         }
     }
     sums
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn events_are_judged_once_each_by_the_owner_of_their_entity() {
-    let world = World::new(&[(1, "eu"), (2, "us"), (3, "ap")]);
+async fn each_event_is_analyzed_once_by_its_owner() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "us"), (3, "ap")]);
     let mut nodes = Vec::new();
     for node in 1..=3 {
-        nodes.push(world.start(node).await);
+        nodes.push(cluster.start(node).await);
     }
     let log = log(6_000);
-    let mut sent = Sent::default();
-    assert!(world.send(&log, &[1], Durability::Local, &mut sent).await);
+    let mut sent = SendProgress::default();
+    assert!(cluster.send(&log, &[1], Durability::Local, &mut sent).await);
     assert_eq!((sent.counts.events, sent.counts.quarantined), (6_000, 0));
-    assert_eq!(sent.judged_by.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
-    assert_eq!(sent.judged_by.values().sum::<u64>(), 6_000);
+    assert_eq!(sent.analyzed_by.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
+    assert_eq!(sent.analyzed_by.values().sum::<u64>(), 6_000);
     // Resending everything through another node counts nothing twice.
-    assert!(world.send(&log, &[2], Durability::Local, &mut Sent::default()).await);
+    assert!(cluster.send(&log, &[2], Durability::Local, &mut SendProgress::default()).await);
     let mut shared = Vec::new();
     for node in nodes {
-        shared.extend(node.threats.list(&Query::default()).await.records);
+        shared.extend(node.findings.list(&FindingQuery::default()).await.records);
         node.kill().await;
     }
-    assert_eq!(world.judged(&[1, 2, 3]), expected(&log));
+    assert_eq!(cluster.analyzed(&[1, 2, 3]), expected(&log));
     // Only its owner has a finding for the brute-forcing host.
-    let threats = |node: u64| {
-        let store = world.store(node);
-        store.view().unwrap().threats(&store::Query::default()).unwrap()
+    let findings = |node: u64| {
+        let store = cluster.store(node);
+        store.view().unwrap().findings(&store::FindingQuery::default()).unwrap()
     };
-    let all: Vec<threat::Threat> = (1..=3).flat_map(threats).collect();
-    let guesses: Vec<_> = all.iter().filter(|t| t.entity.to_string() == "10.1.0.7").collect();
-    assert_eq!(guesses.len(), 1, "{all:?}");
+    let all: Vec<domain::Finding> = (1..=3).flat_map(findings).collect();
+    let brute_force: Vec<_> = all.iter().filter(|t| t.entity.to_string() == "10.1.0.7").collect();
+    assert_eq!(brute_force.len(), 1, "{all:?}");
     // The replicated findings count each verdict once, despite the duplicates.
-    let counted = |t: &threat::Threat| (t.id, t.count);
+    let counted = |t: &domain::Finding| (t.id, t.count);
     let shared: BTreeMap<_, u64> = shared.iter().map(|r| (r.id, r.verdicts())).collect();
     assert_eq!(shared, all.iter().map(counted).collect());
 }
@@ -317,72 +338,73 @@ async fn events_are_judged_once_each_by_the_owner_of_their_entity() {
 /// Sends a log to node 1, kills node 2 once `after` events are acknowledged, and reassigns its
 /// workloads to node 3. Returns whether the survivors account for every event.
 async fn survives(regions: [&str; 3], durability: Durability, after: u64) -> bool {
-    let world = World::new(&[(1, regions[0]), (2, regions[1]), (3, regions[2])]);
-    let (one, two, three) = (world.start(1).await, world.start(2).await, world.start(3).await);
+    let cluster = TestCluster::new(&[(1, regions[0]), (2, regions[1]), (3, regions[2])]);
+    let (one, two, three) =
+        (cluster.start(1).await, cluster.start(2).await, cluster.start(3).await);
     let log = log(EVENTS as usize);
-    let mut sent = Sent::default();
-    let mut acknowledged = world.acknowledged.subscribe();
-    let sending = world.send(&log, &[1, 3], durability, &mut sent);
+    let mut sent = SendProgress::default();
+    let mut acknowledged = cluster.acknowledged.subscribe();
+    let sending = cluster.send(&log, &[1, 3], durability, &mut sent);
     let failing = async {
         acknowledged.wait_for(|events| *events >= after).await.unwrap();
         // Crash at some point within the next chunk.
         tokio::time::sleep(Duration::from_millis(after % 97)).await;
         two.kill().await;
         tokio::time::sleep(Duration::from_millis(300)).await;
-        let mut known = world.log.0.lock().unwrap();
-        known.nodes.remove(&2);
-        known.owners.values_mut().filter(|owner| **owner == 2).for_each(|owner| *owner = 3);
+        let mut state = cluster.log.0.lock().unwrap();
+        state.nodes.remove(&2);
+        state.owners.values_mut().filter(|owner| **owner == 2).for_each(|owner| *owner = 3);
     };
     let (done, ()) = tokio::join!(sending, failing);
     assert!(done, "the sender gave up: {sent:?}");
     assert_eq!(sent.counts.events, EVENTS);
     one.kill().await;
     three.kill().await;
-    world.judged(&[1, 3]) == expected(&log)
+    cluster.analyzed(&[1, 3]) == expected(&log)
 }
 
 /// Five chunks of events.
 const EVENTS: u64 = 24_000;
 
 /// Crash points, from before the first acknowledgement to after the second to last.
-const AFTER: [u64; 4] = [0, 4_000, 9_000, 19_000];
+const CRASH_POINTS: [u64; 4] = [0, 4_000, 9_000, 19_000];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_region_acknowledged_survives_a_node_of_it() {
-    for after in AFTER {
+async fn region_durability_survives_node_loss() {
+    for after in CRASH_POINTS {
         assert!(survives(["eu"; 3], Durability::Region, after).await, "killed after {after}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_acknowledged_globally_survives_a_region() {
-    for after in AFTER {
+async fn global_durability_survives_region_loss() {
+    for after in CRASH_POINTS {
         let survives = survives(["eu", "us", "ap"], Durability::Global, after).await;
         assert!(survives, "killed after {after}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_acknowledged_locally_is_lost_with_its_node() {
+async fn unreplicated_verdicts_are_lost_with_their_node() {
     // Negative control for the tests above.
     assert!(!survives(["eu", "us", "ap"], Durability::Region, 9_000).await);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_copies_nothing_above_local_is_acknowledged() {
-    let world = World::new(&[(1, "eu"), (2, "us")]);
-    let one = world.start(1).await;
-    world.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 1);
+async fn global_acknowledgement_requires_a_remote_replica() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "us")]);
+    let one = cluster.start(1).await;
+    cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 1);
     let log = log(300);
-    let mut sent = Sent::default();
-    assert!(!world.send(&log, &[1], Durability::Global, &mut sent).await);
+    let mut sent = SendProgress::default();
+    assert!(!cluster.send(&log, &[1], Durability::Global, &mut sent).await);
     assert_eq!(sent.counts.events, 0, "node 2 never ran");
     // A single node is a majority of its region. Then the other region comes up.
-    assert!(world.send(&log, &[1], Durability::Region, &mut sent).await);
-    let two = world.start(2).await;
-    let mut again = Sent::default();
-    assert!(world.send(&log, &[1], Durability::Global, &mut again).await);
+    assert!(cluster.send(&log, &[1], Durability::Region, &mut sent).await);
+    let two = cluster.start(2).await;
+    let mut resent = SendProgress::default();
+    assert!(cluster.send(&log, &[1], Durability::Global, &mut resent).await);
     one.kill().await;
     two.kill().await;
-    assert_eq!(world.judged(&[2]), expected(&log), "also what was judged before it was there");
+    assert_eq!(cluster.analyzed(&[2]), expected(&log), "also what was judged before it was there");
 }

@@ -3,19 +3,20 @@
 
 pub mod soak;
 
-use crate::{Request, run as detect};
+use crate::{RunRequest, run as detect};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use detection::engine::{Engine, matches};
-use detection::ensemble::{Answers, Ensemble};
-use detection::features::{Around, FeatureBatch, Featurizer, Limits, Surroundings};
-use detection::judgement::{Judged, Judgement};
+use detection::engine::{Engine, match_rules};
+use detection::ensemble::{DetectorResults, Ensemble};
+use detection::features::{CrossShardState, EventContext, FeatureBatch, FeatureLimits, Featurizer};
+use detection::processor::{ShardVerdict, VerdictProcessor};
 use detection::rules::RuleSet;
 use detection::scorers::Scorers;
+use domain::{DetectorKind, EventBatch, SourceId, SourceNames, Timestamp, lock};
 use host::clock::{Clock as _, SystemClock};
 use host::usage;
-use intake::{Decoder, Options};
-use learning::{CLASS_MIN_ROWS, Sample, Settings};
+use learning::{CLASS_MIN_ROWS, TrainingConfig, TrainingSample};
+use parsers::{Decoder, DecoderOptions};
 use report::model::Latency;
 use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
@@ -23,14 +24,13 @@ use std::io::Read;
 use std::sync::mpsc::{SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use threat::{DetectorKind, EventBatch, SourceId, SourceNames, Timestamp, lock};
 use tokio::sync::watch;
 use traffic::throughput;
 use traffic::writers::zeek_tsv::ZeekTsv;
-use traffic::writers::{Log, Writer};
+use traffic::writers::{Writer, ZeekLog};
 
 /// Number of rows that the benchmark's models are trained on.
-const LEARNT: usize = 20_000;
+const TRAINING_ROWS: usize = 20_000;
 
 /// An error that prevents a benchmark from completing.
 #[derive(Debug, thiserror::Error)]
@@ -48,7 +48,7 @@ pub enum Error {
 
 /// Benchmark parameters.
 #[derive(Clone, Debug)]
-pub struct Load {
+pub struct BenchConfig {
     /// Number of connection records.
     pub events: usize,
     /// Number of distinct source addresses.
@@ -65,13 +65,13 @@ pub struct Load {
 
 /// Benchmark results.
 #[derive(Clone, Debug, Default)]
-pub struct Measured {
+pub struct BenchReport {
     pub events: usize,
     /// Single-threaded cost of each stage, in nanoseconds per event.
     pub stages: Vec<(String, f64)>,
     /// Events per wall-clock second and per CPU second with the engine called directly, one thread
     /// per shard.
-    pub straight: (f64, f64),
+    pub direct: (f64, f64),
     /// Events per wall-clock second and per CPU second through the actors, including reading.
     pub actors: (f64, f64),
     /// Peak resident memory in MiB.
@@ -80,7 +80,7 @@ pub struct Measured {
     pub latency: (f64, Latency),
 }
 
-impl fmt::Display for Measured {
+impl fmt::Display for BenchReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{} connections", self.events)?;
         let mut lines = String::new();
@@ -88,7 +88,7 @@ impl fmt::Display for Measured {
             writeln!(lines, "  {stage:28} {nanos:8.0} ns an event on one thread")?;
         }
         f.write_str(&lines)?;
-        let (wall, cpu) = self.straight;
+        let (wall, cpu) = self.direct;
         writeln!(
             f,
             "engine called straight         {wall:8.0} events/s, {cpu:8.0} a processor second"
@@ -98,7 +98,7 @@ impl fmt::Display for Measured {
             f,
             "whole path through the actors  {wall:8.0} events/s, {cpu:8.0} a processor second"
         )?;
-        let share = 100.0 * self.actors.1 / self.straight.1;
+        let share = 100.0 * self.actors.1 / self.direct.1;
         writeln!(f, "the actor path keeps {share:.0}% of the straight path, by processor time")?;
         writeln!(f, "peak memory {:.0} MiB", self.memory)?;
         let (rate, Latency { p50, p95, p99, max }) = self.latency;
@@ -114,34 +114,34 @@ impl fmt::Display for Measured {
 ///
 /// # Errors
 /// Fails if training or the detection run fails.
-pub async fn run(load: &Load) -> Result<Measured, Error> {
+pub async fn run(config: &BenchConfig) -> Result<BenchReport, Error> {
     let mut log = Vec::new();
-    let mut writer = ZeekTsv::new(Log::Conn, false);
+    let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
     writer.begin(&mut log, Timestamp::default())?;
-    let (events, entities, hot) = (load.events as u64, load.entities as u32, load.hot as u32);
-    for record in throughput(load.seed, events, entities, hot) {
+    let (events, entities, hot) = (config.events as u64, config.entities as u32, config.hot as u32);
+    for record in throughput(config.seed, events, entities, hot) {
         writer.write(&mut log, &record, &[])?;
     }
     let log = Arc::new(log);
     let (rules, _) = RuleSet::load(true, &[]);
     let rules = Arc::new(rules);
-    let processors = std::thread::available_parallelism().map_or(1, usize::from);
-    let shards = if load.shards == 0 { processors } else { load.shards };
-    let mut measured = Measured { events: load.events, ..Measured::default() };
-    let bundle = Arc::new(learn(&log, load.seed)?);
-    stages(&log, &rules, &bundle, &mut measured);
-    measured.straight = straight(&log, &rules, &bundle, shards);
-    let whole = through_actors(&log, &rules, &bundle, shards, None).await?;
-    measured.actors = (whole.0, whole.1);
-    measured.memory = usage::peak_memory_mib();
-    let rate = load.rate.unwrap_or(whole.0 / 2.0);
-    let paced = through_actors(&log, &rules, &bundle, shards, Some(rate)).await?;
-    measured.latency = (rate, paced.2);
-    Ok(measured)
+    let cpus = std::thread::available_parallelism().map_or(1, usize::from);
+    let shards = if config.shards == 0 { cpus } else { config.shards };
+    let mut report = BenchReport { events: config.events, ..BenchReport::default() };
+    let bundle = Arc::new(train_bundle(&log, config.seed)?);
+    time_stages(&log, &rules, &bundle, &mut report);
+    report.direct = run_direct(&log, &rules, &bundle, shards);
+    let unpaced = run_with_actors(&log, &rules, &bundle, shards, None).await?;
+    report.actors = (unpaced.0, unpaced.1);
+    report.memory = usage::peak_memory_mib();
+    let rate = config.rate.unwrap_or(unpaced.0 / 2.0);
+    let paced = run_with_actors(&log, &rules, &bundle, shards, Some(rate)).await?;
+    report.latency = (rate, paced.2);
+    Ok(report)
 }
 
 fn batches(log: &[u8]) -> impl Iterator<Item = EventBatch> + '_ {
-    let mut decoder = Decoder::new(SourceId(0), Options::default());
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     let mut chunks = log.chunks(128 << 10);
     let mut sequence = 0;
     std::iter::from_fn(move || {
@@ -156,103 +156,104 @@ fn batches(log: &[u8]) -> impl Iterator<Item = EventBatch> + '_ {
     })
 }
 
-fn learn(log: &[u8], seed: u64) -> Result<Bundle, Error> {
-    let mut surroundings = Surroundings::default();
-    let mut featurizer = Featurizer::new(Limits::per_shard(1));
-    let mut sample = Sample::default();
-    for batch in batches(log).take(LEARNT / threat::limits::BATCH_EVENTS) {
+fn train_bundle(log: &[u8], seed: u64) -> Result<Bundle, Error> {
+    let mut surroundings = CrossShardState::default();
+    let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
+    let mut sample = TrainingSample::default();
+    for batch in batches(log).take(TRAINING_ROWS / domain::limits::MAX_BATCH_EVENTS) {
         let batch = Arc::new(batch);
         let around = surroundings.observe(&batch);
         let rows = (0..batch.events.len() as u32).collect();
         sample.add(&featurizer.extract(&batch, rows, &around, None), |_| true);
     }
     let settings =
-        Settings { seed, version: 1, origin: "bench".into(), class_rows: CLASS_MIN_ROWS };
+        TrainingConfig { seed, version: 1, origin: "bench".into(), class_rows: CLASS_MIN_ROWS };
     Ok(learning::train(&sample.blocks(), &settings, None)?)
 }
 
 /// Accumulates the time spent in one stage.
-struct Stage {
+struct StageTimer {
     name: String,
-    began: Duration,
+    started: Duration,
     total: Duration,
 }
 
-impl Stage {
+impl StageTimer {
     fn new(name: &str) -> Self {
-        Self { name: name.to_owned(), began: Duration::ZERO, total: Duration::ZERO }
+        Self { name: name.to_owned(), started: Duration::ZERO, total: Duration::ZERO }
     }
 
     fn time<T>(&mut self, clock: &SystemClock, work: impl FnOnce() -> T) -> T {
-        self.began = clock.now();
-        let done = work();
-        self.total += clock.now().saturating_sub(self.began);
-        done
+        self.started = clock.now();
+        let result = work();
+        self.total += clock.now().saturating_sub(self.started);
+        result
     }
 }
 
-fn stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, measured: &mut Measured) {
+fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut BenchReport) {
     let clock = SystemClock::start();
-    let mut decode = Stage::new("decode");
-    let mut around = Stage::new("surroundings");
-    let mut features = Stage::new("features and encoding");
-    let mut rule = Stage::new("rules");
-    let mut voters: Vec<(Scorers, Stage)> = DetectorKind::ALL
+    let mut decode = StageTimer::new("decode");
+    let mut around = StageTimer::new("surroundings");
+    let mut features = StageTimer::new("features and encoding");
+    let mut rule = StageTimer::new("rules");
+    let mut voters: Vec<(Scorers, StageTimer)> = DetectorKind::ALL
         .into_iter()
-        .map(|kind| (Scorers::new(kind), Stage::new(kind.name())))
+        .map(|kind| (Scorers::new(kind), StageTimer::new(kind.name())))
         .collect();
-    let mut vote = Stage::new("ensemble");
+    let mut vote = StageTimer::new("ensemble");
     let mut ensemble = Ensemble::new(Budget::PerMillion(10.0));
-    let mut surroundings = Surroundings::default();
-    let mut featurizer = Featurizer::new(Limits::per_shard(1));
+    let mut surroundings = CrossShardState::default();
+    let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
     let mut source = batches(log);
     let mut events = 0usize;
     while let Some(batch) = decode.time(&clock, || source.next()) {
         let batch = Arc::new(batch);
         events += batch.events.len();
-        let near: Vec<Around> = around.time(&clock, || surroundings.observe(&batch));
+        let context: Vec<EventContext> = around.time(&clock, || surroundings.observe(&batch));
         let rows = (0..batch.events.len() as u32).collect();
-        let described: FeatureBatch = features
-            .time(&clock, || featurizer.extract(&batch, rows, &near, Some(Arc::clone(bundle))));
-        let hits = rule.time(&clock, || matches(rules, &described));
-        let mut answers = Answers::new();
+        let feature_batch: FeatureBatch = features
+            .time(&clock, || featurizer.extract(&batch, rows, &context, Some(Arc::clone(bundle))));
+        let hits = rule.time(&clock, || match_rules(rules, &feature_batch));
+        let mut answers = DetectorResults::new();
         for (scorers, stage) in &mut voters {
-            let scores = stage.time(&clock, || scorers.score(&described));
-            answers.insert(scorers.kind(), scores.map_err(|_| threat::verdict::Absence::Failed));
+            let scores = stage.time(&clock, || scorers.score(&feature_batch));
+            answers.insert(scorers.kind(), scores.map_err(|_| domain::verdict::Absence::Failed));
         }
         let hits = hits.into_iter().map(|m| m.hits).collect();
-        vote.time(&clock, || ensemble.decide(&described, &answers, hits));
+        vote.time(&clock, || ensemble.decide(&feature_batch, &answers, hits));
     }
     let all = [decode, around, features, rule].into_iter();
     let all = all.chain(voters.into_iter().map(|v| v.1)).chain([vote]);
-    measured.stages =
+    report.stages =
         all.map(|s| (s.name, s.total.as_nanos() as f64 / events.max(1) as f64)).collect();
 }
 
 /// Measures the same work without actors. This thread decodes batches and feeds one engine thread
 /// per shard; verdicts are aggregated in order behind a lock.
-fn straight(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usize) -> (f64, f64) {
+fn run_direct(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usize) -> (f64, f64) {
     let clock = SystemClock::start();
-    let cpu = usage::processor_time();
+    let cpu = usage::cpu_time();
     let mut events = 0usize;
     let budget = Budget::PerMillion(10.0);
     let names = SourceNames::from_iter(["bench".into()]);
-    let judgement = Mutex::new(Judgement::new(rules, budget, 0, names));
+    let judgement = Mutex::new(VerdictProcessor::new(rules, budget, 0, names));
     std::thread::scope(|scope| {
-        let queues: Vec<SyncSender<Work>> = (0..shards)
+        let queues: Vec<SyncSender<ShardWork>> = (0..shards)
             .map(|_| {
-                let (send, receive) = sync_channel::<Work>(threat::limits::SHARD_CREDITS);
-                let mut engine = Engine::new(Limits::per_shard(shards), Arc::clone(rules), budget);
+                let (send, receive) = sync_channel::<ShardWork>(domain::limits::SHARD_CREDITS);
+                let mut engine =
+                    Engine::new(FeatureLimits::per_shard(shards), Arc::clone(rules), budget);
                 let (bundle, judgement) = (Arc::clone(bundle), &judgement);
                 scope.spawn(move || {
                     while let Ok(work) = receive.recv() {
-                        judge(&mut engine, &bundle, judgement, work);
+                        process_shard_work(&mut engine, &bundle, judgement, work);
                     }
                 });
                 send
             })
             .collect();
-        let mut surroundings = Surroundings::default();
+        let mut surroundings = CrossShardState::default();
         for batch in batches(log) {
             events += batch.events.len();
             let around = Arc::new(surroundings.observe(&batch));
@@ -270,65 +271,77 @@ fn straight(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usiz
         }
     });
     let wall = clock.now().as_secs_f64();
-    let used = usage::processor_time().saturating_sub(cpu).as_secs_f64();
+    let used = usage::cpu_time().saturating_sub(cpu).as_secs_f64();
     (events as f64 / wall, events as f64 / used.max(1e-9))
 }
 
 /// One shard's share of a batch.
-type Work = (Arc<EventBatch>, Vec<u32>, Arc<Vec<Around>>, usize);
+type ShardWork = (Arc<EventBatch>, Vec<u32>, Arc<Vec<EventContext>>, usize);
 
-fn judge(engine: &mut Engine, bundle: &Arc<Bundle>, judgement: &Mutex<Judgement>, work: Work) {
+fn process_shard_work(
+    engine: &mut Engine,
+    bundle: &Arc<Bundle>,
+    judgement: &Mutex<VerdictProcessor>,
+    work: ShardWork,
+) {
     let (batch, rows, around, parts) = work;
     let (features, verdicts, correlations) =
         engine.process(&batch, rows, &around, Some(Arc::clone(bundle)));
     let features = Arc::new(features);
-    let judged = verdicts.into_iter().zip(correlations).enumerate().map(|(place, (v, c))| Judged {
-        features: Arc::clone(&features),
-        place: place as u32,
-        verdict: v,
-        correlation: c,
-    });
+    let judged =
+        verdicts.into_iter().zip(correlations).enumerate().map(|(place, (v, c))| ShardVerdict {
+            features: Arc::clone(&features),
+            position: place as u32,
+            verdict: v,
+            correlation: c,
+        });
     let judged = judged.collect();
     let mut judgement = lock(judgement);
     judgement.push(&batch, parts, judged);
-    while judgement.settle_next().is_some() {}
+    while judgement.finalize_next().is_some() {}
 }
 
 /// Runs the full pipeline over the in-memory log. Returns events per wall-clock second, events per
 /// CPU second, and latency percentiles.
-async fn through_actors(
+async fn run_with_actors(
     log: &Arc<Vec<u8>>,
     rules: &Arc<RuleSet>,
     bundle: &Arc<Bundle>,
     shards: usize,
     rate: Option<f64>,
 ) -> Result<(f64, f64, Latency), Error> {
-    let mut request = Request::new(Vec::new(), Arc::clone(rules), Budget::PerMillion(10.0));
-    let reader = Paced { log: Arc::clone(log), at: 0, lines: 0, rate, clock: SystemClock::start() };
+    let mut request = RunRequest::new(Vec::new(), Arc::clone(rules), Budget::PerMillion(10.0));
+    let reader = PacedReader {
+        log: Arc::clone(log),
+        offset: 0,
+        lines: 0,
+        rate,
+        clock: SystemClock::start(),
+    };
     request.readers.push(("bench".into(), Box::new(reader)));
     request.bundle = Some(Arc::clone(bundle));
     request.shards = shards;
     let (_stop, stopped) = watch::channel(false);
-    let (clock, cpu) = (SystemClock::start(), usage::processor_time());
+    let (clock, cpu) = (SystemClock::start(), usage::cpu_time());
     let report = detect(request, stopped, |_| ()).await?;
     let wall = clock.now().as_secs_f64();
-    let used = usage::processor_time().saturating_sub(cpu).as_secs_f64();
+    let used = usage::cpu_time().saturating_sub(cpu).as_secs_f64();
     let events = report.verdicts.total as f64;
     Ok((events / wall, events / used.max(1e-9), report.latency_ms))
 }
 
 /// A reader that yields at most `rate` lines per second.
-struct Paced {
+struct PacedReader {
     log: Arc<Vec<u8>>,
-    at: usize,
+    offset: usize,
     lines: u64,
     rate: Option<f64>,
     clock: SystemClock,
 }
 
-impl Read for Paced {
+impl Read for PacedReader {
     fn read(&mut self, buffer: &mut [u8]) -> std::io::Result<usize> {
-        let rest = &self.log[self.at..];
+        let rest = &self.log[self.offset..];
         let mut n = rest.len().min(buffer.len());
         if let Some(rate) = self.rate {
             // Yield two milliseconds of data at a time, like a busy sensor.
@@ -341,7 +354,7 @@ impl Read for Paced {
             }
         }
         buffer[..n].copy_from_slice(&rest[..n]);
-        self.at += n;
+        self.offset += n;
         Ok(n)
     }
 }

@@ -3,26 +3,28 @@
 pub mod bench;
 mod report_builder;
 
-use crate::report_builder::Story;
-use actors::detection::current::Fixed;
-use actors::detection::models::{Learner, ModelHost, keep};
-use actors::detection::threats::{Final, ThreatsMessage, View};
-use actors::detection::watch::Nobody;
+use crate::report_builder::ReportInputs;
+use actors::detection::findings::{FindingsMessage, FindingsStatus, RunOutcome};
+use actors::detection::models::{Learner, ModelHost, save_with_labels};
+use actors::detection::observer::NoopObserver;
+use actors::detection::provider::FixedValue;
 use actors::losses::{Loss, Losses};
 use actors::observe::Observed;
-use actors::ports::{Buggify, Clock, Off, Threads};
+use actors::ports::{Buggify, Clock, NoFaults, ThreadMode};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
-use detection::rules::{RESEQUENCE_BATCHES, RuleSet};
-use host::{Datagrams, Place, SystemClock};
-use learning::{CLASS_MIN_ROWS, Settings};
-use pipeline::adapters::output::{Output, checkpoint_name};
-use pipeline::dispatcher::Dealer;
-use pipeline::inputs::{Input, beginning, follow_position};
-use pipeline::reader::{self, Done, MERGED_INPUTS, Open, Reading};
-use pipeline::recorder::{self, Bundles, NEWEST_CHECKPOINT, Shared, StoreRecorder};
-use pipeline::supervision_tree::{self, Node, Parts};
+use detection::rules::{MAX_PENDING_BATCHES, RuleSet};
+use domain::limits::{MAX_JOINED_BATCHES, SHARD_CREDITS};
+use domain::{Finding, Label, SourceId, Text};
+use host::{InputLocation, SystemClock, UdpReceiver};
+use learning::{CLASS_MIN_ROWS, TrainingConfig};
+use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
+use pipeline::dispatcher::ShardDispatcher;
+use pipeline::inputs::{Input, follow_position, start_time};
+use pipeline::reader::{self, InputOpener, InputReader, InputSummary, MAX_MERGED_INPUTS};
+use pipeline::recorder::{self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, StoreRecorder};
+use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
 use std::io::Read;
@@ -30,16 +32,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use store::{Commit, Store};
-use threat::limits::{JOINED_BATCHES, SHARD_CREDITS};
-use threat::{Label, SourceId, Text, Threat};
 use tokio::sync::{oneshot, watch};
 
 /// The longest a detector may stall on live events. Rules must take over within 100 ms, and the
 /// rest is for the ensemble's tick and scheduling delays.
-pub const LIVE_PATIENCE: Duration = Duration::from_millis(60);
+pub const LIVE_STALL_TIMEOUT: Duration = Duration::from_millis(60);
 
 /// The longest a detector may stall on finite input. A busy machine must not cost a file its votes.
-pub const FILE_PATIENCE: Duration = Duration::from_secs(2);
+pub const FILE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A failure of a run.
 #[derive(Debug, thiserror::Error)]
@@ -51,10 +51,7 @@ pub enum Error {
     Baseline(#[from] training::Error),
     /// The output cannot be written.
     #[error("{path}: {source}")]
-    Output {
-        path: PathBuf,
-        source: std::io::Error,
-    },
+    Output { path: PathBuf, source: std::io::Error },
     /// An input's position is invalid.
     #[error(transparent)]
     Input(#[from] pipeline::inputs::Error),
@@ -65,25 +62,25 @@ pub enum Error {
     #[error(
         "detection stopped: {0}; what was committed is kept, and --follow continues from there"
     )]
-    GaveUp(String),
+    Terminated(String),
 }
 
 /// The parameters of a detection run.
-pub struct Request {
+pub struct RunRequest {
     /// The inputs, each with its size if known.
-    pub places: Vec<(Place, Option<u64>)>,
+    pub inputs: Vec<(InputLocation, Option<u64>)>,
     /// Additional named streams, supplied by a caller in this process.
     pub readers: Vec<(String, Box<dyn Read + Send>)>,
     /// Additional UDP sockets, which are read indefinitely.
-    pub listeners: Vec<Datagrams>,
+    pub listeners: Vec<UdpReceiver>,
     /// The name and reason of each input that was rejected before the run.
     pub problems: Vec<(String, String)>,
     /// Whether to follow the inputs as they grow.
     pub follow: bool,
     /// The parser options.
-    pub options: intake::Options,
+    pub options: parsers::DecoderOptions,
     /// Known-good logs to train on first.
-    pub baseline: Vec<Place>,
+    pub baseline: Vec<InputLocation>,
     /// A trained bundle to use.
     pub bundle: Option<Arc<Bundle>>,
     pub rules: Arc<RuleSet>,
@@ -104,22 +101,26 @@ pub struct Request {
     pub command: Vec<String>,
     /// Counts discarded data and reached limits, for the report.
     pub losses: Losses,
-    /// Fault injection; [`Off`] in production.
+    /// Fault injection; [`NoFaults`] in production.
     pub buggify: Arc<dyn Buggify>,
     /// Overrides the detector stall timeout.
-    pub patience: Option<Duration>,
+    pub stall_timeout: Option<Duration>,
 }
 
-impl Request {
+impl RunRequest {
     /// Creates a request that reads `inputs` to their end, with default settings.
-    pub fn new(places: Vec<(Place, Option<u64>)>, rules: Arc<RuleSet>, budget: Budget) -> Self {
+    pub fn new(
+        inputs: Vec<(InputLocation, Option<u64>)>,
+        rules: Arc<RuleSet>,
+        budget: Budget,
+    ) -> Self {
         Self {
-            places,
+            inputs,
             readers: Vec::new(),
             listeners: Vec::new(),
             problems: Vec::new(),
             follow: false,
-            options: intake::Options::default(),
+            options: parsers::DecoderOptions::default(),
             baseline: Vec::new(),
             bundle: None,
             rules,
@@ -132,33 +133,33 @@ impl Request {
             learns: true,
             command: Vec::new(),
             losses: Losses::default(),
-            buggify: Arc::new(Off),
-            patience: None,
+            buggify: Arc::new(NoFaults),
+            stall_timeout: None,
         }
     }
 
     /// Returns the names of all sources, indexed by ID.
     fn source_names(&self) -> Vec<String> {
-        let places = self.places.iter().map(|(place, _)| place.to_string());
+        let inputs = self.inputs.iter().map(|(location, _)| location.to_string());
         let readers = self.readers.iter().map(|(name, _)| name.clone());
-        places.chain(readers).chain(self.listeners.iter().map(Datagrams::name)).collect()
+        inputs.chain(readers).chain(self.listeners.iter().map(UdpReceiver::name)).collect()
     }
 }
 
 /// Handles for observing a run in progress.
 #[derive(Clone)]
-pub struct Progress {
+pub struct RunHandles {
     /// The reader's progress.
-    pub reading: Observed<reader::View>,
+    pub reading: Observed<reader::ReadProgress>,
     /// The node's actor directory.
     pub directory: actors::observe::Directory,
     pub models: ModelHost,
 }
 
-impl Progress {
+impl RunHandles {
     /// Returns the analysis progress so far.
-    pub fn judged(&self) -> Option<View> {
-        self.directory.read::<View>("node/detection/threats").map(|(v, _)| *v)
+    pub fn analyzed(&self) -> Option<FindingsStatus> {
+        self.directory.read::<FindingsStatus>("node/detection/threats").map(|(v, _)| *v)
     }
 }
 
@@ -168,9 +169,9 @@ impl Progress {
 /// # Errors
 /// Fails if the run cannot complete. Everything committed until then is kept.
 pub async fn run(
-    mut request: Request,
+    mut request: RunRequest,
     stop: watch::Receiver<bool>,
-    watcher: impl FnOnce(Progress),
+    watcher: impl FnOnce(RunHandles),
 ) -> Result<RunReport, Error> {
     let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
     let store = request.state.as_deref().map(Store::open).transpose()?.map(Arc::new);
@@ -178,91 +179,99 @@ pub async fn run(
     if let Some(store) = &store {
         request.exceptions = Arc::new(Exceptions::new(store.view()?.exceptions()?));
     }
-    let recorder = Shared(Arc::new(recorder_of(&request, store.clone(), started)?));
-    let keeper = Arc::new(Bundles(store.clone()));
-    let (models, labels) = models_of(&mut request, &keeper).await?;
-    let known = resumed_findings(&request, store.as_deref())?;
-    recorder.0.resume(&known);
-    let node = supervision_tree::start(parts(
+    let recorder = RecorderHandle(Arc::new(build_recorder(&request, store.clone(), started)?));
+    let bundle_store = Arc::new(Bundles(store.clone()));
+    let (models, labels) = init_models(&mut request, &bundle_store).await?;
+    let restored = resumed_findings(&request, store.as_deref())?;
+    recorder.0.resume(&restored);
+    let node = supervision_tree::start(pipeline_deps(
         &request,
         &recorder,
-        (&models, keeper, labels),
-        known,
+        (&models, bundle_store, labels),
+        restored,
         &clock,
     ))
     .await
     .map_err(|e| Error::Start(e.to_string()))?;
-    let reading = Observed::new(Arc::clone(&clock), reader::View::default());
-    watcher(Progress {
+    let reading = Observed::new(Arc::clone(&clock), reader::ReadProgress::default());
+    watcher(RunHandles {
         reading: reading.clone(),
         directory: node.directory.clone(),
         models: models.clone(),
     });
-    let (shards, threats) = (node.shards.clone(), node.threats.clone());
-    let waits = !request.follow;
-    let rules = Arc::new(Fixed(Arc::clone(&request.rules)));
-    let dealer = Dealer::new(shards, threats, models.clone(), rules, waits, Arc::clone(&clock));
+    let (shards, findings) = (node.shards.clone(), node.findings.clone());
+    let is_finite = !request.follow;
+    let rules = Arc::new(FixedValue(Arc::clone(&request.rules)));
+    let dispatcher = ShardDispatcher::new(
+        shards,
+        findings,
+        models.clone(),
+        rules,
+        is_finite,
+        Arc::clone(&clock),
+    );
     let inputs = openers(&mut request, store.as_deref())?;
-    let mut inputs = Reading::new(inputs, dealer, Arc::clone(&clock), reading.clone());
-    let (found, node) = deal_all(&mut inputs, node, stop).await?;
+    let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
+    let (totals, node) = dispatch_all(&mut inputs, node, stop).await?;
     node.stop().await;
-    let mut done: Vec<Done> = request
+    let mut sources: Vec<InputSummary> = request
         .problems
         .iter()
-        .map(|(name, why)| Done {
+        .map(|(name, reason)| InputSummary {
             name: name.clone(),
-            problems: vec![why.clone()],
-            ..Done::default()
+            problems: vec![reason.clone()],
+            ..InputSummary::default()
         })
         .collect();
-    done.extend(inputs.into_done());
+    sources.extend(inputs.into_summaries());
     if let Some(store) = store {
         request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
-        let checkpoints = done.iter_mut().filter_map(|input| input.end.take()).collect();
+        let checkpoints = sources.iter_mut().filter_map(|input| input.end.take()).collect();
         store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
     }
-    Ok(report_builder::report(Story {
+    Ok(report_builder::build_report(ReportInputs {
         request: &request,
         started,
         finished: clock.wall(),
         elapsed: clock.now(),
-        done,
-        found,
-        kept: recorder.0.take_kept(),
+        sources,
+        totals,
+        recorded: recorder.0.take_report_data(),
         bundle: models.current(),
-        held_back: reading.read().0.held_back,
+        backpressure_stalls: reading.read().0.held_back,
     }))
 }
 
 /// Returns the stored findings that a follower adds to. If it has no position to continue from, it
 /// reads their events again and rebuilds them instead.
-fn resumed_findings(request: &Request, store: Option<&Store>) -> Result<Vec<Threat>, Error> {
+fn resumed_findings(request: &RunRequest, store: Option<&Store>) -> Result<Vec<Finding>, Error> {
     let Some(store) = store.filter(|_| request.follow) else { return Ok(Vec::new()) };
     let mut continues = store.view()?.checkpoint(NEWEST_CHECKPOINT)?.is_some();
-    for (place, _) in &request.places {
-        if let Place::File(path) = place {
+    for (location, _) in &request.inputs {
+        if let InputLocation::File(path) = location {
             continues = continues || follow_position(store, path)?.is_some();
         }
     }
-    Ok(if continues { recorder::known_threats(store, &request.losses)? } else { Vec::new() })
+    Ok(if continues { recorder::load_open_findings(store, &request.losses)? } else { Vec::new() })
 }
 
 /// Sets up the initial models, training on the baseline if there is one. Also returns the labels to
 /// apply to later bundles.
-async fn models_of(
-    request: &mut Request,
-    keeper: &Bundles,
+async fn init_models(
+    request: &mut RunRequest,
+    bundle_store: &Bundles,
 ) -> Result<(ModelHost, Arc<[Label]>), Error> {
     if !request.baseline.is_empty() {
         let origin =
             request.baseline.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         let class_rows = CLASS_MIN_ROWS;
-        let settings = Settings { seed: request.seed, version: 1, origin, class_rows };
-        let (bundle, _) = training::bundle(&request.baseline, &request.options, settings).await?;
+        let settings = TrainingConfig { seed: request.seed, version: 1, origin, class_rows };
+        let (bundle, _) =
+            training::train_bundle(&request.baseline, &request.options, settings).await?;
         request.bundle = Some(Arc::new(bundle));
     }
-    let store = keeper.0.as_deref();
-    let learnt = match (&request.bundle, store) {
+    let store = bundle_store.0.as_deref();
+    let stored_bundle = match (&request.bundle, store) {
         (None, Some(store)) if request.follow => recorder::latest_bundle(store)?.map(Arc::new),
         _ => None,
     };
@@ -270,59 +279,59 @@ async fn models_of(
         Some(store) => store.view()?.labels()?.into(),
         None => Arc::default(),
     };
-    let first = match request.bundle.as_ref().or(learnt.as_ref()) {
+    let first = match request.bundle.as_ref().or(stored_bundle.as_ref()) {
         Some(bundle) => {
-            let kept = keep(keeper, Arc::clone(bundle), &labels).await;
-            Some(kept.map_err(|e| Error::GaveUp(e.to_string()))?)
+            let stored = save_with_labels(bundle_store, Arc::clone(bundle), &labels).await;
+            Some(stored.map_err(|e| Error::Terminated(e.to_string()))?)
         }
         None => None,
     };
     let models = match request.bundle {
-        None if request.learns => ModelHost::learning(first),
+        None if request.learns => ModelHost::with_learning(first),
         _ => ModelHost::new(first),
     };
-    models.train_after(learnt);
+    models.set_trained(stored_bundle);
     Ok((models, labels))
 }
 
 /// Dispatches all input and collects the final results. Fails early if the supervision tree
 /// terminates.
-async fn deal_all(
-    inputs: &mut Reading,
+async fn dispatch_all(
+    inputs: &mut InputReader,
     mut node: Node,
     stop: watch::Receiver<bool>,
-) -> Result<(Final, Node), Error> {
-    let dealt = tokio::select! {
-        dealt = inputs.run(stop) => dealt?,
-        _ended = &mut node.ended => return Err(Error::GaveUp(node.why_ended())),
+) -> Result<(RunOutcome, Node), Error> {
+    let dispatched = tokio::select! {
+        dispatched = inputs.run(stop) => dispatched?,
+        _ended = &mut node.terminated => return Err(Error::Terminated(node.exit_reason())),
     };
-    let (reply, answer) = oneshot::channel();
-    if node.threats.send(ThreatsMessage::Finish(dealt, reply)).is_err() {
-        return Err(Error::GaveUp(node.why_ended()));
+    let (reply, response) = oneshot::channel();
+    if node.findings.send(FindingsMessage::Finish(dispatched, reply)).is_err() {
+        return Err(Error::Terminated(node.exit_reason()));
     }
     tokio::select! {
-        answer = answer => match answer {
+        response = response => match response {
             Ok(found) => Ok((found, node)),
-            Err(_) => Err(Error::GaveUp(node.why_ended())),
+            Err(_) => Err(Error::Terminated(node.exit_reason())),
         },
-        _ended = &mut node.ended => Err(Error::GaveUp(node.why_ended())),
+        _ended = &mut node.terminated => Err(Error::Terminated(node.exit_reason())),
     }
 }
 
-fn recorder_of(
-    request: &Request,
+fn build_recorder(
+    request: &RunRequest,
     store: Option<Arc<Store>>,
-    started: threat::Timestamp,
+    started: domain::Timestamp,
 ) -> Result<StoreRecorder, Error> {
     let output = match &request.output {
         None => None,
-        Some(path) if path.as_os_str() == "-" => Some(Output::stdout()),
+        Some(path) if path.as_os_str() == "-" => Some(FindingsOutput::stdout()),
         Some(path) => {
             let opened = match &store {
                 Some(store) if request.follow => {
-                    Output::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?)
+                    FindingsOutput::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?)
                 }
-                _ => Output::create(path),
+                _ => FindingsOutput::create(path),
             };
             Some(opened.map_err(|source| Error::Output { path: path.clone(), source })?)
         }
@@ -331,37 +340,37 @@ fn recorder_of(
     Ok(StoreRecorder::new(store, output, run, request.source_names()))
 }
 
-fn parts(
-    request: &Request,
-    recorder: &Shared,
-    (models, keeper, labels): (&ModelHost, Arc<Bundles>, Arc<[Label]>),
-    known: Vec<Threat>,
+fn pipeline_deps(
+    request: &RunRequest,
+    recorder: &RecorderHandle,
+    (models, bundle_store, labels): (&ModelHost, Arc<Bundles>, Arc<[Label]>),
+    restored: Vec<Finding>,
     clock: &Arc<dyn Clock>,
-) -> Parts {
+) -> PipelineDeps {
     let learns = request.learns && request.bundle.is_none();
-    let patience = if request.follow { LIVE_PATIENCE } else { FILE_PATIENCE };
-    Parts {
-        shards: shards(request.shards),
-        rules: Arc::new(Fixed(Arc::clone(&request.rules))),
+    let stall_timeout = if request.follow { LIVE_STALL_TIMEOUT } else { FILE_STALL_TIMEOUT };
+    PipelineDeps {
+        shards: shard_count(request.shards),
+        rules: Arc::new(FixedValue(Arc::clone(&request.rules))),
         budget: request.budget,
-        patience: request.patience.unwrap_or(patience),
+        stall_timeout: request.stall_timeout.unwrap_or(stall_timeout),
         sources: request.source_names().into_iter().map(Text::from).collect(),
-        known,
-        closes: request.follow,
+        restored_findings: restored,
+        evict_expired: request.follow,
         models: models.clone(),
-        learns: learns.then(|| Learner {
+        learner: learns.then(|| Learner {
             host: models.clone(),
-            keeper,
+            store: bundle_store,
             seed: request.seed,
             labels,
         }),
-        exceptions: Arc::new(Fixed(Arc::clone(&request.exceptions))),
+        exceptions: Arc::new(FixedValue(Arc::clone(&request.exceptions))),
         recorder: Arc::new(recorder.clone()),
-        watch: Arc::new(Nobody),
+        watch: Arc::new(NoopObserver),
         forecasts: None,
         losses: request.losses.clone(),
         buggify: Arc::clone(&request.buggify),
-        threads: Threads::default(),
+        threads: ThreadMode::default(),
         clock: Arc::clone(clock),
     }
 }
@@ -369,50 +378,54 @@ fn parts(
 /// The most shards. More would only wait for the single reader and aggregator threads.
 const MAX_SHARDS: usize = 16;
 
-const _: () = assert!(MAX_SHARDS * SHARD_CREDITS * JOINED_BATCHES < RESEQUENCE_BATCHES);
+const _: () = assert!(MAX_SHARDS * SHARD_CREDITS * MAX_JOINED_BATCHES < MAX_PENDING_BATCHES);
 
 /// Returns the number of shards: `requested`, or one per CPU if that is 0, up to the limit.
-pub fn shards(wanted: usize) -> usize {
-    let processors = || std::thread::available_parallelism().map_or(1, usize::from);
-    if wanted == 0 { processors() } else { wanted }.clamp(1, MAX_SHARDS)
+pub fn shard_count(requested: usize) -> usize {
+    let cpus = || std::thread::available_parallelism().map_or(1, usize::from);
+    if requested == 0 { cpus() } else { requested }.clamp(1, MAX_SHARDS)
 }
 
 /// Returns the order in which to open the inputs. If they cannot all be open at once, they are
 /// sorted by start time.
-fn in_turn(request: &Request) -> Vec<usize> {
-    let mut turns: Vec<usize> = (0..request.places.len()).collect();
-    if !request.follow && turns.len() > MERGED_INPUTS {
-        turns.sort_by_cached_key(|&number| beginning(&request.places[number].0, &request.options));
+fn open_order(request: &RunRequest) -> Vec<usize> {
+    let mut order: Vec<usize> = (0..request.inputs.len()).collect();
+    if !request.follow && order.len() > MAX_MERGED_INPUTS {
+        order.sort_by_cached_key(|&number| start_time(&request.inputs[number].0, &request.options));
     }
-    turns
+    order
 }
 
 /// Returns a lazy opener for each input.
-fn openers(request: &mut Request, store: Option<&Store>) -> Result<Vec<Open>, Error> {
-    let mut openers: Vec<Open> = Vec::new();
-    for number in in_turn(request) {
-        let place = &request.places[number].0;
+fn openers(request: &mut RunRequest, store: Option<&Store>) -> Result<Vec<InputOpener>, Error> {
+    let mut openers: Vec<InputOpener> = Vec::new();
+    for number in open_order(request) {
+        let location = &request.inputs[number].0;
         let (id, options) = (SourceId(number as u32), request.options.clone());
-        let place = place.clone();
-        let stored = match (store, &place) {
-            (Some(store), Place::File(path)) if request.follow => follow_position(store, path)?,
+        let location = location.clone();
+        let stored = match (store, &location) {
+            (Some(store), InputLocation::File(path)) if request.follow => {
+                follow_position(store, path)?
+            }
             _ => None,
         };
         let follow = request.follow;
         openers.push(Box::new(move || {
-            let name = place.to_string();
-            let opened = match &place {
-                Place::File(path) if follow => Input::follow(id, path, &options, stored.as_deref()),
-                _ => Input::once(id, &place, &options),
+            let name = location.to_string();
+            let opened = match &location {
+                InputLocation::File(path) if follow => {
+                    Input::follow(id, path, &options, stored.as_deref())
+                }
+                _ => Input::open(id, &location, &options),
             };
             opened.map_err(|e| (name, e))
         }));
     }
     for (number, (name, reader)) in std::mem::take(&mut request.readers).into_iter().enumerate() {
-        let id = SourceId((request.places.len() + number) as u32);
+        let id = SourceId((request.inputs.len() + number) as u32);
         let options = request.options.clone();
         openers.push(Box::new(move || {
-            Input::reader(id, name.clone(), reader, &options).map_err(|e| (name, e))
+            Input::from_reader(id, name.clone(), reader, &options).map_err(|e| (name, e))
         }));
     }
     let before = openers.len();

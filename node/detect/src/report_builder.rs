@@ -1,65 +1,75 @@
 //! Builds the run report from the counts and findings of a run.
 
-use crate::Request;
-use actors::detection::threats::Final;
+use crate::RunRequest;
+use actors::detection::findings::RunOutcome;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::ensemble::{thresholds, voters};
 use detection::exceptions::Exceptions;
 use detection::incidents;
 use detection::tally::{BIN_WIDTH, Tally};
-use forecast::forecasters::Kept as Earlier;
-use forecast::{Forecasters, History, Outlook, Settings};
+use domain::{CounterKind, Example, Finding, FindingId, HourCounts, Incident, Timestamp};
+use forecast::forecasters::ForecastersSnapshot as Earlier;
+use forecast::{ForecastConfig, Forecasters, History, Outlook};
 use learning::sample::FIRST_BUNDLE_ROWS;
-use pipeline::reader::Done;
-use pipeline::recorder::Kept;
+use pipeline::reader::InputSummary;
+use pipeline::recorder::ReportData;
 use report::evidence::add_techniques;
 use report::model::{
-    Bucket, BundleReport, ClassReport, EntityReport, HiddenBy, HiddenReport, Histogram,
-    LabelReport, MissingVoter, Outputs, Overload, QuarantineExample, RunReport, RunState, Scorer,
-    SourceReport, VerdictCounts,
+    BundleReport, ClassReport, EntityReport, ExceptionHits, Histogram, LabelReport, MissingVoter,
+    OutputPaths, OverloadReport, QuarantineExample, RunReport, RunState, Scorer, SourceReport,
+    SuppressionReport, TimelineBucket, VerdictCounts,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{Counted, Example, HourCounts, Incident, Threat, ThreatId, Timestamp};
 
 /// Maximum number of entities in a report.
-const ENTITIES: usize = 20;
+const MAX_ENTITIES: usize = 20;
 
 /// Maximum number of at-risk accounts in a report.
-const ACCOUNTS: usize = 50;
+const MAX_ACCOUNTS: usize = 50;
 
 /// The inputs from which a run report is built.
-pub struct Story<'a> {
-    pub request: &'a Request,
+pub struct ReportInputs<'a> {
+    pub request: &'a RunRequest,
     /// Wall-clock start time.
     pub started: Timestamp,
     /// Wall-clock end time.
     pub finished: Timestamp,
     pub elapsed: Duration,
     /// The outcome of reading each source.
-    pub done: Vec<Done>,
+    pub sources: Vec<InputSummary>,
     /// The final verdict counts.
-    pub found: Final,
+    pub totals: RunOutcome,
     /// The recorded findings and examples.
-    pub kept: Kept,
+    pub recorded: ReportData,
     /// The bundle in use at the end of the run.
     pub bundle: Option<Arc<Bundle>>,
     /// Number of times that backpressure paused reading.
-    pub held_back: u64,
+    pub backpressure_stalls: u64,
 }
 
 /// Builds the report of a run.
-pub fn report(story: Story<'_>) -> RunReport {
-    let Story { request, started, finished, elapsed, done, found, kept, bundle, held_back } = story;
-    let mut tally = found.tally;
-    let threats: Vec<Threat> = kept.threats.into_values().collect();
-    let incidents = incidents_of(&threats, &tally, &kept.examples);
+pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
+    let ReportInputs {
+        request,
+        started,
+        finished,
+        elapsed,
+        sources,
+        totals,
+        recorded,
+        bundle,
+        backpressure_stalls,
+    } = inputs;
+    let mut tally = totals.tally;
+    let findings: Vec<Finding> = recorded.findings.into_values().collect();
+    let incidents = group_incidents(&findings, &tally, &recorded.examples);
     let seconds = elapsed.as_secs_f64();
     let mut shed = BTreeMap::new();
-    for (why, datagrams) in done.iter().flat_map(|d| d.received.lost()) {
-        *shed.entry(why.to_owned()).or_default() += datagrams;
+    for (reason, datagrams) in sources.iter().flat_map(|d| d.received.lost()) {
+        *shed.entry(reason.to_owned()).or_default() += datagrams;
     }
     let needed = FIRST_BUNDLE_ROWS as u64;
     RunReport {
@@ -68,60 +78,62 @@ pub fn report(story: Story<'_>) -> RunReport {
         finished,
         elapsed_secs: seconds,
         command: request.command.clone(),
-        sources: done.into_iter().map(|done| source(done, request)).collect(),
+        sources: sources.into_iter().map(|sources| source_report(sources, request)).collect(),
         state: match &bundle {
             Some(_) => RunState::Ready,
-            None => RunState::Learning { rows: found.learnt_rows.min(needed), needed },
+            None => RunState::Learning { rows: totals.training_rows.min(needed), needed },
         },
         budget: request.budget.to_string(),
         events_per_second: tally.total as f64 / seconds.max(1e-9),
-        latency_ms: found.latency,
+        latency_ms: totals.latency,
         first_event: tally.first,
         last_event: tally.last,
         verdicts: verdicts(&tally),
-        hidden: hidden(&tally, &request.exceptions),
+        hidden: suppression_report(&tally, &request.exceptions),
         incidents,
-        examples: kept.examples,
+        examples: recorded.examples,
         timeline: timeline(&tally),
-        next: next(&kept.hours),
+        forecasts: forecast_totals(&recorded.hours),
         histograms: histograms(&tally, bundle.as_deref(), &request.budget),
         bundle: bundle.as_deref().map(|b| bundle_report(b, &request.budget)),
         labelled: labelled(&tally),
         drift: tally.drift.drifts(),
-        overload: Overload {
+        overload: OverloadReport {
             shed,
-            held_back,
-            threats_turned_away: found.turned_away,
-            ..Overload::default()
+            backpressure_stalls,
+            findings_dropped: totals.rejected,
+            ..OverloadReport::default()
         },
         losses: request.losses.totals(),
-        outputs: Outputs {
+        outputs: OutputPaths {
             report: None,
             findings: request.output.as_ref().map(|p| p.display().to_string()),
         },
-        accounts: tally.accounts.top(ACCOUNTS),
-        new_devices: tally.digest.told(|id| bundle.as_ref().is_some_and(|b| b.is_new(id))),
+        accounts: tally.accounts.top(MAX_ACCOUNTS),
+        new_devices: tally
+            .digest
+            .report(|id| bundle.as_ref().is_some_and(|b| b.is_unseen_entity(id))),
         top_entities: top_entities(&mut tally),
-        threats,
+        findings,
     }
 }
 
 /// Returns the incidents of a run, each with the techniques of all rules that matched.
-fn incidents_of(
-    threats: &[Threat],
+fn group_incidents(
+    findings: &[Finding],
     tally: &Tally,
-    examples: &BTreeMap<ThreatId, Vec<Example>>,
+    examples: &BTreeMap<FindingId, Vec<Example>>,
 ) -> Vec<Incident> {
-    let mut all = incidents::group(threats, &tally.names);
+    let mut all = incidents::group(findings, &tally.names);
     for incident in &mut all {
-        let own: Vec<_> = incident.threats.iter().filter_map(|id| examples.get(id)).collect();
-        add_techniques(incident, own.into_iter().flatten());
+        let matched: Vec<_> = incident.findings.iter().filter_map(|id| examples.get(id)).collect();
+        add_techniques(incident, matched.into_iter().flatten());
     }
     all
 }
 
 /// Forecasts the total events, attacks and findings from the hourly counts of a run.
-fn next(counts: &BTreeMap<(i64, Counted), u64>) -> Vec<Outlook> {
+fn forecast_totals(counts: &BTreeMap<(i64, CounterKind), u64>) -> Vec<Outlook> {
     let mut history = History::default();
     for ((hour, counted), count) in counts {
         let mut counts = HourCounts { hour: *hour, ..HourCounts::default() };
@@ -129,7 +141,7 @@ fn next(counts: &BTreeMap<(i64, Counted), u64>) -> Vec<Outlook> {
         history.add(&counts);
     }
     let Some(last) = history.last() else { return Vec::new() };
-    let mut forecasters = Forecasters::new(Settings::default(), Earlier::new());
+    let mut forecasters = Forecasters::new(ForecastConfig::default(), Earlier::new());
     // Exclude the last hour, because a capture can end at any point within it.
     forecasters.step(&history, last, &mut Vec::new());
     let mut outlooks =
@@ -138,19 +150,19 @@ fn next(counts: &BTreeMap<(i64, Counted), u64>) -> Vec<Outlook> {
     outlooks
 }
 
-fn source(done: Done, request: &Request) -> SourceReport {
-    let unrecognised = done.kinds.unknown_to(&request.rules);
+fn source_report(outcome: InputSummary, request: &RunRequest) -> SourceReport {
+    let unrecognised = outcome.kinds.unsupported(&request.rules);
     let example = |(line, reason, excerpt)| QuarantineExample { line, reason, excerpt };
     SourceReport {
-        name: done.name,
-        format: done.format,
-        counts: done.counts,
-        problems: done.problems,
-        quarantined: done.quarantined.into_iter().map(example).collect(),
-        received: done.received,
-        quality: done.quality,
-        quality_turned_away: done.quality_turned_away,
-        quality_compared: done.quality_compared,
+        name: outcome.name,
+        format: outcome.format,
+        counts: outcome.counts,
+        problems: outcome.problems,
+        quarantined: outcome.quarantined.into_iter().map(example).collect(),
+        received: outcome.received,
+        quality: outcome.quality,
+        quality_dropped: outcome.quality_dropped,
+        quality_compared: outcome.quality_compared,
         unrecognised,
     }
 }
@@ -160,8 +172,8 @@ fn verdicts(tally: &Tally) -> VerdictCounts {
         total: tally.total,
         by_voters: tally.by_voters,
         by_rules: tally.total - tally.by_voters,
-        threats: tally.threats.values().sum(),
-        by_severity: tally.threats.clone(),
+        flagged: tally.flagged.values().sum(),
+        by_severity: tally.flagged.clone(),
         missing: tally
             .missing
             .iter()
@@ -174,10 +186,10 @@ fn verdicts(tally: &Tally) -> VerdictCounts {
     }
 }
 
-fn hidden(tally: &Tally, exceptions: &Exceptions) -> HiddenReport {
+fn suppression_report(tally: &Tally, exceptions: &Exceptions) -> SuppressionReport {
     let by = exceptions.all().filter_map(|(id, exception)| {
         let hidden = tally.hidden.get(&id)?;
-        Some(HiddenBy {
+        Some(ExceptionHits {
             exception: id.to_string(),
             scope: exception.scope(),
             reason: exception.reason.clone(),
@@ -187,20 +199,20 @@ fn hidden(tally: &Tally, exceptions: &Exceptions) -> HiddenReport {
             partly: hidden.partly,
         })
     });
-    HiddenReport { verdicts: tally.hidden_verdicts, by: by.collect() }
+    SuppressionReport { verdicts: tally.hidden_verdicts, by: by.collect() }
 }
 
-fn timeline(tally: &Tally) -> Vec<Bucket> {
+fn timeline(tally: &Tally) -> Vec<TimelineBucket> {
     let seconds = tally.timeline.seconds.max(1);
     tally
         .timeline
         .stretches
         .iter()
-        .map(|(&number, stretch)| Bucket {
+        .map(|(&number, bucket)| TimelineBucket {
             start: Timestamp::from_micros(number.saturating_mul(seconds * 1_000_000)),
             seconds: seconds as f64,
-            events: stretch.events,
-            threats: stretch.threats.clone(),
+            events: bucket.events,
+            flagged: bucket.flagged.clone(),
         })
         .collect()
 }
@@ -218,7 +230,7 @@ fn histograms(tally: &Tally, bundle: Option<&Bundle>, budget: &Budget) -> Vec<Hi
                 threshold: if detector.is_some() { raw } else { calibrated },
                 width: BIN_WIDTH,
                 benign: bins.benign.clone(),
-                threats: bins.threats.clone(),
+                flagged: bins.flagged.clone(),
             }
         })
         .collect()
@@ -241,7 +253,7 @@ fn bundle_report(bundle: &Bundle, budget: &Budget) -> BundleReport {
     }
 }
 
-fn labelled(tally: &Tally) -> Option<BTreeMap<threat::Text, LabelReport>> {
+fn labelled(tally: &Tally) -> Option<BTreeMap<domain::Text, LabelReport>> {
     (!tally.labels.is_empty()).then(|| {
         let label = |c: &detection::tally::LabelCount| LabelReport { rows: c.rows, found: c.found };
         tally.labels.iter().map(|(name, count)| (name.clone(), label(count))).collect()
@@ -250,7 +262,7 @@ fn labelled(tally: &Tally) -> Option<BTreeMap<threat::Text, LabelReport>> {
 
 fn top_entities(tally: &mut Tally) -> Vec<EntityReport> {
     tally
-        .top_entities(ENTITIES)
+        .top_entities(MAX_ENTITIES)
         .into_iter()
         .filter_map(|count| {
             let entity = count.entity?;
@@ -258,7 +270,7 @@ fn top_entities(tally: &mut Tally) -> Vec<EntityReport> {
                 kind: entity.kind().into(),
                 entity: entity.to_string().into(),
                 events: count.events,
-                threats: count.threats,
+                flagged: count.flagged,
                 max_score: count.max_score,
             })
         })

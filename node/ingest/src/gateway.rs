@@ -9,23 +9,23 @@ mod semaphores;
 mod streams;
 
 pub use semaphores::Semaphores;
-pub use streams::Position;
+pub use streams::IngestPosition;
 
 use datapath::accounting::{IngestStats, Tally};
-use datapath::limits::{APPEND_WEIGHT, CHUNK_BYTES, RECORD_BYTES};
-use datapath::message::{Durability, set_aside};
+use datapath::limits::{CHUNK_BYTES, MAX_APPEND_WEIGHT, MAX_RECORD_BYTES};
+use datapath::message::{Durability, quarantine_samples};
 use datapath::registers::{self, Registers, WaitFor};
-use datapath::{DataPath, Unavailable};
+use datapath::{DataPath, DataPathUnavailable};
+use domain::{EventBatch, IntakeCounts, Text};
 use headers::HeaderStore;
-use host::clock::{Clock as _, SystemClock, date};
+use host::clock::{Clock as _, SystemClock, set_reference_date};
 use host::timezone::Timezone;
-use intake::{Decoder, Options};
-use pipeline::recognition::Kinds;
+use parsers::{Decoder, DecoderOptions};
+use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 use streams::Streams;
-use threat::{EventBatch, IntakeCounts, Text};
 
 /// The time for which a retry of an acknowledged request is recognized. A sender that lost the
 /// response retries within seconds or minutes.
@@ -40,7 +40,7 @@ pub const PENDING_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3_600);
 pub enum Error {
     /// The owners of its events did not confirm them.
     #[error(transparent)]
-    Unavailable(#[from] Unavailable),
+    Unavailable(#[from] DataPathUnavailable),
     /// The request's receipt or headers could not be read or stored.
     #[error(transparent)]
     Registers(#[from] registers::Error),
@@ -51,7 +51,7 @@ pub enum Error {
 
 /// Complete records from one source.
 #[derive(Clone, Copy)]
-pub struct Request<'a> {
+pub struct PushRequest<'a> {
     /// The name of the source in metrics and warnings, such as `http:shipper`.
     pub source: &'a str,
     /// The records, in any supported format.
@@ -63,15 +63,15 @@ pub struct Request<'a> {
 }
 
 /// Receives the line number and the error of each record that could not be parsed.
-pub type OnRejection<'a> = &'a mut (dyn FnMut(u64, &intake::Error) + Send);
+pub type OnRejection<'a> = &'a mut (dyn FnMut(u64, &parsers::Error) + Send);
 
 /// The result of a completed request.
 #[derive(Clone, Debug)]
-pub struct Outcome {
+pub struct PushOutcome {
     /// The position of its first byte.
-    pub start: Position,
+    pub start: IngestPosition,
     /// The position for the next request.
-    pub end: Position,
+    pub end: IngestPosition,
     /// The decoder's counts.
     pub counts: IntakeCounts,
     /// The records by outcome.
@@ -83,7 +83,7 @@ pub struct Outcome {
 /// The stored state of a request with an idempotency key.
 #[derive(Serialize, Deserialize)]
 struct Receipt {
-    position: Position,
+    position: IngestPosition,
     /// The durability with which the request was acknowledged, if it was.
     acknowledged: Option<Durability>,
 }
@@ -130,9 +130,9 @@ impl Gateway {
     /// Analyzes and counts a request without an idempotency key.
     pub async fn submit(
         &self,
-        request: Request<'_>,
+        request: PushRequest<'_>,
         on_rejection: OnRejection<'_>,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<PushOutcome, Error> {
         let lease = self.streams.lease(request.source, blake3::hash(request.records));
         let outcome = self.append(request, &lease.position, on_rejection).await?;
         lease.complete(outcome.end.clone());
@@ -145,10 +145,10 @@ impl Gateway {
     /// A retry sends the events at the same position, where the data path skips those it has seen.
     pub async fn submit_once(
         &self,
-        request: Request<'_>,
+        request: PushRequest<'_>,
         key: &[u8],
         on_rejection: OnRejection<'_>,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<PushOutcome, Error> {
         let (name, registers) = (receipt_name(request, key), self.registers()?);
         let _attempt = self.attempts.acquire(&name, 1).await;
         let earlier: Option<Receipt> = registers.read(&name).await?.pop();
@@ -182,10 +182,10 @@ impl Gateway {
     /// the same records may be sent at that position.
     pub async fn append(
         &self,
-        request: Request<'_>,
-        position: &Position,
+        request: PushRequest<'_>,
+        position: &IngestPosition,
         on_rejection: OnRejection<'_>,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<PushOutcome, Error> {
         let outcome = self.process(request, position, true, on_rejection).await?;
         self.stats().record(request.source, &outcome.tally);
         Ok(outcome)
@@ -194,17 +194,17 @@ impl Gateway {
     /// Decodes a request piece by piece, so that the events of a large one are never all in memory.
     async fn process(
         &self,
-        request: Request<'_>,
-        start: &Position,
+        request: PushRequest<'_>,
+        start: &IngestPosition,
         analyzes: bool,
         on_rejection: OnRejection<'_>,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<PushOutcome, Error> {
         let (data, registers) = (self.data()?, &*self.registers()?);
         let headers = self.headers.load(registers, request.source, self.clock.now()).await?;
         let mut decoder = Decoder::for_sender(self.options(request.timezone), headers.clone());
         decoder.list_rejections();
         let (stream, mut offset) = (Text::from(&*start.stream), start.offset);
-        let (mut tally, mut kinds) = (Tally::default(), Kinds::default());
+        let (mut tally, mut kinds) = (Tally::default(), UntypedCounts::default());
         let mut chunks = request.records.chunks(CHUNK_BYTES).peekable();
         while let Some(chunk) = chunks.next() {
             decoder.push(chunk);
@@ -231,24 +231,30 @@ impl Gateway {
         }
         let counts = decoder.counts();
         tally.set_events(counts.events, &kinds, &*data.rules()?);
-        let end = Position { stream: start.stream.clone(), offset };
-        Ok(Outcome { start: start.clone(), end, counts, tally, examples: set_aside(&decoder) })
+        let end = IngestPosition { stream: start.stream.clone(), offset };
+        Ok(PushOutcome {
+            start: start.clone(),
+            end,
+            counts,
+            tally,
+            examples: quarantine_samples(&decoder),
+        })
     }
 
-    fn options(&self, timezone: &Timezone) -> Options {
+    fn options(&self, timezone: &Timezone) -> DecoderOptions {
         let now = self.clock.wall();
-        let mut options = Options {
+        let mut options = DecoderOptions {
             utc_offset_seconds: timezone.offset_at(now),
-            max_record_bytes: RECORD_BYTES,
-            ..Options::default()
+            max_record_bytes: MAX_RECORD_BYTES,
+            ..DecoderOptions::default()
         };
-        date(&mut options, now);
+        set_reference_date(&mut options, now);
         options
     }
 }
 
 /// The name covers the records, so a key that is reused for other records cannot suppress them.
-fn receipt_name(request: Request<'_>, key: &[u8]) -> String {
+fn receipt_name(request: PushRequest<'_>, key: &[u8]) -> String {
     let mut hasher = blake3::Hasher::new();
     for part in [request.source.as_bytes(), key, request.records] {
         hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
@@ -265,10 +271,10 @@ fn next_batches(
     offset: &mut u64,
 ) -> Option<Vec<(EventBatch, u64)>> {
     let (mut batches, mut weight) = (Vec::new(), 0);
-    while weight < APPEND_WEIGHT
+    while weight < MAX_APPEND_WEIGHT
         && let Some(mut batch) = decoder.next_batch(flush)
     {
-        weight += batch.events.iter().map(intake::weight).sum::<usize>();
+        weight += batch.events.iter().map(parsers::weight).sum::<usize>();
         batch.events.iter_mut().for_each(|event| event.position.offset += base);
         batch.end_offset += base;
         let start = std::mem::replace(offset, batch.end_offset);

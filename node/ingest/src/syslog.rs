@@ -5,13 +5,13 @@
 
 mod framing;
 
-use crate::gateway::{Gateway, Position, Request};
-use actors::service::{Service, state};
-use cluster::fabric::{BoxStream, Listener as _};
-use cluster::tcp::Door;
-use datapath::accounting::Reason;
+use crate::gateway::{Gateway, IngestPosition, PushRequest};
+use actors::service::{Service, observe_state};
+use cluster::tcp::PeerListener;
+use cluster::transport::{BoxStream, Listener as _};
+use datapath::accounting::RejectReason;
 use datapath::message::Durability;
-use framing::Framing;
+use framing::SyslogFramer;
 use host::timezone::Timezone;
 use host::{files, web};
 use serde::{Deserialize, Serialize};
@@ -28,24 +28,24 @@ use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
 /// Connections per listener: the devices of a large site. Further ones wait.
-const CONNECTIONS: usize = 4_096;
+const MAX_CONNECTIONS: usize = 4_096;
 
-const HANDSHAKE_TIME: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The read size. With the queue length below, at most 16 MiB is buffered.
 const CHUNK_BYTES: usize = 64 << 10;
-const WAITING: usize = 256;
+const MAX_QUEUED_CHUNKS: usize = 256;
 
 /// Bytes analyzed per batch.
 const BATCH_BYTES: usize = 1 << 20;
 
 /// The delay before a retry.
-const AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// A `[[syslog]]` entry of a node's configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Settings {
+pub struct SyslogConfig {
     /// An address and a port, such as `0.0.0.0:6514`.
     pub listen: String,
     /// The server's certificate chain in PEM, leaf first. TLS is off without it.
@@ -59,7 +59,7 @@ pub struct Settings {
     pub timezone: Timezone,
 }
 
-impl Settings {
+impl SyslogConfig {
     /// Validates the settings without opening files or sockets.
     ///
     /// # Errors
@@ -81,14 +81,14 @@ impl Settings {
         };
         // Devices often support only older TLS versions.
         let versions = rustls::ALL_VERSIONS;
-        let config = web::server(certificate, key, self.clients.as_deref(), versions)?;
+        let config = web::server_config(certificate, key, self.clients.as_deref(), versions)?;
         Ok(Some(TlsAcceptor::from(Arc::new(config))))
     }
 }
 
 /// The counters shown as the actor's state.
 #[derive(Debug, Default, Serialize)]
-struct Counts {
+struct SyslogCounters {
     connections: AtomicU64,
     events: AtomicU64,
     set_aside: AtomicU64,
@@ -96,22 +96,22 @@ struct Counts {
 }
 
 /// The service that ingests syslog.
-pub struct Syslog {
+pub struct SyslogIngest {
     pub gateway: Arc<Gateway>,
-    pub listeners: Vec<Settings>,
+    pub listeners: Vec<SyslogConfig>,
 }
 
-impl Syslog {
+impl SyslogIngest {
     /// Returns a service that listens for the life of the node.
     pub fn service(self) -> Service {
-        let (all, counts) = (Arc::new(self), Arc::<Counts>::default());
-        let shown = Arc::clone(&counts);
+        let (all, counts) = (Arc::new(self), Arc::<SyslogCounters>::default());
+        let published = Arc::clone(&counts);
         let service = Service::new("syslog", move |_| {
             let (all, counts) = (Arc::clone(&all), Arc::clone(&counts));
             Box::pin(async move {
                 let mut tasks = JoinSet::new();
                 for settings in all.listeners.clone() {
-                    let (queue, records) = mpsc::channel(WAITING);
+                    let (queue, records) = mpsc::channel(MAX_QUEUED_CHUNKS);
                     let listener = Arc::new(Listener {
                         source: format!("syslog:{}", settings.listen),
                         settings,
@@ -129,7 +129,7 @@ impl Syslog {
                 }
             })
         });
-        service.showing(state(move || Arc::clone(&shown)))
+        service.with_observer(observe_state(move || Arc::clone(&published)))
     }
 }
 
@@ -137,9 +137,9 @@ impl Syslog {
 struct Listener {
     /// The source name in metrics and warnings.
     source: String,
-    settings: Settings,
+    settings: SyslogConfig,
     gateway: Arc<Gateway>,
-    counts: Arc<Counts>,
+    counts: Arc<SyslogCounters>,
     queue: mpsc::Sender<Vec<u8>>,
 }
 
@@ -147,7 +147,7 @@ impl Listener {
     /// Analyzes the queued records in the order of their arrival.
     async fn analyze(self: Arc<Self>, mut queue: mpsc::Receiver<Vec<u8>>) {
         let (source, timezone) = (&*self.source, &self.settings.timezone);
-        let mut position = Position::new("syslog");
+        let mut position = IngestPosition::new("syslog");
         while let Some(mut batch) = queue.recv().await {
             while batch.len() < BATCH_BYTES
                 && let Ok(more) = queue.try_recv()
@@ -155,13 +155,13 @@ impl Listener {
                 batch.extend(more);
             }
             let request =
-                Request { source, records: &batch, timezone, durability: Durability::Local };
+                PushRequest { source, records: &batch, timezone, durability: Durability::Local };
             let outcome = loop {
                 match self.gateway.append(request, &position, &mut |_, _| ()).await {
                     Ok(outcome) => break outcome,
                     Err(error) => tracing::warn!(source, %error, "ingest is delayed"),
                 }
-                sleep(AGAIN).await;
+                sleep(RETRY_DELAY).await;
             };
             self.counts.events.fetch_add(outcome.counts.events, Relaxed);
             self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
@@ -174,30 +174,31 @@ impl Listener {
     }
 
     async fn listen(self: Arc<Self>) {
-        let (mut door, tls) = loop {
-            let door = Door::bind(&self.settings.listen).await.map_err(|error| error.to_string());
+        let (mut socket, tls) = loop {
+            let socket =
+                PeerListener::bind(&self.settings.listen).await.map_err(|error| error.to_string());
             let tls = self.settings.tls().map_err(|error| error.to_string());
-            match door.and_then(|door| Ok((door, tls?))) {
+            match socket.and_then(|socket| Ok((socket, tls?))) {
                 Ok(ready) => break ready,
                 Err(error) => self.report(&format!("cannot listen: {error}")),
             }
-            sleep(AGAIN).await;
+            sleep(RETRY_DELAY).await;
         };
         self.gateway.stats().clear_error(&self.source);
         tracing::info!(target: "logs", "syslog at {}", self.settings.listen);
-        let (room, mut open) = (Arc::new(Semaphore::new(CONNECTIONS)), JoinSet::new());
+        let (permits, mut open) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), JoinSet::new());
         loop {
             while open.try_join_next().is_some() {}
-            if room.available_permits() == 0 {
-                self.report(&format!("further senders wait: {CONNECTIONS} are connected"));
+            if permits.available_permits() == 0 {
+                self.report(&format!("further senders wait: {MAX_CONNECTIONS} are connected"));
             }
             // The semaphore is never closed.
-            let Ok(permit) = Arc::clone(&room).acquire_owned().await else { return };
-            let stream = match door.accept().await {
+            let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
+            let stream = match socket.accept().await {
                 Ok(stream) => stream,
                 Err(error) => {
                     self.report(&format!("cannot accept a connection: {error}"));
-                    sleep(AGAIN).await;
+                    sleep(RETRY_DELAY).await;
                     continue;
                 }
             };
@@ -212,7 +213,7 @@ impl Listener {
 
     async fn serve(&self, stream: BoxStream, tls: Option<TlsAcceptor>) {
         let Some(tls) = tls else { return self.read(stream).await };
-        match timeout(HANDSHAKE_TIME, tls.accept(stream)).await {
+        match timeout(HANDSHAKE_TIMEOUT, tls.accept(stream)).await {
             Ok(Ok(stream)) => self.read(stream).await,
             // A load balancer's health check connects and sends nothing.
             Ok(Err(error)) if error.kind() != ErrorKind::InvalidData => {}
@@ -223,21 +224,31 @@ impl Listener {
 
     /// Queues the messages of a connection until it ends.
     async fn read(&self, mut stream: impl AsyncRead + Unpin) {
-        let (mut framing, mut chunk) = (Framing::default(), vec![0; CHUNK_BYTES]);
+        let (mut framing, mut chunk) = (SyslogFramer::default(), vec![0; CHUNK_BYTES]);
         let (stats, source) = (self.gateway.stats(), &self.source);
         loop {
             // A reset ends the stream like a close; the data received is still analyzed.
             let read = stream.read(&mut chunk).await.unwrap_or(0);
             let records = match read {
                 0 => framing.end().unwrap_or_else(|| {
-                    stats.reject(source, Reason::Truncated, 1, "shorter than its declared length");
+                    stats.reject(
+                        source,
+                        RejectReason::Truncated,
+                        1,
+                        "shorter than its declared length",
+                    );
                     Vec::new()
                 }),
                 _ => framing.push(&chunk[..read]),
             };
-            let too_long = framing.too_long();
+            let too_long = framing.take_oversized();
             self.counts.too_long.fetch_add(too_long, Relaxed);
-            stats.reject(source, Reason::Oversized, too_long, "a syslog message exceeds 64 KiB");
+            stats.reject(
+                source,
+                RejectReason::Oversized,
+                too_long,
+                "a syslog message exceeds 64 KiB",
+            );
             if !records.is_empty() && self.queue.send(records).await.is_err() || read == 0 {
                 return;
             }

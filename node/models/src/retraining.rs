@@ -5,52 +5,52 @@
 //! A cycle has no effect until it completes. If its node is lost, the cycle is due again at the
 //! next owner of the first shard.
 
-pub mod agreed;
-mod answering;
+pub mod cluster_state;
+pub mod display;
+mod handlers;
 pub mod message;
 pub mod month;
-mod newcomers;
+mod new_devices;
 mod scoring;
-mod training;
-pub mod words;
+mod trainer;
 
 use crate::adapters::recent;
 use actors::detection::models::ModelHost;
-use actors::detection::watch::Watch;
+use actors::detection::observer::VerdictObserver;
 use actors::ports::Clock;
-use actors::service::{Service, state};
-use cluster::fabric::Fabric;
-use cluster::member::{Me, View};
+use actors::service::{Service, observe_state};
+use cluster::member::{ControlLogReader, LocalNode};
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
+use cluster::transport::Transport;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
-use detection::tally::Digest;
-use learning::recent::Recent;
-use message::Insights;
-use newcomers::Newcomers;
+use detection::tally::NewDeviceDigest;
+use domain::{Verdict, lock};
+use learning::recent::RecentSamples;
+use message::ModelInsights;
+use new_devices::NewDeviceTracker;
 use ractor::ActorProcessingErr;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
-use threat::{Verdict, lock};
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 /// The interval between saves of the samples. A save writes a few megabytes, and a crash loses 1%
 /// of a day.
-const SAVE_EVERY: Duration = Duration::from_secs(900);
+const SAVE_INTERVAL: Duration = Duration::from_secs(900);
 
 /// The dependencies of [`Retraining`].
-pub struct Needs {
-    pub fabric: Arc<Fabric>,
+pub struct RetrainingDeps {
+    pub transport: Arc<Transport>,
     /// The control log.
-    pub view: View,
-    pub me: Me,
+    pub view: ControlLogReader,
+    pub me: LocalNode,
     pub cluster: Arc<dyn ClusterView>,
-    pub threats: Arc<Replication>,
+    pub findings: Arc<Replication>,
     /// Holds labels and bundles.
     pub store: Arc<Store>,
     /// The node's data directory.
@@ -64,31 +64,31 @@ pub struct Needs {
 
 /// A node's sampling and training services.
 pub struct Retraining {
-    needs: Needs,
-    recent: Mutex<Recent>,
-    newcomers: Mutex<Newcomers>,
+    deps: RetrainingDeps,
+    recent: Mutex<RecentSamples>,
+    new_devices: Mutex<NewDeviceTracker>,
     /// Whether the samples on disk have been loaded.
     loaded: watch::Sender<bool>,
     /// Triggers a save when a cycle starts, so that its samples survive a restart.
     save: Notify,
     /// The current step of this node's cycle.
-    doing: Mutex<Option<String>>,
+    current_step: Mutex<Option<String>>,
     /// The cached model insights, with their time.
-    insights: tokio::sync::Mutex<Option<(Duration, Insights)>>,
+    insights: tokio::sync::Mutex<Option<(Duration, ModelInsights)>>,
     /// Serializes ad hoc scoring requests.
     scoring: Arc<Semaphore>,
 }
 
 impl Retraining {
-    pub fn new(needs: Needs) -> Arc<Self> {
-        let (recent, newcomers, loaded, save, doing, insights) = Default::default();
+    pub fn new(deps: RetrainingDeps) -> Arc<Self> {
+        let (recent, new_devices, loaded, save, current_step, insights) = Default::default();
         Arc::new(Self {
-            needs,
+            deps,
             recent,
-            newcomers,
+            new_devices,
             loaded,
             save,
-            doing,
+            current_step,
             insights,
             scoring: Semaphore::new(1).into(),
         })
@@ -96,20 +96,20 @@ impl Retraining {
 
     /// Returns the sampler and trainer services.
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
-        let [keeping, training, shown] = [self; 3].map(Arc::clone);
+        let [sampler, training, published] = [self; 3].map(Arc::clone);
         let trainer = Service::new("trainer", move |_| Box::pin(Arc::clone(&training).train()));
         [
-            Service::new("sampler", move |_| Box::pin(Arc::clone(&keeping).keep())),
-            trainer.showing(state(move || lock(&shown.doing).clone())),
+            Service::new("sampler", move |_| Box::pin(Arc::clone(&sampler).persist_samples())),
+            trainer.with_observer(observe_state(move || lock(&published.current_step).clone())),
         ]
     }
 
     /// Loads the samples and then saves them periodically.
-    async fn keep(self: Arc<Self>) -> Result<(), ActorProcessingErr> {
+    async fn persist_samples(self: Arc<Self>) -> Result<(), ActorProcessingErr> {
         let all = Arc::clone(&self);
         spawn_blocking(move || {
-            for bytes in recent::read(&all.needs.data) {
-                if let Err(error) = lock(&all.recent).join(&bytes) {
+            for bytes in recent::read(&all.deps.data) {
+                if let Err(error) = lock(&all.recent).merge(&bytes) {
                     tracing::warn!("a sample of recent rows is left out: {error}");
                 }
             }
@@ -117,27 +117,27 @@ impl Retraining {
         .await?;
         self.loaded.send_replace(true);
         loop {
-            let _due = timeout(SAVE_EVERY, self.save.notified()).await;
+            let _due = timeout(SAVE_INTERVAL, self.save.notified()).await;
             let changed = lock(&self.recent).take_changed();
-            let (rows, data) = (self.rows().await, self.needs.data.clone());
+            let (rows, data) = (self.samples().await, self.deps.data.clone());
             spawn_blocking(move || recent::save(&data, &rows, &changed)).await??;
         }
     }
 
     /// Returns this node's samples, once they are loaded.
-    async fn rows(&self) -> Recent {
+    async fn samples(&self) -> RecentSamples {
         // The channel cannot close while `self` is alive.
-        let _never = self.loaded.subscribe().wait_for(|is| *is).await.is_err();
+        let _never = self.loaded.subscribe().wait_for(|done| *done).await.is_err();
         lock(&self.recent).clone()
     }
 }
 
-impl Watch for Retraining {
-    fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], _: Duration) {
-        lock(&self.recent).see(features, verdicts, self.needs.clock.wall());
+impl VerdictObserver for Retraining {
+    fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], _: Duration) {
+        lock(&self.recent).observe(features, verdicts, self.deps.clock.wall());
     }
 
-    fn gathered(&self, digest: &mut Digest) {
-        lock(&self.newcomers).take(digest, self.needs.clock.now());
+    fn on_digest(&self, digest: &mut NewDeviceDigest) {
+        lock(&self.new_devices).absorb(digest, self.deps.clock.now());
     }
 }

@@ -14,65 +14,65 @@
 //! The only code on the event path counts and samples verdicts, and it drops samples when its queue
 //! is full.
 
-pub mod asking;
 mod blobs;
 mod cacao;
+pub mod client;
 mod documents;
-mod fetching;
-mod following;
-mod handing;
-mod leading;
+mod fetcher;
+mod follower;
+mod leader;
 pub mod limits;
 pub mod message;
-mod shadowing;
-mod standing;
+mod registration;
+mod shadow;
+mod status;
 mod uploads;
 
 pub use cacao::playbook_name;
-pub use documents::Given;
+pub use documents::ClusterDocuments;
 
 use actors::detection::models::ModelHost;
-use actors::detection::watch::Watch;
+use actors::detection::observer::VerdictObserver;
 use actors::losses::{Loss, Losses};
 use actors::ports::Clock;
-use actors::service::{Service, state};
+use actors::service::{Service, observe_state};
 use actors::supervise::Fatal;
-use blobs::Blobs;
+use blobs::BlobStore;
 use cluster::BoxFuture;
-use cluster::fabric::{Answer, Caller, Fabric, Permission, Resource, Who};
-use cluster::member::{Me, View};
+use cluster::member::{ControlLogReader, LocalNode};
 use cluster::rpc::{self, Message as _};
+use cluster::transport::{Caller, Permission, Principal, RequestHandler, Resource, Transport};
+use coordination::control_log::{ControlLog, Hash};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use leading::Heard;
+use domain::lock;
+use leader::NodeReports;
 use message::{Framed, ModelRequest, ModelResponse};
 use monitor::Reporter;
-use monitor::control_log::Usage;
+use monitor::control_log::ControlLogUsage;
 use pipeline::adapters::documents::{DocumentOwner, is_private};
-use regions::control_log::{ControlLog, Hash};
-use shadowing::Shadowing;
+use shadow::Shadowing;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, OnceLock};
 use store::Store;
-use threat::lock;
 use tokio::sync::Notify;
-use uploads::Uploads;
+use uploads::UploadBuffers;
 
 /// The dependencies of a [`Rollout`].
-pub struct Needs {
+pub struct RolloutDeps {
     /// Holds blobs and bundles.
     pub store: Arc<Store>,
-    pub fabric: Arc<Fabric>,
+    pub transport: Arc<Transport>,
     /// The control log.
-    pub view: View,
-    pub me: Me,
+    pub view: ControlLogReader,
+    pub me: LocalNode,
     /// The models that detection uses.
     pub host: ModelHost,
     /// The accepted false positive rate.
     pub budget: Budget,
     /// The cluster-wide rules and indicators.
-    pub given: Arc<Mutex<Given>>,
+    pub documents: Arc<Mutex<ClusterDocuments>>,
     /// The subsystems that own documents other than rules and indicators.
     pub document_owners: Vec<Arc<dyn DocumentOwner>>,
     pub clock: Arc<dyn Clock>,
@@ -88,19 +88,19 @@ pub enum Error {
     Store(#[from] store::Error),
     /// The node is shutting down.
     #[error("the node's part in the cluster has ended")]
-    Ended,
+    Shutdown,
 }
 
 /// A node's rollout service. It handles requests once it is initialized.
 #[derive(Default)]
 pub struct Rollout {
-    core: OnceLock<Core>,
-    uploads: Uploads,
+    core: OnceLock<RolloutCore>,
+    uploads: UploadBuffers,
 }
 
 /// The local state of a bundle.
 #[derive(Clone, Debug)]
-enum Held {
+enum BundleState {
     /// Stored and tested, but not needed in memory.
     Stored,
     /// Loaded and ready for use.
@@ -108,17 +108,17 @@ enum Held {
     /// Not fetched yet, for this reason.
     Missing(String),
     /// Failed its self-test on this node.
-    Refused(String),
+    Rejected(String),
 }
 
-struct Core {
-    needs: Needs,
-    blobs: Blobs,
-    held: Mutex<BTreeMap<u64, Held>>,
+struct RolloutCore {
+    deps: RolloutDeps,
+    blobs: BlobStore,
+    bundles: Mutex<BTreeMap<u64, BundleState>>,
     /// The cluster bundle that this node uses.
-    using: Mutex<Option<(u64, Arc<Bundle>)>>,
-    shadowing: Arc<Shadowing>,
-    heard: Mutex<Heard>,
+    active: Mutex<Option<(u64, Arc<Bundle>)>>,
+    shadow: Arc<Shadowing>,
+    reports: Mutex<NodeReports>,
     /// Signalled after each fetch.
     fetched: Notify,
 }
@@ -127,49 +127,54 @@ impl Reporter for Rollout {
     fn warnings(&self) -> Vec<String> {
         let Some(core) = self.core.get() else { return Vec::new() };
         // Do not wait: loading rules holds the lock for seconds, and may resolve the problems.
-        let mut all = core.needs.given.try_lock().map(|given| given.warnings()).unwrap_or_default();
-        for (version, held) in lock(&core.held).iter() {
-            if let Held::Refused(reason) = held {
+        let mut all = core
+            .deps
+            .documents
+            .try_lock()
+            .map(|documents| documents.warnings())
+            .unwrap_or_default();
+        for (version, state) in lock(&core.bundles).iter() {
+            if let BundleState::Rejected(reason) = state {
                 all.push(format!(
                     "this node cannot use model bundle {version}: {reason}; upgrade the node or \
                      roll the bundle back"
                 ));
             }
         }
-        all.extend(core.usage().iter().flat_map(Usage::warnings));
+        all.extend(core.usage().iter().flat_map(ControlLogUsage::warnings));
         all
     }
 
     fn metrics(&self, out: &mut monitor::Metrics) {
-        if let Some(usage) = self.core.get().and_then(Core::usage) {
+        if let Some(usage) = self.core.get().and_then(RolloutCore::usage) {
             usage.metrics(out);
         }
     }
 }
 
-impl Core {
-    fn usage(&self) -> Option<Usage> {
-        self.needs.view.read(|log| Usage::new(log, self.needs.clock.wall()))
+impl RolloutCore {
+    fn usage(&self) -> Option<ControlLogUsage> {
+        self.deps.view.read(|log| ControlLogUsage::new(log, self.deps.clock.wall()))
     }
 }
 
 impl Rollout {
     /// Initializes the service and returns the observer that must receive the node's verdicts.
-    pub fn begin(&self, needs: Needs) -> Arc<dyn Watch> {
-        let (clock, host) = (Arc::clone(&needs.clock), needs.host.clone());
-        let shadowing = Arc::new(Shadowing::new(needs.budget, clock, host));
-        let core = Core {
-            blobs: Blobs::new(Arc::clone(&needs.store)),
-            held: Mutex::default(),
-            using: Mutex::default(),
-            shadowing: Arc::clone(&shadowing),
-            heard: Mutex::default(),
+    pub fn init(&self, deps: RolloutDeps) -> Arc<dyn VerdictObserver> {
+        let (clock, host) = (Arc::clone(&deps.clock), deps.host.clone());
+        let shadow = Arc::new(Shadowing::new(deps.budget, clock, host));
+        let core = RolloutCore {
+            blobs: BlobStore::new(Arc::clone(&deps.store)),
+            bundles: Mutex::default(),
+            active: Mutex::default(),
+            shadow: Arc::clone(&shadow),
+            reports: Mutex::default(),
             fetched: Notify::new(),
-            needs,
+            deps,
         };
         // This is called only once.
         let _ = self.core.set(core);
-        shadowing
+        shadow
     }
 
     /// Follows the control log, and drives rollouts while this node is the leader.
@@ -180,12 +185,12 @@ impl Rollout {
         Box::pin(async move {
             let Some(core) = self.core.get() else { return std::future::pending().await };
             tokio::select! {
-                ended = core.fetch() => ended,
-                ended = core.follow() => ended,
-                ended = core.say_ready() => ended,
-                ended = core.report() => ended,
-                ended = core.lead() => ended,
-                () = core.shadowing.run() => Err(Error::Ended),
+                result = core.fetch() => result,
+                result = core.follow() => result,
+                result = core.announce_readiness() => result,
+                result = core.report() => result,
+                result = core.lead() => result,
+                () = core.shadow.run() => Err(Error::Shutdown),
             }
         })
     }
@@ -193,69 +198,70 @@ impl Rollout {
     /// Wraps [`Self::run`] in a service whose state survives restarts. A store failure is fatal to
     /// the node.
     pub fn service(self: &Arc<Self>) -> Service {
-        let (rollout, shown) = (Arc::clone(self), Arc::clone(self));
+        let (rollout, published) = (Arc::clone(self), Arc::clone(self));
         let run = move || {
             let rollout = Arc::clone(&rollout);
             Box::pin(async move {
                 match rollout.run().await {
                     Err(Error::Store(error)) => Err(Fatal(error.to_string()).into()),
                     // Shutdown is not a failure of this service.
-                    Err(Error::Ended) => std::future::pending().await,
+                    Err(Error::Shutdown) => std::future::pending().await,
                 }
             })
         };
-        Service::new("rollout", move |_| run())
-            .showing(state(move || shown.core.get().and_then(Core::standing)))
+        Service::new("rollout", move |_| run()).with_observer(observe_state(move || {
+            published.core.get().and_then(RolloutCore::status)
+        }))
     }
 
-    fn core(&self) -> Result<&Core, rpc::Error> {
+    fn core(&self) -> Result<&RolloutCore, rpc::Error> {
         self.core.get().ok_or_else(|| rpc::Error::rejected("this node is starting; retry"))
     }
 
     /// Executes an authorized request.
-    async fn done(
+    async fn execute(
         &self,
-        core: &Core,
+        core: &RolloutCore,
         caller: &Caller,
-        ask: ModelRequest,
-        behind: &[u8],
+        request: ModelRequest,
+        payload: &[u8],
     ) -> Result<ModelResponse, rpc::Error> {
         let by = caller.operator().unwrap_or_default();
-        let whole = |upload, hash| {
-            let taken = self.uploads.take(upload, hash);
-            taken.ok_or_else(|| rpc::Error::rejected("the upload is incomplete; start it again"))
+        let take_upload = |upload, hash| {
+            let result = self.uploads.take(upload, hash);
+            result.ok_or_else(|| rpc::Error::rejected("the upload is incomplete; start it again"))
         };
-        match ask {
-            ModelRequest::Hand { upload, offset } => {
-                let now = core.needs.clock.now();
+        match request {
+            ModelRequest::Upload { upload, offset } => {
+                let now = core.deps.clock.now();
                 // An upload fails here if it is too large or was displaced by newer ones.
-                let taken = self.uploads.hand(upload, offset, behind, now);
-                core.needs.losses.record(Loss::CommandOverLimit, u64::from(taken.is_err()));
-                taken.map(|()| ModelResponse::Taken).map_err(rpc::Error::Rejected)
+                let result = self.uploads.append(upload, offset, payload, now);
+                core.deps.losses.record(Loss::CommandOverLimit, u64::from(result.is_err()));
+                result.map(|()| ModelResponse::Accepted).map_err(rpc::Error::Rejected)
             }
             ModelRequest::Register { upload, hash, auto } => {
-                core.register(hash, whole(upload, hash)?, auto, by).await
+                core.register(hash, take_upload(upload, hash)?, auto, by).await
             }
             ModelRequest::Publish { upload, hash } => {
-                core.publish(hash, whole(upload, hash)?).await
+                core.publish(hash, take_upload(upload, hash)?).await
             }
-            ModelRequest::Give { upload, hash, name, expected } => {
-                core.give(name, expected, (hash, whole(upload, hash)?), by).await
+            ModelRequest::PutDocument { upload, hash, name, expected } => {
+                core.put_document(name, expected, (hash, take_upload(upload, hash)?), by).await
             }
-            ModelRequest::Documents => core.documents().map_err(rpc::Error::Rejected),
-            ModelRequest::Standing => core
-                .standing()
+            ModelRequest::Documents => core.list_documents().map_err(rpc::Error::Rejected),
+            ModelRequest::Status => core
+                .status()
                 .map(Box::new)
-                .map(ModelResponse::Standing)
+                .map(ModelResponse::Status)
                 .ok_or_else(|| rpc::Error::rejected("this node is shutting down")),
-            ModelRequest::Report(reports) => match &caller.identity.who {
-                Who::Node { name, .. } => core
-                    .hear(name, reports)
-                    .map(|()| ModelResponse::Taken)
+            ModelRequest::Report(reports) => match &caller.identity.principal {
+                Principal::Node { name, .. } => core
+                    .record_reports(name, reports)
+                    .map(|()| ModelResponse::Accepted)
                     .map_err(rpc::Error::Rejected),
-                Who::Operator { .. } => Err(rpc::Error::rejected("only nodes send reports")),
+                Principal::Operator { .. } => Err(rpc::Error::rejected("only nodes send reports")),
             },
-            ModelRequest::Has(_) | ModelRequest::Piece { .. } => Ok(ModelResponse::NotHere),
+            ModelRequest::Has(_) | ModelRequest::Chunk { .. } => Ok(ModelResponse::NotFound),
         }
     }
 }
@@ -266,9 +272,9 @@ impl rpc::Service for Rollout {
     type Response = Framed<ModelResponse>;
 
     fn permission(request: &Self::Request) -> Permission {
-        match request.head {
+        match request.header {
             ModelRequest::Register { .. } => Permission::Write(Resource::Bundles),
-            ModelRequest::Publish { .. } | ModelRequest::Give { .. } => {
+            ModelRequest::Publish { .. } | ModelRequest::PutDocument { .. } => {
                 Permission::Write(Resource::Playbooks)
             }
             _ => Permission::Read,
@@ -276,10 +282,10 @@ impl rpc::Service for Rollout {
     }
 
     fn audit(request: &Self::Request) -> Option<String> {
-        match &request.head {
+        match &request.header {
             ModelRequest::Register { .. } => Some("RegisterBundle".to_owned()),
             ModelRequest::Publish { .. } => Some("PublishPlaybook".to_owned()),
-            ModelRequest::Give { name, .. } => Some(format!("GiveDocument {name}")),
+            ModelRequest::PutDocument { name, .. } => Some(format!("GiveDocument {name}")),
             _ => None,
         }
     }
@@ -287,49 +293,50 @@ impl rpc::Service for Rollout {
     fn handle(
         self: Arc<Self>,
         caller: &Caller,
-        Framed { head: request, body }: Self::Request,
+        Framed { header: request, body }: Self::Request,
     ) -> BoxFuture<'_, Result<Self::Response, rpc::Error>> {
         Box::pin(async move {
             let core = self.core()?;
-            let may = |resource| caller.may(Permission::Write(resource));
+            let can_write = |resource| caller.authorize(Permission::Write(resource));
             match &request {
-                ModelRequest::Has(hash) | ModelRequest::Piece { hash, .. } => {
+                ModelRequest::Has(hash) | ModelRequest::Chunk { hash, .. } => {
                     let is_readable = |log: &ControlLog| {
                         is_document(log, hash, false)
-                            || may(Resource::Bundles).is_ok() && is_bundle(log, hash)
+                            || can_write(Resource::Bundles).is_ok() && is_bundle(log, hash)
                     };
-                    if core.needs.view.read(is_readable) != Some(true) {
+                    if core.deps.view.read(is_readable) != Some(true) {
                         let reason = "playbooks are for nodes, models also for who may change them";
                         return Err(rpc::Error::rejected(reason));
                     }
-                    return core.blobs.answer(request).await;
+                    return core.blobs.serve(request).await;
                 }
                 // An upload displaces others, and may become a bundle or a playbook.
-                ModelRequest::Hand { .. } => {
-                    let allowed = may(Resource::Playbooks).or_else(|_| may(Resource::Bundles));
+                ModelRequest::Upload { .. } => {
+                    let allowed =
+                        can_write(Resource::Playbooks).or_else(|_| can_write(Resource::Bundles));
                     allowed.map_err(rpc::Error::Rejected)?;
                 }
                 _ => {}
             }
-            self.done(core, caller, request, &body).await.map(Framed::from)
+            self.execute(core, caller, request, &body).await.map(Framed::from)
         })
     }
 }
 
 /// Serves blobs to other nodes on the bulk lane.
-impl Answer for Rollout {
-    fn answer<'a>(&'a self, _: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+impl RequestHandler for Rollout {
+    fn handle_request<'a>(&'a self, _: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
         let serve = async move {
-            let (core, request) = (self.core()?, Framed::decode(&request)?.head);
-            let (ModelRequest::Has(hash) | ModelRequest::Piece { hash, .. }) = &request else {
+            let (core, request) = (self.core()?, Framed::decode(&request)?.header);
+            let (ModelRequest::Has(hash) | ModelRequest::Chunk { hash, .. }) = &request else {
                 return Err(rpc::Error::rejected("the bulk lane only serves blobs"));
             };
             let is_known = |log: &ControlLog| {
                 is_document(log, hash, true) || is_playbook(log, hash) || is_bundle(log, hash)
             };
-            match core.needs.view.read(is_known) {
-                Some(true) => core.blobs.answer(request).await,
-                _ => Ok(ModelResponse::NotHere.into()),
+            match core.deps.view.read(is_known) {
+                Some(true) => core.blobs.serve(request).await,
+                _ => Ok(ModelResponse::NotFound.into()),
             }
         };
         Box::pin(async move {

@@ -1,31 +1,31 @@
 //! Warnings and metrics for the limits of the control log that block new work when reached.
 
 use super::Metrics;
-use regions::control_log::ControlLog;
-use regions::control_log::access::Kind;
-use regions::control_log::limits::{KEY_PASSES, RUNS};
-use threat::Timestamp;
+use coordination::control_log::ControlLog;
+use coordination::control_log::access::TokenKind;
+use coordination::control_log::limits::{MAX_API_KEYS, MAX_RUNS};
+use domain::Timestamp;
 
 /// With this many unfinished runs, automatic runs that need approval no longer start.
-pub const CROWDED_RUNS: usize = RUNS / 2;
+pub const RUNS_HIGH_WATER: usize = MAX_RUNS / 2;
 
 /// With this many API keys, there is still time to revoke some before creating one fails.
-const CROWDED_KEYS: usize = KEY_PASSES * 9 / 10;
+const KEYS_HIGH_WATER: usize = MAX_API_KEYS * 9 / 10;
 
 /// The usage of the control log's limited resources.
-pub struct Usage {
+pub struct ControlLogUsage {
     unfinished_runs: usize,
     keys: usize,
     level: u32,
 }
 
-impl Usage {
+impl ControlLogUsage {
     /// Measures the usage at `now`.
     pub fn new(log: &ControlLog, now: Timestamp) -> Self {
-        let passes = log.access().passes().values();
+        let tokens = log.access().tokens().values();
         Self {
             unfinished_runs: log.runs().all().values().filter(|run| run.ended.is_none()).count(),
-            keys: passes.filter(|pass| pass.kind == Kind::Key && now < pass.until).count(),
+            keys: tokens.filter(|token| token.kind == TokenKind::Key && now < token.until).count(),
             level: log.level().0,
         }
     }
@@ -33,14 +33,15 @@ impl Usage {
     /// Returns a warning for each limit that is close.
     pub fn warnings(&self) -> Vec<String> {
         let Self { unfinished_runs: runs, keys, .. } = *self;
-        let runs = (runs >= CROWDED_RUNS).then(|| {
+        let runs = (runs >= RUNS_HIGH_WATER).then(|| {
             format!(
-                "{runs} of at most {RUNS} playbook runs are unfinished, so automatic runs that \
+                "{runs} of at most {MAX_RUNS} playbook runs are unfinished, so automatic runs that \
                  need approval do not start; answer or stop some (`watchfire respond list`)"
             )
         });
-        let keys = (keys >= CROWDED_KEYS)
-            .then(|| format!("{keys} of at most {KEY_PASSES} API keys exist; revoke unused ones"));
+        let keys = (keys >= KEYS_HIGH_WATER).then(|| {
+            format!("{keys} of at most {MAX_API_KEYS} API keys exist; revoke unused ones")
+        });
         runs.into_iter().chain(keys).collect()
     }
 

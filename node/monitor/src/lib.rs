@@ -6,10 +6,10 @@ mod metrics;
 
 use actors::losses::{Loss, Losses};
 use cluster::replication::Replication;
+use domain::lock;
 pub use metrics::{Family, Metrics};
 use std::sync::{Arc, Mutex, Weak};
 use store::Store;
-use threat::lock;
 
 /// A subsystem with its own warnings or metrics. Its methods must not wait for I/O.
 pub trait Reporter: Send + Sync {
@@ -102,12 +102,12 @@ impl Reporter for Store {
 impl Reporter for Replication {
     fn poll(&self, losses: &Losses) {
         losses.raise_to(Loss::FindingStoreFull, self.status().turned_away);
-        losses.raise_to(Loss::FindingStoreCrowded, self.merged());
+        losses.raise_to(Loss::FindingStoreCrowded, self.overflowed());
         losses.raise_to(Loss::FindingReplicaInvalid, self.invalid_records());
     }
 }
 
-impl Reporter for cluster::member::View {
+impl Reporter for cluster::member::ControlLogReader {
     fn poll(&self, losses: &Losses) {
         losses.raise_to(Loss::AuditEntryNotCommitted, self.failed_audit_entries());
         losses.raise_to(Loss::PeerConnectionDropped, self.dropped_connections());

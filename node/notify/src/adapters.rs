@@ -1,4 +1,4 @@
 //! The parts of this crate that access files, sockets or other programs.
 
-pub mod notes;
+pub mod delivery_store;
 pub mod outgoing;

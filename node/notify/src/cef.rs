@@ -1,33 +1,33 @@
 //! ArcSight's Common Event Format (CEF), which most SIEMs accept.
 
-use super::change::Change;
-use super::parties::{Parties, activity, joined, of_ten};
-use pipeline::findings::view::status;
+use super::change::FindingUpdate;
+use super::parties::{Parties, activity_name, join_sample, numeric_severity};
+use pipeline::findings::view::status_name;
 use std::net::IpAddr;
 use text::visible;
 
 /// Formats a finding as a CEF line.
-pub fn line(change: &Change) -> String {
+pub fn line(change: &FindingUpdate) -> String {
     let record = &change.record;
-    let (class, severity) = (record.class, of_ten(record.gravity()));
+    let (class, severity) = (record.class, numeric_severity(record.effective_severity()));
     let mut line = format!(
         "CEF:0|Watchfire|Watchfire|{}|{}|{}|{severity}|",
         host::VERSION,
-        head(class.name()),
-        head(class.title()),
+        escape_header(class.name()),
+        escape_header(class.title()),
     );
     let fields: Vec<String> = fields(change)
         .into_iter()
         .filter(|(_, value)| !value.is_empty())
-        .map(|(key, value)| format!("{key}={}", escaped(&value)))
+        .map(|(key, value)| format!("{key}={}", escape_value(&value)))
         .collect();
     line += &fields.join(" ");
     line
 }
 
-fn fields(change: &Change) -> Vec<(&'static str, String)> {
+fn fields(change: &FindingUpdate) -> Vec<(&'static str, String)> {
     let record = &change.record;
-    let parties = Parties::of(record);
+    let parties = Parties::from_record(record);
     let last = record.last_seen.millis().to_string();
     let mut all = vec![
         ("externalId", record.id.to_string()),
@@ -36,7 +36,7 @@ fn fields(change: &Change) -> Vec<(&'static str, String)> {
         ("end", last),
         ("cnt", record.verdicts().to_string()),
         ("cat", record.class.name().into()),
-        ("act", activity(change.activity).into()),
+        ("act", activity_name(change.activity).into()),
         ("shost", parties.source_host.unwrap_or_default()),
         ("suser", parties.user.unwrap_or_default()),
         ("dhost", parties.target_host.unwrap_or_default()),
@@ -52,9 +52,9 @@ fn fields(change: &Change) -> Vec<(&'static str, String)> {
     address(parties.target_ip, "dst", "c6a3", ("c6a3Label", "Destination IPv6 Address"));
     let named = [
         ("cs1", "cs1Label", "ATT&CK", record.technique.as_ref().map(ToString::to_string)),
-        ("cs2", "cs2Label", "Rules", Some(joined(&record.rules))),
-        ("cs3", "cs3Label", "Targets", Some(joined(&record.targets))),
-        ("cs4", "cs4Label", "Status", Some(status(record.status()).into())),
+        ("cs2", "cs2Label", "Rules", Some(join_sample(&record.rules))),
+        ("cs3", "cs3Label", "Targets", Some(join_sample(&record.targets))),
+        ("cs4", "cs4Label", "Status", Some(status_name(record.status()).into())),
     ];
     for (key, label, name, value) in named {
         if let Some(value) = value.filter(|value| !value.is_empty()) {
@@ -65,12 +65,12 @@ fn fields(change: &Change) -> Vec<(&'static str, String)> {
 }
 
 /// Escapes a header field, which ends at `|` and cannot span lines.
-fn head(text: &str) -> String {
+fn escape_header(text: &str) -> String {
     text.replace('\\', "\\\\").replace('|', "\\|").replace(['\r', '\n'], " ")
 }
 
 /// Escapes an extension value. Spaces are allowed, since `=` marks the next key.
-fn escaped(text: &str) -> String {
+fn escape_value(text: &str) -> String {
     let text = text.replace('\\', "\\\\").replace('=', "\\=");
     visible(&text.replace('\n', "\\n").replace('\r', "\\r"))
 }
@@ -79,13 +79,13 @@ fn escaped(text: &str) -> String {
 mod tests {
     use super::*;
     use crate::tests::{golden, hostile, record};
-    use threat::Severity;
+    use domain::Severity;
 
     #[test]
-    fn lines_are_as_the_format_has_them() {
-        let ordinary = Change::since(None, record("10.0.0.5", Severity::High));
-        let six = Change::since(None, record("2001:db8::7", Severity::Low));
-        let hostile = Change::since(None, hostile());
+    fn lines_match_golden_file() {
+        let ordinary = FindingUpdate::since(None, record("10.0.0.5", Severity::High));
+        let six = FindingUpdate::since(None, record("2001:db8::7", Severity::Low));
+        let hostile = FindingUpdate::since(None, hostile());
         let lines = [line(&ordinary), line(&six), line(&hostile)];
         assert!(lines.iter().all(|line| !line.contains(['\r', '\n'])));
         golden("cef.txt", &(lines.join("\n") + "\n"));

@@ -1,24 +1,24 @@
 //! The change of a finding, as delivered to machine channels.
 
-use super::told::{Entry, State};
-use cluster::replication::Record;
+use super::delivery_state::{DeliveryEntry, FindingState};
+use cluster::replication::ReplicatedFinding;
+use domain::entity::hash_bytes;
 use pipeline::findings::Activity;
-use threat::entity::hash_bytes;
 
 /// A finding that was created, updated or closed.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Change {
+pub struct FindingUpdate {
     /// The change since the last delivery.
     pub activity: Activity,
     /// The finding's current state.
-    pub record: Record,
+    pub record: ReplicatedFinding,
 }
 
-impl Change {
+impl FindingUpdate {
     /// Creates the change relative to the last `delivered` state.
-    pub fn since(told: Option<Entry>, record: Record) -> Self {
-        let activity = match told {
-            _ if State::of(&record).is_closed() => Activity::Close,
+    pub fn since(delivered: Option<DeliveryEntry>, record: ReplicatedFinding) -> Self {
+        let activity = match delivered {
+            _ if FindingState::from_record(&record).is_closed() => Activity::Close,
             None => Activity::Create,
             Some(_) => Activity::Update,
         };
@@ -28,8 +28,8 @@ impl Change {
     /// Returns the message ID, which is the same for the same finding state on every node and
     /// retry. It covers the time of the last triage update, since a finding can be closed twice.
     pub fn id(&self) -> String {
-        let state = State::of(&self.record);
-        let last = self.record.handling().and_then(|handling| handling.last());
+        let state = FindingState::from_record(&self.record);
+        let last = self.record.triage().and_then(|triage| triage.last_stamp());
         let text = serde_json::to_string(&(state, last)).unwrap_or_default();
         format!("{}-{:016x}", self.record.id, hash_bytes(text.as_bytes()))
     }

@@ -1,13 +1,13 @@
 //! The configuration of a notification channel. It is distributed as a document, whose secrets only
 //! nodes can read.
 
-use super::filter::Filter;
-use super::targets::Target;
-use host::address::Allowed;
+use super::channel::Channel;
+use super::filter::ChannelFilter;
+use domain::{Severity, Timestamp};
+use host::address::EgressPolicy;
 use pipeline::adapters::documents::{MAX_CHANNEL_NAME_BYTES, is_channel_name};
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use threat::{Severity, Timestamp};
 use utoipa::ToSchema;
 
 /// The document format version.
@@ -24,7 +24,7 @@ impl Secret {
     }
 
     /// Returns the secret text.
-    pub fn show(&self) -> &str {
+    pub fn expose(&self) -> &str {
         &self.0
     }
 }
@@ -38,12 +38,13 @@ impl fmt::Debug for Secret {
 /// A notification channel to add.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Wanted {
+#[schema(as = Wanted)]
+pub struct ChannelSpec {
     /// The channel's type and destination.
-    pub target: Target,
+    pub target: Channel,
     /// Selects the findings to deliver.
     #[serde(default)]
-    pub filter: Filter,
+    pub filter: ChannelFilter,
     /// Allow loopback and private network addresses.
     #[serde(default)]
     pub internal: bool,
@@ -54,7 +55,7 @@ pub struct Wanted {
 
 /// The stored configuration of a channel.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Config {
+pub struct ChannelConfig {
     format: u32,
     pub name: String,
     /// The time it was added, in milliseconds since the epoch.
@@ -64,19 +65,20 @@ pub struct Config {
     /// The channel's creator, for when the control log does not record one.
     by: String,
     /// The user-supplied settings.
-    pub wanted: Wanted,
+    #[serde(rename = "wanted")]
+    pub spec: ChannelSpec,
 }
 
 /// The part of the document that every release can parse.
 #[derive(Deserialize)]
-struct Head {
+struct DocumentHeader {
     format: u32,
 }
 
-impl Wanted {
+impl ChannelSpec {
     /// Returns the channel's egress policy.
-    pub const fn allowed(&self) -> Allowed {
-        Allowed { internal: self.internal, plain: self.plain }
+    pub const fn egress_policy(&self) -> EgressPolicy {
+        EgressPolicy { internal: self.internal, plain: self.plain }
     }
 
     /// Validates the settings.
@@ -85,23 +87,23 @@ impl Wanted {
     /// Returns a description that contains no secrets.
     pub fn check(&self) -> Result<(), String> {
         self.filter.check()?;
-        self.target.check(self.allowed())
+        self.target.check(self.egress_policy())
     }
 
     /// Returns the default minimum severity.
-    pub const fn least(&self) -> Severity {
-        if self.target.is_for_people() { Severity::Medium } else { Severity::Informational }
+    pub const fn default_severity(&self) -> Severity {
+        if self.target.is_human() { Severity::Medium } else { Severity::Informational }
     }
 }
 
-impl Config {
+impl ChannelConfig {
     /// Creates a channel's configuration. `salt` must be random.
     ///
     /// # Errors
     /// Fails if the name or settings are invalid.
     pub fn new(
         name: &str,
-        wanted: Wanted,
+        spec: ChannelSpec,
         by: &str,
         now: Timestamp,
         salt: String,
@@ -111,20 +113,20 @@ impl Config {
                 "{name:?}: names have up to {MAX_CHANNEL_NAME_BYTES} lower-case letters, digits, - and _"
             ));
         }
-        wanted.check()?;
+        spec.check()?;
         Ok(Self {
             format: FORMAT,
             name: name.into(),
             added: now.millis(),
             salt,
             by: by.into(),
-            wanted,
+            spec,
         })
     }
 
     /// Returns the channel's creator, preferring the `committed` name from the control log.
-    pub fn by<'a>(&'a self, agreed: &'a str) -> &'a str {
-        if agreed.is_empty() { &self.by } else { agreed }
+    pub fn added_by<'a>(&'a self, committed: &'a str) -> &'a str {
+        if committed.is_empty() { &self.by } else { committed }
     }
 
     /// Serializes the document.
@@ -138,24 +140,26 @@ impl Config {
     /// # Errors
     /// Returns a description that contains no secrets.
     pub fn read(name: &str, text: &[u8]) -> Result<Self, String> {
-        let head: Head = serde_json::from_slice(text).map_err(|_| "it is no target".to_owned())?;
-        if head.format > FORMAT {
+        let header: DocumentHeader =
+            serde_json::from_slice(text).map_err(|_| "it is no target".to_owned())?;
+        if header.format > FORMAT {
             return Err(format!(
                 "a later release made it (format {}): upgrade this node",
-                head.format
+                header.format
             ));
         }
-        let config: Self = serde_json::from_slice(text).map_err(|error| unread(&error))?;
+        let config: Self =
+            serde_json::from_slice(text).map_err(|error| describe_parse_error(&error))?;
         if config.name != name {
             return Err("it is of a target with another name".into());
         }
-        config.wanted.check()?;
+        config.spec.check()?;
         Ok(config)
     }
 }
 
 /// Describes a parse error without the parser's own message, which may quote secrets.
-pub fn unread(error: &serde_json::Error) -> String {
+pub fn describe_parse_error(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let field = text.split('`').nth(1).filter(|_| text.starts_with("missing field"));
     let (line, column) = (error.line(), error.column());
@@ -171,22 +175,24 @@ mod tests {
     use pipeline::adapters::documents::{channel_document, target_of};
 
     #[test]
-    fn documents_keep_secrets_to_themselves_and_later_ones_are_refused() {
+    fn config_hides_secrets_and_rejects_newer_format() {
         let text = r#"{"target": {"kind": "webhook", "url": "https://example.com/path-secret",
                        "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}}"#;
-        let wanted: Wanted = serde_json::from_str(text).unwrap();
+        let spec: ChannelSpec = serde_json::from_str(text).unwrap();
         let config =
-            Config::new("soc", wanted, "ann", Timestamp::default(), "salt".into()).unwrap();
-        let read = Config::read("soc", &config.text()).unwrap();
+            ChannelConfig::new("soc", spec, "ann", Timestamp::default(), "salt".into()).unwrap();
+        let read = ChannelConfig::read("soc", &config.text()).unwrap();
         assert_eq!(read, config);
-        let told = format!("{config:?}");
-        assert!(!told.contains("MfKQ") && !told.contains("path-secret"), "{told}");
-        assert!(Config::read("other", &config.text()).is_err());
+        let debug = format!("{config:?}");
+        assert!(!debug.contains("MfKQ") && !debug.contains("path-secret"), "{debug}");
+        assert!(ChannelConfig::read("other", &config.text()).is_err());
         let later = r#"{"format": 2, "all": "is different"}"#;
-        assert!(Config::read("soc", later.as_bytes()).unwrap_err().contains("later release"));
-        for wrong in [r#"{"target": {"kind": "secret"}}"#, r#"{"target": "secret"}"#] {
-            let error = serde_json::from_str::<Wanted>(wrong).unwrap_err();
-            assert!(!unread(&error).contains("secret"));
+        assert!(
+            ChannelConfig::read("soc", later.as_bytes()).unwrap_err().contains("later release")
+        );
+        for invalid in [r#"{"target": {"kind": "secret"}}"#, r#"{"target": "secret"}"#] {
+            let error = serde_json::from_str::<ChannelSpec>(invalid).unwrap_err();
+            assert!(!describe_parse_error(&error).contains("secret"));
         }
         assert_eq!(target_of(&channel_document("soc")), Some("soc"));
         assert_eq!((target_of("notify/../a.json"), target_of("rules.json")), (None, None));

@@ -1,11 +1,11 @@
 //! ECS, the Elastic Common Schema.
 
-use super::change::Change;
-use super::parties::{Parties, activity, of_ten};
+use super::change::FindingUpdate;
+use super::parties::{Parties, activity_name, numeric_severity};
+use domain::Timestamp;
 use jiff::Timestamp as Instant;
-use pipeline::findings::view::{level, status};
+use pipeline::findings::view::{severity_name, status_name};
 use serde_json::{Map, Value, json};
-use threat::Timestamp;
 
 /// The ECS version of the documents.
 const VERSION: &str = "8.17.0";
@@ -15,9 +15,9 @@ fn time(at: Timestamp) -> Value {
 }
 
 /// Formats a finding as an ECS document.
-pub fn document(change: &Change) -> Value {
+pub fn document(change: &FindingUpdate) -> Value {
     let record = &change.record;
-    let parties = Parties::of(record);
+    let parties = Parties::from_record(record);
     let (class, rules) =
         (record.class, record.rules.iter().map(|rule| &**rule).collect::<Vec<_>>());
     let mut all = json!({
@@ -27,13 +27,13 @@ pub fn document(change: &Change) -> Value {
         "event": {
             "kind": "alert", "category": ["intrusion_detection"], "type": ["info"],
             "module": "watchfire", "dataset": "watchfire.finding", "provider": "watchfire",
-            "id": change.id(), "action": class.name(), "severity": of_ten(record.gravity()),
+            "id": change.id(), "action": class.name(), "severity": numeric_severity(record.effective_severity()),
             "start": time(record.first_seen), "end": time(record.last_seen),
         },
         "observer": { "vendor": "Watchfire", "product": "Watchfire", "version": host::VERSION },
         "watchfire": {
-            "finding": record.id.to_string(), "change": activity(change.activity),
-            "severity": level(record.gravity()), "status": status(record.status()),
+            "finding": record.id.to_string(), "change": activity_name(change.activity),
+            "severity": severity_name(record.effective_severity()), "status": status_name(record.status()),
             "verdicts": record.verdicts(), "score": record.score,
             "targets": record.targets.iter().map(|target| &**target).collect::<Vec<_>>(),
         },
@@ -71,12 +71,12 @@ pub fn document(change: &Change) -> Value {
 mod tests {
     use super::*;
     use crate::tests::{golden, hostile, record};
-    use threat::Severity;
+    use domain::Severity;
 
     #[test]
-    fn documents_are_as_the_schema_has_them() {
-        let ordinary = document(&Change::since(None, record("10.0.0.5", Severity::High)));
-        let hostile = document(&Change::since(None, hostile()));
+    fn documents_match_golden_file() {
+        let ordinary = document(&FindingUpdate::since(None, record("10.0.0.5", Severity::High)));
+        let hostile = document(&FindingUpdate::since(None, hostile()));
         golden("ecs.jsonl", &format!("{ordinary:#}\n{hostile:#}\n"));
     }
 }

@@ -1,19 +1,22 @@
 //! Delivers to Elasticsearch and compatible services through `_bulk`. Each document uses its
 //! message ID, so retries are idempotent.
 
-use super::change::Change;
+use super::change::FindingUpdate;
 use super::config::Secret;
 use super::ecs;
-use super::sending::{Answer, Around, Feeds, Http, Judged, Piece, Step, judged};
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
+    SendOutcome, classify_response,
+};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use host::address::{Allowed, place};
+use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
 
 /// Findings per request.
-const MOST: usize = 500;
+const MAX_BATCH: usize = 500;
 
 /// Error types that concern the content of one document. All others concern the index or the key.
 const DOCUMENT_ERRORS: [&str; 4] = [
@@ -26,7 +29,8 @@ const DOCUMENT_ERRORS: [&str; 4] = [
 /// An Elasticsearch index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Elastic {
+#[schema(as = Elastic)]
+pub struct ElasticChannel {
     /// URL of the cluster.
     #[schema(example = "https://elastic.example.com:9200")]
     url: String,
@@ -38,7 +42,7 @@ pub struct Elastic {
     key: Secret,
 }
 
-impl Elastic {
+impl ElasticChannel {
     pub const fn new(url: String, index: String, key: Secret) -> Self {
         Self { url, index, key }
     }
@@ -47,21 +51,21 @@ impl Elastic {
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-_.".contains(&b);
         if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
             return Err("index: lower-case letters, digits, and - _ . in between".into());
         }
-        allowed.check_url(&self.url)
+        policy.check_url(&self.url)
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
-        format!("{}, index {}", place(&self.url), self.index)
+    pub fn destination(&self) -> String {
+        format!("{}, index {}", url_host(&self.url), self.index)
     }
 
     fn authorization(&self) -> String {
-        match self.key.show() {
+        match self.key.expose() {
             account if account.contains(':') => format!("Basic {}", STANDARD.encode(account)),
             key => format!("ApiKey {key}"),
         }
@@ -69,38 +73,43 @@ impl Elastic {
 }
 
 /// Evaluates the result of each document. A conflict means that it was already delivered.
-fn each(answer: &Answer, sent: usize) -> Judged {
-    let said: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
-    let Some(items) = said["items"].as_array().filter(|items| items.len() == sent) else {
-        return Judged::Again("its answer is not that of Elasticsearch".into(), None);
+fn bulk_outcome(response: &ChannelResponse, sent: usize) -> SendOutcome {
+    let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+    let Some(items) = json["items"].as_array().filter(|items| items.len() == sent) else {
+        return SendOutcome::Retry("its answer is not that of Elasticsearch".into(), None);
     };
     let mut refused = Vec::new();
-    for (place, item) in items.iter().enumerate() {
-        let done = &item["create"];
-        let status = done["status"].as_u64().unwrap_or_default();
+    for (index, item) in items.iter().enumerate() {
+        let result = &item["create"];
+        let status = result["status"].as_u64().unwrap_or_default();
         if matches!(status, 200..300 | 409) {
             continue;
         }
         let [kind, reason] =
-            ["type", "reason"].map(|key| done["error"][key].as_str().unwrap_or_default());
-        let why = format!("status {status} for a document: {kind}: {reason}");
+            ["type", "reason"].map(|key| result["error"][key].as_str().unwrap_or_default());
+        let message = format!("status {status} for a document: {kind}: {reason}");
         if status != 400 || !DOCUMENT_ERRORS.contains(&kind) {
-            return Judged::Again(why, None);
+            return SendOutcome::Retry(message, None);
         }
-        refused.push((place, why));
+        refused.push((index, message));
     }
-    if refused.is_empty() { Judged::Taken } else { Judged::Partly(refused) }
+    if refused.is_empty() { SendOutcome::Accepted } else { SendOutcome::Partial(refused) }
 }
 
-impl Feeds for Elastic {
-    fn most(&self) -> usize {
-        MOST
+impl MachineChannel for ElasticChannel {
+    fn max_batch(&self) -> usize {
+        MAX_BATCH
     }
 
-    fn step(&self, changes: &[Change], _: Around<'_>, answers: &[Answer]) -> Step {
-        if let Some(answer) = answers.first() {
-            return Step::Over(match judged(answer) {
-                Judged::Taken => each(answer, changes.len()),
+    fn step(
+        &self,
+        changes: &[FindingUpdate],
+        _: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        if let Some(response) = responses.first() {
+            return DeliveryStep::Done(match classify_response(response) {
+                SendOutcome::Accepted => bulk_outcome(response, changes.len()),
                 other => other,
             });
         }
@@ -114,7 +123,12 @@ impl Feeds for Elastic {
             ("authorization", self.authorization()),
             ("content-type", "application/x-ndjson".into()),
         ];
-        Step::Send(Piece::Http(Http { method: "POST", url, headers, body: body.into() }))
+        DeliveryStep::Send(Payload::Http(HttpRequest {
+            method: "POST",
+            url,
+            headers,
+            body: body.into(),
+        }))
     }
 }
 
@@ -123,17 +137,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_there_already_was_sent_before_and_what_is_wrong_holds_up_nothing() {
-        let told = |statuses: &[u16]| {
+    fn bulk_item_statuses_are_classified() {
+        let outcome = |statuses: &[u16]| {
             let error = json!({ "type": DOCUMENT_ERRORS[0] });
             let item = |status: &u16| json!({ "create": { "status": status, "error": error } });
             let items: Vec<Value> = statuses.iter().map(item).collect();
             let body = json!({ "errors": true, "items": items }).to_string().into();
-            each(&Answer { status: 200, retry_after: None, body }, statuses.len())
+            bulk_outcome(&ChannelResponse { status: 200, retry_after: None, body }, statuses.len())
         };
-        assert_eq!(told(&[201, 409]), Judged::Taken);
-        assert!(matches!(told(&[201, 400]), Judged::Partly(some) if some[0].0 == 1));
-        assert!(matches!(told(&[201, 429]), Judged::Again(..)));
-        assert!(matches!(told(&[403]), Judged::Again(..)), "a key can be mended");
+        assert_eq!(outcome(&[201, 409]), SendOutcome::Accepted);
+        assert!(matches!(outcome(&[201, 400]), SendOutcome::Partial(some) if some[0].0 == 1));
+        assert!(matches!(outcome(&[201, 429]), SendOutcome::Retry(..)));
+        assert!(matches!(outcome(&[403]), SendOutcome::Retry(..)), "a key can be mended");
     }
 }

@@ -1,39 +1,47 @@
 //! Delivers to a file in the sending node's data directory, for log collectors.
 
-use super::change::Change;
-use super::format::Format;
-use super::sending::{Answer, Around, Feeds, Judged, Piece, Step};
+use super::change::FindingUpdate;
+use super::format::OutputFormat;
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
+};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// Findings per write.
-const MOST: usize = 1_000;
+const MAX_BATCH: usize = 1_000;
 
 /// A file named after the channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Lines {
+#[schema(as = Lines)]
+pub struct FileChannel {
     /// The output format.
     #[serde(default)]
-    format: Format,
+    format: OutputFormat,
 }
 
-impl Lines {
-    pub const fn new(format: Format) -> Self {
+impl FileChannel {
+    pub const fn new(format: OutputFormat) -> Self {
         Self { format }
     }
 }
 
-impl Feeds for Lines {
-    fn most(&self) -> usize {
-        MOST
+impl MachineChannel for FileChannel {
+    fn max_batch(&self) -> usize {
+        MAX_BATCH
     }
 
-    fn step(&self, changes: &[Change], _: Around<'_>, answers: &[Answer]) -> Step {
-        if !answers.is_empty() {
-            return Step::Over(Judged::Taken);
+    fn step(
+        &self,
+        changes: &[FindingUpdate],
+        _: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        if !responses.is_empty() {
+            return DeliveryStep::Done(SendOutcome::Accepted);
         }
-        let line = |change: &Change| self.format.line(change) + "\n";
-        Step::Send(Piece::Lines(changes.iter().map(line).collect()))
+        let line = |change: &FindingUpdate| self.format.line(change) + "\n";
+        DeliveryStep::Send(Payload::Lines(changes.iter().map(line).collect()))
     }
 }

@@ -1,6 +1,6 @@
 //! The line formats of machine channels.
 
-use super::change::Change;
+use super::change::FindingUpdate;
 use super::{cef, ecs, leef};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -9,7 +9,8 @@ use utoipa::ToSchema;
 /// An output format for findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub enum Format {
+#[schema(as = Format)]
+pub enum OutputFormat {
     /// OCSF 1.8 as JSON.
     #[default]
     Ocsf,
@@ -21,9 +22,9 @@ pub enum Format {
     Leef,
 }
 
-impl Format {
+impl OutputFormat {
     /// Formats a finding as one line, without a newline.
-    pub fn line(self, change: &Change) -> String {
+    pub fn line(self, change: &FindingUpdate) -> String {
         match self {
             Self::Ocsf => ocsf(change).to_string(),
             Self::Ecs => ecs::document(change).to_string(),
@@ -34,35 +35,36 @@ impl Format {
 }
 
 /// Formats a finding as OCSF. A retried message keeps its ID even if the counts have grown.
-pub fn ocsf(change: &Change) -> Value {
-    let threat = change.record.threat();
-    let mut told = pipeline::findings::finding(&threat, &[], host::VERSION, change.activity);
-    told["metadata"]["uid"] = change.id().into();
-    told
+pub fn ocsf(change: &FindingUpdate) -> Value {
+    let finding = change.record.to_finding();
+    let mut json = pipeline::findings::to_ocsf(&finding, &[], host::VERSION, change.activity);
+    json["metadata"]["uid"] = change.id().into();
+    json
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::tests::hostile;
-    use cluster::replication::Record;
-    use regions::threats::Count;
-    use threat::Threat;
+    use cluster::replication::ReplicatedFinding;
+    use coordination::findings::SourceCount;
+    use domain::Finding;
 
     #[test]
-    fn a_finding_is_one_line_in_each_form() {
-        let change = Change::since(None, hostile());
-        for format in [Format::Ocsf, Format::Ecs, Format::Cef, Format::Leef] {
+    fn every_format_yields_one_line() {
+        let change = FindingUpdate::since(None, hostile());
+        for format in [OutputFormat::Ocsf, OutputFormat::Ecs, OutputFormat::Cef, OutputFormat::Leef]
+        {
             assert!(!format.line(&change).contains(['\r', '\n']), "{format:?}");
         }
     }
 
     #[test]
-    fn a_message_keeps_its_id_while_events_are_counted() {
+    fn message_id_is_stable_as_counts_grow() {
         let first = hostile();
-        let threat = Threat { count: 99, ..first.threat() };
-        let count = Count { source: 1, segment: 1, offset: 200, verdicts: 99 };
-        let uid = |record| ocsf(&Change::since(None, record))["metadata"]["uid"].clone();
-        assert_eq!(uid(first), uid(Record::of(&threat, count)));
+        let finding = Finding { count: 99, ..first.to_finding() };
+        let count = SourceCount { source: 1, segment: 1, offset: 200, verdicts: 99 };
+        let uid = |record| ocsf(&FindingUpdate::since(None, record))["metadata"]["uid"].clone();
+        assert_eq!(uid(first), uid(ReplicatedFinding::from_finding(&finding, count)));
     }
 }

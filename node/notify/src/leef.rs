@@ -1,8 +1,8 @@
 //! QRadar's Log Event Extended Format (LEEF) 2.0.
 
-use super::change::Change;
-use super::parties::{Parties, activity, joined, of_ten};
-use pipeline::findings::view::status;
+use super::change::FindingUpdate;
+use super::parties::{Parties, activity_name, join_sample, numeric_severity};
+use pipeline::findings::view::status_name;
 use text::visible;
 
 /// Candidate field delimiters. Tab never occurs in an escaped value, but it is the last resort
@@ -11,25 +11,25 @@ const DELIMITERS: [char; 4] = ['^', '~', '`', '\t'];
 
 /// Formats a finding as a LEEF line. The format has no escaping, so the delimiter is chosen to
 /// occur in no field.
-pub fn line(change: &Change) -> String {
+pub fn line(change: &FindingUpdate) -> String {
     let record = &change.record;
-    let parties = Parties::of(record);
+    let parties = Parties::from_record(record);
     let text = |value: Option<String>| value.unwrap_or_default();
     let address = |ip: Option<std::net::IpAddr>| ip.map(|ip| ip.to_string()).unwrap_or_default();
     let fields = [
         ("cat", record.class.name().to_owned()),
         ("devTime", record.last_seen.millis().to_string()),
-        ("sev", of_ten(record.gravity()).to_string()),
+        ("sev", numeric_severity(record.effective_severity()).to_string()),
         ("src", address(parties.source_ip)),
         ("dst", address(parties.target_ip)),
         ("dstPort", parties.port.map(|port| port.to_string()).unwrap_or_default()),
         ("usrName", text(parties.user)),
         ("identHostName", text(parties.source_host)),
-        ("policy", joined(&record.rules)),
-        ("resource", joined(&record.targets)),
+        ("policy", join_sample(&record.rules)),
+        ("resource", join_sample(&record.targets)),
         ("findingId", record.id.to_string()),
-        ("action", activity(change.activity).into()),
-        ("status", status(record.status()).into()),
+        ("action", activity_name(change.activity).into()),
+        ("status", status_name(record.status()).into()),
         ("technique", record.technique.as_ref().map(ToString::to_string).unwrap_or_default()),
         ("count", record.verdicts().to_string()),
     ];
@@ -47,12 +47,12 @@ pub fn line(change: &Change) -> String {
 mod tests {
     use super::*;
     use crate::tests::{golden, hostile, record};
-    use threat::Severity;
+    use domain::Severity;
 
     #[test]
-    fn lines_are_as_the_format_has_them() {
-        let ordinary = line(&Change::since(None, record("10.0.0.5", Severity::High)));
-        let hostile = line(&Change::since(None, hostile()));
+    fn lines_match_golden_file() {
+        let ordinary = line(&FindingUpdate::since(None, record("10.0.0.5", Severity::High)));
+        let hostile = line(&FindingUpdate::since(None, hostile()));
         assert!(!hostile.contains(['\r', '\n']));
         // Log content cannot inject a field.
         assert!(

@@ -16,36 +16,36 @@
 pub mod adapters;
 mod cef;
 pub mod change;
+pub mod channel;
 pub mod config;
+mod delivery;
+pub mod delivery_state;
 mod ecs;
 pub mod elastic;
 pub mod file;
 pub mod filter;
 pub mod format;
 pub mod jira;
-mod keeping;
 mod leef;
 pub mod limits;
 pub mod mail;
 pub mod message;
 mod monitoring;
+pub mod notices;
 pub mod pagerduty;
 mod parties;
+pub mod protocol;
 mod redaction;
 mod rejections;
-mod rounds;
-pub mod sending;
+mod service;
 pub mod slack;
 pub mod splunk;
-pub mod stories;
 pub mod syslog;
-pub mod targets;
 pub mod teams;
-pub mod told;
-mod trial;
+mod test_message;
 pub mod webhook;
 
-pub use keeping::{Needs, Sinks};
+pub use service::{Notifier, NotifierDeps};
 
 #[cfg(test)]
 mod tests;

@@ -1,9 +1,11 @@
 //! Delivers plain-text email over SMTP.
 
 use super::config::Secret;
-use super::sending::{Answer, Around, Judged, Piece, Step, Tells};
-use super::stories::Story;
-use host::address::Allowed;
+use super::notices::IncidentNotice;
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HumanChannel, Payload, SendOutcome,
+};
+use host::address::EgressPolicy;
 use lettre::Address;
 use lettre::address::Envelope;
 use lettre::message::header::ContentType;
@@ -14,15 +16,16 @@ use text::visible;
 use utoipa::ToSchema;
 
 /// The port for implicit TLS. Other ports use `STARTTLS`.
-const WRAPPED: &str = ":465";
+const IMPLICIT_TLS_PORT: &str = ":465";
 
 /// Recipients per channel.
-const MOST: usize = 50;
+const MAX_RECIPIENTS: usize = 50;
 
 /// An email channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Mail {
+#[schema(as = Mail)]
+pub struct MailChannel {
     /// Recipient addresses.
     #[schema(example = json!(["soc@example.com"]))]
     to: Vec<String>,
@@ -46,20 +49,20 @@ pub struct Mail {
 
 /// The TLS mode of an SMTP connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tls {
+pub enum SmtpTls {
     None,
     /// TLS from the start of the connection.
-    Wrapped,
+    Implicit,
     /// Mandatory `STARTTLS`.
-    Started,
+    StartTls,
 }
 
 /// An email with its delivery settings.
 #[derive(Clone, PartialEq)]
-pub struct Letter {
+pub struct Email {
     /// The server's `host:port`.
     pub server: String,
-    pub tls: Tls,
+    pub tls: SmtpTls,
     /// The user name and password.
     pub account: Option<(String, Secret)>,
     pub envelope: Envelope,
@@ -67,14 +70,14 @@ pub struct Letter {
     pub text: Vec<u8>,
 }
 
-impl Mail {
+impl MailChannel {
     pub fn new(to: Vec<String>, from: String, server: String, tcp: bool) -> Self {
         Self { to, from, server, user: None, password: Secret::default(), tcp }
     }
 
     /// Sets the SMTP credentials.
     #[must_use]
-    pub fn with(self, user: String, password: Secret) -> Self {
+    pub fn with_credentials(self, user: String, password: Secret) -> Self {
         Self { user: Some(user), password, ..self }
     }
 
@@ -82,48 +85,48 @@ impl Mail {
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        if self.to.is_empty() || self.to.len() > MOST {
-            return Err(format!("to: one to {MOST} addresses"));
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        if self.to.is_empty() || self.to.len() > MAX_RECIPIENTS {
+            return Err(format!("to: one to {MAX_RECIPIENTS} addresses"));
         }
-        let wrong = |address: &&String| address.parse::<Address>().is_err();
-        if let Some(wrong) = self.to.iter().chain([&self.from]).find(wrong) {
-            return Err(format!("{wrong:?} is no address of mail"));
+        let invalid = |address: &&String| address.parse::<Address>().is_err();
+        if let Some(invalid) = self.to.iter().chain([&self.from]).find(invalid) {
+            return Err(format!("{invalid:?} is no address of mail"));
         }
-        allowed.check_server(&self.server, self.tcp)
+        policy.check_server(&self.server, self.tcp)
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
+    pub fn destination(&self) -> String {
         format!("{} by {}", self.to.join(", "), self.server)
     }
 
-    fn letter(&self, story: &Story, around: Around<'_>) -> Option<Letter> {
+    fn build_email(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> Option<Email> {
         let address = |text: &String| text.parse::<Address>().ok();
         let (from, to) = (address(&self.from)?, self.to.iter().filter_map(address));
         let to: Vec<Address> = to.collect();
-        let at = UNIX_EPOCH + Duration::from_secs(around.now.secs().try_into().unwrap_or_default());
+        let at = UNIX_EPOCH + Duration::from_secs(ctx.now.secs().try_into().unwrap_or_default());
         let mut builder = Message::builder()
             .from(Mailbox::new(Some("Watchfire".into()), from.clone()))
-            .subject(visible(&story.title()))
+            .subject(visible(&notice.title()))
             .date(at)
             // Thread the messages of one incident.
-            .references(format!("<{}@watchfire>", story.lead))
-            .message_id(Some(format!("<{}@watchfire>", story.id())))
+            .references(format!("<{}@watchfire>", notice.lead))
+            .message_id(Some(format!("<{}@watchfire>", notice.id())))
             .header(ContentType::TEXT_PLAIN);
-        for one in &to {
-            builder = builder.to(Mailbox::new(None, one.clone()));
+        for recipient in &to {
+            builder = builder.to(Mailbox::new(None, recipient.clone()));
         }
-        let mut text = story.title() + "\n\n";
-        for (name, value) in story.facts() {
+        let mut text = notice.title() + "\n\n";
+        for (name, value) in notice.facts() {
             text += &format!("{name}: {value}\n");
         }
         let tls = match self.tcp {
-            true => Tls::None,
-            false if self.server.ends_with(WRAPPED) => Tls::Wrapped,
-            false => Tls::Started,
+            true => SmtpTls::None,
+            false if self.server.ends_with(IMPLICIT_TLS_PORT) => SmtpTls::Implicit,
+            false => SmtpTls::StartTls,
         };
-        Some(Letter {
+        Some(Email {
             server: self.server.clone(),
             tls,
             account: self.user.clone().map(|user| (user, self.password.clone())),
@@ -133,22 +136,29 @@ impl Mail {
     }
 }
 
-impl Tells for Mail {
-    fn step(&self, story: &Story, around: Around<'_>, answers: &[Answer]) -> Step {
-        let Some(Answer { status, body, .. }) = answers.first() else {
-            return match self.letter(story, around) {
-                Some(letter) => Step::Send(Piece::Letter(letter)),
-                None => Step::Over(Judged::Refused("no letter can be made of it".into())),
+impl HumanChannel for MailChannel {
+    fn step(
+        &self,
+        notice: &IncidentNotice,
+        ctx: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        let Some(ChannelResponse { status, body, .. }) = responses.first() else {
+            return match self.build_email(notice, ctx) {
+                Some(email) => DeliveryStep::Send(Payload::Email(email)),
+                None => {
+                    DeliveryStep::Done(SendOutcome::Refused("no letter can be made of it".into()))
+                }
             };
         };
-        let why = format!("SMTP {status}: {}", String::from_utf8_lossy(body));
-        Step::Over(match status {
-            200..300 if body.is_empty() => Judged::Taken,
+        let reason = format!("SMTP {status}: {}", String::from_utf8_lossy(body));
+        DeliveryStep::Done(match status {
+            200..300 if body.is_empty() => SendOutcome::Accepted,
             // The body names the recipients that were rejected.
-            200..300 => Judged::Partly(vec![(0, String::from_utf8_lossy(body).into_owned())]),
+            200..300 => SendOutcome::Partial(vec![(0, String::from_utf8_lossy(body).into_owned())]),
             // Too large or spam, but also a full mailbox or a relay that denies access.
-            552 | 554 => Judged::Refused(why),
-            _ => Judged::Again(why, None),
+            552 | 554 => SendOutcome::Refused(reason),
+            _ => SendOutcome::Retry(reason, None),
         })
     }
 }
@@ -156,22 +166,27 @@ impl Tells for Mail {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::{around, golden, hostile_story};
+    use crate::tests::{context, golden, hostile_notice};
 
     #[test]
-    fn hostile_text_adds_no_line_to_the_head() {
+    fn hostile_text_cannot_inject_headers() {
         let to = vec!["soc@example.com".to_owned()];
-        let mail = Mail::new(to, "w@example.com".into(), "smtp.example.com:587".into(), false);
-        mail.check(Allowed::default()).unwrap();
-        let letter = mail.letter(&hostile_story(), around()).unwrap();
-        assert_eq!(letter.tls, Tls::Started);
-        let text = String::from_utf8(letter.text).unwrap();
+        let mail =
+            MailChannel::new(to, "w@example.com".into(), "smtp.example.com:587".into(), false);
+        mail.check(EgressPolicy::default()).unwrap();
+        let email = mail.build_email(&hostile_notice(), context()).unwrap();
+        assert_eq!(email.tls, SmtpTls::StartTls);
+        let text = String::from_utf8(email.text).unwrap();
         let (head, _) = text.split_once("\r\n\r\n").unwrap();
         let is_field = |line: &str| line.starts_with(' ') || line.split_once(": ").is_some();
         assert!(head.split("\r\n").all(is_field) && !head.contains("Bcc"), "{head}");
         golden("mail.txt", &text.replace('\r', ""));
-        let wrong =
-            Mail::new(vec!["a@b\r\nBcc: c@d".into()], "w@example.com".into(), "s:1".into(), false);
-        assert!(wrong.check(Allowed::default()).is_err());
+        let invalid = MailChannel::new(
+            vec!["a@b\r\nBcc: c@d".into()],
+            "w@example.com".into(),
+            "s:1".into(),
+            false,
+        );
+        assert!(invalid.check(EgressPolicy::default()).is_err());
     }
 }

@@ -1,21 +1,21 @@
 //! Requests and responses about notification channels, from operators and peers. They are sent as
 //! JSON.
 
-use super::config::Config;
-use super::filter::Filter;
-use super::told::News;
+use super::config::ChannelConfig;
+use super::delivery_state::DeliveryUpdate;
+use super::filter::ChannelFilter;
 use cluster::rpc::JsonMessage;
+use domain::FindingId;
 use serde::{Deserialize, Serialize};
-use threat::ThreatId;
 use utoipa::ToSchema;
 
 /// The placeholder for the kind and destination of a channel that a node cannot read.
-const UNREAD: &str = "?";
+const UNKNOWN: &str = "?";
 
 /// A request about notification channels.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ask {
+pub enum NotifyRequest {
     /// Lists all channels, with the status of those that this node delivers to.
     List,
     /// Returns the node's recent deliveries.
@@ -23,72 +23,88 @@ pub enum Ask {
     /// Sends a test message, if this node delivers to the channel.
     Test(String),
     /// Returns the page of a channel's delivery state after a finding. Only for nodes.
-    Told(String, Option<ThreatId>),
+    #[serde(rename = "told")]
+    GetState(String, Option<FindingId>),
     /// Replicates an update to a channel's delivery state. Only for nodes.
-    Tell(String, News),
+    #[serde(rename = "tell")]
+    UpdateState(String, DeliveryUpdate),
 }
 
 /// The response to a [`NotifyRequest`].
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Said {
+pub enum NotifyResponse {
     /// All channels.
-    Targets(Vec<View>),
+    #[serde(rename = "targets")]
+    Channels(Vec<ChannelView>),
     /// The recent deliveries, oldest first.
-    Log(Vec<Noted>),
+    Log(Vec<DeliveryLogEntry>),
     /// Another node delivers to the channel.
-    Elsewhere,
+    #[serde(rename = "elsewhere")]
+    NotSender,
     /// The request succeeded.
     Done,
     /// A page of delivery state.
-    Told(News),
+    #[serde(rename = "told")]
+    State(DeliveryUpdate),
     /// The request failed, for this reason.
     Failed(String),
 }
 
 /// A notification channel, without its secrets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
-pub struct View {
+#[schema(as = View)]
+pub struct ChannelView {
     /// Name of the channel.
     pub name: String,
     /// Type of the channel, such as `webhook` or `slack`.
     pub kind: String,
     /// Destination host, without the full URL.
-    pub place: String,
+    #[serde(rename = "place")]
+    pub destination: String,
     /// Selects the findings to deliver.
-    pub filter: Filter,
+    pub filter: ChannelFilter,
     /// The user that added the channel.
     pub by: String,
     /// Delivery status. Null while no node delivers to the channel.
-    pub status: Option<Status>,
+    pub status: Option<ChannelStatus>,
 }
 
-impl View {
+impl ChannelView {
     /// Creates the view of a channel that the user `by` added.
-    pub fn of(config: &Config, by: &str, status: Option<Status>) -> Self {
-        let mut filter = config.wanted.filter.clone();
-        filter.severity = Some(filter.severity.unwrap_or(config.wanted.least()));
-        let target = &config.wanted.target;
-        let (kind, place) = (target.kind().into(), target.place());
-        Self { name: config.name.clone(), kind, place, filter, by: config.by(by).into(), status }
+    pub fn new(config: &ChannelConfig, by: &str, status: Option<ChannelStatus>) -> Self {
+        let mut filter = config.spec.filter.clone();
+        filter.severity = Some(filter.severity.unwrap_or(config.spec.default_severity()));
+        let target = &config.spec.target;
+        let (kind, destination) = (target.kind().into(), target.destination());
+        Self {
+            name: config.name.clone(),
+            kind,
+            destination,
+            filter,
+            by: config.added_by(by).into(),
+            status,
+        }
     }
 
     /// Ranks the completeness of this view: whether the configuration was readable, and whether it
     /// has a status.
-    pub fn knows(&self) -> (bool, bool) {
-        (self.kind != UNREAD, self.status.is_some())
+    pub fn completeness(&self) -> (bool, bool) {
+        (self.kind != UNKNOWN, self.status.is_some())
     }
 
     /// Creates the view of a channel whose document is missing or invalid.
-    pub fn unread(name: String, by: String, status: Option<Status>) -> Self {
-        let (kind, place, filter) = (UNREAD.into(), UNREAD.into(), Filter::default());
-        Self { name, kind, place, filter, by, status }
+    pub fn unreadable(name: String, by: String, status: Option<ChannelStatus>) -> Self {
+        let (kind, destination, filter) =
+            (UNKNOWN.into(), UNKNOWN.into(), ChannelFilter::default());
+        Self { name, kind, destination, filter, by, status }
     }
 }
 
 /// The delivery status of a channel.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct Status {
+#[schema(as = Status)]
+pub struct ChannelStatus {
     /// The node that delivers to the channel.
     pub node: String,
     /// Time of the last successful delivery.
@@ -102,7 +118,8 @@ pub struct Status {
 /// The outcome of a delivery attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Outcome {
+#[schema(as = Outcome)]
+pub enum DeliveryOutcome {
     /// The message was accepted.
     Sent,
     /// The message was rejected permanently and will not be retried.
@@ -113,22 +130,26 @@ pub enum Outcome {
 
 /// An entry of the delivery log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct Noted {
+#[schema(as = Noted)]
+pub struct DeliveryLogEntry {
     /// Time of the attempt.
     pub at: String,
     /// Name of the channel.
-    pub target: String,
+    #[serde(rename = "target")]
+    pub channel: String,
     /// The node that sent the message.
     pub node: String,
     /// Message ID, which is the same on retries.
     pub id: String,
     /// Summary of the message.
-    pub what: String,
+    #[serde(rename = "what")]
+    pub summary: String,
     /// Outcome of the attempt.
-    pub outcome: Outcome,
+    pub outcome: DeliveryOutcome,
     /// The reason for a failure or rejection.
-    pub why: Option<String>,
+    #[serde(rename = "why")]
+    pub reason: Option<String>,
 }
 
-impl JsonMessage for Ask {}
-impl JsonMessage for Said {}
+impl JsonMessage for NotifyRequest {}
+impl JsonMessage for NotifyResponse {}

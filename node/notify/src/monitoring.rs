@@ -1,34 +1,37 @@
 //! Delivery metrics and warnings of the notification channels.
 
-use super::keeping::Sinks;
-use super::message::{Outcome, Status};
+use super::message::{ChannelStatus, DeliveryOutcome};
+use super::service::Notifier;
+use domain::lock;
 use monitor::{Metrics, Reporter};
-use threat::lock;
 
-const OUTCOMES: [(Outcome, &str); 3] =
-    [(Outcome::Sent, "sent"), (Outcome::Failed, "failed"), (Outcome::Refused, "refused")];
+const OUTCOMES: [(DeliveryOutcome, &str); 3] = [
+    (DeliveryOutcome::Sent, "sent"),
+    (DeliveryOutcome::Failed, "failed"),
+    (DeliveryOutcome::Refused, "refused"),
+];
 
-impl Sinks {
+impl Notifier {
     /// Counts one delivery attempt.
-    pub(super) fn count(&self, channel: &str, outcome: Outcome) {
+    pub(super) fn count(&self, channel: &str, outcome: DeliveryOutcome) {
         let mut deliveries = lock(&self.deliveries);
         *deliveries.entry(channel.to_owned()).or_default().entry(outcome).or_default() += 1;
     }
 
     /// Returns every channel with its status, which is empty unless this node delivers to it.
-    fn channels(&self) -> Vec<(String, Status)> {
+    fn channels(&self) -> Vec<(String, ChannelStatus)> {
         let status = |name: String| {
             let status = lock(&self.statuses).get(&name).cloned();
-            let status = status.filter(|_| self.sends_to(&name)).unwrap_or_default();
+            let status = status.filter(|_| self.is_sender(&name)).unwrap_or_default();
             (name, status)
         };
-        self.named().into_keys().map(status).collect()
+        self.committed_channels().into_keys().map(status).collect()
     }
 }
 
-impl Reporter for Sinks {
+impl Reporter for Notifier {
     fn warnings(&self) -> Vec<String> {
-        let warning = |(name, status): (String, Status)| {
+        let warning = |(name, status): (String, ChannelStatus)| {
             let (problem, pending) = (status.problem?, status.waiting);
             Some(format!(
                 "notification channel {name} is failing, with {pending} pending: {problem}; \
@@ -48,7 +51,7 @@ impl Reporter for Sinks {
         });
         let help = "Delivery attempts: sent, failed and retried, or refused and dropped.";
         out.add(("notifications_total", "counter", help), attempts);
-        let gauge = |value: fn(&Status) -> f64| {
+        let gauge = |value: fn(&ChannelStatus) -> f64| {
             channels.iter().map(move |(name, status)| ([("channel", name.as_str())], value(status)))
         };
         let help = "Notifications that wait for delivery by this node, at least.";

@@ -2,109 +2,117 @@
 //! when the incident is closed.
 
 use super::config::Secret;
-use super::sending::{Answer, Around, Http, Step, Tells, once};
-use super::stories::{News, Story};
-use host::address::{Allowed, place};
+use super::notices::{IncidentNotice, NoticeReason};
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
+};
+use domain::Severity;
+use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use text::{cut, visible};
-use threat::Severity;
+use text::{truncate, visible};
 use utoipa::ToSchema;
 
 /// The default endpoint, for accounts outside Europe.
-const EVENTS: &str = "https://events.pagerduty.com/v2/enqueue";
+const DEFAULT_URL: &str = "https://events.pagerduty.com/v2/enqueue";
 
 /// The length of a summary, in characters.
-const SUMMARY: usize = 1_024;
+const MAX_SUMMARY_CHARS: usize = 1_024;
 
 /// A PagerDuty service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct PagerDuty {
+#[schema(as = PagerDuty)]
+pub struct PagerDutyChannel {
     /// The integration key of the service.
     #[schema(value_type = String)]
     key: Secret,
     /// The events endpoint. Use `https://events.eu.pagerduty.com/v2/enqueue` for accounts in
     /// Europe.
-    #[serde(default = "events")]
-    #[schema(default = "https://events.pagerduty.com/v2/enqueue")]
+    #[serde(default = "default_url")]
+    #[schema(default = "https://default_url.pagerduty.com/v2/enqueue")]
     url: String,
 }
 
-fn events() -> String {
-    EVENTS.into()
+fn default_url() -> String {
+    DEFAULT_URL.into()
 }
 
-impl PagerDuty {
+impl PagerDutyChannel {
     pub fn new(key: Secret, url: Option<String>) -> Self {
-        Self { key, url: url.unwrap_or_else(events) }
+        Self { key, url: url.unwrap_or_else(default_url) }
     }
 
     /// Validates the settings.
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        if self.key.show().is_empty() {
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        if self.key.expose().is_empty() {
             return Err("key: the integration key of a service".into());
         }
-        allowed.check_url(&self.url)
+        policy.check_url(&self.url)
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
-        place(&self.url)
+    pub fn destination(&self) -> String {
+        url_host(&self.url)
     }
 
-    fn body(&self, story: &Story) -> Value {
-        let key = format!("watchfire-{}", story.lead);
-        if story.news == News::Over {
+    fn body(&self, notice: &IncidentNotice) -> Value {
+        let key = format!("watchfire-{}", notice.lead);
+        if notice.reason == NoticeReason::Closed {
             return json!({
-                "routing_key": self.key.show(), "event_action": "resolve", "dedup_key": key,
+                "routing_key": self.key.expose(), "event_action": "resolve", "dedup_key": key,
             });
         }
-        let severity = match story.incident.severity {
+        let severity = match notice.incident.severity {
             Severity::Critical => "critical",
             Severity::High => "error",
             Severity::Medium => "warning",
             Severity::Low | Severity::Informational => "info",
         };
-        let facts = story.facts().into_iter();
+        let facts = notice.facts().into_iter();
         let facts: Map<String, Value> =
             facts.map(|(name, value)| (name.to_owned(), value.into())).collect();
         json!({
-            "routing_key": self.key.show(), "event_action": "trigger", "dedup_key": key,
+            "routing_key": self.key.expose(), "event_action": "trigger", "dedup_key": key,
             "client": "Watchfire",
             "payload": {
-                "summary": cut(&story.title(), SUMMARY),
-                "source": visible(&story.incident.entity.to_string()),
+                "summary": truncate(&notice.title(), MAX_SUMMARY_CHARS),
+                "source": visible(&notice.incident.entity.to_string()),
                 "severity": severity,
-                "class": story.incident.class.name(),
+                "class": notice.incident.class.name(),
                 "custom_details": facts,
             },
         })
     }
 }
 
-impl Tells for PagerDuty {
-    fn step(&self, story: &Story, _: Around<'_>, answers: &[Answer]) -> Step {
-        once(answers, || Http::json(&self.url, &self.body(story)))
+impl HumanChannel for PagerDutyChannel {
+    fn step(
+        &self,
+        notice: &IncidentNotice,
+        _: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        single_request(responses, || HttpRequest::json(&self.url, &self.body(notice)))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::{golden, hostile_story};
+    use crate::tests::{golden, hostile_notice};
 
     #[test]
-    fn an_attack_is_one_alert_until_it_is_closed() {
-        let duty = PagerDuty::new(Secret::new("R0".into()), None);
-        let mut story = hostile_story();
-        let first = duty.body(&story);
+    fn closing_resolves_the_same_alert() {
+        let channel = PagerDutyChannel::new(Secret::new("R0".into()), None);
+        let mut notice = hostile_notice();
+        let first = channel.body(&notice);
         golden("pagerduty.json", &format!("{first:#}\n"));
-        story.news = News::Over;
-        let last = duty.body(&story);
+        notice.reason = NoticeReason::Closed;
+        let last = channel.body(&notice);
         assert_eq!(
             (&last["event_action"], &last["dedup_key"]),
             (&json!("resolve"), &first["dedup_key"])

@@ -1,10 +1,10 @@
 //! Extracts a finding's source and target, for formats that have dedicated fields for them.
 
-use cluster::replication::Record;
+use cluster::replication::ReplicatedFinding;
 use detection::incidents::target_host;
+use domain::entity::Entity;
+use domain::{Host, Severity};
 use std::net::IpAddr;
-use threat::entity::Entity;
-use threat::{Host, Severity};
 
 /// The source and target of a finding. Strings are unescaped log content.
 #[derive(Debug, Default)]
@@ -20,7 +20,7 @@ pub struct Parties {
 
 impl Parties {
     /// Extracts the finding's entity and its first host target.
-    pub fn of(record: &Record) -> Self {
+    pub fn from_record(record: &ReplicatedFinding) -> Self {
         let mut all = Self::default();
         match &record.entity {
             Entity::Host(Host::Ip(ip)) => all.source_ip = Some(*ip),
@@ -40,7 +40,7 @@ impl Parties {
 }
 
 /// Maps a severity to a scale from 1 to 10.
-pub const fn of_ten(severity: Severity) -> u8 {
+pub const fn numeric_severity(severity: Severity) -> u8 {
     match severity {
         Severity::Informational => 1,
         Severity::Low => 3,
@@ -51,7 +51,7 @@ pub const fn of_ten(severity: Severity) -> u8 {
 }
 
 /// Returns the name of an activity.
-pub const fn activity(activity: pipeline::findings::Activity) -> &'static str {
+pub const fn activity_name(activity: pipeline::findings::Activity) -> &'static str {
     match activity {
         pipeline::findings::Activity::Create => "created",
         pipeline::findings::Activity::Update => "updated",
@@ -60,6 +60,6 @@ pub const fn activity(activity: pipeline::findings::Activity) -> &'static str {
 }
 
 /// Joins a sample's strings with commas.
-pub fn joined(sample: &regions::threats::Sample) -> String {
+pub fn join_sample(sample: &coordination::findings::TextSample) -> String {
     sample.iter().map(|text| &**text).collect::<Vec<_>>().join(", ")
 }

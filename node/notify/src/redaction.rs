@@ -1,11 +1,11 @@
 //! Makes a service's error text safe to show: one short line without the channel's secrets.
 
-use super::sending::{Judged, Piece};
-use super::targets::Target;
+use super::channel::Channel;
+use super::protocol::{Payload, SendOutcome};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use std::cmp::Reverse;
-use text::{cut, visible};
+use text::{truncate, visible};
 
 /// Characters of an error text that are shown: enough for the JSON error of any known service.
 const MAX_CHARS: usize = 400;
@@ -24,7 +24,7 @@ pub struct Redactor(Vec<String>);
 
 impl Redactor {
     /// Collects the secrets in a channel's configuration.
-    pub fn new(target: &Target) -> Self {
+    pub fn new(target: &Channel) -> Self {
         let config = serde_json::to_value(target).unwrap_or_default();
         let mut redactor = Self(Vec::new());
         for secret in SECRET_FIELDS.iter().filter_map(|field| config[field].as_str()) {
@@ -43,8 +43,8 @@ impl Redactor {
     }
 
     /// Adds the credential of a request, as it is encoded there.
-    pub fn add_request(&mut self, piece: &Piece) {
-        let Piece::Http(request) = piece else { return };
+    pub fn add_request(&mut self, payload: &Payload) {
+        let Payload::Http(request) = payload else { return };
         for (_, value) in request.headers.iter().filter(|(name, _)| *name == "authorization") {
             self.add(value.split_once(' ').map_or(value.as_str(), |(_, credential)| credential));
         }
@@ -63,18 +63,18 @@ impl Redactor {
         let text = self.0.iter().fold(text, |text, secret| text.replace(secret, "[redacted]"));
         let words = text.split(|c: char| c.is_whitespace() || c.is_control());
         let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-        cut(&visible(&line), MAX_CHARS)
+        truncate(&visible(&line), MAX_CHARS)
     }
 
     /// Cleans every error text of an outcome.
-    pub fn apply(&self, outcome: Judged) -> Judged {
+    pub fn apply(&self, outcome: SendOutcome) -> SendOutcome {
         match outcome {
-            Judged::Taken | Judged::Gone => outcome,
-            Judged::Partly(some) => {
-                Judged::Partly(some.into_iter().map(|(at, why)| (at, self.clean(why))).collect())
-            }
-            Judged::Refused(why) => Judged::Refused(self.clean(why)),
-            Judged::Again(why, after) => Judged::Again(self.clean(why), after),
+            SendOutcome::Accepted | SendOutcome::Gone => outcome,
+            SendOutcome::Partial(rejected) => SendOutcome::Partial(
+                rejected.into_iter().map(|(at, reason)| (at, self.clean(reason))).collect(),
+            ),
+            SendOutcome::Refused(reason) => SendOutcome::Refused(self.clean(reason)),
+            SendOutcome::Retry(reason, after) => SendOutcome::Retry(self.clean(reason), after),
         }
     }
 }

@@ -5,10 +5,10 @@
 //! rejected message stays pending until it is rejected [`MAX_STRIKES`] times directly after the
 //! service accepted another message.
 
-use super::limits::{FIRST_PAUSE, LONGEST_PAUSE};
+use super::limits::{INITIAL_BACKOFF, MAX_BACKOFF};
+use domain::FindingId;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use threat::ThreatId;
 
 /// One strike is no evidence: the first message of every outage follows an accepted one.
 const MAX_STRIKES: u8 = 2;
@@ -18,7 +18,7 @@ const MAX_FAILED_RETRIES: usize = 3;
 
 /// The action to take on a message that was just rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision {
+pub enum RejectionDecision {
     /// Keep it pending. This was its first rejection.
     Hold,
     /// Keep it pending. It was rejected before.
@@ -28,7 +28,7 @@ pub enum Decision {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Held {
+struct HeldMessage {
     strikes: u8,
     /// The sequence number of its last rejection.
     turn: u64,
@@ -37,7 +37,7 @@ struct Held {
 /// The rejected messages of one channel, by finding. There is at most one entry per finding.
 #[derive(Debug, Default)]
 pub struct Rejections {
-    held: BTreeMap<ThreatId, Held>,
+    held: BTreeMap<FindingId, HeldMessage>,
     turns: u64,
     /// Whether the service accepted the latest message.
     is_accepting: bool,
@@ -45,18 +45,18 @@ pub struct Rejections {
     /// Whether the current round had a rejection.
     has_rejection: bool,
     retry_at: Duration,
-    pause: Duration,
+    backoff: Duration,
     reason: Option<String>,
 }
 
 impl Rejections {
     /// Returns a sort key that puts new messages first, then the least recently rejected ones.
-    pub fn turn(&self, id: ThreatId) -> u64 {
+    pub fn turn(&self, id: FindingId) -> u64 {
         self.held.get(&id).map_or(0, |held| held.turn)
     }
 
     /// Returns whether a message was rejected and is still pending.
-    pub fn is_held(&self, id: ThreatId) -> bool {
+    pub fn is_held(&self, id: FindingId) -> bool {
         self.held.contains_key(&id)
     }
 
@@ -76,16 +76,16 @@ impl Rejections {
     }
 
     /// Records that the service accepted messages.
-    pub fn accept(&mut self, ids: impl IntoIterator<Item = ThreatId>) {
+    pub fn accept(&mut self, ids: impl IntoIterator<Item = FindingId>) {
         for id in ids {
             self.held.remove(&id);
         }
-        (self.is_accepting, self.failed_retries, self.pause) = (true, 0, Duration::ZERO);
+        (self.is_accepting, self.failed_retries, self.backoff) = (true, 0, Duration::ZERO);
         self.retry_now();
     }
 
     /// Records that the service rejected a message that was sent alone.
-    pub fn reject(&mut self, id: ThreatId, reason: &str) -> Decision {
+    pub fn reject(&mut self, id: FindingId, reason: &str) -> RejectionDecision {
         let was_held = self.is_held(id);
         self.failed_retries += usize::from(was_held);
         self.turns += 1;
@@ -95,10 +95,10 @@ impl Rejections {
         held.strikes += u8::from(std::mem::take(&mut self.is_accepting));
         if held.strikes >= MAX_STRIKES {
             self.held.remove(&id);
-            return Decision::Drop;
+            return RejectionDecision::Drop;
         }
         self.reason = Some(reason.to_owned());
-        if was_held { Decision::HoldAgain } else { Decision::Hold }
+        if was_held { RejectionDecision::HoldAgain } else { RejectionDecision::Hold }
     }
 
     /// Ends a round that left `pending` rejected messages, and schedules their next retry.
@@ -109,8 +109,8 @@ impl Rejections {
             self.held.clear();
         }
         if std::mem::take(&mut self.has_rejection) && !self.is_accepting {
-            self.pause = (self.pause * 2).clamp(FIRST_PAUSE, LONGEST_PAUSE);
-            self.retry_at = now + self.pause;
+            self.backoff = (self.backoff * 2).clamp(INITIAL_BACKOFF, MAX_BACKOFF);
+            self.retry_at = now + self.backoff;
         }
     }
 }
@@ -119,19 +119,19 @@ impl Rejections {
 mod tests {
     use super::*;
 
-    const A: ThreatId = ThreatId(1);
-    const B: ThreatId = ThreatId(2);
+    const A: FindingId = FindingId(1);
+    const B: FindingId = FindingId(2);
 
     #[test]
     fn outage_of_any_length_drops_nothing() {
         let (mut rejections, mut now) = (Rejections::default(), Duration::ZERO);
-        rejections.accept([ThreatId(9)]);
+        rejections.accept([FindingId(9)]);
         for _ in 0..1_000 {
-            assert_ne!(rejections.reject(A, "expired"), Decision::Drop);
-            assert_ne!(rejections.reject(B, "expired"), Decision::Drop);
+            assert_ne!(rejections.reject(A, "expired"), RejectionDecision::Drop);
+            assert_ne!(rejections.reject(B, "expired"), RejectionDecision::Drop);
             rejections.end_round(2, now);
             assert!(!rejections.is_due(now));
-            now += LONGEST_PAUSE;
+            now += MAX_BACKOFF;
             assert!(rejections.is_due(now));
         }
         assert_eq!(rejections.reason(), Some("expired"));
@@ -143,16 +143,16 @@ mod tests {
         rejections.reject(A, "expired");
         rejections.reject(B, "expired");
         rejections.accept([A]);
-        assert_eq!(rejections.reject(B, "expired"), Decision::HoldAgain);
+        assert_eq!(rejections.reject(B, "expired"), RejectionDecision::HoldAgain);
     }
 
     #[test]
     fn message_rejected_twice_after_accepted_ones_is_dropped() {
         let mut rejections = Rejections::default();
-        rejections.accept([ThreatId(9)]);
-        assert_eq!(rejections.reject(A, "malformed"), Decision::Hold);
+        rejections.accept([FindingId(9)]);
+        assert_eq!(rejections.reject(A, "malformed"), RejectionDecision::Hold);
         rejections.accept([B]);
-        assert_eq!(rejections.reject(A, "malformed"), Decision::Drop);
+        assert_eq!(rejections.reject(A, "malformed"), RejectionDecision::Drop);
         assert_eq!(rejections.reason(), None);
     }
 }

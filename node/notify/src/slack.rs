@@ -1,9 +1,11 @@
 //! Delivers to Slack through an incoming webhook.
 
 use super::config::Secret;
-use super::sending::{Answer, Around, Http, Step, Tells, once};
-use super::stories::Story;
-use host::address::{Allowed, place};
+use super::notices::IncidentNotice;
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
+};
+use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
@@ -11,13 +13,14 @@ use utoipa::ToSchema;
 /// A Slack channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Slack {
+#[schema(as = Slack)]
+pub struct SlackChannel {
     /// URL of the incoming webhook.
     #[schema(value_type = String, example = "https://hooks.slack.com/services/T0/B0/x")]
     url: Secret,
 }
 
-impl Slack {
+impl SlackChannel {
     pub const fn new(url: Secret) -> Self {
         Self { url }
     }
@@ -26,33 +29,33 @@ impl Slack {
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        allowed.check_url(self.url.show())
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        policy.check_url(self.url.expose())
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
-        place(self.url.show())
+    pub fn destination(&self) -> String {
+        url_host(self.url.expose())
     }
 }
 
 /// Escapes text so that it cannot form a mention or link.
-fn escaped(text: &str) -> String {
+fn escape(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// Builds the message as rich text, which is never parsed as markup.
-fn body(story: &Story) -> Value {
+fn body(notice: &IncidentNotice) -> Value {
     let text = |text: String, bold: bool| match bold {
         true => json!({ "type": "text", "text": text, "style": { "bold": true } }),
         false => json!({ "type": "text", "text": text }),
     };
-    let mut elements = vec![text(story.title(), true)];
-    for (name, value) in story.facts() {
+    let mut elements = vec![text(notice.title(), true)];
+    for (name, value) in notice.facts() {
         elements.extend([text(format!("\n{name}: "), true), text(value, false)]);
     }
     json!({
-        "text": escaped(&story.title()),
+        "text": escape(&notice.title()),
         "unfurl_links": false,
         "blocks": [{
             "type": "rich_text",
@@ -61,20 +64,25 @@ fn body(story: &Story) -> Value {
     })
 }
 
-impl Tells for Slack {
-    fn step(&self, story: &Story, _: Around<'_>, answers: &[Answer]) -> Step {
-        once(answers, || Http::json(self.url.show(), &body(story)))
+impl HumanChannel for SlackChannel {
+    fn step(
+        &self,
+        notice: &IncidentNotice,
+        _: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        single_request(responses, || HttpRequest::json(self.url.expose(), &body(notice)))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::{golden, hostile_story};
+    use crate::tests::{golden, hostile_notice};
 
     #[test]
     fn hostile_text_stays_text() {
-        let body = body(&hostile_story());
+        let body = body(&hostile_notice());
         assert!(!body["text"].as_str().unwrap().contains('<'), "{body}");
         golden("slack.json", &format!("{body:#}\n"));
     }

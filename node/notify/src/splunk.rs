@@ -1,25 +1,29 @@
 //! Delivers to Splunk through its HTTP Event Collector.
 
-use super::change::Change;
+use super::change::FindingUpdate;
 use super::config::Secret;
 use super::format::ocsf;
-use super::sending::{Answer, Around, Feeds, Http, Judged, Piece, Step, judged};
-use host::address::{Allowed, place};
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
+    SendOutcome, classify_response,
+};
+use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
 
 /// Findings per request.
-const MOST: usize = 200;
+const MAX_BATCH: usize = 200;
 
 /// Error codes caused by the configuration and not the events: an index that the token cannot write
 /// to, or a token that requires acknowledgements.
-const MENDED: [i64; 3] = [7, 10, 11];
+const CONFIG_ERROR_CODES: [i64; 3] = [7, 10, 11];
 
 /// A Splunk HTTP Event Collector.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Splunk {
+#[schema(as = Splunk)]
+pub struct SplunkChannel {
     /// URL of the collector.
     #[schema(example = "https://splunk.example.com:8088")]
     url: String,
@@ -31,7 +35,7 @@ pub struct Splunk {
     index: Option<String>,
 }
 
-impl Splunk {
+impl SplunkChannel {
     pub const fn new(url: String, token: Secret, index: Option<String>) -> Self {
         Self { url, token, index }
     }
@@ -40,19 +44,19 @@ impl Splunk {
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        if self.token.show().is_empty() {
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        if self.token.expose().is_empty() {
             return Err("token: that of an HTTP Event Collector".into());
         }
-        allowed.check_url(&self.url)
+        policy.check_url(&self.url)
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
-        place(&self.url)
+    pub fn destination(&self) -> String {
+        url_host(&self.url)
     }
 
-    fn event(&self, change: &Change, node: &str) -> String {
+    fn event(&self, change: &FindingUpdate, node: &str) -> String {
         let mut event = json!({
             "time": change.record.last_seen.millis() as f64 / 1e3,
             "host": node, "source": "watchfire", "sourcetype": "watchfire:finding",
@@ -65,55 +69,67 @@ impl Splunk {
     }
 }
 
-impl Feeds for Splunk {
-    fn most(&self) -> usize {
-        MOST
+impl MachineChannel for SplunkChannel {
+    fn max_batch(&self) -> usize {
+        MAX_BATCH
     }
 
-    fn step(&self, changes: &[Change], around: Around<'_>, answers: &[Answer]) -> Step {
-        if let Some(answer) = answers.first() {
-            let said: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
-            let code = said["code"].as_i64();
-            return Step::Over(match judged(answer) {
-                Judged::Refused(why) if code.is_some_and(|code| MENDED.contains(&code)) => {
-                    Judged::Again(format!("check the token and the index: {why}"), None)
+    fn step(
+        &self,
+        changes: &[FindingUpdate],
+        ctx: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        if let Some(response) = responses.first() {
+            let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+            let code = json["code"].as_i64();
+            return DeliveryStep::Done(match classify_response(response) {
+                SendOutcome::Refused(reason)
+                    if code.is_some_and(|code| CONFIG_ERROR_CODES.contains(&code)) =>
+                {
+                    SendOutcome::Retry(format!("check the token and the index: {reason}"), None)
                 }
                 other => other,
             });
         }
-        let body: Vec<String> =
-            changes.iter().map(|change| self.event(change, around.node)).collect();
+        let body: Vec<String> = changes.iter().map(|change| self.event(change, ctx.node)).collect();
         let url = format!("{}/services/collector/event", self.url.trim_end_matches('/'));
-        let token = format!("Splunk {}", self.token.show());
+        let token = format!("Splunk {}", self.token.expose());
         let headers = vec![("authorization", token), ("content-type", "application/json".into())];
         let body = body.join("\n").into_bytes();
-        Step::Send(Piece::Http(Http { method: "POST", url, headers, body }))
+        DeliveryStep::Send(Payload::Http(HttpRequest { method: "POST", url, headers, body }))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::{around, record};
-    use threat::Severity;
+    use crate::tests::{context, record};
+    use domain::Severity;
 
     #[test]
-    fn events_follow_each_other_and_a_wrong_index_can_be_mended() {
+    fn events_are_batched_and_wrong_index_is_retried() {
         let url = "https://splunk.example.com:8088/".to_owned();
-        let splunk = Splunk::new(url, Secret::new("t".into()), Some("soc".into()));
-        let change = Change::since(None, record("10.0.0.5", Severity::High));
+        let splunk = SplunkChannel::new(url, Secret::new("t".into()), Some("soc".into()));
+        let change = FindingUpdate::since(None, record("10.0.0.5", Severity::High));
         let changes = [change.clone(), change];
-        let Step::Send(Piece::Http(sent)) = splunk.step(&changes, around(), &[]) else { panic!() };
+        let DeliveryStep::Send(Payload::Http(sent)) = splunk.step(&changes, context(), &[]) else {
+            panic!()
+        };
         assert_eq!(sent.url, "https://splunk.example.com:8088/services/collector/event");
         let events = serde_json::Deserializer::from_slice(&sent.body).into_iter::<Value>();
         let events: Vec<Value> = events.map(Result::unwrap).collect();
         assert_eq!((events.len(), &events[1]["index"]), (2, &json!("soc")));
         assert_eq!(events[0]["event"]["class_uid"], 2004);
-        let answer = |code: u8| {
+        let response = |code: u8| {
             let body = format!("{{\"text\":\"\",\"code\":{code}}}").into_bytes();
-            splunk.step(&changes, around(), &[Answer { status: 400, retry_after: None, body }])
+            splunk.step(
+                &changes,
+                context(),
+                &[ChannelResponse { status: 400, retry_after: None, body }],
+            )
         };
-        assert!(matches!(answer(7), Step::Over(Judged::Again(..))));
-        assert!(matches!(answer(6), Step::Over(Judged::Refused(_))));
+        assert!(matches!(response(7), DeliveryStep::Done(SendOutcome::Retry(..))));
+        assert!(matches!(response(6), DeliveryStep::Done(SendOutcome::Refused(_))));
     }
 }

@@ -1,38 +1,42 @@
 //! Delivers to a SIEM as RFC 5424 syslog over TLS or TCP, with octet-counted framing (RFC 5425, RFC
 //! 6587).
 
-use super::change::Change;
-use super::format::Format;
-use super::sending::{Answer, Around, Feeds, Judged, Piece, Step, Stream};
-use host::address::Allowed;
+use super::change::FindingUpdate;
+use super::format::OutputFormat;
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
+    StreamPayload,
+};
+use domain::Severity;
+use host::address::EgressPolicy;
 use serde::{Deserialize, Serialize};
 use text::time;
-use threat::Severity;
 use utoipa::ToSchema;
 
 /// The facility `local0`.
 const FACILITY: u8 = 16;
 
 /// Findings per connection.
-const MOST: usize = 500;
+const MAX_BATCH: usize = 500;
 
 /// A syslog server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Syslog {
+#[schema(as = Syslog)]
+pub struct SyslogChannel {
     /// Host and port. The usual port for TLS is 6514.
     #[schema(example = "siem.example.com:6514")]
     server: String,
     /// The output format.
     #[serde(default)]
-    format: Format,
+    format: OutputFormat,
     /// Use TCP without TLS.
     #[serde(default)]
     tcp: bool,
 }
 
-impl Syslog {
-    pub const fn new(server: String, format: Format, tcp: bool) -> Self {
+impl SyslogChannel {
+    pub const fn new(server: String, format: OutputFormat, tcp: bool) -> Self {
         Self { server, format, tcp }
     }
 
@@ -40,18 +44,18 @@ impl Syslog {
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        allowed.check_server(&self.server, self.tcp)
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        policy.check_server(&self.server, self.tcp)
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
+    pub fn destination(&self) -> String {
         self.server.clone()
     }
 }
 
 /// Formats a syslog message with its length prefix.
-fn message(text: &str, severity: Severity, around: Around<'_>) -> String {
+fn message(text: &str, severity: Severity, ctx: DeliveryContext<'_>) -> String {
     let severity = match severity {
         Severity::Critical => 2,
         Severity::High => 3,
@@ -59,35 +63,45 @@ fn message(text: &str, severity: Severity, around: Around<'_>) -> String {
         Severity::Low => 5,
         Severity::Informational => 6,
     };
-    let (priority, at) = (FACILITY * 8 + severity, time(around.now));
-    let message = format!("<{priority}>1 {at} {} watchfire - finding - {text}", around.node);
+    let (priority, at) = (FACILITY * 8 + severity, time(ctx.now));
+    let message = format!("<{priority}>1 {at} {} watchfire - finding - {text}", ctx.node);
     format!("{} {message}", message.len())
 }
 
-impl Feeds for Syslog {
-    fn most(&self) -> usize {
-        MOST
+impl MachineChannel for SyslogChannel {
+    fn max_batch(&self) -> usize {
+        MAX_BATCH
     }
 
-    fn step(&self, changes: &[Change], around: Around<'_>, answers: &[Answer]) -> Step {
-        if !answers.is_empty() {
-            return Step::Over(Judged::Taken);
+    fn step(
+        &self,
+        changes: &[FindingUpdate],
+        ctx: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        if !responses.is_empty() {
+            return DeliveryStep::Done(SendOutcome::Accepted);
         }
-        let line =
-            |change: &Change| message(&self.format.line(change), change.record.gravity(), around);
+        let line = |change: &FindingUpdate| {
+            message(&self.format.line(change), change.record.effective_severity(), ctx)
+        };
         let bytes = changes.iter().map(line).collect::<String>().into_bytes();
-        Step::Send(Piece::Stream(Stream { server: self.server.clone(), tls: !self.tcp, bytes }))
+        DeliveryStep::Send(Payload::Stream(StreamPayload {
+            server: self.server.clone(),
+            tls: !self.tcp,
+            bytes,
+        }))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::around;
+    use crate::tests::context;
 
     #[test]
-    fn each_message_follows_its_length_in_bytes() {
-        let told = message("ä", Severity::High, around());
-        assert_eq!(told, "57 <131>1 2026-06-21T00:00:00Z eu-1 watchfire - finding - ä");
+    fn length_prefix_counts_bytes() {
+        let framed = message("ä", Severity::High, context());
+        assert_eq!(framed, "57 <131>1 2026-06-21T00:00:00Z eu-1 watchfire - finding - ä");
     }
 }

@@ -1,9 +1,11 @@
 //! Delivers to Microsoft Teams by posting an Adaptive Card to a workflow.
 
 use super::config::Secret;
-use super::sending::{Answer, Around, Http, Step, Tells, once};
-use super::stories::Story;
-use host::address::{Allowed, place};
+use super::notices::IncidentNotice;
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
+};
+use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
@@ -11,13 +13,14 @@ use utoipa::ToSchema;
 /// A Microsoft Teams channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Teams {
+#[schema(as = Teams)]
+pub struct TeamsChannel {
     /// URL of the workflow.
     #[schema(value_type = String)]
     url: Secret,
 }
 
-impl Teams {
+impl TeamsChannel {
     pub const fn new(url: Secret) -> Self {
         Self { url }
     }
@@ -26,25 +29,25 @@ impl Teams {
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        allowed.check_url(self.url.show())
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        policy.check_url(self.url.expose())
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
-        place(self.url.show())
+    pub fn destination(&self) -> String {
+        url_host(self.url.expose())
     }
 }
 
 /// Builds the card from rich text runs, because text blocks would parse Markdown.
-fn body(story: &Story) -> Value {
+fn body(notice: &IncidentNotice) -> Value {
     let run = |text: String, bold: bool| {
         let weight = if bold { "Bolder" } else { "Default" };
         json!({ "type": "TextRun", "text": text, "weight": weight })
     };
     let block = |inlines: Vec<Value>| json!({ "type": "RichTextBlock", "inlines": inlines });
-    let mut blocks = vec![block(vec![run(story.title(), true)])];
-    let facts = story.facts().into_iter();
+    let mut blocks = vec![block(vec![run(notice.title(), true)])];
+    let facts = notice.facts().into_iter();
     blocks.extend(
         facts.map(|(name, value)| block(vec![run(format!("{name}: "), true), run(value, false)])),
     );
@@ -62,20 +65,25 @@ fn body(story: &Story) -> Value {
     })
 }
 
-impl Tells for Teams {
-    fn step(&self, story: &Story, _: Around<'_>, answers: &[Answer]) -> Step {
-        once(answers, || Http::json(self.url.show(), &body(story)))
+impl HumanChannel for TeamsChannel {
+    fn step(
+        &self,
+        notice: &IncidentNotice,
+        _: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        single_request(responses, || HttpRequest::json(self.url.expose(), &body(notice)))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::{golden, hostile_story};
+    use crate::tests::{golden, hostile_notice};
 
     #[test]
     fn hostile_text_stays_text() {
-        let body = body(&hostile_story());
+        let body = body(&hostile_notice());
         assert!(!body.to_string().contains("TextBlock\",\"text"), "{body}");
         golden("teams.json", &format!("{body:#}\n"));
     }

@@ -1,67 +1,76 @@
 //! Test fixtures for notification channels.
 
-use super::sending::Around;
-use super::stories::{Story, fold};
-use super::{Needs, Sinks};
-use cluster::fabric::Silent;
-use cluster::replication::Record;
+use super::notices::{IncidentNotice, group};
+use super::protocol::DeliveryContext;
+use super::{Notifier, NotifierDeps};
+use cluster::replication::ReplicatedFinding;
 use cluster::testing::{MemberSpec, TestMember, TestNetwork};
 use cluster::topology::cluster_view;
+use cluster::transport::NoopHandler;
+use coordination::clock::{Replica, Stamp};
+use coordination::findings::{SourceCount, TriageState, TriageStatus, TriageUpdate};
+use domain::entity::Entity;
+use domain::findings::Indicators;
+use domain::{Finding, FindingClass, FindingId, Host, Severity, Text, Timestamp};
 use host::SystemClock;
-use regions::clock::{Replica, Stamp};
-use regions::threats::{Count, Handling, Said, Status};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::entity::Entity;
-use threat::threats::Indicators;
-use threat::{Host, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp};
 
 /// Text with characters that are special in some output format.
 pub const HOSTILE: &str =
     "a|b=c\\d\"e'\r\nf <!channel> <b>&amp; [g](http://evil.example) *h* x^y\tz";
 
 /// Returns a fixed delivery context.
-pub fn around() -> Around<'static> {
-    Around { now: Timestamp::from_micros(1_782_000_000_000_000), node: "eu-1" }
+pub fn context() -> DeliveryContext<'static> {
+    DeliveryContext { now: Timestamp::from_micros(1_782_000_000_000_000), node: "eu-1" }
 }
 
 /// Returns a scan finding on a host.
-pub fn record(host: &str, severity: Severity) -> Record {
-    record_of(host, ThreatClass::Scan, severity)
+pub fn record(host: &str, severity: Severity) -> ReplicatedFinding {
+    record_with_class(host, FindingClass::Scan, severity)
 }
 
 /// Returns a finding on a host.
-pub fn record_of(host: &str, class: ThreatClass, severity: Severity) -> Record {
-    named(Entity::Host(Host::parse(host)), class, severity, "192.0.2.7:22/tcp", "Ports swept")
+pub fn record_with_class(host: &str, class: FindingClass, severity: Severity) -> ReplicatedFinding {
+    build_record(
+        Entity::Host(Host::parse(host)),
+        class,
+        severity,
+        "192.0.2.7:22/tcp",
+        "Ports swept",
+    )
 }
 
 /// Returns a finding whose every string is [`HOSTILE`].
-pub fn hostile() -> Record {
+pub fn hostile() -> ReplicatedFinding {
     let entity = Entity::User(HOSTILE.into());
-    named(entity, ThreatClass::BruteForce, Severity::High, HOSTILE, HOSTILE)
+    build_record(entity, FindingClass::BruteForce, Severity::High, HOSTILE, HOSTILE)
 }
 
 /// Closes a finding as an analyst would.
-pub fn closed(mut record: Record) -> Record {
-    let (mut handling, replica) = (Handling::default(), Replica { node: 1, incarnation: 1 });
+pub fn closed(mut record: ReplicatedFinding) -> ReplicatedFinding {
+    let (mut triage, replica) = (TriageState::default(), Replica { node: 1, incarnation: 1 });
     let stamp = Stamp { wall: Timestamp::from_micros(1), counter: 0, replica };
-    handling.say(&Said { status: Some(Status::Closed), ..Said::default() }, stamp);
-    record.handle(&handling);
+    triage.apply(
+        &TriageUpdate { status: Some(TriageStatus::Closed), ..TriageUpdate::default() },
+        stamp,
+    );
+    record.merge_triage(&triage);
     record
 }
 
-fn named(
+fn build_record(
     entity: Entity,
-    class: ThreatClass,
+    class: FindingClass,
     severity: Severity,
     target: &str,
     rule: &str,
-) -> Record {
+) -> ReplicatedFinding {
     let first_seen = Timestamp::from_micros(1_781_999_000_000_000);
     let one =
-        |text: &str| Indicators { kept: BTreeMap::from([(Text::from(text), 1)]), turned_away: 0 };
-    let threat = Threat {
-        id: ThreatId::of(&entity, class, first_seen.hour()),
+        |text: &str| Indicators { counts: BTreeMap::from([(Text::from(text), 1)]), overflow: 0 };
+    let finding = Finding {
+        id: FindingId::new(&entity, class, first_seen.hour()),
         entity,
         class,
         technique: class.technique().map(Text::from),
@@ -76,32 +85,35 @@ fn named(
         missing: BTreeMap::new(),
         labels: Indicators::default(),
     };
-    Record::of(&threat, Count { source: 1, segment: 1, offset: 100, verdicts: 42 })
+    ReplicatedFinding::from_finding(
+        &finding,
+        SourceCount { source: 1, segment: 1, offset: 100, verdicts: 42 },
+    )
 }
 
 /// Returns a notice whose every string is hostile.
-pub fn hostile_story() -> Story {
+pub fn hostile_notice() -> IncidentNotice {
     let record = hostile();
     let known = BTreeMap::from([(record.id, (record, None))]);
-    let mut story = fold(&known, 1_000_000_000_000).stories.remove(0);
-    story.incident.advice += HOSTILE;
-    story
+    let mut notice = group(&known, 1_000_000_000_000).notices.remove(0);
+    notice.incident.advice += HOSTILE;
+    notice
 }
 
 /// Compares with a golden file; `UPDATE_GOLDEN=1` rewrites it.
-pub fn golden(name: &str, got: &str) {
+pub fn golden(name: &str, actual: &str) {
     let path = format!("{}/tests/golden/{name}", env!("CARGO_MANIFEST_DIR"));
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
         std::fs::create_dir_all(std::path::Path::new(&path).parent().unwrap()).unwrap();
-        std::fs::write(&path, got).unwrap();
+        std::fs::write(&path, actual).unwrap();
     }
     let golden = std::fs::read_to_string(&path).unwrap_or_default();
-    assert_eq!(got, golden, "UPDATE_GOLDEN=1 writes {path} anew");
+    assert_eq!(actual, golden, "UPDATE_GOLDEN=1 writes {path} anew");
 }
 
 /// The notification service of a single-node cluster.
 pub struct TestNode {
-    pub sinks: Arc<Sinks>,
+    pub sinks: Arc<Notifier>,
     pub running: TestMember,
     _dir: tempfile::TempDir,
 }
@@ -110,14 +122,14 @@ impl TestNode {
     pub async fn start() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let spec = MemberSpec { name: "eu-1", id: Some(1), incarnation: 1, seed: "" };
-        let running = TestNetwork::default().start(spec, dir.path(), Arc::new(Silent)).await;
+        let running = TestNetwork::default().start(spec, dir.path(), Arc::new(NoopHandler)).await;
         let member = &running.member;
-        let sinks = Sinks::new(Needs {
-            fabric: Arc::clone(&running.fabric),
-            view: member.view(),
+        let sinks = Notifier::new(NotifierDeps {
+            transport: Arc::clone(&running.fabric),
+            view: member.reader(),
             me: member.me().clone(),
             cluster: Arc::new(cluster_view(member)),
-            threats: Arc::clone(member.replication()),
+            findings: Arc::clone(member.replication()),
             data: dir.path().to_owned(),
             losses: Default::default(),
             clock: Arc::new(SystemClock::start()),

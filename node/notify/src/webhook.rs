@@ -1,14 +1,16 @@
 //! Delivers to a webhook, signed according to Standard Webhooks 1.0. Each change of a finding is
 //! one request.
 
-use super::change::Change;
+use super::change::FindingUpdate;
 use super::config::Secret;
-use super::sending::{Answer, Around, Feeds, Http, Step, once};
+use super::protocol::{
+    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, single_request,
+};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use host::address::{Allowed, place};
+use host::address::{EgressPolicy, url_host};
 use pipeline::findings::Activity;
-use pipeline::findings::view::ThreatView;
+use pipeline::findings::view::FindingView;
 use ring::hmac;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -16,15 +18,16 @@ use text::time;
 use utoipa::ToSchema;
 
 /// The prefix of a signing secret.
-const MARK: &str = "whsec_";
+const SECRET_PREFIX: &str = "whsec_";
 
 /// The valid key lengths, in bytes.
-const KEY: std::ops::RangeInclusive<usize> = 24..=64;
+const KEY_BYTES: std::ops::RangeInclusive<usize> = 24..=64;
 
 /// A webhook endpoint.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Webhook {
+#[schema(as = Webhook)]
+pub struct WebhookChannel {
     /// URL of the endpoint.
     #[schema(value_type = String, example = "https://soar.example.com/findings")]
     url: Secret,
@@ -35,7 +38,7 @@ pub struct Webhook {
 
 /// Formats random bytes as a signing secret.
 pub fn secret(random: &[u8; 32]) -> String {
-    format!("{MARK}{}", STANDARD.encode(random))
+    format!("{SECRET_PREFIX}{}", STANDARD.encode(random))
 }
 
 /// Returns the signature of a request.
@@ -46,52 +49,57 @@ fn sign(key: &[u8], id: &str, at: i64, body: &[u8]) -> String {
     format!("v1,{}", STANDARD.encode(hmac::sign(&key, &signed)))
 }
 
-impl Webhook {
+impl WebhookChannel {
     pub const fn new(url: Secret, secret: Secret) -> Self {
         Self { url, secret }
     }
 
     fn key(&self) -> Option<Vec<u8>> {
-        let bytes = STANDARD.decode(self.secret.show().strip_prefix(MARK)?).ok()?;
-        KEY.contains(&bytes.len()).then_some(bytes)
+        let bytes = STANDARD.decode(self.secret.expose().strip_prefix(SECRET_PREFIX)?).ok()?;
+        KEY_BYTES.contains(&bytes.len()).then_some(bytes)
     }
 
     /// Validates the settings.
     ///
     /// # Errors
     /// Returns a description of the invalid value.
-    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
-        allowed.check_url(self.url.show())?;
-        let wrong = "secret: `whsec_` and 24 to 64 random bytes as Base64";
-        self.key().map(drop).ok_or_else(|| wrong.to_owned())
+    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        policy.check_url(self.url.expose())?;
+        let invalid = "secret: `whsec_` and 24 to 64 random bytes as Base64";
+        self.key().map(drop).ok_or_else(|| invalid.to_owned())
     }
 
     /// Returns the destination, for display.
-    pub fn place(&self) -> String {
-        place(self.url.show())
+    pub fn destination(&self) -> String {
+        url_host(self.url.expose())
     }
 }
 
-impl Feeds for Webhook {
-    fn step(&self, changes: &[Change], around: Around<'_>, answers: &[Answer]) -> Step {
+impl MachineChannel for WebhookChannel {
+    fn step(
+        &self,
+        changes: &[FindingUpdate],
+        ctx: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
         let Some(change) = changes.first() else {
-            return Step::Over(super::sending::Judged::Taken);
+            return DeliveryStep::Done(super::protocol::SendOutcome::Accepted);
         };
-        once(answers, || {
+        single_request(responses, || {
             let kind = match change.activity {
                 Activity::Create => "finding.created",
                 Activity::Update => "finding.updated",
                 Activity::Close => "finding.closed",
             };
-            let data = ThreatView::from(&change.record);
-            let body = json!({ "type": kind, "timestamp": time(around.now), "data": data });
-            let (id, at) = (change.id(), around.now.secs());
-            let request = Http::json(self.url.show(), &body);
+            let data = FindingView::from(&change.record);
+            let body = json!({ "type": kind, "timestamp": time(ctx.now), "data": data });
+            let (id, at) = (change.id(), ctx.now.secs());
+            let request = HttpRequest::json(self.url.expose(), &body);
             let signature = sign(&self.key().unwrap_or_default(), &id, at, &request.body);
             request
-                .with("webhook-id", id)
-                .with("webhook-timestamp", at.to_string())
-                .with("webhook-signature", signature)
+                .with_header("webhook-id", id)
+                .with_header("webhook-timestamp", at.to_string())
+                .with_header("webhook-signature", signature)
         })
     }
 }
@@ -99,20 +107,21 @@ impl Feeds for Webhook {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sending::Piece;
-    use crate::tests::{around, record};
-    use threat::Severity;
+    use crate::protocol::Payload;
+    use crate::tests::{context, record};
+    use domain::Severity;
 
     #[test]
-    fn a_request_is_signed_over_its_id_time_and_body() {
+    fn signature_covers_id_time_and_body() {
         let secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
-        let hook = Webhook::new(
+        let hook = WebhookChannel::new(
             Secret::new("https://soar.example.com/a".into()),
             Secret::new(secret.into()),
         );
-        hook.check(Allowed::default()).unwrap();
-        let change = Change::since(None, record("10.0.0.5", Severity::High));
-        let Step::Send(Piece::Http(sent)) = hook.step(std::slice::from_ref(&change), around(), &[])
+        hook.check(EgressPolicy::default()).unwrap();
+        let change = FindingUpdate::since(None, record("10.0.0.5", Severity::High));
+        let DeliveryStep::Send(Payload::Http(sent)) =
+            hook.step(std::slice::from_ref(&change), context(), &[])
         else {
             panic!("nothing is sent")
         };
@@ -129,9 +138,9 @@ mod tests {
     }
 
     #[test]
-    fn signatures_are_those_of_the_standard() {
+    fn signature_matches_reference_vector() {
         // The test vector of the reference libraries.
-        let hook = Webhook::new(
+        let hook = WebhookChannel::new(
             Secret::default(),
             Secret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw".into()),
         );

@@ -7,27 +7,27 @@
 //! Dispatch waits while a shard has no credits (backpressure). A barrier gives the findings actor
 //! the positions of all sources, so that positions, counts and findings are committed atomically.
 
-use actors::detection::current::Current;
+use actors::detection::findings::{Barrier, FindingsMessage};
 use actors::detection::models::ModelHost;
-use actors::detection::threats::{Barrier, ThreatsMessage};
-use actors::detection::{Deal, FeaturesMessage};
+use actors::detection::provider::ValueProvider;
+use actors::detection::{FeaturesMessage, ShardBatch};
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::ports::Clock;
 use detection::bundle::Bundle;
-use detection::features::{Around, Surroundings};
+use detection::features::{CrossShardState, EventContext};
 use detection::rules::RuleSet;
-use intake::{BATCH_BYTES, weight};
+use domain::entropy::mix64;
+use domain::limits::{JOINED_EVENTS, MAX_BATCH_EVENTS, MAX_JOINED_BATCHES};
+use domain::{EntityId, EventBatch};
+use parsers::{MAX_BATCH_WEIGHT, weight};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::entropy::mix64;
-use threat::limits::{BATCH_EVENTS, JOINED_BATCHES, JOINED_EVENTS};
-use threat::{EntityId, EventBatch};
 
 /// Batches that are being coalesced.
-struct Hand {
+struct PendingBatch {
     batch: EventBatch,
-    around: Vec<Around>,
+    context: Vec<EventContext>,
     weight: usize,
     bundle: Option<Arc<Bundle>>,
     rules: Arc<RuleSet>,
@@ -35,62 +35,62 @@ struct Hand {
     read_at: Duration,
 }
 
-impl Hand {
+impl PendingBatch {
     fn is_full(&self) -> bool {
         self.batch.events.len() >= JOINED_EVENTS
-            || self.batch.joined.len() >= JOINED_BATCHES
-            || self.weight >= BATCH_BYTES
+            || self.batch.joined.len() >= MAX_JOINED_BATCHES
+            || self.weight >= MAX_BATCH_WEIGHT
     }
 
-    fn goes_with(&self, bundle: Option<&Arc<Bundle>>, rules: &Arc<RuleSet>) -> bool {
+    fn is_compatible(&self, bundle: Option<&Arc<Bundle>>, rules: &Arc<RuleSet>) -> bool {
         self.bundle.as_ref().map(Arc::as_ptr) == bundle.map(Arc::as_ptr)
             && Arc::ptr_eq(&self.rules, rules)
     }
 }
 
 /// Partitions batches by entity and sends them to the shards.
-pub struct Dealer {
+pub struct ShardDispatcher {
     /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
     /// The state that spans shards.
-    pub surroundings: Surroundings,
+    pub cross_shard: CrossShardState,
     /// Whether batches may wait for models, which is only acceptable for finite sources.
-    pub patient: bool,
+    pub wait_for_models: bool,
     /// The number of batches dispatched.
-    pub dealt: u64,
+    pub dispatched: u64,
     /// The number of times dispatch stalled on a shard without credits.
-    pub held_back: u64,
+    pub stalls: u64,
     /// The number of events dispatched.
     events: u64,
-    hand: Option<Hand>,
-    threats: Inbox<ThreatsMessage>,
+    pending: Option<PendingBatch>,
+    findings: Inbox<FindingsMessage>,
     models: ModelHost,
-    rules: Arc<dyn Current<RuleSet>>,
+    rules: Arc<dyn ValueProvider<RuleSet>>,
     /// The rules used for the previous batch.
-    matched: Option<Arc<RuleSet>>,
+    last_rules: Option<Arc<RuleSet>>,
     clock: Arc<dyn Clock>,
 }
 
-impl Dealer {
+impl ShardDispatcher {
     pub fn new(
         shards: Vec<CreditedRef<FeaturesMessage>>,
-        threats: Inbox<ThreatsMessage>,
+        findings: Inbox<FindingsMessage>,
         models: ModelHost,
-        rules: Arc<dyn Current<RuleSet>>,
-        patient: bool,
+        rules: Arc<dyn ValueProvider<RuleSet>>,
+        wait_for_models: bool,
         clock: Arc<dyn Clock>,
     ) -> Self {
         Self {
             shards,
-            surroundings: Surroundings::default(),
-            patient,
-            dealt: 0,
-            held_back: 0,
+            cross_shard: CrossShardState::default(),
+            wait_for_models,
+            dispatched: 0,
+            stalls: 0,
             events: 0,
-            hand: None,
-            threats,
+            pending: None,
+            findings,
             models,
-            matched: None,
+            last_rules: None,
             rules,
             clock,
         }
@@ -104,62 +104,80 @@ impl Dealer {
 
     /// Dispatches a non-empty batch. Either all of it is dispatched or the node exits. The batch
     /// may be buffered until [`Self::flush`] or a barrier.
-    pub async fn deal(&mut self, mut batch: EventBatch) {
+    pub async fn dispatch(&mut self, mut batch: EventBatch) {
         let read_at = self.clock.now();
-        batch.sequence = self.dealt;
-        if self.patient && !self.models.is_ready(self.dealt, self.events) {
+        batch.sequence = self.dispatched;
+        if self.wait_for_models && !self.models.is_ready(self.dispatched, self.events) {
             self.flush().await;
-            self.models.ready(self.dealt, self.events).await;
+            self.models.wait_ready(self.dispatched, self.events).await;
         }
-        let (bundle, rules) = (self.models.bundle_for(self.dealt, self.patient), self.rules());
-        if self.hand.as_ref().is_some_and(|hand| !hand.goes_with(bundle.as_ref(), &rules)) {
+        let (bundle, rules) =
+            (self.models.bundle_for(self.dispatched, self.wait_for_models), self.rules());
+        if self
+            .pending
+            .as_ref()
+            .is_some_and(|pending| !pending.is_compatible(bundle.as_ref(), &rules))
+        {
             self.flush().await;
         }
-        self.dealt += 1;
+        self.dispatched += 1;
         self.events += batch.events.len() as u64;
-        let mut around = self.surroundings.observe(&batch);
+        let mut context = self.cross_shard.observe(&batch);
         let weight = batch.events.iter().map(weight).sum();
-        match &mut self.hand {
-            Some(hand) => {
+        match &mut self.pending {
+            Some(pending) => {
                 // Reserve once, to avoid copying on every doubling.
-                if hand.batch.joined.is_empty() {
-                    let first = hand.around.len().max(1);
-                    let room = (JOINED_EVENTS + BATCH_EVENTS).saturating_sub(first);
-                    hand.batch
-                        .bytes
-                        .reserve((hand.batch.bytes.len() / first * room).min(BATCH_BYTES));
-                    hand.batch.events.reserve(room);
-                    hand.around.reserve(room);
+                if pending.batch.joined.is_empty() {
+                    let first = pending.context.len().max(1);
+                    let additional = (JOINED_EVENTS + MAX_BATCH_EVENTS).saturating_sub(first);
+                    pending.batch.bytes.reserve(
+                        (pending.batch.bytes.len() / first * additional).min(MAX_BATCH_WEIGHT),
+                    );
+                    pending.batch.events.reserve(additional);
+                    pending.context.reserve(additional);
                 }
-                hand.batch.join(batch);
-                hand.around.append(&mut around);
-                hand.weight += weight;
+                pending.batch.join(batch);
+                pending.context.append(&mut context);
+                pending.weight += weight;
             }
-            None => self.hand = Some(Hand { batch, around, weight, bundle, rules, read_at }),
+            None => {
+                self.pending = Some(PendingBatch { batch, context, weight, bundle, rules, read_at })
+            }
         }
-        if self.hand.as_ref().is_some_and(Hand::is_full) {
+        if self.pending.as_ref().is_some_and(PendingBatch::is_full) {
             self.flush().await;
         }
     }
 
     /// Sends the buffered batches to the shards.
     pub async fn flush(&mut self) {
-        let Some(Hand { batch, around, bundle, rules, read_at, .. }) = self.hand.take() else {
+        let Some(PendingBatch { batch, context, bundle, rules, read_at, .. }) = self.pending.take()
+        else {
             return;
         };
         let mut rows: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
         for (row, event) in (0u32..).zip(&batch.events) {
             rows.entry(self.shard(event.entity_id())).or_default().push(row);
         }
-        let (batch, around, parts) = (Arc::new(batch), Arc::new(around), rows.len());
+        let (batch, context, parts) = (Arc::new(batch), Arc::new(context), rows.len());
         for (shard, rows) in rows {
-            let (batch, around, bundle) = (Arc::clone(&batch), Arc::clone(&around), bundle.clone());
+            let (batch, context, bundle) =
+                (Arc::clone(&batch), Arc::clone(&context), bundle.clone());
             let rules = Arc::clone(&rules);
-            let discarded = self.surroundings.take_losses();
-            let deal = Deal { batch, around, discarded, rows, parts, bundle, rules, read_at };
+            let discarded = self.cross_shard.take_losses();
+            let shard_batch = ShardBatch {
+                batch,
+                contexts: context,
+                discarded,
+                rows,
+                parts,
+                bundle,
+                rules,
+                read_at,
+            };
             let to = &self.shards[shard];
-            if let Err(refused) = to.try_send(FeaturesMessage::Deal(deal)) {
-                self.held_back += 1;
+            if let Err(refused) = to.try_send(FeaturesMessage::Process(shard_batch)) {
+                self.stalls += 1;
                 to.send(refused.into_message()).await;
             }
         }
@@ -167,12 +185,12 @@ impl Dealer {
 
     /// Returns the rules for the next batch, first announcing any change to the correlation stage.
     fn rules(&mut self) -> Arc<RuleSet> {
-        let rules = self.rules.now();
-        if !self.matched.as_ref().is_some_and(|matched| Arc::ptr_eq(&rules, matched)) {
-            let message = ThreatsMessage::Rules(self.dealt, Arc::clone(&rules));
+        let rules = self.rules.current();
+        if !self.last_rules.as_ref().is_some_and(|last_rules| Arc::ptr_eq(&rules, last_rules)) {
+            let message = FindingsMessage::Rules(self.dispatched, Arc::clone(&rules));
             // The findings actor is only gone during shutdown; its supervisor reports the reason.
-            let _ending = self.threats.send(message).is_err();
-            self.matched = Some(Arc::clone(&rules));
+            let _shutting_down = self.findings.send(message).is_err();
+            self.last_rules = Some(Arc::clone(&rules));
         }
         rules
     }
@@ -181,8 +199,8 @@ impl Dealer {
     /// `positions`.
     pub async fn barrier(&mut self, positions: Barrier) {
         self.flush().await;
-        let message = ThreatsMessage::Barrier(self.dealt, positions);
+        let message = FindingsMessage::Barrier(self.dispatched, positions);
         // The findings actor is only gone during shutdown; its supervisor reports the reason.
-        let _ending = self.threats.send(message).is_err();
+        let _shutting_down = self.findings.send(message).is_err();
     }
 }

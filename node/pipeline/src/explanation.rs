@@ -4,24 +4,24 @@ use crate::recorder::find_bundle;
 use actors::ports;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use detection::dossier::{Dossier, Verified, dossier, verify};
+use detection::dossier::{Dossier, Verification, dossier, verify};
+use domain::{Example, FindingId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::Store;
-use threat::{Example, ThreatId};
 
 /// A verdict with its explanation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Explained {
+pub struct ExplainedVerdict {
     /// The verdict, with its record and most distinctive features.
     pub example: Example,
-    pub models: Models,
+    pub models: ModelExplanation,
 }
 
 /// The models' explanation of a verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Models {
+pub enum ModelExplanation {
     /// No models existed yet, so the rules decided.
     Learning,
     /// The model bundle has been deleted.
@@ -33,24 +33,26 @@ pub enum Models {
         /// The decision paths, nearest benign events and smallest counterfactual found.
         dossier: Box<Dossier>,
         /// The result of rescoring, if it was requested.
-        verified: Option<Verified>,
+        verified: Option<Verification>,
     },
 }
 
-impl Explained {
+impl ExplainedVerdict {
     /// Returns whether verification, if requested, succeeded.
-    pub fn holds(&self) -> bool {
+    pub fn is_verified(&self) -> bool {
         match &self.models {
-            Models::Learning | Models::OtherClass => true,
-            Models::Gone => false,
-            Models::Decided { verified, .. } => verified.as_ref().is_none_or(Verified::holds),
+            ModelExplanation::Learning | ModelExplanation::OtherClass => true,
+            ModelExplanation::Gone => false,
+            ModelExplanation::Decided { verified, .. } => {
+                verified.as_ref().is_none_or(Verification::is_exact)
+            }
         }
     }
 }
 
 /// Options for [`explain`]. A counterfactual must get under `budget`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Depth {
+pub struct ExplainOptions {
     pub budget: Budget,
     /// Whether to rescore the verdicts and compare the results bit for bit.
     pub verify: bool,
@@ -60,7 +62,11 @@ pub struct Depth {
 ///
 /// # Errors
 /// Fails if the store fails or its contents are inconsistent.
-pub fn explain(store: &Store, id: ThreatId, depth: &Depth) -> Result<Vec<Explained>, Error> {
+pub fn explain(
+    store: &Store,
+    id: FindingId,
+    options: &ExplainOptions,
+) -> Result<Vec<ExplainedVerdict>, Error> {
     // Cache the bundles: a finding uses few, and each is slow to load.
     let mut bundles = BTreeMap::new();
     let mut all = Vec::new();
@@ -70,23 +76,27 @@ pub fn explain(store: &Store, id: ThreatId, depth: &Depth) -> Result<Vec<Explain
             bundles.insert(id, find_bundle(store, id)?);
         }
         let models = match bundles.get(&id) {
-            None => Models::Learning,
-            Some(None) => Models::Gone,
-            Some(Some(bundle)) => decided(bundle, &example, depth)?,
+            None => ModelExplanation::Learning,
+            Some(None) => ModelExplanation::Gone,
+            Some(Some(bundle)) => explain_example(bundle, &example, options)?,
         };
-        all.push(Explained { example, models });
+        all.push(ExplainedVerdict { example, models });
     }
     Ok(all)
 }
 
-fn decided(bundle: &Bundle, example: &Example, depth: &Depth) -> Result<Models, Error> {
+fn explain_example(
+    bundle: &Bundle,
+    example: &Example,
+    options: &ExplainOptions,
+) -> Result<ModelExplanation, Error> {
     let Example { verdict, class, replay, .. } = example;
     if !bundle.classes.contains_key(class) {
-        return Ok(Models::OtherClass);
+        return Ok(ModelExplanation::OtherClass);
     }
-    let dossier = Box::new(dossier(bundle, *class, replay, &depth.budget)?);
-    let verified = depth.verify.then(|| verify(bundle, *class, verdict, replay)).transpose()?;
-    Ok(Models::Decided { dossier, verified })
+    let dossier = Box::new(dossier(bundle, *class, replay, &options.budget)?);
+    let verified = options.verify.then(|| verify(bundle, *class, verdict, replay)).transpose()?;
+    Ok(ModelExplanation::Decided { dossier, verified })
 }
 
 /// A failure to explain a finding.

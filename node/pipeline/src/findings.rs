@@ -10,14 +10,14 @@ mod stored;
 pub mod view;
 
 pub use reference::{Error, FindingRef, parse_finding_id, stored_examples};
-pub use stored::{Stored, StoredReplay};
+pub use stored::{StoredReplay, StoredVerdict};
 
 use detection::incidents::target_host;
+use domain::entity::Entity;
+use domain::{Contribution, Example, Finding, Host, Severity, Text};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use text::visible;
-use threat::entity::Entity;
-use threat::{Contribution, Example, Host, Severity, Text, Threat};
 
 /// The OCSF version of the output.
 pub const OCSF_VERSION: &str = "1.8.0";
@@ -55,8 +55,13 @@ impl Activity {
 }
 
 /// Returns a finding as an OCSF object. `version` is the product version.
-pub fn finding(threat: &Threat, examples: &[Example], version: &str, activity: Activity) -> Value {
-    let f = threat;
+pub fn to_ocsf(
+    finding: &Finding,
+    examples: &[Example],
+    version: &str,
+    activity: Activity,
+) -> Value {
+    let f = finding;
     let title = format!("{}: {}", f.class.title(), f.entity);
     let (confidence_id, confidence, score) = confidence(f);
     let mut out = json!({
@@ -83,7 +88,7 @@ pub fn finding(threat: &Threat, examples: &[Example], version: &str, activity: A
         "unmapped": { "watchfire": {
             "class": f.class, "score": f64::from(f.score), "voters": f.voters, "missing": f.missing,
             "rules": f.rules, "targets": f.targets, "labels": f.labels,
-            "examples": examples.iter().map(Stored::from).collect::<Vec<_>>(),
+            "examples": examples.iter().map(StoredVerdict::from).collect::<Vec<_>>(),
         } },
     });
     let analyses = analyses(f, examples);
@@ -95,23 +100,28 @@ pub fn finding(threat: &Threat, examples: &[Example], version: &str, activity: A
     out["evidences"] = Value::Array(evidences);
     // A finding is emitted repeatedly. Derive the event ID from the content, so that only a resend
     // has the same ID.
-    let content = threat::entity::hash_bytes(out.to_string().as_bytes());
+    let content = domain::entity::hash_bytes(out.to_string().as_bytes());
     out["metadata"]["uid"] = Value::String(format!("{}-{content:016x}", f.id));
     out
 }
 
 /// Returns a finding as one line of JSON, without a newline.
-pub fn line(threat: &Threat, examples: &[Example], version: &str, activity: Activity) -> String {
-    finding(threat, examples, version, activity).to_string()
+pub fn to_ocsf_line(
+    finding: &Finding,
+    examples: &[Example],
+    version: &str,
+    activity: Activity,
+) -> String {
+    to_ocsf(finding, examples, version, activity).to_string()
 }
 
 /// Returns whether rules alone produced the finding, with no detector vote.
-fn by_rules(f: &Threat) -> bool {
-    f.voters.values().all(|&n| n == 0) && !f.rules.kept.is_empty()
+fn is_rule_based(f: &Finding) -> bool {
+    f.voters.values().all(|&n| n == 0) && !f.rules.counts.is_empty()
 }
 
-fn info(f: &Threat, examples: &[Example], title: &str, version: &str) -> Value {
-    let (type_id, kind, name) = if by_rules(f) {
+fn info(f: &Finding, examples: &[Example], title: &str, version: &str) -> Value {
+    let (type_id, kind, name) = if is_rule_based(f) {
         let rule = f.rules.top().first().map_or("rules".to_owned(), |(r, _)| r.to_string());
         (1, "Rule", rule)
     } else {
@@ -122,9 +132,9 @@ fn info(f: &Threat, examples: &[Example], title: &str, version: &str) -> Value {
         "analytic": { "type_id": type_id, "type": kind, "name": name, "version": version },
         "first_seen_time": f.first_seen.millis(), "last_seen_time": f.last_seen.millis(),
     });
-    let told = examples.iter().flat_map(|e| &e.verdict.rules);
-    let told = told.filter(|r| r.severity >= Severity::Low).filter_map(|r| r.technique.as_ref());
-    let others: BTreeSet<&Text> = told.filter(|t| f.technique.as_ref() != Some(t)).collect();
+    let hits = examples.iter().flat_map(|e| &e.verdict.rules);
+    let hits = hits.filter(|r| r.severity >= Severity::Low).filter_map(|r| r.technique.as_ref());
+    let others: BTreeSet<&Text> = hits.filter(|t| f.technique.as_ref() != Some(t)).collect();
     let attacks: Vec<Value> = f.technique.iter().chain(others).map(|t| attack(t)).collect();
     if !attacks.is_empty() {
         info["attacks"] = Value::Array(attacks);
@@ -142,7 +152,7 @@ fn attack(technique: &str) -> Value {
     }
 }
 
-fn description(f: &Threat) -> String {
+fn description(f: &Finding) -> String {
     let targets = f.targets.top();
     let towards = match targets.first() {
         None => String::new(),
@@ -161,8 +171,8 @@ fn description(f: &Threat) -> String {
 /// Derives the OCSF confidence from the share of positive votes: two of three, which a verdict
 /// needs, is Medium, and nearly all is High. Rules alone give Medium, because they are exact but
 /// lack context.
-fn confidence(f: &Threat) -> (u32, &'static str, u64) {
-    if by_rules(f) {
+fn confidence(f: &Finding) -> (u32, &'static str, u64) {
+    if is_rule_based(f) {
         return (2, "Medium", 50);
     }
     let votes: u64 = f.voters.values().sum();
@@ -176,13 +186,13 @@ fn confidence(f: &Threat) -> (u32, &'static str, u64) {
 
 /// Returns a risk score from 0 to 100: 20 points per severity level, plus up to 20 for the anomaly
 /// score (capped at 5) to rank findings of equal severity.
-fn risk(f: &Threat) -> u32 {
+fn risk(f: &Finding) -> u32 {
     let base = u32::from(f.severity.id() - 1) * 20;
     base + (f.score.clamp(0.0, 5.0) * 4.0).round() as u32
 }
 
 /// Returns the key and object of an entity as an OCSF endpoint or user.
-fn party(entity: &Entity) -> Option<(&'static str, Value)> {
+fn actor_object(entity: &Entity) -> Option<(&'static str, Value)> {
     match entity {
         Entity::Host(h) => Some(("src_endpoint", endpoint(h, None))),
         Entity::User(u) => Some(("user", json!({ "name": u }))),
@@ -204,9 +214,9 @@ fn endpoint(host: &Host, port: Option<u16>) -> Value {
 
 /// Returns one evidence per example, with its record, actor and the target named in its summary,
 /// plus one per remaining target.
-fn evidences(f: &Threat, examples: &[Example]) -> Vec<Value> {
-    let who = || -> Map<_, _> {
-        party(&f.entity).map(|(name, it)| (name.to_owned(), it)).into_iter().collect()
+fn evidences(f: &Finding, examples: &[Example]) -> Vec<Value> {
+    let actor = || -> Map<_, _> {
+        actor_object(&f.entity).map(|(name, it)| (name.to_owned(), it)).into_iter().collect()
     };
     // A name without a port is a host or a domain.
     let host = |t: &Text| target_host(t).unwrap_or_else(|| (Host::Name(t.clone()), None));
@@ -214,12 +224,12 @@ fn evidences(f: &Threat, examples: &[Example]) -> Vec<Value> {
     let mut shown = BTreeSet::new();
     let mut out = Vec::new();
     for e in examples {
-        let mut evidence = who();
+        let mut evidence = actor();
         let named = |(host, _): &(Host, _)| e.summary.contains(&host.to_string());
-        if let Some(place) = targets.iter().position(named) {
-            let (host, port) = &targets[place];
+        if let Some(index) = targets.iter().position(named) {
+            let (host, port) = &targets[index];
             evidence.insert("dst_endpoint".to_owned(), endpoint(host, *port));
-            shown.insert(place);
+            shown.insert(index);
         }
         let data = json!({
             "raw": visible(&e.raw), "summary": visible(&e.summary), "source": e.source,
@@ -230,18 +240,18 @@ fn evidences(f: &Threat, examples: &[Example]) -> Vec<Value> {
         out.push(Value::Object(evidence));
     }
     for (_, (host, port)) in targets.iter().enumerate().filter(|(i, _)| !shown.contains(i)) {
-        let mut evidence = who();
+        let mut evidence = actor();
         evidence.insert("dst_endpoint".to_owned(), endpoint(host, *port));
         out.push(Value::Object(evidence));
     }
     if out.is_empty() && !matches!(f.entity, Entity::Source(_)) {
-        out.push(Value::Object(who()));
+        out.push(Value::Object(actor()));
     }
     out
 }
 
 /// Returns the affected internal resources: the entity if it is internal, and internal targets.
-fn resources(f: &Threat) -> Vec<Value> {
+fn resources(f: &Finding) -> Vec<Value> {
     let mut out = Vec::new();
     match &f.entity {
         Entity::Host(h) if h.is_internal() => {
@@ -263,7 +273,7 @@ fn resources(f: &Threat) -> Vec<Value> {
 
 /// Returns the values to pivot on, each with the path of its first occurrence in the evidences.
 fn observables(evidences: &[Value]) -> Vec<Value> {
-    const PLACES: [(&str, &str, u32, &str); 5] = [
+    const FIELDS: [(&str, &str, u32, &str); 5] = [
         ("src_endpoint", "ip", 2, "IP Address"),
         ("src_endpoint", "hostname", 1, "Hostname"),
         ("user", "name", 4, "User Name"),
@@ -273,7 +283,7 @@ fn observables(evidences: &[Value]) -> Vec<Value> {
     let mut out = Vec::new();
     let mut seen = BTreeSet::new();
     for (i, evidence) in evidences.iter().enumerate() {
-        for (object, attribute, id, kind) in PLACES {
+        for (object, attribute, id, kind) in FIELDS {
             let Some(value) = evidence[object][attribute].as_str() else { continue };
             if seen.insert((id, value)) {
                 let name = format!("evidences[{i}].{object}.{attribute}");
@@ -290,7 +300,7 @@ fn observation(value: String, count: u64) -> Value {
 
 /// Compares observed values with their baselines, for the first example that has feature
 /// contributions.
-fn analyses(f: &Threat, examples: &[Example]) -> Vec<Value> {
+fn analyses(f: &Finding, examples: &[Example]) -> Vec<Value> {
     let Some(e) = examples.iter().find(|e| !e.contributions.is_empty()) else {
         return Vec::new();
     };
@@ -328,10 +338,10 @@ fn baseline(c: &Contribution) -> Option<Value> {
             "observed_pattern": "5th, 50th and 95th percentile of benign rows",
         }));
     }
-    let words = c.frequency_words()?;
+    let pattern = c.describe_frequency()?;
     Some(json!({
         "observation_parameter": c.feature,
         "observations": [observation(c.observed.to_string(), 1)],
-        "observed_pattern": words,
+        "observed_pattern": pattern,
     }))
 }

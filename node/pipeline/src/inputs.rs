@@ -3,36 +3,37 @@
 //! Reads run on the blocking thread pool; decoding does not. A followed log is a chain of segments,
 //! one per rotated file, and each is decoded from its own start.
 
-mod beginning;
 mod error;
+mod peek;
 mod resume;
-mod sorting;
+mod sorter;
 
-pub use beginning::beginning;
 pub use error::{Error, reason};
+pub use peek::start_time;
 pub use resume::follow_position;
 
-use crate::recognition::Kinds;
-use detection::quality::Quality;
-use host::clock::date;
+use crate::recognition::UntypedCounts;
+use detection::quality::QualityMonitor;
+use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
+use host::clock::set_reference_date;
 use host::follow::POLL_INTERVAL;
 use host::{
-    ByteSource, Datagrams, FollowCheckpoint, Follower, Place, Received, Segment, Start, Step,
+    ByteSource, DatagramStats, FollowCheckpoint, FollowStart, Follower, InputLocation, Segment,
+    Step, UdpReceiver,
 };
-use intake::{Checkpoint, Decoder, Options};
+use parsers::{Checkpoint, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
-use sorting::{Sorting, Turned};
+use sorter::{ReverseStep, Sorter};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{EventBatch, IntakeCounts, SourceId, Timestamp};
 
 /// Problems retained per input, such as rotation gaps or a corrupt end.
-const PROBLEMS: usize = 20;
+const MAX_PROBLEMS: usize = 20;
 
 /// The position of an input after its last dispatched batch.
 #[derive(Serialize, Deserialize)]
-struct Stored {
+struct StoredPosition {
     follow: Option<Vec<u8>>,
     decoder: Checkpoint,
     earlier: IntakeCounts,
@@ -44,22 +45,22 @@ const DATAGRAM_INTERVAL: Duration = Duration::from_millis(5);
 enum Reader {
     Once(ByteSource),
     Follow(Box<Follower>),
-    Datagrams(Datagrams),
+    Datagrams(UdpReceiver),
 }
 
 /// A decoded batch with the position after it.
-pub struct Ready {
+pub struct ReadyBatch {
     /// The batch, which has no sequence number yet.
     pub batch: EventBatch,
     /// The batch's start time, for merging with other inputs.
-    pub begins: Option<Timestamp>,
+    pub start_time: Option<Timestamp>,
     at: Checkpoint,
     segment: Option<Arc<Segment>>,
     earlier: IntakeCounts,
 }
 
 /// The result of [`Input::advance`].
-pub enum Next {
+pub enum InputPoll {
     /// A batch is ready.
     Ready,
     /// No data is available yet.
@@ -72,37 +73,37 @@ pub enum Next {
 pub struct Input {
     /// The path, or `-` for standard input.
     pub name: String,
-    options: Options,
+    options: DecoderOptions,
     pub id: SourceId,
     reader: Option<Reader>,
     decoder: Decoder,
     /// Sorts records by time. `None` if they are analyzed in arrival order.
-    pub sorting: Option<Sorting>,
+    pub sorter: Option<Sorter>,
     segment: Option<Arc<Segment>>,
     /// The file of a finite run, opened early so that a rotation cannot replace it.
     file: Option<Segment>,
     /// The counts of earlier segments.
     earlier: IntakeCounts,
     /// The next batch, decoded ahead.
-    pub ready: Option<Ready>,
+    pub ready: Option<ReadyBatch>,
     /// The time before which an idle input is not polled again.
-    pub rests_until: Duration,
-    dealt: Option<(Checkpoint, Option<Arc<Segment>>, IntakeCounts)>,
+    pub idle_until: Duration,
+    dispatched: Option<(Checkpoint, Option<Arc<Segment>>, IntakeCounts)>,
     ended: bool,
     /// Set once the current segment is fully read, with the reason for any gap after it. The next
     /// segment starts after its last batch is dispatched.
-    over: Option<Option<String>>,
+    segment_end: Option<Option<String>>,
     /// The counters of a datagram input.
-    pub received: Received,
+    pub received: DatagramStats,
     /// Problems with the input as a whole.
     pub problems: Vec<String>,
     /// The raw bytes read, before decompression.
     pub consumed: u64,
     /// Detects changes in data quality relative to the start of the input. Resuming from a stored
     /// position resets the baseline.
-    pub quality: Quality,
+    pub quality: QualityMonitor,
     /// The kinds of untyped records.
-    pub kinds: Kinds,
+    pub kinds: UntypedCounts,
 }
 
 impl Input {
@@ -110,26 +111,32 @@ impl Input {
     ///
     /// # Errors
     /// Fails if it cannot be opened.
-    pub fn once(id: SourceId, place: &Place, options: &Options) -> Result<Self, Error> {
-        let source = ByteSource::open(place)?;
-        let input = Self::new(id, place.to_string(), options, Reader::Once(source));
+    pub fn open(
+        id: SourceId,
+        location: &InputLocation,
+        options: &DecoderOptions,
+    ) -> Result<Self, Error> {
+        let source = ByteSource::open(location)?;
+        let input = Self::new(id, location.to_string(), options, Reader::Once(source));
         // Standard input may stay open indefinitely, so it is not sorted.
-        let (sorting, file) = match place {
-            Place::File(path) => (Some(Sorting::new(Some(path.clone()))), Segment::open(path)),
-            Place::Stdin => (None, None),
+        let (sorter, file) = match location {
+            InputLocation::File(path) => {
+                (Some(Sorter::new(Some(path.clone()))), Segment::open(path))
+            }
+            InputLocation::Stdin => (None, None),
         };
-        Ok(Self { sorting, file, ..input })
+        Ok(Self { sorter, file, ..input })
     }
 
     /// Reads a possibly long-lived stream to its end, in arrival order.
     ///
     /// # Errors
     /// Fails if the first bytes cannot be read.
-    pub fn reader(
+    pub fn from_reader(
         id: SourceId,
         name: String,
         reader: Box<dyn std::io::Read + Send>,
-        options: &Options,
+        options: &DecoderOptions,
     ) -> Result<Self, Error> {
         let source = ByteSource::new(name.clone(), reader)?;
         Ok(Self::new(id, name, options, Reader::Once(source)))
@@ -137,7 +144,7 @@ impl Input {
 
     /// Reads datagrams indefinitely. There is no resume position, so queued datagrams are lost with
     /// the process.
-    pub fn datagrams(id: SourceId, datagrams: Datagrams, options: &Options) -> Self {
+    pub fn datagrams(id: SourceId, datagrams: UdpReceiver, options: &DecoderOptions) -> Self {
         Self::new(id, datagrams.name(), options, Reader::Datagrams(datagrams))
     }
 
@@ -148,22 +155,22 @@ impl Input {
     pub fn follow(
         id: SourceId,
         path: &Path,
-        options: &Options,
+        options: &DecoderOptions,
         stored: Option<&[u8]>,
     ) -> Result<Self, Error> {
         let name = path.display().to_string();
         let Some(stored) = stored else {
-            let follower = Follower::new(path, Start::Beginning);
+            let follower = Follower::new(path, FollowStart::Beginning);
             return Ok(Self::new(id, name, options, Reader::Follow(Box::new(follower))));
         };
-        let stored: Stored =
+        let stored: StoredPosition =
             serde_json::from_slice(stored).map_err(|e| Error::Position(e.to_string()))?;
         let follower = match &stored.follow {
             Some(at) => Follower::resume(
                 path,
                 &FollowCheckpoint::from_bytes(at).map_err(|e| Error::Position(e.to_string()))?,
             )?,
-            None => Follower::new(path, Start::Beginning),
+            None => Follower::new(path, FollowStart::Beginning),
         };
         let mut input = Self::new(id, name, options, Reader::Follow(Box::new(follower)));
         let mut at = stored.decoder;
@@ -173,48 +180,48 @@ impl Input {
         Ok(input)
     }
 
-    fn new(id: SourceId, name: String, options: &Options, reader: Reader) -> Self {
+    fn new(id: SourceId, name: String, options: &DecoderOptions, reader: Reader) -> Self {
         Self {
             name,
             options: options.clone(),
             id,
             reader: Some(reader),
             decoder: Decoder::new(id, options.clone()),
-            sorting: None,
+            sorter: None,
             segment: None,
             file: None,
             earlier: IntakeCounts::default(),
             ready: None,
-            rests_until: Duration::ZERO,
-            dealt: None,
+            idle_until: Duration::ZERO,
+            dispatched: None,
             ended: false,
-            over: None,
-            received: Received::default(),
+            segment_end: None,
+            received: DatagramStats::default(),
             problems: Vec::new(),
             consumed: 0,
-            quality: Quality::default(),
-            kinds: Kinds::default(),
+            quality: QualityMonitor::default(),
+            kinds: UntypedCounts::default(),
         }
     }
 
     /// Resolves dates without a year relative to `now`, unless a year was configured. A followed
     /// log outlives its initial reference date.
-    pub fn date(&mut self, now: Timestamp) {
+    pub fn update_reference_date(&mut self, now: Timestamp) {
         if self.options.not_after.is_some() {
-            date(&mut self.options, now);
-            self.decoder.date(self.options.reference_year, self.options.not_after);
+            set_reference_date(&mut self.options, now);
+            self.decoder.set_reference_year(self.options.reference_year, self.options.not_after);
         }
     }
 
     /// Returns the bytes buffered for sorting.
-    pub fn held(&self) -> usize {
-        self.sorting.as_ref().map_or(0, Sorting::held)
+    pub fn buffered_bytes(&self) -> usize {
+        self.sorter.as_ref().map_or(0, Sorter::buffered_bytes)
     }
 
     /// Sets the size of the sort buffer, in bytes.
-    pub const fn hold(&mut self, room: usize) {
-        if let Some(sorting) = &mut self.sorting {
-            sorting.room = room;
+    pub const fn set_buffer_limit(&mut self, limit: usize) {
+        if let Some(sorter) = &mut self.sorter {
+            sorter.limit = limit;
         }
     }
 
@@ -222,29 +229,29 @@ impl Input {
     ///
     /// # Errors
     /// Fails if a blocking read panics. Other read errors are recorded in `problems`.
-    pub async fn advance(&mut self, flush: bool) -> Result<Next, Error> {
+    pub async fn advance(&mut self, flush: bool) -> Result<InputPoll, Error> {
         loop {
-            let whole = self.ended || self.over.is_some();
-            if self.ready.is_some() || self.take(whole) {
-                return Ok(Next::Ready);
+            let whole = self.ended || self.segment_end.is_some();
+            if self.ready.is_some() || self.decode_batch(whole) {
+                return Ok(InputPoll::Ready);
             }
             if self.ended {
-                return Ok(Next::Ended);
+                return Ok(InputPoll::Ended);
             }
-            if let Some(gap) = self.over.take() {
+            if let Some(gap) = self.segment_end.take() {
                 self.next_segment(gap);
             }
-            if self.turn().await? {
+            if self.read_reversed().await? {
                 continue;
             }
             match self.read().await? {
                 Step::Idle | Step::Waiting(_) => {
-                    let rest = flush && self.take(true);
-                    return Ok(if rest { Next::Ready } else { Next::Idle });
+                    let rest = flush && self.decode_batch(true);
+                    return Ok(if rest { InputPoll::Ready } else { InputPoll::Idle });
                 }
                 Step::NextSegment { gap } => {
                     self.decoder.finish();
-                    self.over = Some(gap);
+                    self.segment_end = Some(gap);
                 }
                 Step::Data(_) => {}
             }
@@ -254,44 +261,44 @@ impl Input {
     /// Starts the next segment, after all batches of the previous one are dispatched.
     fn next_segment(&mut self, gap: Option<String>) {
         if let Some(gap) = gap {
-            self.problem(gap);
+            self.add_problem(gap);
         }
         self.earlier.add(&self.decoder.counts());
         self.decoder = Decoder::new(self.id, self.options.clone());
         self.segment = None;
     }
 
-    fn problem(&mut self, what: String) {
-        if self.problems.len() < PROBLEMS {
-            self.problems.push(what);
+    fn add_problem(&mut self, problem: String) {
+        if self.problems.len() < MAX_PROBLEMS {
+            self.problems.push(problem);
         }
     }
 
     /// Reads the next part of a log in reverse time order. Returns `false` for other logs.
-    async fn turn(&mut self) -> Result<bool, Error> {
-        let Some(sorting) = &mut self.sorting else { return Ok(false) };
-        match sorting.turn(self.id, &self.options, &mut self.decoder).await {
-            Ok(Turned::No) => return Ok(false),
-            Ok(Turned::More) => {}
-            Ok(Turned::Ended) => self.ended = true,
+    async fn read_reversed(&mut self) -> Result<bool, Error> {
+        let Some(sorter) = &mut self.sorter else { return Ok(false) };
+        match sorter.read_reversed(self.id, &self.options, &mut self.decoder).await {
+            Ok(ReverseStep::Forward) => return Ok(false),
+            Ok(ReverseStep::More) => {}
+            Ok(ReverseStep::Ended) => self.ended = true,
             Err(Error::Panicked) => return Err(Error::Panicked),
             Err(error) => {
-                self.problem(reason(&self.name, &error));
+                self.add_problem(reason(&self.name, &error));
                 self.ended = true;
             }
         }
         Ok(true)
     }
 
-    fn take(&mut self, flush: bool) -> bool {
-        let batch = match &mut self.sorting {
-            Some(sorting) => sorting.next_batch(&mut self.decoder, flush),
+    fn decode_batch(&mut self, flush: bool) -> bool {
+        let batch = match &mut self.sorter {
+            Some(sorter) => sorter.next_batch(&mut self.decoder, flush),
             None => self.decoder.next_batch(flush),
         };
         let Some(mut batch) = batch else { return false };
         batch.segment = self.segment.as_ref().map_or(0, |s| s.number());
-        self.ready = Some(Ready {
-            begins: batch.begins(),
+        self.ready = Some(ReadyBatch {
+            start_time: batch.merge_time(),
             batch,
             at: self.decoder.checkpoint().clone(),
             segment: self.segment.clone(),
@@ -332,7 +339,7 @@ impl Input {
             }
         }
         if let (Reader::Once(source), Ok(Step::Data(0)) | Err(_)) = (&reader, &step) {
-            source.problems().into_iter().for_each(|what| self.problem(what));
+            source.problems().into_iter().for_each(|problem| self.add_problem(problem));
         }
         self.reader = Some(reader);
         self.decoder.push(&bytes);
@@ -345,17 +352,17 @@ impl Input {
             }
             Ok(step) => Ok(step),
             Err(error) => {
-                let why = reason(&self.name, &error);
+                let message = reason(&self.name, &error);
                 if matches!(self.reader, Some(Reader::Follow(_))) {
                     // The failure may be temporary, as with a network mount.
-                    if self.problems.last() != Some(&why) {
-                        tracing::warn!("{}: {why}", self.name);
-                        self.problem(why.clone());
+                    if self.problems.last() != Some(&message) {
+                        tracing::warn!("{}: {message}", self.name);
+                        self.add_problem(message.clone());
                     }
-                    return Ok(Step::Waiting(why));
+                    return Ok(Step::Waiting(message));
                 }
-                self.decoder.abort(&why);
-                self.problem(why);
+                self.decoder.abort(&message);
+                self.add_problem(message);
                 self.ended = true;
                 Ok(Step::Data(0))
             }
@@ -363,8 +370,8 @@ impl Input {
     }
 
     /// Returns whether a read may block indefinitely, as on a pipe.
-    pub const fn may_stall(&self) -> bool {
-        self.sorting.is_none() && matches!(self.reader, Some(Reader::Once(_)))
+    pub const fn can_block(&self) -> bool {
+        self.sorter.is_none() && matches!(self.reader, Some(Reader::Once(_)))
     }
 
     /// Returns the delay before polling an idle input again.
@@ -376,9 +383,9 @@ impl Input {
     }
 
     /// Takes the ready batch and advances the position past it.
-    pub fn deal(&mut self) -> Option<EventBatch> {
-        let Ready { batch, at, segment, earlier, .. } = self.ready.take()?;
-        self.dealt = Some((at, segment, earlier));
+    pub fn take_batch(&mut self) -> Option<EventBatch> {
+        let ReadyBatch { batch, at, segment, earlier, .. } = self.ready.take()?;
+        self.dispatched = Some((at, segment, earlier));
         self.quality.observe(&batch);
         self.kinds.observe(&batch);
         Some(batch)
@@ -389,10 +396,10 @@ impl Input {
     /// # Errors
     /// Fails if the position cannot be encoded.
     pub fn position(&self) -> Result<Option<Vec<u8>>, Error> {
-        let Some((at, segment, earlier)) = &self.dealt else { return Ok(None) };
+        let Some((at, segment, earlier)) = &self.dispatched else { return Ok(None) };
         let follow = segment.as_ref().map(|s| s.checkpoint(at.offset).to_bytes()).transpose();
         let follow = follow.map_err(|e| Error::Position(e.to_string()))?;
-        let stored = Stored { follow, decoder: at.clone(), earlier: *earlier };
+        let stored = StoredPosition { follow, decoder: at.clone(), earlier: *earlier };
         let bytes = serde_json::to_vec(&stored).map_err(|e| Error::Position(e.to_string()))?;
         Ok(Some(bytes))
     }
@@ -415,48 +422,53 @@ mod tests {
     use super::*;
 
     /// Returns the time of a log's first event when it is read at `now` with older `options`.
-    async fn first(log: &'static str, options: &Options, now: Timestamp) -> Timestamp {
+    async fn first_event_time(
+        log: &'static str,
+        options: &DecoderOptions,
+        now: Timestamp,
+    ) -> Timestamp {
         let (id, name) = (SourceId(0), "log".to_owned());
-        let mut input = Input::reader(id, name, Box::new(log.as_bytes()), options).unwrap();
-        input.date(now);
-        assert!(matches!(input.advance(true).await.unwrap(), Next::Ready));
-        input.deal().unwrap().events[0].time
+        let mut input = Input::from_reader(id, name, Box::new(log.as_bytes()), options).unwrap();
+        input.update_reference_date(now);
+        assert!(matches!(input.advance(true).await.unwrap(), InputPoll::Ready));
+        input.take_batch().unwrap().events[0].time
     }
 
     #[tokio::test]
-    async fn what_was_left_out_of_an_input_is_a_problem_of_it() {
+    async fn skipped_bytes_are_reported_as_a_problem() {
         let log = &b"\0\0\0\0Jan 12 10:00:00 gate sshd[1]: hello\n"[..];
         let (id, name) = (SourceId(0), "log".to_owned());
-        let mut input = Input::reader(id, name, Box::new(log), &Options::default()).unwrap();
-        while !matches!(input.advance(true).await.unwrap(), Next::Ended) {
-            input.deal();
+        let mut input =
+            Input::from_reader(id, name, Box::new(log), &DecoderOptions::default()).unwrap();
+        while !matches!(input.advance(true).await.unwrap(), InputPoll::Ended) {
+            input.take_batch();
         }
         assert_eq!((input.counts().events, input.counts().quarantined), (1, 0));
         assert_eq!(input.problems.len(), 1, "{:?}", input.problems);
     }
 
     #[tokio::test]
-    async fn dates_without_a_year_are_of_the_time_at_which_they_are_read() {
+    async fn missing_year_is_inferred_from_read_time() {
         let day = |text: &str| {
             Timestamp::from_micros(text.parse::<jiff::Timestamp>().unwrap().as_microsecond())
         };
         let (started, now) = (day("2025-12-30T10:00:00Z"), day("2026-01-12T10:00:05Z"));
         let log = "Jan 12 10:00:00 gate sshd[1]: hello\n";
-        let mut options = Options::default();
-        date(&mut options, started);
-        assert_eq!(first(log, &options, now).await, day("2026-01-12T10:00:00Z"));
+        let mut options = DecoderOptions::default();
+        set_reference_date(&mut options, started);
+        assert_eq!(first_event_time(log, &options, now).await, day("2026-01-12T10:00:00Z"));
         // The options date from the previous year.
         let (started, now) = (day("2025-12-31T20:00:00Z"), day("2026-01-01T00:00:10Z"));
-        date(&mut options, started);
+        set_reference_date(&mut options, started);
         for (log, time) in [
             ("Jan  1 00:00:05 gate sshd[1]: hello\n", "2026-01-01T00:00:05Z"),
             ("Dec 31 23:59:58 gate sshd[1]: hello\n", "2025-12-31T23:59:58Z"),
         ] {
-            assert_eq!(first(log, &options, now).await, day(time));
+            assert_eq!(first_event_time(log, &options, now).await, day(time));
         }
         // A configured year is not changed.
-        let named = Options { reference_year: 2019, ..Options::default() };
+        let named = DecoderOptions { reference_year: 2019, ..DecoderOptions::default() };
         let log = "Jan 12 10:00:00 gate sshd[1]: hello\n";
-        assert_eq!(first(log, &named, now).await, day("2019-01-12T10:00:00Z"));
+        assert_eq!(first_event_time(log, &named, now).await, day("2019-01-12T10:00:00Z"));
     }
 }

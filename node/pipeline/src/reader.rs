@@ -1,42 +1,42 @@
 //! Reads all inputs of a run and dispatches their batches in event time order, with a barrier twice
 //! a second.
 
-use crate::dispatcher::Dealer;
-use crate::inputs::{Error, Input, Next, reason};
-use crate::recognition::Kinds;
-use actors::detection::threats::Barrier;
+use crate::dispatcher::ShardDispatcher;
+use crate::inputs::{Error, Input, InputPoll, reason};
+use crate::recognition::UntypedCounts;
+use actors::detection::findings::Barrier;
 use actors::observe::Observed;
 use actors::ports::Clock;
 use cluster::BoxFuture;
-use detection::quality::Note;
-use flow::order::ROOM_BYTES;
-use host::Received;
+use detection::quality::QualityIssue;
+use domain::{EventClass, IntakeCounts};
+use flow::reorder::MAX_REORDER_BYTES;
+use host::DatagramStats;
 use host::follow::POLL_INTERVAL;
 use serde::Serialize;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{EventClass, IntakeCounts};
 use tokio::sync::watch;
 
 /// Quarantined records per input that a report shows.
-const QUARANTINE_SHOWN: usize = 20;
+const MAX_QUARANTINE_SAMPLES: usize = 20;
 
 /// The problem reported for an input with no record in any known format.
-const NO_LOG: &str = "not a log in a known format (zeek, suricata eve, syslog, auditd, windows, \
+const NOT_A_LOG: &str = "not a log in a known format (zeek, suricata eve, syslog, auditd, windows, \
                       ocsf, JSON lines, csv); nothing in it was judged";
 
-/// Returns whether `reason` is the text of [`intake::Error::Unknown`].
+/// Returns whether `reason` is the text of [`parsers::Error::Unknown`].
 fn is_unknown(reason: &str) -> bool {
-    reason == intake::Error::Unknown.to_string()
+    reason == parsers::Error::Unknown.to_string()
 }
 
 /// The interval between barriers, and so the work that a crash repeats.
-pub const BARRIER_EVERY: Duration = Duration::from_millis(500);
+pub const BARRIER_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The progress of an [`InputReader`].
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct View {
+pub struct ReadProgress {
     /// The counts across all inputs.
     pub counts: IntakeCounts,
     /// The raw bytes read.
@@ -48,24 +48,24 @@ pub struct View {
 }
 
 /// The reader's next step.
-enum Choice {
+enum NextStep {
     /// Dispatch this input's batch.
     Input(usize),
     /// Wait for more data.
     Idle,
     /// Some inputs ended, so choose again.
-    Again,
+    Retry,
     /// All inputs are exhausted.
     Ended,
 }
 
 /// Files that are open at once and merged by event time; the others wait. A sensor writes a few
 /// dozen logs at a time. Followed logs are all open, and this many are decoded ahead.
-pub const MERGED_INPUTS: usize = 64;
+pub const MAX_MERGED_INPUTS: usize = 64;
 
 /// The outcome of reading one input.
 #[derive(Clone, Debug, Default)]
-pub struct Done {
+pub struct InputSummary {
     pub name: String,
     /// The detected format.
     pub format: String,
@@ -75,60 +75,60 @@ pub struct Done {
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
     /// The counters of a datagram input.
-    pub received: Received,
+    pub received: DatagramStats,
     /// Changes in data quality since the start of the input.
-    pub quality: Vec<Note>,
+    pub quality: Vec<QualityIssue>,
     /// The number of such notes dropped at the limit.
-    pub quality_turned_away: u64,
+    pub quality_dropped: u64,
     /// The records of each class that were compared with the start of the input.
     pub quality_compared: BTreeMap<EventClass, u64>,
     /// The kinds of untyped records.
-    pub kinds: Kinds,
+    pub kinds: UntypedCounts,
     /// The checkpoint from which `--follow` continues a file that was read whole.
     pub end: Option<(String, Vec<u8>)>,
 }
 
 /// Opens an input lazily.
-pub type Open = Box<dyn FnOnce() -> Result<Input, (String, Error)> + Send>;
+pub type InputOpener = Box<dyn FnOnce() -> Result<Input, (String, Error)> + Send>;
 
 /// Merges the inputs of a run and feeds them to the dispatcher.
-pub struct Reading {
+pub struct InputReader {
     inputs: Vec<Input>,
-    waiting: VecDeque<Open>,
-    done: Vec<Done>,
-    done_consumed: u64,
-    dealer: Dealer,
+    waiting: VecDeque<InputOpener>,
+    finished: Vec<InputSummary>,
+    finished_bytes: u64,
+    dispatcher: ShardDispatcher,
     clock: Arc<dyn Clock>,
-    observed: Observed<View>,
+    observed: Observed<ReadProgress>,
     /// The input at which the next round-robin scan starts.
-    turn: usize,
+    scan_start: usize,
     last_barrier: Duration,
     /// The batch count and positions of the last barrier.
-    said: Option<(u64, Barrier)>,
-    view: View,
+    last_positions: Option<(u64, Barrier)>,
+    progress: ReadProgress,
 }
 
-impl Reading {
+impl InputReader {
     /// Creates a reader. Inputs are merged by time if the dispatcher is set up for finite sources.
     pub fn new(
-        inputs: Vec<Open>,
-        dealer: Dealer,
+        inputs: Vec<InputOpener>,
+        dispatcher: ShardDispatcher,
         clock: Arc<dyn Clock>,
-        observed: Observed<View>,
+        observed: Observed<ReadProgress>,
     ) -> Self {
         let last_barrier = clock.now();
         Self {
             inputs: Vec::new(),
             waiting: inputs.into(),
-            done: Vec::new(),
-            done_consumed: 0,
-            dealer,
+            finished: Vec::new(),
+            finished_bytes: 0,
+            dispatcher,
             clock,
             observed,
-            turn: 0,
+            scan_start: 0,
             last_barrier,
-            said: None,
-            view: View::default(),
+            last_positions: None,
+            progress: ReadProgress::default(),
         }
     }
 
@@ -146,22 +146,22 @@ impl Reading {
                     changed = stop.changed() => if changed.is_err() { break } else { continue },
                 };
                 match choice {
-                    Choice::Input(place) => {
-                        if let Some(batch) = self.inputs[place].deal()
+                    NextStep::Input(index) => {
+                        if let Some(batch) = self.inputs[index].take_batch()
                             && !batch.events.is_empty()
                         {
-                            self.dealer.deal(batch).await;
-                            if self.inputs.iter().any(Input::may_stall) {
-                                self.dealer.flush().await;
+                            self.dispatcher.dispatch(batch).await;
+                            if self.inputs.iter().any(Input::can_block) {
+                                self.dispatcher.flush().await;
                             }
                             self.barrier_if_due().await?;
                             self.publish();
                         }
                     }
-                    Choice::Again => {}
-                    Choice::Ended => break,
-                    Choice::Idle => {
-                        self.dealer.flush().await;
+                    NextStep::Retry => {}
+                    NextStep::Ended => break,
+                    NextStep::Idle => {
+                        self.dispatcher.flush().await;
                         self.barrier_if_due().await?;
                         let soonest = self.inputs.iter().map(Input::poll_interval).min();
                         tokio::select! {
@@ -173,103 +173,104 @@ impl Reading {
             }
             self.barrier().await?;
             self.publish();
-            Ok(self.dealer.dealt)
+            Ok(self.dispatcher.dispatched)
         })
     }
 
     /// Selects the input whose next batch starts earliest.
-    async fn choose(&mut self) -> Result<Choice, Error> {
+    async fn choose(&mut self) -> Result<NextStep, Error> {
         self.open();
         let mut idle = false;
         let mut ended = Vec::new();
         // Followed inputs are dispatched on arrival; files are merged by event time.
-        let flush = !self.dealer.patient;
+        let flush = !self.dispatcher.wait_for_models;
         let (now, all) = (self.clock.now(), self.inputs.len());
         let mut ready = self.inputs.iter().filter(|input| input.ready.is_some()).count();
         if flush {
-            self.turn = (self.turn + 1) % all.max(1);
+            self.scan_start = (self.scan_start + 1) % all.max(1);
         }
-        let mut held: usize = self.inputs.iter().map(Input::held).sum();
-        let mut first: Option<(threat::Timestamp, usize)> = None;
-        for place in (self.turn..all).chain(0..self.turn) {
-            let input = &mut self.inputs[place];
+        let mut buffered: usize = self.inputs.iter().map(Input::buffered_bytes).sum();
+        let mut first: Option<(domain::Timestamp, usize)> = None;
+        for index in (self.scan_start..all).chain(0..self.scan_start) {
+            let input = &mut self.inputs[index];
             if input.ready.is_none() {
                 // Polling too often would cut short the grace period of a rotated log.
-                if now < input.rests_until || ready >= MERGED_INPUTS {
+                if now < input.idle_until || ready >= MAX_MERGED_INPUTS {
                     idle = true;
                     continue;
                 }
                 ready += 1;
             }
             if flush {
-                input.date(self.clock.wall());
+                input.update_reference_date(self.clock.wall());
             }
-            held -= input.held();
-            input.hold(ROOM_BYTES.saturating_sub(held));
+            buffered -= input.buffered_bytes();
+            input.set_buffer_limit(MAX_REORDER_BYTES.saturating_sub(buffered));
             let next = input.advance(flush).await?;
-            held += input.held();
+            buffered += input.buffered_bytes();
             match next {
-                Next::Ready => {
-                    let time = input.ready.as_ref().and_then(|r| r.begins);
+                InputPoll::Ready => {
+                    let time = input.ready.as_ref().and_then(|r| r.start_time);
                     // An empty batch only advances a position, so it goes first.
-                    let time = time.unwrap_or(threat::Timestamp::from_micros(i64::MIN));
+                    let time = time.unwrap_or(domain::Timestamp::from_micros(i64::MIN));
                     if first.is_none_or(|(t, _)| time < t) {
-                        first = Some((time, place));
+                        first = Some((time, index));
                     }
                 }
-                Next::Idle => {
-                    input.rests_until = now + input.poll_interval();
+                InputPoll::Idle => {
+                    input.idle_until = now + input.poll_interval();
                     (idle, ready) = (true, ready - 1);
                 }
-                Next::Ended => ended.push(place),
+                InputPoll::Ended => ended.push(index),
             }
         }
         if !ended.is_empty() {
             ended.sort_unstable();
-            for place in ended.into_iter().rev() {
-                let input = self.inputs.remove(place);
-                self.done_consumed += input.consumed;
-                self.done.push(summary(&input, self.dealer.surroundings.late(input.id)));
+            for index in ended.into_iter().rev() {
+                let input = self.inputs.remove(index);
+                self.finished_bytes += input.consumed;
+                self.finished
+                    .push(summarize(&input, self.dispatcher.cross_shard.late_count(input.id)));
             }
-            return Ok(Choice::Again);
+            return Ok(NextStep::Retry);
         }
         Ok(match first {
-            Some((_, place)) => Choice::Input(place),
-            None if idle => Choice::Idle,
-            None => Choice::Ended,
+            Some((_, index)) => NextStep::Input(index),
+            None if idle => NextStep::Idle,
+            None => NextStep::Ended,
         })
     }
 
     /// Opens waiting inputs up to the limit. One that fails to open is recorded as finished.
     fn open(&mut self) {
         // Followed inputs never end, so they are all opened at once.
-        while self.inputs.len() < MERGED_INPUTS || !self.dealer.patient {
+        while self.inputs.len() < MAX_MERGED_INPUTS || !self.dispatcher.wait_for_models {
             let Some(open) = self.waiting.pop_front() else { break };
             match open() {
                 Ok(mut input) => {
-                    if !self.dealer.patient {
-                        input.sorting = None;
+                    if !self.dispatcher.wait_for_models {
+                        input.sorter = None;
                     }
                     self.inputs.push(input);
                 }
                 Err((name, error)) => {
                     let problems = vec![reason(&name, &error)];
-                    self.done.push(Done { name, problems, ..Done::default() });
+                    self.finished.push(InputSummary { name, problems, ..InputSummary::default() });
                 }
             }
         }
     }
 
     /// Returns the summaries of all inputs, in order of completion.
-    pub fn into_done(self) -> Vec<Done> {
-        let mut done = self.done;
-        let late = |input: &Input| self.dealer.surroundings.late(input.id);
-        done.extend(self.inputs.iter().map(|input| summary(input, late(input))));
-        done
+    pub fn into_summaries(self) -> Vec<InputSummary> {
+        let mut finished = self.finished;
+        let late = |input: &Input| self.dispatcher.cross_shard.late_count(input.id);
+        finished.extend(self.inputs.iter().map(|input| summarize(input, late(input))));
+        finished
     }
 
     async fn barrier_if_due(&mut self) -> Result<(), Error> {
-        if self.clock.now().saturating_sub(self.last_barrier) < BARRIER_EVERY {
+        if self.clock.now().saturating_sub(self.last_barrier) < BARRIER_INTERVAL {
             return Ok(());
         }
         self.barrier().await
@@ -283,11 +284,11 @@ impl Reading {
             }
         }
         self.last_barrier = self.clock.now();
-        let barrier = (self.dealer.dealt, Arc::new(positions));
+        let barrier = (self.dispatcher.dispatched, Arc::new(positions));
         // Skip unchanged barriers, since even an empty one costs a disk write.
-        if self.said.as_ref() != Some(&barrier) {
-            self.dealer.barrier(Arc::clone(&barrier.1)).await;
-            self.said = Some(barrier);
+        if self.last_positions.as_ref() != Some(&barrier) {
+            self.dispatcher.barrier(Arc::clone(&barrier.1)).await;
+            self.last_positions = Some(barrier);
         }
         Ok(())
     }
@@ -295,49 +296,50 @@ impl Reading {
     fn publish(&mut self) {
         let mut counts = IntakeCounts::default();
         self.inputs.iter().for_each(|i| counts.add(&i.counts()));
-        self.done.iter().for_each(|d| counts.add(&d.counts));
-        self.view.counts = counts;
-        self.view.ended = self.done.len();
-        self.view.held_back = self.dealer.held_back;
-        self.view.consumed =
-            self.done_consumed + self.inputs.iter().map(|i| i.consumed).sum::<u64>();
-        self.observed.publish(self.view.clone());
+        self.finished.iter().for_each(|d| counts.add(&d.counts));
+        self.progress.counts = counts;
+        self.progress.ended = self.finished.len();
+        self.progress.held_back = self.dispatcher.stalls;
+        self.progress.consumed =
+            self.finished_bytes + self.inputs.iter().map(|i| i.consumed).sum::<u64>();
+        self.observed.publish(self.progress.clone());
     }
 }
 
 /// Summarizes an input that had `late` late events.
-fn summary(input: &Input, late: u64) -> Done {
+fn summarize(input: &Input, late: u64) -> InputSummary {
     let decoder = input.decoder();
     let (counts, mut problems) = (input.counts(), input.problems.clone());
-    problems.extend(input.sorting.as_ref().and_then(|s| s.problem(late, counts.events)));
+    problems.extend(input.sorter.as_ref().and_then(|s| s.problem(late, counts.events)));
     // Report a file that is not a log, such as a licence, once instead of per record.
     if decoder.format().is_none() && counts.events == 0 && counts.quarantined > 0 {
         let reasons = decoder.quarantine().reasons();
-        let most = reasons.into_iter().filter(|(why, _)| !is_unknown(why)).max_by_key(|r| r.1);
+        let top_reason =
+            reasons.into_iter().filter(|(cause, _)| !is_unknown(cause)).max_by_key(|r| r.1);
         problems.insert(
             0,
-            match most {
-                Some((why, _)) => format!("nothing in it was judged: {why}"),
-                None => NO_LOG.to_owned(),
+            match top_reason {
+                Some((cause, _)) => format!("nothing in it was judged: {cause}"),
+                None => NOT_A_LOG.to_owned(),
             },
         );
     }
-    Done {
+    InputSummary {
         name: input.name.clone(),
         format: decoder.format().map_or_else(|| "unknown".into(), |f| f.name().to_owned()),
         counts,
         received: input.received,
-        quality: input.quality.notes(),
-        quality_turned_away: input.quality.turned_away(),
+        quality: input.quality.issues(),
+        quality_dropped: input.quality.dropped_issues(),
         quality_compared: input.quality.compared(),
         kinds: input.kinds.clone(),
         end: input.end_checkpoint(),
         problems,
         quarantined: decoder
             .quarantine()
-            .kept
+            .records
             .iter()
-            .take(QUARANTINE_SHOWN)
+            .take(MAX_QUARANTINE_SAMPLES)
             .map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string()))
             .collect(),
     }

@@ -2,10 +2,10 @@
 //! the program that wrote them.
 
 use detection::rules::RuleSet;
+use domain::event::Origin;
+use domain::{Body, Event, EventBatch, EventClass, Text, Timestamp};
 use std::collections::BTreeMap;
-use text::cut;
-use threat::event::Origin;
-use threat::{Body, Event, EventBatch, EventClass, Text, Timestamp};
+use text::truncate;
 
 /// Programs that one input distinguishes: a server has some dozens that write to its log.
 const MAX_KINDS: usize = 256;
@@ -41,11 +41,11 @@ pub fn is_routine(name: &str) -> bool {
 
 /// Counts of the events without a class, by product and service.
 #[derive(Clone, Debug, Default)]
-pub struct Kinds {
+pub struct UntypedCounts {
     counts: BTreeMap<(Text, Text), u64>,
 }
 
-impl Kinds {
+impl UntypedCounts {
     /// Counts a batch.
     pub fn observe(&mut self, batch: &EventBatch) {
         for event in batch.events.iter().filter(|event| event.class() == EventClass::Generic) {
@@ -70,10 +70,12 @@ impl Kinds {
     }
 
     /// Returns the programs that no parser or rule covers with their counts, most frequent first.
-    pub fn unknown_to(&self, rules: &RuleSet) -> Vec<(String, u64)> {
+    pub fn unsupported(&self, rules: &RuleSet) -> Vec<(String, u64)> {
         let unknown = self.counts.iter().filter(|((p, s), _)| !is_covered(p, s, rules));
         let mut named: Vec<(String, u64)> = unknown
-            .map(|((product, service), n)| (cut(&format!("{product} {service}"), NAME_CHARS), *n))
+            .map(|((product, service), n)| {
+                (truncate(&format!("{product} {service}"), NAME_CHARS), *n)
+            })
             .collect();
         named.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
         named
@@ -83,7 +85,7 @@ impl Kinds {
 fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
     let routed = |service| {
         let origin = Origin::new(product, service);
-        rules.routed(&Event::new(Timestamp::default(), origin, Body::Generic))
+        rules.routed_count(&Event::new(Timestamp::default(), origin, Body::Generic))
     };
     match product {
         // Keyword rules see every syslog line. That does not make a firewall's log analyzed.

@@ -12,22 +12,22 @@ mod feed;
 mod hours;
 
 pub use bundles::{
-    BUNDLES_KEPT, Bundles, describe, find_bundle, keep_bundle, keep_cluster_bundle, latest_bundle,
+    Bundles, MAX_BUNDLES, describe, find_bundle, latest_bundle, store_bundle, store_cluster_bundle,
 };
-pub use commits::Commits;
-pub use feed::{Feed, FindingChange, Kept, Reporting, Sink};
-pub use hours::Hours;
+pub use commits::CommitBuilder;
+pub use feed::{ChangeFeed, FindingChange, FindingWriter, ReportData, ReportingMode};
+pub use hours::HourlyCounter;
 
-use crate::adapters::output::Output;
-use actors::detection::recorder::{Record, Recorder};
+use crate::adapters::output::FindingsOutput;
+use actors::detection::recorder::{DetectionRecord, Recorder};
 use actors::losses::{Loss, Losses};
 use actors::ports::{BoxFuture, Error};
-use detection::folding::over;
+use detection::aggregation::is_expired;
+use domain::{Finding, Timestamp};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::{LedgerEntry, Store};
-use threat::{Threat, Timestamp};
 
 /// The key prefix of source checkpoints.
 pub const SOURCE_CHECKPOINT: &str = "source/";
@@ -36,7 +36,7 @@ pub const SOURCE_CHECKPOINT: &str = "source/";
 pub const NEWEST_CHECKPOINT: &str = "newest";
 
 /// The most findings that a restart resumes. Only those whose hour can still grow are needed.
-const RESUMED_THREATS: usize = 10_000;
+const MAX_RESUMED_FINDINGS: usize = 10_000;
 
 /// Commits the output of the findings actor in a standalone run.
 pub struct StoreRecorder {
@@ -45,11 +45,11 @@ pub struct StoreRecorder {
     /// segment has its own ledger.
     run: Option<String>,
     sources: Vec<String>,
-    state: Mutex<State>,
+    state: Mutex<RecorderState>,
 }
 
-struct State {
-    commits: Commits,
+struct RecorderState {
+    commits: CommitBuilder,
     /// The ledger's end offset, by source and segment.
     ends: BTreeMap<(usize, u64), u64>,
 }
@@ -58,27 +58,27 @@ impl StoreRecorder {
     /// Creates a recorder that commits to `store`, if any, and writes findings to `output`.
     pub fn new(
         store: Option<Arc<Store>>,
-        output: Option<Output>,
+        output: Option<FindingsOutput>,
         run: Option<String>,
         sources: Vec<String>,
     ) -> Self {
-        let reporting = if run.is_some() { Reporting::AtTheEnd } else { Reporting::AsTheyCome };
-        let commits = Commits::new(reporting, sinks(output), Hours::default());
-        let state = Mutex::new(State { commits, ends: BTreeMap::new() });
+        let reporting = if run.is_some() { ReportingMode::AtEnd } else { ReportingMode::Streaming };
+        let commits = CommitBuilder::new(reporting, writers(output), HourlyCounter::default());
+        let state = Mutex::new(RecorderState { commits, ends: BTreeMap::new() });
         Self { store, run, sources, state }
     }
 
     /// Restores the findings that an earlier process reported.
-    pub fn resume(&self, known: &[Threat]) {
-        self.state().commits.feed.resume(known);
+    pub fn resume(&self, findings: &[Finding]) {
+        self.state().commits.feed.resume(findings);
     }
 
     /// Takes the data retained for the report.
-    pub fn take_kept(&self) -> Kept {
-        self.state().commits.feed.take_kept()
+    pub fn take_report_data(&self) -> ReportData {
+        self.state().commits.feed.take_report_data()
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, RecorderState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -88,16 +88,16 @@ impl StoreRecorder {
 
     fn ledger(
         &self,
-        record: &Record,
+        record: &DetectionRecord,
         ends: &mut BTreeMap<(usize, u64), u64>,
     ) -> Result<Vec<LedgerEntry>, Error> {
         let mut sums: BTreeMap<(usize, u64), (LedgerEntry, blake3::Hasher)> = BTreeMap::new();
-        for batch in &record.accounted {
+        for batch in &record.receipts {
             let key = (batch.source.0 as usize, batch.segment);
             let (sum, hash) = match sums.entry(key) {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => {
-                    let source = self.ledger_name(key);
+                    let source = self.ledger_key(key);
                     let start = match ends.get(&key) {
                         Some(end) => *end,
                         None => self.stored_end(&source)?,
@@ -107,7 +107,7 @@ impl StoreRecorder {
                         start,
                         end: start,
                         events: 0,
-                        threats: 0,
+                        flagged: 0,
                         verdicts: [0; 32],
                     };
                     entry.insert((sum, blake3::Hasher::new()))
@@ -115,7 +115,7 @@ impl StoreRecorder {
             };
             sum.end = batch.end_offset;
             sum.events += batch.events;
-            sum.threats += batch.threats.len() as u64;
+            sum.flagged += batch.flagged.len() as u64;
             hash.update(&batch.verdicts.to_le_bytes());
         }
         let mut entries = Vec::with_capacity(sums.len());
@@ -128,7 +128,7 @@ impl StoreRecorder {
     }
 
     /// Returns the ledger key of a segment.
-    fn ledger_name(&self, (source, segment): (usize, u64)) -> String {
+    fn ledger_key(&self, (source, segment): (usize, u64)) -> String {
         let name = self.name(source);
         match &self.run {
             Some(run) => format!("{run}{name}"),
@@ -143,27 +143,27 @@ impl StoreRecorder {
         end.map_err(|e| Error::Storage(e.to_string()))
     }
 
-    fn write(&self, record: Record) -> Result<(), Error> {
+    fn write(&self, record: DetectionRecord) -> Result<(), Error> {
         let state = &mut *self.state();
         let ledger = self.ledger(&record, &mut state.ends)?;
-        let name = |id: threat::SourceId| self.name(id.0 as usize).to_owned();
-        let commit = state.commits.of(record, ledger, name)?;
+        let name = |id: domain::SourceId| self.name(id.0 as usize).to_owned();
+        let commit = state.commits.build(record, ledger, name)?;
         let Some(store) = &self.store else { return Ok(()) };
         store.commit(&commit).map(drop).map_err(|e| Error::Storage(e.to_string()))
     }
 }
 
 /// Returns the writers for a run: the findings output, if there is one.
-pub fn sinks(output: Option<Output>) -> Vec<Box<dyn Sink>> {
-    output.into_iter().map(|output| Box::new(output) as Box<dyn Sink>).collect()
+pub fn writers(output: Option<FindingsOutput>) -> Vec<Box<dyn FindingWriter>> {
+    output.into_iter().map(|output| Box::new(output) as Box<dyn FindingWriter>).collect()
 }
 
 /// Adapts a [`StoreRecorder`] to the recorder port.
 #[derive(Clone)]
-pub struct Shared(pub Arc<StoreRecorder>);
+pub struct RecorderHandle(pub Arc<StoreRecorder>);
 
-impl Recorder for Shared {
-    fn record(&self, record: Record) -> BoxFuture<'_, Result<(), Error>> {
+impl Recorder for RecorderHandle {
+    fn record(&self, record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
             tokio::task::spawn_blocking(move || this.write(record))
@@ -175,10 +175,10 @@ impl Recorder for Shared {
 
 /// A placeholder recorder that discards everything.
 #[derive(Clone, Copy, Debug)]
-pub struct Nowhere;
+pub struct NullRecorder;
 
-impl Recorder for Nowhere {
-    fn record(&self, _: Record) -> BoxFuture<'_, Result<(), Error>> {
+impl Recorder for NullRecorder {
+    fn record(&self, _: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(std::future::ready(Ok(())))
     }
 }
@@ -187,18 +187,18 @@ impl Recorder for Nowhere {
 ///
 /// # Errors
 /// Fails if the store fails.
-pub fn known_threats(store: &Store, losses: &Losses) -> Result<Vec<Threat>, store::Error> {
+pub fn load_open_findings(store: &Store, losses: &Losses) -> Result<Vec<Finding>, store::Error> {
     let view = store.view()?;
     let newest = view.checkpoint(NEWEST_CHECKPOINT)?.and_then(|b| b.try_into().ok());
     let newest = newest.map(|b| Timestamp::from_micros(i64::from_le_bytes(b)));
-    let query = store::Query {
-        order: store::Order::Latest,
-        limit: RESUMED_THREATS,
-        ..store::Query::default()
+    let query = store::FindingQuery {
+        order: store::FindingOrder::Latest,
+        limit: MAX_RESUMED_FINDINGS,
+        ..store::FindingQuery::default()
     };
-    let mut known = view.threats(&query)?;
+    let mut findings = view.findings(&query)?;
     // Expired findings were already closed and reported, unless the last events came in a burst.
-    known.retain(|t| newest.is_none_or(|n| !over(t, n)));
-    losses.record(Loss::FindingResumeLimit, u64::from(known.len() == RESUMED_THREATS));
-    Ok(known)
+    findings.retain(|t| newest.is_none_or(|n| !is_expired(t, n)));
+    losses.record(Loss::FindingResumeLimit, u64::from(findings.len() == MAX_RESUMED_FINDINGS));
+    Ok(findings)
 }

@@ -1,33 +1,33 @@
 //! A node's reloadable rule set.
 
-use actors::detection::current::Current;
+use actors::detection::provider::ValueProvider;
 use detection::rules::RuleSet;
+use domain::lock;
 use std::sync::{Arc, Mutex};
-use threat::lock;
 
 /// Loads a node's rules and indicators.
-pub type Load = Box<dyn Fn() -> Result<Arc<RuleSet>, String> + Send + Sync>;
+pub type RuleLoader = Box<dyn Fn() -> Result<Arc<RuleSet>, String> + Send + Sync>;
 
 /// The current rule set, with the function that reloads it.
-pub struct Rules {
-    load: Load,
-    now: Mutex<Arc<RuleSet>>,
+pub struct ReloadableRules {
+    load: RuleLoader,
+    current: Mutex<Arc<RuleSet>>,
 }
 
-impl Rules {
+impl ReloadableRules {
     /// Loads the initial rules.
     ///
     /// # Errors
     /// Returns the loader's error.
-    pub fn read(load: Load) -> Result<Self, String> {
-        let now = Mutex::new(load()?);
-        Ok(Self { load, now })
+    pub fn new(load: RuleLoader) -> Result<Self, String> {
+        let current = Mutex::new(load()?);
+        Ok(Self { load, current })
     }
 
     /// Returns rules that never change.
     pub fn fixed(rules: Arc<RuleSet>) -> Self {
-        let now = Mutex::new(Arc::clone(&rules));
-        Self { load: Box::new(move || Ok(Arc::clone(&rules))), now }
+        let current = Mutex::new(Arc::clone(&rules));
+        Self { load: Box::new(move || Ok(Arc::clone(&rules))), current }
     }
 
     /// Checks that the rules can be loaded, without applying them.
@@ -42,15 +42,15 @@ impl Rules {
     ///
     /// # Errors
     /// Returns the loader's error, and keeps the previous rules.
-    pub fn read_again(&self) -> Result<(), String> {
+    pub fn reload(&self) -> Result<(), String> {
         let new = (self.load)()?;
-        *lock(&self.now) = new;
+        *lock(&self.current) = new;
         Ok(())
     }
 }
 
-impl Current<RuleSet> for Rules {
-    fn now(&self) -> Arc<RuleSet> {
-        Arc::clone(&lock(&self.now))
+impl ValueProvider<RuleSet> for ReloadableRules {
+    fn current(&self) -> Arc<RuleSet> {
+        Arc::clone(&lock(&self.current))
     }
 }

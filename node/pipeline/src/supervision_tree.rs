@@ -29,53 +29,53 @@
 //! start. Actors that only consume or serve findings must never stop detection, so they are
 //! restarted indefinitely.
 
-use actors::detection::current::Current;
-use actors::detection::detector::Detector;
+use actors::detection::detector::DetectorActor;
 use actors::detection::ensemble::EnsembleActor;
-use actors::detection::features::Features;
+use actors::detection::features::FeaturesActor;
+use actors::detection::findings::{FindingsActor, FindingsMessage};
 use actors::detection::models::{Learner, ModelHost};
+use actors::detection::observer::VerdictObserver;
+use actors::detection::provider::ValueProvider;
 use actors::detection::recorder::Recorder;
-use actors::detection::threats::{Threats, ThreatsMessage};
-use actors::detection::watch::Watch;
 use actors::detection::{DetectorMessage, EnsembleMessage, FeaturesMessage};
 use actors::losses::Losses;
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::observe::{Directory, Observed};
-use actors::ports::{Buggify, Clock, Threads};
-use actors::response::forecaster::{Forecaster, ForecasterMessage, Hours};
+use actors::ports::{Buggify, Clock, ThreadMode};
+use actors::response::forecaster::{ForecastStore, ForecasterActor, ForecasterMessage};
 use actors::service::Service;
-use actors::supervise::{Child, Context, Message, root};
-use actors::worker::Abandoned;
+use actors::supervise::{ActorContext, Child, SupervisorMessage, spawn_root};
+use actors::worker::AbandonedThreads;
 use cluster::BoxFuture;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
-use detection::features::Limits;
+use detection::features::FeatureLimits;
 use detection::rules::RuleSet;
+use domain::limits::SHARD_CREDITS;
+use domain::{DetectorKind, Finding, SourceNames};
 use flow::breaker;
-use flow::supervision::{Backoff, Exit, Intensity, Policy, Strategy};
-use flow::tree::{Kind, Spec};
+use flow::supervision::{Backoff, ExitReason, RestartIntensity, Strategy, SupervisorPolicy};
+use flow::tree::{NodeKind, TreeSpec};
 use ractor::ActorRef;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::limits::SHARD_CREDITS;
-use threat::{DetectorKind, SourceNames, Threat};
 use tokio::task::JoinHandle;
 
 /// Escalates every failure. These actors hold events without a verdict, which only a restart from
 /// the last barrier recovers.
-const FRAGILE: Policy = Policy {
+const ESCALATE: SupervisorPolicy = SupervisorPolicy {
     strategy: Strategy::OneForAll,
-    intensity: Intensity { restarts: 0, window: Duration::from_secs(1) },
-    backoff: Policy::new(Strategy::OneForAll).backoff,
+    intensity: RestartIntensity { restarts: 0, window: Duration::from_secs(1) },
+    backoff: SupervisorPolicy::new(Strategy::OneForAll).backoff,
 };
 
 /// Restarts a detector within 100 ms of its first failure. Backoff slows a crash loop to at most 31
 /// restarts per window, so one failing detector never escalates: the other two still vote. Two
 /// failing detectors leave no usable vote; they exceed 40 restarts per window and stop the node.
-pub const DETECTORS: Policy = Policy {
+pub const DETECTOR_POLICY: SupervisorPolicy = SupervisorPolicy {
     strategy: Strategy::OneForOne,
-    intensity: Intensity { restarts: 40, window: Duration::from_secs(60) },
+    intensity: RestartIntensity { restarts: 40, window: Duration::from_secs(60) },
     backoff: Backoff {
         first: Duration::from_millis(20),
         factor: 2.0,
@@ -87,10 +87,10 @@ pub const DETECTORS: Policy = Policy {
 
 /// Restarts a cluster service within 100 ms of its first failure. A service that keeps failing for
 /// most of a minute makes the node useless to its peers, so the node exits and they take over.
-pub const CLUSTER: Policy = Policy {
+pub const CLUSTER_POLICY: SupervisorPolicy = SupervisorPolicy {
     strategy: Strategy::OneForOne,
-    intensity: Intensity { restarts: 15, window: Duration::from_secs(60) },
-    backoff: DETECTORS.backoff,
+    intensity: RestartIntensity { restarts: 15, window: Duration::from_secs(60) },
+    backoff: DETECTOR_POLICY.backoff,
 };
 
 /// The children of the `cluster` branch, in start order.
@@ -115,9 +115,9 @@ pub const EDGE: [&str; 6] = ["api", "notify", "syslog", "nats", "responses", "se
 
 /// Restarts indefinitely: the backoff is too long for the restart limit to be reached. Each restart
 /// resumes from the state persisted in the previous hour.
-pub const RESPONSE: Policy = Policy {
+pub const RESTART_FOREVER: SupervisorPolicy = SupervisorPolicy {
     strategy: Strategy::OneForOne,
-    intensity: Intensity { restarts: 20, window: Duration::from_secs(60) },
+    intensity: RestartIntensity { restarts: 20, window: Duration::from_secs(60) },
     backoff: Backoff {
         first: Duration::from_millis(500),
         factor: 2.0,
@@ -128,58 +128,58 @@ pub const RESPONSE: Policy = Policy {
 };
 
 /// The services that a cluster node runs alongside detection.
-pub struct Around {
+pub struct ClusterServices {
     /// One per name in [`SERVICES`].
     pub cluster: Vec<Service>,
     /// Model training, one per name in [`LEARNING`].
     pub learning: [Service; LEARNING.len()],
     /// Dispatches events to the shards.
-    pub dealer: Service,
+    pub dispatcher: Service,
     /// The API, listeners, notifications and responses, one per name in [`EDGE`].
     pub edge: [Service; EDGE.len()],
 }
 
 /// The forecaster's data source and inbox.
 #[derive(Clone)]
-pub struct Forecasts {
+pub struct ForecastDeps {
     /// The hourly counts that forecasts are fitted to.
-    pub hours: Arc<dyn Hours>,
+    pub hours: Arc<dyn ForecastStore>,
     pub inbox: Inbox<ForecasterMessage>,
 }
 
 /// The configuration and dependencies of the detection pipeline.
 #[derive(Clone)]
-pub struct Parts {
+pub struct PipelineDeps {
     /// The number of entity partitions, each with its own state and threads.
     pub shards: usize,
-    pub rules: Arc<dyn Current<RuleSet>>,
+    pub rules: Arc<dyn ValueProvider<RuleSet>>,
     /// The accepted false positive rate.
     pub budget: Budget,
     /// The longest time a detector may make no progress.
-    pub patience: Duration,
+    pub stall_timeout: Duration,
     /// Source names by ID.
     pub sources: SourceNames,
     /// Findings restored from an earlier run.
-    pub known: Vec<Threat>,
+    pub restored_findings: Vec<Finding>,
     /// Whether findings are evicted from memory once their hour has passed.
-    pub closes: bool,
+    pub evict_expired: bool,
     pub models: ModelHost,
     /// Learns from observed events; `None` disables learning.
-    pub learns: Option<Learner>,
+    pub learner: Option<Learner>,
     /// Suppress matching verdicts.
-    pub exceptions: Arc<dyn Current<Exceptions>>,
+    pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
     /// Makes records durable.
     pub recorder: Arc<dyn Recorder>,
     /// Observes verdicts as they are produced.
-    pub watch: Arc<dyn Watch>,
+    pub watch: Arc<dyn VerdictObserver>,
     /// `None` in standalone mode.
-    pub forecasts: Option<Forecasts>,
+    pub forecasts: Option<ForecastDeps>,
     /// Counts discarded data and reached limits.
     pub losses: Losses,
     /// Fault injection.
     pub buggify: Arc<dyn Buggify>,
     /// Thread pools for scoring and blocking I/O.
-    pub threads: Threads,
+    pub threads: ThreadMode,
     pub clock: Arc<dyn Clock>,
 }
 
@@ -188,50 +188,50 @@ pub struct Node {
     pub directory: Directory,
     /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
-    pub threats: Inbox<ThreatsMessage>,
+    pub findings: Inbox<FindingsMessage>,
     /// Tracks abandoned worker threads.
-    pub abandoned: Arc<Abandoned>,
-    root: ActorRef<Message>,
+    pub abandoned: Arc<AbandonedThreads>,
+    root: ActorRef<SupervisorMessage>,
     /// Completes when the supervision tree has terminated.
-    pub ended: JoinHandle<()>,
+    pub terminated: JoinHandle<()>,
 }
 
 /// Returns the specification of the supervision tree, for cluster or standalone mode.
-pub fn declared(shards: usize, in_cluster: bool) -> Spec {
-    let detectors = DetectorKind::ALL.map(|kind| Spec::worker(kind.name()));
+pub fn tree_spec(shards: usize, in_cluster: bool) -> TreeSpec {
+    let detectors = DetectorKind::ALL.map(|kind| TreeSpec::worker(kind.name()));
     let shard = |i: usize| {
-        Spec::supervisor(
+        TreeSpec::supervisor(
             format!("shard[{i}]"),
-            FRAGILE,
+            ESCALATE,
             [
-                Spec::worker("ensemble"),
-                Spec::worker("features"),
-                Spec::supervisor("detectors", DETECTORS, detectors.clone()),
+                TreeSpec::worker("ensemble"),
+                TreeSpec::worker("features"),
+                TreeSpec::supervisor("detectors", DETECTOR_POLICY, detectors.clone()),
             ],
         )
     };
-    let children = [Spec::worker("threats")].into_iter().chain((0..shards).map(shard));
-    let detection = Spec::supervisor("detection", FRAGILE, children);
+    let children = [TreeSpec::worker("threats")].into_iter().chain((0..shards).map(shard));
+    let detection = TreeSpec::supervisor("detection", ESCALATE, children);
     let branches = match in_cluster {
         false => vec![detection],
         true => vec![
-            Spec::supervisor("cluster", CLUSTER, SERVICES.map(Spec::worker)),
+            TreeSpec::supervisor("cluster", CLUSTER_POLICY, SERVICES.map(TreeSpec::worker)),
             detection,
-            Spec::supervisor("response", RESPONSE, [Spec::worker("forecaster")]),
-            Spec::supervisor("learning", RESPONSE, LEARNING.map(Spec::worker)),
-            Spec::worker("dealer"),
-            Spec::supervisor("edge", RESPONSE, EDGE.map(Spec::worker)),
+            TreeSpec::supervisor("response", RESTART_FOREVER, [TreeSpec::worker("forecaster")]),
+            TreeSpec::supervisor("learning", RESTART_FOREVER, LEARNING.map(TreeSpec::worker)),
+            TreeSpec::worker("dealer"),
+            TreeSpec::supervisor("edge", RESTART_FOREVER, EDGE.map(TreeSpec::worker)),
         ],
     };
-    Spec::supervisor("node", FRAGILE, branches)
+    TreeSpec::supervisor("node", ESCALATE, branches)
 }
 
 /// Returns the declared policy of the supervisor of the actor at `path`.
-pub fn policy_above(path: &str) -> Option<Policy> {
-    let (mut spec, mut policy) = (declared(1, true), None);
+pub fn supervisor_policy(path: &str) -> Option<SupervisorPolicy> {
+    let (mut spec, mut policy) = (tree_spec(1, true), None);
     for step in path.split('/').skip(1) {
         let name = step.split('[').next();
-        let Kind::Supervisor(own) = spec.kind else { return None };
+        let NodeKind::Supervisor(own) = spec.kind else { return None };
         policy = Some(own);
         spec = spec.children.into_iter().find(|child| child.name.split('[').next() == name)?;
     }
@@ -239,26 +239,26 @@ pub fn policy_above(path: &str) -> Option<Policy> {
 }
 
 /// Returns whether the actor at `path` can be restarted without stopping the node.
-pub fn bears_restart(path: &str) -> bool {
-    policy_above(path).is_some_and(|policy| policy.intensity.restarts > 0)
+pub fn is_restartable(path: &str) -> bool {
+    supervisor_policy(path).is_some_and(|policy| policy.intensity.restarts > 0)
 }
 
 /// Returns whether the node works without the actor at `path`. Verdicts tolerate a missing
 /// detector, and nothing waits for a forecast.
-pub fn bears_stop(path: &str) -> bool {
-    let is_voter = path.contains("/detectors/");
-    bears_restart(path) && (is_voter || path.starts_with("node/response/"))
+pub fn is_stoppable(path: &str) -> bool {
+    let is_detector = path.contains("/detectors/");
+    is_restartable(path) && (is_detector || path.starts_with("node/response/"))
 }
 
 /// The inboxes of one shard. They outlive actor restarts.
 #[derive(Clone)]
-struct Shard {
+struct ShardInboxes {
     features: Inbox<FeaturesMessage>,
     ensemble: Inbox<EnsembleMessage>,
     detectors: BTreeMap<DetectorKind, Inbox<DetectorMessage>>,
 }
 
-impl Shard {
+impl ShardInboxes {
     fn new() -> Self {
         let detectors = DetectorKind::ALL.into_iter().map(|kind| (kind, Inbox::new())).collect();
         Self { features: Inbox::new(), ensemble: Inbox::new(), detectors }
@@ -267,20 +267,20 @@ impl Shard {
 
 /// Handles to a node's actors. They are created before the actors start and outlive restarts.
 #[derive(Clone)]
-pub struct References {
+pub struct ActorHandles {
     pub directory: Directory,
     /// The features actor of each shard.
-    pub dealt_to: Vec<CreditedRef<FeaturesMessage>>,
-    pub threats: Inbox<ThreatsMessage>,
-    shards: Vec<Shard>,
+    pub shard_inputs: Vec<CreditedRef<FeaturesMessage>>,
+    pub findings: Inbox<FindingsMessage>,
+    shards: Vec<ShardInboxes>,
 }
 
-impl References {
+impl ActorHandles {
     /// Creates the handles for a node with `shards` shards.
     pub fn new(shards: usize) -> Self {
-        let shards: Vec<Shard> = (0..shards).map(|_| Shard::new()).collect();
-        let dealt_to = shards.iter().map(|s| s.features.credited(SHARD_CREDITS)).collect();
-        Self { directory: Directory::new(), dealt_to, threats: Inbox::new(), shards }
+        let shards: Vec<ShardInboxes> = (0..shards).map(|_| ShardInboxes::new()).collect();
+        let shard_inputs = shards.iter().map(|s| s.features.credited(SHARD_CREDITS)).collect();
+        Self { directory: Directory::new(), shard_inputs, findings: Inbox::new(), shards }
     }
 }
 
@@ -288,9 +288,9 @@ impl References {
 ///
 /// # Errors
 /// Fails if an actor cannot be spawned.
-pub fn start(parts: Parts) -> BoxFuture<'static, Result<Node, ractor::SpawnErr>> {
-    let references = References::new(parts.shards);
-    start_all(parts, references, None)
+pub fn start(deps: PipelineDeps) -> BoxFuture<'static, Result<Node, ractor::SpawnErr>> {
+    let handles = ActorHandles::new(deps.shards);
+    start_all(deps, handles, None)
 }
 
 /// Starts the supervision tree, including the cluster services if there are any.
@@ -298,58 +298,58 @@ pub fn start(parts: Parts) -> BoxFuture<'static, Result<Node, ractor::SpawnErr>>
 /// # Errors
 /// Fails if an actor cannot be spawned.
 pub fn start_all(
-    parts: Parts,
-    references: References,
-    around: Option<Around>,
+    deps: PipelineDeps,
+    handles: ActorHandles,
+    services: Option<ClusterServices>,
 ) -> BoxFuture<'static, Result<Node, ractor::SpawnErr>> {
     Box::pin(async move {
-        let References { directory, dealt_to, threats, shards } = references;
+        let ActorHandles { directory, shard_inputs, findings, shards } = handles;
         let context =
-            Context { clock: Arc::clone(&parts.clock), directory: directory.clone(), seed: 1 };
-        let abandoned = Arc::new(Abandoned::default());
+            ActorContext { clock: Arc::clone(&deps.clock), directory: directory.clone(), seed: 1 };
+        let abandoned = Arc::new(AbandonedThreads::default());
         let detection = {
-            let (parts, threats, abandoned) =
-                (parts.clone(), threats.clone(), Arc::clone(&abandoned));
-            Child::supervisor("detection", FRAGILE, move || {
-                let mut children = vec![threats_child(&parts, &threats)];
+            let (deps, findings, abandoned) =
+                (deps.clone(), findings.clone(), Arc::clone(&abandoned));
+            Child::supervisor("detection", ESCALATE, move || {
+                let mut children = vec![findings_child(&deps, &findings)];
                 for (i, shard) in shards.iter().enumerate() {
-                    children.push(shard_child(i, shard, &parts, &threats, &abandoned));
+                    children.push(shard_child(i, shard, &deps, &findings, &abandoned));
                 }
                 children
             })
         };
-        let response = parts.forecasts.clone().map(|forecasts| response(forecasts, &parts));
-        let (cluster, others) = around
-            .map(|Around { cluster, learning, dealer, edge }| {
+        let response = deps.forecasts.clone().map(|forecasts| response_branch(forecasts, &deps));
+        let (cluster, others) = services
+            .map(|ClusterServices { cluster, learning, dispatcher, edge }| {
                 let branch = |name, policy, all: Vec<Service>| {
                     Child::supervisor(name, policy, move || {
                         all.iter().map(Service::child).collect()
                     })
                 };
-                let learning = branch("learning", RESPONSE, learning.into());
-                let edge = branch("edge", RESPONSE, edge.into());
-                (branch("cluster", CLUSTER, cluster), [learning, dealer.child(), edge])
+                let learning = branch("learning", RESTART_FOREVER, learning.into());
+                let edge = branch("edge", RESTART_FOREVER, edge.into());
+                (branch("cluster", CLUSTER_POLICY, cluster), [learning, dispatcher.child(), edge])
             })
             .unzip();
         // Children stop in reverse order, so the cluster services outlive the last verdict.
         let others = others.into_iter().flatten();
         let branches = cluster.into_iter().chain([detection]).chain(response).chain(others);
-        let (root, ended) = root("node", FRAGILE, branches.collect(), context).await?;
-        Ok(Node { directory, shards: dealt_to, threats, abandoned, root, ended })
+        let (root, terminated) = spawn_root("node", ESCALATE, branches.collect(), context).await?;
+        Ok(Node { directory, shards: shard_inputs, findings, abandoned, root, terminated })
     })
 }
 
 impl Node {
     /// Returns the last actor failure, as the reason the tree terminated. Skips supervisors that
     /// only escalated a child's failure.
-    pub fn why_ended(&self) -> String {
+    pub fn exit_reason(&self) -> String {
         let failures = self.directory.list().into_iter().filter_map(|listed| {
             let last = listed.failures.into_iter().next_back()?;
-            let own = !listed.supervisor || last.reason == Exit::Killed;
+            let own = !listed.supervisor || last.reason == ExitReason::Killed;
             own.then(|| (last.at, format!("{} {}", listed.path, last.reason)))
         });
         let last = failures.max_by_key(|(at, _)| *at);
-        last.map_or_else(|| "the supervision tree ended".into(), |(_, what)| what)
+        last.map_or_else(|| "the supervision tree ended".into(), |(_, reason)| reason)
     }
 
     /// Stops all actors, children first, and waits for them to exit.
@@ -357,7 +357,7 @@ impl Node {
         Box::pin(async move {
             self.root.stop(None);
             // A panic during shutdown still leaves the tree stopped.
-            let _panicked = (&mut self.ended).await.is_err();
+            let _panicked = (&mut self.terminated).await.is_err();
         })
     }
 }
@@ -369,16 +369,16 @@ impl Drop for Node {
     }
 }
 
-fn response(forecasts: Forecasts, parts: &Parts) -> Child {
-    let (clock, threads) = (Arc::clone(&parts.clock), parts.threads);
-    Child::supervisor("response", RESPONSE, move || {
-        let (Forecasts { hours, inbox }, clock) = (forecasts.clone(), Arc::clone(&clock));
-        vec![Child::worker("forecaster", &inbox.clone(), move |place| {
+fn response_branch(forecasts: ForecastDeps, deps: &PipelineDeps) -> Child {
+    let (clock, threads) = (Arc::clone(&deps.clock), deps.threads);
+    Child::supervisor("response", RESTART_FOREVER, move || {
+        let (ForecastDeps { hours, inbox }, clock) = (forecasts.clone(), Arc::clone(&clock));
+        vec![Child::worker("forecaster", &inbox.clone(), move |ctx| {
             let observed = Observed::new(Arc::clone(&clock), Default::default());
-            place.context.directory.attach(&place.path, observed.clone());
-            let actor = Forecaster {
-                hours: Arc::clone(&hours),
-                settings: forecast::Settings::default(),
+            ctx.context.directory.attach(&ctx.path, observed.clone());
+            let actor = ForecasterActor {
+                store: Arc::clone(&hours),
+                settings: forecast::ForecastConfig::default(),
                 clock: Arc::clone(&clock),
                 threads,
                 observed,
@@ -388,23 +388,23 @@ fn response(forecasts: Forecasts, parts: &Parts) -> Child {
     })
 }
 
-fn threats_child(parts: &Parts, inbox: &Inbox<ThreatsMessage>) -> Child {
-    let parts = parts.clone();
-    Child::worker("threats", inbox, move |place| {
-        let observed = Observed::new(Arc::clone(&parts.clock), Default::default());
-        place.context.directory.attach(&place.path, observed.clone());
-        let actor = Threats {
-            rules: Arc::clone(&parts.rules),
-            budget: parts.budget,
-            sources: parts.sources.clone(),
-            known: parts.known.clone(),
-            closes: parts.closes,
-            learns: parts.learns.clone(),
-            exceptions: Arc::clone(&parts.exceptions),
-            recorder: Arc::clone(&parts.recorder),
-            watch: Arc::clone(&parts.watch),
-            losses: parts.losses.clone(),
-            clock: Arc::clone(&parts.clock),
+fn findings_child(deps: &PipelineDeps, inbox: &Inbox<FindingsMessage>) -> Child {
+    let deps = deps.clone();
+    Child::worker("threats", inbox, move |ctx| {
+        let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
+        ctx.context.directory.attach(&ctx.path, observed.clone());
+        let actor = FindingsActor {
+            rules: Arc::clone(&deps.rules),
+            budget: deps.budget,
+            sources: deps.sources.clone(),
+            resumed: deps.restored_findings.clone(),
+            closes_findings: deps.evict_expired,
+            learner: deps.learner.clone(),
+            exceptions: Arc::clone(&deps.exceptions),
+            recorder: Arc::clone(&deps.recorder),
+            observer: Arc::clone(&deps.watch),
+            losses: deps.losses.clone(),
+            clock: Arc::clone(&deps.clock),
             observed,
         };
         (actor, ())
@@ -413,58 +413,62 @@ fn threats_child(parts: &Parts, inbox: &Inbox<ThreatsMessage>) -> Child {
 
 fn shard_child(
     index: usize,
-    shard: &Shard,
-    parts: &Parts,
-    threats: &Inbox<ThreatsMessage>,
-    abandoned: &Arc<Abandoned>,
+    shard: &ShardInboxes,
+    deps: &PipelineDeps,
+    findings: &Inbox<FindingsMessage>,
+    abandoned: &Arc<AbandonedThreads>,
 ) -> Child {
-    let (shard, parts, threats) = (shard.clone(), parts.clone(), threats.clone());
+    let (shard, deps, findings) = (shard.clone(), deps.clone(), findings.clone());
     let abandoned = Arc::clone(abandoned);
-    Child::supervisor(format!("shard[{index}]"), FRAGILE, move || {
+    Child::supervisor(format!("shard[{index}]"), ESCALATE, move || {
         let detectors = {
-            let (shard, parts, abandoned) = (shard.clone(), parts.clone(), Arc::clone(&abandoned));
-            Child::supervisor("detectors", DETECTORS, move || {
+            let (shard, deps, abandoned) = (shard.clone(), deps.clone(), Arc::clone(&abandoned));
+            Child::supervisor("detectors", DETECTOR_POLICY, move || {
                 shard
                     .detectors
                     .iter()
                     .map(|(&kind, inbox)| {
-                        detector_child(kind, index, inbox, &shard.ensemble, &parts, &abandoned)
+                        detector_child(kind, index, inbox, &shard.ensemble, &deps, &abandoned)
                     })
                     .collect()
             })
         };
-        vec![ensemble_child(&shard, &parts, &threats), features_child(&shard, &parts), detectors]
+        vec![ensemble_child(&shard, &deps, &findings), features_child(&shard, &deps), detectors]
     })
 }
 
-fn ensemble_child(shard: &Shard, parts: &Parts, threats: &Inbox<ThreatsMessage>) -> Child {
-    let (inbox, shard, parts, threats) =
-        (shard.ensemble.clone(), shard.clone(), parts.clone(), threats.clone());
-    Child::worker("ensemble", &inbox.clone(), move |place| {
-        let observed = Observed::new(Arc::clone(&parts.clock), Default::default());
-        place.context.directory.attach(&place.path, observed.clone());
+fn ensemble_child(
+    shard: &ShardInboxes,
+    deps: &PipelineDeps,
+    findings: &Inbox<FindingsMessage>,
+) -> Child {
+    let (inbox, shard, deps, findings) =
+        (shard.ensemble.clone(), shard.clone(), deps.clone(), findings.clone());
+    Child::worker("ensemble", &inbox.clone(), move |ctx| {
+        let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
+        ctx.context.directory.attach(&ctx.path, observed.clone());
         let actor = EnsembleActor {
-            budget: parts.budget,
-            patience: parts.patience,
-            breaker: breaker::Settings::default(),
+            budget: deps.budget,
+            progress_timeout: deps.stall_timeout,
+            breaker: breaker::BreakerConfig::default(),
             detectors: shard.detectors.clone(),
-            threats: threats.clone(),
-            clock: Arc::clone(&parts.clock),
+            findings: findings.clone(),
+            clock: Arc::clone(&deps.clock),
             observed,
         };
         (actor, inbox.clone())
     })
 }
 
-fn features_child(shard: &Shard, parts: &Parts) -> Child {
-    let (ensemble, parts) = (shard.ensemble.clone(), parts.clone());
-    Child::worker("features", &shard.features, move |place| {
-        let observed = Observed::new(Arc::clone(&parts.clock), Default::default());
-        place.context.directory.attach(&place.path, observed.clone());
-        let actor = Features {
-            limits: Limits::per_shard(parts.shards),
+fn features_child(shard: &ShardInboxes, deps: &PipelineDeps) -> Child {
+    let (ensemble, deps) = (shard.ensemble.clone(), deps.clone());
+    Child::worker("features", &shard.features, move |ctx| {
+        let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
+        ctx.context.directory.attach(&ctx.path, observed.clone());
+        let actor = FeaturesActor {
+            limits: FeatureLimits::per_shard(deps.shards),
             ensemble: ensemble.clone(),
-            losses: parts.losses.clone(),
+            losses: deps.losses.clone(),
             observed,
         };
         (actor, ())
@@ -476,21 +480,21 @@ fn detector_child(
     shard: usize,
     inbox: &Inbox<DetectorMessage>,
     ensemble: &Inbox<EnsembleMessage>,
-    parts: &Parts,
-    abandoned: &Arc<Abandoned>,
+    deps: &PipelineDeps,
+    abandoned: &Arc<AbandonedThreads>,
 ) -> Child {
-    let (ensemble, parts, abandoned) = (ensemble.clone(), parts.clone(), Arc::clone(abandoned));
-    Child::worker(kind.name(), inbox, move |place| {
-        let observed = Observed::new(Arc::clone(&parts.clock), None);
-        place.context.directory.attach(&place.path, observed.clone());
-        let actor = Detector {
+    let (ensemble, deps, abandoned) = (ensemble.clone(), deps.clone(), Arc::clone(abandoned));
+    Child::worker(kind.name(), inbox, move |ctx| {
+        let observed = Observed::new(Arc::clone(&deps.clock), None);
+        ctx.context.directory.attach(&ctx.path, observed.clone());
+        let actor = DetectorActor {
             kind,
             name: format!("{}-{shard}", kind.name()),
             ensemble: ensemble.clone(),
-            clock: Arc::clone(&parts.clock),
+            clock: Arc::clone(&deps.clock),
             abandoned: Arc::clone(&abandoned),
-            buggify: Arc::clone(&parts.buggify),
-            threads: parts.threads,
+            buggify: Arc::clone(&deps.buggify),
+            threads: deps.threads,
             observed,
         };
         (actor, ())

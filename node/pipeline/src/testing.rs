@@ -3,11 +3,11 @@
 #![expect(clippy::unwrap_used, reason = "a failure here is a failed test")]
 
 use detection::bundle::Bundle;
-use detection::features::{Featurizer, Limits, Surroundings};
-use learning::{CLASS_MIN_ROWS, Sample, Settings};
+use detection::features::{CrossShardState, FeatureLimits, Featurizer};
+use domain::EventBatch;
+use learning::{CLASS_MIN_ROWS, TrainingConfig, TrainingSample};
 use std::fmt::Write as _;
 use std::sync::Arc;
-use threat::EventBatch;
 
 /// Generates benign office flows in Zeek format.
 pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
@@ -17,22 +17,23 @@ pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
         "time\tstring\taddr\tport\taddr\tport\tenum\tstring\tinterval\tcount\tcount\tstring";
     let mut text = format!("#separator \\x09\n#unset_field\t-\n#path\tconn\n#fields\t{fields}\n");
     writeln!(text, "#types\t{types}").unwrap();
-    let mut rng = threat::entropy::Rng::new(seed);
+    let mut rng = domain::entropy::Rng::new(seed);
     let mut below = |n: u64| rng.next_u64() % n;
     for n in 0..count {
         let (time, host, server) = (1_767_600_000.0 + n as f64 / 5.0, below(200), below(4));
         let (port, service) =
             [(443, "ssl"), (80, "http"), (25, "smtp"), (22, "ssh")][server as usize];
-        let (from, took) = (49_152 + below(16_000), 0.05 + below(2_000) as f64 / 1e3);
+        let (from, duration) = (49_152 + below(16_000), 0.05 + below(2_000) as f64 / 1e3);
         let (up, down) = (300 + below(1_500), 2_000 + below(40_000));
         writeln!(
             text,
             "{time:.6}\tC{n}\t10.0.0.{host}\t{from}\t10.0.1.{server}\t{port}\ttcp\t{service}\t\
-             {took:.6}\t{up}\t{down}\tSF"
+             {duration:.6}\t{up}\t{down}\tSF"
         )
         .unwrap();
     }
-    let mut decoder = intake::Decoder::new(threat::SourceId(0), intake::Options::default());
+    let mut decoder =
+        parsers::Decoder::new(domain::SourceId(0), parsers::DecoderOptions::default());
     decoder.push(text.as_bytes());
     decoder.finish();
     let mut batches = Vec::new();
@@ -43,35 +44,35 @@ pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
     batches
 }
 
-fn learnt(seed: u64, rows: u64, before: Option<&Bundle>) -> Bundle {
-    let (mut around, mut sample) = (Surroundings::default(), Sample::default());
-    let mut featurizer = Featurizer::new(Limits::per_shard(1));
+fn train(seed: u64, rows: u64, before: Option<&Bundle>) -> Bundle {
+    let (mut cross_shard, mut sample) = (CrossShardState::default(), TrainingSample::default());
+    let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
     for batch in flows(seed, rows) {
         let batch = Arc::new(batch);
-        let near = around.observe(&batch);
+        let context = cross_shard.observe(&batch);
         let rows = (0..batch.events.len() as u32).collect();
-        sample.add(&featurizer.extract(&batch, rows, &near, None), |_| true);
+        sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
     }
     let (version, origin, class_rows) = (1, "a test".to_owned(), CLASS_MIN_ROWS);
-    let settings = Settings { seed, version, origin, class_rows };
+    let settings = TrainingConfig { seed, version, origin, class_rows };
     learning::train(&sample.blocks(), &settings, before).unwrap()
 }
 
 pub fn trained(seed: u64) -> Bundle {
-    learnt(seed, 3_000, None)
+    train(seed, 3_000, None)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::EventClass;
+    use domain::EventClass;
 
     #[test]
-    fn models_are_not_given_up_for_such_that_learnt_from_less() {
+    fn models_are_not_replaced_by_ones_with_fewer_rows() {
         let good = trained(1);
-        assert_eq!(learnt(1, 1_000, Some(&good)).hash, good.hash);
-        assert_eq!(learnt(1, 3_100, Some(&good)).classes[&EventClass::Flow].rows, 3_100);
+        assert_eq!(train(1, 1_000, Some(&good)).hash, good.hash);
+        assert_eq!(train(1, 3_100, Some(&good)).classes[&EventClass::Flow].rows, 3_100);
         // Models from another seed are not reused.
-        assert_eq!(learnt(2, 1_000, Some(&good)).classes[&EventClass::Flow].rows, 1_000);
+        assert_eq!(train(2, 1_000, Some(&good)).classes[&EventClass::Flow].rows, 1_000);
     }
 }

@@ -5,28 +5,32 @@ use text::{list, plural};
 
 /// Describes the account's risk factors.
 pub fn factors(a: &AccountRisk) -> String {
-    let of = |n: u32, one: &str, many: &str| (n > 0).then(|| plural(u64::from(n), one, many));
-    let told: Vec<String> = [
-        of(a.new_hosts, "logon to a host it had never used", "logons to hosts it had never used"),
-        of(
+    let factor = |n: u32, one: &str, many: &str| (n > 0).then(|| plural(u64::from(n), one, many));
+    let phrases: Vec<String> = [
+        factor(
+            a.new_hosts,
+            "logon to a host it had never used",
+            "logons to hosts it had never used",
+        ),
+        factor(
             a.new_sources,
             "logon from a source it had never used",
             "logons from sources it had never used",
         ),
-        of(a.odd_hours, "logon at an hour it hardly uses", "logons at hours it hardly uses"),
-        of(a.journeys, "impossible journey", "impossible journeys"),
+        factor(a.odd_hours, "logon at an hour it hardly uses", "logons at hours it hardly uses"),
+        factor(a.journeys, "impossible journey", "impossible journeys"),
     ]
     .into_iter()
     .flatten()
     .collect();
-    match told.as_slice() {
+    match phrases.as_slice() {
         // With fewer than twenty logons, nothing counts as a first for the account, but the logons
         // are still rare in this environment.
         [] => {
             plural(u64::from(a.logons), "logon", "logons")
                 + " to new hosts or from new sources, by an account with little past"
         }
-        _ => list(&told),
+        _ => list(&phrases),
     }
 }
 
@@ -45,10 +49,10 @@ pub const fn advice(a: &AccountRisk) -> &'static str {
 mod tests {
     use super::*;
     use detection::tally::RiskLevel;
-    use threat::Timestamp;
+    use domain::Timestamp;
 
     #[test]
-    fn factors_are_told_and_the_gravest_decides() {
+    fn advice_follows_most_severe_risk_factor() {
         let mut a = AccountRisk {
             account: "ann".into(),
             risk: 6.5,
@@ -67,8 +71,8 @@ mod tests {
         );
         assert!(advice(&a).starts_with("Ask its owner whether"));
         (a.new_hosts, a.odd_hours) = (2, 1);
-        let told = "2 logons to hosts it had never used and 1 logon at an hour it hardly uses";
-        assert_eq!(factors(&a), told);
+        let expected = "2 logons to hosts it had never used and 1 logon at an hour it hardly uses";
+        assert_eq!(factors(&a), expected);
         assert!(advice(&a).contains("hosts"));
         a.journeys = 1;
         assert!(advice(&a).starts_with("End its sessions"));

@@ -6,15 +6,15 @@ use text::{plural, visible};
 /// Returns the sentence that introduces a new device's most unusual events.
 pub fn sentence(new: &NewDevice) -> String {
     let (device, events) = (visible(&new.device), plural(new.events, "event", "events"));
-    let follows = match new.unusual.is_empty() {
+    let suffix = match new.unusual.is_empty() {
         true => "",
         false => " Its most unusual events, within your budget; not confirmed:",
     };
-    format!("{device} ({events}): this device is new: still learning.{follows}")
+    format!("{device} ({events}): this device is new: still learning.{suffix}")
 }
 
 /// Describes the number of devices beyond the first `shown`, if there are any.
-pub fn further(all: &[NewDevice], shown: usize) -> Option<String> {
+pub fn overflow_note(all: &[NewDevice], shown: usize) -> Option<String> {
     let more = all.len().saturating_sub(shown) as u64;
     (more > 0)
         .then(|| plural(more, "further new device", "further new devices") + " (--json lists them)")

@@ -5,13 +5,13 @@
 //! input tables is untrusted, as in the run report: it passes through `visible` and maud's
 //! escaping, and the Content Security Policy allows only the page's own stylesheet.
 
-use super::html::{head, style_alone};
+use super::html::{head, style_only_policy};
 use learning::evaluation::metrics::Confusion;
-use learning::evaluation::{Evaluation, Measured};
+use learning::evaluation::{Evaluation, ScorerMetrics};
 use maud::{DOCTYPE, Markup, html};
 use text::{number, percent, visible};
 
-const OWN_STYLE: &str = include_str!("evaluation.css");
+const PAGE_STYLE: &str = include_str!("evaluation.css");
 
 /// Plot size, followed by the margins for the axis labels.
 const SIDE: f64 = 360.0;
@@ -22,14 +22,14 @@ const BOTTOM: f64 = 34.0;
 const TOP: f64 = 8.0;
 
 /// Lower bound of the logarithmic axes. Few tables are large enough to resolve smaller rates.
-const LEAST: f64 = 1e-4;
+const MIN_LOG_RATE: f64 = 1e-4;
 
 /// Maximum rows in the per-label detection table. Rarer labels are only counted.
-const LABELS: usize = 60;
+const MAX_LABELS: usize = 60;
 
 /// The names of the evaluated datasets.
 #[derive(Clone, Debug)]
-pub struct Subject {
+pub struct EvaluationInputs {
     /// The training table.
     pub train: String,
     /// The test table.
@@ -37,20 +37,20 @@ pub struct Subject {
 }
 
 /// Renders the page. The output is deterministic.
-pub fn evaluation(e: &Evaluation, subject: &Subject) -> String {
-    let hash = blake3::hash(format!("{e:?}{subject:?}").as_bytes()).to_hex();
+pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
+    let hash = blake3::hash(format!("{e:?}{inputs:?}").as_bytes()).to_hex();
     let nonce = &hash[..32];
-    let title = format!("evaluation on {}", visible(&subject.test));
-    let policy = style_alone(nonce);
+    let title = format!("evaluation on {}", visible(&inputs.test));
+    let policy = style_only_policy(nonce);
     html! {
         (DOCTYPE)
         html lang="en" {
-            (head(&title, &policy, nonce, OWN_STYLE))
+            (head(&title, &policy, nonce, PAGE_STYLE))
             body {
                 header { div.hero {
                     h1 { "Detection of attacks in labelled data" }
-                    p.lede { "Trained on " (visible(&subject.train)) ", tested on "
-                        (visible(&subject.test)) ": " (number(e.rows.0 as u64)) " benign rows, "
+                    p.lede { "Trained on " (visible(&inputs.train)) ", tested on "
+                        (visible(&inputs.test)) ": " (number(e.rows.0 as u64)) " benign rows, "
                         (number(e.rows.1 as u64)) " attacks. Budget of false verdicts: "
                         (e.budget.to_string()) "."
                         @if e.repeats != (0, 0) {
@@ -60,9 +60,9 @@ pub fn evaluation(e: &Evaluation, subject: &Subject) -> String {
                         } }
                 } }
                 main {
-                    (measures(e))
+                    (metrics_section(e))
                     (plots(e))
-                    (found(e))
+                    (detections_by_label(e))
                 }
             }
         }
@@ -70,7 +70,7 @@ pub fn evaluation(e: &Evaluation, subject: &Subject) -> String {
     .into_string()
 }
 
-fn measures(e: &Evaluation) -> Markup {
+fn metrics_section(e: &Evaluation) -> Markup {
     html! {
         section aria-labelledby="measures-h" {
             h2 #measures-h { "Measures" }
@@ -88,41 +88,43 @@ fn measures(e: &Evaluation) -> Markup {
     }
 }
 
-fn row(s: &Measured) -> Markup {
-    let (low, high) = Confusion::wilson(s.own.false_alarms, s.own.benign);
-    let ends = |low: f64, high: f64| format!("{low:.4} to {high:.4}");
+fn row(s: &ScorerMetrics) -> Markup {
+    let (low, high) = Confusion::wilson(s.confusion.false_alarms, s.confusion.benign);
+    let interval = |low: f64, high: f64| format!("{low:.4} to {high:.4}");
     html! {
         tr {
             th { (s.name) }
             @if let Some([at, low, high]) = &s.ranking {
                 td.r { (format!("{:.4}", at.auc)) }
-                td.r.soft { (ends(low.auc, high.auc)) }
+                td.r.soft { (interval(low.auc, high.auc)) }
                 td.r { (format!("{:.4}", at.precision)) }
                 td.r { (format!("{:.4}", at.hits_at_one_percent)) }
-                td.r.soft { (ends(low.hits_at_one_percent, high.hits_at_one_percent)) }
+                td.r.soft { (interval(low.hits_at_one_percent, high.hits_at_one_percent)) }
             } @else {
                 td.r.soft colspan="5" { "needs benign rows and attacks" }
             }
-            td.r { (format!("{:.4}", s.own.false_rate())) }
-            td.r.soft { (ends(low, high)) }
-            td.r { (format!("{:.4}", s.own.hit_rate())) }
+            td.r { (format!("{:.4}", s.confusion.false_rate())) }
+            td.r.soft { (interval(low, high)) }
+            td.r { (format!("{:.4}", s.confusion.hit_rate())) }
         }
     }
 }
 
 fn plots(e: &Evaluation) -> Markup {
-    let logarithmic = |p: f64| 1.0 - (p.max(LEAST)).log10() / LEAST.log10();
+    let logarithmic = |p: f64| 1.0 - (p.max(MIN_LOG_RATE)).log10() / MIN_LOG_RATE.log10();
     let shares = [(0.0, "0"), (0.25, "25%"), (0.5, "50%"), (0.75, "75%"), (1.0, "100%")];
     let decades = [(0.0, "0.01%"), (0.25, "0.1%"), (0.5, "1%"), (0.75, "10%"), (1.0, "100%")];
-    let roc = |s: &Measured| {
+    let roc = |s: &ScorerMetrics| {
         let steps = s.curve.iter().map(|c| (logarithmic(c.false_rate), c.hit_rate));
         steps.collect::<Vec<_>>()
     };
     let precision =
-        |s: &Measured| s.curve.iter().map(|c| (c.hit_rate, c.precision)).collect::<Vec<_>>();
-    let calibration = |s: &Measured| {
+        |s: &ScorerMetrics| s.curve.iter().map(|c| (c.hit_rate, c.precision)).collect::<Vec<_>>();
+    let calibration = |s: &ScorerMetrics| {
         let points = s.calibration.iter().filter(|p| p.1 > 0.0);
-        points.map(|&(said, was)| (logarithmic(said), logarithmic(was))).collect::<Vec<_>>()
+        points
+            .map(|&(predicted, observed)| (logarithmic(predicted), logarithmic(observed)))
+            .collect::<Vec<_>>()
     };
     html! {
         section aria-labelledby="plots-h" {
@@ -147,26 +149,26 @@ type Ticks = [(f64, &'static str); 5];
 /// Draws one line per scorer through points in the unit square.
 fn plot(
     title: &str,
-    across: &str,
-    up: &str,
+    x_label: &str,
+    y_label: &str,
     e: &Evaluation,
     (ticks, side_ticks): (Ticks, Ticks),
     ideal: bool,
-    points: impl Fn(&Measured) -> Vec<(f64, f64)>,
+    points: impl Fn(&ScorerMetrics) -> Vec<(f64, f64)>,
 ) -> Markup {
     let (width, height) = (SIDE - LEFT - RIGHT, SIDE - BOTTOM - TOP - 40.0);
     let x = |v: f64| LEFT + v.clamp(0.0, 1.0) * width;
     let y = |v: f64| TOP + (1.0 - v.clamp(0.0, 1.0)) * height;
-    let line = |s: &Measured| {
+    let line = |s: &ScorerMetrics| {
         let at = |(px, py): (f64, f64)| format!("{:.1},{:.1}", x(px), y(py));
         points(s).into_iter().map(at).collect::<Vec<_>>().join(" ")
     };
     let base = y(0.0);
     html! {
         figure.plot {
-            figcaption { strong { (title) } span.n { (up) } }
+            figcaption { strong { (title) } span.n { (y_label) } }
             svg viewBox=(format!("0 0 {SIDE} {}", base + BOTTOM)) role="img"
-                aria-label=(format!("{title}: {up} over {across}")) {
+                aria-label=(format!("{title}: {y_label} over {x_label}")) {
                 @for (at, text) in side_ticks {
                     line.grid x1=(LEFT) x2=(x(1.0)) y1=(format!("{:.1}", y(at)))
                         y2=(format!("{:.1}", y(at))) {}
@@ -175,7 +177,7 @@ fn plot(
                 @for (at, text) in ticks {
                     text.tick.mid x=(format!("{:.1}", x(at))) y=(base + 15.0) { (text) }
                 }
-                text.tick.mid x=(x(0.5)) y=(base + 30.0) { (across) }
+                text.tick.mid x=(x(0.5)) y=(base + 30.0) { (x_label) }
                 @if ideal { line.ideal x1=(x(0.0)) y1=(y(0.0)) x2=(x(1.0)) y2=(y(1.0)) {} }
                 @for (i, s) in e.scorers.iter().enumerate().rev() {
                     polyline class=(format!("s{i}")) points=(line(s)) {}
@@ -185,9 +187,9 @@ fn plot(
     }
 }
 
-fn found(e: &Evaluation) -> Markup {
+fn detections_by_label(e: &Evaluation) -> Markup {
     html! {
-        @if !e.found.is_empty() {
+        @if !e.detections.is_empty() {
             section aria-labelledby="found-h" {
                 h2 #found-h { "Found by label" }
                 p.sub { "With the ensemble's own threshold." }
@@ -195,7 +197,7 @@ fn found(e: &Evaluation) -> Markup {
                     thead { tr {
                         th { "label" } th.r { "found" } th.r { "rows" } th.r { "share" }
                     } }
-                    tbody { @for (label, hits, rows) in e.found.iter().take(LABELS) {
+                    tbody { @for (label, hits, rows) in e.detections.iter().take(MAX_LABELS) {
                         tr {
                             th { (visible(label)) }
                             td.r { (number(*hits as u64)) }
@@ -204,8 +206,8 @@ fn found(e: &Evaluation) -> Markup {
                         }
                     } }
                 } }
-                @if e.found.len() > LABELS {
-                    p.soft { "and " (e.found.len() - LABELS) " rarer labels" }
+                @if e.detections.len() > MAX_LABELS {
+                    p.soft { "and " (e.detections.len() - MAX_LABELS) " rarer labels" }
                 }
             }
         }
@@ -215,14 +217,14 @@ fn found(e: &Evaluation) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use learning::evaluation::Judged;
+    use learning::evaluation::ScoredRow;
 
     #[test]
-    fn the_page_is_whole_and_what_tables_say_stays_text() {
-        let judged: Vec<Judged> = (0..200)
-            .map(|i| Judged {
+    fn page_is_self_contained_and_escapes_table_text() {
+        let scored: Vec<ScoredRow> = (0..200)
+            .map(|i| ScoredRow {
                 score: i as f32 / 50.0,
-                threat: i > 150,
+                flagged: i > 150,
                 repeat: false,
                 tails: vec![],
             })
@@ -230,10 +232,10 @@ mod tests {
         let labels: Vec<&str> =
             (0..200).map(|i| if i > 120 { "<script>x</script>" } else { "ok" }).collect();
         let budget = "1%".parse().unwrap();
-        let e = Evaluation::of(&judged, &labels, "ok", budget, 1).unwrap();
-        let subject = Subject { train: "a.csv".into(), test: "<b>.csv".into() };
-        let page = evaluation(&e, &subject);
-        assert_eq!(page, evaluation(&e, &subject));
+        let e = Evaluation::new(&scored, &labels, "ok", budget, 1).unwrap();
+        let inputs = EvaluationInputs { train: "a.csv".into(), test: "<b>.csv".into() };
+        let page = evaluation(&e, &inputs);
+        assert_eq!(page, evaluation(&e, &inputs));
         assert!(!page.contains("<script") && !page.contains("<b>"));
         assert!(page.contains("&lt;script&gt;") && !page.contains("http://"));
         assert_eq!(page.matches("<polyline").count(), 3);

@@ -1,10 +1,10 @@
 //! The rules that matched in a finding or an incident, as text and as JSON.
 
+use domain::evidence::{MatchedRule, matched_rules};
+use domain::{Example, Incident, Severity};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use text::{time, visible};
-use threat::evidence::{MatchedRule, matched_rules};
-use threat::{Example, Incident, Severity};
 
 /// Returns a rule's title with its technique, such as `Security log cleared (T1070.001)`.
 pub fn rule_name(rule: &MatchedRule<'_>) -> String {

@@ -1,38 +1,38 @@
 //! Forecasting for tables of time series. Fits a model to each series and reports forecasts,
 //! critical windows and backtests.
 
-pub mod needs;
+pub mod capacity;
 mod notes;
 pub mod table;
 
-pub use actors::response::forecaster::Wanted;
+pub use actors::response::forecaster::OutlookQuery;
 pub use notes::notes;
 
-use forecast::backtest::{self, Line, Origins, Report};
-use forecast::forecaster::Judged;
-use forecast::series::Treated;
+use forecast::backtest::{self, BacktestReport, MethodMetrics, Origins};
+use forecast::forecaster::LeadAccuracy;
+use forecast::series::RowStats;
 use forecast::shift::{self, Shift};
 use forecast::strength::Strength;
-use forecast::windows::score::Scores;
-use forecast::windows::{self, Rule};
-use forecast::{Forecast, Grid, Model, Outlook, Series, Settings, Treatment};
+use forecast::windows::score::WindowScores;
+use forecast::windows::{self, WindowRule};
+use forecast::{Forecast, ForecastConfig, Grid, Model, Outlook, RowPolicy, Series};
 use std::fmt::Write as _;
-use table::Window;
+use table::SeriesWindow;
 
 /// Number of earlier origins, one horizon apart, whose forecasts the HTML page shows.
-const PAST: usize = 3;
+const PAST_ORIGINS: usize = 3;
 
 /// Parameters for forecasting a table.
 #[derive(Clone, Debug)]
-pub struct Request {
+pub struct ForecastRequest {
     /// The time grid of the series.
     pub grid: Grid,
     /// The treatment of irregular rows.
-    pub treatment: Treatment,
+    pub treatment: RowPolicy,
     /// The horizon and the prediction interval levels.
-    pub settings: Settings,
+    pub settings: ForecastConfig,
     /// The rule that defines critical windows.
-    pub rule: Rule,
+    pub rule: WindowRule,
     /// Whether to also forecast from earlier origins, for the HTML page.
     pub past: bool,
 }
@@ -54,14 +54,14 @@ pub enum Error {
 
 /// A series window and its forecast.
 #[derive(Clone, Debug)]
-pub struct Made {
-    pub window: Window,
+pub struct SeriesForecast {
+    pub window: SeriesWindow,
     pub series: Series,
     /// Counts of the irregular rows.
-    pub treated: Treated,
+    pub treated: RowStats,
     pub forecast: Forecast,
     /// Periods in which the forecast may reach a critical level.
-    pub critical: Vec<windows::Window>,
+    pub critical: Vec<windows::CriticalWindow>,
     /// Forecasts from earlier origins, oldest first.
     pub past: Vec<Forecast>,
     /// Strength of the trend and seasonality.
@@ -69,31 +69,22 @@ pub struct Made {
     /// Level shifts in the series, in chronological order.
     pub shifts: Vec<Shift>,
     /// Observed accuracy of earlier forecasts, by days ahead. Empty if accuracy is not tracked.
-    pub judged: Vec<Judged>,
+    pub accuracy: Vec<LeadAccuracy>,
 }
 
-impl Made {
+impl SeriesForecast {
     /// Builds the forecast for the first `hours` of a subject's outlook.
     ///
     /// # Errors
     /// Returns the outlook's reason if it has no forecast.
-    pub fn of(outlook: Outlook, hours: usize, rule: &Rule) -> Result<Self, String> {
-        let Outlook { subject, series, forecast, said, judged, strength, shifts } = outlook;
-        let forecast = forecast?.first(hours);
+    pub fn from_outlook(outlook: Outlook, hours: usize, rule: &WindowRule) -> Result<Self, String> {
+        let Outlook { subject, series, forecast, issued: past, accuracy, strength, shifts } =
+            outlook;
+        let forecast = forecast?.truncated(hours);
         let critical = windows::critical(&forecast, &series, rule);
-        let window = Window::of(subject.to_string());
-        let treated = Treated::default();
-        Ok(Self {
-            window,
-            series,
-            treated,
-            forecast,
-            critical,
-            past: said,
-            strength,
-            shifts,
-            judged,
-        })
+        let window = SeriesWindow::new(subject.to_string());
+        let treated = RowStats::default();
+        Ok(Self { window, series, treated, forecast, critical, past, strength, shifts, accuracy })
     }
 }
 
@@ -101,25 +92,39 @@ impl Made {
 ///
 /// # Errors
 /// Returns an [`Error`] if the rows do not form a series or the model cannot be fitted.
-pub fn make(window: Window, request: &Request) -> Result<Made, Error> {
+pub fn forecast_window(
+    window: SeriesWindow,
+    request: &ForecastRequest,
+) -> Result<SeriesForecast, Error> {
     let (series, treated) = window.series(request.grid, request.treatment)?;
-    let of = |series: &Series| {
+    let fit = |series: &Series| {
         let model = Model::fit(series, &request.settings)?;
         Ok((model.forecast(series)?, model.strength()))
     };
     let (forecast, strength) =
-        of(&series).map_err(|error| Error::Model { name: window.name(), error })?;
+        fit(&series).map_err(|error| Error::Model { name: window.name(), error })?;
     let critical = windows::critical(&forecast, &series, &request.rule);
     let mut past = Vec::new();
     if request.past {
-        let places = (1..=PAST).rev();
-        let places = places.filter_map(|k| series.len().checked_sub(k * request.settings.horizon));
+        let cutoffs = (1..=PAST_ORIGINS).rev();
+        let cutoffs =
+            cutoffs.filter_map(|k| series.len().checked_sub(k * request.settings.horizon));
         // Skip origins with too little history to forecast from.
-        past.extend(places.filter_map(|place| Some(of(&series.until(place)).ok()?.0)));
+        past.extend(cutoffs.filter_map(|cutoff| Some(fit(&series.until(cutoff)).ok()?.0)));
     }
     let (strength, shifts) = (Some(strength), shift::all(&series));
-    let judged = Vec::new();
-    Ok(Made { window, series, treated, forecast, critical, past, strength, shifts, judged })
+    let accuracy = Vec::new();
+    Ok(SeriesForecast {
+        window,
+        series,
+        treated,
+        forecast,
+        critical,
+        past,
+        strength,
+        shifts,
+        accuracy,
+    })
 }
 
 /// Returns the CSV header for the output of [`rows`].
@@ -140,13 +145,13 @@ pub fn percent(level: f64) -> f64 {
 }
 
 /// Returns one CSV row per forecast step.
-pub fn rows(made: &Made, grid: Grid) -> String {
-    let (series, origin) = (quoted(&made.window.series), quoted(&made.window.origin));
+pub fn rows(result: &SeriesForecast, grid: Grid) -> String {
+    let (series, origin) = (quote_field(&result.window.series), quote_field(&result.window.origin));
     let mut text = String::new();
-    for (step, mean) in made.forecast.mean.iter().enumerate() {
-        let time = made.window.written(grid, made.forecast.time(step));
+    for (step, mean) in result.forecast.mean.iter().enumerate() {
+        let time = result.window.format_time(grid, result.forecast.time(step));
         let _ = write!(text, "{series},{origin},{time},{mean}");
-        for band in &made.forecast.bands {
+        for band in &result.forecast.bands {
             let _ = write!(text, ",{},{}", band.low[step], band.high[step]);
         }
         text.push('\n');
@@ -155,7 +160,7 @@ pub fn rows(made: &Made, grid: Grid) -> String {
 }
 
 /// Quotes a CSV field if necessary.
-fn quoted(field: &str) -> String {
+fn quote_field(field: &str) -> String {
     if field.contains(['"', ',', '\n', '\r']) {
         format!("\"{}\"", field.replace('"', "\"\""))
     } else {
@@ -165,25 +170,25 @@ fn quoted(field: &str) -> String {
 
 /// Backtest results for several series, with each metric averaged over the series.
 #[derive(Clone, Debug, Default)]
-pub struct Backtested {
+pub struct BacktestSummary {
     /// Number of series evaluated.
     pub series: usize,
     /// Number of forecasts made.
     pub windows: usize,
     /// Names of the series that were too short.
     pub short: Vec<String>,
-    reports: Vec<Report>,
+    reports: Vec<BacktestReport>,
 }
 
-impl Backtested {
+impl BacktestSummary {
     /// Backtests `window` and adds the result.
     ///
     /// # Errors
     /// Returns any [`Error`], except that a series that is too short is only recorded in `short`.
     pub fn add(
         &mut self,
-        window: &Window,
-        request: &Request,
+        window: &SeriesWindow,
+        request: &ForecastRequest,
         origins: Origins,
         horizons: &[usize],
     ) -> Result<(), Error> {
@@ -206,29 +211,29 @@ impl Backtested {
 
     /// Returns the accuracy of the critical windows, next to a baseline that repeats the previous
     /// long season.
-    pub fn critical(&self) -> Scores {
-        let mut all = Scores::default();
+    pub fn critical(&self) -> WindowScores {
+        let mut all = WindowScores::default();
         self.reports.iter().for_each(|report| all.add(&report.critical));
         all
     }
 
     /// Returns the result lines, with each metric averaged over the series that have it.
-    pub fn lines(&self) -> Vec<Line> {
+    pub fn lines(&self) -> Vec<MethodMetrics> {
         let Some(first) = self.reports.first() else { return Vec::new() };
         let mut lines = first.lines.clone();
         for line in &mut lines {
             let same =
                 self.reports.iter().filter_map(|r| r.lines.iter().find(|l| l.name == line.name));
-            let same: Vec<&Line> = same.collect();
+            let same: Vec<&MethodMetrics> = same.collect();
             for (at, measures) in line.measures.iter_mut().enumerate() {
                 let all = || same.iter().filter_map(move |line| line.measures.get(at));
                 measures.mae = mean(all().map(|m| m.mae)).unwrap_or_default();
                 measures.mase = mean(all().filter_map(|m| m.mase));
                 measures.smape = mean(all().map(|m| m.smape)).unwrap_or_default();
                 for (level, interval) in measures.intervals.iter_mut().enumerate() {
-                    let of = || all().filter_map(move |m| m.intervals.get(level));
-                    interval.coverage = mean(of().map(|i| i.coverage)).unwrap_or_default();
-                    interval.msis = mean(of().filter_map(|i| i.msis));
+                    let intervals = || all().filter_map(move |m| m.intervals.get(level));
+                    interval.coverage = mean(intervals().map(|i| i.coverage)).unwrap_or_default();
+                    interval.msis = mean(intervals().filter_map(|i| i.msis));
                 }
             }
         }
@@ -248,17 +253,17 @@ fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
 mod tests {
     use super::*;
 
-    fn request() -> Request {
-        Request {
+    fn request() -> ForecastRequest {
+        ForecastRequest {
             grid: Grid::HOURLY,
-            treatment: Treatment::default(),
-            settings: Settings { horizon: 24, levels: vec![0.8, 0.975] },
-            rule: Rule::default(),
+            treatment: RowPolicy::default(),
+            settings: ForecastConfig { horizon: 24, levels: vec![0.8, 0.975] },
+            rule: WindowRule::default(),
             past: true,
         }
     }
 
-    fn daily(days: usize, burst: Option<usize>) -> Vec<Window> {
+    fn daily(days: usize, burst: Option<usize>) -> Vec<SeriesWindow> {
         let mut text = String::from("series,t,value\n");
         for hour in 0..days * 24 {
             let value = if hour % 24 < 8 { 2 } else { 20 + hour % 5 };
@@ -269,21 +274,21 @@ mod tests {
     }
 
     #[test]
-    fn a_forecast_is_written_with_its_bounds_and_what_was_forecast_before() {
+    fn forecast_includes_bounds_and_past_forecasts() {
         let window = daily(28, None).remove(0);
-        let made = make(window, &request()).unwrap();
-        assert_eq!(made.past.len(), PAST);
+        let result = forecast_window(window, &request()).unwrap();
+        assert_eq!(result.past.len(), PAST_ORIGINS);
         assert_eq!(header(&[0.8, 0.975]), "series,origin,t,mean,lo80,hi80,lo97.5,hi97.5\n");
-        let rows = rows(&made, Grid::HOURLY);
+        let rows = rows(&result, Grid::HOURLY);
         assert_eq!(rows.lines().count(), 24);
         assert!(rows.starts_with("\"a \"\"b\"\", c\",,672,"), "{rows}");
         // The series is low at night.
-        assert!(made.forecast.mean[3] < 6.0 && made.forecast.mean[12] > 15.0);
+        assert!(result.forecast.mean[3] < 6.0 && result.forecast.mean[12] > 15.0);
     }
 
     #[test]
-    fn a_backtest_is_the_mean_over_series_and_names_the_short_ones() {
-        let mut all = Backtested::default();
+    fn backtest_averages_series_and_lists_short_ones() {
+        let mut all = BacktestSummary::default();
         let origins = Origins { count: 3, every: 24 };
         for window in [daily(28, None), daily(1, None)].concat() {
             all.add(&window, &request(), origins, &[12, 24]).unwrap();

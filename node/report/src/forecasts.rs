@@ -1,22 +1,22 @@
 //! Renders forecasts as a self-contained HTML page with history, forecast bands, past forecasts and
 //! critical windows. The page has no scripts or external resources.
 
-use super::html::{head, style_alone};
-use crate::forecasting::needs::Day;
-use crate::forecasting::{Made, notes, percent};
-use forecast::windows::Rule;
-use forecast::{Outlook, Settings};
+use super::html::{head, style_only_policy};
+use crate::forecasting::capacity::DailyCapacity;
+use crate::forecasting::{SeriesForecast, notes, percent};
+use forecast::windows::WindowRule;
+use forecast::{ForecastConfig, Outlook};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use std::fmt::Write as _;
 use text::{number, time, visible};
 
-const OWN_STYLE: &str = include_str!("forecasts.css");
+const PAGE_STYLE: &str = include_str!("forecasts.css");
 
 /// Maximum number of series on a page. Each takes about 20 KB, and more would not be read.
-pub const SHOWN: usize = 60;
+pub const MAX_SERIES: usize = 60;
 
 /// Length of the plotted history, in long seasons.
-const SEASONS: usize = 2;
+const HISTORY_SEASONS: usize = 2;
 
 /// Plot size, followed by the margins for the labels.
 const WIDTH: f64 = 920.0;
@@ -28,36 +28,41 @@ const BOTTOM: f64 = 22.0;
 
 /// Renders the page for `results`, which holds at most [`MAX_SERIES`] of the `total` series.
 /// Includes the daily capacity table unless `capacity` is empty.
-pub fn page(made: &[Made], all: usize, subject: &str, needs: &[Day]) -> String {
+pub fn page(
+    results: &[SeriesForecast],
+    total: usize,
+    subject: &str,
+    capacity: &[DailyCapacity],
+) -> String {
     let body = html! {
         header { div.hero {
             h1 { "What comes next" }
-            p.lede { (visible(subject)) ": " (number(all as u64)) " series"
-                @if made.len() < all { ", of which " (number(made.len() as u64)) " are shown" }
+            p.lede { (visible(subject)) ": " (number(total as u64)) " series"
+                @if results.len() < total { ", of which " (number(results.len() as u64)) " are shown" }
                 "." }
         } }
         main {
             p.key {
                 span { i {} "history" }
                 span { i.m {} "forecast" }
-                @for (n, band) in made.first().iter().flat_map(|m| &m.forecast.bands).enumerate() {
+                @for (n, band) in results.first().iter().flat_map(|m| &m.forecast.bands).enumerate() {
                     span { i.b.wide[n > 0] {} (percent(band.level)) "% band" }
                 }
                 span { i.p {} "past forecasts" }
             }
-            @if !needs.is_empty() { (needed(needs)) }
-            @for one in made { (series(one)) }
+            @if !capacity.is_empty() { (capacity_table(capacity)) }
+            @for result in results { (series(result)) }
         }
     };
     let body = body.into_string();
     let hash = blake3::hash(body.as_bytes()).to_hex();
     let nonce = &hash[..32];
     let title = format!("forecast of {}", visible(subject));
-    let policy = style_alone(nonce);
+    let policy = style_only_policy(nonce);
     html! {
         (DOCTYPE)
         html lang="en" {
-            (head(&title, &policy, nonce, OWN_STYLE))
+            (head(&title, &policy, nonce, PAGE_STYLE))
             body { (PreEscaped(body)) }
         }
     }
@@ -65,42 +70,48 @@ pub fn page(made: &[Made], all: usize, subject: &str, needs: &[Day]) -> String {
 }
 
 /// Renders the forecast section of a run report, or nothing if there is no forecast.
-pub(super) fn section(next: &[Outlook]) -> Markup {
-    let hours = Settings::default().horizon;
-    let of = |outlook: &Outlook| Made::of(outlook.clone(), hours, &Rule::default()).ok();
-    let made: Vec<Made> = next.iter().filter_map(of).collect();
+pub(super) fn section(outlooks: &[Outlook]) -> Markup {
+    let hours = ForecastConfig::default().horizon;
+    let to_result = |outlook: &Outlook| {
+        SeriesForecast::from_outlook(outlook.clone(), hours, &WindowRule::default()).ok()
+    };
+    let results: Vec<SeriesForecast> = outlooks.iter().filter_map(to_result).collect();
     html! {
-        @if !made.is_empty() {
+        @if !results.is_empty() {
             section #next aria-labelledby="next-h" {
                 h2 #next-h { "What comes next" }
                 p.sub {
                     "A forecast of the three days after the last whole hour: "
-                    @for (n, one) in made.iter().enumerate() {
+                    @for (n, result) in results.iter().enumerate() {
                         @if n > 0 { "; " }
-                        (day(one))
+                        (first_day_summary(result))
                     }
                     "." }
-                @for one in &made { (series(one)) }
+                @for result in &results { (series(result)) }
             }
         }
     }
 }
 
 /// Returns the stylesheet that the forecast section needs.
-pub(super) fn style(next: &[Outlook]) -> &'static str {
-    if next.is_empty() { "" } else { OWN_STYLE }
+pub(super) fn style(outlooks: &[Outlook]) -> &'static str {
+    if outlooks.is_empty() { "" } else { PAGE_STYLE }
 }
 
 /// Summarizes the first forecast day.
-fn day(made: &Made) -> String {
-    let day = made.series.grid().seasons().short;
-    let level = made.forecast.bands.first().map_or(0.8, |band| band.level);
-    let sum = made.forecast.sum(0..day, level);
-    let name = visible(&made.window.name());
-    format!("{} {name} in the first day (up to {})", short(sum.expected), short(sum.high))
+fn first_day_summary(result: &SeriesForecast) -> String {
+    let day = result.series.grid().seasons().short;
+    let level = result.forecast.bands.first().map_or(0.8, |band| band.level);
+    let sum = result.forecast.sum(0..day, level);
+    let name = visible(&result.window.name());
+    format!(
+        "{} {name} in the first day (up to {})",
+        format_compact(sum.expected),
+        format_compact(sum.high)
+    )
 }
 
-fn needed(days: &[Day]) -> Markup {
+fn capacity_table(days: &[DailyCapacity]) -> Markup {
     html! {
         section.series {
             h2 { "What it will need" }
@@ -116,8 +127,8 @@ fn needed(days: &[Day]) -> Markup {
     }
 }
 
-fn series(made: &Made) -> Markup {
-    let forecast = &made.forecast;
+fn series(result: &SeriesForecast) -> Markup {
+    let forecast = &result.forecast;
     let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
     let methods: Vec<String> = forecast
         .methods
@@ -126,19 +137,19 @@ fn series(made: &Made) -> Markup {
         .collect();
     html! {
         section.series {
-            h2 { (visible(&made.window.name())) }
-            p { "Next " (forecast.mean.len()) " steps: " (short(total)) " in all. Made of "
+            h2 { (visible(&result.window.name())) }
+            p { "Next " (forecast.mean.len()) " steps: " (format_compact(total)) " in all. Made of "
                 (methods.join(", ")) "." }
-            @for note in notes(made) { p.note { (note) } }
-            (plot(made))
-            @if !made.critical.is_empty() {
+            @for note in notes(result) { p.note { (note) } }
+            (plot(result))
+            @if !result.critical.is_empty() {
                 table {
                     thead { tr { th { "critical from" } th { "to" } th { "chance" }
                         th { "expected" } th { "be prepared for" } } }
-                    tbody { @for window in &made.critical { tr {
+                    tbody { @for window in &result.critical { tr {
                         td { (time(window.start)) } td { (time(window.end)) }
                         td { (format!("{:.0}%", window.probability * 100.0)) }
-                        td { (short(window.expected)) } td { (short(window.upper)) }
+                        td { (format_compact(window.expected)) } td { (format_compact(window.upper)) }
                     } } }
                 }
             }
@@ -147,7 +158,7 @@ fn series(made: &Made) -> Markup {
 }
 
 /// Formats a value with about three significant digits.
-pub fn short(value: f64) -> String {
+pub fn format_compact(value: f64) -> String {
     let size = value.abs();
     if size >= 1e15 || (size > 0.0 && size < 1e-3) {
         return format!("{value:.2e}");
@@ -170,22 +181,22 @@ struct Frame {
 }
 
 impl Frame {
-    fn of(made: &Made) -> Self {
-        let horizon = made.forecast.mean.len();
-        let history = (SEASONS * made.series.grid().seasons().long).max(3 * horizon);
-        let first = made.series.len().saturating_sub(history);
-        let steps = made.series.len() - first + horizon;
-        let values = made.series.values()[first..].iter().copied();
-        let bands = made.forecast.bands.iter().flat_map(|b| b.low.iter().chain(&b.high)).copied();
-        let past = made.past.iter().flat_map(|p| p.mean.iter()).copied();
-        let all = || values.clone().chain(past.clone()).chain(made.forecast.mean.iter().copied());
-        let most = all().fold(f64::MIN, f64::max);
-        let least = all().fold(f64::MAX, f64::min);
+    fn new(result: &SeriesForecast) -> Self {
+        let horizon = result.forecast.mean.len();
+        let history = (HISTORY_SEASONS * result.series.grid().seasons().long).max(3 * horizon);
+        let first = result.series.len().saturating_sub(history);
+        let steps = result.series.len() - first + horizon;
+        let values = result.series.values()[first..].iter().copied();
+        let bands = result.forecast.bands.iter().flat_map(|b| b.low.iter().chain(&b.high)).copied();
+        let past = result.past.iter().flat_map(|p| p.mean.iter()).copied();
+        let all = || values.clone().chain(past.clone()).chain(result.forecast.mean.iter().copied());
+        let max = all().fold(f64::MIN, f64::max);
+        let min = all().fold(f64::MAX, f64::min);
         // Clip very wide bands, so that they do not flatten the rest of the plot.
-        let room = (most - least).max(most.abs() * 0.1).max(1e-9);
-        let high = bands.clone().fold(most, f64::max).min(most + room);
-        let low = bands.fold(least, f64::min).max(least - room);
-        Self { first, steps, low: if least >= 0.0 { low.max(0.0) } else { low }, high }
+        let headroom = (max - min).max(max.abs() * 0.1).max(1e-9);
+        let high = bands.clone().fold(max, f64::max).min(max + headroom);
+        let low = bands.fold(min, f64::min).max(min - headroom);
+        Self { first, steps, low: if min >= 0.0 { low.max(0.0) } else { low }, high }
     }
 
     fn x(&self, at: usize) -> f64 {
@@ -211,64 +222,64 @@ impl Frame {
     }
 }
 
-fn plot(made: &Made) -> Markup {
-    let (frame, now) = (Frame::of(made), made.series.len());
-    let day = made.series.grid().seasons().short.max(1);
+fn plot(result: &SeriesForecast) -> Markup {
+    let (frame, now) = (Frame::new(result), result.series.len());
+    let day = result.series.grid().seasons().short.max(1);
     // Use as many labels as fit.
     let every = day * frame.steps.div_ceil(day).div_ceil(10).max(1);
     let ticks: Vec<usize> = (frame.first..frame.first + frame.steps)
-        .filter(|at| step(made, *at).rem_euclid(every as i64) == 0)
+        .filter(|at| step(result, *at).rem_euclid(every as i64) == 0)
         .collect();
     let levels = [frame.low, (frame.low + frame.high) / 2.0, frame.high];
     let bottom = HEIGHT - BOTTOM;
     html! {
         svg viewBox=(format!("0 0 {WIDTH} {HEIGHT}")) role="img"
-            aria-label=(format!("history and forecast of {}", visible(&made.window.name()))) {
+            aria-label=(format!("history and forecast of {}", visible(&result.window.name()))) {
             @for level in levels {
                 line.grid x1=(LEFT) x2=(WIDTH - RIGHT) y1=(frame.y(level)) y2=(frame.y(level)) {}
-                text x=(LEFT - 6.0) y=(frame.y(level) + 4.0) text-anchor="end" { (short(level)) }
+                text x=(LEFT - 6.0) y=(frame.y(level) + 4.0) text-anchor="end" { (format_compact(level)) }
             }
             @for at in ticks {
                 text x=(format!("{:.1}", frame.x(at))) y=(HEIGHT - 6.0) text-anchor="middle" {
-                    (label(made, at))
+                    (label(result, at))
                 }
             }
-            @for window in &made.critical {
+            @for window in &result.critical {
                 @let (from, to) = (frame.x(now + window.first), frame.x(now + window.last + 1));
                 rect.critical x=(format!("{from:.1}")) y=(TOP) height=(bottom - TOP)
                     width=(format!("{:.1}", (to - from).max(2.0))) {}
             }
-            @for band in made.forecast.bands.iter().rev() {
-                @let place = |(i, v): (usize, &f64)| {
+            @for band in result.forecast.bands.iter().rev() {
+                @let point = |(i, v): (usize, &f64)| {
                     format!("{:.1},{:.1} ", frame.x(now + i), frame.y(*v))
                 };
-                @let back = band.low.iter().enumerate().rev().map(place);
+                @let back = band.low.iter().enumerate().rev().map(point);
                 polygon.band points=(frame.points(now, band.high.iter().copied())
                     + &back.collect::<String>()) {}
             }
-            polyline.history points=(frame.points(0, made.series.values().iter().copied())) {}
-            @for past in &made.past {
-                @let from = made.series.grid().step_of(past.start) - step(made, 0);
+            polyline.history points=(frame.points(0, result.series.values().iter().copied())) {}
+            @for past in &result.past {
+                @let from = result.series.grid().step_of(past.start) - step(result, 0);
                 @let from = from.max(0) as usize;
                 polyline.past points=(frame.points(from, past.mean.iter().copied())) {}
             }
-            polyline.mean points=(frame.points(now, made.forecast.mean.iter().copied())) {}
+            polyline.mean points=(frame.points(now, result.forecast.mean.iter().copied())) {}
             line.now x1=(frame.x(now)) x2=(frame.x(now)) y1=(TOP) y2=(bottom) {}
         }
     }
 }
 
 /// Converts a series index to a step number on the series' grid.
-fn step(made: &Made, at: usize) -> i64 {
-    made.series.grid().step_of(made.series.time(0)) + at as i64
+fn step(result: &SeriesForecast, at: usize) -> i64 {
+    result.series.grid().step_of(result.series.time(0)) + at as i64
 }
 
 /// Returns the axis label of a step: its date, or its step number.
-fn label(made: &Made, at: usize) -> String {
-    let grid = made.series.grid();
-    let begin = made.series.time(0).plus_secs(at as f64 * f64::from(grid.step_secs()));
-    let written = made.window.written(grid, begin);
-    written.get(5..10).filter(|_| written.len() > 10).unwrap_or(&written).to_owned()
+fn label(result: &SeriesForecast, at: usize) -> String {
+    let grid = result.series.grid();
+    let start = result.series.time(0).plus_secs(at as f64 * f64::from(grid.step_secs()));
+    let formatted = result.window.format_time(grid, start);
+    formatted.get(5..10).filter(|_| formatted.len() > 10).unwrap_or(&formatted).to_owned()
 }
 
 #[cfg(test)]
@@ -276,9 +287,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_short() {
-        let told: Vec<String> =
-            [0.0, 1.5, 99.999, 100.4, 1_234_567.8, 1e-9, -3.25].map(short).to_vec();
-        assert_eq!(told, ["0", "1.50", "100.00", "100", "1,234,568", "1.00e-9", "-3.25"]);
+    fn format_compact_limits_digits() {
+        let formatted: Vec<String> =
+            [0.0, 1.5, 99.999, 100.4, 1_234_567.8, 1e-9, -3.25].map(format_compact).to_vec();
+        assert_eq!(formatted, ["0", "1.50", "100.00", "100", "1,234,568", "1.00e-9", "-3.25"]);
     }
 }

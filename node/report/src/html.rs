@@ -29,7 +29,7 @@ const SCRIPT: &str = include_str!("html/script.js");
 
 /// Renders the `<head>` element with the given Content Security Policy, the shared stylesheet and
 /// the page's own styles.
-pub(super) fn head(title: &str, policy: &str, nonce: &str, own: &str) -> Markup {
+pub(super) fn head(title: &str, policy: &str, nonce: &str, page_style: &str) -> Markup {
     html! {
         head {
             meta charset="utf-8";
@@ -38,13 +38,13 @@ pub(super) fn head(title: &str, policy: &str, nonce: &str, own: &str) -> Markup 
             meta name="color-scheme" content="light dark";
             meta name="referrer" content="no-referrer";
             title { "Watchfire: " (title) }
-            style nonce=(nonce) { (PreEscaped(STYLE)) (PreEscaped(own)) }
+            style nonce=(nonce) { (PreEscaped(STYLE)) (PreEscaped(page_style)) }
         }
     }
 }
 
 /// Returns a Content Security Policy that allows only the page's stylesheet.
-pub(super) fn style_alone(nonce: &str) -> String {
+pub(super) fn style_only_policy(nonce: &str) -> String {
     format!("default-src 'none'; style-src 'nonce-{nonce}'; base-uri 'none'; form-action 'none'")
 }
 
@@ -58,20 +58,20 @@ pub fn page(report: &RunReport) -> String {
     html! {
         (DOCTYPE)
         html lang="en" {
-            (head(&report.sentence(), &policy, &nonce, forecasts::style(&report.next)))
+            (head(&report.headline(), &policy, &nonce, forecasts::style(&report.forecasts)))
             body {
                 a.skip href="#incidents" { "Skip to the incidents" }
                 (header(report))
                 main {
                     (incidents::section(report))
                     (charts::timeline(report))
-                    (forecasts::section(&report.next))
+                    (forecasts::section(&report.forecasts))
                     (tables::accounts(report))
                     (tables::new_devices(report))
                     (tables::entities(report))
                     (charts::scores(report))
                     (findings::section(report))
-                    (tables::hidden(report))
+                    (tables::suppressed(report))
                     (tables::labelled(report))
                     (tables::sources(report))
                     (tables::run(report))
@@ -92,7 +92,7 @@ fn nonce(report: &RunReport) -> String {
     // If the report cannot be serialized, derive the nonce from its headline and render anyway.
     match serde_json::to_vec(report) {
         Ok(bytes) => hasher.update(&bytes),
-        Err(_) => hasher.update(report.sentence().as_bytes()),
+        Err(_) => hasher.update(report.headline().as_bytes()),
     };
     hasher.finalize().to_hex()[..32].to_owned()
 }
@@ -106,7 +106,7 @@ fn t(text: &str) -> String {
 const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
                      C10 8.5 10.5 5 12 2z";
 
-fn mark() -> Markup {
+fn logo() -> Markup {
     html! {
         svg.mark viewBox="0 0 24 24" width="22" height="22" aria-hidden="true" {
             path d=(FLAME) {}
@@ -119,7 +119,7 @@ fn header(r: &RunReport) -> Markup {
     html! {
         header {
             div.bar {
-                span.brand { (mark()) "Watchfire" }
+                span.brand { (logo()) "Watchfire" }
                 nav aria-label="Sections" {
                     a href="#incidents" { "Incidents" }
                     a href="#timeline" { "Timeline" }
@@ -131,7 +131,7 @@ fn header(r: &RunReport) -> Markup {
                 }
             }
             div.hero {
-                h1 { (r.sentence()) }
+                h1 { (r.headline()) }
                 p.lede { (lede(r)) }
                 (tiles(r))
                 (banner(r))
@@ -167,20 +167,20 @@ fn tile(label: &str, value: &str, note: &str) -> Markup {
 
 fn tiles(r: &RunReport) -> Markup {
     let v = &r.verdicts;
-    let intake = r.intake();
+    let counts = r.total_counts();
     let missing: u64 = v.missing.iter().map(|m| m.verdicts).sum();
     let speed = format!("{} per second", number(r.events_per_second.max(0.0).round() as u64));
     html! {
         dl.tiles {
             (tile("Events", &number(v.total), &speed))
-            (tile("Flagged", &number(v.threats), &format!("{} of events", percent(v.threats,
+            (tile("Flagged", &number(v.flagged), &format!("{} of events", percent(v.flagged,
                 v.total))))
-            (tile("Findings", &number(r.threats.len() as u64), "by entity, class, hour"))
+            (tile("Findings", &number(r.findings.len() as u64), "by entity, class, hour"))
             (tile("Decided by rules", &number(v.by_rules), &format!("{} by voters",
                 number(v.by_voters))))
             (tile("Voters missing", &number(missing), if missing == 0 { "all answered" } else {
                 "answers, see Run" }))
-            (tile("Set aside", &number(intake.quarantined), "malformed records"))
+            (tile("Set aside", &number(counts.quarantined), "malformed records"))
         }
     }
 }

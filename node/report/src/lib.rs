@@ -13,8 +13,8 @@ pub mod forecasting;
 pub mod forecasts;
 mod html;
 pub mod model;
-pub mod story;
 pub mod terminal;
+pub mod timeline;
 pub mod words;
 
 pub use html::{COMPACT_FINDINGS, FULL_FINDINGS, page};

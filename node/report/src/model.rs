@@ -1,19 +1,19 @@
 //! The data model of a run report: inputs, verdict statistics and findings.
 
-pub use actors::detection::threats::Latency;
+pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
-use detection::drift::Drift;
-use detection::quality::Note;
+use detection::drift::DriftStatus;
+use detection::quality::QualityIssue;
 use detection::tally::{AccountRisk, NewDevice};
-use forecast::Outlook;
-use host::Received;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use threat::verdict::Absence;
-use threat::{
-    DetectorKind, EventClass, Example, Incident, IntakeCounts, Severity, Text, Threat, ThreatId,
+use domain::verdict::Absence;
+use domain::{
+    DetectorKind, EventClass, Example, Finding, FindingId, Incident, IntakeCounts, Severity, Text,
     Timestamp,
 };
+use forecast::Outlook;
+use host::DatagramStats;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Statistics and problems of one source.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -29,11 +29,12 @@ pub struct SourceReport {
     /// Examples of quarantined records.
     pub quarantined: Vec<QuarantineExample>,
     /// Datagram counts, for a source that receives datagrams.
-    pub received: Received,
+    pub received: DatagramStats,
     /// Changes in data quality since the source's baseline period.
-    pub quality: Vec<Note>,
+    pub quality: Vec<QualityIssue>,
     /// Number of further quality changes that exceeded the limit.
-    pub quality_turned_away: u64,
+    #[serde(rename = "quality_turned_away")]
+    pub quality_dropped: u64,
     /// Size of the sample compared with the baseline, by event class. It is 0 until the baseline
     /// period ends.
     pub quality_compared: BTreeMap<EventClass, u64>,
@@ -44,7 +45,7 @@ pub struct SourceReport {
 
 impl SourceReport {
     /// Returns the number of records that no rule or model applied to.
-    pub fn passed_over(&self) -> u64 {
+    pub fn unanalyzed_count(&self) -> u64 {
         self.unrecognised.iter().map(|(_, count)| count).sum()
     }
 
@@ -52,17 +53,17 @@ impl SourceReport {
     /// from housekeeping programs does not.
     pub fn has_unanalyzed(&self) -> bool {
         let is_notable = |(name, _): &(String, u64)| !pipeline::recognition::is_routine(name);
-        2 * self.passed_over() > self.counts.events || self.unrecognised.iter().any(is_notable)
+        2 * self.unanalyzed_count() > self.counts.events || self.unrecognised.iter().any(is_notable)
     }
 
     /// Returns whether at least one record was analyzed, or the source contains only headers.
     pub fn is_understood(&self) -> bool {
         let IntakeCounts { events, quarantined, .. } = self.counts;
-        events > self.passed_over() || events + quarantined == 0
+        events > self.unanalyzed_count() || events + quarantined == 0
     }
 
     /// Returns whether the source has records, but none in a known log format.
-    pub fn is_no_log(&self) -> bool {
+    pub fn is_unknown_format(&self) -> bool {
         self.counts.events == 0 && self.counts.quarantined > 0 && self.format == "unknown"
     }
 }
@@ -135,7 +136,8 @@ pub struct VerdictCounts {
     /// Verdicts decided by rules alone.
     pub by_rules: u64,
     /// Verdicts that flagged their event.
-    pub threats: u64,
+    #[serde(rename = "threats")]
+    pub flagged: u64,
     /// Flagged events by severity.
     pub by_severity: BTreeMap<Severity, u64>,
     pub missing: Vec<MissingVoter>,
@@ -143,16 +145,16 @@ pub struct VerdictCounts {
 
 /// The verdicts that exceptions suppressed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct HiddenReport {
+pub struct SuppressionReport {
     /// Number of verdicts that would otherwise have flagged their event.
     pub verdicts: u64,
     /// Counts per exception. Two exceptions may suppress one verdict together.
-    pub by: Vec<HiddenBy>,
+    pub by: Vec<ExceptionHits>,
 }
 
 /// The verdicts that one exception suppressed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct HiddenBy {
+pub struct ExceptionHits {
     /// The exception's ID.
     pub exception: String,
     /// A description of the exception's scope.
@@ -170,12 +172,13 @@ pub struct HiddenBy {
 
 /// An interval of event time in the timeline.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Bucket {
+pub struct TimelineBucket {
     pub start: Timestamp,
     pub seconds: f64,
     pub events: u64,
     /// Flagged events by severity.
-    pub threats: BTreeMap<Severity, u64>,
+    #[serde(rename = "threats")]
+    pub flagged: BTreeMap<Severity, u64>,
 }
 
 /// The origin of the scores in a histogram.
@@ -201,7 +204,8 @@ pub struct Histogram {
     /// Benign events per bin.
     pub benign: Vec<u64>,
     /// Flagged events per bin.
-    pub threats: Vec<u64>,
+    #[serde(rename = "threats")]
+    pub flagged: Vec<u64>,
 }
 
 /// Event counts for one entity.
@@ -212,7 +216,8 @@ pub struct EntityReport {
     pub kind: Text,
     pub events: u64,
     /// Number of flagged events.
-    pub threats: u64,
+    #[serde(rename = "threats")]
+    pub flagged: u64,
     pub max_score: f32,
 }
 
@@ -227,20 +232,22 @@ pub struct LabelReport {
 
 /// Counts of work that was dropped or delayed because a limit was reached.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Overload {
+pub struct OverloadReport {
     /// Events shed at admission, by reason.
     pub shed: BTreeMap<String, u64>,
     /// Number of times that a source was paused because the shards had no credits (backpressure).
-    pub held_back: u64,
+    #[serde(rename = "held_back")]
+    pub backpressure_stalls: u64,
     /// Number of entities whose state was evicted.
     pub evicted: u64,
     /// Number of findings that exceeded the report's limit.
-    pub threats_turned_away: u64,
+    #[serde(rename = "threats_turned_away")]
+    pub findings_dropped: u64,
 }
 
 /// Paths of the files that a run wrote.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Outputs {
+pub struct OutputPaths {
     /// The HTML report.
     pub report: Option<String>,
     /// The findings, as JSON Lines.
@@ -277,17 +284,19 @@ pub struct RunReport {
     pub verdicts: VerdictCounts,
     /// Verdicts suppressed by exceptions.
     #[serde(default)]
-    pub hidden: HiddenReport,
-    pub threats: Vec<Threat>,
+    pub hidden: SuppressionReport,
+    #[serde(rename = "threats")]
+    pub findings: Vec<Finding>,
     /// Findings grouped into incidents, most severe first.
     pub incidents: Vec<Incident>,
     /// Replayable example verdicts for each finding.
-    pub examples: BTreeMap<ThreatId, Vec<Example>>,
+    pub examples: BTreeMap<FindingId, Vec<Example>>,
     /// Total and flagged events over event time.
-    pub timeline: Vec<Bucket>,
+    pub timeline: Vec<TimelineBucket>,
     /// Forecasts for the days after the last event. Requires at least two days of input.
     #[serde(default)]
-    pub next: Vec<Outlook>,
+    #[serde(rename = "next")]
+    pub forecasts: Vec<Outlook>,
     /// Score distributions.
     pub histograms: Vec<Histogram>,
     /// The entities with the most flagged events, in descending order.
@@ -300,17 +309,17 @@ pub struct RunReport {
     /// Detection counts by ground-truth label, if the input is labelled.
     pub labelled: Option<BTreeMap<Text, LabelReport>>,
     /// Detectors whose scores for benign events have drifted since training.
-    pub drift: Vec<Drift>,
-    pub overload: Overload,
+    pub drift: Vec<DriftStatus>,
+    pub overload: OverloadReport,
     /// Discarded data and reached limits, by the name of their [`Loss`].
     #[serde(default)]
     pub losses: BTreeMap<String, u64>,
-    pub outputs: Outputs,
+    pub outputs: OutputPaths,
 }
 
 impl RunReport {
     /// Returns the record counts summed over all sources.
-    pub fn intake(&self) -> IntakeCounts {
+    pub fn total_counts(&self) -> IntakeCounts {
         let mut all = IntakeCounts::default();
         self.sources.iter().for_each(|s| all.add(&s.counts));
         all
@@ -322,8 +331,8 @@ impl RunReport {
     }
 
     /// Returns the findings by descending severity, score and count, with ties broken by ID.
-    pub fn ranked(&self) -> Vec<&Threat> {
-        let mut all: Vec<&Threat> = self.threats.iter().collect();
+    pub fn ranked(&self) -> Vec<&Finding> {
+        let mut all: Vec<&Finding> = self.findings.iter().collect();
         all.sort_by(|a, b| {
             (b.severity.cmp(&a.severity))
                 .then(b.score.total_cmp(&a.score))
@@ -334,7 +343,7 @@ impl RunReport {
     }
 
     /// Returns a one-sentence summary of the run.
-    pub fn sentence(&self) -> String {
+    pub fn headline(&self) -> String {
         use text::{list, number, plural};
         let events = plural(self.verdicts.total, "event", "events");
         if self.verdicts.total == 0 {
@@ -342,7 +351,7 @@ impl RunReport {
         }
         if self.incidents.is_empty() {
             let partial = self.sources.iter().filter(|source| source.has_unanalyzed());
-            return match (partial.map(SourceReport::passed_over).sum(), self.state) {
+            return match (partial.map(SourceReport::unanalyzed_count).sum(), self.state) {
                 (0, RunState::Ready) => format!("Nothing suspicious in {events}"),
                 (0, RunState::Learning { .. }) => {
                     format!("No rule matched in {events}; the models are still learning")

@@ -13,31 +13,33 @@ use crate::model::{MissingVoter, RunState, SourceReport};
 use crate::words::{self, absence};
 use crate::{RunReport, digest};
 use detection::tally::{NewDevice, RiskLevel};
-pub use incidents::{INCIDENTS_SHOWN, incident_json, incidents, with_story, with_story_json};
-use incidents::{show_run, told_json};
-use lines::Page;
+use domain::verdict::Absence;
+use domain::{EventClass, Timestamp};
+pub use incidents::{
+    MAX_DETAILED_INCIDENTS, incident_json, incidents, with_timeline, with_timeline_json,
+};
+use incidents::{run_incident_json, show_run};
+use lines::TextPage;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use text::{number, percent, plural, span, time, visible};
-use threat::verdict::Absence;
-use threat::{EventClass, Timestamp};
 
 /// Maximum high-risk accounts listed. The rest are counted.
-const ACCOUNTS_SHOWN: usize = 3;
+const MAX_ACCOUNTS: usize = 3;
 
 /// Maximum new devices listed, and maximum events per device. The rest are counted.
-const NEW_SHOWN: usize = 3;
+const MAX_NEW_DEVICES: usize = 3;
 
 /// Maximum exceptions listed with their suppressed verdicts. The rest are counted.
-const HIDDEN_SHOWN: usize = 5;
+const MAX_EXCEPTIONS: usize = 5;
 
 /// Maximum quality changes listed per source. One corrupt log can affect many fields.
-pub const CHANGES_SHOWN: usize = 8;
+pub const MAX_QUALITY_CHANGES: usize = 8;
 
 /// Terminal output settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Style {
+pub struct TerminalStyle {
     /// Whether to use color and bold text: stdout is a terminal and `NO_COLOR` is unset.
     pub colour: bool,
     /// Width in columns. Values below 40 are treated as 40.
@@ -45,27 +47,27 @@ pub struct Style {
 }
 
 /// Renders the summary as newline-terminated lines.
-pub fn text(report: &RunReport, style: &Style) -> String {
-    let mut page = Page::new(style);
-    page.heading(&report.sentence());
-    page.plain(&facts(report));
+pub fn text(report: &RunReport, style: &TerminalStyle) -> String {
+    let mut page = TextPage::new(style);
+    page.heading(&report.headline());
+    page.plain(&overview(report));
     show_run(&mut page, report);
     page.blank();
     state(&mut page, report);
     sources(&mut page, report);
-    voters(&mut page, report);
-    hidden(&mut page, report);
+    missing_detectors(&mut page, report);
+    suppressed(&mut page, report);
     accounts(&mut page, report);
     new_devices(&mut page, report);
     drifts(&mut page, report);
-    load(&mut page, report);
+    overload(&mut page, report);
     recall(&mut page, report);
-    see_more(&mut page, report);
+    next_steps(&mut page, report);
     page.finish()
 }
 
 /// Returns a line with the time range, source count and throughput.
-fn facts(r: &RunReport) -> String {
+fn overview(r: &RunReport) -> String {
     let mut parts = Vec::new();
     if let (Some(a), Some(b)) = (r.first_event, r.last_event) {
         parts.push(span(a, b));
@@ -79,7 +81,7 @@ fn facts(r: &RunReport) -> String {
     parts.join(" · ")
 }
 
-fn state(page: &mut Page, r: &RunReport) {
+fn state(page: &mut TextPage, r: &RunReport) {
     match r.state {
         RunState::Learning { rows, needed } => page.note(
             "State",
@@ -107,15 +109,15 @@ fn state(page: &mut Page, r: &RunReport) {
 }
 
 /// Maximum number of sources with unanalyzed records that are reported individually.
-const PASSED_OVER_SHOWN: usize = 3;
+const MAX_UNANALYZED_SOURCES: usize = 3;
 
 /// Reports the records that were not analyzed, by source and program.
-fn passed_over(page: &mut Page, r: &RunReport) {
+fn unanalyzed(page: &mut TextPage, r: &RunReport) {
     let sources: Vec<&SourceReport> = r.sources.iter().filter(|s| s.has_unanalyzed()).collect();
-    if sources.len() <= PASSED_OVER_SHOWN {
+    if sources.len() <= MAX_UNANALYZED_SOURCES {
         for s in sources {
-            let told = words::passed_over(&s.unrecognised, s.counts.events);
-            page.note("Source", &format!("{}: {told}", visible(&s.name)));
+            let description = words::unanalyzed(&s.unrecognised, s.counts.events);
+            page.note("Source", &format!("{}: {description}", visible(&s.name)));
         }
         return;
     }
@@ -126,35 +128,38 @@ fn passed_over(page: &mut Page, r: &RunReport) {
     let mut kinds: Vec<(String, u64)> = kinds.into_iter().map(|(k, n)| (k.to_owned(), n)).collect();
     kinds.sort_by_key(|(_, count)| Reverse(*count));
     let events = sources.iter().map(|s| s.counts.events).sum();
-    let told = words::passed_over(&kinds, events);
-    page.note("Source", &format!("in {} logs {told}", sources.len()));
+    let description = words::unanalyzed(&kinds, events);
+    page.note("Source", &format!("in {} logs {description}", sources.len()));
 }
 
-fn sources(page: &mut Page, r: &RunReport) {
-    passed_over(page, r);
+fn sources(page: &mut TextPage, r: &RunReport) {
+    unanalyzed(page, r);
     for s in &r.sources {
         let (c, name) = (&s.counts, visible(&s.name));
         // A source without a format has one problem, which is reported below.
-        if c.quarantined > 0 && !s.is_no_log() {
+        if c.quarantined > 0 && !s.is_unknown_format() {
             let first = s.quarantined.first().map_or(String::new(), |q| {
                 format!("; first on line {}: {}", number(q.line), visible(&q.reason))
             });
-            let of = plural(c.read, "record", "records");
+            let total = plural(c.read, "record", "records");
             page.note(
                 "Source",
-                &format!("{name}: {} of {of} set aside as malformed{first}", number(c.quarantined)),
+                &format!(
+                    "{name}: {} of {total} set aside as malformed{first}",
+                    number(c.quarantined)
+                ),
             );
         }
-        if !c.balanced() {
+        if !c.is_balanced() {
             page.note("Source", &format!("{name}: counts do not add up; please report this"));
         }
         for p in &s.problems {
             page.note("Source", &format!("{name}: {}", visible(p)));
         }
-        for note in s.quality.iter().take(CHANGES_SHOWN) {
+        for note in s.quality.iter().take(MAX_QUALITY_CHANGES) {
             page.note("Change", &format!("{name}: {}", words::quality(note)));
         }
-        let more = s.quality.len().saturating_sub(CHANGES_SHOWN) as u64 + s.quality_turned_away;
+        let more = s.quality.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + s.quality_dropped;
         if more > 0 {
             let n = plural(more, "further change", "further changes");
             page.note("Change", &format!("{name}: {n} (--report lists them)"));
@@ -164,31 +169,31 @@ fn sources(page: &mut Page, r: &RunReport) {
 
 /// Reports missing detectors, one line per reason. Omits detectors that are still learning if the
 /// state line already covers them.
-fn voters(page: &mut Page, r: &RunReport) {
+fn missing_detectors(page: &mut TextPage, r: &RunReport) {
     let learning = matches!(r.state, RunState::Learning { .. });
-    let mut told: Vec<(Absence, Vec<&MissingVoter>)> = Vec::new();
+    let mut by_reason: Vec<(Absence, Vec<&MissingVoter>)> = Vec::new();
     for m in &r.verdicts.missing {
         if learning && m.reason == Absence::Learning {
             continue;
         }
-        match told.iter_mut().find(|(why, _)| *why == m.reason) {
+        match by_reason.iter_mut().find(|(reason, _)| *reason == m.reason) {
             Some((_, voters)) => voters.push(m),
-            None => told.push((m.reason, vec![m])),
+            None => by_reason.push((m.reason, vec![m])),
         }
     }
-    for (why, voters) in told {
-        let most = voters.iter().map(|m| m.verdicts).max().unwrap_or_default();
-        let same = voters.iter().all(|m| m.verdicts == most);
+    for (reason, voters) in by_reason {
+        let max = voters.iter().map(|m| m.verdicts).max().unwrap_or_default();
+        let same = voters.iter().all(|m| m.verdicts == max);
         let upto = if same { "" } else { "up to " };
         let names: Vec<String> = voters.iter().map(|m| m.detector.name().to_owned()).collect();
-        let (names, n) = (text::list(&names), plural(most, "verdict", "verdicts"));
-        page.note("Voters", &format!("{names} missing in {upto}{n} ({})", absence(why)));
+        let (names, n) = (text::list(&names), plural(max, "verdict", "verdicts"));
+        page.note("Voters", &format!("{names} missing in {upto}{n} ({})", absence(reason)));
     }
 }
 
 /// Reports the verdicts suppressed by each exception, and the total if some exceptions are omitted.
-fn hidden(page: &mut Page, r: &RunReport) {
-    for by in r.hidden.by.iter().take(HIDDEN_SHOWN) {
+fn suppressed(page: &mut TextPage, r: &RunReport) {
+    for by in r.hidden.by.iter().take(MAX_EXCEPTIONS) {
         let verdicts = match (by.verdicts, by.partly) {
             (0, partly) => format!("part of {}", plural(partly, "verdict", "verdicts")),
             (all, 0) => plural(all, "verdict", "verdicts"),
@@ -199,7 +204,7 @@ fn hidden(page: &mut Page, r: &RunReport) {
         let (id, scope, reason) = (&by.exception, visible(&by.scope), visible(&by.reason));
         page.note("Hidden", &format!("{verdicts} by exception {id} ({scope}): {reason}"));
     }
-    let more = r.hidden.by.len().saturating_sub(HIDDEN_SHOWN) as u64;
+    let more = r.hidden.by.len().saturating_sub(MAX_EXCEPTIONS) as u64;
     if more > 0 {
         let more = plural(more, "further exception", "further exceptions");
         page.note(
@@ -210,9 +215,9 @@ fn hidden(page: &mut Page, r: &RunReport) {
 }
 
 /// Reports high-risk accounts. Medium-risk accounts appear only in the HTML report.
-fn accounts(page: &mut Page, r: &RunReport) {
+fn accounts(page: &mut TextPage, r: &RunReport) {
     let high: Vec<_> = r.accounts.iter().filter(|a| a.level >= RiskLevel::High).collect();
-    for a in high.iter().take(ACCOUNTS_SHOWN) {
+    for a in high.iter().take(MAX_ACCOUNTS) {
         page.note(
             "Account",
             &format!(
@@ -225,7 +230,7 @@ fn accounts(page: &mut Page, r: &RunReport) {
             ),
         );
     }
-    let more = high.len().saturating_sub(ACCOUNTS_SHOWN) as u64;
+    let more = high.len().saturating_sub(MAX_ACCOUNTS) as u64;
     if more > 0 {
         page.note(
             "Account",
@@ -237,18 +242,18 @@ fn accounts(page: &mut Page, r: &RunReport) {
     }
 }
 
-fn new_devices(page: &mut Page, r: &RunReport) {
-    for new in r.new_devices.iter().take(NEW_SHOWN) {
+fn new_devices(page: &mut TextPage, r: &RunReport) {
+    for new in r.new_devices.iter().take(MAX_NEW_DEVICES) {
         page.note("New", &digest::sentence(new));
-        for event in new.unusual.iter().take(NEW_SHOWN) {
-            let (when, what) = (time(event.time), visible(&event.summary));
-            page.note("", &format!("{when} {what} (score {:.1})", event.score));
+        for event in new.unusual.iter().take(MAX_NEW_DEVICES) {
+            let (when, summary) = (time(event.time), visible(&event.summary));
+            page.note("", &format!("{when} {summary} (score {:.1})", event.score));
         }
-        if let more @ 1.. = new.unusual.len().saturating_sub(NEW_SHOWN) {
+        if let more @ 1.. = new.unusual.len().saturating_sub(MAX_NEW_DEVICES) {
             page.note("", &format!("and {more} more (--report lists them)"));
         }
     }
-    if let Some(more) = digest::further(&r.new_devices, NEW_SHOWN) {
+    if let Some(more) = digest::overflow_note(&r.new_devices, MAX_NEW_DEVICES) {
         page.note("New", &more);
     }
 }
@@ -256,7 +261,7 @@ fn new_devices(page: &mut Page, r: &RunReport) {
 fn new_device_json(new: &NewDevice) -> Value {
     let unusual = new.unusual.iter().map(|event| {
         json!({
-            "at": at(event.time), "score": event.score, "summary": event.summary,
+            "at": time_json(event.time), "score": event.score, "summary": event.summary,
             "label": event.label,
         })
     });
@@ -265,7 +270,7 @@ fn new_device_json(new: &NewDevice) -> Value {
 
 /// Reports the event classes whose benign scores have drifted. The HTML report has per-detector
 /// details.
-fn drifts(page: &mut Page, r: &RunReport) {
+fn drifts(page: &mut TextPage, r: &RunReport) {
     let Some(first) = r.drift.iter().map(|d| d.first).min() else { return };
     let classes: BTreeSet<EventClass> = r.drift.iter().map(|d| d.class).collect();
     let classes: Vec<String> = classes.iter().map(|c| c.name().to_owned()).collect();
@@ -280,16 +285,16 @@ fn drifts(page: &mut Page, r: &RunReport) {
     );
 }
 
-fn load(page: &mut Page, r: &RunReport) {
-    for (why, &n) in r.overload.shed.iter().filter(|(_, n)| **n > 0) {
-        page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(why)));
+fn overload(page: &mut TextPage, r: &RunReport) {
+    for (reason, &n) in r.overload.shed.iter().filter(|(_, n)| **n > 0) {
+        page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(reason)));
     }
     for (kind, count) in r.lost() {
         page.note("Limit", &format!("{}: {}; {}", kind.what(), number(count), kind.advice()));
     }
 }
 
-fn recall(page: &mut Page, r: &RunReport) {
+fn recall(page: &mut TextPage, r: &RunReport) {
     let Some(labelled) = &r.labelled else { return };
     let parts: Vec<String> = labelled
         .iter()
@@ -301,7 +306,7 @@ fn recall(page: &mut Page, r: &RunReport) {
     page.note("Labels", &format!("flagged by label: {}", parts.join(" · ")));
 }
 
-fn see_more(page: &mut Page, r: &RunReport) {
+fn next_steps(page: &mut TextPage, r: &RunReport) {
     if let Some(t) = r.ranked().first() {
         page.note("Why", &format!("watchfire explain {}", &t.id.to_string()[..12]));
     }
@@ -318,7 +323,7 @@ fn see_more(page: &mut Page, r: &RunReport) {
     }
 }
 
-fn at(t: Timestamp) -> Value {
+fn time_json(t: Timestamp) -> Value {
     json!({ "time": time(t), "micros": t.micros() })
 }
 
@@ -326,14 +331,14 @@ fn at(t: Timestamp) -> Value {
 /// microseconds.
 pub fn json(report: &RunReport) -> Value {
     let r = report;
-    let incidents: Vec<Value> = r.incidents.iter().map(|i| told_json(r, i)).collect();
+    let incidents: Vec<Value> = r.incidents.iter().map(|i| run_incident_json(r, i)).collect();
     let accounts: Vec<Value> = r
         .accounts
         .iter()
         .map(|a| {
             json!({
                 "account": a.account, "risk": f64::from(a.risk), "level": a.level,
-                "first": at(a.first), "at": at(a.at), "logons": a.logons,
+                "first": time_json(a.first), "at": time_json(a.at), "logons": a.logons,
                 "factors": {
                     "new_hosts": a.new_hosts, "new_sources": a.new_sources,
                     "odd_hours": a.odd_hours, "impossible_travel": a.journeys,
@@ -343,12 +348,12 @@ pub fn json(report: &RunReport) -> Value {
         })
         .collect();
     json!({
-        "version": r.version, "sentence": r.sentence(), "state": r.state,
+        "version": r.version, "sentence": r.headline(), "state": r.state,
         "elapsed_seconds": r.elapsed_secs, "events_per_second": r.events_per_second,
-        "first_event": r.first_event.map(at), "last_event": r.last_event.map(at),
-        "intake": r.intake(), "verdicts": r.verdicts, "hidden": r.hidden,
+        "first_event": r.first_event.map(time_json), "last_event": r.last_event.map(time_json),
+        "intake": r.total_counts(), "verdicts": r.verdicts, "hidden": r.hidden,
         "bundle": r.bundle, "budget": r.budget,
-        "incidents": incidents, "findings": r.threats.len(), "labelled": r.labelled,
+        "incidents": incidents, "findings": r.findings.len(), "labelled": r.labelled,
         "drift": r.drift, "accounts": accounts,
         "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),
         "sources": r.sources, "overload": r.overload, "losses": r.losses, "outputs": r.outputs,

@@ -3,9 +3,9 @@
 mod quality;
 pub use quality::quality;
 
-use detection::drift::{Change, Drift};
+use detection::drift::{DriftKind, DriftStatus};
+use domain::verdict::{Absence, Abstention};
 use text::{list, number, plural, time, visible};
-use threat::verdict::{Absence, Abstention};
 
 /// Describes the reason for a missing vote.
 pub const fn absence(a: Absence) -> &'static str {
@@ -20,18 +20,18 @@ pub const fn absence(a: Absence) -> &'static str {
 }
 
 /// Describes the change in a detector's scores since training.
-const fn change(d: &Drift) -> &'static str {
+const fn change(d: &DriftStatus) -> &'static str {
     match d.change {
-        Change::Higher => "higher",
-        Change::Lower => "lower",
-        Change::Wider => "more spread out",
-        Change::Narrower => "closer together",
-        Change::HeavierTail => "more often extreme",
+        DriftKind::Higher => "higher",
+        DriftKind::Lower => "lower",
+        DriftKind::Wider => "more spread out",
+        DriftKind::Narrower => "closer together",
+        DriftKind::HeavierTail => "more often extreme",
     }
 }
 
 /// Describes a detector's drift in one sentence.
-pub fn drift(d: &Drift) -> String {
+pub fn drift(d: &DriftStatus) -> String {
     format!(
         "{} scores of {} events are {} than in training, first reported at {} ({} in {})",
         d.detector.name(),
@@ -46,24 +46,24 @@ pub fn drift(d: &Drift) -> String {
 /// Describes the reason for an abstention.
 pub const fn abstention(a: Abstention) -> &'static str {
     match a {
-        Abstention::NothingToSay => "no score for this event",
+        Abstention::NotApplicable => "no score for this event",
         Abstention::NoModel => "no model for this class",
     }
 }
 
 /// Maximum number of record kinds listed by name.
-const KINDS_NAMED: usize = 8;
+const MAX_KINDS: usize = 8;
 
 /// Describes the number and kinds of records that no rule or model applies to.
-pub fn passed_over(unrecognised: &[(String, u64)], events: u64) -> String {
+pub fn unanalyzed(unrecognised: &[(String, u64)], events: u64) -> String {
     let n = number(unrecognised.iter().map(|(_, count)| count).sum());
     let all = plural(events, "record", "records");
     let kinds: Vec<String> = unrecognised
         .iter()
-        .take(KINDS_NAMED)
+        .take(MAX_KINDS)
         .map(|(kind, count)| format!("{} ({})", visible(kind), number(*count)))
         .collect();
-    let more = match unrecognised.len().saturating_sub(KINDS_NAMED) {
+    let more = match unrecognised.len().saturating_sub(MAX_KINDS) {
         0 => String::new(),
         count => format!(" ({count} more in the JSON output)"),
     };

@@ -1,40 +1,40 @@
 //! Starts playbooks automatically for new findings, as the site has configured.
 
-use super::known::Active;
-use super::message::Begin;
-use super::{AGAIN, Responses};
+use super::cache::ActivePlaybook;
+use super::message::StartRunRequest;
+use super::{RETRY_DELAY, ResponseService};
 use actors::losses::Loss;
-use cluster::replication::Record;
-use regions::threats::Status;
+use cluster::replication::ReplicatedFinding;
+use coordination::findings::TriageStatus;
+use domain::FindingId;
 use std::sync::Arc;
 use std::time::Duration;
 use text::time;
-use threat::ThreatId;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{sleep, timeout};
 
 /// Maximum age of a finding that triggers an automatic response, in seconds. Replayed old logs
 /// start nothing.
-const NEW: f64 = 3_600.0;
+const MAX_FINDING_AGE_SECS: f64 = 3_600.0;
 
 /// Interval between full rescans of the findings.
-const LOOK_AGAIN: Duration = Duration::from_secs(60);
+const RESCAN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Maximum automatic runs per hour. This leaves room for manual runs and retains recent runs long
 /// enough to be undone.
-const AN_HOUR: usize = 32;
+const MAX_RUNS_PER_HOUR: usize = 32;
 
 /// The initiator recorded on automatic runs.
-pub(super) const BY: &str = "watchfire";
+pub(super) const AUTOMATIC_INITIATOR: &str = "watchfire";
 
-impl Responses {
+impl ResponseService {
     /// Processes changed findings, and rescans all of them after lagging.
     pub(super) async fn watch(self: Arc<Self>) {
-        let mut changes = self.needs.changed.subscribe();
+        let mut changes = self.deps.changed.subscribe();
         loop {
             // Also rescan periodically, in case a playbook could not start earlier.
-            let heard = timeout(LOOK_AGAIN, changes.recv()).await;
-            match heard.unwrap_or(Err(RecvError::Lagged(0))) {
+            let received = timeout(RESCAN_INTERVAL, changes.recv()).await;
+            match received.unwrap_or(Err(RecvError::Lagged(0))) {
                 Ok(records) => {
                     for record in records.iter() {
                         self.respond(record).await;
@@ -45,7 +45,7 @@ impl Responses {
                         continue;
                     }
                     let mut all = Vec::new();
-                    self.needs.threats.each(|record| all.extend(self.wants(record))).await;
+                    self.deps.findings.for_each(|record| all.extend(self.eligible(record))).await;
                     for record in all {
                         self.respond(&record).await;
                     }
@@ -56,55 +56,68 @@ impl Responses {
     }
 
     /// Returns a copy of the finding if it is recent, open and matches an automatic rule.
-    fn wants(&self, record: &Record) -> Option<Record> {
+    fn eligible(&self, record: &ReplicatedFinding) -> Option<ReplicatedFinding> {
         let config = self.config()?;
-        let is_new = self.needs.clock.wall().since(record.last_seen) < NEW;
+        let is_new = self.deps.clock.wall().since(record.last_seen) < MAX_FINDING_AGE_SECS;
         let mut all = config.automatic.iter();
-        let wanted = all.any(|one| one.wants(record.class, record.gravity()));
-        (is_new && wanted && record.status() == Status::Open).then(|| record.clone())
+        let has_rule =
+            all.any(|candidate| candidate.matches(record.class, record.effective_severity()));
+        (is_new && has_rule && record.status() == TriageStatus::Open).then(|| record.clone())
     }
 
-    async fn respond(self: &Arc<Self>, record: &Record) {
-        if self.wants(record).is_none() || self.is_halted() || !self.owns(&record.id.to_string()) {
+    async fn respond(self: &Arc<Self>, record: &ReplicatedFinding) {
+        if self.eligible(record).is_none() || self.is_halted() || !self.owns(&record.id.to_string())
+        {
             return;
         }
         let Some(config) = self.config() else { return };
-        let playbooks = self.playbooks().await;
-        let wanted = config.automatic.iter().filter(|a| a.wants(record.class, record.gravity()));
-        for automatic in wanted {
+        let playbooks = self.active_playbooks().await;
+        let rules = config
+            .automatic
+            .iter()
+            .filter(|a| a.matches(record.class, record.effective_severity()));
+        for automatic in rules {
             let name = automatic.arm(record.entity.id());
-            let Some(active) = playbooks.iter().find(|one| *one.name == *name) else {
+            let Some(active) = playbooks.iter().find(|candidate| *candidate.name == *name) else {
                 tracing::warn!("playbook {name:?} has no active version");
-                self.needs.losses.record(Loss::AutomaticResponseFailed, 1);
+                self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
                 continue;
             };
-            self.begin_once(record.id, active, automatic.approval).await;
+            self.start_once(record.id, active, automatic.approval).await;
         }
     }
 
     /// Starts a playbook for a finding. The run ID is deterministic, so this is idempotent.
-    async fn begin_once(self: &Arc<Self>, finding: ThreatId, active: &Active, approval: bool) {
+    async fn start_once(
+        self: &Arc<Self>,
+        finding: FindingId,
+        active: &ActivePlaybook,
+        approval: bool,
+    ) {
         let id = format!("{finding}-{}", &blake3::hash(active.name.as_bytes()).to_hex()[..8]);
         if self.runs().contains_key(&*id) {
             return;
         }
-        let hour = self.needs.clock.wall().plus_secs(-NEW);
-        let latest = self.list().into_iter().filter(|run| run.by == BY && run.begun > time(hour));
-        if latest.count() >= AN_HOUR {
-            self.needs.losses.record(Loss::AutomaticResponseLimit, 1);
+        let hour_ago = self.deps.clock.wall().plus_secs(-MAX_FINDING_AGE_SECS);
+        let latest = self
+            .list()
+            .into_iter()
+            .filter(|run| run.by == AUTOMATIC_INITIATOR && run.started > time(hour_ago));
+        if latest.count() >= MAX_RUNS_PER_HOUR {
+            self.deps.losses.record(Loss::AutomaticResponseLimit, 1);
             return;
         }
-        let begin = Begin {
+        let request = StartRunRequest {
             id: Some(id),
             playbook: active.name.to_string(),
             finding: Some(finding.to_string()),
             approval,
-            ..Begin::default()
+            ..StartRunRequest::default()
         };
-        if let Err(reason) = self.begin(begin, BY).await {
+        if let Err(reason) = self.start_run(request, AUTOMATIC_INITIATOR).await {
             tracing::warn!("{} is not run for finding {finding}: {reason}", active.name);
-            self.needs.losses.record(Loss::AutomaticResponseFailed, 1);
-            sleep(AGAIN).await;
+            self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
+            sleep(RETRY_DELAY).await;
         }
     }
 }

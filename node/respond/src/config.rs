@@ -1,32 +1,32 @@
 //! The site's response configuration, a user-written document that is replicated to all nodes.
 
-use response::actions::Site;
-use response::choice::Criticality;
-use response::safety::Entry;
+use domain::entropy::mix64;
+use domain::{EntityId, FindingClass, Severity};
+use response::actions::SiteConfig;
+use response::safety::ProtectedEntry;
+use response::selection::Criticality;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use threat::entropy::mix64;
-use threat::{EntityId, Severity, ThreatClass};
 
 /// The contents of `response.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Config {
+pub struct ResponseConfig {
     /// Base URL of the console, used for links to runs.
     pub console: Option<String>,
     /// The actuators and the safety policy.
-    pub site: Site,
+    pub site: SiteConfig,
     /// Hosts, accounts and networks by business criticality: `low`, `medium`, `high` or `critical`.
     /// Unlisted ones are medium.
-    pub criticality: BTreeMap<Criticality, Vec<Entry>>,
+    pub criticality: BTreeMap<Criticality, Vec<ProtectedEntry>>,
     /// Rules that start playbooks automatically.
-    pub automatic: Vec<Automatic>,
+    pub automatic: Vec<AutomaticRule>,
 }
 
 /// A rule that starts a playbook once for each matching finding.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Automatic {
+pub struct AutomaticRule {
     /// Name of the playbook. Its active version is run.
     pub playbook: String,
     /// An alternative playbook that half of all entities get instead, for an A/B test of their
@@ -39,20 +39,20 @@ pub struct Automatic {
     #[serde(default)]
     pub classes: Vec<String>,
     /// Whether every action step requires approval.
-    #[serde(default = "yes")]
+    #[serde(default = "default_approval")]
     pub approval: bool,
 }
 
-const fn yes() -> bool {
+const fn default_approval() -> bool {
     true
 }
 
-impl Config {
+impl ResponseConfig {
     /// Parses and validates the document.
     ///
     /// # Errors
     /// Returns a description of the problem, with the line number for syntax errors.
-    pub fn read(text: &[u8]) -> Result<Self, String> {
+    pub fn parse(text: &[u8]) -> Result<Self, String> {
         let text = std::str::from_utf8(text).map_err(|_| "it is not UTF-8".to_owned())?;
         let config: Self = toml::from_str(text).map_err(|error| error.to_string())?;
         config.site.check()?;
@@ -62,9 +62,9 @@ impl Config {
         }
         for automatic in &config.automatic {
             automatic.severity()?;
-            let unknown = automatic.classes.iter().find(|name| class(name).is_none());
+            let unknown = automatic.classes.iter().find(|name| parse_class(name).is_none());
             if let Some(name) = unknown {
-                let known: Vec<&str> = ThreatClass::ALL.iter().map(|class| class.name()).collect();
+                let known: Vec<&str> = FindingClass::ALL.iter().map(|class| class.name()).collect();
                 return Err(format!("{name:?} is no class of findings: {}", known.join(", ")));
             }
         }
@@ -79,16 +79,16 @@ impl Config {
     /// Returns the criticality of a host or account.
     pub fn criticality_of(&self, name: &str) -> Criticality {
         let mut all = self.criticality.iter().rev();
-        let found = all.find(|(_, entries)| entries.iter().any(|entry| entry.is(name)));
+        let found = all.find(|(_, entries)| entries.iter().any(|entry| entry.matches(name)));
         found.map_or(Criticality::Medium, |(criticality, _)| *criticality)
     }
 }
 
-fn class(name: &str) -> Option<ThreatClass> {
-    ThreatClass::ALL.into_iter().find(|class| class.name() == name)
+fn parse_class(name: &str) -> Option<FindingClass> {
+    FindingClass::ALL.into_iter().find(|class| class.name() == name)
 }
 
-impl Automatic {
+impl AutomaticRule {
     fn severity(&self) -> Result<Severity, String> {
         let known = [Severity::Medium, Severity::High, Severity::Critical];
         let found = Severity::parse(&self.severity).filter(|severity| known.contains(severity));
@@ -102,9 +102,9 @@ impl Automatic {
     }
 
     /// Returns whether the rule matches a finding.
-    pub fn wants(&self, class: ThreatClass, severity: Severity) -> bool {
+    pub fn matches(&self, class: FindingClass, severity: Severity) -> bool {
         let classes = &self.classes;
-        self.severity().is_ok_and(|least| severity >= least)
+        self.severity().is_ok_and(|min| severity >= min)
             && (classes.is_empty() || classes.iter().any(|name| name == class.name()))
     }
 }

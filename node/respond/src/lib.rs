@@ -8,133 +8,139 @@
 //! Users can send requests to any node. Their answers update the stored state, which the owner
 //! polls.
 
-mod acting;
 pub mod adapters;
-mod asking;
 mod automatic;
+mod cache;
 pub mod config;
-mod driving;
+mod driver;
+mod executor;
 mod experience;
 mod graph;
-mod kept;
-mod known;
+mod io;
 pub mod message;
-mod outside;
-mod people;
 mod plan;
 mod proposals;
+mod questions;
 mod replay;
-mod starting;
+mod requests;
+mod start;
+mod stored;
 
-pub use outside::Outside;
+pub use io::ResponseIo;
 
 use actors::losses::Losses;
 use actors::ports::Clock;
-use actors::service::{Service, state};
+use actors::service::{Service, observe_state};
+use cache::PlaybookCache;
 use cluster::BoxFuture;
-use cluster::member::View;
-use cluster::replication::{Record, Replication};
+use cluster::member::ControlLogReader;
+use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
-use config::Config;
+use config::ResponseConfig;
+use coordination::control_log::{ControlLog, Hash, RESPONSES_STOPPED_FLAG};
+use domain::entity::hash_bytes;
+use domain::{Text, lock};
 use futures_util::FutureExt as _;
-use known::Known;
 use pipeline::adapters::documents::{DocumentOwner, RESPONSE_CONFIG};
-use regions::control_log::{ControlLog, Hash, STOPPED};
-use response::actions::Site;
-use response::safety::Entry;
+use response::actions::SiteConfig;
+use response::safety::ProtectedEntry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use threat::entity::hash_bytes;
-use threat::{Text, lock};
 use tokio::sync::broadcast;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 /// Interval for polling run ownership and changes made by users.
-const LOOK_EVERY: Duration = Duration::from_millis(150);
+const POLL_INTERVAL: Duration = Duration::from_millis(150);
 
 /// Interval for resolving protected host names.
-const FIND_EVERY: Duration = Duration::from_secs(60);
+const RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Delay before a retry.
-const AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Capacity of the channel of changed findings. A lagging receiver rescans all findings.
-pub const CHANGES: usize = 256;
+pub const FINDING_CHANNEL_CAPACITY: usize = 256;
 
 /// Broadcasts the findings that changed on this node.
-pub type Changed = broadcast::Sender<Arc<Vec<Record>>>;
+pub type FindingChanges = broadcast::Sender<Arc<Vec<ReplicatedFinding>>>;
 
 /// The dependencies of the response service.
-pub struct Needs {
+pub struct ResponseDeps {
     /// Access to the control log.
-    pub view: View,
+    pub control_log: ControlLogReader,
     /// Shard ownership.
     pub cluster: Arc<dyn ClusterView>,
     /// The replicated findings.
-    pub threats: Arc<Replication>,
+    pub findings: Arc<Replication>,
     /// Notifications of changed findings.
-    pub changed: Changed,
+    pub changed: FindingChanges,
     /// Counts responses that fail to start and outputs that are dropped.
     pub losses: Losses,
     /// Access to documents and actuators.
-    pub outside: Arc<dyn Outside>,
+    pub io: Arc<dyn ResponseIo>,
     pub clock: Arc<dyn Clock>,
 }
 
 /// The response service: runs playbooks and serves requests about runs.
-pub struct Responses {
-    needs: Needs,
-    known: Known,
+pub struct ResponseService {
+    deps: ResponseDeps,
+    playbook_cache: PlaybookCache,
     /// The cached configuration and the hash of its document.
-    config: Mutex<Option<(Hash, Arc<Config>)>>,
+    config: Mutex<Option<(Hash, Arc<ResponseConfig>)>>,
     /// Resolved addresses of the protected host names.
-    found: Mutex<Vec<Entry>>,
+    protected_addresses: Mutex<Vec<ProtectedEntry>>,
     /// Serializes charges against the hourly effect budget.
-    spending: tokio::sync::Mutex<()>,
+    budget_lock: tokio::sync::Mutex<()>,
 }
 
-impl Responses {
-    pub fn new(needs: Needs) -> Arc<Self> {
-        let (known, config, found) = (Known::default(), Mutex::default(), Mutex::default());
-        Arc::new(Self { needs, known, config, found, spending: tokio::sync::Mutex::default() })
+impl ResponseService {
+    pub fn new(deps: ResponseDeps) -> Arc<Self> {
+        let (playbook_cache, config, protected_addresses) =
+            (PlaybookCache::default(), Mutex::default(), Mutex::default());
+        Arc::new(Self {
+            deps,
+            playbook_cache,
+            config,
+            protected_addresses,
+            budget_lock: tokio::sync::Mutex::default(),
+        })
     }
 
     /// Returns the two actors: one drives runs, and the other starts playbooks automatically.
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
-        let [performing, shown, watching] = [self; 3].map(Arc::clone);
-        let runs =
-            Service::new("responses", move |_| Box::pin(Arc::clone(&performing).run().map(Ok)));
+        let [runner, observed, watcher] = [self; 3].map(Arc::clone);
+        let runs = Service::new("responses", move |_| Box::pin(Arc::clone(&runner).run().map(Ok)));
         let selector =
-            Service::new("selector", move |_| Box::pin(Arc::clone(&watching).watch().map(Ok)));
-        [runs.showing(state(move || shown.own_runs())), selector]
+            Service::new("selector", move |_| Box::pin(Arc::clone(&watcher).watch().map(Ok)));
+        [runs.with_observer(observe_state(move || observed.own_runs())), selector]
     }
 
     /// Runs one task per owned run. A task that panics restarts from the committed state without
     /// affecting the others.
     async fn run(self: Arc<Self>) {
         let (mut tasks, mut driven) = (JoinSet::new(), BTreeSet::new());
-        let mut looked = None;
+        let mut resolved_at = None;
         loop {
-            let now = self.needs.clock.now();
-            if looked.is_none_or(|at| now.saturating_sub(at) > FIND_EVERY) {
-                self.find_protected().await;
-                looked = Some(now);
+            let now = self.deps.clock.now();
+            if resolved_at.is_none_or(|at| now.saturating_sub(at) > RESOLVE_INTERVAL) {
+                self.resolve_protected().await;
+                resolved_at = Some(now);
             }
             for id in self.own_runs().into_iter().filter(|id| driven.insert(id.clone())) {
-                let all = Arc::clone(&self);
+                let service = Arc::clone(&self);
                 tasks.spawn(async move {
-                    if AssertUnwindSafe(all.drive(&id)).catch_unwind().await.is_err() {
+                    if AssertUnwindSafe(service.drive(&id)).catch_unwind().await.is_err() {
                         tracing::error!("run {id} stopped here, and is taken up again");
-                        sleep(AGAIN).await;
+                        sleep(RETRY_DELAY).await;
                     }
                     id
                 });
             }
             tokio::select! {
-                () = sleep(LOOK_EVERY) => {}
+                () = sleep(POLL_INTERVAL) => {}
                 Some(Ok(id)) = tasks.join_next() => drop(driven.remove(&id)),
             }
         }
@@ -142,74 +148,75 @@ impl Responses {
 
     /// Returns the IDs of the unfinished runs that this node owns.
     fn own_runs(&self) -> Vec<Text> {
-        let look = |log: &ControlLog| {
+        let unfinished = |log: &ControlLog| {
             let all = log.runs().all().iter().filter(|(_, run)| run.ended.is_none());
             all.map(|(id, _)| id.clone()).collect()
         };
-        let open: Vec<Text> = self.needs.view.read(look).unwrap_or_default();
+        let open: Vec<Text> = self.deps.control_log.read(unfinished).unwrap_or_default();
         open.into_iter().filter(|id| self.owns(id)).collect()
     }
 
     /// Returns whether this node owns the given run or finding ID.
     fn owns(&self, name: &str) -> bool {
-        let cluster = &self.needs.cluster;
+        let cluster = &self.deps.cluster;
         let shard = hash_bytes(name.as_bytes()) % cluster.shards().max(1) as u64;
-        cluster.owner(shard as usize).is_some_and(|owner| cluster.acts(owner.workload))
+        cluster.owner(shard as usize).is_some_and(|owner| cluster.has_lease(owner.workload))
     }
 
     /// Returns the site's response configuration. No action runs until it is committed and has
     /// reached this node.
-    fn config(&self) -> Option<Arc<Config>> {
+    fn config(&self) -> Option<Arc<ResponseConfig>> {
         let hash = |log: &ControlLog| Some(log.documents().all().get(RESPONSE_CONFIG)?.hash);
-        let hash = self.needs.view.read(hash).flatten()?;
+        let hash = self.deps.control_log.read(hash).flatten()?;
         let mut config = lock(&self.config);
-        if let Some((known, config)) = &*config
-            && *known == hash
+        if let Some((cached_hash, config)) = &*config
+            && *cached_hash == hash
         {
             return Some(Arc::clone(config));
         }
-        let read = Arc::new(Config::read(&self.needs.outside.config(hash)?).ok()?);
-        *config = Some((hash, Arc::clone(&read)));
-        Some(read)
+        let parsed = Arc::new(ResponseConfig::parse(&self.deps.io.config(hash)?).ok()?);
+        *config = Some((hash, Arc::clone(&parsed)));
+        Some(parsed)
     }
 
     /// Returns the actuator configuration, with the cluster's nodes and the resolved addresses of
     /// protected names added to the safety policy.
-    fn site(&self) -> Option<Site> {
+    fn site(&self) -> Option<SiteConfig> {
         let mut site = self.config()?.site.clone();
         let nodes = |log: &ControlLog| {
-            let all = log.nodes().present().values().map(|node| node.address.clone());
+            let all = log.nodes().members().values().map(|node| node.address.clone());
             all.collect::<Vec<_>>()
         };
-        let nodes = self.needs.view.read(nodes).unwrap_or_default();
+        let nodes = self.deps.control_log.read(nodes).unwrap_or_default();
         let hosts = nodes.iter().filter_map(|address| address.rsplit_once(':'));
         let hosts = hosts.filter_map(|(host, _)| host.trim_matches(['[', ']']).parse().ok());
         site.safety.nodes.extend(hosts);
-        site.safety.others.extend(lock(&self.found).iter().cloned());
+        site.safety.others.extend(lock(&self.protected_addresses).iter().cloned());
         Some(site)
     }
 
     /// Resolves the protected host names.
-    async fn find_protected(&self) {
+    async fn resolve_protected(&self) {
         let Some(site) = self.site() else { return };
         let names: Vec<String> = site.policy().names().map(ToOwned::to_owned).collect();
-        let found = self.needs.outside.addresses(names).await;
-        *lock(&self.found) = found.into_iter().map(Entry::from).collect();
+        let addresses = self.deps.io.resolve(names).await;
+        *lock(&self.protected_addresses) =
+            addresses.into_iter().map(ProtectedEntry::from).collect();
     }
 
     /// Returns whether an operator has halted all responses.
     fn is_halted(&self) -> bool {
-        let flag = |log: &ControlLog| log.settings().flags().contains_key(STOPPED);
-        self.needs.view.read(flag).unwrap_or(true)
+        let flag = |log: &ControlLog| log.settings().flags().contains_key(RESPONSES_STOPPED_FLAG);
+        self.deps.control_log.read(flag).unwrap_or(true)
     }
 
     /// Returns the committed runs by ID.
-    fn runs(&self) -> BTreeMap<Text, regions::control_log::Run> {
-        self.needs.view.read(|log| log.runs().all().clone()).unwrap_or_default()
+    fn runs(&self) -> BTreeMap<Text, coordination::control_log::RunRecord> {
+        self.deps.control_log.read(|log| log.runs().all().clone()).unwrap_or_default()
     }
 }
 
-impl DocumentOwner for Responses {
+impl DocumentOwner for ResponseService {
     fn owns(&self, name: &str) -> bool {
         name == RESPONSE_CONFIG
     }
@@ -219,6 +226,6 @@ impl DocumentOwner for Responses {
         _: &'a str,
         text: &'a [u8],
     ) -> BoxFuture<'a, Result<(), String>> {
-        Box::pin(async move { Config::read(text).map(drop) })
+        Box::pin(async move { ResponseConfig::parse(text).map(drop) })
     }
 }

@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 
 /// A request to the response service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Ask {
+pub enum PlaybookRequest {
     /// Lists all runs, newest first.
     List,
     /// Returns one run with its steps and questions.
@@ -16,17 +16,18 @@ pub enum Ask {
     /// Ranks the playbooks for a finding.
     Propose(String),
     /// Returns the actions that a playbook would take.
-    Plan(Begin),
+    Plan(StartRunRequest),
     /// Simulates a playbook on past findings.
-    Replay(Replay),
+    Replay(ReplayRequest),
     /// Compares the success rates of two active playbooks.
     Compare([String; 2]),
     /// Starts a playbook. The user name is trusted only if a node forwards the request.
-    Begin(Begin, String),
+    #[serde(rename = "Begin")]
+    Start(StartRunRequest, String),
     /// Answers a question of a run.
     Answer {
         run: String,
-        reply: Reply,
+        reply: AnswerRequest,
         /// The user's name, if a node forwards the request.
         by: String,
     },
@@ -40,19 +41,20 @@ pub enum Ask {
 
 /// A response from the response service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Said {
-    Runs(Vec<Brief>),
-    Run(Box<Detail>),
+pub enum PlaybookResponse {
+    Runs(Vec<RunSummary>),
+    Run(Box<RunDetail>),
     /// Playbooks, best first.
-    Proposals(Vec<Proposal>),
+    Proposals(Vec<PlaybookProposal>),
     /// The planned actions.
-    Plan(Plan),
+    Plan(PlaybookPlan),
     /// The result of a replay.
-    Replayed(Replayed),
+    Replayed(ReplayReport),
     /// The results of the two compared playbooks.
-    Compared([Arm; 2]),
+    Compared([ComparisonArm; 2]),
     /// The ID of the started run.
-    Begun(String),
+    #[serde(rename = "Begun")]
+    Started(String),
     /// The request succeeded.
     Done,
     /// The request failed for the given reason.
@@ -62,7 +64,8 @@ pub enum Said {
 /// A request to run a playbook.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-pub struct Begin {
+#[schema(as = Begin)]
+pub struct StartRunRequest {
     /// Run ID. Generated if omitted. A run whose ID already exists is not started again.
     pub id: Option<String>,
     /// Name of the playbook. Its active version is run.
@@ -78,7 +81,8 @@ pub struct Begin {
 /// A summary of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Brief {
+#[schema(as = Brief)]
+pub struct RunSummary {
     /// Run ID.
     pub id: String,
     /// Name of the playbook.
@@ -92,38 +96,43 @@ pub struct Brief {
     /// The user that started the run, or `watchfire` for an automatic run.
     pub by: String,
     /// Start time.
-    pub begun: String,
+    #[serde(rename = "begun")]
+    pub started: String,
     /// One of `waiting` (for a user), `running`, `succeeded`, `failed` or `stopped`.
     pub status: String,
     /// The pending question, or details of the outcome.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub detail: String,
     /// Whether the run was stopped and some effects could not be undone.
-    pub stays: bool,
+    #[serde(rename = "stays")]
+    pub has_remaining_effects: bool,
 }
 
 /// The full details of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Detail {
+#[schema(as = Detail)]
+pub struct RunDetail {
     /// The run's summary.
     #[serde(flatten)]
-    pub brief: Brief,
+    pub summary: RunSummary,
     /// The steps of the run.
-    pub steps: Vec<Step>,
+    pub steps: Vec<RunStep>,
     /// The run's playbooks as a graph, ordered so that edges point to later entries.
-    pub graph: Vec<Vertex>,
+    pub graph: Vec<RunGraphNode>,
     /// Console URL for answering the run, if a console address is configured.
     pub link: Option<String>,
     /// The pending questions.
-    pub questions: Vec<Asked>,
+    pub questions: Vec<RunQuestion>,
     /// The effects that the run applied.
-    pub effects: Vec<Effect>,
+    pub effects: Vec<RunEffectSummary>,
 }
 
 /// A step of a run. A repeated step appears once per execution.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Step {
+#[schema(as = Step)]
+pub struct RunStep {
     /// Name of the step.
     pub name: String,
     /// One of `waiting`, `running`, `done`, `failed`, `unknown`, `skipped` or `undone`.
@@ -139,15 +148,17 @@ pub struct Step {
 /// A question that awaits a user's answer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Asked {
+#[schema(as = Asked)]
+pub struct RunQuestion {
     /// The ID to pass in the answer.
     pub key: String,
     /// Text of the question.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub text: String,
     /// The actions that approval would trigger.
     pub plan: Vec<String>,
     /// The valid answers.
-    pub answers: Vec<Word>,
+    pub answers: Vec<AnswerKind>,
     /// The question counts as rejected if it is not answered by this time.
     pub deadline: String,
 }
@@ -155,9 +166,11 @@ pub struct Asked {
 /// An effect that a run applied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Effect {
+#[schema(as = Effect)]
+pub struct RunEffectSummary {
     /// Description of the effect.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// Expiry time, if the effect expires on its own.
     pub until: Option<String>,
 }
@@ -165,7 +178,8 @@ pub struct Effect {
 /// An answer to a run's question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub enum Word {
+#[schema(as = Word)]
+pub enum AnswerKind {
     /// Approve the step.
     Approve,
     /// Reject the step, or report that an action is not done and will not be.
@@ -176,7 +190,7 @@ pub enum Word {
     Again,
 }
 
-impl Word {
+impl AnswerKind {
     /// Returns the serialized name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -191,12 +205,13 @@ impl Word {
 /// A request to answer a run's question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub struct Reply {
+#[schema(as = Reply)]
+pub struct AnswerRequest {
     /// ID of the question. Optional if the run has only one.
     #[serde(default)]
     pub question: Option<String>,
     /// The answer.
-    pub answer: Word,
+    pub answer: AnswerKind,
     /// Reason for the answer.
     #[serde(default)]
     pub reason: String,
@@ -208,30 +223,35 @@ pub struct Reply {
 /// A playbook that is proposed for a finding.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Proposal {
+#[schema(as = Proposal)]
+pub struct PlaybookProposal {
     /// Name of the playbook.
     pub playbook: String,
     /// The active version.
     pub version: u64,
     /// Description of the playbook.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub description: String,
     /// The estimated success rate, such as `0.86 ± 0.05, 41 runs in such cases`, or the reason that
     /// the playbook is ineligible.
-    pub why: String,
+    #[serde(rename = "why")]
+    pub rationale: String,
     /// Whether the playbook can run for this finding.
-    pub fits: bool,
+    #[serde(rename = "fits")]
+    pub is_eligible: bool,
     /// Estimated median duration in minutes.
     pub minutes: Option<f64>,
     /// Potential business impact, from 0 to 100.
     pub impact: u8,
     /// The actions that the playbook would take.
-    pub plan: Plan,
+    pub plan: PlaybookPlan,
 }
 
 /// The actions that a playbook would take if every step succeeds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Plan {
+#[schema(as = Plan)]
+pub struct PlaybookPlan {
     /// The actions, in order.
     pub steps: Vec<String>,
     /// Problems that would prevent the run.
@@ -241,10 +261,11 @@ pub struct Plan {
 /// A step in the graph of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Vertex {
+#[schema(as = Vertex)]
+pub struct RunGraphNode {
     /// The step's latest execution.
     #[serde(flatten)]
-    pub step: Step,
+    pub step: RunStep,
     /// The condition that leads to the step, such as `if it fails`. Empty if unconditional.
     pub when: String,
     /// Indices of the successor steps in the graph.
@@ -255,7 +276,7 @@ pub struct Vertex {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[schema(as = PlaybookReplay)]
-pub struct Replay {
+pub struct ReplayRequest {
     /// Name of an active playbook.
     pub playbook: String,
     /// The text of a playbook to use instead. It does not need to be published.
@@ -269,21 +290,24 @@ pub struct Replay {
 /// The result of simulating a playbook on past findings.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Replayed {
+#[schema(as = Replayed)]
+pub struct ReplayReport {
     /// Number of findings in the period.
     pub findings: u64,
     /// Number of findings that the playbook applies to.
-    pub met: u64,
+    #[serde(rename = "met")]
+    pub matched: u64,
     /// Number of those matches that analysts labelled as false positives.
     pub false_positives: u64,
     /// The most recent matches, each with its planned actions.
-    pub latest: Vec<Met>,
+    pub latest: Vec<ReplayMatch>,
 }
 
 /// A past finding that a playbook applies to.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Met {
+#[schema(as = Met)]
+pub struct ReplayMatch {
     /// Finding ID.
     pub finding: String,
     /// Time at which the finding was last seen.
@@ -297,12 +321,12 @@ pub struct Met {
     /// Whether the playbook would have started automatically.
     pub automatic: bool,
     /// The actions that the playbook would have taken.
-    pub plan: Plan,
+    pub plan: PlaybookPlan,
 }
 
 /// The results of one playbook in an A/B comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Arm {
+pub struct ComparisonArm {
     /// Number of finished runs for findings in the retained history.
     pub runs: usize,
     /// Number of successful runs.
@@ -311,5 +335,5 @@ pub struct Arm {
     pub better: bool,
 }
 
-impl JsonMessage for Ask {}
-impl JsonMessage for Said {}
+impl JsonMessage for PlaybookRequest {}
+impl JsonMessage for PlaybookResponse {}

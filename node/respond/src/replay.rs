@@ -1,76 +1,80 @@
 //! Simulates a playbook on past findings, reporting the matches and their planned actions under the
 //! current policy.
 
-use super::Responses;
-use super::message::{Begin, Met, Plan, Replay, Replayed};
-use super::starting::{NOT_SET_UP, named};
-use cluster::replication::Record;
-use response::choice::Candidate;
+use super::ResponseService;
+use super::message::{PlaybookPlan, ReplayMatch, ReplayReport, ReplayRequest, StartRunRequest};
+use super::start::{NOT_CONFIGURED, find_active};
+use cluster::replication::ReplicatedFinding;
+use domain::Classification;
+use response::selection::Candidate;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use text::time;
-use threat::Classification;
 
 /// Default replay period in days.
-const DAYS: u32 = 30;
+const DEFAULT_DAYS: u32 = 30;
 
 /// Maximum number of findings reported with a plan, so that the result fits into one response. All
 /// findings are counted.
-const TOLD: usize = 200;
+const MAX_REPORTED: usize = 200;
 
-impl Responses {
-    pub(super) async fn replay(&self, replay: Replay) -> Result<Replayed, String> {
-        let (config, others) = (self.config().ok_or(NOT_SET_UP)?, self.playbooks().await);
+impl ResponseService {
+    pub(super) async fn replay(&self, replay: ReplayRequest) -> Result<ReplayReport, String> {
+        let (config, others) =
+            (self.config().ok_or(NOT_CONFIGURED)?, self.active_playbooks().await);
         let playbook = match &replay.document {
             Some(text) => {
                 let read = response::check::import(text).playbook;
                 Arc::new(read.ok_or("it is no playbook: `watchfire playbook check` says why")?)
             }
-            None => Arc::clone(&named(&others, &replay.playbook)?.playbook),
+            None => Arc::clone(&find_active(&others, &replay.playbook)?.playbook),
         };
-        let now = self.needs.clock.wall();
-        let seconds = f64::from(replay.days.unwrap_or(DAYS)) * 86_400.0;
+        let now = self.deps.clock.wall();
+        let seconds = f64::from(replay.days.unwrap_or(DEFAULT_DAYS)) * 86_400.0;
         let candidate = Candidate::new(&playbook, now);
-        let automatic = |record: &Record| {
-            let mut own =
-                config.automatic.iter().filter(|one| one.arm(record.entity.id()) == playbook.name);
-            own.find(|one| one.wants(record.class, record.gravity()))
+        let automatic = |record: &ReplicatedFinding| {
+            let mut own = config
+                .automatic
+                .iter()
+                .filter(|rule| rule.arm(record.entity.id()) == playbook.name);
+            own.find(|rule| rule.matches(record.class, record.effective_severity()))
         };
-        let is_false =
-            |record: &Record| record.classification() == Some(Classification::FalsePositive);
-        let (mut all, mut latest) = (Replayed::default(), BTreeMap::new());
-        let look = |record: &Record| {
+        let is_false_positive = |record: &ReplicatedFinding| {
+            record.classification() == Some(Classification::FalsePositive)
+        };
+        let (mut report, mut latest) = (ReplayReport::default(), BTreeMap::new());
+        let visit = |record: &ReplicatedFinding| {
             if now.since(record.last_seen) > seconds {
                 return;
             }
-            all.findings += 1;
+            report.findings += 1;
             if candidate.is_for(record.class) || automatic(record).is_some() {
-                all.met += 1;
-                all.false_positives += u64::from(is_false(record));
+                report.matched += 1;
+                report.false_positives += u64::from(is_false_positive(record));
                 latest.insert((record.last_seen, record.id), record.clone());
-                if latest.len() > TOLD {
+                if latest.len() > MAX_REPORTED {
                     latest.pop_first();
                 }
             }
         };
-        self.needs.threats.each(look).await;
-        let mut begin = Begin { values: replay.values, ..Begin::default() };
+        self.deps.findings.for_each(visit).await;
+        let mut request = StartRunRequest { values: replay.values, ..StartRunRequest::default() };
         for record in latest.values().rev() {
-            begin.approval = automatic(record).is_some_and(|one| one.approval);
-            all.latest.push(Met {
+            request.approval = automatic(record).is_some_and(|rule| rule.approval);
+            report.latest.push(ReplayMatch {
                 finding: record.id.to_string(),
                 time: time(record.last_seen),
                 entity: record.entity.to_string(),
                 class: record.class.name().into(),
-                false_positive: is_false(record),
+                false_positive: is_false_positive(record),
                 automatic: automatic(record).is_some(),
-                plan: match self.start(&playbook, &others, Some(record), &begin) {
-                    Ok(run) => self.rehearse(run),
-                    Err(why) => Plan { steps: Vec::new(), problems: vec![why] },
+                plan: match self.new_run(&playbook, &others, Some(record), &request) {
+                    Ok(run) => self.simulate(run),
+                    Err(reason) => PlaybookPlan { steps: Vec::new(), problems: vec![reason] },
                 },
             });
             tokio::task::yield_now().await;
         }
-        Ok(all)
+        Ok(report)
     }
 }

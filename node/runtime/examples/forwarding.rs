@@ -6,18 +6,20 @@
 //! ```
 
 use cluster::BoxFuture;
-use cluster::fabric::{Answer, Caller, Credentials, Fabric, Gate, Identity, Lane, authority};
-use cluster::tcp::{Door, Tcp};
+use cluster::tcp::{PeerListener, TcpConnector};
+use cluster::transport::{
+    Caller, Credentials, Identity, Lane, RequestHandler, Transport, TransportServer, authority,
+};
 use datapath::limits::CHUNK_BYTES;
-use datapath::message::{DataResponse, Durability, decode, encode_part, encode_told};
-use datapath::{Route, messages, parts, read_events, split};
-use intake::{Decoder, Options};
+use datapath::message::{DataResponse, Durability, decode, encode_part, encode_response};
+use datapath::{Route, group_by_part, parts, read_events, split};
+use domain::{EventBatch, SourceId};
+use parsers::{Decoder, DecoderOptions};
 use std::error::Error;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
-use threat::{EventBatch, SourceId};
 
 /// Decodes forwarded batches as their owner would, without scoring them.
 #[derive(Default)]
@@ -25,25 +27,29 @@ struct Owner {
     events: AtomicU64,
 }
 
-impl Answer for Owner {
-    fn answer<'a>(&'a self, _: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+impl RequestHandler for Owner {
+    fn handle_request<'a>(&'a self, _: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
-            let read = decode(&request).map(|(_, behind)| read_events(behind));
-            if let Ok(Ok(batches)) = read {
+            let decoded = decode(&request).map(|(_, payload)| read_events(payload));
+            if let Ok(Ok(batches)) = decoded {
                 let events: usize = batches.into_iter().map(|b| b.into_batch().events.len()).sum();
                 self.events.fetch_add(events as u64, Ordering::Relaxed);
             }
-            encode_told(&DataResponse::Judged)
+            encode_response(&DataResponse::Analyzed)
         })
     }
 }
 
-fn fabric(authority: &authority::Made, name: &str) -> Result<Fabric, Box<dyn Error>> {
-    let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
+fn new_transport(
+    authority: &authority::CertifiedKeyPem,
+    name: &str,
+) -> Result<Transport, Box<dyn Error>> {
+    let (now, lifetime) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
     let identity = Identity::node("demo", "eu", name)?;
-    let made = authority::issue(&authority.key, &identity, now, life)?;
-    let shown = Credentials::of_pem(&authority.certificate, &made.certificate, &made.key)?;
-    Ok(Fabric::new(shown, Arc::new(Tcp), None, 1))
+    let issued = authority::issue(&authority.key, &identity, now, lifetime)?;
+    let credentials =
+        Credentials::from_pem(&authority.certificate, &issued.certificate, &issued.key)?;
+    Ok(Transport::new(credentials, Arc::new(TcpConnector), None, 1))
 }
 
 #[tokio::main(flavor = "multi_thread")]
@@ -52,14 +58,14 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let path = arguments.next().ok_or("which log?")?;
     let rounds: u32 = arguments.next().map_or(Ok(5), |n| n.parse())?;
     let log = std::fs::read(&path)?;
-    let authority = authority::found("demo", SystemTime::now())?;
-    let (sender, receiver) = (fabric(&authority, "a")?, fabric(&authority, "b")?);
-    let door = Door::bind("127.0.0.1:0").await?;
-    let address = door.address()?.to_string();
+    let authority = authority::create("demo", SystemTime::now())?;
+    let (sender, receiver) = (new_transport(&authority, "a")?, new_transport(&authority, "b")?);
+    let listener = PeerListener::bind("127.0.0.1:0").await?;
+    let address = listener.address()?.to_string();
     let owner = Arc::new(Owner::default());
-    let _gate = Gate::open(&receiver, Box::new(door), owner.clone());
+    let _gate = TransportServer::start(&receiver, Box::new(listener), owner.clone());
     for round in 0..rounds {
-        let mut decoder = Decoder::new(SourceId(0), Options::default());
+        let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
         let (mut cost, mut start) = (Cost::default(), 0);
         for chunk in log.chunks(CHUNK_BYTES) {
             // Like a node, decode one chunk and forward its batches immediately.
@@ -70,7 +76,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
                 batches.push((batch, start));
                 start = end;
             }
-            cost.hand_over(&batches, &sender, &address).await?;
+            cost.forward(&batches, &sender, &address).await?;
         }
         println!("round {round}: {cost}");
     }
@@ -83,32 +89,32 @@ async fn main() -> Result<(), Box<dyn Error>> {
 struct Cost {
     events: usize,
     bytes: usize,
-    cut: Duration,
-    handed_over: Duration,
+    split_time: Duration,
+    forward_time: Duration,
 }
 
 impl Cost {
-    async fn hand_over(
+    async fn forward(
         &mut self,
         batches: &[(EventBatch, u64)],
-        sender: &Fabric,
+        sender: &Transport,
         address: &str,
     ) -> Result<(), Box<dyn Error>> {
-        let before = processor_time()?;
+        let before = cpu_time()?;
         let mut portions = Vec::new();
         for (batch, start) in batches {
             let owned = split(batch, *start, &[Route::To(2)]).map_err(|_| "no owner")?;
             portions.extend(owned.into_values());
             self.events += batch.events.len();
         }
-        let cut = processor_time()?;
-        for message in messages(portions, &parts(batches)) {
+        let after_split = cpu_time()?;
+        for message in group_by_part(portions, &parts(batches)) {
             let body = encode_part(&"log".into(), Durability::Local, &message)?;
             self.bytes += body.len();
-            sender.ask(address, 0, Lane::Data, body, Duration::from_secs(5)).await?;
+            sender.call(address, 0, Lane::Data, body, Duration::from_secs(5)).await?;
         }
-        self.cut += cut - before;
-        self.handed_over += processor_time()? - cut;
+        self.split_time += after_split - before;
+        self.forward_time += cpu_time()? - after_split;
         Ok(())
     }
 }
@@ -116,25 +122,25 @@ impl Cost {
 impl fmt::Display for Cost {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let events = self.events.max(1);
-        let each = |time: Duration| time.as_secs_f64() * 1e6 / events as f64;
-        let (all, bytes) = (each(self.cut + self.handed_over), self.bytes / events);
-        let (cut, rest) = (each(self.cut), each(self.handed_over));
-        write!(f, "{all:.2} us an event of {bytes} bytes: {cut:.2} to cut batches, {rest:.2} ")?;
+        let per_event = |time: Duration| time.as_secs_f64() * 1e6 / events as f64;
+        let (total, bytes) = (per_event(self.split_time + self.forward_time), self.bytes / events);
+        let (cut, rest) = (per_event(self.split_time), per_event(self.forward_time));
+        write!(f, "{total:.2} us an event of {bytes} bytes: {cut:.2} to cut batches, {rest:.2} ")?;
         write!(f, "to hand them over")
     }
 }
 
 /// Returns the CPU time of all threads from the scheduler's nanosecond statistics. The usual
 /// process clock ticks every 10 ms, which is the cost of thousands of events.
-fn processor_time() -> std::io::Result<Duration> {
+fn cpu_time() -> std::io::Result<Duration> {
     // A running thread is only accounted at the next tick or when it blocks. Sleep so that earlier
     // work is not attributed to the next interval.
     std::thread::sleep(Duration::from_micros(1));
-    let mut all = Duration::ZERO;
+    let mut total = Duration::ZERO;
     for thread in std::fs::read_dir("/proc/self/task")? {
-        let counted = std::fs::read_to_string(thread?.path().join("schedstat"))?;
-        let ran = counted.split(' ').next().and_then(|n| n.parse().ok());
-        all += Duration::from_nanos(ran.unwrap_or_default());
+        let schedstat = std::fs::read_to_string(thread?.path().join("schedstat"))?;
+        let run_nanos = schedstat.split(' ').next().and_then(|n| n.parse().ok());
+        total += Duration::from_nanos(run_nanos.unwrap_or_default());
     }
-    Ok(all)
+    Ok(total)
 }

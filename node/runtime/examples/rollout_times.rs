@@ -14,21 +14,22 @@
 #![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a program for measuring")]
 
 use admin::operator;
-use datapath::client::{Sending, Sent};
+use datapath::client::{SendProgress, SingleLogSender};
 use datapath::message::Durability;
 use detection::bundle::Bundle;
 use detection::calibration::Calibrator;
 use host::ReadError;
 use host::entropy::random;
-use models::rollout::asking;
+use models::rollout::client;
 use node::bootstrap::{
-    Client, Command, ControlRequest, ControlResponse, Links, NodeStatus, Reply, Request, ask,
+    Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, Links,
+    NodeStatus, call,
 };
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-const WITHIN: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The number of shards in the control log.
 const SHARDS: u32 = 4_096;
@@ -37,54 +38,58 @@ const SHARDS: u32 = 4_096;
 async fn main() {
     let arguments: Vec<PathBuf> = std::env::args().skip(1).map(PathBuf::from).collect();
     let [config, good, log] = &arguments[..] else { panic!("operator.toml good.model more.log") };
-    let (fabric, nodes) = operator(config).expect("operator");
+    let (transport, nodes) = operator(config).expect("operator");
     let Ok(ControlResponse::Status(status)) =
-        ask(&fabric, &nodes[0], &ControlRequest::Status { digest: false }, WITHIN).await
+        call(&transport, &nodes[0], &ControlRequest::Status { digest: false }, TIMEOUT).await
     else {
         panic!("no status")
     };
-    workloads(&fabric, &nodes[0], &status).await;
+    assign_workloads(&transport, &nodes[0], &status).await;
     let addresses: Vec<String> = status.members.values().map(|m| m.address.clone()).collect();
     let bytes = std::fs::read(good).expect("good.model");
     let to = &nodes[0];
-    let first = asking::register(&fabric, to, &bytes, false).await.expect("registered");
-    let began = Instant::now();
-    shadow(&fabric, to, first, addresses.len()).await;
-    println!("{} nodes ready after {:?}", addresses.len(), began.elapsed());
-    propose(&fabric, to, canary(first, "eu")).await;
-    activate(&fabric, to, first).await;
-    let began = Instant::now();
-    used_by(&fabric, &addresses, |used| used.values().all(|u| *u == Some(first))).await;
-    println!("activated on {} nodes after {:?}", addresses.len(), began.elapsed());
+    let first = client::register(&transport, to, &bytes, false).await.expect("registered");
+    let start = Instant::now();
+    shadow(&transport, to, first, addresses.len()).await;
+    println!("{} nodes ready after {:?}", addresses.len(), start.elapsed());
+    propose(&transport, to, canary(first, "eu")).await;
+    activate(&transport, to, first).await;
+    let start = Instant::now();
+    wait_for_versions(&transport, &addresses, |used| used.values().all(|u| *u == Some(first)))
+        .await;
+    println!("activated on {} nodes after {:?}", addresses.len(), start.elapsed());
 
     let poison = poisoned(&bytes);
-    let second = asking::register(&fabric, to, &poison, false).await.expect("registered");
-    shadow(&fabric, to, second, addresses.len()).await;
-    propose(&fabric, to, canary(second, "us")).await;
-    used_by(&fabric, &addresses, |used| used.values().any(|u| *u == Some(second))).await;
+    let second = client::register(&transport, to, &poison, false).await.expect("registered");
+    shadow(&transport, to, second, addresses.len()).await;
+    propose(&transport, to, canary(second, "us")).await;
+    wait_for_versions(&transport, &addresses, |used| used.values().any(|u| *u == Some(second)))
+        .await;
     let log = std::fs::read(log).expect("more.log");
-    let began = Instant::now();
-    let sent = send(&fabric, &nodes, &log);
-    let back = used_by(&fabric, &addresses, |used| used.values().all(|u| *u == Some(first)));
+    let start = Instant::now();
+    let sent = send(&transport, &nodes, &log);
+    let rolled_back =
+        wait_for_versions(&transport, &addresses, |used| used.values().all(|u| *u == Some(first)));
     let (sent, ()) = tokio::join!(sent, async {
-        back.await;
-        println!("poison taken back from all nodes {:?} after the first byte", began.elapsed());
+        rolled_back.await;
+        println!("poison taken back from all nodes {:?} after the first byte", start.elapsed());
     });
-    println!("{sent} events acknowledged after {:?}", began.elapsed());
-    let standing = asking::standing(&fabric, to).await.expect("standing");
-    println!("why: {:?}", standing.bundles[&second].steps.last());
+    println!("{sent} events acknowledged after {:?}", start.elapsed());
+    let rollout = client::status(&transport, to).await.expect("standing");
+    println!("why: {:?}", rollout.bundles[&second].steps.last());
 }
 
-async fn propose(fabric: &Links, to: &str, command: Command) -> Reply {
+async fn propose(transport: &Links, to: &str, command: Command) -> CommandReply {
     let client = Client { opened: 0, nonce: random() };
-    let request = ControlRequest::Propose(Box::new(Request { client, sequence: 1, command }));
-    match ask(fabric, to, &request, WITHIN).await {
+    let request =
+        ControlRequest::Propose(Box::new(CommandRequest { client, sequence: 1, command }));
+    match call(transport, to, &request, TIMEOUT).await {
         Ok(ControlResponse::Reply(reply)) => reply,
         other => panic!("{other:?}"),
     }
 }
 
-async fn workloads(fabric: &Links, to: &str, status: &NodeStatus) {
+async fn assign_workloads(transport: &Links, to: &str, status: &NodeStatus) {
     let mut owners = BTreeMap::new();
     for (id, member) in &status.members {
         owners.entry(member.region.clone()).or_insert(*id);
@@ -95,9 +100,10 @@ async fn workloads(fabric: &Links, to: &str, status: &NodeStatus) {
         let failover = regions[(workload as usize + 1) % regions.len()].as_str().into();
         let home = home.as_str().into();
         // Rejected if nodes already own workloads, which is fine.
-        propose(fabric, to, Command::DefineWorkload { workload, shards, home, failover }).await;
+        propose(transport, to, Command::DefineWorkload { workload, shards, home, failover }).await;
         let owner = Some(*owner);
-        propose(fabric, to, Command::AssignWorkload { workload, owner, expected_epoch: 0 }).await;
+        propose(transport, to, Command::AssignWorkload { workload, owner, expected_epoch: 0 })
+            .await;
     }
 }
 
@@ -105,37 +111,37 @@ fn canary(version: u64, region: &str) -> Command {
     Command::CanaryBundle { version, region: region.into(), evidence: "measured".into() }
 }
 
-async fn shadow(fabric: &Links, to: &str, version: u64, nodes: usize) {
+async fn shadow(transport: &Links, to: &str, version: u64, nodes: usize) {
     let evidence = "measured".into();
-    propose(fabric, to, Command::ShadowBundle { version, evidence }).await;
+    propose(transport, to, Command::ShadowBundle { version, evidence }).await;
     loop {
-        let standing = asking::standing(fabric, to).await.expect("standing");
-        if standing.bundles[&version].ready.len() == nodes {
+        let rollout = client::status(transport, to).await.expect("standing");
+        if rollout.bundles[&version].ready.len() == nodes {
             return;
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
 }
 
-async fn activate(fabric: &Links, to: &str, version: u64) {
-    let expected_epoch = asking::standing(fabric, to).await.expect("standing").epoch;
+async fn activate(transport: &Links, to: &str, version: u64) {
+    let expected_epoch = client::status(transport, to).await.expect("standing").epoch;
     let evidence = "measured".into();
     let command = Command::ActivateBundle { version, expected_epoch, evidence };
-    assert!(matches!(propose(fabric, to, command).await, Reply::Epoch(_)));
+    assert!(matches!(propose(transport, to, command).await, CommandReply::Epoch(_)));
 }
 
-async fn used_by(
-    fabric: &Links,
+async fn wait_for_versions(
+    transport: &Links,
     addresses: &[String],
-    holds: impl Fn(&BTreeMap<u64, Option<u64>>) -> bool,
+    condition: impl Fn(&BTreeMap<u64, Option<u64>>) -> bool,
 ) {
     loop {
         let mut used = BTreeMap::new();
         for address in addresses {
-            let standing = asking::standing(fabric, address).await.expect("standing");
-            used.insert(standing.node, standing.uses);
+            let rollout = client::status(transport, address).await.expect("standing");
+            used.insert(rollout.node, rollout.uses);
         }
-        if holds(&used) {
+        if condition(&used) {
             return;
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
@@ -155,21 +161,21 @@ fn poisoned(bytes: &[u8]) -> Vec<u8> {
     poison.encode().expect("encoded")
 }
 
-async fn send(fabric: &Links, nodes: &[String], log: &[u8]) -> u64 {
-    let sending = Sending {
-        fabric,
+async fn send(transport: &Links, nodes: &[String], log: &[u8]) -> u64 {
+    let sending = SingleLogSender {
+        transport,
         nodes: nodes.to_vec(),
         source: format!("measured-{}", random()),
         durability: Durability::Local,
-        options: intake::Options::default(),
-        patience: Duration::from_secs(60),
+        options: parsers::DecoderOptions::default(),
+        timeout: Duration::from_secs(60),
     };
-    let (mut rest, mut sent) = (log, Sent::default());
-    let read = |held: &mut Vec<u8>| -> Result<usize, ReadError> {
-        let (some, others) = rest.split_at(rest.len().min(50_000));
-        held.extend_from_slice(some);
+    let (mut rest, mut sent) = (log, SendProgress::default());
+    let read = |buffer: &mut Vec<u8>| -> Result<usize, ReadError> {
+        let (chunk, others) = rest.split_at(rest.len().min(50_000));
+        buffer.extend_from_slice(chunk);
         rest = others;
-        Ok(some.len())
+        Ok(chunk.len())
     };
     sending.send(&mut sent, read, |_, _| {}).await.expect("sent");
     sent.counts.events

@@ -1,58 +1,64 @@
 //! Bootstraps a cluster node, from its configuration to a running [`Member`].
 
-mod agreed;
-mod detecting;
-mod founding;
+mod exceptions;
+mod first_start;
+mod pipeline;
 mod services;
 
-use admin::actor_admin::Steward;
-use admin::adapters::cluster_files::{self, Who};
+use admin::actor_admin::ActorAdmin;
+use admin::adapters::cluster_files::{self, NodeIdentity};
 use admin::config::NodeConfig;
-use admin::{Cluster, Findings, Node};
+use admin::{ClusterClient, FindingSource, NodeClient};
 use api::adapters::audit::AuditFile;
-use api::{Agreement, Api, Shared, Uploads};
-use cluster::consensus::{Others, Storage};
-use cluster::fabric::{Credentials, Delay, Fabric};
-use cluster::member::{self, Me, Parts};
+use api::{Api, ApiState, ControlLogHandle, Uploads};
+use cluster::consensus::{ConsensusStorage, MissingVoters};
+use cluster::member::{self, LocalNode, MemberDeps};
 use cluster::rpc::Registry;
-use cluster::tcp::{Door, Tcp};
+use cluster::tcp::{PeerListener, TcpConnector};
+use cluster::transport::{Credentials, RegionDelay, Transport};
 use cluster::{BoxFuture, replication};
 use console::Console;
 use datapath::DataPath;
-use datapath::traces::Traces;
+use datapath::traces::Tracer;
 use host::clock::{self, BootClock, SystemClock};
 use host::entropy::{self, random};
 use host::files;
 use ingest::gateway::Gateway;
 use models::rollout::Rollout;
 use monitor::Monitor;
-use respond::{CHANGES, Changed};
+use respond::{FINDING_CHANNEL_CAPACITY, FindingChanges};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use store::Store;
 
-pub use detecting::{Detecting, detect};
+pub use pipeline::{PipelineFuture, prepare_pipeline};
 pub use services::services;
 
-pub use cluster::consensus::Fatal;
+pub use cluster::consensus::FatalHandler;
 pub use cluster::control::{
-    ControlRequest, ControlResponse, MemberView, NodeStatus, ask, ask_leader,
+    ControlRequest, ControlResponse, MemberView, NodeStatus, call, call_leader,
 };
-pub use cluster::coordinator::{Held, Move, Moves, View, WorkloadView};
-pub use cluster::fabric::{Fabric as Links, Identity, Role, accepted, authority};
+pub use cluster::coordinator::{
+    LeaseStatus, MovePreview, PlacementStatus, PlannedMove, WorkloadView,
+};
 pub use cluster::member::Member;
-pub use cluster::replication::{Page, Query, Rank, Record, Said};
-pub use regions::clock::Stamp;
-pub use regions::control_log::{Client, Command, Hash, Refusal, Reply, Request};
-pub use regions::failure_detector::State as PeerState;
-pub use regions::orders::{Order, command as order_command};
-pub use regions::threats::Status;
+pub use cluster::replication::{
+    FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
+};
+pub use cluster::transport::{Identity, Role, Transport as Links, authority, verify_certificate};
+pub use coordination::clock::Stamp;
+pub use coordination::control_log::{
+    Client, Command, CommandReply, CommandRequest, Hash, Rejection,
+};
+pub use coordination::directives::{RegionDirective, command as order_command};
+pub use coordination::failure_detector::Liveness as PeerState;
+pub use coordination::findings::TriageStatus;
 
 /// Returns the incarnation number for a node restored from a copy. It must exceed every incarnation
 /// since the copy was made, because peers reject older ones. No node restarts once a second, so the
 /// Unix time qualifies, even if a copy is restored twice.
-fn restored_start(before: u64) -> u64 {
+fn restored_incarnation(before: u64) -> u64 {
     let now = clock::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     now.as_secs().max(before + 1)
 }
@@ -66,108 +72,96 @@ pub enum Error {
     Files(#[from] files::Error),
     /// The certificate belongs to another identity.
     #[error("the certificate is of {found}, the configuration of {expected}")]
-    OtherCertificate {
-        found: String,
-        expected: String,
-    },
+    IdentityMismatch { found: String, expected: String },
     /// The listen address cannot be bound.
     #[error("{address}: {error}")]
-    Listen {
-        address: String,
-        error: std::io::Error,
-    },
+    Listen { address: String, error: std::io::Error },
     /// A new node has no seeds.
     #[error(
         "{0} is new and knows no other node. If its cluster exists, name some of the other nodes \
          in `seeds`; to found a new cluster, start it once with --found"
     )]
-    Alone(String),
+    NoSeeds(String),
     /// `--found` was given, but a seed already belongs to a cluster.
     #[error(
-        "{seed} belongs to a cluster already ({what}): --found would make a second one beside it. \
+        "{seed} belongs to a cluster already ({detail}): --found would make a second one beside it. \
          Start {name} without --found, and it joins. If it was a member and lost its disk, \
          remove it first (`watchfire cluster remove {name}`)"
     )]
-    Founded {
+    ClusterExists {
         /// This node's name.
         name: String,
         /// The seed's address.
         seed: String,
         /// The evidence of the existing cluster.
-        what: String,
+        detail: String,
     },
     /// A new node cannot reach any seed.
     #[error("{0}. Is this the first node of a new cluster? Then start it once with --found")]
-    Nobody(member::Error),
+    SeedsUnreachable(member::Error),
     /// `--found` was given to a node that has started before.
     #[error("{0} was started before: --found is for the first start of a new cluster")]
-    FoundedAlready(String),
+    AlreadyInitialized(String),
     /// The Raft files are corrupt.
     #[error(
-        "raft.redb, raft.journal or state.redb in {folder} is corrupt ({what}): what this node \
+        "raft.redb, raft.journal or state.redb in {folder} is corrupt ({detail}): what this node \
          promised is lost, and it must not come back as the same. Remove it from another node \
          (`watchfire cluster remove {name}`), move the folder away, and start it again: it joins \
          anew",
-        folder = .folder.display()
+        folder = .dir.display()
     )]
-    Promises {
+    ConsensusCorrupt {
         /// The node's data directory.
-        folder: PathBuf,
+        dir: PathBuf,
         name: String,
         /// The affected file and the corruption found.
-        what: String,
+        detail: String,
     },
     /// The event store is corrupt.
     #[error(
-        "{path} is corrupt ({what}), and this node does not start with it. Move it away and start \
+        "{path} is corrupt ({detail}), and this node does not start with it. Move it away and start \
          the node again: it goes on with an empty one. Verdicts that were acknowledged as `local` \
          are in the file that was moved; others have those of `region` and `global`",
         path = .path.display()
     )]
-    Events {
-        path: PathBuf,
-        what: String,
-    },
+    EventStoreCorrupt { path: PathBuf, detail: String },
     #[error(transparent)]
     Store(#[from] store::Error),
     /// The replicated finding store failed.
     #[error(transparent)]
-    Threats(#[from] replication::Error),
+    Findings(#[from] replication::Error),
     #[error(transparent)]
     Member(#[from] member::Error),
     /// The findings output file cannot be opened.
     #[error("{path}: {error}", path = .path.display())]
-    Output {
-        path: PathBuf,
-        error: std::io::Error,
-    },
+    Output { path: PathBuf, error: std::io::Error },
 }
 
 /// The way a node starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum How {
+pub enum StartMode {
     /// Resumes its membership, or joins through its seeds.
-    Joins,
+    Join,
     /// Bootstraps a new cluster.
-    Founds,
+    Bootstrap,
     /// Resumes from a copy of its directory, accepting that lost voters may have had newer state.
-    Restored,
+    Restore,
 }
 
 /// Simulated latency to other regions.
-struct Wan {
+struct WanDelay {
     own: String,
     one_way: Duration,
 }
 
-impl Delay for Wan {
-    fn to(&self, region: &str) -> Duration {
+impl RegionDelay for WanDelay {
+    fn delay_to(&self, region: &str) -> Duration {
         if region == self.own { Duration::ZERO } else { self.one_way }
     }
 }
 
 /// A started cluster node. Its services only handle requests once [`prepare_pipeline`] has run.
-pub struct Running {
+pub struct RunningNode {
     /// The node's cluster membership.
     pub member: Member,
     /// Stores findings, examples, models and the verdict ledger.
@@ -176,29 +170,29 @@ pub struct Running {
     /// Accepts pushed records.
     pub gateway: Arc<Gateway>,
     /// Serves bundles and playbooks.
-    pub models: Arc<Rollout>,
+    pub rollout: Arc<Rollout>,
     /// Serves actor commands.
-    pub steward: Arc<Steward>,
+    pub actor_admin: Arc<ActorAdmin>,
     /// The HTTP API.
     pub api: Arc<Api>,
-    pub fabric: Arc<Fabric>,
-    pub traces: Traces,
+    pub transport: Arc<Transport>,
+    pub traces: Tracer,
     /// Broadcasts changes to findings.
-    pub changed: Changed,
+    pub changed: FindingChanges,
     /// Collects losses, warnings and metrics.
     pub monitor: Arc<Monitor>,
     registry: Arc<Registry>,
-    who: Who,
+    identity: NodeIdentity,
 }
 
-impl Running {
+impl RunningNode {
     /// Waits until the node is a full member, and then clears its directory's copy flag.
     ///
     /// # Errors
     /// Fails if the identity file cannot be written.
-    pub async fn ready(&self, config: &NodeConfig) -> Result<(), Error> {
-        self.member.admitted().await;
-        Ok(cluster_files::is(config, &self.who, false)?)
+    pub async fn wait_admitted(&self, config: &NodeConfig) -> Result<(), Error> {
+        self.member.wait_admitted().await;
+        Ok(cluster_files::store_identity(config, &self.identity, false)?)
     }
 }
 
@@ -208,7 +202,7 @@ fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
     let expected = format!("spiffe://{}/node/{}/{}", config.cluster, config.region, config.name);
     let found = credentials.identity().to_string();
     if found != expected {
-        return Err(Error::OtherCertificate { found, expected });
+        return Err(Error::IdentityMismatch { found, expected });
     }
     Ok(credentials)
 }
@@ -218,180 +212,196 @@ fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
 ///
 /// # Errors
 /// Fails if the node's files or credentials are invalid, or it cannot listen, join or bootstrap.
-pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Result<Running, Error>> {
+pub fn start(
+    config: &NodeConfig,
+    mode: StartMode,
+    fatal: FatalHandler,
+) -> BoxFuture<'_, Result<RunningNode, Error>> {
     Box::pin(async move {
-        let founds = how == How::Founds;
+        let bootstrap = mode == StartMode::Bootstrap;
         let credentials = credentials(config)?;
-        let known = cluster_files::who(config)?;
-        check_start(config, known.is_some(), founds)?;
+        let stored = cluster_files::load_identity(config)?;
+        check_start(config, stored.is_some(), bootstrap)?;
         let listen = |error| Error::Listen { address: config.listen.clone(), error };
-        let door = Door::bind(&config.listen).await.map_err(listen)?;
+        let listener = PeerListener::bind(&config.listen).await.map_err(listen)?;
         let address = match &config.advertise {
             Some(advertised) => advertised.clone(),
-            None => door.address().map_err(listen)?.to_string(),
+            None => listener.address().map_err(listen)?.to_string(),
         };
         // The files are locked from here on, so two processes cannot run as one node.
-        files::folder(&config.data)?;
-        let (storage, threats) = open(config, fatal)?;
-        let storage = mark_restored(storage, how, known.as_ref());
+        files::create_private_dir(&config.data)?;
+        let (storage, findings) = open_storage(config, fatal)?;
+        let storage = mark_restored(storage, mode, stored.as_ref());
         // Opening can be slow. Do it before the node can be elected, so that it never leads while
         // idle.
-        let events = detecting::events(config)?;
-        let fabric = links(config, credentials);
-        let who = begin(config, how, known, (&door, &address), &fabric).await?;
-        let me = Me {
-            id: who.id,
-            name: who.name.clone(),
+        let events = pipeline::open_event_store(config)?;
+        let transport = build_transport(config, credentials);
+        let identity =
+            next_identity(config, mode, stored, (&listener, &address), &transport).await?;
+        let me = LocalNode {
+            id: identity.id,
+            name: identity.name.clone(),
             region: config.region.clone(),
             address,
-            incarnation: who.incarnation,
-            votes: config.votes,
+            incarnation: identity.incarnation,
+            is_voter: config.votes,
         };
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
-        let (data, models, registry): (Arc<DataPath>, Arc<Rollout>, Arc<Registry>) =
+        let (data, rollout, registry): (Arc<DataPath>, Arc<Rollout>, Arc<Registry>) =
             Default::default();
-        let parts = Parts {
-            fabric: Arc::clone(&fabric),
-            listener: Box::new(door),
+        let parts = MemberDeps {
+            transport: Arc::clone(&transport),
+            listener: Box::new(listener),
             storage,
-            threats,
+            findings,
             wall: Arc::new(clock::wall),
             // Validated when the configuration was parsed.
-            profile: config.profile().unwrap_or(cluster::consensus::Profile::LAN),
+            profile: config.profile().unwrap_or(cluster::consensus::TimingProfile::LAN),
             seeds,
             data: data.clone(),
-            bulk: models.clone(),
+            bulk: rollout.clone(),
             services: Arc::clone(&registry),
             nonce: random(),
             clock: Arc::new(BootClock::start()),
         };
-        let member = Member::start(me, parts, founds).await?;
-        if founds {
+        let member = Member::start(me, parts, bootstrap).await?;
+        if bootstrap {
             // Only once the cluster is on disk, so that `--found` can be retried until then.
-            cluster_files::is(config, &who, false)?;
+            cluster_files::store_identity(config, &identity, false)?;
         }
         // Validated when the configuration was parsed.
-        let wanted = config.api.address(&config.listen).unwrap_or_default();
+        let api_address = config.api.address(&config.listen).unwrap_or_default();
         let gateway = Arc::new(Gateway::new(&data));
-        let shared = api_of(config, &member, &fabric, &gateway);
+        let shared = api_state(config, &member, &transport, &gateway);
         let monitor = Arc::clone(&shared.monitor);
         let api =
-            Arc::new(Api::new(shared, config.api.clone(), wanted).with_frontend(Console::new));
-        let (traces, changed) = (traces(config, &monitor), Changed::new(CHANGES));
+            Arc::new(Api::new(shared, config.api.clone(), api_address).with_frontend(Console::new));
+        let (traces, changed) =
+            (traces(config, &monitor), FindingChanges::new(FINDING_CHANNEL_CAPACITY));
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
-        Ok(Running {
+        Ok(RunningNode {
             events,
             member,
             data,
             gateway,
-            models,
-            steward: Arc::default(),
+            rollout,
+            actor_admin: Arc::default(),
             registry,
             api,
-            fabric,
+            transport,
             traces,
             changed,
             monitor,
-            who,
+            identity,
         })
     })
 }
 
 /// Refuses to bootstrap a cluster twice, or to join one without seeds.
-fn check_start(config: &NodeConfig, is_member: bool, founds: bool) -> Result<(), Error> {
-    match (is_member, founds) {
-        (true, true) => Err(Error::FoundedAlready(config.name.clone())),
-        (false, false) if config.seeds.is_empty() => Err(Error::Alone(config.name.clone())),
+fn check_start(config: &NodeConfig, is_member: bool, bootstrap: bool) -> Result<(), Error> {
+    match (is_member, bootstrap) {
+        (true, true) => Err(Error::AlreadyInitialized(config.name.clone())),
+        (false, false) if config.seeds.is_empty() => Err(Error::NoSeeds(config.name.clone())),
         _ => Ok(()),
     }
 }
 
 /// Marks the storage as restored if the node starts from a copy of its directory.
-fn mark_restored(storage: Storage, how: How, known: Option<&(Who, bool)>) -> Storage {
-    match (how, known) {
-        (How::Restored, _) => storage.restored(Others::Lost),
-        (_, Some((_, true))) => storage.restored(Others::Awaited),
+fn mark_restored(
+    storage: ConsensusStorage,
+    mode: StartMode,
+    stored: Option<&(NodeIdentity, bool)>,
+) -> ConsensusStorage {
+    match (mode, stored) {
+        (StartMode::Restore, _) => storage.restored(MissingVoters::Lost),
+        (_, Some((_, true))) => storage.restored(MissingVoters::Awaited),
         _ => storage,
     }
 }
 
-fn traces(config: &NodeConfig, monitor: &Monitor) -> Traces {
-    config.traces.as_ref().map_or_else(Traces::default, |settings| {
+fn traces(config: &NodeConfig, monitor: &Monitor) -> Tracer {
+    config.traces.as_ref().map_or_else(Tracer::default, |settings| {
         let clock = Arc::new(SystemClock::start());
-        Traces::to(settings, &config.name, &config.region, clock, monitor.losses().clone())
+        Tracer::new(settings, &config.name, &config.region, clock, monitor.losses().clone())
     })
 }
 
 /// Builds the API's state. The API queries this node through the same requests as remote clients.
-fn api_of(
+fn api_state(
     config: &NodeConfig,
     member: &Member,
-    fabric: &Arc<Fabric>,
+    transport: &Arc<Transport>,
     gateway: &Arc<Gateway>,
-) -> Shared {
+) -> ApiState {
     let address = member.me().address.clone();
-    let cluster = Cluster::of(Arc::clone(fabric), vec![address.clone()]);
-    let findings = Findings::Cluster(cluster, Node { fabric: Arc::clone(fabric), address });
-    let (agreement, secure) = (Agreement::Cluster(member.view()), config.api.certificate.is_some());
-    let audit = AuditFile::in_folder(&config.data);
-    let mut shared = Shared::new(agreement, findings, &config.cluster, Some(audit), secure);
+    let cluster = ClusterClient::new(Arc::clone(transport), vec![address.clone()]);
+    let findings =
+        FindingSource::Cluster(cluster, NodeClient { transport: Arc::clone(transport), address });
+    let (agreement, secure) =
+        (ControlLogHandle::Cluster(member.reader()), config.api.certificate.is_some());
+    let audit = AuditFile::in_dir(&config.data);
+    let mut shared = ApiState::new(agreement, findings, &config.cluster, Some(audit), secure);
     shared.uploads = Some(Uploads::new(Arc::clone(gateway), config.api.timezones.clone()).into());
     shared
 }
 
 /// Determines the node's identity for this incarnation and stores it, unless the node has yet to
 /// bootstrap the cluster.
-async fn begin(
+async fn next_identity(
     config: &NodeConfig,
-    how: How,
-    known: Option<(Who, bool)>,
-    (door, address): (&Door, &str),
-    fabric: &Arc<Fabric>,
-) -> Result<Who, Error> {
-    let founds = how == How::Founds;
-    let (mut who, is_copy) = match known {
-        Some((who, is_copy)) => (who, is_copy || how == How::Restored),
+    mode: StartMode,
+    stored: Option<(NodeIdentity, bool)>,
+    (listener, address): (&PeerListener, &str),
+    transport: &Arc<Transport>,
+) -> Result<NodeIdentity, Error> {
+    let bootstrap = mode == StartMode::Bootstrap;
+    let (mut identity, is_copy) = match stored {
+        Some((identity, is_copy)) => (identity, is_copy || mode == StartMode::Restore),
         None => {
             // Nodes that start together probe each other, so none may leave the others waiting.
             let id = tokio::select! {
-                id = founding::first_id(config, address, founds, fabric) => id?,
-                never = door.turn_away() => match never {},
+                id = first_start::obtain_id(config, address, bootstrap, transport) => id?,
+                never = listener.reject_all() => match never {},
             };
             let (cluster, name) = (config.cluster.clone(), config.name.clone());
-            (Who { cluster, name, id, incarnation: 0 }, false)
+            (NodeIdentity { cluster, name, id, incarnation: 0 }, false)
         }
     };
-    let before = who.incarnation;
-    who.incarnation = if is_copy { restored_start(before) } else { before + 1 };
-    if !founds {
-        cluster_files::is(config, &who, is_copy)?;
+    let before = identity.incarnation;
+    identity.incarnation = if is_copy { restored_incarnation(before) } else { before + 1 };
+    if !bootstrap {
+        cluster_files::store_identity(config, &identity, is_copy)?;
     }
-    Ok(who)
+    Ok(identity)
 }
 
 /// Builds the transport, with simulated WAN latency if configured.
-fn links(config: &NodeConfig, credentials: Credentials) -> Arc<Fabric> {
-    let wan: Option<Arc<dyn Delay>> = (config.wan_ms > 0).then(|| {
-        let wan = Wan { own: config.region.clone(), one_way: config.one_way() };
-        Arc::new(wan) as Arc<dyn Delay>
+fn build_transport(config: &NodeConfig, credentials: Credentials) -> Arc<Transport> {
+    let wan: Option<Arc<dyn RegionDelay>> = (config.wan_ms > 0).then(|| {
+        let wan = WanDelay { own: config.region.clone(), one_way: config.one_way_delay() };
+        Arc::new(wan) as Arc<dyn RegionDelay>
     });
-    Arc::new(Fabric::new(credentials, Arc::new(Tcp), wan, entropy::random()))
+    Arc::new(Transport::new(credentials, Arc::new(TcpConnector), wan, entropy::random()))
 }
 
 /// Opens the Raft storage and the replicated finding store.
-fn open(config: &NodeConfig, fatal: Fatal) -> Result<(Storage, replication::Storage), Error> {
-    let storage = Storage::open(&config.data, fatal.clone()).map_err(|e| promises(config, e))?;
-    let threats = replication::Storage::open(&config.data, &config.cluster, fatal)?;
-    Ok((storage.limited_to(config.feature_level), threats.retaining(config.retention())))
+fn open_storage(
+    config: &NodeConfig,
+    fatal: FatalHandler,
+) -> Result<(ConsensusStorage, replication::ReplicaStorage), Error> {
+    let storage = ConsensusStorage::open(&config.data, fatal.clone())
+        .map_err(|e| consensus_error(config, e))?;
+    let findings = replication::ReplicaStorage::open(&config.data, &config.cluster, fatal)?;
+    Ok((storage.limited_to(config.feature_level), findings.with_retention(config.retention())))
 }
 
 /// Adds recovery advice to a corruption error of the Raft files.
-fn promises(config: &NodeConfig, error: store::Error) -> Error {
+fn consensus_error(config: &NodeConfig, error: store::Error) -> Error {
     match error {
-        store::Error::Corrupt { what } => {
-            let (folder, name) = (config.data.clone(), config.name.clone());
-            Error::Promises { folder, name, what }
+        store::Error::Corrupt { detail } => {
+            let (dir, name) = (config.data.clone(), config.name.clone());
+            Error::ConsensusCorrupt { dir, name, detail }
         }
         other => other.into(),
     }
@@ -402,7 +412,7 @@ fn promises(config: &NodeConfig, error: store::Error) -> Error {
 /// # Errors
 /// Fails if they are unreadable or belong to another identity. The node then keeps its current
 /// ones.
-pub fn reload(config: &NodeConfig, member: &Member) -> Result<(), Error> {
+pub fn reload_credentials(config: &NodeConfig, member: &Member) -> Result<(), Error> {
     member.rotate(credentials(config)?);
     Ok(())
 }

@@ -1,3 +1,3 @@
 //! The parts of this crate that access files, sockets or other programs.
 
-pub mod sent;
+pub mod positions;

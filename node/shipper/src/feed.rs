@@ -1,11 +1,11 @@
 //! One input of the log shipper, and the log currently being sent from it.
 
-use super::{Done, Error, With};
-use crate::adapters::sent::{Standing, is_growing};
-use admin::Judged;
-use datapath::client::{Log, Sent};
+use super::{Error, ShipOutcome, ShipperContext};
+use crate::adapters::positions::{LogPosition, is_growing};
+use admin::SourceProgress;
+use datapath::client::{LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
-use host::{ByteSource, Follower, Packing, Place, Segment, Start};
+use host::{ByteSource, FollowStart, Follower, InputLocation, Packing, Segment};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -14,188 +14,200 @@ use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 
 /// The error for a log that ends in a partial line that may still grow.
-const HALF: &str = "the last line is incomplete: send again once it is complete, or after a minute";
+const INCOMPLETE_LINE: &str =
+    "the last line is incomplete: send again once it is complete, or after a minute";
 
 /// The way an input is read.
 enum Reader {
     /// Reads to the end.
-    Once(ByteSource, Place),
+    Once(ByteSource, InputLocation),
     /// Follows the log across rotations indefinitely.
     Follow(Box<Follower>, PathBuf),
 }
 
 /// The result of one read.
-enum Found {
+enum ReadOutcome {
     Bytes(Vec<u8>),
     /// No data is available yet, with an optional warning.
-    Nothing(Option<String>),
+    Idle(Option<String>),
     /// The end of the log. `whole` is false if the last line may still grow, and `broken` is set
     /// after a read error.
     End {
         whole: bool,
-        why: Option<String>,
+        warning: Option<String>,
         broken: bool,
     },
 }
 
 impl Reader {
-    fn read(&mut self) -> Found {
+    fn read(&mut self) -> ReadOutcome {
         let mut bytes = Vec::new();
         match self {
-            Self::Once(source, place) => match source.read_chunk(&mut bytes) {
+            Self::Once(source, location) => match source.read_chunk(&mut bytes) {
                 Ok(0) => {
-                    let packed = !matches!(source.packing(), Packing::Plain | Packing::Utf16);
+                    let compressed = !matches!(source.packing(), Packing::Plain | Packing::Utf16);
                     let problems = source.problems();
-                    let why = (!problems.is_empty()).then(|| problems.join("; "));
-                    Found::End { whole: packed || !is_growing(place), why, broken: false }
+                    let warning = (!problems.is_empty()).then(|| problems.join("; "));
+                    ReadOutcome::End {
+                        whole: compressed || !is_growing(location),
+                        warning,
+                        broken: false,
+                    }
                 }
-                Ok(_) => Found::Bytes(bytes),
-                Err(error) => {
-                    Found::End { whole: false, why: Some(error.to_string()), broken: true }
-                }
+                Ok(_) => ReadOutcome::Bytes(bytes),
+                Err(error) => ReadOutcome::End {
+                    whole: false,
+                    warning: Some(error.to_string()),
+                    broken: true,
+                },
             },
             Self::Follow(follower, _) => match follower.poll(&mut bytes) {
-                Ok(Step::Data(_)) => Found::Bytes(bytes),
-                Ok(Step::Idle) => Found::Nothing(None),
-                Ok(Step::Waiting(why)) => Found::Nothing(Some(why)),
+                Ok(Step::Data(_)) => ReadOutcome::Bytes(bytes),
+                Ok(Step::Idle) => ReadOutcome::Idle(None),
+                Ok(Step::Waiting(warning)) => ReadOutcome::Idle(Some(warning)),
                 Ok(Step::NextSegment { gap }) => {
-                    Found::End { whole: true, why: gap, broken: false }
+                    ReadOutcome::End { whole: true, warning: gap, broken: false }
                 }
-                Err(error) => Found::Nothing(Some(error.to_string())),
+                Err(error) => ReadOutcome::Idle(Some(error.to_string())),
             },
         }
     }
 }
 
 /// A log that is being sent.
-struct Current {
-    log: Log,
-    standing: Standing,
+struct ActiveLog {
+    log: LogBuffer,
+    position: LogPosition,
     /// The cluster's ledger summary before this run.
-    before: Judged,
+    before: SourceProgress,
     /// The offset at which this run started. `earlier` counts the events before it.
     from: u64,
     earlier: u64,
     segment: Option<Arc<Segment>>,
 }
 
-impl Current {
-    fn begin(
-        with: &mut With,
-        standing: Standing,
-        before: Judged,
+impl ActiveLog {
+    fn start(
+        ctx: &mut ShipperContext,
+        position: LogPosition,
+        before: SourceProgress,
         segment: Option<Arc<Segment>>,
     ) -> Result<Self, Error> {
-        let from = standing.at.offset;
-        let sent = Sent {
-            at: (from > 0).then(|| standing.at.clone()),
-            counts: standing.at.counts,
-            ..Sent::default()
+        let from = position.at.offset;
+        let sent = SendProgress {
+            at: (from > 0).then(|| position.at.clone()),
+            counts: position.at.counts,
+            ..SendProgress::default()
         };
         let earlier = sent.counts.events;
-        let log = Log::new(standing.source.clone(), &with.settings.options, sent);
-        let mut current = Self { log, standing, before, from, earlier, segment };
+        let log = LogBuffer::new(position.source.clone(), &ctx.config.options, sent);
+        let mut current = Self { log, position, before, from, earlier, segment };
         // Save immediately, so that an interrupted run resumes under the same source name.
-        current.note(with)?;
+        current.save_position(ctx)?;
         Ok(current)
     }
 
-    fn note(&mut self, with: &mut With) -> Result<(), Error> {
+    fn save_position(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         if let Some(at) = &self.log.sent.at {
-            self.standing.moved(at, self.log.sent.tail);
+            self.position.advance(at, self.log.sent.tail);
         }
         if let Some(segment) = &self.segment {
-            self.standing.followed = Some(segment.checkpoint(self.standing.at.offset));
+            self.position.followed = Some(segment.checkpoint(self.position.at.offset));
         }
-        Ok(with.notes.keep(&self.standing)?)
+        Ok(ctx.positions.save(&self.position)?)
     }
 }
 
 /// An open input.
 pub(super) struct Feed {
-    pub done: Done,
+    pub outcome: ShipOutcome,
     reader: Option<Reader>,
     /// A read that is still blocked, for example on an idle pipe.
-    reading: Option<JoinHandle<(Found, Reader)>>,
-    current: Option<Current>,
+    reading: Option<JoinHandle<(ReadOutcome, Reader)>>,
+    current: Option<ActiveLog>,
     /// Whether the current log is the last.
-    over: bool,
+    exhausted: bool,
     /// The time before which the input is not polled again.
-    pub rests_until: Duration,
+    pub idle_until: Duration,
     /// The time of the last position save. `dirty` is set if the position has advanced since.
-    pub noted: Duration,
-    pub moved: bool,
+    pub saved_at: Duration,
+    pub dirty: bool,
     /// The last warning, to avoid repeating it.
-    told: Option<String>,
+    last_warning: Option<String>,
 }
 
 impl Feed {
-    fn new(place: &Place, reader: Reader) -> Self {
+    fn new(location: &InputLocation, reader: Reader) -> Self {
         Self {
-            done: Done { name: place.to_string(), ..Done::default() },
+            outcome: ShipOutcome { name: location.to_string(), ..ShipOutcome::default() },
             reader: Some(reader),
             reading: None,
             current: None,
-            over: false,
-            rests_until: Duration::ZERO,
-            noted: Duration::ZERO,
-            moved: false,
-            told: None,
+            exhausted: false,
+            idle_until: Duration::ZERO,
+            saved_at: Duration::ZERO,
+            dirty: false,
+            last_warning: None,
         }
     }
 
     /// Follows a log from its acknowledged position.
-    pub fn follow(with: &With, path: PathBuf) -> Result<Self, Error> {
-        let follower = match with.notes.followed(&path) {
+    pub fn follow(ctx: &ShipperContext, path: PathBuf) -> Result<Self, Error> {
+        let follower = match ctx.positions.followed(&path) {
             Some(at) => Follower::resume(&path, &at)?,
-            None => Follower::new(&path, Start::Beginning),
+            None => Follower::new(&path, FollowStart::Beginning),
         };
-        let place = Place::File(path.clone());
-        Ok(Self::new(&place, Reader::Follow(Box::new(follower), path)))
+        let location = InputLocation::File(path.clone());
+        Ok(Self::new(&location, Reader::Follow(Box::new(follower), path)))
     }
 
     /// Opens an input for reading from its acknowledged position to its end. Returns `None` while a
     /// log with the same source name is open: this one may be a copy or a different log.
     pub async fn once(
-        with: &mut With,
-        place: &Place,
+        ctx: &mut ShipperContext,
+        location: &InputLocation,
         busy: &BTreeSet<String>,
     ) -> Result<Option<Self>, Error> {
-        let name = with.settings.name.clone();
+        let name = ctx.config.name.clone();
         let name = name.as_deref();
-        let (from, most) = (place.clone(), name.map_or(0, |name| with.notes.head_bytes(name)));
+        let (from, head_len) =
+            (location.clone(), name.map_or(0, |name| ctx.positions.head_bytes(name)));
         // A pipe may block until it has enough data.
-        let mut input = aside(move || {
+        let mut input = run_blocking(move || {
             let mut input = ByteSource::open(&from)?;
-            input.peek(most)?;
+            input.peek(head_len)?;
             Ok(input)
         })
         .await?;
-        let mut standing = match (place, name) {
-            (Place::File(path), _) if path.is_file() => with.notes.of_file(path, path, name)?,
-            (_, Some(name)) => with.notes.of_pipe(input.peek(0)?, name),
-            _ => return Err(Error::Nameless),
+        let mut position = match (location, name) {
+            (InputLocation::File(path), _) if path.is_file() => {
+                ctx.positions.for_file(path, path, name)?
+            }
+            (_, Some(name)) => ctx.positions.for_pipe(input.peek(0)?, name),
+            _ => return Err(Error::UnnamedPipe),
         };
-        if busy.contains(&standing.source) {
+        if busy.contains(&position.source) {
             return Ok(None);
         }
-        let before = with.judged(&mut standing).await;
-        let source = standing.source.clone();
-        let asserted = name == Some(&*source) && !with.notes.has(&source);
-        if with.settings.again {
-            standing.rewind();
+        let before = ctx.resolve_source(&mut position).await;
+        let source = position.source.clone();
+        let asserted = name == Some(&*source) && !ctx.positions.has(&source);
+        if ctx.config.resend {
+            position.rewind();
         } else if before.events > 0 && asserted {
-            return Err(Error::Unknown { name: source, events: before.events });
+            return Err(Error::SourceInUse { name: source, events: before.events });
         } else {
-            let passed = aside(move || Ok((standing.pass(&mut input)?, standing, input)));
+            let passed = run_blocking(move || {
+                Ok((position.skip_acknowledged(&mut input)?, position, input))
+            });
             let same;
-            (same, standing, input) = passed.await?;
+            (same, position, input) = passed.await?;
             if !same {
-                return Err(Error::Differs { name: source, offset: standing.at.offset });
+                return Err(Error::ContentMismatch { name: source, offset: position.at.offset });
             }
         }
-        let mut feed = Self::new(place, Reader::Once(input, place.clone()));
-        feed.current = Some(Current::begin(with, standing, before, None)?);
+        let mut feed = Self::new(location, Reader::Once(input, location.clone()));
+        feed.current = Some(ActiveLog::start(ctx, position, before, None)?);
         Ok(Some(feed))
     }
 
@@ -205,48 +217,51 @@ impl Feed {
     }
 
     /// Returns the current log.
-    pub fn log(&mut self) -> Option<&mut Log> {
+    pub fn log(&mut self) -> Option<&mut LogBuffer> {
         self.current.as_mut().map(|current| &mut current.log)
     }
 
     /// Returns whether the input is exhausted and its last log is finished.
-    pub const fn is_over(&self) -> bool {
-        self.over && self.current.is_none()
+    pub const fn is_finished(&self) -> bool {
+        self.exhausted && self.current.is_none()
     }
 
     /// Reads until there is enough to send or no more data is available.
-    pub async fn fill(&mut self, with: &mut With) -> Result<(), Error> {
-        while !self.over && self.current.as_ref().is_none_or(|current| current.log.wants_more()) {
-            let Some((found, reader)) = self.read().await? else {
+    pub async fn fill(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
+        while !self.exhausted
+            && self.current.as_ref().is_none_or(|current| current.log.wants_more())
+        {
+            let Some((outcome, reader)) = self.read().await? else {
                 if let Some(log) = self.log() {
                     log.flush();
                 }
                 return Ok(());
             };
-            self.over = matches!((&found, &reader), (Found::End { .. }, Reader::Once(..)));
+            self.exhausted =
+                matches!((&outcome, &reader), (ReadOutcome::End { .. }, Reader::Once(..)));
             self.reader = Some(reader);
-            match found {
-                Found::Bytes(bytes) => {
-                    self.told = None;
+            match outcome {
+                ReadOutcome::Bytes(bytes) => {
+                    self.last_warning = None;
                     if self.current.is_none() {
-                        self.begin_segment(with, &bytes).await?;
+                        self.begin_segment(ctx, &bytes).await?;
                     } else if let Some(log) = self.log() {
                         log.push(&bytes);
                     }
                 }
-                Found::Nothing(why) => {
-                    self.tell(with, why);
+                ReadOutcome::Idle(warning) => {
+                    self.warn_once(ctx, warning);
                     if let Some(log) = self.log() {
                         log.flush();
                     }
-                    self.rests_until = with.now() + POLL_INTERVAL;
+                    self.idle_until = ctx.now() + POLL_INTERVAL;
                     return Ok(());
                 }
-                Found::End { whole, why, broken } => {
+                ReadOutcome::End { whole, warning, broken } => {
                     if broken {
-                        self.done.error.clone_from(&why);
+                        self.outcome.error.clone_from(&warning);
                     }
-                    self.tell(with, why);
+                    self.warn_once(ctx, warning);
                     if let Some(log) = self.log() {
                         log.end(whole);
                     }
@@ -258,7 +273,7 @@ impl Feed {
 
     /// Reads once. Returns `None` if the read is so slow that buffered records should be sent
     /// first.
-    async fn read(&mut self) -> Result<Option<(Found, Reader)>, Error> {
+    async fn read(&mut self) -> Result<Option<(ReadOutcome, Reader)>, Error> {
         let mut reading = match (self.reading.take(), self.reader.take()) {
             (Some(reading), _) => reading,
             (None, Some(mut reader)) => spawn_blocking(move || (reader.read(), reader)),
@@ -274,24 +289,24 @@ impl Feed {
     }
 
     /// Starts sending a new file of a followed log. `bytes` are the first bytes read from it.
-    async fn begin_segment(&mut self, with: &mut With, bytes: &[u8]) -> Result<(), Error> {
+    async fn begin_segment(&mut self, ctx: &mut ShipperContext, bytes: &[u8]) -> Result<(), Error> {
         let Some(Reader::Follow(follower, path)) = &mut self.reader else { return Ok(()) };
         let Some(segment) = follower.segment() else { return Ok(()) };
         let start = follower.offset() - bytes.len() as u64;
         // Reading resumes here after a failure, or if the saved position differs.
         let mut from = start;
-        let begun = async {
-            let file = segment.file().unwrap_or_else(|| path.clone());
-            let mut standing = with.notes.of_file(&file, path, None)?;
-            from = standing.at.offset;
+        let started = async {
+            let file = segment.current_path().unwrap_or_else(|| path.clone());
+            let mut position = ctx.positions.for_file(&file, path, None)?;
+            from = position.at.offset;
             if from != start {
                 return Ok(None);
             }
-            let before = with.judged(&mut standing).await;
-            Current::begin(with, standing, before, Some(Arc::clone(&segment))).map(Some)
+            let before = ctx.resolve_source(&mut position).await;
+            ActiveLog::start(ctx, position, before, Some(Arc::clone(&segment))).map(Some)
         };
-        let begun = begun.await;
-        match begun {
+        let started = started.await;
+        match started {
             Ok(Some(mut current)) => {
                 current.log.push(bytes);
                 self.current = Some(current);
@@ -305,51 +320,51 @@ impl Feed {
     }
 
     /// Reports an error and backs off.
-    pub fn rest(&mut self, with: &With, error: &Error) {
-        self.tell(with, Some(error.to_string()));
-        self.rests_until = with.now() + POLL_INTERVAL;
+    pub fn back_off(&mut self, ctx: &ShipperContext, error: &Error) {
+        self.warn_once(ctx, Some(error.to_string()));
+        self.idle_until = ctx.now() + POLL_INTERVAL;
     }
 
     /// Reports a warning unless it repeats the previous one.
-    fn tell(&mut self, with: &With, why: Option<String>) {
-        if let Some(why) = &why
-            && self.told.as_ref() != Some(why)
+    fn warn_once(&mut self, ctx: &ShipperContext, warning: Option<String>) {
+        if let Some(warning) = &warning
+            && self.last_warning.as_ref() != Some(warning)
         {
-            (with.settings.tell)(&format!("{}: {why}", self.done.name));
+            (ctx.config.warn)(&format!("{}: {warning}", self.outcome.name));
         }
-        self.told = why;
+        self.last_warning = warning;
     }
 
     /// Saves the acknowledged position.
-    pub fn note(&mut self, with: &mut With) -> Result<(), Error> {
-        (self.noted, self.moved) = (with.now(), false);
-        self.current.as_mut().map_or(Ok(()), |current| current.note(with))
+    pub fn save_position(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
+        (self.saved_at, self.dirty) = (ctx.now(), false);
+        self.current.as_mut().map_or(Ok(()), |current| current.save_position(ctx))
     }
 
     /// Adds the current log to the outcome and closes it.
-    pub async fn finish(&mut self, with: &mut With) -> Result<(), Error> {
-        self.note(with)?;
+    pub async fn finish(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
+        self.save_position(ctx)?;
         let Some(current) = self.current.take() else { return Ok(()) };
-        let Current { log, before, from, earlier, .. } = current;
-        if log.is_half() && self.over && self.done.error.is_none() {
-            self.done.error = Some(HALF.to_owned());
+        let ActiveLog { log, before, from, earlier, .. } = current;
+        if log.has_partial_record() && self.exhausted && self.outcome.error.is_none() {
+            self.outcome.error = Some(INCOMPLETE_LINE.to_owned());
         }
         let now = log.sent.counts.events.saturating_sub(earlier);
         if before.end > from {
-            let after = with.ask(&log.source).await;
+            let after = ctx.query_ledger(&log.source).await;
             // The difference is unreliable if fewer nodes responded than before.
             if after.nodes >= before.nodes {
-                let judged = after.events.saturating_sub(before.events);
-                self.done.left_out += now.saturating_sub(judged);
+                let analyzed = after.events.saturating_sub(before.events);
+                self.outcome.duplicates += now.saturating_sub(analyzed);
             }
         }
-        self.done.add(log, earlier);
+        self.outcome.add(log, earlier);
         Ok(())
     }
 }
 
 /// Runs `work` on the blocking thread pool.
-async fn aside<T: Send + 'static>(
+async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Error> + Send + 'static,
 ) -> Result<T, Error> {
     spawn_blocking(work).await.map_err(|_| Error::Panicked)?

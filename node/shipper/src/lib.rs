@@ -5,33 +5,33 @@ pub mod adapters;
 mod feed;
 mod service;
 
-pub use service::Followed;
+pub use service::LogFollowService;
 
-use crate::adapters::sent::{self, Notes, Standing};
-use admin::{Cluster, Judged};
-use datapath::client::{self, Entrance, Log};
+use crate::adapters::positions::{self, LogPosition, PositionStore};
+use admin::{ClusterClient, SourceProgress};
+use datapath::client::{self, IngestClient, LogBuffer};
 use datapath::message::Durability;
+use domain::IntakeCounts;
 use feed::Feed;
 use host::follow::{self, POLL_INTERVAL};
-use host::{Clock as _, Place, ReadError, SystemClock};
-use intake::Options;
-use pipeline::inputs::beginning;
-use pipeline::reader::MERGED_INPUTS;
-use pipeline::recognition::Kinds;
+use host::{Clock as _, InputLocation, ReadError, SystemClock};
+use parsers::DecoderOptions;
+use pipeline::inputs::start_time;
+use pipeline::reader::MAX_MERGED_INPUTS;
+use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::IntakeCounts;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
 /// The interval between position saves, one log at a time. After a crash, later records are resent
 /// and the cluster deduplicates them.
-const NOTE_EVERY: Duration = Duration::from_millis(200);
+const SAVE_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The delay between attempts to discover nodes.
-const LOOK_AGAIN: Duration = Duration::from_millis(500);
+const DISCOVERY_RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// A failure to ship one or all logs.
 #[derive(Debug, thiserror::Error)]
@@ -44,7 +44,7 @@ pub enum Error {
     Sending(#[from] client::Error),
     /// Saved positions cannot be read or written.
     #[error(transparent)]
-    Notes(#[from] sent::Error),
+    Positions(#[from] positions::Error),
     /// The log cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
@@ -56,14 +56,14 @@ pub enum Error {
     Panicked,
     /// A pipe was given no source name.
     #[error("a pipe needs a name: give it one with --source")]
-    Nameless,
+    UnnamedPipe,
     /// The source name is already in use, and there is no saved position for it.
     #[error(
         "the cluster has judged {events} events of a source {name}, and nothing here tells whether \
          they are of this log: if they are, add --again, which counts none of them twice; if not, \
          choose another --source"
     )]
-    Unknown {
+    SourceInUse {
         name: String,
         /// The number of events that the cluster has analyzed under that name.
         events: u64,
@@ -73,7 +73,7 @@ pub enum Error {
         "it begins like the log that was sent as {name}, but is another before byte {offset}, \
          where that one stands: choose another --source for it"
     )]
-    Differs {
+    ContentMismatch {
         name: String,
         /// The saved position of the previously sent log.
         offset: u64,
@@ -81,29 +81,29 @@ pub enum Error {
 }
 
 /// The configuration of a [`LogShipper`].
-pub struct Settings {
+pub struct ShipperConfig {
     /// Preferred node, by name or address.
     pub to: Option<String>,
     pub durability: Durability,
-    pub options: Options,
+    pub options: DecoderOptions,
     /// The source name. By default each log gets its own.
     pub name: Option<String>,
     /// Whether to resend from the beginning, including acknowledged records.
-    pub again: bool,
+    pub resend: bool,
     /// Whether to follow the logs across growth and rotation until stopped.
     pub follow: bool,
     /// Whether to send the logs sequentially instead of merging them.
-    pub one_by_one: bool,
+    pub sequential: bool,
     /// The longest time without an acknowledgement. Exceeding it is an error, or only a warning
     /// when following.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// Receives warnings.
-    pub tell: Box<dyn Fn(&str) + Send + Sync>,
+    pub warn: Box<dyn Fn(&str) + Send + Sync>,
 }
 
 /// The outcome of shipping one log.
 #[derive(Clone, Debug, Default)]
-pub struct Done {
+pub struct ShipOutcome {
     /// The path, or `-` for standard input.
     pub name: String,
     /// The counts of all acknowledged records.
@@ -113,33 +113,33 @@ pub struct Done {
     /// Events acknowledged in earlier runs.
     pub earlier: u64,
     /// Events sent in this run that the cluster had already analyzed.
-    pub left_out: u64,
+    pub duplicates: u64,
     /// Events sent in this run, by owning node.
-    pub judged_by: BTreeMap<u64, u64>,
+    pub analyzed_by: BTreeMap<u64, u64>,
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
     /// The number of retried requests.
-    pub repeated: u64,
+    pub retries: u64,
     /// The kinds of untyped records.
-    pub kinds: Kinds,
+    pub kinds: UntypedCounts,
     /// The reason the log was not fully acknowledged.
     pub error: Option<String>,
 }
 
-impl Done {
+impl ShipOutcome {
     /// Returns the number of events newly analyzed in this run.
-    pub const fn judged(&self) -> u64 {
-        self.counts.events.saturating_sub(self.earlier + self.left_out)
+    pub const fn analyzed(&self) -> u64 {
+        self.counts.events.saturating_sub(self.earlier + self.duplicates)
     }
 
-    fn add(&mut self, log: Log, earlier: u64) {
+    fn add(&mut self, log: LogBuffer, earlier: u64) {
         let (sent, kinds) = (log.sent, log.kinds);
         self.offset = sent.offset();
         self.counts.add(&sent.counts);
         self.earlier += earlier;
-        self.repeated += sent.repeated;
-        for (node, events) in sent.judged_by {
-            *self.judged_by.entry(node).or_default() += events;
+        self.retries += sent.retries;
+        for (node, events) in sent.analyzed_by {
+            *self.analyzed_by.entry(node).or_default() += events;
         }
         if self.quarantined.is_empty() {
             self.quarantined = sent.quarantined;
@@ -149,92 +149,92 @@ impl Done {
 }
 
 /// A progress report from a [`LogShipper`].
-pub struct View<'a> {
+pub struct ShipProgress<'a> {
     /// The acknowledged bytes.
     pub bytes: u64,
     /// The reason shipping is stalled.
-    pub waits: Option<&'a str>,
+    pub stall_reason: Option<&'a str>,
 }
 
 /// The state shared by all feeds.
-struct With {
-    cluster: Cluster,
+struct ShipperContext {
+    cluster: ClusterClient,
     /// The nodes to query for ledger summaries.
-    asked: Vec<String>,
-    notes: Notes,
-    settings: Settings,
+    query_nodes: Vec<String>,
+    positions: PositionStore,
+    config: ShipperConfig,
     clock: SystemClock,
 }
 
-impl With {
+impl ShipperContext {
     fn now(&self) -> Duration {
         self.clock.now()
     }
 
-    async fn entrances(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), admin::Error> {
-        self.cluster.entrances(self.settings.to.as_deref()).await
+    async fn ingest_nodes(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), admin::Error> {
+        self.cluster.ingest_addresses(self.config.to.as_deref()).await
     }
 
     /// Discovers the ingest nodes, retrying until the acknowledgement timeout.
-    async fn found(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
-        let Settings { patience, follow, tell, .. } = &self.settings;
-        let mut over = pin!(sleep(*patience));
-        let mut told = false;
+    async fn discover(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
+        let ShipperConfig { timeout, follow, warn, .. } = &self.config;
+        let mut deadline = pin!(sleep(*timeout));
+        let mut warned = false;
         loop {
-            let error = match self.entrances().await {
-                Err(error @ admin::Error::NoAnswer(_)) => error,
+            let error = match self.ingest_nodes().await {
+                Err(error @ admin::Error::Unreachable(_)) => error,
                 found => return Ok(found?),
             };
-            if !std::mem::replace(&mut told, true) {
-                tell(&format!("{error}\nwaiting for a node that answers"));
+            if !std::mem::replace(&mut warned, true) {
+                warn(&format!("{error}\nwaiting for a node that answers"));
             }
             tokio::select! {
-                () = sleep(LOOK_AGAIN) => {}
-                () = &mut over, if !follow => return Err(error.into()),
+                () = sleep(DISCOVERY_RETRY_DELAY) => {}
+                () = &mut deadline, if !follow => return Err(error.into()),
             }
         }
     }
 
-    async fn ask(&mut self, source: &str) -> Judged {
-        self.cluster.judged(&mut self.asked, source).await
+    async fn query_ledger(&mut self, source: &str) -> SourceProgress {
+        self.cluster.source_progress(&mut self.query_nodes, source).await
     }
 
     /// Returns the cluster's ledger summary for a log. A new log that is too short to be
     /// distinguished from others is renamed to an unused source name.
-    async fn judged(&mut self, standing: &mut Standing) -> Judged {
+    async fn resolve_source(&mut self, position: &mut LogPosition) -> SourceProgress {
         loop {
-            let judged = self.ask(&standing.source).await;
-            let told = self.settings.name.is_some() || self.notes.has(&standing.source);
-            if told || !standing.may_be_another(judged.end) {
-                return judged;
+            let summary = self.query_ledger(&position.source).await;
+            let is_identified = self.config.name.is_some() || self.positions.has(&position.source);
+            if is_identified || !position.is_ambiguous(summary.end) {
+                return summary;
             }
-            standing.rename();
+            position.rename();
         }
     }
 }
 
 /// Ships logs to a cluster.
-pub struct Feeding {
-    with: With,
-    waiting: VecDeque<Place>,
+pub struct LogShipper {
+    ctx: ShipperContext,
+    waiting: VecDeque<InputLocation>,
     /// Inputs that may be duplicates of an open one.
-    alike: Vec<Place>,
+    deferred: Vec<InputLocation>,
     open: Vec<Feed>,
-    done: Vec<Done>,
-    noted: Duration,
+    outcomes: Vec<ShipOutcome>,
+    saved_at: Duration,
 }
 
-impl Feeding {
+impl LogShipper {
     /// Creates a shipper that resumes from the saved `positions`.
-    pub fn new(cluster: Cluster, notes: Notes, settings: Settings) -> Self {
-        let (asked, clock) = (Vec::new(), SystemClock::start());
+    pub fn new(cluster: ClusterClient, positions: PositionStore, config: ShipperConfig) -> Self {
+        let (query_nodes, clock) = (Vec::new(), SystemClock::start());
         Self {
-            with: With { cluster, asked, notes, settings, clock },
+            ctx: ShipperContext { cluster, query_nodes, positions, config, clock },
             waiting: VecDeque::new(),
-            alike: Vec::new(),
+            deferred: Vec::new(),
             open: Vec::new(),
-            done: Vec::new(),
-            noted: Duration::ZERO,
+            outcomes: Vec::new(),
+            saved_at: Duration::ZERO,
         }
     }
 
@@ -245,78 +245,78 @@ impl Feeding {
     /// Fails if no node is reachable or a position cannot be saved.
     pub async fn run(
         mut self,
-        places: Vec<Place>,
+        inputs: Vec<InputLocation>,
         mut stop: watch::Receiver<bool>,
-        mut told: impl FnMut(View<'_>),
-    ) -> Result<(Vec<Done>, BTreeMap<u64, String>), Error> {
-        let fabric = Arc::clone(self.with.cluster.fabric());
+        mut on_progress: impl FnMut(ShipProgress<'_>),
+    ) -> Result<(Vec<ShipOutcome>, BTreeMap<u64, String>), Error> {
+        let transport = Arc::clone(self.ctx.cluster.transport());
         let found = tokio::select! {
-            found = self.with.found() => found?,
+            found = self.ctx.discover() => found?,
             _ = stop.changed() => return Ok((Vec::new(), BTreeMap::new())),
         };
         let (nodes, mut names) = found;
-        self.with.asked.clone_from(&nodes);
-        let Settings { durability, patience, .. } = self.with.settings;
-        let mut entrance = Entrance::new(&fabric, nodes, durability, patience);
-        self.begin(places);
+        self.ctx.query_nodes.clone_from(&nodes);
+        let ShipperConfig { durability, timeout, .. } = self.ctx.config;
+        let mut client = IngestClient::new(&transport, nodes, durability, timeout);
+        self.init_inputs(inputs);
         while !*stop.borrow() {
-            match self.turn(&mut entrance, &mut stop, &mut told).await {
+            match self.step(&mut client, &mut stop, &mut on_progress).await {
                 Ok(true) => {}
                 Ok(false) => break,
-                Err(Error::Sending(error)) if self.with.settings.follow => {
-                    (self.with.settings.tell)(&error.to_string());
+                Err(Error::Sending(error)) if self.ctx.config.follow => {
+                    (self.ctx.config.warn)(&error.to_string());
                     // Membership may have changed.
                     let found = tokio::select! {
-                        found = self.with.entrances() => found,
+                        found = self.ctx.ingest_nodes() => found,
                         _ = stop.changed() => break,
                     };
                     if let Ok((nodes, others)) = found {
-                        self.with.asked.clone_from(&nodes);
-                        entrance = Entrance::new(&fabric, nodes, durability, patience);
+                        self.ctx.query_nodes.clone_from(&nodes);
+                        client = IngestClient::new(&transport, nodes, durability, timeout);
                         names.extend(others);
                     }
                 }
                 Err(Error::Sending(error)) => {
-                    self.give_up(&error.to_string());
+                    self.fail_all(&error.to_string());
                     break;
                 }
                 Err(error) => return Err(error),
             }
         }
-        if *stop.borrow() && !self.with.settings.follow {
-            self.give_up("interrupted");
+        if *stop.borrow() && !self.ctx.config.follow {
+            self.fail_all("interrupted");
         }
         for mut feed in std::mem::take(&mut self.open) {
-            feed.finish(&mut self.with).await?;
-            self.done.push(feed.done);
+            feed.finish(&mut self.ctx).await?;
+            self.outcomes.push(feed.outcome);
         }
-        Ok((self.done, names))
+        Ok((self.outcomes, names))
     }
 
-    fn begin(&mut self, mut places: Vec<Place>) {
-        let Settings { follow, options, tell, .. } = &self.with.settings;
+    fn init_inputs(&mut self, mut inputs: Vec<InputLocation>) {
+        let ShipperConfig { follow, options, warn, .. } = &self.ctx.config;
         if !follow {
-            if places.len() > MERGED_INPUTS {
-                places.sort_by_cached_key(|place| beginning(place, options));
+            if inputs.len() > MAX_MERGED_INPUTS {
+                inputs.sort_by_cached_key(|input| start_time(input, options));
             }
-            self.waiting = places.into();
+            self.waiting = inputs.into();
             return;
         }
-        for place in places {
-            let Place::File(path) = place else { continue };
-            match Feed::follow(&self.with, path) {
+        for input in inputs {
+            let InputLocation::File(path) = input else { continue };
+            match Feed::follow(&self.ctx, path) {
                 Ok(feed) => self.open.push(feed),
-                Err(error) => tell(&error.to_string()),
+                Err(error) => warn(&error.to_string()),
             }
         }
     }
 
     /// Reads more input, sends the next records and saves a position. Returns `false` when done.
-    async fn turn(
+    async fn step(
         &mut self,
-        entrance: &mut Entrance<'_>,
+        client: &mut IngestClient<'_>,
         stop: &mut watch::Receiver<bool>,
-        told: &mut impl FnMut(View<'_>),
+        on_progress: &mut impl FnMut(ShipProgress<'_>),
     ) -> Result<bool, Error> {
         self.open().await;
         tokio::select! {
@@ -327,56 +327,53 @@ impl Feeding {
         if self.open.is_empty() && self.waiting.is_empty() {
             return Ok(false);
         }
-        let (places, mut logs): (Vec<usize>, Vec<&mut Log>) =
+        let (indices, mut logs): (Vec<usize>, Vec<&mut LogBuffer>) =
             self.open.iter_mut().enumerate().filter_map(|(n, f)| Some((n, f.log()?))).unzip();
-        for log in logs.iter_mut().filter(|log| log.skipped > 0 && self.with.settings.follow) {
+        for log in logs.iter_mut().filter(|log| log.skipped > 0 && self.ctx.config.follow) {
             let count = std::mem::take(&mut log.skipped);
-            (self.with.settings.tell)(&format!(
-                "{}: oversized records skipped: {count}",
-                log.source
-            ));
+            (self.ctx.config.warn)(&format!("{}: oversized records skipped: {count}", log.source));
         }
-        let mut turn = tokio::select! {
-            turn = entrance.turn(&mut logs) => turn?,
+        let mut round = tokio::select! {
+            round = client.send_round(&mut logs) => round?,
             _ = stop.changed() => return Ok(true),
         };
-        if turn.is_empty() && self.with.settings.follow {
+        if round.is_empty() && self.ctx.config.follow {
             tokio::select! {
                 () = sleep(POLL_INTERVAL) => {}
                 _ = stop.changed() => {}
             }
         }
-        for place in &turn.moved {
-            self.open[places[*place]].moved = true;
+        for index in &round.advanced {
+            self.open[indices[*index]].dirty = true;
         }
-        self.note()?;
+        self.save_position()?;
         // Remove in reverse order, so that the remaining indices stay valid.
-        turn.refused.sort();
-        for (place, reason) in turn.refused.into_iter().rev() {
-            let feed = &mut self.open[places[place]];
-            feed.done.error = Some(format!("refused by the cluster: {reason}"));
-            feed.finish(&mut self.with).await?;
-            self.leave(places[place]);
+        round.refused.sort();
+        for (index, reason) in round.refused.into_iter().rev() {
+            let feed = &mut self.open[indices[index]];
+            feed.outcome.error = Some(format!("refused by the cluster: {reason}"));
+            feed.finish(&mut self.ctx).await?;
+            self.remove_feed(indices[index]);
         }
         let open = self.open.iter_mut().filter_map(Feed::log).map(|log| log.sent.offset());
-        let bytes = self.done.iter().map(|done| done.offset).chain(open).sum();
-        told(View { bytes, waits: turn.waits.as_deref() });
+        let bytes = self.outcomes.iter().map(|outcome| outcome.offset).chain(open).sum();
+        on_progress(ShipProgress { bytes, stall_reason: round.retry_reason.as_deref() });
         Ok(true)
     }
 
     /// Opens waiting inputs, up to the concurrency limit.
     async fn open(&mut self) {
-        let most = if self.with.settings.one_by_one { 1 } else { MERGED_INPUTS };
-        while self.open.len() < most
-            && let Some(place) = self.waiting.pop_front()
+        let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
+        while self.open.len() < max_open
+            && let Some(input) = self.waiting.pop_front()
         {
             let busy = self.open.iter().filter_map(Feed::source).map(ToOwned::to_owned).collect();
-            match Feed::once(&mut self.with, &place, &busy).await {
+            match Feed::once(&mut self.ctx, &input, &busy).await {
                 Ok(Some(feed)) => self.open.push(feed),
-                Ok(None) => self.alike.push(place),
+                Ok(None) => self.deferred.push(input),
                 Err(error) => {
-                    let (name, error) = (place.to_string(), Some(error.to_string()));
-                    self.done.push(Done { name, error, ..Done::default() });
+                    let (name, error) = (input.to_string(), Some(error.to_string()));
+                    self.outcomes.push(ShipOutcome { name, error, ..ShipOutcome::default() });
                 }
             }
         }
@@ -384,10 +381,10 @@ impl Feeding {
 
     /// Refills the feeds that have too little to send.
     async fn fill(&mut self) -> Result<(), Error> {
-        let now = self.with.now();
-        for feed in self.open.iter_mut().filter(|feed| feed.rests_until <= now) {
-            match feed.fill(&mut self.with).await {
-                Err(error) if self.with.settings.follow => feed.rest(&self.with, &error),
+        let now = self.ctx.now();
+        for feed in self.open.iter_mut().filter(|feed| feed.idle_until <= now) {
+            match feed.fill(&mut self.ctx).await {
+                Err(error) if self.ctx.config.follow => feed.back_off(&self.ctx, &error),
                 filled => filled?,
             }
         }
@@ -396,51 +393,51 @@ impl Feeding {
 
     /// Closes the logs that are fully acknowledged.
     async fn close(&mut self) -> Result<(), Error> {
-        let mut place = 0;
-        while place < self.open.len() {
-            let feed = &mut self.open[place];
+        let mut index = 0;
+        while index < self.open.len() {
+            let feed = &mut self.open[index];
             if feed.log().is_some_and(|log| log.is_done()) {
-                feed.finish(&mut self.with).await?;
+                feed.finish(&mut self.ctx).await?;
             }
-            if feed.is_over() {
-                self.leave(place);
+            if feed.is_finished() {
+                self.remove_feed(index);
             } else {
-                place += 1;
+                index += 1;
             }
         }
         Ok(())
     }
 
-    fn leave(&mut self, place: usize) {
-        self.done.push(self.open.remove(place).done);
+    fn remove_feed(&mut self, index: usize) {
+        self.outcomes.push(self.open.remove(index).outcome);
         // Suspected duplicates can be identified now.
-        self.waiting.extend(self.alike.drain(..));
+        self.waiting.extend(self.deferred.drain(..));
     }
 
     /// Saves the position that has gone unsaved the longest.
-    fn note(&mut self) -> Result<(), Error> {
-        let now = self.with.now();
-        if now.saturating_sub(self.noted) < NOTE_EVERY {
+    fn save_position(&mut self) -> Result<(), Error> {
+        let now = self.ctx.now();
+        if now.saturating_sub(self.saved_at) < SAVE_INTERVAL {
             return Ok(());
         }
-        self.noted = now;
-        let moved = self.open.iter_mut().filter(|feed| feed.moved);
-        let Some(feed) = moved.min_by_key(|feed| feed.noted) else { return Ok(()) };
-        match feed.note(&mut self.with) {
-            Err(error) if self.with.settings.follow => feed.rest(&self.with, &error),
-            noted => noted?,
+        self.saved_at = now;
+        let moved = self.open.iter_mut().filter(|feed| feed.dirty);
+        let Some(feed) = moved.min_by_key(|feed| feed.saved_at) else { return Ok(()) };
+        match feed.save_position(&mut self.ctx) {
+            Err(error) if self.ctx.config.follow => feed.back_off(&self.ctx, &error),
+            result => result?,
         }
         Ok(())
     }
 
     /// Fails all remaining logs with `reason`.
-    fn give_up(&mut self, reason: &str) {
+    fn fail_all(&mut self, reason: &str) {
         for feed in &mut self.open {
-            feed.done.error.get_or_insert_with(|| reason.to_owned());
+            feed.outcome.error.get_or_insert_with(|| reason.to_owned());
         }
-        for place in self.waiting.drain(..).chain(self.alike.drain(..)) {
-            let (name, error) = (place.to_string(), Some(reason.to_owned()));
-            self.done.push(Done { name, error, ..Done::default() });
+        for input in self.waiting.drain(..).chain(self.deferred.drain(..)) {
+            let (name, error) = (input.to_string(), Some(reason.to_owned()));
+            self.outcomes.push(ShipOutcome { name, error, ..ShipOutcome::default() });
         }
     }
 }

@@ -1,18 +1,18 @@
 //! The service that follows a node's configured logs and ships them to the cluster under the node's
 //! own certificate.
 
-use super::{Error, Feeding, Settings};
-use crate::adapters::sent::Notes;
+use super::{Error, LogShipper, ShipperConfig};
+use crate::adapters::positions::PositionStore;
 use actors::service::Service;
-use admin::Cluster;
-use cluster::fabric::Fabric;
+use admin::ClusterClient;
+use cluster::transport::Transport;
 use datapath::accounting::IngestStats;
 use datapath::message::Durability;
 use futures_util::future::join_all;
-use host::clock::date;
+use host::clock::set_reference_date;
 use host::timezone::Timezone;
-use host::{Clock as _, Place, Problem, SystemClock, followed};
-use intake::Options;
+use host::{Clock as _, InputLocation, SystemClock, WalkProblem, walk_followable};
+use parsers::DecoderOptions;
 use std::path::PathBuf;
 use std::pin::pin;
 use std::sync::Arc;
@@ -21,19 +21,19 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 /// The time without an acknowledgement after which a warning is logged.
-const PATIENCE: Duration = Duration::from_secs(60);
+const ACK_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The interval between scans for new logs, and the delay before a retry.
-const AGAIN: Duration = Duration::from_secs(10);
+const RESCAN_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The service that follows a node's logs.
 #[derive(Clone)]
-pub struct Followed {
-    pub fabric: Arc<Fabric>,
+pub struct LogFollowService {
+    pub transport: Arc<Transport>,
     /// This node's address, which is tried first.
     pub address: String,
     /// The directory of saved positions.
-    pub notes: PathBuf,
+    pub positions_dir: PathBuf,
     /// Files and directories, each with the time zone of timestamps that have none.
     pub paths: Vec<(PathBuf, Timezone)>,
     /// The source name in metrics and warnings.
@@ -44,7 +44,7 @@ pub struct Followed {
     pub durability: Durability,
 }
 
-impl Followed {
+impl LogFollowService {
     /// Returns a service that follows the logs for the life of the node. Errors in a log do not
     /// stop it.
     pub fn service(self) -> Service {
@@ -69,56 +69,62 @@ impl Followed {
             if let Err(error) = self.follow(zone).await {
                 self.stats.record_error(&self.source, &format!("logs are not followed: {error}"));
             }
-            sleep(AGAIN).await;
+            sleep(RESCAN_INTERVAL).await;
         }
     }
 
     /// Returns the existing logs of a time zone, and the problems with any others.
-    fn logs(&self, zone: &Timezone) -> (Vec<Place>, Vec<Problem>) {
-        let paths = self.paths.iter().filter(|(_, of)| of == zone).map(|(path, _)| path.clone());
-        let (found, _rotated) = followed(&paths.collect::<Vec<_>>());
-        (found.inputs.into_iter().map(|input| input.place).collect(), found.problems)
+    fn logs(&self, zone: &Timezone) -> (Vec<InputLocation>, Vec<WalkProblem>) {
+        let paths = self
+            .paths
+            .iter()
+            .filter(|(_, path_zone)| path_zone == zone)
+            .map(|(path, _)| path.clone());
+        let (found, _rotated) = walk_followable(&paths.collect::<Vec<_>>());
+        (found.inputs.into_iter().map(|input| input.location).collect(), found.problems)
     }
 
     /// Follows the existing logs of a time zone, until others appear or its offset changes.
     async fn follow(&self, zone: &Timezone) -> Result<(), Error> {
-        let (places, problems) = self.logs(zone);
+        let (inputs, problems) = self.logs(zone);
         for problem in problems {
             tracing::warn!("not followed: {problem}");
             self.stats.record_error(&self.source, &format!("not followed: {problem}"));
         }
-        for place in &places {
-            tracing::info!(target: "logs", "following {place}");
+        for input in &inputs {
+            tracing::info!(target: "logs", "following {input}");
         }
         let clock = SystemClock::start();
         let offset = zone.offset_at(clock.wall());
-        let mut options = Options { utc_offset_seconds: offset, ..Options::default() };
-        date(&mut options, clock.wall());
+        let mut options =
+            DecoderOptions { utc_offset_seconds: offset, ..DecoderOptions::default() };
+        set_reference_date(&mut options, clock.wall());
         let (stats, source) = (Arc::clone(&self.stats), self.source.clone());
-        let settings = Settings {
+        let settings = ShipperConfig {
             to: Some(self.address.clone()),
             durability: self.durability,
             options,
             name: None,
-            again: false,
+            resend: false,
             follow: true,
-            one_by_one: false,
-            patience: PATIENCE,
-            tell: Box::new(move |problem| {
+            sequential: false,
+            timeout: ACK_TIMEOUT,
+            warn: Box::new(move |problem| {
                 tracing::warn!("{problem}");
                 stats.record_error(&source, problem);
             }),
         };
-        let cluster = Cluster::of(Arc::clone(&self.fabric), vec![self.address.clone()]);
+        let cluster = ClusterClient::new(Arc::clone(&self.transport), vec![self.address.clone()]);
         let (stop, stopped) = watch::channel(false);
-        let feeding = Feeding::new(cluster, Notes::of(self.notes.clone()), settings);
-        let mut feeding = pin!(feeding.run(places.clone(), stopped, |_| {}));
+        let shipper =
+            LogShipper::new(cluster, PositionStore::load(self.positions_dir.clone()), settings);
+        let mut shipper = pin!(shipper.run(inputs.clone(), stopped, |_| {}));
         loop {
             tokio::select! {
-                done = &mut feeding => return done.map(drop),
-                () = sleep(AGAIN) => {}
+                done = &mut shipper => return done.map(drop),
+                () = sleep(RESCAN_INTERVAL) => {}
             }
-            let has_new = self.logs(zone).0.iter().any(|place| !places.contains(place));
+            let has_new = self.logs(zone).0.iter().any(|input| !inputs.contains(input));
             if has_new || zone.offset_at(clock.wall()) != offset {
                 stop.send_replace(true);
             }

@@ -11,7 +11,7 @@ use std::time::Duration;
 /// The period over which a probe is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Mode {
+pub enum ProbeMode {
     /// Until the first fault.
     Edge,
     /// For the whole run.
@@ -21,23 +21,23 @@ pub enum Mode {
 /// A steady-state check on one metric, such as `verdict_gap_max < 2s`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Probe {
+pub struct SteadyStateProbe {
     /// The probe's name in reports.
     pub id: String,
-    pub mode: Mode,
-    pub check: Bounds,
+    pub mode: ProbeMode,
+    pub check: Threshold,
 }
 
 /// A metric and its exclusive upper bound.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Bounds {
+pub struct Threshold {
     /// One of [`Threshold::MEASURES`].
     pub measure: String,
     /// The bound, in microseconds or percent.
     pub below: f64,
 }
 
-impl Bounds {
+impl Threshold {
     /// The supported metrics and their descriptions.
     pub const MEASURES: [(&'static str, &'static str); 4] = [
         ("verdict_gap_max", "longest time without a verdict"),
@@ -47,7 +47,7 @@ impl Bounds {
     ];
 }
 
-impl FromStr for Bounds {
+impl FromStr for Threshold {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -68,24 +68,24 @@ impl FromStr for Bounds {
     }
 }
 
-impl std::fmt::Display for Bounds {
+impl std::fmt::Display for Threshold {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         if self.measure == "failed_share" {
             write!(f, "{} < {}%", self.measure, self.below)
         } else {
-            let below = units::show(Duration::from_micros(self.below as u64));
+            let below = units::format(Duration::from_micros(self.below as u64));
             write!(f, "{} < {below}", self.measure)
         }
     }
 }
 
-impl Serialize for Bounds {
+impl Serialize for Threshold {
     fn serialize<S: serde::Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
         s.collect_str(self)
     }
 }
 
-impl<'de> Deserialize<'de> for Bounds {
+impl<'de> Deserialize<'de> for Threshold {
     fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
         String::deserialize(d)?.parse().map_err(serde::de::Error::custom)
     }
@@ -96,13 +96,13 @@ impl<'de> Deserialize<'de> for Bounds {
 #[serde(deny_unknown_fields)]
 pub struct SteadyState {
     #[serde(default)]
-    pub probes: Vec<Probe>,
+    pub probes: Vec<SteadyStateProbe>,
 }
 
 /// Invariant settings of an experiment. Safety invariants are always checked.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Invariants {
+pub struct InvariantConfig {
     /// Overrides of the default liveness bounds, by invariant ID.
     #[serde(default)]
     pub liveness: BTreeMap<String, String>,
@@ -111,28 +111,29 @@ pub struct Invariants {
     pub sometimes: Vec<String>,
 }
 
-impl Invariants {
+impl InvariantConfig {
     /// Returns this experiment's bound for invariant `id`, or `default` if it sets none.
-    pub fn bound(&self, id: &str, usual: Duration) -> Duration {
-        let said = self.liveness.get(id).and_then(|text| units::parse(text).ok());
-        said.unwrap_or(usual)
+    pub fn bound(&self, id: &str, default: Duration) -> Duration {
+        let configured = self.liveness.get(id).and_then(|text| units::parse(text).ok());
+        configured.unwrap_or(default)
     }
 
-    pub(super) fn check(&self) -> Result<(), Error> {
+    pub(super) fn validate(&self) -> Result<(), Error> {
         for (id, bound) in &self.liveness {
             if !invariants::CATALOGUE.iter().any(|i| i.id == id && i.bound.is_some()) {
                 let all = invariants::CATALOGUE.iter().filter(|i| i.bound.is_some());
                 let all: Vec<&str> = all.map(|i| i.id).collect();
-                let what = format!("`{id}` has no bound; {} have one", all.join(", "));
-                return Err(Error::of("invariants.liveness", what));
+                let reason = format!("`{id}` has no bound; {} have one", all.join(", "));
+                return Err(Error::invalid("invariants.liveness", reason));
             }
-            units::parse(bound).map_err(|what| Error::of(format!("invariants.{id}"), what))?;
+            units::parse(bound)
+                .map_err(|reason| Error::invalid(format!("invariants.{id}"), reason))?;
         }
         for goal in &self.sometimes {
             if !invariants::SOMETIMES.iter().any(|(id, _)| id == goal) {
                 let all = invariants::SOMETIMES.map(|(id, _)| id).join(", ");
-                let what = format!("`{goal}` is no goal; there are {all}");
-                return Err(Error::of("invariants.sometimes", what));
+                let reason = format!("`{goal}` is no goal; there are {all}");
+                return Err(Error::invalid("invariants.sometimes", reason));
             }
         }
         Ok(())

@@ -4,10 +4,10 @@
 //! it in each world that supports it.
 
 use super::Error;
-use super::kind::Kind;
+use super::kind::FaultKind;
 use super::target::Target;
 use super::topology::Topology;
-use super::units::Span;
+use super::units::DurationRange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -33,7 +33,7 @@ impl Direction {
 /// A partition layout whose sides are resolved when the fault starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Shape {
+pub enum PartitionShape {
     /// The target against all others.
     Isolate,
     /// Two random halves.
@@ -49,7 +49,7 @@ pub enum Shape {
 /// A cluster event that triggers a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Moment {
+pub enum Trigger {
     /// A node became the Raft leader.
     Leader,
     /// A node granted a vote.
@@ -66,36 +66,36 @@ pub enum Moment {
 pub struct FaultOptions {
     /// The fault's name, for reports and for `after`.
     pub id: Option<String>,
-    pub kind: Kind,
+    pub kind: FaultKind,
     /// Start time, relative to the start of the run.
-    pub at: Option<Span>,
+    pub at: Option<DurationRange>,
     /// Instead of `at`: start when the fault with this ID starts.
     pub after: Option<String>,
     /// Additional delay before the start.
-    pub plus: Option<Span>,
+    pub plus: Option<DurationRange>,
     /// Instead of `at`: start whenever this event occurs. Requires `target = "subject"`.
-    pub on: Option<Moment>,
+    pub on: Option<Trigger>,
     /// Maximum number of times that `on` triggers the fault.
     #[serde(default)]
     pub times: Option<u32>,
     /// Duration of the fault.
     #[serde(rename = "for")]
-    pub lasts: Option<Span>,
+    pub lasts: Option<DurationRange>,
     pub target: Option<Target>,
     /// The sides of a partition, each a list of regions or nodes joined by `+`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sides: Vec<String>,
     /// The layout of a partition, as an alternative to `sides`.
-    pub shape: Option<Shape>,
+    pub shape: Option<PartitionShape>,
     /// The direction of a partition.
     #[serde(default, skip_serializing_if = "Direction::is_both")]
     pub direction: Direction,
     /// Delay before a terminated process restarts. If unset, it stays down.
-    pub restart: Option<Span>,
+    pub restart: Option<DurationRange>,
     /// Percentage of messages or actors affected, or of one CPU core left to the node.
     pub percent: Option<f64>,
     /// Latency added to messages or disk operations.
-    pub delay: Option<Span>,
+    pub delay: Option<DurationRange>,
     /// Size of a clock step, such as `-30s` or `2m`.
     pub by: Option<String>,
     /// Clock drift, in parts per million.
@@ -103,7 +103,7 @@ pub struct FaultOptions {
     /// Multiplier for the client request rate.
     pub factor: Option<f64>,
     /// Time between state changes of a flapping link.
-    pub period: Option<Span>,
+    pub period: Option<DurationRange>,
     /// Bandwidth limit, in kbit/s.
     pub kbit: Option<u64>,
     /// Memory limit per node, in MiB.
@@ -112,7 +112,7 @@ pub struct FaultOptions {
 
 impl FaultOptions {
     /// Creates a fault of the given kind with no options set.
-    pub const fn new(kind: Kind) -> Self {
+    pub const fn new(kind: FaultKind) -> Self {
         Self {
             id: None,
             kind,
@@ -139,99 +139,102 @@ impl FaultOptions {
     }
 
     /// Validates the fault. `known` holds the IDs of the faults that precede it in the file.
-    pub(super) fn check(
+    pub(super) fn validate(
         &self,
         field: &str,
         topology: &Topology,
         known: &BTreeSet<String>,
     ) -> Result<(), Error> {
-        let wrong = |what: String| Err(Error::of(field, what));
-        let whens = [self.at.is_some(), self.after.is_some(), self.on.is_some()];
-        if whens.iter().filter(|w| **w).count() != 1 {
-            return wrong("one of `at`, `after` and `on` says when".into());
+        let invalid = |reason: String| Err(Error::invalid(field, reason));
+        let triggers = [self.at.is_some(), self.after.is_some(), self.on.is_some()];
+        if triggers.iter().filter(|w| **w).count() != 1 {
+            return invalid("one of `at`, `after` and `on` says when".into());
         }
         if let Some(after) = self.after.as_ref().filter(|id| !known.contains(*id)) {
-            return wrong(format!("no fault `{after}` is before it in the file"));
+            return invalid(format!("no fault `{after}` is before it in the file"));
         }
         if self.on.is_some() != (self.target == Some(Target::Subject)) {
-            return wrong("`on` and `target = \"subject\"` go together".into());
+            return invalid("`on` and `target = \"subject\"` go together".into());
         }
         if self.kind.is_instant() == self.lasts.is_some() {
             let needs = if self.lasts.is_some() { "has no" } else { "needs" };
-            return wrong(format!("{} {needs} `for`", self.kind.name()));
+            return invalid(format!("{} {needs} `for`", self.kind.name()));
         }
-        self.check_options().or_else(&wrong)?;
-        self.check_names(topology).or_else(wrong)
+        self.check_options().or_else(&invalid)?;
+        self.check_names(topology).or_else(invalid)
     }
 
     /// Checks that the options required by the fault kind are set.
     fn check_options(&self) -> Result<(), String> {
-        let need = |there: bool, what: &str| {
-            if there { Ok(()) } else { Err(format!("{} needs {what}", self.kind.name())) }
+        let need = |present: bool, reason: &str| {
+            if present { Ok(()) } else { Err(format!("{} needs {reason}", self.kind.name())) }
         };
-        let share = self.percent.is_some_and(|p| p > 0.0 && p <= 100.0);
+        let has_percent = self.percent.is_some_and(|p| p > 0.0 && p <= 100.0);
         let actors = matches!(self.target, Some(Target::Actor(_)));
         match self.kind {
-            Kind::Partition => {
+            FaultKind::Partition => {
                 let (sides, shape) = (self.sides.len() > 1, self.shape.is_some());
                 let one = sides != shape || (!sides && self.target.is_some());
                 need(one, "two `sides` or more, or a `shape`, or a `target`")?;
-                let isolate = self.shape == Some(Shape::Isolate);
+                let isolate = self.shape == Some(PartitionShape::Isolate);
                 need(!isolate || self.target.is_some(), "a `target` to isolate")
             }
-            Kind::Flap => need(self.period.is_some(), "a `period`"),
-            Kind::Delay | Kind::DiskSlow => need(self.delay.is_some(), "a `delay`"),
-            Kind::Loss | Kind::Duplicate | Kind::Reorder | Kind::Corrupt => {
-                need(share, "`percent` over 0 and up to 100")
+            FaultKind::Flap => need(self.period.is_some(), "a `period`"),
+            FaultKind::Delay | FaultKind::DiskSlow => need(self.delay.is_some(), "a `delay`"),
+            FaultKind::Loss | FaultKind::Duplicate | FaultKind::Reorder | FaultKind::Corrupt => {
+                need(has_percent, "`percent` over 0 and up to 100")
             }
-            Kind::CpuLimit => {
+            FaultKind::CpuLimit => {
                 // The kernel's minimum CPU quota is 1%.
-                need(share && self.percent >= Some(1.0), "`percent` of one core, from 1 to 100")?;
+                need(
+                    has_percent && self.percent >= Some(1.0),
+                    "`percent` of one core, from 1 to 100",
+                )?;
                 need(self.target.is_some() && !actors, "a `target` of nodes")
             }
-            Kind::Bandwidth => need(self.kbit > Some(0), "`kbit` over 0, per second"),
-            Kind::MemoryLimit => {
+            FaultKind::Bandwidth => need(self.kbit > Some(0), "`kbit` over 0, per second"),
+            FaultKind::MemoryLimit => {
                 need(self.mib > Some(0), "`mib` over 0")?;
                 need(self.target.is_some() && !actors, "a `target` of nodes")
             }
-            Kind::ActorKill | Kind::ActorHang => {
+            FaultKind::ActorKill | FaultKind::ActorHang => {
                 need(actors, "a `target` such as \"actor:detection/**/sequence\"")
             }
-            Kind::ClockStep => {
+            FaultKind::ClockStep => {
                 let by = self.by.as_deref().ok_or("clock-step needs `by`")?;
-                super::units::micros(by).map(drop)
+                super::units::parse_micros(by).map(drop)
             }
-            Kind::ClockDrift => need(
+            FaultKind::ClockDrift => need(
                 self.ppm.is_some_and(|p| p.abs() <= 50_000.0),
                 "`ppm` from -50000 to 50000: clocks that are further off do not tick at all",
             ),
-            Kind::Burst => need(self.factor.is_some_and(|f| f > 1.0), "a `factor` over 1"),
-            Kind::BadInput | Kind::Reset | Kind::HalfOpen => Ok(()),
-            Kind::Drain | Kind::BrokenModel => {
+            FaultKind::Burst => need(self.factor.is_some_and(|f| f > 1.0), "a `factor` over 1"),
+            FaultKind::BadInput | FaultKind::Reset | FaultKind::HalfOpen => Ok(()),
+            FaultKind::Drain | FaultKind::BrokenModel => {
                 need(matches!(self.target, Some(Target::Region(_))), "`target = \"region:..\"`")
             }
-            Kind::Clog
-            | Kind::Kill
-            | Kind::Pause
-            | Kind::PowerCut
-            | Kind::DiskError
-            | Kind::DiskFull
-            | Kind::DiskRot
-            | Kind::DiskLost
-            | Kind::Strangers
-            | Kind::NewCertificates
-            | Kind::Upgrade
-            | Kind::DoubleStart
-            | Kind::Zombie => need(self.target.is_some() && !actors, "a `target` of nodes"),
+            FaultKind::Clog
+            | FaultKind::Kill
+            | FaultKind::Pause
+            | FaultKind::PowerCut
+            | FaultKind::DiskError
+            | FaultKind::DiskFull
+            | FaultKind::DiskRot
+            | FaultKind::DiskLost
+            | FaultKind::Intruders
+            | FaultKind::NewCertificates
+            | FaultKind::Upgrade
+            | FaultKind::DoubleStart
+            | FaultKind::Zombie => need(self.target.is_some() && !actors, "a `target` of nodes"),
         }
     }
 
     fn check_names(&self, topology: &Topology) -> Result<(), String> {
         let region = |name: &str| topology.regions.contains_key(name);
         let node = |name: &str| {
-            name.rsplit_once('-').is_some_and(|(of, n)| {
-                let there = topology.regions.get(of).copied().unwrap_or_default();
-                n.parse::<u32>().is_ok_and(|n| n >= 1 && n <= there)
+            name.rsplit_once('-').is_some_and(|(prefix, n)| {
+                let count = topology.regions.get(prefix).copied().unwrap_or_default();
+                n.parse::<u32>().is_ok_and(|n| n >= 1 && n <= count)
             })
         };
         // A side may be empty, for example "all other regions" in a single-region cluster.

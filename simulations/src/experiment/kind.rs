@@ -1,12 +1,12 @@
 //! The catalogue of faults.
 
-use super::{Family, World};
+use super::{FaultFamily, WorldKind};
 use serde::{Deserialize, Serialize};
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Kind {
+pub enum FaultKind {
     /// No traffic passes between the sides.
     Partition,
     /// Links repeatedly go down and come back.
@@ -66,7 +66,8 @@ pub enum Kind {
     Drain,
     /// Unauthenticated peers connect to nodes with no certificate, an expired one, or one from
     /// another CA or cluster.
-    Strangers,
+    #[serde(rename = "strangers")]
+    Intruders,
     /// Nodes rotate their certificates.
     NewCertificates,
     /// Messages arrive with a flipped bit that network checksums do not detect.
@@ -84,7 +85,7 @@ pub enum Kind {
     Zombie,
 }
 
-impl Kind {
+impl FaultKind {
     pub const ALL: [Self; 34] = [
         Self::Partition,
         Self::Flap,
@@ -112,7 +113,7 @@ impl Kind {
         Self::BadInput,
         Self::BrokenModel,
         Self::Drain,
-        Self::Strangers,
+        Self::Intruders,
         Self::NewCertificates,
         Self::Corrupt,
         Self::CpuLimit,
@@ -122,7 +123,7 @@ impl Kind {
         Self::Zombie,
     ];
 
-    pub const fn family(self) -> Family {
+    pub const fn family(self) -> FaultFamily {
         match self {
             Self::Partition
             | Self::Flap
@@ -133,22 +134,22 @@ impl Kind {
             | Self::Bandwidth
             | Self::Clog
             | Self::Reset
-            | Self::HalfOpen => Family::Net,
+            | Self::HalfOpen => FaultFamily::Net,
             Self::Kill | Self::Pause | Self::Upgrade | Self::DoubleStart | Self::Zombie => {
-                Family::Process
+                FaultFamily::Process
             }
             Self::PowerCut
             | Self::DiskSlow
             | Self::DiskError
             | Self::DiskFull
             | Self::DiskRot
-            | Self::DiskLost => Family::Storage,
-            Self::ClockStep | Self::ClockDrift => Family::Clock,
-            Self::ActorKill | Self::ActorHang | Self::BrokenModel => Family::Actor,
-            Self::Burst | Self::BadInput => Family::Load,
-            Self::Drain => Family::Membership,
-            Self::Strangers | Self::NewCertificates | Self::Corrupt => Family::Access,
-            Self::CpuLimit | Self::MemoryLimit => Family::Resource,
+            | Self::DiskLost => FaultFamily::Storage,
+            Self::ClockStep | Self::ClockDrift => FaultFamily::Clock,
+            Self::ActorKill | Self::ActorHang | Self::BrokenModel => FaultFamily::Actor,
+            Self::Burst | Self::BadInput => FaultFamily::Load,
+            Self::Drain => FaultFamily::Membership,
+            Self::Intruders | Self::NewCertificates | Self::Corrupt => FaultFamily::Access,
+            Self::CpuLimit | Self::MemoryLimit => FaultFamily::Resource,
         }
     }
 
@@ -174,7 +175,7 @@ impl Kind {
 
     /// Returns whether swarm testing may pick this kind in `world`. Kinds that would have no effect
     /// there are excluded.
-    pub const fn is_drawn_in(self, world: World) -> bool {
+    pub const fn is_sampled_in(self, world: WorldKind) -> bool {
         match self {
             // The virtual world models neither the bytes of disks, logs and messages, nor
             // connections or listeners.
@@ -184,10 +185,10 @@ impl Kind {
             | Self::Reset
             | Self::HalfOpen
             | Self::Zombie => {
-                matches!(world, World::InProcess | World::Processes)
+                matches!(world, WorldKind::InProcess | WorldKind::Processes)
             }
             Self::Reorder | Self::MemoryLimit | Self::DoubleStart => {
-                matches!(world, World::Processes)
+                matches!(world, WorldKind::Processes)
             }
             // An upgrade needs an explicitly given older binary. A model rollback depends on a
             // region's statistics over a period in which few other faults may affect it.

@@ -12,13 +12,13 @@ const UNITS: [(&str, u64); 4] = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 <
 /// Conditions that abort an experiment. An aborted experiment never counts as a pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Stop {
+pub struct StopConditions {
     /// Exceeding any of these limits aborts the experiment.
     #[serde(default)]
     pub when: Vec<Limit>,
 }
 
-impl Stop {
+impl StopConditions {
     /// Returns whether no limit is set.
     pub const fn is_never(&self) -> bool {
         self.when.is_empty()
@@ -28,11 +28,11 @@ impl Stop {
     ///
     /// `node` is the peak memory of any node process. If it is `None`, as in single-process worlds,
     /// this process's memory is used.
-    pub fn reached(&self, began: Instant, node: Option<u64>) -> Option<&Limit> {
+    pub fn reached(&self, started: Instant, node: Option<u64>) -> Option<&Limit> {
         self.when.iter().find(|limit| match limit {
-            Limit::Wall(most) => began.elapsed() > *most,
-            Limit::HostFree(least) => host_free().is_some_and(|free| free < *least),
-            Limit::Node(most) => node.or_else(own).is_some_and(|has| has > *most),
+            Limit::Wall(max) => started.elapsed() > *max,
+            Limit::HostFree(min) => host_available_memory().is_some_and(|free| free < *min),
+            Limit::Node(max) => node.or_else(own_rss).is_some_and(|rss| rss > *max),
         })
     }
 }
@@ -52,17 +52,17 @@ impl FromStr for Limit {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let wrong = || {
+        let invalid = || {
             format!(
                 "`{text}` is no limit such as wall > 10m, host_free_mem < 2GiB or rss_node > 1GiB"
             )
         };
-        let (name, value) = text.split_once(['<', '>']).ok_or_else(wrong)?;
+        let (name, value) = text.split_once(['<', '>']).ok_or_else(invalid)?;
         match (name.trim(), text.contains('>')) {
             ("wall", true) => Ok(Self::Wall(units::parse(value)?)),
-            ("host_free_mem", false) => Ok(Self::HostFree(bytes(value)?)),
-            ("rss_node", true) => Ok(Self::Node(bytes(value)?)),
-            _ => Err(wrong()),
+            ("host_free_mem", false) => Ok(Self::HostFree(parse_bytes(value)?)),
+            ("rss_node", true) => Ok(Self::Node(parse_bytes(value)?)),
+            _ => Err(invalid()),
         }
     }
 }
@@ -70,9 +70,9 @@ impl FromStr for Limit {
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Wall(most) => write!(f, "wall > {}", units::show(*most)),
-            Self::HostFree(least) => write!(f, "host_free_mem < {}", show(*least)),
-            Self::Node(most) => write!(f, "rss_node > {}", show(*most)),
+            Self::Wall(max) => write!(f, "wall > {}", units::format(*max)),
+            Self::HostFree(min) => write!(f, "host_free_mem < {}", format_bytes(*min)),
+            Self::Node(max) => write!(f, "rss_node > {}", format_bytes(*max)),
         }
     }
 }
@@ -89,32 +89,32 @@ impl<'de> Deserialize<'de> for Limit {
     }
 }
 
-fn bytes(text: &str) -> Result<u64, String> {
-    let wrong = || format!("`{}` is not a size such as 512MiB or 2GiB", text.trim());
-    let known = |(name, scale): &(&str, u64)| Some((text.trim().strip_suffix(name)?, *scale));
-    let (number, scale) = UNITS.iter().find_map(known).ok_or_else(wrong)?;
-    let number: u64 = number.trim().parse().map_err(|_| wrong())?;
-    number.checked_mul(scale).ok_or_else(wrong)
+fn parse_bytes(text: &str) -> Result<u64, String> {
+    let invalid = || format!("`{}` is not a size such as 512MiB or 2GiB", text.trim());
+    let split_unit = |(name, scale): &(&str, u64)| Some((text.trim().strip_suffix(name)?, *scale));
+    let (number, scale) = UNITS.iter().find_map(split_unit).ok_or_else(invalid)?;
+    let number: u64 = number.trim().parse().map_err(|_| invalid())?;
+    number.checked_mul(scale).ok_or_else(invalid)
 }
 
-fn show(bytes: u64) -> String {
+fn format_bytes(bytes: u64) -> String {
     let (name, scale) =
         UNITS.into_iter().find(|(_, scale)| bytes.is_multiple_of(*scale)).unwrap_or(UNITS[3]);
     format!("{}{name}", bytes / scale)
 }
 
 /// Returns the host's available memory in bytes, if the OS reports it.
-pub(crate) fn host_free() -> Option<u64> {
-    kibibytes(&std::fs::read_to_string("/proc/meminfo").ok()?, "MemAvailable:")
+pub(crate) fn host_available_memory() -> Option<u64> {
+    parse_proc_bytes(&std::fs::read_to_string("/proc/meminfo").ok()?, "MemAvailable:")
 }
 
 /// Returns this process's resident memory in bytes.
-fn own() -> Option<u64> {
-    kibibytes(&std::fs::read_to_string("/proc/self/status").ok()?, "VmRSS:")
+fn own_rss() -> Option<u64> {
+    parse_proc_bytes(&std::fs::read_to_string("/proc/self/status").ok()?, "VmRSS:")
 }
 
 /// Parses a `/proc` line such as `VmHWM:  51234 kB` and returns its value in bytes.
-pub(crate) fn kibibytes(text: &str, name: &str) -> Option<u64> {
+pub(crate) fn parse_proc_bytes(text: &str, name: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     Some(line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? << 10)
 }
@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn limits_are_read_and_written() {
+    fn limits_round_trip() {
         for text in ["wall > 10m", "host_free_mem < 2GiB", "rss_node > 512MiB", "rss_node > 77B"] {
             let limit: Limit = text.parse().unwrap();
             assert_eq!(limit.to_string().parse(), Ok(limit), "{text}");
@@ -136,22 +136,22 @@ mod tests {
     }
 
     #[test]
-    fn the_most_memory_is_read() {
+    fn parses_peak_rss() {
         let status = "Name:\twatchfire\nVmPeak:\t  999 kB\nVmHWM:\t   51234 kB\nVmRSS:\t 1 kB\n";
-        assert_eq!(kibibytes(status, "VmHWM:"), Some(51_234 << 10));
-        assert_eq!(kibibytes("Name:\tx\n", "VmHWM:"), None);
+        assert_eq!(parse_proc_bytes(status, "VmHWM:"), Some(51_234 << 10));
+        assert_eq!(parse_proc_bytes("Name:\tx\n", "VmHWM:"), None);
     }
 
     #[test]
-    fn the_first_limit_that_is_passed_ends_it() {
-        let began = Instant::now();
-        let stop = |text: &str| Stop { when: vec![text.parse().unwrap()] };
-        assert_eq!(stop("wall > 1h").reached(began, None), None);
-        assert_eq!(stop("rss_node > 1GiB").reached(began, Some(1 << 29)), None);
+    fn reached_returns_first_exceeded_limit() {
+        let started = Instant::now();
+        let stop = |text: &str| StopConditions { when: vec![text.parse().unwrap()] };
+        assert_eq!(stop("wall > 1h").reached(started, None), None);
+        assert_eq!(stop("rss_node > 1GiB").reached(started, Some(1 << 29)), None);
         let over = stop("rss_node > 1GiB");
-        assert_eq!(over.reached(began, Some(1 << 31)), over.when.first());
+        assert_eq!(over.reached(started, Some(1 << 31)), over.when.first());
         let over = stop("wall > 0s");
         std::thread::sleep(Duration::from_millis(1));
-        assert_eq!(over.reached(began, None), over.when.first());
+        assert_eq!(over.reached(started, None), over.when.first());
     }
 }

@@ -45,7 +45,7 @@ impl FromStr for Target {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let number = |n: &str| n.parse::<u32>().map_err(|_| format!("`{n}` is not a number"));
-        let wrong = || {
+        let invalid = || {
             format!(
                 "`{text}` is no target: node:NAME, region:NAME, role:raft-leader|voter|learner|\
                  owner:WORKLOAD, any:N, percent:P, actor:PATH, subject or all"
@@ -57,7 +57,7 @@ impl FromStr for Target {
         if text == "subject" {
             return Ok(Self::Subject);
         }
-        let (kind, name) = text.split_once(':').ok_or_else(wrong)?;
+        let (kind, name) = text.split_once(':').ok_or_else(invalid)?;
         Ok(match (kind, name) {
             ("node", name) => Self::Node(name.into()),
             ("region", name) => Self::Region(name.into()),
@@ -65,7 +65,7 @@ impl FromStr for Target {
             ("role", "voter") => Self::Role(Role::Voter),
             ("role", "learner") => Self::Role(Role::Learner),
             ("role", name) => {
-                let workload = name.strip_prefix("owner:").ok_or_else(wrong)?;
+                let workload = name.strip_prefix("owner:").ok_or_else(invalid)?;
                 Self::Role(Role::Owner(number(workload)?))
             }
             ("any", n) => Self::Any(number(n)?),
@@ -74,7 +74,7 @@ impl FromStr for Target {
                 p => return Err(format!("{p} percent is more than all")),
             },
             ("actor", path) => Self::Actor(path.into()),
-            _ => return Err(wrong()),
+            _ => return Err(invalid()),
         })
     }
 }
@@ -111,19 +111,20 @@ impl<'de> Deserialize<'de> for Target {
 
 /// Returns whether a supervision tree path matches a glob pattern.
 pub fn matches(pattern: &str, path: &str) -> bool {
-    fn parts(pattern: &[&str], path: &[&str]) -> bool {
+    fn match_segments(pattern: &[&str], path: &[&str]) -> bool {
         match (pattern.split_first(), path.split_first()) {
             (None, None) => true,
             (Some((&"**", rest)), _) => {
-                parts(rest, path) || path.split_first().is_some_and(|(_, p)| parts(pattern, p))
+                match_segments(rest, path)
+                    || path.split_first().is_some_and(|(_, p)| match_segments(pattern, p))
             }
             (Some((want, rest)), Some((have, more))) => {
-                (*want == "*" || want == have) && parts(rest, more)
+                (*want == "*" || want == have) && match_segments(rest, more)
             }
             _ => false,
         }
     }
     let (pattern, path): (Vec<&str>, Vec<&str>) =
         (pattern.split('/').collect(), path.split('/').collect());
-    parts(&pattern, &path)
+    match_segments(&pattern, &path)
 }

@@ -1,7 +1,7 @@
 //! Regions, their nodes and voters, and the links between them.
 
-use super::units::Span;
-use super::{Error, NODES};
+use super::units::DurationRange;
+use super::{Error, MAX_NODES};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -25,7 +25,7 @@ impl Topology {
     }
 
     /// Returns the number of voters per region, applying the default if none are configured.
-    pub fn votes(&self) -> BTreeMap<String, u32> {
+    pub fn voters_by_region(&self) -> BTreeMap<String, u32> {
         if !self.voters.is_empty() {
             return self.voters.clone();
         }
@@ -37,8 +37,8 @@ impl Topology {
         let mut votes: BTreeMap<String, u32> = BTreeMap::new();
         for round in 0..want {
             for (region, nodes) in &self.regions {
-                let given: u32 = votes.values().sum();
-                if given < want && *nodes > round {
+                let assigned: u32 = votes.values().sum();
+                if assigned < want && *nodes > round {
                     *votes.entry(region.clone()).or_default() += 1;
                 }
             }
@@ -46,29 +46,32 @@ impl Topology {
         votes
     }
 
-    pub(super) fn check(&self) -> Result<(), Error> {
+    pub(super) fn validate(&self) -> Result<(), Error> {
         let nodes = self.nodes();
-        if nodes == 0 || nodes > NODES {
-            return Err(Error::of("topology.regions", format!("1 to {NODES} nodes, not {nodes}")));
+        if nodes == 0 || nodes > MAX_NODES {
+            return Err(Error::invalid(
+                "topology.regions",
+                format!("1 to {MAX_NODES} nodes, not {nodes}"),
+            ));
         }
         let plain = |name: &String| {
             !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         };
         if let Some(name) = self.regions.keys().find(|name| !plain(name)) {
-            let what = format!("`{name}`: letters, digits and _");
-            return Err(Error::of("topology.regions", what));
+            let reason = format!("`{name}`: letters, digits and _");
+            return Err(Error::invalid("topology.regions", reason));
         }
         for (region, votes) in &self.voters {
-            let there = self.regions.get(region).copied().unwrap_or_default();
-            if *votes > there {
-                let what = format!("{votes} voters in {region}, which has {there} nodes");
-                return Err(Error::of("topology.voters", what));
+            let count = self.regions.get(region).copied().unwrap_or_default();
+            if *votes > count {
+                let reason = format!("{votes} voters in {region}, which has {count} nodes");
+                return Err(Error::invalid("topology.voters", reason));
             }
         }
-        let votes: u32 = self.votes().values().sum();
+        let votes: u32 = self.voters_by_region().values().sum();
         if !matches!(votes, 1 | 3 | 5 | 7) {
-            let what = format!("1, 3, 5 or 7 voters in all, not {votes}");
-            return Err(Error::of("topology.voters", what));
+            let reason = format!("1, 3, 5 or 7 voters in all, not {votes}");
+            return Err(Error::invalid("topology.voters", reason));
         }
         Ok(())
     }
@@ -84,7 +87,7 @@ pub struct Link {
     #[serde(default = "both")]
     pub both: bool,
     /// One-way latency.
-    pub delay: Span,
+    pub delay: DurationRange,
     /// Maximum additional latency, sampled per message.
     #[serde(default = "none", with = "super::units::duration")]
     pub jitter: Duration,
@@ -102,14 +105,14 @@ const fn none() -> Duration {
 }
 
 impl Link {
-    pub(super) fn check(&self, topology: &Topology) -> Result<(), Error> {
+    pub(super) fn validate(&self, topology: &Topology) -> Result<(), Error> {
         for end in [&self.from, &self.to] {
             if !topology.regions.contains_key(end) {
-                return Err(Error::of("link", format!("there is no region `{end}`")));
+                return Err(Error::invalid("link", format!("there is no region `{end}`")));
             }
         }
         if !(0.0..=100.0).contains(&self.loss) {
-            return Err(Error::of("link.loss", "0 to 100 percent"));
+            return Err(Error::invalid("link.loss", "0 to 100 percent"));
         }
         Ok(())
     }

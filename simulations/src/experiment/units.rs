@@ -1,43 +1,43 @@
 //! Human-readable durations, rates and ranges: `40ms`, `1s..30s`, `2000/s`.
 
+use domain::entropy::Rng;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
-use threat::entropy::Rng;
 
 /// Time units, longest suffix first.
 const UNITS: [(&str, u64); 6] =
     [("ms", 1_000), ("us", 1), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000), ("", 0)];
 
 /// Parses a signed duration such as `1.5s` into microseconds.
-pub fn micros(text: &str) -> Result<i64, String> {
+pub fn parse_micros(text: &str) -> Result<i64, String> {
     let text = text.trim();
     let unsigned = text.trim_start_matches(['-', '+']);
     let digits = unsigned.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(unsigned.len());
     let (number, unit) = unsigned.split_at(digits);
-    let wrong = || format!("`{text}` is not a time such as 40ms, 2s or 1m");
-    let (_, scale) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(wrong)?;
-    let value: f64 = number.parse().map_err(|_| wrong())?;
+    let invalid = || format!("`{text}` is not a time such as 40ms, 2s or 1m");
+    let (_, scale) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(invalid)?;
+    let value: f64 = number.parse().map_err(|_| invalid())?;
     if *scale == 0 && value != 0.0 || !value.is_finite() || value < 0.0 {
-        return Err(wrong());
+        return Err(invalid());
     }
-    let all = value * *scale as f64;
-    if all > 1e15 {
+    let total = value * *scale as f64;
+    if total > 1e15 {
         return Err(format!("`{text}` is longer than 30 years"));
     }
-    let all = all.round() as i64;
-    Ok(if text.starts_with('-') { -all } else { all })
+    let total = total.round() as i64;
+    Ok(if text.starts_with('-') { -total } else { total })
 }
 
 /// Parses a non-negative duration.
 pub fn parse(text: &str) -> Result<Duration, String> {
-    let micros = micros(text)?;
+    let micros = parse_micros(text)?;
     u64::try_from(micros).map(Duration::from_micros).map_err(|_| format!("`{text}` is negative"))
 }
 
 /// Formats a duration in the largest of `s`, `ms` and `us` that represents it exactly.
-pub fn show(duration: Duration) -> String {
+pub fn format(duration: Duration) -> String {
     let micros = duration.as_micros() as u64;
     match micros {
         m if m % 1_000_000 == 0 => format!("{}s", m / 1_000_000),
@@ -51,7 +51,7 @@ pub mod duration {
     use super::{Deserialize, Deserializer, Duration, Serializer, de};
 
     pub fn serialize<S: Serializer>(value: &Duration, s: S) -> Result<S::Ok, S::Error> {
-        s.serialize_str(&super::show(*value))
+        s.serialize_str(&super::format(*value))
     }
 
     pub fn deserialize<'de, D: Deserializer<'de>>(d: D) -> Result<Duration, D::Error> {
@@ -62,23 +62,23 @@ pub mod duration {
 
 /// An inclusive range to sample from. A single value parses as a range of one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Words<T> {
+pub struct ValueRange<T> {
     pub from: T,
     pub to: T,
 }
 
 /// A range of durations.
-pub type Span = Words<Duration>;
+pub type DurationRange = ValueRange<Duration>;
 
-impl Span {
+impl DurationRange {
     /// Creates a range that contains only `duration`.
-    pub const fn of(duration: Duration) -> Self {
+    pub const fn exactly(duration: Duration) -> Self {
         Self { from: duration, to: duration }
     }
 
     /// Samples a duration. Wide ranges are sampled log-uniformly, so that short durations are as
     /// likely as long ones.
-    pub fn draw(&self, rng: &mut Rng) -> Duration {
+    pub fn sample(&self, rng: &mut Rng) -> Duration {
         let (from, to) = (self.from.as_micros() as f64, self.to.as_micros() as f64);
         let micros = if from > 0.0 && to / from > 10.0 {
             (rng.range(from.ln(), to.ln())).exp()
@@ -89,30 +89,30 @@ impl Span {
     }
 }
 
-impl Words<u32> {
+impl ValueRange<u32> {
     /// Samples a value uniformly.
-    pub fn draw(&self, rng: &mut Rng) -> u32 {
+    pub fn sample(&self, rng: &mut Rng) -> u32 {
         self.from + rng.below((self.to.saturating_sub(self.from) + 1) as usize) as u32
     }
 }
 
 /// A range endpoint that can be parsed from and formatted as text.
-pub trait Word: Sized + Copy + PartialOrd {
+pub trait RangeValue: Sized + Copy + PartialOrd {
     fn read(text: &str) -> Result<Self, String>;
     fn write(self) -> String;
 }
 
-impl Word for Duration {
+impl RangeValue for Duration {
     fn read(text: &str) -> Result<Self, String> {
         parse(text)
     }
 
     fn write(self) -> String {
-        show(self)
+        format(self)
     }
 }
 
-impl Word for u32 {
+impl RangeValue for u32 {
     fn read(text: &str) -> Result<Self, String> {
         text.trim().parse().map_err(|_| format!("`{text}` is not a number"))
     }
@@ -122,7 +122,7 @@ impl Word for u32 {
     }
 }
 
-impl<T: Word> FromStr for Words<T> {
+impl<T: RangeValue> FromStr for ValueRange<T> {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -136,7 +136,7 @@ impl<T: Word> FromStr for Words<T> {
     }
 }
 
-impl<T: Word> fmt::Display for Words<T> {
+impl<T: RangeValue> fmt::Display for ValueRange<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.from == self.to {
             f.write_str(&self.from.write())
@@ -146,13 +146,13 @@ impl<T: Word> fmt::Display for Words<T> {
     }
 }
 
-impl<T: Word> Serialize for Words<T> {
+impl<T: RangeValue> Serialize for ValueRange<T> {
     fn serialize<S: Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
         s.collect_str(self)
     }
 }
 
-impl<'de, T: Word> Deserialize<'de> for Words<T> {
+impl<'de, T: RangeValue> Deserialize<'de> for ValueRange<T> {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
         String::deserialize(d)?.parse().map_err(de::Error::custom)
     }
@@ -171,17 +171,17 @@ impl Serialize for Rate {
 impl<'de> Deserialize<'de> for Rate {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
         let text = String::deserialize(d)?;
-        let wrong = || de::Error::custom(format!("`{text}` is not a rate such as 20/s or 30/m"));
-        let (number, unit) = text.split_once('/').ok_or_else(wrong)?;
+        let invalid = || de::Error::custom(format!("`{text}` is not a rate such as 20/s or 30/m"));
+        let (number, unit) = text.split_once('/').ok_or_else(invalid)?;
         let per = match unit.trim() {
             "s" => 1.0,
             "m" => 60.0,
             "h" => 3_600.0,
-            _ => return Err(wrong()),
+            _ => return Err(invalid()),
         };
-        let number: f64 = number.trim().parse().map_err(|_| wrong())?;
+        let number: f64 = number.trim().parse().map_err(|_| invalid())?;
         if !(number.is_finite() && number > 0.0) {
-            return Err(wrong());
+            return Err(invalid());
         }
         Ok(Self(number / per))
     }

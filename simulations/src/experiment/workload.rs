@@ -38,7 +38,7 @@ pub struct Workload {
     #[serde(default)]
     pub zipf: f64,
     #[serde(default)]
-    pub mix: Mix,
+    pub mix: OperationMix,
     /// Restricts the workload to these `(client, operation number)` pairs. Set by shrinking.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub only: Option<Vec<(u32, u32)>>,
@@ -47,7 +47,7 @@ pub struct Workload {
 /// Relative weights of the operation types.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Mix {
+pub struct OperationMix {
     /// Benign events.
     pub benign: f64,
     /// Events that match a rule.
@@ -62,7 +62,7 @@ pub struct Mix {
     pub cas: f64,
 }
 
-impl Default for Mix {
+impl Default for OperationMix {
     fn default() -> Self {
         Self { benign: 0.9, known_bad: 0.05, unusual: 0.05, read: 0.4, write: 0.4, cas: 0.2 }
     }
@@ -81,23 +81,23 @@ impl Workload {
         256
     }
 
-    pub(super) fn check(&self, field: &str) -> Result<(), Error> {
+    pub(super) fn validate(&self, field: &str) -> Result<(), Error> {
         if self.clients == 0 || self.clients > 256 {
-            return Err(Error::of(format!("{field}.clients"), "1 to 256"));
+            return Err(Error::invalid(format!("{field}.clients"), "1 to 256"));
         }
         if self.batch == 0 || self.batch > 256 {
-            return Err(Error::of(format!("{field}.batch"), "1 to 256 events"));
+            return Err(Error::invalid(format!("{field}.batch"), "1 to 256 events"));
         }
         if self.keys == 0 || self.keys > 65_536 {
-            return Err(Error::of(format!("{field}.keys"), "1 to 65536"));
+            return Err(Error::invalid(format!("{field}.keys"), "1 to 65536"));
         }
         if self.rate.0 > 100_000.0 {
-            return Err(Error::of(format!("{field}.rate"), "at most 100000/s"));
+            return Err(Error::invalid(format!("{field}.rate"), "at most 100000/s"));
         }
-        let Mix { benign, known_bad, unusual, read, write, cas } = self.mix;
-        let shares = [benign, known_bad, unusual, read, write, cas];
-        if shares.iter().any(|s| !(s.is_finite() && *s >= 0.0)) {
-            return Err(Error::of(format!("{field}.mix"), "shares are 0 or more"));
+        let OperationMix { benign, known_bad, unusual, read, write, cas } = self.mix;
+        let weights = [benign, known_bad, unusual, read, write, cas];
+        if weights.iter().any(|s| !(s.is_finite() && *s >= 0.0)) {
+            return Err(Error::invalid(format!("{field}.mix"), "shares are 0 or more"));
         }
         let total: f64 = match self.kind {
             WorkloadKind::Ingest => benign + known_bad + unusual,
@@ -105,7 +105,7 @@ impl Workload {
             WorkloadKind::Threats | WorkloadKind::Responses => 1.0,
         };
         if total <= 0.0 {
-            return Err(Error::of(format!("{field}.mix"), "all shares of it are 0"));
+            return Err(Error::invalid(format!("{field}.mix"), "all shares of it are 0"));
         }
         Ok(())
     }

@@ -1,48 +1,48 @@
 //! Actor faults: kills or hangs detector actors, and observes their recovery.
 
-use super::InProcess;
+use super::InProcessWorld;
 use super::host::Host;
-use crate::journal::What;
+use crate::journal::JournalEvent;
 use crate::plan::unit;
 use actors::detection::detector::fault_points;
 use actors::observe::Directory;
 use actors::ports::Buggify;
-use flow::tree::{Status, diff};
+use domain::DetectorKind;
+use domain::entropy::mix64;
+use domain::lock;
+use flow::tree::{LifecycleStatus, diff};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
-use threat::DetectorKind;
-use threat::entropy::mix64;
-use threat::lock;
 
 /// Random stream ID.
-const ACTORS: u64 = 120;
+const ACTOR_STREAM: u64 = 120;
 
 /// Failed actors by node and detector kind, with their restart count before the failure.
-pub type Failed = BTreeMap<(usize, DetectorKind), u64>;
+pub type FailedActors = BTreeMap<(usize, DetectorKind), u64>;
 
 /// The fault points currently enabled in a node's detectors.
 #[derive(Debug, Default)]
-pub struct Planted(Mutex<BTreeSet<&'static str>>);
+pub struct FaultPoints(Mutex<BTreeSet<&'static str>>);
 
-impl Planted {
-    fn plant(&self, point: &'static str) {
+impl FaultPoints {
+    fn enable(&self, point: &'static str) {
         lock(&self.0).insert(point);
     }
 
     /// Disables all fault points.
-    pub fn heal(&self) {
+    pub fn clear(&self) {
         lock(&self.0).clear();
     }
 }
 
-impl Buggify for Planted {
+impl Buggify for FaultPoints {
     fn fires(&self, point: &'static str) -> bool {
         lock(&self.0).contains(point)
     }
 }
 
 /// Returns the path by which experiments address a detector. It matches the virtual world.
-const fn named(kind: DetectorKind) -> &'static str {
+const fn experiment_path(kind: DetectorKind) -> &'static str {
     match kind {
         DetectorKind::Forest => "detection/0/forest",
         DetectorKind::Sequence => "detection/0/sequence",
@@ -54,7 +54,7 @@ const fn named(kind: DetectorKind) -> &'static str {
 }
 
 /// Returns a detector's path in the node's actor directory.
-fn listed(kind: DetectorKind) -> String {
+fn directory_path(kind: DetectorKind) -> String {
     format!("node/detection/shard[0]/detectors/{}", kind.name())
 }
 
@@ -62,18 +62,19 @@ fn directory(host: &Host) -> Option<Directory> {
     if host.paused.is_some() {
         return None;
     }
-    host.within(|part| part.data.as_ref()?.directory().cloned()).flatten()
+    host.with_node(|part| part.data.as_ref()?.directory().cloned()).flatten()
 }
 
-impl InProcess {
+impl InProcessWorld {
     /// Selects a random `share` of the detectors that match `pattern`.
     fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<(usize, DetectorKind)> {
         let drawn = |at: usize, kind: DetectorKind| {
             let which = mix64((at * DetectorKind::ALL.len() + kind as usize) as u64);
-            unit(self.common.plan.draw(ACTORS, fault as u64, which))
+            unit(self.env.plan.draw(ACTOR_STREAM, fault as u64, which))
         };
         let all = (0..self.hosts.len()).flat_map(|at| DetectorKind::ALL.map(|kind| (at, kind)));
-        let named = all.filter(|(_, kind)| crate::experiment::matches(pattern, named(*kind)));
+        let named =
+            all.filter(|(_, kind)| crate::experiment::matches(pattern, experiment_path(*kind)));
         named.filter(|(at, kind)| drawn(*at, *kind) < share).collect()
     }
 
@@ -86,14 +87,14 @@ impl InProcess {
     ) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
         for (at, kind) in self.detectors(fault, pattern, share) {
-            let path = listed(kind);
+            let path = directory_path(kind);
             let Some(directory) = directory(&self.hosts[at]) else { continue };
             let Some(actor) = directory.actor(&path) else { continue };
             let restarts = restarts(&directory, &path).map_or(0, |(restarts, _)| restarts);
             if self.failed.insert((at, kind), restarts).is_none() {
-                self.note(at, What::ActorDown { path: named(kind) });
+                self.record(at, JournalEvent::ActorDown { path: experiment_path(kind) });
             }
-            self.hosts[at].within(|_| actor.kill());
+            self.hosts[at].with_node(|_| actor.kill());
             nodes.insert(at);
         }
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
@@ -110,7 +111,7 @@ impl InProcess {
         for (at, kind) in self.detectors(fault, pattern, share) {
             if directory(&self.hosts[at]).is_some() {
                 let [_, _, stuck, _] = fault_points(kind);
-                self.hosts[at].planted.plant(stuck);
+                self.hosts[at].fault_points.enable(stuck);
                 nodes.insert(at);
             }
         }
@@ -118,15 +119,16 @@ impl InProcess {
     }
 
     /// Records the failed actors that have restarted.
-    pub(super) fn look_for_actors(&mut self) {
+    pub(super) fn poll_failed_actors(&mut self) {
         for ((at, kind), before) in std::mem::take(&mut self.failed) {
             // A node that is down has no actors to wait for.
             if !self.hosts[at].is_up() {
                 continue;
             }
-            let found = directory(&self.hosts[at]).and_then(|d| restarts(&d, &listed(kind)));
+            let found =
+                directory(&self.hosts[at]).and_then(|d| restarts(&d, &directory_path(kind)));
             if found.is_some_and(|(restarts, up)| up && restarts > before) {
-                self.note(at, What::ActorUp { path: named(kind) });
+                self.record(at, JournalEvent::ActorUp { path: experiment_path(kind) });
             } else {
                 self.failed.insert((at, kind), before);
             }
@@ -134,12 +136,12 @@ impl InProcess {
     }
 
     /// Records differences between the live supervision trees and the declared one.
-    pub(super) fn look_at_trees(&self) {
-        let declared = pipeline::supervision_tree::declared(1, true);
+    pub(super) fn check_supervision_trees(&self) {
+        let declared = pipeline::supervision_tree::tree_spec(1, true);
         for host in &self.hosts {
             let Some(live) = directory(host).and_then(|all| all.tree("node")) else { continue };
             for difference in diff(&declared, &live) {
-                self.note(host.at, What::TreeDiffers(difference.to_string()));
+                self.record(host.index, JournalEvent::TreeDiffers(difference.to_string()));
             }
         }
     }
@@ -148,5 +150,5 @@ impl InProcess {
 /// Returns an actor's restart count and whether it is up.
 fn restarts(directory: &Directory, path: &str) -> Option<(u64, bool)> {
     let found = directory.list().into_iter().find(|listing| listing.path == path)?;
-    Some((found.restarts, found.status == Status::Up))
+    Some((found.restarts, found.status == LifecycleStatus::Up))
 }

@@ -1,14 +1,14 @@
 //! Mock response integrations: a firewall and a ticketing system. Both lose some requests and
 //! replies, and record every effect. All nodes share one playbook.
 
-use super::seen::{Seen, seen};
-use crate::journal::{Deed, Responded, What};
+use super::observer::{Observer, lock_observer};
+use crate::journal::{JournalEvent, PlaybookAction, PlaybookEvent};
 use crate::plan::MILLI;
 use cluster::BoxFuture;
+use coordination::control_log::{Command, Hash};
 use pipeline::adapters::documents::RESPONSE_CONFIG;
-use regions::control_log::{Command, Hash};
-use respond::Outside;
-use response::actions::{Reply, Request};
+use respond::ResponseIo;
+use response::actions::{IoReply, IoRequest};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
@@ -20,13 +20,13 @@ pub const PLAYBOOK: &str = "block and report";
 const CONFIG: &str = "[site.safety]\neffects_per_hour = 10000\neffects_per_playbook = 10000\n";
 
 /// Random stream ID.
-const FATE: u64 = 130;
+const LOSS_STREAM: u64 = 130;
 
 /// One in this many requests is lost, and so is one in this many replies.
-const LOST: u64 = 10;
+const LOSS_ONE_IN: u64 = 10;
 
 /// Maximum reply latency in microseconds. It is long enough for nodes to fail in the meantime.
-const SLOWEST: u64 = 800 * MILLI;
+const MAX_LATENCY: u64 = 800 * MILLI;
 
 /// Returns the commands that install the configuration and the playbook, in order.
 pub fn commands() -> [Command; 3] {
@@ -42,49 +42,50 @@ pub fn commands() -> [Command; 3] {
 #[derive(Debug, Default)]
 pub struct Effects {
     /// The effects currently in place, by run.
-    pub there: BTreeSet<(u64, Deed)>,
+    pub active: BTreeSet<(u64, PlaybookAction)>,
     /// The node that sent the last request, by run.
-    asked_by: BTreeMap<u64, usize>,
+    last_caller: BTreeMap<u64, usize>,
 }
 
 /// One node's client for the mock integrations.
 pub struct Actuators {
-    pub at: usize,
-    pub seen: Arc<Mutex<Seen>>,
+    pub node: usize,
+    pub observer: Arc<Mutex<Observer>>,
 }
 
 impl Actuators {
     /// Handles a request. Returns the reply and its latency in microseconds.
-    fn take(&self, request: &Request) -> Option<(Reply, u64)> {
-        let Request::Http { method, url, .. } = request else { return None };
+    fn handle(&self, request: &IoRequest) -> Option<(IoReply, u64)> {
+        let IoRequest::Http { method, url, .. } = request else { return None };
         let (path, run) = url.rsplit_once('/')?;
         let run: u64 = run.parse().ok()?;
-        let deed = if path.ends_with("blocks") { Deed::Block } else { Deed::Ticket };
-        let mut seen = seen(&self.seen);
-        if seen.effects.asked_by.insert(run, self.at).is_some_and(|before| before != self.at) {
-            seen.note(self.at, What::Sometimes("run-taken-over"));
+        let action =
+            if path.ends_with("blocks") { PlaybookAction::Block } else { PlaybookAction::Ticket };
+        let mut seen = lock_observer(&self.observer);
+        if seen.effects.last_caller.insert(run, self.node).is_some_and(|before| before != self.node)
+        {
+            seen.record(self.node, JournalEvent::Sometimes("run-taken-over"));
         }
-        let drawn = seen.plan.draw(FATE, run, seen.now());
-        let (fate, there) = (drawn % LOST, &mut seen.effects.there);
-        let what = match &**method {
-            _ if fate == 0 => None,
-            "DELETE" => there.remove(&(run, deed)).then_some(Responded::Undid(deed)),
-            _ => {
-                (there.insert((run, deed)) || deed == Deed::Ticket).then_some(Responded::Did(deed))
-            }
+        let drawn = seen.plan.draw(LOSS_STREAM, run, seen.now());
+        let (roll, active) = (drawn % LOSS_ONE_IN, &mut seen.effects.active);
+        let event = match &**method {
+            _ if roll == 0 => None,
+            "DELETE" => active.remove(&(run, action)).then_some(PlaybookEvent::Reverted(action)),
+            _ => (active.insert((run, action)) || action == PlaybookAction::Ticket)
+                .then_some(PlaybookEvent::Applied(action)),
         };
-        if let Some(what) = what {
-            seen.note(self.at, What::Response(run, what));
+        if let Some(event) = event {
+            seen.record(self.node, JournalEvent::Response(run, event));
         }
-        let reply = match fate {
-            0 | 1 => Reply::Lost("no answer".into()),
-            _ => Reply::Answer { status: 200, body: String::new() },
+        let reply = match roll {
+            0 | 1 => IoReply::Lost("no answer".into()),
+            _ => IoReply::Http { status: 200, body: String::new() },
         };
-        Some((reply, drawn / LOST % SLOWEST))
+        Some((reply, drawn / LOSS_ONE_IN % MAX_LATENCY))
     }
 }
 
-impl Outside for Actuators {
+impl ResponseIo for Actuators {
     fn config(&self, _: Hash) -> Option<Vec<u8>> {
         Some(CONFIG.into())
     }
@@ -93,16 +94,16 @@ impl Outside for Actuators {
         Box::pin(async { Some(include_bytes!("playbook.json").to_vec()) })
     }
 
-    fn perform(&self, request: Request) -> BoxFuture<'_, Reply> {
-        let unknown = || (Reply::Unsent(format!("nobody takes {request}")), 0);
-        let (reply, micros) = self.take(&request).unwrap_or_else(unknown);
+    fn perform(&self, request: IoRequest) -> BoxFuture<'_, IoReply> {
+        let unknown = || (IoReply::Unsent(format!("nobody takes {request}")), 0);
+        let (reply, micros) = self.handle(&request).unwrap_or_else(unknown);
         Box::pin(async move {
             tokio::time::sleep(Duration::from_micros(micros)).await;
             reply
         })
     }
 
-    fn addresses(&self, _: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
+    fn resolve(&self, _: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
         Box::pin(async { Vec::new() })
     }
 }

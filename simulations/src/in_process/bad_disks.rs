@@ -1,76 +1,76 @@
 //! Lost and corrupted disks, zombie nodes that return after removal, and nodes that rejoin with a
 //! new disk.
 
-use super::seen::seen;
-use super::{AGAIN, Due, InProcess};
+use super::observer::lock_observer;
+use super::{InProcessWorld, RESTART_DELAY, ScheduledEvent};
 use crate::experiment::Target;
-use crate::journal::What;
-use crate::operations::remove;
-use crate::plan::{Action, Micros};
-use crate::schedule::Stage as _;
-use crate::whom::Whom;
+use crate::journal::JournalEvent;
+use crate::operations::remove_member;
+use crate::plan::{FaultAction, Micros};
+use crate::schedule::FaultInjector as _;
+use crate::targeting::TargetResolver;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Random stream ID.
-const ROT: u64 = 130;
+const ROT_STREAM: u64 = 130;
 
 /// Number of bytes in which bit rot flips a bit.
-const WRONG: usize = 3;
+const CORRUPT_BYTES: usize = 3;
 
 /// Tracks lost and corrupted disks.
 #[derive(Debug, Default)]
-pub struct BadDisks {
+pub struct SimDiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.
-    reborn: BTreeSet<usize>,
+    lost: BTreeSet<usize>,
     /// Nodes with a corrupted disk.
-    rotten: BTreeSet<usize>,
+    corrupted: BTreeSet<usize>,
     /// Nodes that were removed from the cluster but still have their old state.
     zombies: BTreeSet<usize>,
     /// Nodes that may not start until their old identity is removed. The flag is set once it is.
     leaving: BTreeMap<usize, Arc<AtomicBool>>,
 }
 
-impl BadDisks {
+impl SimDiskFaults {
     /// Returns whether a node may exit because its disk is corrupted or it was removed.
-    pub fn excuses(&self, node: usize) -> bool {
-        self.rotten.contains(&node) || self.zombies.contains(&node)
+    pub fn is_exit_expected(&self, node: usize) -> bool {
+        self.corrupted.contains(&node) || self.zombies.contains(&node)
     }
 }
 
-impl InProcess {
+impl InProcessWorld {
     /// Ends one disk fault on a node and reapplies those that are still active.
-    pub(super) fn mend_disk(&mut self, node: usize) {
-        let plan = Arc::clone(&self.common.plan);
+    pub(super) fn recover_disk(&mut self, node: usize) {
+        let plan = Arc::clone(&self.env.plan);
         self.hosts[node].disks.recover(&plan);
-        for (_, action, _) in self.faults.schedule.lasting().filter(|(.., hit)| hit.contains(&node))
+        for (_, action, _) in self.faults.schedule.active().filter(|(.., hit)| hit.contains(&node))
         {
-            self.hosts[node].disks.suffer(&plan, action);
+            self.hosts[node].disks.apply_fault(&plan, action);
         }
     }
 
     /// Terminates a node ahead of a disk loss. Returns `false`, and does nothing, if too few voters
     /// would keep their disks for a quorum.
-    fn end_for_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
-        if !self.can_spare_disk(node, &self.faults.bad_disks.reborn) {
+    fn stop_for_disk_loss(&mut self, node: usize, restart: Option<Micros>) -> bool {
+        if !self.can_spare_disk(node, &self.faults.bad_disks.lost) {
             return false;
         }
         // A node without a restart delay still comes back for the liveness phase.
-        let until = self.common.plan.duration.saturating_sub(self.now);
-        self.end(node, false, Some(restart.unwrap_or(until)));
-        self.faults.bad_disks.reborn.insert(node);
+        let until = self.env.plan.duration.saturating_sub(self.now);
+        self.terminate(node, false, Some(restart.unwrap_or(until)));
+        self.faults.bad_disks.lost.insert(node);
         true
     }
 
     /// Loses or corrupts the disks of `nodes`. Returns the affected nodes.
-    pub(super) fn spoil_disks(
+    pub(super) fn damage_disks(
         &mut self,
         mut nodes: Vec<usize>,
-        how: &Action,
+        action: &FaultAction,
         restart: Option<Micros>,
     ) -> Option<Vec<usize>> {
-        let rots = matches!(how, Action::DiskRot(..));
+        let rots = matches!(action, FaultAction::DiskRot(..));
         nodes.retain(|node| match rots {
             true => self.rot_disk(*node, restart),
             false => self.lose_disk(*node, restart),
@@ -80,40 +80,40 @@ impl InProcess {
 
     /// Discards a node's disk. The node rejoins with a new identity.
     fn lose_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
-        let ends = self.end_for_disk(node, restart);
-        if ends {
+        let stopped = self.stop_for_disk_loss(node, restart);
+        if stopped {
             self.replace_disk(node);
         }
-        ends
+        stopped
     }
 
     /// Flips bits on a node's disk while the node is down.
     fn rot_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
-        let ends = self.end_for_disk(node, restart);
-        if ends {
-            let drawn = self.common.plan.draw(ROT, node as u64, self.hosts[node].incarnation);
+        let stopped = self.stop_for_disk_loss(node, restart);
+        if stopped {
+            let drawn = self.env.plan.draw(ROT_STREAM, node as u64, self.hosts[node].incarnation);
             let all = self.hosts[node].disks.all();
-            all[drawn as usize % all.len()].rot(WRONG);
-            self.faults.bad_disks.rotten.insert(node);
+            all[drawn as usize % all.len()].rot(CORRUPT_BYTES);
+            self.faults.bad_disks.corrupted.insert(node);
         }
-        ends
+        stopped
     }
 
     /// Replaces a node's disk if it is corrupted, as an operator would after a failed start.
     /// Returns whether it did.
-    pub(super) fn refuses_disk(&mut self, node: usize) -> bool {
-        let rotten = self.faults.bad_disks.rotten.contains(&node);
-        if rotten {
+    pub(super) fn replace_corrupted_disk(&mut self, node: usize) -> bool {
+        let corrupted = self.faults.bad_disks.corrupted.contains(&node);
+        if corrupted {
             self.replace_disk(node);
         }
-        rotten
+        corrupted
     }
 
     /// Removes nodes from the cluster as if they were lost, then restarts them with their old
     /// state.
-    pub(super) fn bury(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
-        let mut nodes = self.up(at, target)?;
-        nodes.retain(|node| self.end_for_disk(*node, Some(AGAIN)));
+    pub(super) fn make_zombies(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
+        let mut nodes = self.running_targets(at, target)?;
+        nodes.retain(|node| self.stop_for_disk_loss(*node, Some(RESTART_DELAY)));
         for &node in &nodes {
             self.faults.bad_disks.zombies.insert(node);
             self.remove(node);
@@ -124,42 +124,43 @@ impl InProcess {
     /// Gives a zombie a new identity, unless it already has one.
     pub(super) fn replace_zombie(&mut self, node: usize) {
         if self.faults.bad_disks.zombies.contains(&node) {
-            self.end(node, false, Some(AGAIN));
-            self.empty_disk(node);
+            self.terminate(node, false, Some(RESTART_DELAY));
+            self.wipe_disk(node);
         }
     }
 
     fn replace_disk(&mut self, node: usize) {
-        self.empty_disk(node);
+        self.wipe_disk(node);
         self.remove(node);
     }
 
-    fn empty_disk(&mut self, node: usize) {
-        self.hosts[node].lose_disk(&self.common.plan);
+    fn wipe_disk(&mut self, node: usize) {
+        self.hosts[node].lose_disk(&self.env.plan);
         self.faults.bad_disks.zombies.remove(&node);
-        self.faults.bad_disks.rotten.remove(&node);
-        self.note(node, What::Reborn);
+        self.faults.bad_disks.corrupted.remove(&node);
+        self.record(node, JournalEvent::DiskReplaced);
     }
 
     /// Removes a node's old identity from the cluster, which must happen before it can rejoin.
     fn remove(&mut self, node: usize) {
-        let all: Vec<String> = self.common.plan.nodes.iter().map(|n| n.name.clone()).collect();
+        let all: Vec<String> = self.env.plan.nodes.iter().map(|n| n.name.clone()).collect();
         let (name, removed) = (all[node].clone(), Arc::new(AtomicBool::new(false)));
         self.faults.bad_disks.leaving.insert(node, Arc::clone(&removed));
-        let (fabric, known) = (Arc::clone(&self.clients.fabric), Arc::clone(&self.common.seen));
+        let (transport, observer) =
+            (Arc::clone(&self.clients.transport), Arc::clone(&self.env.observer));
         self.clients.runtime.spawn(async move {
-            match remove(&fabric, &all, &name).await {
+            match remove_member(&transport, &all, &name).await {
                 Ok(()) => removed.store(true, Ordering::Relaxed),
                 Err(reason) => {
-                    let what = format!("{name}, which is lost, was not removed: {reason}");
-                    seen(&known).note(None, What::Doubt(what));
+                    let message = format!("{name}, which is lost, was not removed: {reason}");
+                    lock_observer(&observer).record(None, JournalEvent::Inconclusive(message));
                 }
             }
         });
     }
 
     /// Returns whether a node may start. After a disk loss, its old identity must be removed first.
-    pub(super) fn may_start(&mut self, node: usize) -> bool {
+    pub(super) fn can_start(&mut self, node: usize) -> bool {
         let leaving = self.faults.bad_disks.leaving.get(&node);
         let may = leaving.is_none_or(|removed| removed.load(Ordering::Relaxed));
         if may {
@@ -170,12 +171,16 @@ impl InProcess {
 
     /// Handles a failed start. Retries if the disk was full or corrupted, and otherwise records a
     /// violation.
-    pub(super) fn does_not_start(&mut self, node: usize, what: &str) {
-        if self.hosts[node].disks.are_full() || self.refuses_disk(node) {
-            let life = self.hosts[node].incarnation;
-            self.push(self.now + AGAIN, Due::Restart(node, life));
+    pub(super) fn handle_start_failure(&mut self, node: usize, message: &str) {
+        if self.hosts[node].disks.are_full() || self.replace_corrupted_disk(node) {
+            let incarnation = self.hosts[node].incarnation;
+            self.push(self.now + RESTART_DELAY, ScheduledEvent::Restart(node, incarnation));
         } else {
-            self.broken("X3", node, format!("does not start with what its disks have: {what}"));
+            self.record_violation(
+                "X3",
+                node,
+                format!("does not start with what its disks have: {message}"),
+            );
         }
     }
 }

@@ -1,53 +1,53 @@
 //! Runs a node's production data path and supervised detection actors on a simulated disk, and
 //! records every verdict.
 
-use super::actors::Planted;
+use super::actors::FaultPoints;
 use super::actuators::Actuators;
-use super::host::Common;
-use super::part::Told;
-use super::seen::{Seen, seen};
+use super::host::SharedEnv;
+use super::observer::{Observer, lock_observer};
+use super::process::ProcessState;
 use crate::experiment::WorkloadKind;
-use crate::ingest::{LINE, RULE, about, client_of};
-use crate::journal::{Judged, Source, What};
+use crate::ingest::{LINE_LEN, RULE, client_of, describe_line};
+use crate::journal::{Decider, JournalEvent, VerdictRecord};
 use crate::plan::Micros;
-use actors::detection::current::Fixed;
 use actors::detection::models::ModelHost;
-use actors::detection::watch::Watch;
-use actors::ports::{Buggify, Clock, Threads};
+use actors::detection::observer::VerdictObserver;
+use actors::detection::provider::FixedValue;
+use actors::ports::{Buggify, Clock, ThreadMode};
 use actors::service::Service;
 use cluster::coordinator::{self, TokioClock};
-use cluster::fabric::Fabric;
 use cluster::member::Member;
 use cluster::rpc::Registry;
+use cluster::transport::Transport;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::rules::RuleSet;
 
 use cluster::topology::{ClusterView, cluster_view};
-use datapath::traces::Traces;
-use datapath::{DataPath, Needs};
+use datapath::traces::Tracer;
+use datapath::{DataPath, DataPathDeps};
+use domain::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource, lock};
 use node::bootstrap::services;
 use pipeline::recorder;
-use pipeline::supervision_tree::{EDGE, LEARNING, Parts};
-use respond::Responses;
+use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps};
+use respond::ResponseService;
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
-use threat::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource, lock};
 
 /// The dependencies of a node's detection pipeline.
-pub struct Detecting {
-    pub at: usize,
+pub struct DetectionDeps {
+    pub node: usize,
     pub data: Arc<DataPath>,
     pub registry: Arc<Registry>,
     pub store: Arc<Store>,
     pub rules: Arc<RuleSet>,
     pub models: Option<Arc<Bundle>>,
-    pub planted: Arc<Planted>,
-    pub seen: Arc<Mutex<Seen>>,
+    pub fault_points: Arc<FaultPoints>,
+    pub observer: Arc<Mutex<Observer>>,
     pub wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
     pub checkpoint_every: Duration,
 }
@@ -58,42 +58,42 @@ pub fn rules() -> Arc<RuleSet> {
     Arc::new(RuleSet::load(true, &[("known-bad.yml".to_owned(), RULE.to_owned())]).0)
 }
 
-impl Detecting {
+impl DetectionDeps {
     /// Opens the event store on `disk`.
     ///
     /// # Errors
     /// Fails if the store cannot be opened.
     pub fn open(
-        (at, data, planted): (usize, Arc<DataPath>, Arc<Planted>),
+        (node, data, fault_points): (usize, Arc<DataPath>, Arc<FaultPoints>),
         disk: &store::sim::SimDisk,
-        common: &Common,
+        env: &SharedEnv,
         wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
     ) -> store::Result<Self> {
         Ok(Self {
-            at,
+            node,
             data,
             registry: Arc::default(),
             store: Arc::new(Store::with_backend(disk.backend())?),
-            rules: Arc::clone(&common.rules),
-            models: common.models.clone(),
-            planted,
-            seen: Arc::clone(&common.seen),
+            rules: Arc::clone(&env.rules),
+            models: env.models.clone(),
+            fault_points,
+            observer: Arc::clone(&env.observer),
             wall,
-            checkpoint_every: Duration::from_micros(common.plan.tuning.compare_every),
+            checkpoint_every: Duration::from_micros(env.plan.tuning.compare_every),
         })
     }
 
     /// Returns the outward-facing services. Only responses run in this world; the rest are idle.
-    fn edge(&self, member: &Member, clock: Arc<Virtual>) -> [Service; EDGE.len()] {
+    fn edge(&self, member: &Member, clock: Arc<SimClock>) -> [Service; EDGE.len()] {
         let mut edge = EDGE.map(idle);
-        if seen(&self.seen).plan.has(WorkloadKind::Responses) {
-            let responses = Responses::new(respond::Needs {
-                view: member.view(),
+        if lock_observer(&self.observer).plan.has_workload(WorkloadKind::Responses) {
+            let responses = ResponseService::new(respond::ResponseDeps {
+                control_log: member.reader(),
                 cluster: Arc::new(cluster_view(member)),
-                threats: Arc::clone(member.replication()),
-                changed: respond::Changed::new(1),
+                findings: Arc::clone(member.replication()),
+                changed: respond::FindingChanges::new(1),
                 losses: Default::default(),
-                outside: Arc::new(Actuators { at: self.at, seen: Arc::clone(&self.seen) }),
+                io: Arc::new(Actuators { node: self.node, observer: Arc::clone(&self.observer) }),
                 clock,
             });
             let [.., runs, selector] = &mut edge;
@@ -104,77 +104,78 @@ impl Detecting {
     }
 
     /// Runs the pipeline. If it stops, the process is marked for termination.
-    pub async fn run(self, member: &Member, fabric: Arc<Fabric>, told: Arc<Told>) {
+    pub async fn run(self, member: &Member, transport: Arc<Transport>, state: Arc<ProcessState>) {
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(member));
         let sources = SourceNames::default();
-        let clock = Arc::new(Virtual { steady: TokioClock::start(), wall: Arc::clone(&self.wall) });
+        let clock =
+            Arc::new(SimClock { steady: TokioClock::start(), wall: Arc::clone(&self.wall) });
         let edge = self.edge(member, Arc::clone(&clock));
-        let watch = Watcher {
-            at: self.at,
-            seen: Arc::clone(&self.seen),
+        let watch = VerdictRecorder {
+            node: self.node,
+            observer: Arc::clone(&self.observer),
             sources: sources.clone(),
             view: Arc::clone(&view),
         };
-        let known = recorder::known_threats(&self.store, &Default::default());
-        let parts = known.map(|known| Parts {
+        let restored_findings = recorder::load_open_findings(&self.store, &Default::default());
+        let pipeline = restored_findings.map(|restored_findings| PipelineDeps {
             shards: 1,
-            rules: Arc::new(Fixed(self.rules)),
+            rules: Arc::new(FixedValue(self.rules)),
             budget: Budget::PerMillion(10.0),
-            patience: detect::LIVE_PATIENCE,
+            stall_timeout: detect::LIVE_STALL_TIMEOUT,
             sources,
-            known,
-            closes: true,
+            restored_findings,
+            evict_expired: true,
             models: ModelHost::new(self.models),
-            learns: None,
+            learner: None,
             // The data path substitutes its own exceptions.
-            exceptions: Arc::new(Fixed::default()),
-            recorder: Arc::new(recorder::Nowhere),
+            exceptions: Arc::new(FixedValue::default()),
+            recorder: Arc::new(recorder::NullRecorder),
             watch: Arc::new(watch),
             // Likewise for the forecast inputs.
             forecasts: None,
             losses: Default::default(),
-            buggify: self.planted as Arc<dyn Buggify>,
-            threads: Threads::Caller,
+            buggify: self.fault_points as Arc<dyn Buggify>,
+            threads: ThreadMode::Inline,
             clock,
         });
-        if let Ok(parts) = parts {
-            let needs = Needs {
-                parts,
+        if let Ok(pipeline) = pipeline {
+            let deps = DataPathDeps {
+                pipeline,
                 store: self.store,
                 output: None,
-                fabric,
+                transport,
                 view,
-                threats: Arc::clone(member.replication()),
-                traces: Traces::default(),
+                findings: Arc::clone(member.replication()),
+                traces: Tracer::default(),
                 // This world has no model rollouts or actor admin requests.
-                services: services(member, &Arc::default(), &Arc::default(), nobody()),
+                services: services(member, &Arc::default(), &Arc::default(), idle_services()),
                 learning: LEARNING.map(idle),
                 edge,
-                checkpoint_every: self.checkpoint_every,
-                processor_time: || Duration::ZERO,
+                checkpoint_interval: self.checkpoint_every,
+                cpu_time: || Duration::ZERO,
             };
             // As in production, a node does not outlive its detection pipeline.
-            if let Err(error) = self.data.run(needs).await {
-                *lock(&told.blind) = Some(error.to_string());
+            if let Err(error) = self.data.run(deps).await {
+                *lock(&state.detection_error) = Some(error.to_string());
             }
         }
-        told.fatal.store(true, Ordering::Relaxed);
+        state.fatal.store(true, Ordering::Relaxed);
     }
 }
 
 /// A process's monotonic and wall clocks, driven by the simulation.
-struct Virtual {
+struct SimClock {
     steady: TokioClock,
     wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
 }
 
-impl std::fmt::Debug for Virtual {
+impl std::fmt::Debug for SimClock {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Virtual")
     }
 }
 
-impl Clock for Virtual {
+impl Clock for SimClock {
     fn now(&self) -> Duration {
         coordinator::Clock::now(&self.steady)
     }
@@ -185,19 +186,19 @@ impl Clock for Virtual {
 }
 
 /// Records verdicts in the journal as they are produced.
-struct Watcher {
-    at: usize,
-    seen: Arc<Mutex<Seen>>,
+struct VerdictRecorder {
+    node: usize,
+    observer: Arc<Mutex<Observer>>,
     sources: SourceNames,
     view: Arc<dyn ClusterView>,
 }
 
-impl Watch for Watcher {
-    fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
+impl VerdictObserver for VerdictRecorder {
+    fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
         let batch = &features.batch;
-        let mut seen = seen(&self.seen);
+        let mut seen = lock_observer(&self.observer);
         let (plan, now) = (Arc::clone(&seen.plan), seen.now());
-        let epochs: BTreeMap<u32, u64> = self.view.acting();
+        let epochs: BTreeMap<u32, u64> = self.view.leased_workloads();
         for verdict in verdicts {
             let source = self.sources.get(batch.source_of(verdict.event));
             let Some(client) = source.and_then(|s| client_of(&s)) else { continue };
@@ -205,29 +206,29 @@ impl Watch for Watcher {
             let Some(event) = batch.events.get(verdict.event as usize) else { continue };
             let shard = event.entity().id().shard(self.view.shards());
             let Some(owner) = self.view.owner(shard) else { continue };
-            let line = event.position.offset / LINE;
-            let (host, truth) = about(&plan, (client as usize, workload), line);
+            let line = event.position.offset / LINE_LEN;
+            let (host, truth) = describe_line(&plan, (client as usize, workload), line);
             let voted = |ballot: &Ballot| matches!(ballot, Ballot::Voted { .. });
-            let dealt = now.saturating_sub(took.as_micros() as Micros);
-            seen.note(
-                self.at,
-                What::Verdict(Judged {
+            let dispatched = now.saturating_sub(took.as_micros() as Micros);
+            seen.record(
+                self.node,
+                JournalEvent::Verdict(VerdictRecord {
                     source: client,
                     offset: line + 1,
                     workload: owner.workload,
                     epoch: epochs.get(&owner.workload).copied().unwrap_or_default(),
-                    taken: dealt,
-                    dealt,
+                    taken: dispatched,
+                    dispatched,
                     decided: now,
                     bundle: verdict.bundle,
                     host,
                     truth,
                     voted: verdict.votes.iter().filter(|vote| voted(&vote.ballot)).count() as u32,
                     by: match verdict.source {
-                        VerdictSource::Ml => Source::Ml,
-                        VerdictSource::Rules => Source::Rules,
+                        VerdictSource::Ml => Decider::Ml,
+                        VerdictSource::Rules => Decider::Rules,
                     },
-                    threat: verdict.threat,
+                    flagged: verdict.flagged,
                 }),
             );
         }
@@ -236,7 +237,7 @@ impl Watch for Watcher {
 
 /// Returns idle stand-ins for the feedback, health and log services, which this world does not
 /// exercise.
-fn nobody() -> [Service; 3] {
+fn idle_services() -> [Service; 3] {
     ["teacher", "health", "logs"].map(idle)
 }
 

@@ -1,21 +1,21 @@
 //! A machine's simulated disks, which outlive its processes, and the faults that affect them.
 
-use crate::plan::{Action, Micros, Plan};
-use cluster::consensus::Slowest;
+use crate::plan::{FaultAction, Micros, Plan};
+use cluster::consensus::SimulatedLatency;
+use domain::entropy::mix64;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use store::sim::SimDisk;
-use threat::entropy::mix64;
 
 /// One simulated disk for each file that a node writes.
 pub struct Disks {
     pub log: SimDisk,
     pub journal: SimDisk,
     pub state: SimDisk,
-    pub threats: SimDisk,
+    pub findings: SimDisk,
     pub events: SimDisk,
     /// Maximum latency of a log write.
-    pub slowest: Slowest,
+    pub max_latency: SimulatedLatency,
     /// Whether the disks were full at any time since the process started. A process cannot use a
     /// file again after a write ran out of space.
     were_full: AtomicBool,
@@ -29,23 +29,23 @@ impl Disks {
             log: disk(1),
             journal: disk(2),
             state: disk(3),
-            threats: disk(4),
+            findings: disk(4),
             events: disk(5),
-            slowest: takes(plan, 0).into(),
+            max_latency: sync_latency(plan, 0).into(),
             were_full: AtomicBool::new(false),
         }
     }
 
     pub const fn all(&self) -> [&SimDisk; 5] {
-        [&self.log, &self.journal, &self.state, &self.threats, &self.events]
+        [&self.log, &self.journal, &self.state, &self.findings, &self.events]
     }
 
     /// Applies a slow-disk or disk-full fault.
-    pub fn suffer(&self, plan: &Plan, action: &Action) {
+    pub fn apply_fault(&self, plan: &Plan, action: &FaultAction) {
         match action {
-            Action::DiskSlow(_, by) => self.slowest.set(takes(plan, *by)),
-            Action::DiskFull(_) => {
-                self.all().iter().for_each(|disk| disk.fill(true));
+            FaultAction::DiskSlow(_, by) => self.max_latency.set_max(sync_latency(plan, *by)),
+            FaultAction::DiskFull(_) => {
+                self.all().iter().for_each(|disk| disk.set_full(true));
                 self.were_full.store(true, Ordering::Relaxed);
             }
             _ => {}
@@ -54,12 +54,12 @@ impl Disks {
 
     /// Clears all faults.
     pub fn recover(&self, plan: &Plan) {
-        self.slowest.set(takes(plan, 0));
-        self.all().iter().for_each(|disk| disk.fill(false));
+        self.max_latency.set_max(sync_latency(plan, 0));
+        self.all().iter().for_each(|disk| disk.set_full(false));
     }
 
     /// Resets the per-process state when a process starts.
-    pub fn opened(&self) {
+    pub fn on_open(&self) {
         self.were_full.store(self.are_full(), Ordering::Relaxed);
     }
 
@@ -77,6 +77,6 @@ impl Disks {
     }
 }
 
-fn takes(plan: &Plan, more: Micros) -> Duration {
-    Duration::from_micros(plan.tuning.sync.1 + more)
+fn sync_latency(plan: &Plan, extra: Micros) -> Duration {
+    Duration::from_micros(plan.tuning.sync.1 + extra)
 }

@@ -1,98 +1,98 @@
 //! A simulated machine with its own runtime, disks and clocks. Terminating its process drops the
 //! runtime and all its tasks. The disks survive.
 
-use super::actors::Planted;
-use super::detection::Detecting;
+use super::actors::FaultPoints;
+use super::auth::AuthMode;
+use super::detection::DetectionDeps;
 use super::disks::Disks;
-use super::net::{Shared, TICK};
-use super::part::{Part, Told, take_part};
-use super::seen::{Seen, Sees, seen};
-use super::stream::{At, From};
-use super::trust::Trust;
+use super::net::{SharedNetwork, TICK};
+use super::observer::{LogObserver, Observer, lock_observer};
+use super::process::{NodeHandle, ProcessState, run_node};
+use super::stream::{SimConnector, SimListener};
 use crate::experiment::WorkloadKind;
 use crate::ingest;
-use crate::journal::What;
+use crate::journal::JournalEvent;
 use crate::plan::{Micros, Plan};
-use crate::world::START;
-use cluster::consensus::{Profile, Storage};
+use crate::world::START_TIME;
+use cluster::consensus::{ConsensusStorage, TimingProfile};
 use cluster::coordinator::{Clock, TokioClock};
-use cluster::fabric::{Fabric, Silent};
-use cluster::member::{Me, Parts};
-use cluster::replication::{self, Query, Rank, Record};
+use cluster::member::{LocalNode, MemberDeps};
+use cluster::replication::{self, FindingQuery, FindingRank, ReplicatedFinding};
+use cluster::transport::{NoopHandler, Transport};
 use datapath::DataPath;
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
+use domain::{Timestamp, lock};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use threat::{Timestamp, lock};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{advance, sleep};
 
 /// A process's wall clock.
-type Wall = Arc<dyn Fn() -> Timestamp + Send + Sync>;
+type WallClock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
 
 pub const CLUSTER: &str = "simulated";
 
 /// Random stream IDs.
-const DISKS: u64 = 110;
-const LIFE: u64 = 111;
+const DISK_STREAM: u64 = 110;
+const INCARNATION_STREAM: u64 = 111;
 
 /// A machine and its process.
 pub struct Host {
-    pub at: usize,
+    pub index: usize,
     pub disks: Disks,
     runtime: Option<Runtime>,
-    pub told: Arc<Told>,
+    pub process: Arc<ProcessState>,
     pub id: Option<u64>,
     pub incarnation: u64,
     pub paused: Option<Micros>,
     /// The clock rate relative to simulation time, and the fraction of a millisecond not yet
     /// applied.
     pub rate: f64,
-    owed: f64,
+    carry: f64,
     /// The simulation time up to which this host has been stepped.
-    upto: Micros,
+    stepped_to: Micros,
     /// Wall clock offset, in microseconds.
     pub offset: Arc<AtomicI64>,
-    pub planted: Arc<Planted>,
+    pub fault_points: Arc<FaultPoints>,
 }
 
 /// The environment shared by all hosts.
-pub struct Common {
+pub struct SharedEnv {
     pub plan: Arc<Plan>,
-    pub net: Shared,
-    pub seen: Arc<Mutex<Seen>>,
-    pub trust: Trust,
+    pub net: SharedNetwork,
+    pub observer: Arc<Mutex<Observer>>,
+    pub trust: AuthMode,
     pub addresses: Arc<BTreeMap<String, usize>>,
     pub rules: Arc<RuleSet>,
     /// The model bundle of all nodes, if the plan ingests events.
     pub models: Option<Arc<Bundle>>,
 }
 
-impl Common {
+impl SharedEnv {
     /// Returns whether the plan has an ingest workload.
-    pub fn ingests(&self) -> bool {
-        self.plan.has(WorkloadKind::Ingest)
+    pub fn has_ingest(&self) -> bool {
+        self.plan.has_workload(WorkloadKind::Ingest)
     }
 }
 
 impl Host {
-    pub fn new(plan: &Plan, at: usize) -> Self {
+    pub fn new(plan: &Plan, index: usize) -> Self {
         Self {
-            at,
-            disks: Disks::new(plan, plan.draw(DISKS, at as u64, 0)),
+            index,
+            disks: Disks::new(plan, plan.draw(DISK_STREAM, index as u64, 0)),
             runtime: None,
-            told: Arc::default(),
+            process: Arc::default(),
             id: None,
             incarnation: 0,
             paused: None,
             rate: 1.0,
-            owed: 0.0,
-            upto: 0,
+            carry: 0.0,
+            stepped_to: 0,
             offset: Arc::default(),
-            planted: Arc::default(),
+            fault_points: Arc::default(),
         }
     }
 
@@ -105,134 +105,143 @@ impl Host {
     ///
     /// # Errors
     /// Fails if the node's files cannot be opened.
-    pub fn boot(&mut self, common: &Common) -> Result<(), String> {
+    pub fn boot(&mut self, env: &SharedEnv) -> Result<(), String> {
         self.incarnation += 1;
-        self.disks.opened();
-        (self.told, self.planted) = (Arc::default(), Arc::default());
-        let seed = common.plan.draw(LIFE, self.at as u64, self.incarnation);
+        self.disks.on_open();
+        (self.process, self.fault_points) = (Arc::default(), Arc::default());
+        let seed = env.plan.draw(INCARNATION_STREAM, self.index as u64, self.incarnation);
         let runtime = runtime(seed)?;
         {
             let _context = runtime.enter();
-            let started = self.start(common, seed)?;
+            let started = self.start(env, seed)?;
             runtime.spawn(started);
         }
-        let mut net = lock(&common.net);
-        net.listen(self.at);
-        self.upto = net.now();
+        let mut net = lock(&env.net);
+        net.listen(self.index);
+        self.stepped_to = net.now();
         self.runtime = Some(runtime);
         Ok(())
     }
 
     fn start(
         &self,
-        common: &Common,
+        env: &SharedEnv,
         seed: u64,
     ) -> Result<impl Future<Output = ()> + Send + 'static + use<>, String> {
-        let (plan, at) = (&common.plan, self.at);
-        let told = Arc::clone(&self.told);
-        let fatal = Told::fatal(&told);
-        let Disks { log, journal, state, threats, events, slowest, .. } = &self.disks;
+        let (plan, at) = (&env.plan, self.index);
+        let process = Arc::clone(&self.process);
+        let fatal = ProcessState::fatal(&process);
+        let Disks { log, journal, state, findings, events, max_latency, .. } = &self.disks;
         let backends = [log.backend(), journal.backend(), state.backend()];
-        let storage = Storage::with_backends(backends, slowest.clone(), fatal.clone());
+        let storage = ConsensusStorage::with_backends(backends, max_latency.clone(), fatal.clone());
         let storage = storage.map_err(|e| format!("files of consensus: {e}"))?;
         let disks = [log.clone(), journal.clone()];
-        let sees = Sees::new(Arc::clone(&common.seen), at, storage.applied(), disks);
-        let storage = storage.watched_by(Arc::new(sees));
-        let threats = threats.backend();
-        let threats = replication::Storage::with_backend(threats, slowest.clone(), CLUSTER, fatal);
-        let threats = threats.map_err(|e| format!("file of threats: {e}"))?;
+        let log_observer =
+            LogObserver::new(Arc::clone(&env.observer), at, storage.applied(), disks);
+        let storage = storage.with_observer(Arc::new(log_observer));
+        let findings = findings.backend();
+        let findings = replication::ReplicaStorage::with_backend(
+            findings,
+            max_latency.clone(),
+            CLUSTER,
+            fatal,
+        );
+        let findings = findings.map_err(|e| format!("file of threats: {e}"))?;
         let compare = Duration::from_micros(plan.tuning.compare_every);
-        let all = Arc::clone(&common.seen);
-        let threats = threats
-            .retaining(Duration::from_micros(plan.tuning.retention))
-            .comparing_every(compare, compare * 2)
-            .watched_by(Arc::new(move |id, last| seen(&all).note(at, What::Collected(id, last))));
-        let from = From {
-            net: Arc::clone(&common.net),
+        let all = Arc::clone(&env.observer);
+        let findings = findings
+            .with_retention(Duration::from_micros(plan.tuning.retention))
+            .with_sync_interval(compare, compare * 2)
+            .with_observer(Arc::new(move |id, last| {
+                lock_observer(&all).record(at, JournalEvent::Collected(id, last))
+            }));
+        let from = SimConnector {
+            net: Arc::clone(&env.net),
             host: at,
-            addresses: Arc::clone(&common.addresses),
+            addresses: Arc::clone(&env.addresses),
         };
-        let fabric = common.trust.fabric(plan, at, Arc::new(from), seed);
-        let fabric = Arc::new(fabric.map_err(|e| format!("its name: {e}"))?);
-        let (net, offset) = (Arc::clone(&common.net), Arc::clone(&self.offset));
-        let wall: Wall = Arc::new(move || {
-            let now = START + lock(&net).now() as i64 + offset.load(Ordering::Relaxed);
+        let transport = env.trust.transport(plan, at, Arc::new(from), seed);
+        let transport = Arc::new(transport.map_err(|e| format!("its name: {e}"))?);
+        let (net, offset) = (Arc::clone(&env.net), Arc::clone(&self.offset));
+        let wall: WallClock = Arc::new(move || {
+            let now = START_TIME + lock(&net).now() as i64 + offset.load(Ordering::Relaxed);
             Timestamp::from_micros(now)
         });
         let data = Arc::new(DataPath::default());
-        let detecting = (common.ingests() || plan.has(WorkloadKind::Responses)).then(|| {
-            let whose = (at, Arc::clone(&data), Arc::clone(&self.planted));
-            Detecting::open(whose, events, common, Arc::clone(&wall))
-        });
-        let detecting = detecting.transpose().map_err(|e| format!("file of events: {e}"))?;
+        let detection =
+            (env.has_ingest() || plan.has_workload(WorkloadKind::Responses)).then(|| {
+                let node_parts = (at, Arc::clone(&data), Arc::clone(&self.fault_points));
+                DetectionDeps::open(node_parts, events, env, Arc::clone(&wall))
+            });
+        let detection = detection.transpose().map_err(|e| format!("file of events: {e}"))?;
         let node = &plan.nodes[at];
-        let me = Me {
+        let local = LocalNode {
             id: self.id.unwrap_or_default(),
             name: node.name.clone(),
             region: plan.regions[node.region].clone(),
             address: node.name.clone(),
             incarnation: self.incarnation,
-            votes: node.voter,
+            is_voter: node.voter,
         };
-        let founds = at == 0 && self.incarnation == 1;
+        let bootstrap = at == 0 && self.incarnation == 1;
         let others = plan.nodes.iter().map(|n| n.name.clone());
-        let seeds: Vec<String> = others.filter(|name| *name != me.name && !founds).collect();
+        let seeds: Vec<String> = others.filter(|name| *name != local.name && !bootstrap).collect();
         let first =
             if self.incarnation > 1 { seeds.clone() } else { vec![plan.nodes[0].name.clone()] };
-        let parts = Parts {
-            fabric: Arc::clone(&fabric),
-            listener: Box::new(At { net: Arc::clone(&common.net), host: at }),
+        let parts = MemberDeps {
+            transport: Arc::clone(&transport),
+            listener: Box::new(SimListener { net: Arc::clone(&env.net), host: at }),
             storage,
-            threats,
+            findings,
             wall,
             profile: profile(plan),
             seeds,
             data,
-            bulk: Arc::new(Silent),
-            services: detecting.as_ref().map(|it| Arc::clone(&it.registry)).unwrap_or_default(),
+            bulk: Arc::new(NoopHandler),
+            services: detection.as_ref().map(|it| Arc::clone(&it.registry)).unwrap_or_default(),
             nonce: seed,
             clock: Arc::new(TokioClock::start()) as Arc<dyn Clock>,
         };
-        Ok(take_part(me, parts, (founds, first), detecting, told))
+        Ok(run_node(local, parts, (bootstrap, first), detection, process))
     }
 
     /// Runs the process up to simulation time `to`.
-    pub fn step(&mut self, to: Micros, net: &Shared) {
-        if self.paused.is_some() || to <= self.upto {
+    pub fn step(&mut self, to: Micros, net: &SharedNetwork) {
+        if self.paused.is_some() || to <= self.stepped_to {
             return;
         }
         let Some(runtime) = &self.runtime else { return };
-        let from = std::mem::replace(&mut self.upto, to);
-        self.owed += (to - from) as f64 / 1_000.0 * self.rate;
-        let millis = self.owed as u64;
-        self.owed -= millis as f64;
+        let from = std::mem::replace(&mut self.stepped_to, to);
+        self.carry += (to - from) as f64 / 1_000.0 * self.rate;
+        let millis = self.carry as u64;
+        self.carry -= millis as f64;
         runtime.block_on(async {
-            lock(net).turn((from, to));
+            lock(net).start_step((from, to));
             sleep(Duration::from_millis(millis)).await;
         });
-        lock(net).rest();
+        lock(net).end_step();
     }
 
     /// Resumes the process and advances its clocks by the length of the pause.
-    pub fn resume(&mut self, paused: Micros, net: &Shared) {
+    pub fn resume(&mut self, paused: Micros, net: &SharedNetwork) {
         self.paused = None;
         let now = lock(net).now();
-        self.upto = now;
+        self.stepped_to = now;
         if let Some(runtime) = &self.runtime {
             runtime.block_on(async {
-                lock(net).turn((now, now + TICK));
+                lock(net).start_step((now, now + TICK));
                 advance(Duration::from_micros(paused)).await;
             });
-            lock(net).rest();
+            lock(net).end_step();
         }
     }
 
     /// Calls `act` inside the process's runtime context, so that it can read the process's clocks.
-    pub fn within<R>(&self, act: impl FnOnce(&Part) -> R) -> Option<R> {
+    pub fn with_node<R>(&self, act: impl FnOnce(&NodeHandle) -> R) -> Option<R> {
         let runtime = self.runtime.as_ref()?;
-        let part = self.told.part()?;
+        let handle = self.process.handle()?;
         let _context = runtime.enter();
-        Some(act(&part))
+        Some(act(&handle))
     }
 
     /// Spawns a task on the process's runtime.
@@ -243,47 +252,47 @@ impl Host {
     }
 
     /// Kills the process. With `power_cut`, unsynced data may be lost.
-    pub fn end(&mut self, power: bool, net: &Shared) {
+    pub fn kill(&mut self, power_cut: bool, net: &SharedNetwork) {
         let Some(runtime) = self.runtime.take() else { return };
-        let id = *lock(&self.told.id);
+        let id = *lock(&self.process.id);
         self.id = id.or(self.id);
         for disk in self.disks.all() {
-            if power { disk.power_cut() } else { disk.kill() }
+            if power_cut { disk.power_cut() } else { disk.kill() }
         }
-        lock(net).ends(self.at, !power);
+        lock(net).start_teardown(self.index, !power_cut);
         self.paused = None;
-        *lock(&self.told.part) = None;
+        *lock(&self.process.handle) = None;
         drop(runtime);
-        lock(net).ended(self.at);
+        lock(net).finish_teardown(self.index);
     }
 
     /// Rotates the node's certificate. The new one is used until the next restart.
     ///
     /// # Errors
     /// Fails if no certificate can be issued.
-    pub fn new_certificate(&self, common: &Common) -> Result<(), cluster::fabric::Error> {
-        if let Trust::Shown(shown) = &common.trust {
-            let credentials = shown.issue(&common.plan, self.at)?;
-            self.within(|part| part.fabric.rotate(credentials));
+    pub fn rotate_certificate(&self, env: &SharedEnv) -> Result<(), cluster::transport::Error> {
+        if let AuthMode::Tls(pki) = &env.trust {
+            let credentials = pki.issue(&env.plan, self.index)?;
+            self.with_node(|handle| handle.transport.rotate(credentials));
         }
         Ok(())
     }
 
     /// Replaces the disks with empty ones and forgets the node's identity.
     pub fn lose_disk(&mut self, plan: &Plan) {
-        self.disks = Disks::new(plan, plan.draw(DISKS, self.at as u64, self.incarnation));
-        (self.id, self.told) = (None, Arc::default());
+        self.disks = Disks::new(plan, plan.draw(DISK_STREAM, self.index as u64, self.incarnation));
+        (self.id, self.process) = (None, Arc::default());
     }
 
     /// Returns all findings that this node knows.
-    pub fn threats(&self) -> Vec<Record> {
-        let Some((runtime, part)) = self.runtime.as_ref().zip(self.told.part()) else {
+    pub fn findings(&self) -> Vec<ReplicatedFinding> {
+        let Some((runtime, handle)) = self.runtime.as_ref().zip(self.process.handle()) else {
             return Vec::new();
         };
-        let (mut query, mut all) = (Query::default(), Vec::new());
+        let (mut query, mut all) = (FindingQuery::default(), Vec::new());
         loop {
-            let page = runtime.block_on(part.replication.list(&query));
-            query.after = page.records.last().map(Rank::of);
+            let page = runtime.block_on(handle.replication.list(&query));
+            query.after = page.records.last().map(FindingRank::from_record);
             let more = page.matching > page.records.len() as u64;
             all.extend(page.records);
             if !more || query.after.is_none() {
@@ -296,8 +305,8 @@ impl Host {
     ///
     /// # Errors
     /// Fails if the event store cannot be read.
-    pub fn kept(&self) -> store::Result<Vec<What>> {
-        ingest::kept(&store::Store::with_backend(self.disks.events.backend())?)
+    pub fn stored_verdicts(&self) -> store::Result<Vec<JournalEvent>> {
+        ingest::stored_verdicts(&store::Store::with_backend(self.disks.events.backend())?)
     }
 }
 
@@ -313,50 +322,50 @@ pub fn runtime(seed: u64) -> Result<Runtime, String> {
 }
 
 /// Returns the plan's Raft timeouts.
-fn profile(plan: &Plan) -> Profile {
+fn profile(plan: &Plan) -> TimingProfile {
     let (heartbeat, election_min, election_max) = plan.tuning.consensus;
-    let of = Duration::from_micros;
-    Profile {
-        heartbeat: of(heartbeat),
-        election_min: of(election_min),
-        election_max: of(election_max),
+    let micros = Duration::from_micros;
+    TimingProfile {
+        heartbeat: micros(heartbeat),
+        election_min: micros(election_min),
+        election_max: micros(election_max),
         install_snapshot: Duration::from_secs(5),
     }
 }
 
 /// The host that runs all clients.
-pub struct Clients {
+pub struct ClientHost {
     pub runtime: Runtime,
-    pub fabric: Arc<Fabric>,
+    pub transport: Arc<Transport>,
     /// The simulation time up to which the clients have been stepped.
-    upto: Micros,
+    stepped_to: Micros,
 }
 
-impl Clients {
+impl ClientHost {
     /// Creates the client host.
     ///
     /// # Errors
     /// Fails if its transport or runtime cannot be built.
-    pub fn new(common: &Common) -> Result<Self, String> {
-        let (at, seed) = (common.plan.nodes.len(), common.plan.draw(LIFE, u64::MAX, 0));
-        let (net, addresses) = (Arc::clone(&common.net), Arc::clone(&common.addresses));
-        let from = From { net, host: at, addresses };
-        lock(&common.net).power(at);
-        let fabric = common.trust.fabric(&common.plan, at, Arc::new(from), seed);
-        let fabric = Arc::new(fabric.map_err(|e| e.to_string())?);
-        Ok(Self { runtime: runtime(seed)?, fabric, upto: 0 })
+    pub fn new(env: &SharedEnv) -> Result<Self, String> {
+        let (at, seed) = (env.plan.nodes.len(), env.plan.draw(INCARNATION_STREAM, u64::MAX, 0));
+        let (net, addresses) = (Arc::clone(&env.net), Arc::clone(&env.addresses));
+        let from = SimConnector { net, host: at, addresses };
+        lock(&env.net).power_on(at);
+        let transport = env.trust.transport(&env.plan, at, Arc::new(from), seed);
+        let transport = Arc::new(transport.map_err(|e| e.to_string())?);
+        Ok(Self { runtime: runtime(seed)?, transport, stepped_to: 0 })
     }
 
     /// Runs the clients up to simulation time `to`.
-    pub fn step(&mut self, to: Micros, net: &Shared) {
-        if to <= self.upto {
+    pub fn step(&mut self, to: Micros, net: &SharedNetwork) {
+        if to <= self.stepped_to {
             return;
         }
-        let from = std::mem::replace(&mut self.upto, to);
+        let from = std::mem::replace(&mut self.stepped_to, to);
         self.runtime.block_on(async {
-            lock(net).turn((from, to));
+            lock(net).start_step((from, to));
             sleep(Duration::from_micros(to - from)).await;
         });
-        lock(net).rest();
+        lock(net).end_step();
     }
 }

@@ -4,17 +4,17 @@
 //! stream never has gaps. A terminated process closes its connections, while a machine that loses
 //! power goes silent.
 
-mod forgotten;
-mod narrow;
+mod bandwidth;
+mod firewall;
 mod sockets;
 
 use crate::plan::{MILLI, Micros, Plan, SECOND, unit};
-use crate::schedule::Trouble;
+use crate::schedule::LinkFaults;
+use domain::entropy::mix64;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::task::Waker;
-use threat::entropy::mix64;
 use tokio::time::Instant;
 
 /// The simulation time step. No message takes less than a tick, so hosts cannot affect each other
@@ -23,18 +23,18 @@ pub const TICK: Micros = MILLI;
 
 /// Maximum time for which an idle host is not stepped. The effects of its timers reach other hosts
 /// up to this much later.
-pub const LAG: Micros = 8 * TICK;
+pub const MAX_LAG: Micros = 8 * TICK;
 
 /// Maximum unread bytes per direction of a connection, like a socket buffer.
 const WINDOW: usize = 256 << 10;
 
 /// Initial and maximum retransmission timeout. The timeout doubles with each attempt.
-const AGAIN_FIRST: Micros = 200 * MILLI;
-const AGAIN_LAST: Micros = 5 * SECOND;
+const MIN_RTO: Micros = 200 * MILLI;
+const MAX_RTO: Micros = 5 * SECOND;
 
 /// Random stream IDs.
-const JITTER: u64 = 101;
-const LOSS: u64 = 102;
+const JITTER_STREAM: u64 = 101;
+const LOSS_STREAM: u64 = 102;
 
 /// One direction of a connection. The ID of the opposite direction differs in the lowest bit.
 #[derive(Debug, Default)]
@@ -44,14 +44,14 @@ struct Pipe {
     /// Bytes that have arrived but have not been read.
     ready: VecDeque<u8>,
     /// Number of bytes written but not yet read.
-    flying: usize,
+    in_flight: usize,
     /// Arrival time of the most recently sent segment.
-    last: Micros,
+    last_arrival: Micros,
     /// Whether the stream was closed cleanly, and whether it was reset.
     closed: bool,
-    broken: bool,
+    reset: bool,
     /// The reading side has been dropped.
-    unread: bool,
+    reader_dropped: bool,
     /// A middlebox has dropped the flow, so only a reset can pass.
     forgotten: bool,
     reader: Option<Waker>,
@@ -60,7 +60,7 @@ struct Pipe {
 
 /// A simulated TCP segment.
 #[derive(Clone, Debug)]
-enum Arrival {
+enum Segment {
     /// SYN.
     Open,
     /// SYN-ACK.
@@ -69,33 +69,33 @@ enum Arrival {
     /// FIN.
     End,
     /// RST.
-    Broken,
+    Reset,
 }
 
 #[derive(Debug)]
-struct Flight {
+struct InFlight {
     at: Micros,
     order: u64,
     sent: Micros,
     pipe: u64,
-    what: Arrival,
+    segment: Segment,
 }
 
-impl PartialEq for Flight {
+impl PartialEq for InFlight {
     fn eq(&self, other: &Self) -> bool {
         self.order == other.order
     }
 }
 
-impl Eq for Flight {}
+impl Eq for InFlight {}
 
-impl PartialOrd for Flight {
+impl PartialOrd for InFlight {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for Flight {
+impl Ord for InFlight {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         (self.at, self.order).cmp(&(other.at, other.order))
     }
@@ -103,24 +103,24 @@ impl Ord for Flight {
 
 /// A host's listening socket and power state.
 #[derive(Debug, Default)]
-struct Door {
+struct ListenSocket {
     /// Whether a process is listening.
-    open: bool,
+    listening: bool,
     powered: bool,
     /// Connections not yet accepted.
-    waiting: VecDeque<u64>,
+    backlog: VecDeque<u64>,
     waker: Option<Waker>,
 }
 
 /// Tracks the hosts that must be stepped in the current tick.
-pub struct Wakes {
+pub struct StepSet {
     /// Whether each host has been stepped up to the current time.
     pub current: Vec<bool>,
     /// Whether a segment has arrived for each host.
     pub reached: Vec<bool>,
 }
 
-impl Wakes {
+impl StepSet {
     pub fn new(hosts: usize) -> Self {
         Self { current: vec![false; hosts], reached: vec![false; hosts] }
     }
@@ -128,30 +128,30 @@ impl Wakes {
 
 /// The state of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Opening {
-    Waits,
+pub enum ConnectState {
+    Pending,
     Open,
     Refused,
 }
 
 /// The simulated network.
-pub struct Net {
+pub struct SimNetwork {
     plan: Arc<Plan>,
     /// Number of hosts that are nodes. The client host follows them.
     nodes: usize,
     hosts: usize,
     now: Micros,
     /// The simulation time span of the current host step, and its start on that host's clock.
-    turn: Option<((Micros, Micros), Instant)>,
-    doors: Vec<Door>,
-    trouble: Vec<Trouble>,
+    current_step: Option<((Micros, Micros), Instant)>,
+    listeners: Vec<ListenSocket>,
+    faults: Vec<LinkFaults>,
     sent: Vec<u64>,
     /// The time until which each bandwidth-limited link is busy.
-    taken: Vec<Micros>,
+    busy_until: Vec<Micros>,
     pipes: BTreeMap<u64, Pipe>,
-    opening: BTreeMap<u64, Opening>,
-    queue: BinaryHeap<Reverse<Flight>>,
-    held: Vec<Flight>,
+    connecting: BTreeMap<u64, ConnectState>,
+    queue: BinaryHeap<Reverse<InFlight>>,
+    held: Vec<InFlight>,
     next: u64,
     order: u64,
     /// Hosts that are losing power and therefore send nothing.
@@ -166,9 +166,9 @@ pub struct Net {
 }
 
 /// A shared handle to the network.
-pub type Shared = Arc<Mutex<Net>>;
+pub type SharedNetwork = Arc<Mutex<SimNetwork>>;
 
-impl Net {
+impl SimNetwork {
     /// Creates a network with the plan's nodes and one extra host for the clients.
     pub fn new(plan: Arc<Plan>) -> Self {
         let nodes = plan.nodes.len();
@@ -179,13 +179,13 @@ impl Net {
             nodes,
             hosts,
             now: 0,
-            turn: None,
-            doors: (0..hosts).map(|_| Door::default()).collect(),
-            trouble: vec![Trouble::default(); hosts * hosts],
+            current_step: None,
+            listeners: (0..hosts).map(|_| ListenSocket::default()).collect(),
+            faults: vec![LinkFaults::default(); hosts * hosts],
             sent: vec![0; hosts * hosts],
-            taken: vec![0; hosts * hosts],
+            busy_until: vec![0; hosts * hosts],
             pipes: BTreeMap::new(),
-            opening: BTreeMap::new(),
+            connecting: BTreeMap::new(),
             queue: BinaryHeap::new(),
             held: Vec::new(),
             next: 0,
@@ -197,18 +197,18 @@ impl Net {
     }
 
     /// Starts a host step that covers `span` of simulation time.
-    pub fn turn(&mut self, span: (Micros, Micros)) {
-        self.turn = Some((span, Instant::now()));
+    pub fn start_step(&mut self, span: (Micros, Micros)) {
+        self.current_step = Some((span, Instant::now()));
     }
 
     /// Ends the current host step.
-    pub fn rest(&mut self) {
-        self.turn = None;
+    pub fn end_step(&mut self) {
+        self.current_step = None;
     }
 
     /// Returns the simulation time, including progress within the current host step.
     pub fn now(&self) -> Micros {
-        let Some(((from, to), since)) = self.turn else { return self.now };
+        let Some(((from, to), since)) = self.current_step else { return self.now };
         (from + since.elapsed().as_micros() as Micros).min(to - 1)
     }
 
@@ -217,140 +217,143 @@ impl Net {
     }
 
     /// Replaces the active link faults, keyed by `(from, to)`.
-    pub fn set(&mut self, troubles: &BTreeMap<(usize, usize), Trouble>) {
-        self.trouble.fill(Trouble::default());
-        for ((from, to), trouble) in troubles {
+    pub fn set_faults(&mut self, faults: &BTreeMap<(usize, usize), LinkFaults>) {
+        self.faults.fill(LinkFaults::default());
+        for ((from, to), fault) in faults {
             let link = self.link(*from, *to);
-            self.trouble[link] = *trouble;
+            self.faults[link] = *fault;
         }
     }
 
     /// Samples the one-way latency of a segment, including jitter, faults and retransmissions.
-    fn way(&mut self, from: usize, to: usize) -> Micros {
+    fn sample_latency(&mut self, from: usize, to: usize) -> Micros {
         if from >= self.nodes || to >= self.nodes {
             return TICK;
         }
         let link = self.link(from, to);
-        let (plan, trouble) = (&self.plan, self.trouble[link]);
+        let (plan, fault) = (&self.plan, self.faults[link]);
         let base = &plan.links[plan.nodes[from].region][plan.nodes[to].region];
-        let number = self.sent[link];
+        let sequence = self.sent[link];
         self.sent[link] += 1;
-        let drawn = plan.draw(JITTER, link as u64, number);
-        let mut way = base.delay + drawn % (base.jitter + 1) + trouble.extra;
-        let (mut again, mut tries) = (AGAIN_FIRST, 0);
-        let loss = base.loss.max(trouble.loss);
-        while loss > 0.0 && unit(mix64(plan.draw(LOSS, link as u64, number) ^ tries)) < loss {
-            way += again;
-            again = (again * 2).min(AGAIN_LAST);
+        let drawn = plan.draw(JITTER_STREAM, link as u64, sequence);
+        let mut latency = base.delay + drawn % (base.jitter + 1) + fault.extra_delay;
+        let (mut rto, mut tries) = (MIN_RTO, 0);
+        let loss = base.loss.max(fault.loss);
+        while loss > 0.0
+            && unit(mix64(plan.draw(LOSS_STREAM, link as u64, sequence) ^ tries)) < loss
+        {
+            latency += rto;
+            rto = (rto * 2).min(MAX_RTO);
             tries += 1;
         }
-        way.max(TICK)
+        latency.max(TICK)
     }
 
-    fn send(&mut self, pipe: u64, what: Arrival) {
-        let Some(known) = self.pipes.get(&pipe) else { return };
-        let (from, to, last) = (known.from, known.to, known.last);
+    fn send(&mut self, pipe: u64, segment: Segment) {
+        let Some(state) = self.pipes.get(&pipe) else { return };
+        let (from, to, last) = (state.from, state.to, state.last_arrival);
         if self.silent.contains(&from) {
             return;
         }
         let sent = self.now();
-        let at = (self.leaves(sent, (from, to), &what) + self.way(from, to)).max(last);
+        let at = (self.departure_time(sent, (from, to), &segment) + self.sample_latency(from, to))
+            .max(last);
         self.order += 1;
         if let Some(pipe) = self.pipes.get_mut(&pipe) {
-            pipe.last = at;
+            pipe.last_arrival = at;
         }
-        self.queue.push(Reverse(Flight { at, order: self.order, sent, pipe, what }));
+        self.queue.push(Reverse(InFlight { at, order: self.order, sent, pipe, segment }));
     }
 
     /// Advances the time to `to` and delivers all due segments.
     ///
     /// Stops early and returns a receiving host if it has not been stepped up to `to`. The caller
     /// must step that host and call again.
-    pub fn advance(&mut self, to: Micros, all: &mut Wakes) -> Option<usize> {
+    pub fn advance(&mut self, to: Micros, hosts: &mut StepSet) -> Option<usize> {
         self.now = to;
         while let Some(Reverse(next)) = self.queue.peek().filter(|Reverse(next)| next.at <= to) {
             if let Some(host) = self.pipes.get(&next.pipe).map(|pipe| pipe.to) {
-                if !all.current[host] {
+                if !hosts.current[host] {
                     return Some(host);
                 }
-                all.reached[host] = true;
+                hosts.reached[host] = true;
             }
             let Some(Reverse(flight)) = self.queue.pop() else { break };
             let Some(pipe) = self.pipes.get(&flight.pipe) else { continue };
-            let trouble = self.trouble[self.link(pipe.from, pipe.to)];
-            if trouble.cut || trouble.clogged {
+            let fault = self.faults[self.link(pipe.from, pipe.to)];
+            if fault.cut || fault.clogged {
                 self.held.push(flight);
                 continue;
             }
             self.steps += 1;
             // The length is not hashed, because signatures vary in length even for one key.
             self.trace = mix64(self.trace ^ flight.at.rotate_left(24) ^ flight.pipe);
-            self.arrive(flight.pipe, flight.what);
+            self.deliver(flight.pipe, flight.segment);
         }
         None
     }
 
     /// Schedules the segments held on recovered links for their next retransmission.
     pub fn release(&mut self) {
-        self.widen();
+        self.flush_unlimited_links();
         let held = std::mem::take(&mut self.held);
         for mut flight in held {
             let Some(pipe) = self.pipes.get(&flight.pipe) else { continue };
-            let trouble = self.trouble[self.link(pipe.from, pipe.to)];
-            if trouble.cut || trouble.clogged {
+            let fault = self.faults[self.link(pipe.from, pipe.to)];
+            if fault.cut || fault.clogged {
                 self.held.push(flight);
                 continue;
             }
-            let (mut at, mut again) = (flight.sent, AGAIN_FIRST);
+            let (mut at, mut rto) = (flight.sent, MIN_RTO);
             while at < self.now {
-                at += again;
-                again = (again * 2).min(AGAIN_LAST);
+                at += rto;
+                rto = (rto * 2).min(MAX_RTO);
             }
             let Some(pipe) = self.pipes.get_mut(&flight.pipe) else { continue };
-            flight.at = (at + TICK).max(pipe.last);
-            pipe.last = flight.at;
+            flight.at = (at + TICK).max(pipe.last_arrival);
+            pipe.last_arrival = flight.at;
             self.queue.push(Reverse(flight));
         }
     }
 
-    fn arrive(&mut self, number: u64, what: Arrival) {
-        let Some(pipe) = self.pipes.get_mut(&number) else { return };
+    fn deliver(&mut self, id: u64, segment: Segment) {
+        let Some(pipe) = self.pipes.get_mut(&id) else { return };
         let to = pipe.to;
-        let lost = pipe.forgotten && !matches!(what, Arrival::Broken);
-        if !self.doors[to].powered || lost {
+        let lost = pipe.forgotten && !matches!(segment, Segment::Reset);
+        if !self.listeners[to].powered || lost {
             return;
         }
-        match what {
-            Arrival::Open if self.doors[to].open => {
-                self.doors[to].waiting.push_back(number);
-                wake(&mut self.doors[to].waker);
-                self.send(number ^ 1, Arrival::Opened);
+        match segment {
+            Segment::Open if self.listeners[to].listening => {
+                self.listeners[to].backlog.push_back(id);
+                wake(&mut self.listeners[to].waker);
+                self.send(id ^ 1, Segment::Opened);
             }
-            Arrival::Open => self.send(number ^ 1, Arrival::Broken),
-            Arrival::Opened => {
-                self.opening.insert(number ^ 1, Opening::Open);
+            Segment::Open => self.send(id ^ 1, Segment::Reset),
+            Segment::Opened => {
+                self.connecting.insert(id ^ 1, ConnectState::Open);
                 wake(&mut pipe.reader);
             }
-            Arrival::Bytes(_) | Arrival::End if pipe.unread => {
-                self.send(number ^ 1, Arrival::Broken);
-                self.forget(number);
+            Segment::Bytes(_) | Segment::End if pipe.reader_dropped => {
+                self.send(id ^ 1, Segment::Reset);
+                self.remove_if_closed(id);
             }
-            Arrival::Bytes(bytes) => {
+            Segment::Bytes(bytes) => {
                 pipe.ready.extend(bytes);
                 wake(&mut pipe.reader);
             }
-            Arrival::End => {
+            Segment::End => {
                 pipe.closed = true;
                 wake(&mut pipe.reader);
             }
-            Arrival::Broken => {
-                if let Some(opening) = self.opening.get_mut(&(number ^ 1)) {
-                    *opening = Opening::Refused;
+            Segment::Reset => {
+                if let Some(opening) = self.connecting.get_mut(&(id ^ 1)) {
+                    *opening = ConnectState::Refused;
                 }
-                pipe.broken = true;
+                pipe.reset = true;
                 wake(&mut pipe.reader);
-                if let Some(back) = self.pipes.get_mut(&(number ^ 1)) {
-                    back.broken = true;
+                if let Some(back) = self.pipes.get_mut(&(id ^ 1)) {
+                    back.reset = true;
                     wake(&mut back.writer);
                 }
             }
@@ -358,11 +361,11 @@ impl Net {
     }
 
     /// Removes a connection once both sides have dropped it.
-    fn forget(&mut self, number: u64) {
-        let gone = |pipe: Option<&Pipe>| pipe.is_none_or(|p| p.unread);
-        if gone(self.pipes.get(&number)) && gone(self.pipes.get(&(number ^ 1))) {
-            self.pipes.remove(&number);
-            self.pipes.remove(&(number ^ 1));
+    fn remove_if_closed(&mut self, id: u64) {
+        let gone = |pipe: Option<&Pipe>| pipe.is_none_or(|p| p.reader_dropped);
+        if gone(self.pipes.get(&id)) && gone(self.pipes.get(&(id ^ 1))) {
+            self.pipes.remove(&id);
+            self.pipes.remove(&(id ^ 1));
         }
     }
 }

@@ -12,14 +12,14 @@ thread_local! {
 
 /// Starts recording panics on this thread and clears earlier ones. The previous panic hook still
 /// runs.
-pub fn watch() {
-    static WATCHED: Once = Once::new();
-    WATCHED.call_once(|| {
-        let before = panic::take_hook();
+pub fn capture() {
+    static INSTALL_HOOK: Once = Once::new();
+    INSTALL_HOOK.call_once(|| {
+        let previous = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
             // The thread-local is unavailable while the thread exits.
             let _ending = PANICS.try_with(|all| all.borrow_mut().push(info.to_string()));
-            before(info);
+            previous(info);
         }));
     });
     drop(take());
@@ -36,8 +36,8 @@ mod tests {
     use crate::in_process::host;
 
     #[test]
-    fn a_task_that_panics_is_seen() {
-        watch();
+    fn task_panic_is_captured() {
+        capture();
         let runtime = host::runtime(1).unwrap();
         let task = runtime.spawn(async { panic!("no such workload") });
         assert!(runtime.block_on(task).is_err());

@@ -3,126 +3,148 @@
 //! Each request goes to a different node and has a short timeout.
 
 use super::actuators::PLAYBOOK;
-use super::clients::Around;
-use super::seen::seen;
-use crate::journal::{Deed, Responded, What};
+use super::clients::ClientContext;
+use super::observer::lock_observer;
+use crate::journal::{JournalEvent, PlaybookAction, PlaybookEvent};
 use cluster::rpc;
-use respond::Responses;
-use respond::message::{Ask, Begin, Detail, Reply, Said, Word};
+use respond::ResponseService;
+use respond::message::{
+    AnswerKind, AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, StartRunRequest,
+};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
 /// Random stream ID.
-const MIND: u64 = 131;
+const DECISION_STREAM: u64 = 131;
 
-const PAUSE: Duration = Duration::from_millis(400);
+const POLL_INTERVAL: Duration = Duration::from_millis(400);
 
-const PATIENCE: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub struct Responder {
-    around: Arc<Around>,
+    context: Arc<ClientContext>,
     run: u64,
     requests: usize,
 }
 
 impl Responder {
-    pub const fn new(around: Arc<Around>, run: u64) -> Self {
-        Self { around, run, requests: run as usize }
+    pub const fn new(context: Arc<ClientContext>, run: u64) -> Self {
+        Self { context, run, requests: run as usize }
     }
 
-    pub async fn see_through(mut self) {
+    pub async fn drive(mut self) {
         let id = self.run.to_string();
         let values = BTreeMap::from([("__number__".into(), id.clone())]);
-        let begin = Begin { id: Some(id), playbook: PLAYBOOK.into(), values, ..Begin::default() };
-        let begin = Ask::Begin(begin, String::new());
-        while !matches!(self.ask(&begin).await, Some(Said::Begun(_))) {
-            sleep(PAUSE).await;
+        let start = StartRunRequest {
+            id: Some(id),
+            playbook: PLAYBOOK.into(),
+            values,
+            ..StartRunRequest::default()
+        };
+        let start = PlaybookRequest::Start(start, String::new());
+        while !matches!(self.call(&start).await, Some(PlaybookResponse::Started(_))) {
+            sleep(POLL_INTERVAL).await;
         }
-        self.note(Responded::Begun);
+        self.record(PlaybookEvent::Started);
         // Undo half of all runs, after a random number of polls or when they finish.
-        let undoes = Some(self.draw(0) % 16).filter(|looks| *looks < 8);
-        for _ in 0..undoes.unwrap_or(u64::MAX) {
-            let Some(run) = self.look().await else { continue };
-            let end = match &*run.brief.status {
-                "succeeded" => Responded::Succeeded,
-                "failed" => Responded::Failed,
+        let undo_after = Some(self.draw(0) % 16).filter(|polls| *polls < 8);
+        for _ in 0..undo_after.unwrap_or(u64::MAX) {
+            let Some(run) = self.poll().await else { continue };
+            let end = match &*run.summary.status {
+                "succeeded" => PlaybookEvent::Succeeded,
+                "failed" => PlaybookEvent::Failed,
                 _ => {
-                    self.answer(&run).await;
+                    self.answer_prompt(&run).await;
                     continue;
                 }
             };
-            self.note(end);
+            self.record(end);
             break;
         }
-        if undoes.is_some() {
+        if undo_after.is_some() {
             self.undo().await;
         }
     }
 
-    async fn answer(&mut self, run: &Detail) {
+    async fn answer_prompt(&mut self, run: &RunDetail) {
         let Some(question) = run.questions.first() else { return };
-        let answer = if question.answers.contains(&Word::Again) {
+        let answer = if question.answers.contains(&AnswerKind::Again) {
             let is_block = run.steps.iter().any(|s| s.name == "block" && s.status == "unknown");
-            let deed = if is_block { Deed::Block } else { Deed::Ticket };
-            let mut seen = seen(&self.around.seen);
-            seen.note(None, What::Sometimes("outcome-unknown"));
-            if seen.effects.there.contains(&(self.run, deed)) { Word::Done } else { Word::Again }
+            let action = if is_block { PlaybookAction::Block } else { PlaybookAction::Ticket };
+            let mut seen = lock_observer(&self.context.observer);
+            seen.record(None, JournalEvent::Sometimes("outcome-unknown"));
+            if seen.effects.active.contains(&(self.run, action)) {
+                AnswerKind::Done
+            } else {
+                AnswerKind::Again
+            }
         } else if self.draw(1).is_multiple_of(8) {
-            Word::Reject
+            AnswerKind::Reject
         } else {
-            self.note(Responded::Approves);
-            Word::Approve
+            self.record(PlaybookEvent::Approves);
+            AnswerKind::Approve
         };
         let (question, values) = (Some(question.key.clone()), BTreeMap::new());
-        let reply = Reply { question, answer, reason: String::new(), values };
-        let answer = Ask::Answer { run: self.run.to_string(), reply, by: String::new() };
-        self.ask(&answer).await;
+        let reply = AnswerRequest { question, answer, reason: String::new(), values };
+        let answer =
+            PlaybookRequest::Answer { run: self.run.to_string(), reply, by: String::new() };
+        self.call(&answer).await;
         // A second user sees the same prompt and sends the same reply a little later.
         if self.draw(2).is_multiple_of(2) {
-            sleep(PAUSE * 3).await;
-            self.ask(&answer).await;
+            sleep(POLL_INTERVAL * 3).await;
+            self.call(&answer).await;
         }
     }
 
     /// Requests an undo until no effects remain.
     async fn undo(&mut self) {
-        self.note(Responded::Undoes);
+        self.record(PlaybookEvent::UndoRequested);
         loop {
-            self.ask(&Ask::Stop { run: self.run.to_string(), by: String::new() }).await;
-            sleep(PAUSE * 4).await;
-            let run = self.look().await;
-            if run.is_some_and(|run| run.brief.status == "stopped" && !run.brief.stays) {
-                return self.note(Responded::Undone);
+            self.call(&PlaybookRequest::Stop { run: self.run.to_string(), by: String::new() })
+                .await;
+            sleep(POLL_INTERVAL * 4).await;
+            let run = self.poll().await;
+            if run.is_some_and(|run| {
+                run.summary.status == "stopped" && !run.summary.has_remaining_effects
+            }) {
+                return self.record(PlaybookEvent::Undone);
             }
         }
     }
 
-    async fn look(&mut self) -> Option<Box<Detail>> {
-        sleep(PAUSE).await;
-        match self.ask(&Ask::Show(self.run.to_string())).await? {
-            Said::Run(run) => Some(run),
+    async fn poll(&mut self) -> Option<Box<RunDetail>> {
+        sleep(POLL_INTERVAL).await;
+        match self.call(&PlaybookRequest::Show(self.run.to_string())).await? {
+            PlaybookResponse::Run(run) => Some(run),
             _ => None,
         }
     }
 
-    async fn ask(&mut self, ask: &Ask) -> Option<Said> {
+    async fn call(&mut self, request: &PlaybookRequest) -> Option<PlaybookResponse> {
         self.requests += 1;
-        let nodes = &self.around.plan.nodes;
+        let nodes = &self.context.plan.nodes;
         let address = &nodes[self.requests % nodes.len()].name;
-        match rpc::call::<Responses>(&self.around.fabric, address, ask, PATIENCE).await {
+        match rpc::call::<ResponseService>(
+            &self.context.transport,
+            address,
+            request,
+            REQUEST_TIMEOUT,
+        )
+        .await
+        {
             Ok(response) => Some(response),
             Err(rpc::Error::Transport(_)) => None,
-            Err(error) => Some(Said::Failed(error.to_string())),
+            Err(error) => Some(PlaybookResponse::Failed(error.to_string())),
         }
     }
 
-    fn draw(&self, what: u64) -> u64 {
-        self.around.plan.draw(MIND, self.run, what)
+    fn draw(&self, decision: u64) -> u64 {
+        self.context.plan.draw(DECISION_STREAM, self.run, decision)
     }
 
-    fn note(&self, what: Responded) {
-        seen(&self.around.seen).note(None, What::Response(self.run, what));
+    fn record(&self, event: PlaybookEvent) {
+        lock_observer(&self.context.observer).record(None, JournalEvent::Response(self.run, event));
     }
 }

@@ -1,31 +1,31 @@
 //! Adapts the simulated network to the transport's stream, connector and listener traits.
 
-use super::net::{Opening, Shared};
+use super::net::{ConnectState, SharedNetwork};
 use cluster::BoxFuture;
-use cluster::fabric::{BoxStream, Listener, Transport};
+use cluster::transport::{BoxStream, Connector, Listener};
+use domain::lock;
 use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::io::{Error, ErrorKind, Result};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use threat::lock;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 /// One end of a connection.
-struct End {
-    net: Shared,
+struct SimStream {
+    net: SharedNetwork,
     /// The outgoing pipe.
     out: u64,
 }
 
-impl Drop for End {
+impl Drop for SimStream {
     fn drop(&mut self) {
         lock(&self.net).close(self.out);
     }
 }
 
-impl AsyncRead for End {
+impl AsyncRead for SimStream {
     fn poll_read(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -35,7 +35,7 @@ impl AsyncRead for End {
     }
 }
 
-impl AsyncWrite for End {
+impl AsyncWrite for SimStream {
     fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<Result<usize>> {
         match lock(&self.net).write(self.out, buf, cx.waker()) {
             None => Poll::Ready(Err(ErrorKind::BrokenPipe.into())),
@@ -49,53 +49,56 @@ impl AsyncWrite for End {
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<Result<()>> {
-        lock(&self.net).shut(self.out);
+        lock(&self.net).shutdown(self.out);
         Poll::Ready(Ok(()))
     }
 }
 
 /// Opens connections from one host.
-pub struct From {
-    pub net: Shared,
+pub struct SimConnector {
+    pub net: SharedNetwork,
     pub host: usize,
     /// Host indices, by listen address.
     pub addresses: Arc<BTreeMap<String, usize>>,
 }
 
-impl Transport for From {
+impl Connector for SimConnector {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, Result<BoxStream>> {
         Box::pin(async move {
             let unknown = || Error::new(ErrorKind::NotFound, format!("no host is {address}"));
             let to = *self.addresses.get(address).ok_or_else(unknown)?;
-            let out = lock(&self.net).open(self.host, to);
+            let out = lock(&self.net).connect(self.host, to);
             // From here on, dropping the future closes the connection.
-            let end = End { net: Arc::clone(&self.net), out };
-            poll_fn(|cx| match lock(&self.net).opening(out, cx.waker()) {
-                Opening::Waits => Poll::Pending,
-                Opening::Open => Poll::Ready(Ok(())),
-                Opening::Refused => Poll::Ready(Err(Error::from(ErrorKind::ConnectionRefused))),
+            let stream = SimStream { net: Arc::clone(&self.net), out };
+            poll_fn(|cx| match lock(&self.net).poll_connect(out, cx.waker()) {
+                ConnectState::Pending => Poll::Pending,
+                ConnectState::Open => Poll::Ready(Ok(())),
+                ConnectState::Refused => {
+                    Poll::Ready(Err(Error::from(ErrorKind::ConnectionRefused)))
+                }
             })
             .await?;
-            Ok(Box::new(end) as BoxStream)
+            Ok(Box::new(stream) as BoxStream)
         })
     }
 }
 
 /// Accepts connections on one host.
-pub struct At {
-    pub net: Shared,
+pub struct SimListener {
+    pub net: SharedNetwork,
     pub host: usize,
 }
 
-impl Listener for At {
+impl Listener for SimListener {
     fn accept(&mut self) -> BoxFuture<'_, Result<BoxStream>> {
         Box::pin(async move {
-            let taken = |cx: &mut Context<'_>| match lock(&self.net).accept(self.host, cx.waker()) {
-                Some(out) => Poll::Ready(out),
-                None => Poll::Pending,
-            };
-            let out = poll_fn(taken).await;
-            Ok(Box::new(End { net: Arc::clone(&self.net), out }) as BoxStream)
+            let poll_accept =
+                |cx: &mut Context<'_>| match lock(&self.net).accept(self.host, cx.waker()) {
+                    Some(out) => Poll::Ready(out),
+                    None => Poll::Pending,
+                };
+            let out = poll_fn(poll_accept).await;
+            Ok(Box::new(SimStream { net: Arc::clone(&self.net), out }) as BoxStream)
         })
     }
 }

@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::experiment::Experiment;
-use crate::invariants::Finding;
-use crate::journal::Source;
+use crate::invariants::CheckResult;
+use crate::journal::Decider;
 use crate::plan::expand;
 use crate::run::Run;
 
@@ -37,30 +37,30 @@ batch = 4
 keys = 16
 "#;
 
-fn judged(text: &str, seed: u64) -> Run {
+fn run_experiment(text: &str, seed: u64) -> Run {
     let experiment = Experiment::parse(text).unwrap();
     let plan = expand(&experiment, seed);
     let outcome = run(&plan).unwrap();
-    Run::judge(&plan, &experiment, outcome)
+    Run::evaluate(&plan, &experiment, outcome)
 }
 
 #[test]
-fn a_cluster_without_faults_holds_what_it_promises() {
-    let run = judged(SMALL, 1);
-    assert!(run.broken().is_none(), "{:?}", run.broken());
+fn fault_free_run_passes() {
+    let run = run_experiment(SMALL, 1);
+    assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
     assert!(run.tally.ok > 200 && run.tally.unknown == 0, "{:?}", run.tally);
-    assert_eq!(run.doubts, Vec::<String>::new());
+    assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
 }
 
 #[test]
 #[cfg_attr(not(tokio_unstable), ignore = "what tokio draws is not seeded in this build")]
-fn the_same_plan_gives_the_same_run() {
+fn runs_are_deterministic() {
     let text = format!("{SMALL}{EVENTS}{FAULTS}{KILL}");
-    let first = judged(&text, 3);
+    let first = run_experiment(&text, 3);
     // Run next to another plan: process-wide state must not affect the result.
     let (second, other) = std::thread::scope(|scope| {
-        let other = scope.spawn(|| judged(&text, 4));
-        (judged(&text, 3), other.join().unwrap())
+        let other = scope.spawn(|| run_experiment(&text, 4));
+        (run_experiment(&text, 3), other.join().unwrap())
     });
     let differs = first.journal.entries.iter().zip(&second.journal.entries).find(|(a, b)| a != b);
     assert_eq!(first.trace, second.trace, "{differs:?}");
@@ -106,21 +106,22 @@ target = "any:1"
 "#;
 
 #[test]
-fn what_is_acknowledged_outlives_a_cut_off_leader_power_cuts_and_a_pause() {
-    let run = judged(&format!("{SMALL}{FAULTS}"), 1);
-    assert!(run.broken().is_none(), "{:?}", run.broken());
-    assert_eq!(run.doubts, Vec::<String>::new());
+fn acked_writes_survive_partition_power_cuts_and_pause() {
+    let run = run_experiment(&format!("{SMALL}{FAULTS}"), 1);
+    assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
+    assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
     assert!(run.sometimes.contains("leader-changed"), "{:?}", run.sometimes);
 }
 
 #[test]
-fn events_have_verdicts_on_disks_once_whatever_is_cut_or_killed() {
-    let run = judged(&format!("{SMALL}{EVENTS}{FAULTS}"), 1);
-    assert!(run.broken().is_none(), "{:?}", run.broken());
-    assert_eq!(run.doubts, Vec::<String>::new());
-    for wanted in ["E1", "E2", "E3", "E4", "D3"] {
-        let found = run.findings.iter().find(|(id, _)| *id == wanted);
-        let checked = |found: &Finding| matches!(found, Finding::Held(checked) if *checked > 100);
+fn verdicts_are_stored_exactly_once_under_faults() {
+    let run = run_experiment(&format!("{SMALL}{EVENTS}{FAULTS}"), 1);
+    assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
+    assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
+    for invariant in ["E1", "E2", "E3", "E4", "D3"] {
+        let found = run.results.iter().find(|(id, _)| *id == invariant);
+        let checked =
+            |found: &CheckResult| matches!(found, CheckResult::Held(checked) if *checked > 100);
         assert!(found.is_some_and(|(_, found)| checked(found)), "{found:?}");
     }
 }
@@ -138,26 +139,26 @@ target = "actor:detection/*/sequence"
 "#;
 
 #[test]
-fn rules_decide_while_detectors_hang_and_detectors_when_they_are_back() {
-    let run = judged(&format!("{SMALL}{EVENTS}{DETECTORS}"), 1);
-    assert!(run.broken().is_none(), "{:?}", run.broken());
-    assert_eq!(run.doubts, Vec::<String>::new());
-    for (wanted, least) in [("D1", 100), ("D2", 1), ("T1", 3)] {
-        let found = run.findings.iter().find(|(id, _)| *id == wanted);
+fn rules_take_over_only_while_detectors_hang() {
+    let run = run_experiment(&format!("{SMALL}{EVENTS}{DETECTORS}"), 1);
+    assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
+    assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
+    for (invariant, min) in [("D1", 100), ("D2", 1), ("T1", 3)] {
+        let found = run.results.iter().find(|(id, _)| *id == invariant);
         let checked =
-            |found: &Finding| matches!(found, Finding::Held(checked) if *checked >= least);
-        assert!(found.is_some_and(|(_, found)| checked(found)), "{wanted}: {found:?}");
+            |found: &CheckResult| matches!(found, CheckResult::Held(checked) if *checked >= min);
+        assert!(found.is_some_and(|(_, found)| checked(found)), "{invariant}: {found:?}");
     }
-    let by = |source: Source, from: Micros, to: Micros| {
+    let by = |source: Decider, from: Micros, to: Micros| {
         let verdicts = run.journal.entries.iter().filter(|e| (from..to).contains(&e.at));
-        verdicts.filter(|e| matches!(e.what, What::Verdict(v) if v.by == source)).count()
+        verdicts.filter(|e| matches!(e.event, JournalEvent::Verdict(v) if v.by == source)).count()
     };
-    assert!(by(Source::Ml, 0, 4 * SECOND) > 10 && by(Source::Rules, 5 * SECOND, 9 * SECOND) > 10);
-    assert_eq!(by(Source::Rules, 0, 4 * SECOND), 0, "all detectors answer");
+    assert!(by(Decider::Ml, 0, 4 * SECOND) > 10 && by(Decider::Rules, 5 * SECOND, 9 * SECOND) > 10);
+    assert_eq!(by(Decider::Rules, 0, 4 * SECOND), 0, "all detectors answer");
 }
 
 /// Closed findings are garbage-collected after three seconds.
-const COLLECTING: &str = r#"
+const SHORT_RETENTION: &str = r#"
 [tuning]
 consensus = [50000, 200000, 400000]
 snapshot_entries = 1000
@@ -171,21 +172,22 @@ room = 64
 "#;
 
 #[test]
-fn closed_threats_that_are_removed_are_noted() {
-    let run = judged(&format!("{}{COLLECTING}", SMALL.replace("keys = 8", "keys = 64")), 1);
-    let removed = |what: &What| matches!(what, What::Collected(..));
-    assert!(run.journal.entries.iter().any(|entry| removed(&entry.what)));
+fn collected_findings_are_journaled() {
+    let run =
+        run_experiment(&format!("{}{SHORT_RETENTION}", SMALL.replace("keys = 8", "keys = 64")), 1);
+    let removed = |event: &JournalEvent| matches!(event, JournalEvent::Collected(..));
+    assert!(run.journal.entries.iter().any(|entry| removed(&entry.event)));
 }
 
 #[test]
-fn a_sync_that_is_left_out_is_seen_at_the_first_promise() {
+fn skipped_fsync_violates_r4() {
     // The faults cause an election, so votes are cast.
     let experiment = Experiment::parse(&format!("{SMALL}{FAULTS}")).unwrap();
     for mutant in ["JournalNotSynced", "VoteNotStored"] {
         let mut plan = expand(&experiment, 1);
         plan.mutant = Some(mutant.into());
         let outcome = run(&plan).unwrap();
-        let run = Run::judge(&plan, &experiment, outcome);
-        assert_eq!(run.broken().map(|(id, _)| id), Some("R4"), "{mutant}");
+        let run = Run::evaluate(&plan, &experiment, outcome);
+        assert_eq!(run.first_violation().map(|(id, _)| id), Some("R4"), "{mutant}");
     }
 }

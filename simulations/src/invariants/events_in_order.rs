@@ -1,49 +1,51 @@
 //! E3: a node scores the events of one source and workload in source order.
 
-use super::{Case, Finding, Invariant};
-use crate::journal::What;
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
 use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E3",
-    says: "the events of a source are judged in its order",
+    description: "the events of a source are judged in its order",
     source: "chaos E3; design 4",
     bound: None,
     check,
 };
 
-fn check(case: &Case<'_>) -> Finding {
+fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut last: BTreeMap<(Option<u32>, u32, u32), (u64, usize)> = BTreeMap::new();
     let mut checked = 0;
-    for (at, entry) in case.entries() {
-        match entry.what {
-            What::Up => last.retain(|(node, ..), _| *node != entry.who),
-            What::Verdict(verdict) => {
-                let key = (entry.who, verdict.workload, verdict.source);
-                let before = last.insert(key, (verdict.offset, at));
+    for (pos, entry) in case.entries() {
+        match entry.event {
+            JournalEvent::Up => last.retain(|(node, ..), _| *node != entry.subject),
+            JournalEvent::Verdict(verdict) => {
+                let key = (entry.subject, verdict.workload, verdict.source);
+                let before = last.insert(key, (verdict.offset, pos));
                 if let Some((offset, first)) = before.filter(|(o, _)| *o >= verdict.offset) {
-                    let what = format!("event {} was judged after {offset}", verdict.offset);
-                    return Finding::broken(entry.at, what, [first, at]);
+                    let message = format!("event {} was judged after {offset}", verdict.offset);
+                    return CheckResult::broken(entry.at, message, [first, pos]);
                 }
                 checked += 1;
             }
             _ => {}
         }
     }
-    Finding::Held(checked)
+    CheckResult::Held(checked)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_bench::{Bench, verdict};
+    use super::super::test_bench::{JournalBuilder, verdict};
     use super::*;
 
     #[test]
-    fn another_order_is_seen() {
-        let mut bench = Bench::default();
-        bench.note(0, What::Verdict(verdict(1))).note(0, What::Verdict(verdict(2)));
-        assert_eq!(bench.check(&INVARIANT), Finding::Held(2));
-        bench.note(0, What::Verdict(verdict(1)));
-        assert!(!bench.check(&INVARIANT).held());
+    fn detects_reordering() {
+        let mut bench = JournalBuilder::default();
+        bench
+            .record(0, JournalEvent::Verdict(verdict(1)))
+            .record(0, JournalEvent::Verdict(verdict(2)));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(2));
+        bench.record(0, JournalEvent::Verdict(verdict(1)));
+        assert!(!bench.check(&INVARIANT).is_held());
     }
 }

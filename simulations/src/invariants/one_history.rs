@@ -4,99 +4,99 @@
 //! leaders by term and then by node ID, so a node with a higher ID can supersede a leader within
 //! the same term.
 
-use super::{Case, Finding, Invariant};
-use crate::experiment::World;
-use crate::journal::What;
+use super::{CheckContext, CheckResult, Invariant};
+use crate::experiment::WorldKind;
+use crate::journal::JournalEvent;
 use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R3",
-    says: "one leader a term, one history on all nodes, one state at one index",
+    description: "one leader a term, one history on all nodes, one state at one index",
     source: "chaos R3; Raft, figure 3",
     bound: None,
     check,
 };
 
-fn check(case: &Case<'_>) -> Finding {
+fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut leaders: BTreeMap<u64, (Option<u32>, usize)> = BTreeMap::new();
     let mut chains: Vec<Option<(u64, usize)>> = Vec::new();
     let mut last: BTreeMap<Option<u32>, u64> = BTreeMap::new();
     let mut states: BTreeMap<u64, (u64, usize)> = BTreeMap::new();
     let mut checked = 0;
-    for (at, entry) in case.entries() {
-        match entry.what {
-            What::Leads { term } if case.plan.world == World::Virtual => {
-                let first = *leaders.entry(term).or_insert((entry.who, at));
-                if first.0 != entry.who {
-                    let what = format!("term {term} has two leaders");
-                    return Finding::broken(entry.at, what, [first.1, at]);
+    for (pos, entry) in case.entries() {
+        match entry.event {
+            JournalEvent::Leads { term } if case.plan.world == WorldKind::Virtual => {
+                let first = *leaders.entry(term).or_insert((entry.subject, pos));
+                if first.0 != entry.subject {
+                    let message = format!("term {term} has two leaders");
+                    return CheckResult::broken(entry.at, message, [first.1, pos]);
                 }
             }
-            What::Up => {
-                last.remove(&entry.who);
+            JournalEvent::Up => {
+                last.remove(&entry.subject);
             }
-            What::Applied { index, chain } | What::Installed { index, chain } => {
-                let before = last.insert(entry.who, index);
-                let next = matches!(entry.what, What::Installed { .. })
+            JournalEvent::Applied { index, chain } | JournalEvent::Installed { index, chain } => {
+                let before = last.insert(entry.subject, index);
+                let next = matches!(entry.event, JournalEvent::Installed { .. })
                     || before.is_none_or(|before| index == before + 1);
                 if !next {
-                    let what = format!("entry {index} was applied after {before:?}");
-                    return Finding::broken(entry.at, what, [at]);
+                    let message = format!("entry {index} was applied after {before:?}");
+                    return CheckResult::broken(entry.at, message, [pos]);
                 }
-                let place = index as usize;
-                if chains.len() <= place {
-                    chains.resize(place + 1, None);
+                let slot = index as usize;
+                if chains.len() <= slot {
+                    chains.resize(slot + 1, None);
                 }
-                let known = *chains[place].get_or_insert((chain, at));
-                if known.0 != chain {
-                    let what = format!("entry {index} is not the same on two nodes");
-                    return Finding::broken(entry.at, what, [known.1, at]);
+                let expected = *chains[slot].get_or_insert((chain, pos));
+                if expected.0 != chain {
+                    let message = format!("entry {index} is not the same on two nodes");
+                    return CheckResult::broken(entry.at, message, [expected.1, pos]);
                 }
                 checked += 1;
             }
-            What::State { index, digest } => {
-                let known = *states.entry(index).or_insert((digest, at));
-                if known.0 != digest {
-                    let what = format!("the state at {index} is not the same on two nodes");
-                    return Finding::broken(entry.at, what, [known.1, at]);
+            JournalEvent::State { index, digest } => {
+                let expected = *states.entry(index).or_insert((digest, pos));
+                if expected.0 != digest {
+                    let message = format!("the state at {index} is not the same on two nodes");
+                    return CheckResult::broken(entry.at, message, [expected.1, pos]);
                 }
             }
             _ => {}
         }
     }
-    Finding::Held(checked)
+    CheckResult::Held(checked)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_bench::Bench;
+    use super::super::test_bench::JournalBuilder;
     use super::*;
 
     #[test]
-    fn two_leaders_of_a_term_are_seen() {
-        let mut bench = Bench::default();
-        bench.note(0, What::Leads { term: 3 }).note(1, What::Leads { term: 4 });
-        assert!(bench.check(&INVARIANT).held());
-        bench.note(1, What::Leads { term: 3 });
-        assert!(!bench.check(&INVARIANT).held());
-        bench.plan.world = World::InProcess;
-        assert!(bench.check(&INVARIANT).held());
+    fn detects_two_leaders_in_one_term() {
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Leads { term: 3 }).record(1, JournalEvent::Leads { term: 4 });
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(1, JournalEvent::Leads { term: 3 });
+        assert!(!bench.check(&INVARIANT).is_held());
+        bench.plan.world = WorldKind::InProcess;
+        assert!(bench.check(&INVARIANT).is_held());
     }
 
     #[test]
-    fn another_entry_a_gap_and_another_state_are_seen() {
-        let applied = |index, chain| What::Applied { index, chain };
-        let mut bench = Bench::default();
-        bench.note(0, applied(1, 5)).note(1, applied(1, 5));
-        assert_eq!(bench.check(&INVARIANT), Finding::Held(2));
-        bench.note(2, applied(1, 6));
-        assert!(!bench.check(&INVARIANT).held(), "another entry");
-        let mut bench = Bench::default();
-        bench.note(0, applied(1, 5)).note(0, applied(3, 5));
-        assert!(!bench.check(&INVARIANT).held(), "a gap");
-        let mut bench = Bench::default();
-        bench.note(0, What::State { index: 9, digest: 1 });
-        bench.note(1, What::State { index: 9, digest: 2 });
-        assert!(!bench.check(&INVARIANT).held(), "another state");
+    fn detects_diverged_entry_gap_or_state() {
+        let applied = |index, chain| JournalEvent::Applied { index, chain };
+        let mut bench = JournalBuilder::default();
+        bench.record(0, applied(1, 5)).record(1, applied(1, 5));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(2));
+        bench.record(2, applied(1, 6));
+        assert!(!bench.check(&INVARIANT).is_held(), "another entry");
+        let mut bench = JournalBuilder::default();
+        bench.record(0, applied(1, 5)).record(0, applied(3, 5));
+        assert!(!bench.check(&INVARIANT).is_held(), "a gap");
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::State { index: 9, digest: 1 });
+        bench.record(1, JournalEvent::State { index: 9, digest: 2 });
+        assert!(!bench.check(&INVARIANT).is_held(), "another state");
     }
 }

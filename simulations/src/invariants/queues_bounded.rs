@@ -1,42 +1,42 @@
 //! M1: no queue ever exceeds its limit.
 
-use super::{Case, Finding, Invariant};
-use crate::journal::What;
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M1",
-    says: "no queue outgrows its limit",
+    description: "no queue outgrows its limit",
     source: "chaos M1; design 3, everything is bounded",
     bound: None,
     check,
 };
 
-fn check(case: &Case<'_>) -> Finding {
+fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut checked = 0;
-    for (at, entry) in case.entries() {
-        if let What::Queue { name, most, limit } = entry.what {
+    for (pos, entry) in case.entries() {
+        if let JournalEvent::Queue { name, peak, limit } = entry.event {
             checked += 1;
-            if most > limit {
-                let what = format!("{most} were in the queue of {name}, its limit is {limit}");
-                return Finding::broken(entry.at, what, [at]);
+            if peak > limit {
+                let message = format!("{peak} were in the queue of {name}, its limit is {limit}");
+                return CheckResult::broken(entry.at, message, [pos]);
             }
         }
     }
-    Finding::Held(checked)
+    CheckResult::Held(checked)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_bench::Bench;
+    use super::super::test_bench::JournalBuilder;
     use super::*;
 
     #[test]
-    fn a_queue_without_a_bound_is_seen() {
-        let queue = |most| What::Queue { name: "detection", most, limit: 8 };
-        let mut bench = Bench::default();
-        bench.note(0, queue(8));
-        assert!(bench.check(&INVARIANT).held());
-        bench.note(0, queue(9));
-        assert!(!bench.check(&INVARIANT).held());
+    fn detects_queue_over_limit() {
+        let queue = |peak| JournalEvent::Queue { name: "detection", peak, limit: 8 };
+        let mut bench = JournalBuilder::default();
+        bench.record(0, queue(8));
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(0, queue(9));
+        assert!(!bench.check(&INVARIANT).is_held());
     }
 }

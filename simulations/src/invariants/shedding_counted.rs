@@ -1,53 +1,53 @@
 //! M2: every offered event is counted as accepted or shed, and finished batches release their
 //! capacity.
 
-use super::{Case, Finding, Invariant};
-use crate::journal::What;
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M2",
-    says: "offered = accepted + shed as the node counts it, and room is held for what is in hand",
+    description: "offered = accepted + shed as the node counts it, and room is held for what is in hand",
     source: "chaos M2; design 4, admission",
     bound: None,
     check,
 };
 
-fn check(case: &Case<'_>) -> Finding {
+fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut checked = 0;
-    for (at, entry) in case.entries() {
-        if let What::Admitted { offered, accepted, shed, counted, rooms } = entry.what {
+    for (pos, entry) in case.entries() {
+        if let JournalEvent::Admitted { offered, accepted, shed, counted, rooms } = entry.event {
             checked += 1;
             if offered != accepted + shed || counted != (offered, accepted, shed) {
-                let what = format!(
+                let message = format!(
                     "offered {offered}, accepted {accepted}, shed {shed}; counted {counted:?}"
                 );
-                return Finding::broken(entry.at, what, [at]);
+                return CheckResult::broken(entry.at, message, [pos]);
             }
-            let (held, in_hand) = rooms;
-            if held != in_hand {
-                let what = format!("room is held for {held} batches, {in_hand} are in hand");
-                return Finding::broken(entry.at, what, [at]);
+            let (held, in_flight) = rooms;
+            if held != in_flight {
+                let message = format!("room is held for {held} batches, {in_flight} are in hand");
+                return CheckResult::broken(entry.at, message, [pos]);
             }
         }
     }
-    Finding::Held(checked)
+    CheckResult::Held(checked)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_bench::Bench;
+    use super::super::test_bench::JournalBuilder;
     use super::*;
 
     #[test]
-    fn shedding_that_is_not_counted_is_seen() {
+    fn detects_uncounted_shedding_or_leaked_capacity() {
         let admitted = |counted, rooms| {
             let (offered, accepted, shed) = (9, 7, 2);
-            What::Admitted { offered, accepted, shed, counted, rooms }
+            JournalEvent::Admitted { offered, accepted, shed, counted, rooms }
         };
-        let held = |what| {
-            let mut bench = Bench::default();
-            bench.note(0, what);
-            bench.check(&INVARIANT).held()
+        let held = |event| {
+            let mut bench = JournalBuilder::default();
+            bench.record(0, event);
+            bench.check(&INVARIANT).is_held()
         };
         assert!(held(admitted((9, 7, 2), (1, 1))));
         assert!(!held(admitted((9, 7, 1), (1, 1))), "one was shed in silence");

@@ -1,42 +1,42 @@
 //! D3: the ensemble decides if and only if at least two of its voters responded.
 
-use super::{Case, Finding, Invariant};
-use crate::journal::{Source, What};
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{Decider, JournalEvent};
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D3",
-    says: "the voters decide only where at least two of them answered",
+    description: "the voters decide only where at least two of them answered",
     source: "design 1, ensemble vote",
     bound: None,
     check,
 };
 
-fn check(case: &Case<'_>) -> Finding {
+fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut checked = 0;
-    for (at, entry) in case.entries() {
-        if let What::Verdict(verdict) = entry.what {
+    for (pos, entry) in case.entries() {
+        if let JournalEvent::Verdict(verdict) = entry.event {
             checked += 1;
-            if (verdict.by == Source::Ml) != (verdict.voted >= 2) {
-                let what = format!("{:?} decided with {} voters", verdict.by, verdict.voted);
-                return Finding::broken(entry.at, what, [at]);
+            if (verdict.by == Decider::Ml) != (verdict.voted >= 2) {
+                let message = format!("{:?} decided with {} voters", verdict.by, verdict.voted);
+                return CheckResult::broken(entry.at, message, [pos]);
             }
         }
     }
-    Finding::Held(checked)
+    CheckResult::Held(checked)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_bench::{Bench, verdict};
+    use super::super::test_bench::{JournalBuilder, verdict};
     use super::*;
-    use crate::journal::Judged;
+    use crate::journal::VerdictRecord;
 
     #[test]
-    fn a_vote_of_one_is_seen() {
-        let mut bench = Bench::default();
-        bench.note(0, What::Verdict(Judged { voted: 2, ..verdict(1) }));
-        assert!(bench.check(&INVARIANT).held());
-        bench.note(0, What::Verdict(Judged { voted: 1, ..verdict(2) }));
-        assert!(!bench.check(&INVARIANT).held());
+    fn detects_decision_by_single_voter() {
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Verdict(VerdictRecord { voted: 2, ..verdict(1) }));
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(0, JournalEvent::Verdict(VerdictRecord { voted: 1, ..verdict(2) }));
+        assert!(!bench.check(&INVARIANT).is_held());
     }
 }

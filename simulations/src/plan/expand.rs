@@ -1,22 +1,22 @@
 //! Expands an experiment and a seed into a plan.
 
 use super::{
-    Action, MILLI, Micros, Plan, PlannedFault, PlannedLink, PlannedNode, PlannedWorkload, SECOND,
-    Scope, Tuning, When, swarm,
+    FaultAction, FaultStart, LinkScope, MILLI, Micros, Plan, PlannedFault, PlannedLink,
+    PlannedNode, PlannedWorkload, SECOND, Tuning, swarm,
 };
 use crate::experiment::{
-    Experiment, FaultOptions, Kind, Link, Rate, Span, Target, Topology, Workload, World,
-    signed_micros,
+    DurationRange, Experiment, FaultKind, FaultOptions, Link, Rate, Target, Topology, Workload,
+    WorldKind, signed_micros,
 };
+use domain::entropy::Rng;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use threat::entropy::Rng;
 
 /// The link within a region: two racks in one building.
-pub(super) const NEAR: PlannedLink = PlannedLink { delay: 150, jitter: 100, loss: 0.0 };
+pub(super) const LOCAL_LINK: PlannedLink = PlannedLink { delay: 150, jitter: 100, loss: 0.0 };
 
 /// The default link between regions: two buildings in one city.
-pub(super) const CITY: PlannedLink = PlannedLink { delay: 500, jitter: 200, loss: 0.0 };
+pub(super) const METRO_LINK: PlannedLink = PlannedLink { delay: 500, jitter: 200, loss: 0.0 };
 
 pub(super) fn micros(duration: Duration) -> Micros {
     duration.as_micros() as Micros
@@ -30,13 +30,13 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
     let topology = if sizes { swarm::topology(&mut rng) } else { experiment.topology.clone() };
     let regions: Vec<String> = topology.regions.keys().cloned().collect();
     let links = links(&regions, &experiment.links, &mut Rng::fork(seed, "links"));
-    let usual = || Tuning { consensus: profile(&links), ..Tuning::default() };
-    let tuning = experiment.tuning.clone().unwrap_or_else(usual);
+    let default_tuning = || Tuning { consensus: profile(&links), ..Tuning::default() };
+    let tuning = experiment.tuning.clone().unwrap_or_else(default_tuning);
     let mut plan = Plan {
         experiment: experiment.name.clone(),
         seed,
         world: match experiment.world {
-            World::All => World::Virtual,
+            WorldKind::All => WorldKind::Virtual,
             one => one,
         },
         duration: micros(experiment.duration),
@@ -61,28 +61,28 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
     }
     if let Some(swarm) = swarm {
         if swarm.loads {
-            swarm::loads(&mut plan, &mut Rng::fork(seed, "loads"));
+            swarm::scale_loads(&mut plan, &mut Rng::fork(seed, "loads"));
         }
-        swarm::draw(swarm, &mut plan, &mut rng);
-        swarm::recipes(swarm, &mut plan, &mut Rng::fork(seed, "recipes"));
+        swarm::add_random_faults(swarm, &mut plan, &mut rng);
+        swarm::add_scenarios(swarm, &mut plan, &mut Rng::fork(seed, "recipes"));
     }
     plan
 }
 
 /// Picks the Raft timeouts for the slowest link, as a real cluster would.
 fn profile(links: &[Vec<PlannedLink>]) -> (Micros, Micros, Micros) {
-    let widest = links.iter().flatten().map(|l| l.delay + l.jitter).max().unwrap_or_default();
-    let of = |heartbeat, min, max| (heartbeat * MILLI, min * MILLI, max * MILLI);
-    match widest * 2 / MILLI {
-        0..=25 => of(50, 200, 400),
-        26..=100 => of(250, 800, 1_500),
-        _ => of(400, 1_300, 2_500),
+    let slowest = links.iter().flatten().map(|l| l.delay + l.jitter).max().unwrap_or_default();
+    let millis = |heartbeat, min, max| (heartbeat * MILLI, min * MILLI, max * MILLI);
+    match slowest * 2 / MILLI {
+        0..=25 => millis(50, 200, 400),
+        26..=100 => millis(250, 800, 1_500),
+        _ => millis(400, 1_300, 2_500),
     }
 }
 
 fn nodes(topology: &Topology, regions: &[String]) -> Vec<PlannedNode> {
-    let votes = topology.votes();
-    let of = |(region, name): (usize, &String)| {
+    let votes = topology.voters_by_region();
+    let region_nodes = |(region, name): (usize, &String)| {
         let voters = votes.get(name).copied().unwrap_or_default();
         let count = topology.regions.get(name).copied().unwrap_or_default();
         let name = name.clone();
@@ -92,17 +92,18 @@ fn nodes(topology: &Topology, regions: &[String]) -> Vec<PlannedNode> {
             voter: n < voters,
         })
     };
-    regions.iter().enumerate().flat_map(of).collect()
+    regions.iter().enumerate().flat_map(region_nodes).collect()
 }
 
-fn links(regions: &[String], said: &[Link], rng: &mut Rng) -> Vec<Vec<PlannedLink>> {
-    let place = |name: &String| regions.iter().position(|r| r == name);
-    let row = |from| (0..regions.len()).map(move |to| if from == to { NEAR } else { CITY });
+fn links(regions: &[String], configured: &[Link], rng: &mut Rng) -> Vec<Vec<PlannedLink>> {
+    let index_of = |name: &String| regions.iter().position(|r| r == name);
+    let row =
+        |from| (0..regions.len()).map(move |to| if from == to { LOCAL_LINK } else { METRO_LINK });
     let mut links: Vec<Vec<PlannedLink>> =
         (0..regions.len()).map(|from| row(from).collect()).collect();
-    for link in said {
-        let delay = micros(link.delay.draw(rng));
-        let (Some(from), Some(to)) = (place(&link.from), place(&link.to)) else { continue };
+    for link in configured {
+        let delay = micros(link.delay.sample(rng));
+        let (Some(from), Some(to)) = (index_of(&link.from), index_of(&link.to)) else { continue };
         let planned = PlannedLink { delay, jitter: micros(link.jitter), loss: link.loss / 100.0 };
         links[from][to] = planned;
         if link.both {
@@ -112,19 +113,28 @@ fn links(regions: &[String], said: &[Link], rng: &mut Rng) -> Vec<Vec<PlannedLin
     links
 }
 
-fn workload(said: &Workload) -> PlannedWorkload {
-    let Workload { kind, rate, clients, batch, keys, zipf, mix, ref only } = *said;
+fn workload(config: &Workload) -> PlannedWorkload {
+    let Workload { kind, rate, clients, batch, keys, zipf, mix, ref only } = *config;
     let only = only.clone();
-    PlannedWorkload { kind, every: every(clients, rate), clients, batch, keys, zipf, mix, only }
+    PlannedWorkload {
+        kind,
+        every: client_interval(clients, rate),
+        clients,
+        batch,
+        keys,
+        zipf,
+        mix,
+        only,
+    }
 }
 
 /// Returns the interval between one client's operations, when `clients` clients share `rate`.
-pub(super) fn every(clients: u32, rate: Rate) -> Micros {
+pub(super) fn client_interval(clients: u32, rate: Rate) -> Micros {
     (f64::from(clients) / rate.0 * SECOND as f64).max(1.0) as Micros
 }
 
 /// Resolves a node or region name to node indices.
-fn named(plan: &Plan, name: &str) -> Vec<usize> {
+fn resolve_nodes(plan: &Plan, name: &str) -> Vec<usize> {
     let fits = |node: &PlannedNode| node.name == name || plan.regions[node.region] == name;
     plan.nodes.iter().enumerate().filter(|(_, node)| fits(node)).map(|(at, _)| at).collect()
 }
@@ -133,62 +143,66 @@ fn fault(
     plan: &Plan,
     ids: &BTreeMap<String, usize>,
     id: &str,
-    said: &FaultOptions,
+    options: &FaultOptions,
     rng: &mut Rng,
 ) -> Option<PlannedFault> {
-    let mut draw = |span: Option<Span>| span.map(|s| micros(s.draw(rng)));
-    let plus = draw(said.plus).unwrap_or_default();
-    let when = match (&said.on, &said.after) {
-        (Some(moment), _) => When::On(*moment, plus, said.times.unwrap_or(1)),
-        (_, Some(after)) => When::After(*ids.get(after)?, plus),
-        _ => When::At(draw(said.at)? + plus),
+    let mut draw = |span: Option<DurationRange>| span.map(|s| micros(s.sample(rng)));
+    let plus = draw(options.plus).unwrap_or_default();
+    let when = match (&options.on, &options.after) {
+        (Some(moment), _) => FaultStart::On(*moment, plus, options.times.unwrap_or(1)),
+        (_, Some(after)) => FaultStart::After(*ids.get(after)?, plus),
+        _ => FaultStart::At(draw(options.at)? + plus),
     };
-    let lasts = draw(said.lasts).unwrap_or_default();
-    let (delay, period) = (draw(said.delay), draw(said.period));
-    let restart = draw(said.restart);
-    let share = said.percent.unwrap_or(100.0) / 100.0;
-    let side = |s: &String| s.split('+').flat_map(|name| named(plan, name)).collect();
-    let scope = match said.shape {
-        Some(shape) => Scope::Shape(shape, said.target.clone()),
-        None if !said.sides.is_empty() => Scope::Sides(said.sides.iter().map(side).collect()),
-        None => Scope::Of(said.target.clone()),
+    let lasts = draw(options.lasts).unwrap_or_default();
+    let (delay, period) = (draw(options.delay), draw(options.period));
+    let restart = draw(options.restart);
+    let fraction = options.percent.unwrap_or(100.0) / 100.0;
+    let side = |s: &String| s.split('+').flat_map(|name| resolve_nodes(plan, name)).collect();
+    let scope = match options.shape {
+        Some(shape) => LinkScope::Shape(shape, options.target.clone()),
+        None if !options.sides.is_empty() => {
+            LinkScope::Sides(options.sides.iter().map(side).collect())
+        }
+        None => LinkScope::Of(options.target.clone()),
     };
-    let target = said.target.clone().unwrap_or(Target::All);
-    let action = match said.kind {
-        Kind::Partition => Action::Partition(scope, said.direction),
-        Kind::Flap => Action::Flap(scope, said.direction, period?),
-        Kind::Delay => Action::Delay(scope, delay?),
-        Kind::Loss => Action::Loss(scope, share),
-        Kind::Duplicate => Action::Duplicate(scope, share),
-        Kind::Reorder => Action::Reorder(scope, share),
-        Kind::Bandwidth => Action::Bandwidth(scope, said.kbit?),
-        Kind::Clog => Action::Clog(scope),
-        Kind::Reset => Action::Reset(scope),
-        Kind::HalfOpen => Action::HalfOpen(scope),
-        Kind::Kill => Action::Kill(target, restart),
-        Kind::Pause => Action::Pause(target),
-        Kind::PowerCut => Action::PowerCut(target, restart),
-        Kind::DiskSlow => Action::DiskSlow(target, delay?),
-        Kind::DiskError => Action::DiskError(target, restart),
-        Kind::DiskFull => Action::DiskFull(target),
-        Kind::DiskRot => Action::DiskRot(target, restart),
-        Kind::DiskLost => Action::DiskLost(target, restart),
-        Kind::ClockStep => Action::ClockStep(target, signed_micros(said.by.as_deref()?)?),
-        Kind::ClockDrift => Action::ClockDrift(target, said.ppm?),
-        Kind::ActorKill => Action::ActorKill(target, share),
-        Kind::ActorHang => Action::ActorHang(target, share),
-        Kind::Burst => Action::Burst(said.factor?),
-        Kind::BadInput => Action::BadInput,
-        Kind::BrokenModel => Action::BrokenModel(target),
-        Kind::Drain => Action::Drain(target),
-        Kind::Strangers => Action::Strangers(target),
-        Kind::Corrupt => Action::Corrupt(scope, share),
-        Kind::NewCertificates => Action::NewCertificates(target),
-        Kind::CpuLimit => Action::CpuLimit(target, share),
-        Kind::MemoryLimit => Action::MemoryLimit(target, said.mib?),
-        Kind::Upgrade => Action::Upgrade(target, restart),
-        Kind::DoubleStart => Action::DoubleStart(target),
-        Kind::Zombie => Action::Zombie(target),
+    let target = options.target.clone().unwrap_or(Target::All);
+    let action = match options.kind {
+        FaultKind::Partition => FaultAction::Partition(scope, options.direction),
+        FaultKind::Flap => FaultAction::Flap(scope, options.direction, period?),
+        FaultKind::Delay => FaultAction::Delay(scope, delay?),
+        FaultKind::Loss => FaultAction::Loss(scope, fraction),
+        FaultKind::Duplicate => FaultAction::Duplicate(scope, fraction),
+        FaultKind::Reorder => FaultAction::Reorder(scope, fraction),
+        FaultKind::Bandwidth => FaultAction::Bandwidth(scope, options.kbit?),
+        FaultKind::Clog => FaultAction::Clog(scope),
+        FaultKind::Reset => FaultAction::Reset(scope),
+        FaultKind::HalfOpen => FaultAction::HalfOpen(scope),
+        FaultKind::Kill => FaultAction::Kill(target, restart),
+        FaultKind::Pause => FaultAction::Pause(target),
+        FaultKind::PowerCut => FaultAction::PowerCut(target, restart),
+        FaultKind::DiskSlow => FaultAction::DiskSlow(target, delay?),
+        FaultKind::DiskError => FaultAction::DiskError(target, restart),
+        FaultKind::DiskFull => FaultAction::DiskFull(target),
+        FaultKind::DiskRot => FaultAction::DiskRot(target, restart),
+        FaultKind::DiskLost => FaultAction::DiskLost(target, restart),
+        FaultKind::ClockStep => {
+            FaultAction::ClockStep(target, signed_micros(options.by.as_deref()?)?)
+        }
+        FaultKind::ClockDrift => FaultAction::ClockDrift(target, options.ppm?),
+        FaultKind::ActorKill => FaultAction::ActorKill(target, fraction),
+        FaultKind::ActorHang => FaultAction::ActorHang(target, fraction),
+        FaultKind::Burst => FaultAction::Burst(options.factor?),
+        FaultKind::BadInput => FaultAction::BadInput,
+        FaultKind::BrokenModel => FaultAction::BrokenModel(target),
+        FaultKind::Drain => FaultAction::Drain(target),
+        FaultKind::Intruders => FaultAction::Intruders(target),
+        FaultKind::Corrupt => FaultAction::Corrupt(scope, fraction),
+        FaultKind::NewCertificates => FaultAction::NewCertificates(target),
+        FaultKind::CpuLimit => FaultAction::CpuLimit(target, fraction),
+        FaultKind::MemoryLimit => FaultAction::MemoryLimit(target, options.mib?),
+        FaultKind::Upgrade => FaultAction::Upgrade(target, restart),
+        FaultKind::DoubleStart => FaultAction::DoubleStart(target),
+        FaultKind::Zombie => FaultAction::Zombie(target),
     };
     Some(PlannedFault { id: id.into(), when, lasts, action })
 }

@@ -3,23 +3,23 @@
 
 use super::Error;
 use super::harness::Harness;
-use crate::journal::What;
-use crate::operations::remove;
-use crate::plan::{Action, Micros, SECOND};
-use crate::whom::Whom as _;
+use crate::journal::JournalEvent;
+use crate::operations::remove_member;
+use crate::plan::{FaultAction, Micros, SECOND};
+use crate::targeting::TargetResolver as _;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Random stream ID.
-const ROT: u64 = 130;
+const ROT_STREAM: u64 = 130;
 
 /// Tracks lost and corrupted disks.
 #[derive(Debug, Default)]
-pub struct BadDisks {
+pub struct DiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.
-    pub reborn: BTreeSet<usize>,
+    pub lost: BTreeSet<usize>,
     /// Nodes with a corrupted disk.
-    pub rotten: BTreeSet<usize>,
+    pub corrupted: BTreeSet<usize>,
     /// Nodes that were removed from the cluster but still have their old state.
     zombies: BTreeSet<usize>,
 }
@@ -27,32 +27,32 @@ pub struct BadDisks {
 impl Harness<'_> {
     /// Kills a node ahead of a disk loss. Returns `false`, and does nothing, if too few voters
     /// would keep their disks for a quorum.
-    fn end_for_disk(&mut self, node: usize) -> bool {
-        if !self.can_spare_disk(node, &self.bad_disks.reborn) {
+    fn stop_for_disk_loss(&mut self, node: usize) -> bool {
+        if !self.can_spare_disk(node, &self.bad_disks.lost) {
             return false;
         }
-        self.end(node);
-        self.bad_disks.reborn.insert(node);
+        self.kill(node);
+        self.bad_disks.lost.insert(node);
         true
     }
 
     /// Applies a disk loss, bit rot or zombie fault to a node. Returns whether it could be applied.
-    pub(super) fn spoil_disk(&mut self, node: usize, how: &Action) -> Result<bool, Error> {
-        if !self.end_for_disk(node) {
+    pub(super) fn damage_disk(&mut self, node: usize, action: &FaultAction) -> Result<bool, Error> {
+        if !self.stop_for_disk_loss(node) {
             return Ok(false);
         }
-        match how {
-            Action::DiskRot(_, restart) => {
-                let (space, disk) = self.disk(node);
-                let life = self.cluster.nodes[node].life;
-                disk.rot(&space, self.plan.draw(ROT, node as u64, life.into()))?;
-                self.bad_disks.rotten.insert(node);
+        match action {
+            FaultAction::DiskRot(_, restart) => {
+                let (namespace, disk) = self.disk(node);
+                let incarnation = self.cluster.nodes[node].incarnation;
+                disk.rot(&namespace, self.plan.draw(ROT_STREAM, node as u64, incarnation.into()))?;
+                self.bad_disks.corrupted.insert(node);
                 // A node without a restart delay still comes back for the liveness phase.
-                let until = self.plan.duration.saturating_sub(self.shared.record.now());
+                let until = self.plan.duration.saturating_sub(self.shared.recorder.now());
                 self.restart_all(&[node], Some(restart.unwrap_or(until)));
             }
-            Action::DiskLost(_, restart) => {
-                self.empty_disk(node)?;
+            FaultAction::DiskLost(_, restart) => {
+                self.wipe_disk(node)?;
                 self.remove(node, *restart)?;
             }
             _ => {
@@ -65,13 +65,13 @@ impl Harness<'_> {
 
     /// Replaces the disk of a node that has exited if the disk is corrupted, as an operator would.
     /// Returns whether it did.
-    pub(super) fn refuses_disk(&mut self, node: usize) -> Result<bool, Error> {
-        let rotten = self.bad_disks.rotten.contains(&node);
-        if rotten {
-            self.empty_disk(node)?;
+    pub(super) fn replace_corrupted_disk(&mut self, node: usize) -> Result<bool, Error> {
+        let corrupted = self.bad_disks.corrupted.contains(&node);
+        if corrupted {
+            self.wipe_disk(node)?;
             self.remove(node, Some(0))?;
         }
-        Ok(rotten)
+        Ok(corrupted)
     }
 
     /// Gives a zombie a new identity, unless it already has one.
@@ -79,19 +79,19 @@ impl Harness<'_> {
         if !self.bad_disks.zombies.contains(&node) {
             return Ok(());
         }
-        if self.cluster.nodes[node].is_there() {
-            self.end(node);
+        if self.cluster.nodes[node].is_alive() {
+            self.kill(node);
             self.restart_all(&[node], Some(SECOND));
         }
-        self.empty_disk(node)
+        self.wipe_disk(node)
     }
 
-    fn empty_disk(&mut self, node: usize) -> Result<(), Error> {
-        let (space, disk) = self.disk(node);
-        disk.lose(&space)?;
+    fn wipe_disk(&mut self, node: usize) -> Result<(), Error> {
+        let (namespace, disk) = self.disk(node);
+        disk.wipe(&namespace)?;
         self.bad_disks.zombies.remove(&node);
-        self.bad_disks.rotten.remove(&node);
-        self.note(node, What::Reborn);
+        self.bad_disks.corrupted.remove(&node);
+        self.record(node, JournalEvent::DiskReplaced);
         Ok(())
     }
 
@@ -99,20 +99,21 @@ impl Harness<'_> {
     /// node restarts once that is done and `restart` has elapsed.
     fn remove(&self, node: usize, restart: Option<Micros>) -> Result<(), Error> {
         let name = self.cluster.nodes[node].name.clone();
-        let (fabric, addresses) = (self.fabric()?, Arc::clone(&self.cluster.addresses));
+        let (transport, addresses) = (self.new_transport()?, Arc::clone(&self.cluster.addresses));
         let shared = Arc::clone(&self.shared);
-        let life = self.cluster.nodes[node].life;
+        let incarnation = self.cluster.nodes[node].incarnation;
         // A node without a restart delay still comes back for the liveness phase.
-        let again = restart.map_or(self.plan.duration, |after| self.shared.record.now() + after);
+        let restart_at =
+            restart.map_or(self.plan.duration, |after| self.shared.recorder.now() + after);
         let restarts = self.restarts.clone();
-        self.cluster.asker.start(async move {
-            if let Err(reason) = remove(&fabric, &addresses, &name).await {
-                let what = format!("{name}, which is lost, was not removed: {reason}");
-                shared.record.note(None, What::Doubt(what));
+        self.cluster.clients.spawn(async move {
+            if let Err(reason) = remove_member(&transport, &addresses, &name).await {
+                let message = format!("{name}, which is lost, was not removed: {reason}");
+                shared.recorder.record(None, JournalEvent::Inconclusive(message));
                 return;
             }
-            tokio::time::sleep(shared.record.until(again)).await;
-            let _over = restarts.send((node, life));
+            tokio::time::sleep(shared.recorder.until(restart_at)).await;
+            let _over = restarts.send((node, incarnation));
         });
         Ok(())
     }

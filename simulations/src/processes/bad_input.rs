@@ -1,42 +1,42 @@
 //! Faults that send corrupted logs or deploy models that flag every event as an attack.
 
 use super::Error;
-use super::harness::{Due, Harness};
+use super::harness::{Harness, HarnessEvent};
 use super::orders::propose;
 use crate::experiment::Target;
-use crate::journal::What;
-use crate::{learnt, vandals};
-use cluster::fabric::Fabric;
-use models::rollout::asking::{ask, register};
+use crate::journal::JournalEvent;
+use crate::{damaged_logs, learnt};
+use cluster::transport::Transport;
+use coordination::control_log::Command;
+use domain::Text;
+use models::rollout::client::{call, register};
 use models::rollout::message::{ModelRequest, ModelResponse};
-use regions::control_log::Command;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::Text;
 use tokio::time::{sleep, timeout};
 
 /// Time allowed for a region to start using a bundle.
-const ROLLS_OUT: Duration = Duration::from_secs(10);
+const ROLLOUT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Interval and timeout for polling a bundle's rollout status.
-const LOOK: Duration = Duration::from_millis(200);
-const PATIENCE: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Harness<'_> {
     /// Sends the next corrupted log if the fault is still active.
     pub(super) fn send_damaged(&mut self, at: usize) -> Result<(), Error> {
-        if self.schedule.hit(at).is_none() {
+        if self.schedule.affected_nodes(at).is_none() {
             return Ok(());
         }
-        let (fabric, nodes) = (self.fabric()?, self.cluster.addresses.to_vec());
+        let (transport, nodes) = (self.new_transport()?, self.cluster.addresses.to_vec());
         let (shared, plan) = (Arc::clone(&self.shared), self.plan.clone());
-        let now = shared.record.now();
-        self.cluster.asker.start(async move {
-            if let Some(what) = vandals::send(&fabric, nodes, &plan, (at, now)).await {
-                shared.record.note(None, what);
+        let now = shared.recorder.now();
+        self.cluster.clients.spawn(async move {
+            if let Some(event) = damaged_logs::send(&transport, nodes, &plan, (at, now)).await {
+                shared.recorder.record(None, event);
             }
         });
-        self.after(vandals::EVERY, Due::Knocks(at));
+        self.after(damaged_logs::SEND_INTERVAL, HarnessEvent::Attempt(at));
         Ok(())
     }
 
@@ -44,29 +44,29 @@ impl Harness<'_> {
     /// its rollback.
     pub(super) fn break_models(&self, at: usize, region: &Target) -> Result<(), Error> {
         let Target::Region(region) = region else { return Ok(()) };
-        let (fabric, addresses) = (self.fabric()?, Arc::clone(&self.cluster.addresses));
+        let (transport, addresses) = (self.new_transport()?, Arc::clone(&self.cluster.addresses));
         let (shared, region) = (Arc::clone(&self.shared), Text::from(region.as_str()));
-        let made = learnt::learnt().and_then(|bundle| learnt::broken(&bundle));
-        self.cluster.asker.start(async move {
-            let used = match made {
+        let encoded = learnt::trained_bundle().and_then(|bundle| learnt::broken_bundle(&bundle));
+        self.cluster.clients.spawn(async move {
+            let used = match encoded {
                 Ok(bytes) => {
-                    let rolls_out = roll_out(&fabric, &addresses, &bytes, region);
+                    let rollout = roll_out(&transport, &addresses, &bytes, region);
                     // A bundle that was rolled back in the shadow stage is never accepted.
                     let late = |_| Err("no region was given them in time".into());
-                    timeout(ROLLS_OUT, rolls_out).await.unwrap_or_else(late)
+                    timeout(ROLLOUT_TIMEOUT, rollout).await.unwrap_or_else(late)
                 }
                 Err(error) => Err(error),
             };
             match used {
                 Ok(version) => {
-                    shared.record.note(None, What::BadModels(version));
-                    until_taken_back(&fabric, &addresses, version).await;
-                    shared.record.note(None, What::BadModelsGone(version));
+                    shared.recorder.record(None, JournalEvent::BadModels(version));
+                    wait_for_rollback(&transport, &addresses, version).await;
+                    shared.recorder.record(None, JournalEvent::BadModelsGone(version));
                 }
                 Err(error) => {
-                    let what = format!("models are not used: {error}");
-                    shared.record.note(None, What::Doubt(what));
-                    shared.record.note(None, What::FaultMissed { fault: at });
+                    let message = format!("models are not used: {error}");
+                    shared.recorder.record(None, JournalEvent::Inconclusive(message));
+                    shared.recorder.record(None, JournalEvent::FaultMissed { fault: at });
                 }
             }
         });
@@ -76,34 +76,35 @@ impl Harness<'_> {
 
 /// Rolls a bundle out to a region as a canary. Returns its version.
 async fn roll_out(
-    fabric: &Fabric,
+    transport: &Transport,
     addresses: &[String],
     bytes: &[u8],
     region: Text,
 ) -> Result<u64, String> {
     let first = addresses.first().ok_or("there are no nodes")?;
-    let version = register(fabric, first, bytes, false).await.map_err(|e| e.to_string())?;
+    let version = register(transport, first, bytes, false).await.map_err(|e| e.to_string())?;
     let evidence = || Text::from("a trial");
     let shadow = Command::ShadowBundle { version, evidence: evidence() };
-    if !propose(fabric, addresses, shadow).await {
+    if !propose(transport, addresses, shadow).await {
         return Err("the bundle may not be tried".into());
     }
     // Retry until the nodes have fetched and tested the bundle.
     let canary = Command::CanaryBundle { version, region, evidence: evidence() };
-    while !propose(fabric, addresses, canary.clone()).await {
-        sleep(LOOK).await;
+    while !propose(transport, addresses, canary.clone()).await {
+        sleep(POLL_INTERVAL).await;
     }
     Ok(version)
 }
 
-async fn until_taken_back(fabric: &Fabric, addresses: &[String], version: u64) {
+async fn wait_for_rollback(transport: &Transport, addresses: &[String], version: u64) {
     for address in addresses.iter().cycle() {
-        let asked = timeout(PATIENCE, ask(fabric, address, &ModelRequest::Standing, &[])).await;
-        if let Ok(Ok(ModelResponse::Standing(standing))) = asked
-            && standing.bundles.get(&version).is_some_and(|b| b.stage == "rolled back")
+        let response =
+            timeout(REQUEST_TIMEOUT, call(transport, address, &ModelRequest::Status, &[])).await;
+        if let Ok(Ok(ModelResponse::Status(status))) = response
+            && status.bundles.get(&version).is_some_and(|b| b.stage == "rolled back")
         {
             return;
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
 }

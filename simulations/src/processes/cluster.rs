@@ -1,23 +1,23 @@
 //! Sets up and tears down a cluster of real nodes in separate namespaces.
 
-use super::asker::Asker;
-use super::cores::{self, Cores};
+use super::capabilities::HostCapabilities;
+use super::cgroup::{self, CpuCgroup};
+use super::client_runtime::ClientRuntime;
 use super::disk::Disk;
 use super::emulator::{Emulator, address};
-use super::means::Means;
-use super::node::Node;
-use super::queue::Queue;
-use super::space::Space;
-use super::syncs::Syncs;
+use super::namespace::Namespace;
+use super::node::NodeProcess;
+use super::queue::PacketQueue;
+use super::sync_delay::SyncDelay;
 use super::{Error, sys};
+use crate::intruders::{IntruderConfig, Intruders, OTHER_CLUSTER};
 use crate::plan::{Micros, Plan, PlannedLink};
-use crate::strangers::{Known, OTHER, Strangers};
-use admin::adapters::cluster_files::write_made;
-use admin::config::Template;
+use admin::adapters::cluster_files::write_key_pair;
+use admin::config::NodeConfigTemplate;
 use admin::operator;
-use cluster::control::{ControlRequest, ControlResponse, NodeStatus, ask};
-use cluster::fabric::{Fabric, Identity, Transport, authority};
-use cluster::tcp::Tcp;
+use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call};
+use cluster::tcp::TcpConnector;
+use cluster::transport::{Connector, Identity, Transport, authority};
 use host::clock::now;
 use host::files;
 use rustix::process::Signal;
@@ -28,46 +28,46 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-const NAME: &str = "chaos";
+const CLUSTER_NAME: &str = "chaos";
 
 /// The port on which every node listens.
 const PORT: u16 = 7800;
 
 /// Certificate lifetime.
-const LIFE: Duration = Duration::from_secs(24 * 3_600);
+const CERTIFICATE_LIFETIME: Duration = Duration::from_secs(24 * 3_600);
 
 /// Time allowed for all nodes to join and take ownership of their workloads.
-const READY_TIME: Duration = Duration::from_secs(90);
+const READY_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The link between clients and nodes, which faults never affect.
-const NEAR: PlannedLink = PlannedLink { delay: 120, jitter: 0, loss: 0.0 };
+const CLIENT_LINK: PlannedLink = PlannedLink { delay: 120, jitter: 0, loss: 0.0 };
 
 /// Random stream ID.
-const FOUNDS: u64 = 72;
+const BOOTSTRAP_STREAM: u64 = 72;
 
 /// Name prefix of directories and cgroups. It is followed by the harness's PID, and then the seed
 /// or node name.
-pub const FOLDER: &str = "watchfire-simulate-";
+pub const DIR_PREFIX: &str = "watchfire-simulate-";
 
 /// The temporary directory of a run. It is removed on drop unless `keep` is set.
-pub struct Folder {
+pub struct RunDir {
     pub path: PathBuf,
     pub keep: bool,
 }
 
-impl Folder {
+impl RunDir {
     /// Creates the directory, after removing the leftovers of killed harnesses.
-    fn make(seed: u64) -> Result<Self, Error> {
-        let all = std::env::temp_dir();
-        sweep(&all, |folder| std::fs::remove_dir_all(folder));
-        cores::tidy();
-        let path = all.join(format!("{FOLDER}{}-{seed}", std::process::id()));
+    fn create(seed: u64) -> Result<Self, Error> {
+        let root = std::env::temp_dir();
+        sweep(&root, |dir| std::fs::remove_dir_all(dir));
+        cgroup::remove_stale();
+        let path = root.join(format!("{DIR_PREFIX}{}-{seed}", std::process::id()));
         std::fs::create_dir_all(&path).map_err(|e| Error::host("a folder of its own", e))?;
         Ok(Self { path, keep: false })
     }
 }
 
-impl Drop for Folder {
+impl Drop for RunDir {
     fn drop(&mut self) {
         if !self.keep {
             let _gone = std::fs::remove_dir_all(&self.path);
@@ -77,10 +77,10 @@ impl Drop for Folder {
 
 /// Removes the directories under `root` whose harness has exited. Its namespaces, mounts and
 /// processes are already gone.
-pub fn sweep(all: &Path, remove: fn(&Path) -> io::Result<()>) {
-    for entry in std::fs::read_dir(all).into_iter().flatten().flatten() {
+pub fn sweep(root: &Path, remove: fn(&Path) -> io::Result<()>) {
+    for entry in std::fs::read_dir(root).into_iter().flatten().flatten() {
         let name = entry.file_name();
-        let owner = name.to_str().and_then(|n| n.strip_prefix(FOLDER)?.split('-').next());
+        let owner = name.to_str().and_then(|n| n.strip_prefix(DIR_PREFIX)?.split('-').next());
         if owner.is_some_and(|process| !Path::new("/proc").join(process).exists()) {
             let _gone = remove(&entry.path());
         }
@@ -90,15 +90,15 @@ pub fn sweep(all: &Path, remove: fn(&Path) -> io::Result<()>) {
 /// Real nodes and the emulated network between them.
 pub struct Cluster {
     // Fields are dropped in declaration order, which matters here.
-    pub nodes: Vec<Node>,
+    pub nodes: Vec<NodeProcess>,
     /// The runtime on which clients run.
-    pub asker: Asker,
+    pub clients: ClientRuntime,
     pub emulator: Emulator,
     /// Node addresses, by plan index.
     pub addresses: Arc<Vec<String>>,
     /// The cluster's CA.
-    authority: authority::Made,
-    pub folder: Folder,
+    authority: authority::CertifiedKeyPem,
+    pub dir: RunDir,
 }
 
 impl Cluster {
@@ -106,54 +106,65 @@ impl Cluster {
     ///
     /// # Errors
     /// Returns [`Error`] if any resource cannot be created.
-    pub fn start(plan: &Plan, executable: &Path, means: &Means) -> Result<Self, Error> {
-        let folder = Folder::make(plan.seed)?;
-        let key = authority::found(NAME, now()).map_err(Error::certificate)?;
-        let at = &folder.path;
-        files::write(&at.join("ca.pem"), key.certificate.as_bytes(), false)?;
+    pub fn start(
+        plan: &Plan,
+        executable: &Path,
+        capabilities: &HostCapabilities,
+    ) -> Result<Self, Error> {
+        let dir = RunDir::create(plan.seed)?;
+        let key = authority::create(CLUSTER_NAME, now()).map_err(Error::certificate)?;
+        let root = &dir.path;
+        files::write(&root.join("ca.pem"), key.certificate.as_bytes(), false)?;
         let ends = 0..plan.nodes.len();
-        let made: Result<Vec<(Node, OwnedFd)>, Error> = std::thread::scope(|scope| {
-            let make = |place: usize| {
+        let made: Result<Vec<(NodeProcess, OwnedFd)>, Error> = std::thread::scope(|scope| {
+            let make = |index: usize| {
                 let key = &key.key;
                 scope.spawn(move || {
-                    let name = &plan.nodes[place].name;
-                    let space = Arc::new(Space::open(name, means.disks)?);
-                    let device = space.run(move || sys::tun(address(place))).get()?;
+                    let name = &plan.nodes[index].name;
+                    let namespace = Arc::new(Namespace::open(name, capabilities.disks)?);
+                    let device = namespace.run(move || sys::tun(address(index))).get()?;
                     let device = device.map_err(|e| Error::host("a TUN device", e))?;
-                    let disk = Disk::make(&space, at.join(name), means.disks)?;
-                    configure(plan, place, at, key)?;
-                    let syncs = means.syncs.then(|| Syncs::of(&space)).transpose()?;
-                    let mut node = Node::new(name, space, disk, executable);
-                    (node.syncs, node.environment) = (syncs, means.environment(at, name));
-                    node.cores = means.cores.then(|| Cores::of(name)).transpose()?;
+                    let disk = Disk::create(&namespace, root.join(name), capabilities.disks)?;
+                    configure(plan, index, root, key)?;
+                    let syncs =
+                        capabilities.syncs.then(|| SyncDelay::install(&namespace)).transpose()?;
+                    let mut node = NodeProcess::new(name, namespace, disk, executable);
+                    (node.syncs, node.environment) = (syncs, capabilities.environment(root, name));
+                    node.cgroup = capabilities.cores.then(|| CpuCgroup::new(name)).transpose()?;
                     Ok((node, device))
                 })
             };
             let threads: Vec<_> = ends.clone().map(make).collect();
             // A panic in a setup thread becomes an error.
-            let join =
-                |t: std::thread::ScopedJoinHandle<'_, _>| t.join().unwrap_or(Err(Error::Gone));
+            let join = |t: std::thread::ScopedJoinHandle<'_, _>| {
+                t.join().unwrap_or(Err(Error::ThreadExited))
+            };
             threads.into_iter().map(join).collect()
         });
-        let (nodes, mut devices): (Vec<Node>, Vec<OwnedFd>) = made?.into_iter().unzip();
-        let (asker, device) = Asker::open(address(plan.nodes.len()))?;
+        let (nodes, mut devices): (Vec<NodeProcess>, Vec<OwnedFd>) = made?.into_iter().unzip();
+        let (clients, device) = ClientRuntime::open(address(plan.nodes.len()))?;
         devices.push(device);
-        certificate(at, "operator", &Identity::operator(NAME, "operator"), &key.key)?;
+        write_certificate(
+            root,
+            "operator",
+            &Identity::operator(CLUSTER_NAME, "operator"),
+            &key.key,
+        )?;
         let addresses: Vec<String> = ends.map(|n| format!("{}:{PORT}", address(n))).collect();
-        files::write(&at.join("operator.toml"), asks(&addresses).as_bytes(), false)?;
-        let of = |end: usize| plan.nodes.get(end).map(|node| node.region);
-        let way = |from, to| match (of(from), of(to)) {
+        files::write(&root.join("operator.toml"), operator_config(&addresses).as_bytes(), false)?;
+        let region_of = |end: usize| plan.nodes.get(end).map(|node| node.region);
+        let link = |from, to| match (region_of(from), region_of(to)) {
             (Some(from), Some(to)) => plan.links[from][to],
-            _ => NEAR,
+            _ => CLIENT_LINK,
         };
-        let queue = Queue::new(devices.len(), plan.seed, way);
+        let queue = PacketQueue::new(devices.len(), plan.seed, link);
         let emulator = Emulator::start(queue, devices).map_err(|e| Error::host("a thread", e))?;
         let addresses = Arc::new(addresses);
-        let mut cluster = Self { nodes, asker, emulator, addresses, authority: key, folder };
-        let founder = founder(plan);
-        cluster.nodes[founder].start(true)?;
-        for place in (0..cluster.nodes.len()).filter(|n| *n != founder) {
-            cluster.nodes[place].start(false)?;
+        let mut cluster = Self { nodes, clients, emulator, addresses, authority: key, dir };
+        let first = bootstrap_node(plan);
+        cluster.nodes[first].start(true)?;
+        for index in (0..cluster.nodes.len()).filter(|n| *n != first) {
+            cluster.nodes[index].start(false)?;
         }
         Ok(cluster)
     }
@@ -162,9 +173,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if the operator certificate cannot be read.
-    pub fn fabric(&self) -> Result<Arc<Fabric>, Error> {
-        let config = self.folder.path.join("operator.toml");
-        let made = self.asker.ask(async move { operator(&config) })?;
+    pub fn new_transport(&self) -> Result<Arc<Transport>, Error> {
+        let config = self.dir.path.join("operator.toml");
+        let made = self.clients.block_on(async move { operator(&config) })?;
         Ok(Arc::new(made.map_err(|e| Error::Certificate(e.to_string()))?.0))
     }
 
@@ -172,9 +183,9 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if the certificate cannot be issued or written.
-    pub fn new_certificate(&self, plan: &Plan, place: usize) -> Result<(), Error> {
-        own_certificate(plan, place, &self.folder.path, &self.authority.key)?;
-        self.nodes[place].signal(Signal::HUP);
+    pub fn rotate_certificate(&self, plan: &Plan, index: usize) -> Result<(), Error> {
+        write_node_certificate(plan, index, &self.dir.path, &self.authority.key)?;
+        self.nodes[index].signal(Signal::HUP);
         Ok(())
     }
 
@@ -182,26 +193,26 @@ impl Cluster {
     ///
     /// # Errors
     /// Fails if a certificate cannot be issued.
-    pub fn strangers(&self, seed: u64) -> Result<Strangers, Error> {
-        let founded = now();
-        let other = authority::found(OTHER, founded).map_err(Error::certificate)?;
-        let known = Known {
-            cluster: NAME,
+    pub fn intruders(&self, seed: u64) -> Result<Intruders, Error> {
+        let created = now();
+        let other = authority::create(OTHER_CLUSTER, created).map_err(Error::certificate)?;
+        let config = IntruderConfig {
+            cluster: CLUSTER_NAME,
             authority: &self.authority,
             other: &other,
-            believed: &self.authority.certificate,
-            founded,
+            trusted_roots: &self.authority.certificate,
+            created,
         };
-        let net: Arc<dyn Transport> = Arc::new(Tcp);
-        Strangers::new(&known, &net, seed).map_err(Error::certificate)
+        let net: Arc<dyn Connector> = Arc::new(TcpConnector);
+        Intruders::new(&config, &net, seed).map_err(Error::certificate)
     }
 
     /// Waits until all nodes are members, all voters vote and every workload has an active owner.
     ///
     /// # Errors
     /// Returns [`Error::NotReady`] on timeout, [`Error::NodeExited`] or [`Error::Interrupted`].
-    pub fn ready(&mut self, plan: &Plan, stop: &AtomicBool) -> Result<(), Error> {
-        let fabric = self.fabric()?;
+    pub fn wait_ready(&mut self, plan: &Plan, stop: &AtomicBool) -> Result<(), Error> {
+        let transport = self.new_transport()?;
         let since = Instant::now();
         let voters = plan.nodes.iter().filter(|n| n.voter).count();
         let count = self.nodes.len();
@@ -210,23 +221,26 @@ impl Cluster {
                 return Err(Error::Interrupted);
             }
             for node in &mut self.nodes {
-                if node.ended().is_some() {
-                    return Err(Error::Ended { name: node.name.clone(), said: last(&node.said()) });
+                if node.try_wait().is_some() {
+                    return Err(Error::NodeExited {
+                        name: node.name.clone(),
+                        last_line: last_line(&node.read_log()),
+                    });
                 }
             }
-            let (fabric, addresses) = (Arc::clone(&fabric), Arc::clone(&self.addresses));
-            let (ready, acting) = self.asker.ask(async move {
+            let (transport, addresses) = (Arc::clone(&transport), Arc::clone(&self.addresses));
+            let (ready, acting) = self.clients.block_on(async move {
                 let (mut ready, mut acting) = (0, 0);
                 for address in addresses.iter() {
-                    let (is, acts) = stands(&fabric, address, voters, count).await;
-                    (ready, acting) = (ready + usize::from(is), acting + acts);
+                    let (is_ready, acts) = node_readiness(&transport, address, voters, count).await;
+                    (ready, acting) = (ready + usize::from(is_ready), acting + acts);
                 }
                 (ready, acting)
             })?;
-            if ready == count && acting >= regions::spread::WORKLOADS as usize {
+            if ready == count && acting >= coordination::spread::WORKLOADS as usize {
                 return Ok(());
             }
-            if since.elapsed() > READY_TIME {
+            if since.elapsed() > READY_TIMEOUT {
                 return Err(Error::NotReady { ready, count, acting });
             }
             std::thread::sleep(Duration::from_millis(100));
@@ -235,41 +249,47 @@ impl Cluster {
 }
 
 /// Picks a random voter to bootstrap the cluster. It is also the first leader.
-fn founder(plan: &Plan) -> usize {
+fn bootstrap_node(plan: &Plan) -> usize {
     let voters = (0..plan.nodes.len()).filter(|n| plan.nodes[*n].voter);
-    voters.min_by_key(|n| plan.draw(FOUNDS, *n as u64, 0)).unwrap_or_default()
+    voters.min_by_key(|n| plan.draw(BOOTSTRAP_STREAM, *n as u64, 0)).unwrap_or_default()
 }
 
-async fn stands(fabric: &Fabric, address: &str, voters: usize, count: usize) -> (bool, usize) {
-    let patience = Duration::from_secs(1);
-    let told = ask(fabric, address, &ControlRequest::Status { digest: false }, patience).await;
-    let is = |s: &NodeStatus| {
+async fn node_readiness(
+    transport: &Transport,
+    address: &str,
+    voters: usize,
+    count: usize,
+) -> (bool, usize) {
+    let timeout = Duration::from_secs(1);
+    let response =
+        call(transport, address, &ControlRequest::Status { digest: false }, timeout).await;
+    let is_ready = |s: &NodeStatus| {
         let members = s.members.values().filter(|m| m.admitted).count();
         s.durable && s.voters.len() == voters && members == count
     };
-    let ready = matches!(&told, Ok(ControlResponse::Status(status)) if is(status));
-    let told = ask(fabric, address, &ControlRequest::Regions, patience).await;
-    let acts = match told {
+    let ready = matches!(&response, Ok(ControlResponse::Status(status)) if is_ready(status));
+    let response = call(transport, address, &ControlRequest::Regions, timeout).await;
+    let acts = match response {
         Ok(ControlResponse::Regions(view)) => {
-            view.leases.values().filter(|held| held.left_ms > 0).count()
+            view.leases.values().filter(|lease| lease.left_ms > 0).count()
         }
         _ => 0,
     };
     (ready, acts)
 }
 
-fn last(said: &str) -> String {
-    said.lines().next_back().unwrap_or("it said nothing").to_owned()
+fn last_line(log: &str) -> String {
+    log.lines().next_back().unwrap_or("it said nothing").to_owned()
 }
 
 /// Writes a node's configuration and certificate.
-fn configure(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Error> {
-    let node = &plan.nodes[place];
-    own_certificate(plan, place, at, key)?;
-    let listen = format!("{}:{PORT}", address(place));
-    let others = (0..plan.nodes.len()).filter(|n| *n != place);
-    let template = Template {
-        cluster: NAME.into(),
+fn configure(plan: &Plan, index: usize, dir: &Path, key: &str) -> Result<(), Error> {
+    let node = &plan.nodes[index];
+    write_node_certificate(plan, index, dir, key)?;
+    let listen = format!("{}:{PORT}", address(index));
+    let others = (0..plan.nodes.len()).filter(|n| *n != index);
+    let template = NodeConfigTemplate {
+        cluster: CLUSTER_NAME.into(),
         region: plan.regions[node.region].clone(),
         name: node.name.clone(),
         listen,
@@ -281,7 +301,7 @@ fn configure(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Erro
         profile: profile(plan.tuning.consensus.0).into(),
         wan_ms: 0,
     };
-    let path = at.join(format!("{}.toml", node.name));
+    let path = dir.join(format!("{}.toml", node.name));
     Ok(files::write(&path, template.text().as_bytes(), false)?)
 }
 
@@ -294,25 +314,31 @@ fn profile(heartbeat: Micros) -> &'static str {
     }
 }
 
-fn own_certificate(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Error> {
-    let node = &plan.nodes[place];
-    certificate(at, &node.name, &Identity::node(NAME, &plan.regions[node.region], &node.name), key)
+fn write_node_certificate(plan: &Plan, index: usize, dir: &Path, key: &str) -> Result<(), Error> {
+    let node = &plan.nodes[index];
+    write_certificate(
+        dir,
+        &node.name,
+        &Identity::node(CLUSTER_NAME, &plan.regions[node.region], &node.name),
+        key,
+    )
 }
 
-fn certificate<E: std::fmt::Display>(
-    at: &Path,
+fn write_certificate<E: std::fmt::Display>(
+    dir: &Path,
     name: &str,
     identity: &Result<Identity, E>,
     key: &str,
 ) -> Result<(), Error> {
     let identity = identity.as_ref().map_err(|e| Error::Certificate(format!("{name}: {e}")))?;
-    let made = authority::issue(key, identity, now(), LIFE).map_err(Error::certificate)?;
-    let path = |extension: &str| at.join(format!("{name}.{extension}"));
-    Ok(write_made(&path("pem"), &path("key"), &made)?)
+    let made =
+        authority::issue(key, identity, now(), CERTIFICATE_LIFETIME).map_err(Error::certificate)?;
+    let path = |extension: &str| dir.join(format!("{name}.{extension}"));
+    Ok(write_key_pair(&path("pem"), &path("key"), &made)?)
 }
 
 /// Returns the operator's client configuration.
-fn asks(addresses: &[String]) -> String {
+fn operator_config(addresses: &[String]) -> String {
     format!(
         "nodes = {addresses:?}\n\n[tls]\nauthorities = \"ca.pem\"\ncertificate = \"operator.pem\"\n\
          key = \"operator.key\"\n"
@@ -324,17 +350,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_killed_harness_left_is_swept() {
-        let all = std::env::temp_dir().join(format!("sweep-{}", std::process::id()));
+    fn sweep_removes_only_stale_directories() {
+        let root = std::env::temp_dir().join(format!("sweep-{}", std::process::id()));
         // This is above the maximum PID.
         let (stale, own) =
-            (format!("{FOLDER}4194999-1"), format!("{FOLDER}{}-1", std::process::id()));
+            (format!("{DIR_PREFIX}4194999-1"), format!("{DIR_PREFIX}{}-1", std::process::id()));
         for name in [&stale, &own, &"other".to_owned()] {
-            std::fs::create_dir_all(all.join(name)).unwrap();
+            std::fs::create_dir_all(root.join(name)).unwrap();
         }
-        sweep(&all, |folder| std::fs::remove_dir_all(folder));
-        let there = |name: &str| all.join(name).exists();
-        assert!(!there(&stale) && there(&own) && there("other"));
-        std::fs::remove_dir_all(&all).unwrap();
+        sweep(&root, |dir| std::fs::remove_dir_all(dir));
+        let exists = |name: &str| root.join(name).exists();
+        assert!(!exists(&stale) && exists(&own) && exists("other"));
+        std::fs::remove_dir_all(&root).unwrap();
     }
 }

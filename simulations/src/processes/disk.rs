@@ -1,8 +1,9 @@
 //! A node's data directory: either a plain directory, or an ext4 file system on a loop device,
 //! which supports simulated power cuts.
 
-use super::space::Space;
+use super::namespace::Namespace;
 use super::{Error, sys};
+use domain::entropy::mix64;
 use rustix::fs::{FallocateFlags, fallocate};
 use rustix::io::Errno;
 use rustix::mount::{UnmountFlags, unmount};
@@ -12,7 +13,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::Duration;
-use threat::entropy::mix64;
 
 /// Disk size in bytes. The image is a sparse file.
 const SIZE: u64 = 512 << 20;
@@ -21,19 +21,19 @@ const SIZE: u64 = 512 << 20;
 const BLOCK: u64 = 4 << 10;
 
 /// Name of the file that fills the disk.
-const FILL: &str = "fill";
+const FILL_FILE: &str = "fill";
 
 /// Number of bits flipped in a file. Much of a file is free space, where a flip goes unnoticed.
-const WRONG: usize = 64;
+const CORRUPT_BITS: usize = 64;
 
 /// Number of attempts to unmount a directory that an exiting process may still hold.
-const TRIES: u32 = 50;
+const MAX_UNMOUNT_ATTEMPTS: u32 = 50;
 
 /// A node's disk.
 #[derive(Clone, Debug)]
 pub struct Disk {
     /// The data directory, which is also the mount point.
-    pub folder: PathBuf,
+    pub dir: PathBuf,
     /// The backing image, if the disk has its own file system.
     image: Option<PathBuf>,
 }
@@ -44,19 +44,19 @@ impl Disk {
     ///
     /// # Errors
     /// Returns [`Error::Host`] if it cannot be created or mounted.
-    pub fn make(space: &Arc<Space>, folder: PathBuf, own: bool) -> Result<Self, Error> {
-        std::fs::create_dir_all(&folder).map_err(|e| Error::host("a folder", e))?;
-        let image = own.then(|| folder.with_extension("img"));
-        let disk = Self { folder, image };
-        disk.format(space)?;
+    pub fn create(namespace: &Arc<Namespace>, dir: PathBuf, own_fs: bool) -> Result<Self, Error> {
+        std::fs::create_dir_all(&dir).map_err(|e| Error::host("a folder", e))?;
+        let image = own_fs.then(|| dir.with_extension("img"));
+        let disk = Self { dir, image };
+        disk.format(namespace)?;
         Ok(disk)
     }
 
-    pub const fn has_power(&self) -> bool {
+    pub const fn has_own_fs(&self) -> bool {
         self.image.is_some()
     }
 
-    fn format(&self, space: &Arc<Space>) -> Result<(), Error> {
+    fn format(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
         let Some(image) = &self.image else { return Ok(()) };
         let made = File::create(image).and_then(|file| file.set_len(SIZE));
         made.map_err(|e| Error::host("the file of a disk", e))?;
@@ -64,66 +64,69 @@ impl Disk {
         // Skip zeroing the inode tables and discarding blocks.
         command.args(["-q", "-F", "-E", "lazy_itable_init=1,nodiscard"]).arg(image);
         run(&mut command).map_err(|e| Error::host("mkfs.ext4", e))?;
-        self.mount(space)
+        self.mount(namespace)
     }
 
-    fn mount(&self, space: &Arc<Space>) -> Result<(), Error> {
+    fn mount(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
         let Some(image) = self.image.clone() else { return Ok(()) };
-        let folder = self.folder.clone();
-        let mount = move || run(Command::new("mount").args(["-o", "loop"]).arg(image).arg(folder));
-        space.run(mount).get()?.map_err(|e| Error::host("mount -o loop", e))
+        let dir = self.dir.clone();
+        let mount = move || run(Command::new("mount").args(["-o", "loop"]).arg(image).arg(dir));
+        namespace.run(mount).get()?.map_err(|e| Error::host("mount -o loop", e))
     }
 
     /// Shuts the file system down. Unsynced data is lost, and all further writes fail.
     ///
     /// # Errors
     /// Returns [`Error::Host`] if the shutdown fails.
-    pub fn fail(&self, space: &Arc<Space>) -> Result<(), Error> {
-        let folder = self.folder.clone();
-        let cut = move || File::open(folder).and_then(sys::shut_down);
-        space.run(cut).get()?.map_err(|e| Error::host("the end of a file system", e))
+    pub fn fail(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+        let dir = self.dir.clone();
+        let cut = move || File::open(dir).and_then(sys::shut_down);
+        namespace.run(cut).get()?.map_err(|e| Error::host("the end of a file system", e))
     }
 
     /// Remounts the disk after [`Disk::fail`]. No process may be using it.
     ///
     /// # Errors
     /// Returns [`Error::Host`] if it cannot be remounted.
-    pub fn come_back(&self, space: &Arc<Space>) -> Result<(), Error> {
-        let folder = self.folder.clone();
-        space.run(move || leave(&folder)).get()?.map_err(|e| Error::host("umount", e))?;
-        self.mount(space)
+    pub fn remount(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+        let dir = self.dir.clone();
+        namespace
+            .run(move || unmount_with_retry(&dir))
+            .get()?
+            .map_err(|e| Error::host("umount", e))?;
+        self.mount(namespace)
     }
 
     /// Allocates all free space. Existing files keep their blocks.
     ///
     /// # Errors
     /// Returns [`Error::Host`] if the filler file cannot be written.
-    pub fn fill(&self, space: &Arc<Space>) -> Result<(), Error> {
-        let file = self.folder.join(FILL);
+    pub fn fill(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+        let file = self.dir.join(FILL_FILE);
         let fill = move || {
             let file = File::create(file)?;
-            let (mut at, mut more) = (0, SIZE);
+            let (mut offset, mut len) = (0, SIZE);
             // The free space cannot be allocated in one call, because the extent tree takes some of
             // it.
-            while more >= BLOCK {
-                match fallocate(&file, FallocateFlags::empty(), at, more) {
-                    Ok(()) => at += more,
-                    Err(Errno::NOSPC) => more /= 2,
+            while len >= BLOCK {
+                match fallocate(&file, FallocateFlags::empty(), offset, len) {
+                    Ok(()) => offset += len,
+                    Err(Errno::NOSPC) => len /= 2,
                     Err(error) => return Err(error.into()),
                 }
             }
             file.sync_all()
         };
-        space.run(fill).get()?.map_err(|e| Error::host("a file that fills a disk", e))
+        namespace.run(fill).get()?.map_err(|e| Error::host("a file that fills a disk", e))
     }
 
     /// Frees the space taken by [`Disk::fill`].
     ///
     /// # Errors
     /// Returns [`Error::Host`] if the filler file cannot be removed.
-    pub fn make_room(&self, space: &Arc<Space>) -> Result<(), Error> {
-        let file = self.folder.join(FILL);
-        let removed = space.run(move || match std::fs::remove_file(file) {
+    pub fn free_space(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+        let file = self.dir.join(FILL_FILE);
+        let removed = namespace.run(move || match std::fs::remove_file(file) {
             // The disk may have been replaced in the meantime.
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             done => done,
@@ -136,47 +139,50 @@ impl Disk {
     ///
     /// # Errors
     /// Returns [`Error::Host`] if there is no data file or it cannot be rewritten.
-    pub fn rot(&self, space: &Arc<Space>, number: u64) -> Result<(), Error> {
-        let folder = self.folder.clone();
+    pub fn rot(&self, namespace: &Arc<Namespace>, seed: u64) -> Result<(), Error> {
+        let dir = self.dir.clone();
         let rot = move || {
-            let all = std::fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
+            let all = std::fs::read_dir(dir)?.collect::<io::Result<Vec<_>>>()?;
             let mut all: Vec<PathBuf> = all.iter().map(DirEntry::path).collect();
-            let kept = ["redb", "journal", "json"].map(Some);
-            all.retain(|path| kept.contains(&path.extension().and_then(|e| e.to_str())));
+            let extensions = ["redb", "journal", "json"].map(Some);
+            all.retain(|path| extensions.contains(&path.extension().and_then(|e| e.to_str())));
             all.sort();
-            let path = all.get(number as usize % all.len().max(1));
+            let path = all.get(seed as usize % all.len().max(1));
             let path = path.ok_or_else(|| io::Error::other("there is no file of a node"))?;
             let mut bytes = std::fs::read(path)?;
-            let mut drawn = number;
-            for _ in 0..WRONG.min(bytes.len()) {
+            let mut drawn = seed;
+            for _ in 0..CORRUPT_BITS.min(bytes.len()) {
                 drawn = mix64(drawn);
                 let at = (drawn >> 8) as usize % bytes.len();
                 bytes[at] ^= 1 << (drawn % 8);
             }
             std::fs::write(path, bytes)
         };
-        space.run(rot).get()?.map_err(|e| Error::host("wrong bits on a disk", e))
+        namespace.run(rot).get()?.map_err(|e| Error::host("wrong bits on a disk", e))
     }
 
     /// Erases the disk. No process may be using it.
     ///
     /// # Errors
     /// Returns [`Error::Host`] if it cannot be recreated.
-    pub fn lose(&self, space: &Arc<Space>) -> Result<(), Error> {
-        let folder = self.folder.clone();
-        if self.has_power() {
-            space.run(move || leave(&folder)).get()?.map_err(|e| Error::host("umount", e))?;
-            return self.format(space);
+    pub fn wipe(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+        let dir = self.dir.clone();
+        if self.has_own_fs() {
+            namespace
+                .run(move || unmount_with_retry(&dir))
+                .get()?
+                .map_err(|e| Error::host("umount", e))?;
+            return self.format(namespace);
         }
-        let empty = std::fs::remove_dir_all(&folder).and_then(|()| std::fs::create_dir(&folder));
+        let empty = std::fs::remove_dir_all(&dir).and_then(|()| std::fs::create_dir(&dir));
         empty.map_err(|e| Error::host("an empty folder", e))
     }
 }
 
-fn leave(folder: &Path) -> io::Result<()> {
+fn unmount_with_retry(dir: &Path) -> io::Result<()> {
     let mut last = Ok(());
-    for _ in 0..TRIES {
-        last = unmount(folder, UnmountFlags::empty()).map_err(io::Error::from);
+    for _ in 0..MAX_UNMOUNT_ATTEMPTS {
+        last = unmount(dir, UnmountFlags::empty()).map_err(io::Error::from);
         if last.is_ok() {
             break;
         }
@@ -191,6 +197,6 @@ pub fn run(command: &mut Command) -> io::Result<()> {
     if output.status.success() {
         return Ok(());
     }
-    let said = String::from_utf8_lossy(&output.stderr);
-    Err(io::Error::other(said.trim().to_owned()))
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    Err(io::Error::other(stderr.trim().to_owned()))
 }

@@ -1,9 +1,9 @@
 //! A real node: its namespace, disk and process.
 
-use super::cores::Cores;
+use super::cgroup::CpuCgroup;
 use super::disk::Disk;
-use super::space::Space;
-use super::syncs::Syncs;
+use super::namespace::Namespace;
+use super::sync_delay::SyncDelay;
 use super::{Error, sys};
 use rustix::process::{Pid, Resource, Rlimit, Signal, kill_process, prlimit};
 use std::fs::File;
@@ -14,44 +14,55 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Time allowed for a graceful shutdown.
-pub const END_TIME: Duration = Duration::from_secs(15);
+pub const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A node of the test cluster. Its process is killed on drop.
-pub struct Node {
+pub struct NodeProcess {
     pub name: String,
-    pub space: Arc<Space>,
+    pub namespace: Arc<Namespace>,
     pub disk: Disk,
     /// Delays the node's fsync calls, if the plan needs that.
-    pub syncs: Option<Syncs>,
+    pub syncs: Option<SyncDelay>,
     /// Limits the node's CPU time, if the plan needs that.
-    pub cores: Option<Cores>,
+    pub cgroup: Option<CpuCgroup>,
     /// Incremented at each start.
-    pub life: u32,
+    pub incarnation: u32,
     /// Additional environment variables.
     pub environment: Vec<(String, PathBuf)>,
     executable: PathBuf,
-    folder: PathBuf,
+    dir: PathBuf,
     child: Option<Child>,
 }
 
-impl Node {
+impl NodeProcess {
     /// Creates a stopped node. Its configuration is `NAME.toml`, next to its data directory.
-    pub fn new(name: &str, space: Arc<Space>, disk: Disk, executable: &Path) -> Self {
-        let folder = disk.folder.parent().unwrap_or(Path::new(".")).to_owned();
+    pub fn new(name: &str, namespace: Arc<Namespace>, disk: Disk, executable: &Path) -> Self {
+        let dir = disk.dir.parent().unwrap_or(Path::new(".")).to_owned();
         let (name, executable) = (name.to_owned(), executable.to_owned());
-        let (syncs, cores, life, environment, child) = (None, None, 0, Vec::new(), None);
-        Self { name, space, disk, syncs, cores, life, environment, executable, folder, child }
+        let (syncs, cgroup, incarnation, environment, child) = (None, None, 0, Vec::new(), None);
+        Self {
+            name,
+            namespace,
+            disk,
+            syncs,
+            cgroup,
+            incarnation,
+            environment,
+            executable,
+            dir,
+            child,
+        }
     }
 
     /// Starts the process. With `bootstrap`, it creates a new cluster.
     ///
     /// # Errors
     /// Returns [`Error::Host`] if the process cannot be started.
-    pub fn start(&mut self, founds: bool) -> Result<(), Error> {
-        let child = self.spawn(founds, &self.log())?;
+    pub fn start(&mut self, bootstrap: bool) -> Result<(), Error> {
+        let child = self.spawn(bootstrap, &self.log_path())?;
         let child = self.child.insert(child);
-        self.life += 1;
-        self.cores.as_ref().map_or(Ok(()), |cores| cores.take(child.id()))
+        self.incarnation += 1;
+        self.cgroup.as_ref().map_or(Ok(()), |cores| cores.add_process(child.id()))
     }
 
     /// Starts a second process with the same configuration, which is expected to exit with an
@@ -60,55 +71,55 @@ impl Node {
     /// # Errors
     /// Returns [`Error::Host`] if the process cannot be started.
     pub fn start_second(&self) -> Result<Child, Error> {
-        self.spawn(false, &self.folder.join(format!("{}-second.log", self.name)))
+        self.spawn(false, &self.dir.join(format!("{}-second.log", self.name)))
     }
 
     /// Sets the binary for future starts.
-    pub fn becomes(&mut self, executable: &Path) {
+    pub fn set_executable(&mut self, executable: &Path) {
         executable.clone_into(&mut self.executable);
     }
 
-    fn spawn(&self, founds: bool, log: &Path) -> Result<Child, Error> {
+    fn spawn(&self, bootstrap: bool, log: &Path) -> Result<Child, Error> {
         let log = File::options().create(true).append(true).open(log);
         let log = log.map_err(|e| Error::host("a node's log", e))?;
         let errors = log.try_clone().map_err(|e| Error::host("a node's log", e))?;
         let mut command = Command::new(&self.executable);
-        command.arg("node").arg("--config").arg(self.folder.join(format!("{}.toml", self.name)));
-        if founds {
+        command.arg("node").arg("--config").arg(self.dir.join(format!("{}.toml", self.name)));
+        if bootstrap {
             command.arg("--found");
         }
         command.envs(self.environment.iter().cloned());
         command.stdin(Stdio::null()).stdout(log).stderr(errors);
         // Ctrl-C must reach only the harness, which then stops its nodes.
         command.process_group(0);
-        sys::end_with_parent(&mut command);
-        let child = self.space.run(move || command.spawn()).get()?;
+        sys::kill_with_parent(&mut command);
+        let child = self.namespace.run(move || command.spawn()).get()?;
         child.map_err(|e| Error::host("a node's process", e))
     }
 
     /// Returns the path of the node's log file.
-    pub fn log(&self) -> PathBuf {
-        self.folder.join(format!("{}.log", self.name))
+    pub fn log_path(&self) -> PathBuf {
+        self.dir.join(format!("{}.log", self.name))
     }
 
     /// Returns the contents of the node's log file.
-    pub fn said(&self) -> String {
-        let bytes = std::fs::read(self.log()).unwrap_or_default();
+    pub fn read_log(&self) -> String {
+        let bytes = std::fs::read(self.log_path()).unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
     /// Returns the PID, if there is a process.
-    pub fn process(&self) -> Option<u32> {
+    pub fn pid(&self) -> Option<u32> {
         self.child.as_ref().map(Child::id)
     }
 
     /// Returns whether the node has a process, running or paused.
-    pub const fn is_there(&self) -> bool {
+    pub const fn is_alive(&self) -> bool {
         self.child.is_some()
     }
 
     /// Returns the exit status if the process has exited since the last call.
-    pub fn ended(&mut self) -> Option<ExitStatus> {
+    pub fn try_wait(&mut self) -> Option<ExitStatus> {
         let status = self.child.as_mut()?.try_wait().ok().flatten()?;
         self.child = None;
         Some(status)
@@ -119,9 +130,9 @@ impl Node {
     /// `RLIMIT_DATA` counts all writable private mappings, which exceeds the resident memory. A
     /// cgroup would count actual use, but service managers own the memory cgroups.
     pub fn limit_memory(&self, mib: Option<u64>) {
-        let most = Rlimit { current: mib.map(|mib| mib << 20), maximum: None };
-        if let Some(process) = self.process().and_then(|id| Pid::from_raw(id as i32)) {
-            let _ended = prlimit(Some(process), Resource::Data, most);
+        let limit = Rlimit { current: mib.map(|mib| mib << 20), maximum: None };
+        if let Some(process) = self.pid().and_then(|id| Pid::from_raw(id as i32)) {
+            let _ended = prlimit(Some(process), Resource::Data, limit);
         }
     }
 
@@ -134,17 +145,17 @@ impl Node {
     }
 
     pub fn signal(&self, signal: Signal) {
-        let process = self.process().and_then(|id| Pid::from_raw(id as i32));
+        let process = self.pid().and_then(|id| Pid::from_raw(id as i32));
         if let Some(process) = process {
             let _ended = kill_process(process, signal);
         }
     }
 
     /// Waits for the process to exit. Kills it and returns `false` on timeout.
-    pub fn ends(&mut self) -> bool {
+    pub fn wait_for_exit(&mut self) -> bool {
         let since = Instant::now();
-        while self.child.is_some() && self.ended().is_none() {
-            if since.elapsed() > END_TIME {
+        while self.child.is_some() && self.try_wait().is_none() {
+            if since.elapsed() > SHUTDOWN_TIMEOUT {
                 self.kill();
                 return false;
             }
@@ -154,7 +165,7 @@ impl Node {
     }
 }
 
-impl Drop for Node {
+impl Drop for NodeProcess {
     fn drop(&mut self) {
         self.kill();
     }

@@ -1,13 +1,13 @@
 //! Probes the host for the capabilities that the process world needs. Each one is tested in a
 //! temporary namespace and directory.
 
-use super::cores::Cores;
+use super::cgroup::CpuCgroup;
 use super::disk::{Disk, run};
 use super::emulator::address;
-use super::space::Space;
-use super::syncs::Syncs;
+use super::namespace::Namespace;
+use super::sync_delay::SyncDelay;
 use super::sys;
-use crate::experiment::host_free;
+use crate::experiment::host_available_memory;
 use rustix::process::{Pid, Signal, geteuid, kill_process};
 use serde::Serialize;
 use std::fs::File;
@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// The paths at which distributions install libfaketime.
-const CLOCKS: [&str; 5] = [
+const FAKETIME_PATHS: [&str; 5] = [
     "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
     "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
     "/usr/lib64/faketime/libfaketimeMT.so.1",
@@ -30,11 +30,11 @@ const CLOCKS: [&str; 5] = [
 const SHIFT: u64 = 86_400;
 
 /// Memory and disk space needed for a run with nine nodes, in MiB.
-const ROOM: (u64, u64) = (2_048, 2_048);
+const REQUIRED_MIB: (u64, u64) = (2_048, 2_048);
 
 /// The result of probing one host capability.
 #[derive(Clone, Debug, Serialize)]
-pub struct Ability {
+pub struct Capability {
     /// The capability's name.
     pub ability: &'static str,
     /// Whether the host has it.
@@ -48,8 +48,8 @@ pub struct Ability {
 }
 
 /// Probes all capabilities.
-pub fn all() -> Vec<Ability> {
-    let of = |ability, tried: Result<String, String>, serves, help| Ability {
+pub fn all() -> Vec<Capability> {
+    let capability = |ability, tried: Result<String, String>, serves, help| Capability {
         ability,
         can: tried.is_ok(),
         seen: tried.unwrap_or_else(|reason| reason),
@@ -60,42 +60,47 @@ pub fn all() -> Vec<Ability> {
     let network = "partition, flap, delay, loss, duplicate, reorder, bandwidth, corrupt, clog";
     let kernel = "a kernel that has it, or a container with CAP_SYS_ADMIN and /dev/net/tun";
     vec![
-        of("root", root(), every, "run it with sudo"),
-        of("network namespaces", spaces(), every, kernel),
-        of("TUN devices", devices(), network, kernel),
-        of(
+        capability("root", root(), every, "run it with sudo"),
+        capability("network namespaces", namespaces(), every, kernel),
+        capability("TUN devices", devices(), network, kernel),
+        capability(
             "processes stop and go on",
             pauses(),
             "kill, pause, upgrade, double-start",
             "procps or a usual /proc",
         ),
-        of(
+        capability(
             "power cuts on ext4",
             disks().map(|()| "what was synced stayed, the rest was gone".into()),
             "power-cut, disk-error, disk-full",
             "loop devices in the kernel, `apt-get install e2fsprogs mount`",
         ),
-        of(
+        capability(
             "syncs that wait",
             syncs().map(|()| "one took as long as it should".into()),
             "disk-slow",
             "Linux 5.9 with CONFIG_SECCOMP_FILTER; containers need CAP_SYS_ADMIN",
         ),
-        of(
+        capability(
             "clocks that jump",
             clocks(),
             "clock-step, clock-drift",
             "`apt-get install libfaketime`",
         ),
-        of(
+        capability(
             "shares of a core",
             cores().map(|()| "a process wanted more than it got".into()),
             "cpu-limit",
             "a writable /sys/fs/cgroup whose groups have the controller `cpu`",
         ),
-        of("tracing system calls", traces(), "no kind yet", "`apt-get install strace`"),
-        of("free memory", memory(), every, "2 GiB for nine nodes"),
-        of("free disk", room(), every, "2 GiB in the folder for temporary files (TMPDIR)"),
+        capability("tracing system calls", traces(), "no kind yet", "`apt-get install strace`"),
+        capability("free memory", memory(), every, "2 GiB for nine nodes"),
+        capability(
+            "free disk",
+            disk_space(),
+            every,
+            "2 GiB in the folder for temporary files (TMPDIR)",
+        ),
     ]
 }
 
@@ -104,27 +109,27 @@ fn root() -> Result<String, String> {
     if user.is_root() { Ok("yes".into()) } else { Err(format!("user {}", user.as_raw())) }
 }
 
-fn spaces() -> Result<String, String> {
-    Space::open("probe", true).map(|_| "made one".into()).map_err(|e| told(&e))
+fn namespaces() -> Result<String, String> {
+    Namespace::open("probe", true).map(|_| "made one".into()).map_err(|e| describe(&e))
 }
 
 fn devices() -> Result<String, String> {
-    let space = Space::open("probe", false).map_err(|e| told(&e))?;
-    let device = space.run(|| sys::tun(address(0))).get().map_err(|e| told(&e))?;
+    let namespace = Namespace::open("probe", false).map_err(|e| describe(&e))?;
+    let device = namespace.run(|| sys::tun(address(0))).get().map_err(|e| describe(&e))?;
     device.map(|_| format!("made one at {}", address(0))).map_err(|e| e.to_string())
 }
 
 /// Formats an error without its hint to run this very command.
-fn told(error: &super::Error) -> String {
+fn describe(error: &super::Error) -> String {
     match error {
-        super::Error::Host { what, error } => format!("{what}: {error}"),
+        super::Error::Host { resource, error } => format!("{resource}: {error}"),
         other => other.to_string(),
     }
 }
 
 fn pauses() -> Result<String, String> {
     let mut child = Command::new("sleep");
-    sys::end_with_parent(&mut child);
+    sys::kill_with_parent(&mut child);
     let mut child = child.arg("10").stdin(Stdio::null()).spawn();
     let child = child.as_mut().map_err(|e| format!("sleep: {e}"))?;
     let process = Pid::from_raw(child.id() as i32);
@@ -149,9 +154,9 @@ fn pauses() -> Result<String, String> {
 }
 
 /// A temporary directory for one probe.
-struct Trial(PathBuf);
+struct ProbeDir(PathBuf);
 
-impl Trial {
+impl ProbeDir {
     fn new(name: &str) -> std::io::Result<Self> {
         let name = format!("watchfire-simulate-{}-{name}", std::process::id());
         let path = std::env::temp_dir().join(name);
@@ -159,7 +164,7 @@ impl Trial {
     }
 }
 
-impl Drop for Trial {
+impl Drop for ProbeDir {
     fn drop(&mut self) {
         let _gone = std::fs::remove_dir_all(&self.0);
     }
@@ -170,28 +175,28 @@ impl Drop for Trial {
 /// # Errors
 /// Returns a human-readable reason.
 pub fn disks() -> Result<(), String> {
-    let trial = Trial::new("disk").map_err(|e| e.to_string())?;
-    let space = Arc::new(Space::open("probe", true).map_err(|e| told(&e))?);
+    let temp = ProbeDir::new("disk").map_err(|e| e.to_string())?;
+    let namespace = Arc::new(Namespace::open("probe", true).map_err(|e| describe(&e))?);
     let tried = || -> Result<(bool, bool), super::Error> {
-        let disk = Disk::make(&space, trial.0.join("data"), true)?;
-        let folder = disk.folder.clone();
+        let disk = Disk::create(&namespace, temp.0.join("data"), true)?;
+        let dir = disk.dir.clone();
         let write = move || -> std::io::Result<()> {
-            let mut kept = File::create(folder.join("kept"))?;
-            kept.write_all(b"kept")?;
-            kept.sync_all()?;
-            File::open(&folder)?.sync_all()?;
-            File::create(folder.join("gone"))?.write_all(b"gone")
+            let mut synced = File::create(dir.join("kept"))?;
+            synced.write_all(b"kept")?;
+            synced.sync_all()?;
+            File::open(&dir)?.sync_all()?;
+            File::create(dir.join("gone"))?.write_all(b"gone")
         };
         let host = |e| super::Error::host("a file on it", e);
-        space.run(write).get()?.map_err(host)?;
-        disk.fail(&space)?;
-        disk.come_back(&space)?;
-        let folder = disk.folder.clone();
-        let there = move |name: &str| std::fs::read(folder.join(name)).unwrap_or_default();
-        let seen = space.run(move || (there("kept") == b"kept", there("gone") == b"gone"));
+        namespace.run(write).get()?.map_err(host)?;
+        disk.fail(&namespace)?;
+        disk.remount(&namespace)?;
+        let dir = disk.dir.clone();
+        let read = move |name: &str| std::fs::read(dir.join(name)).unwrap_or_default();
+        let seen = namespace.run(move || (read("kept") == b"kept", read("gone") == b"gone"));
         seen.get()
     };
-    match tried().map_err(|e| told(&e))? {
+    match tried().map_err(|e| describe(&e))? {
         (true, false) => Ok(()),
         (false, _) => Err("what was synced was lost with the power".into()),
         (true, true) => Err("what was not synced outlived the power".into()),
@@ -203,25 +208,25 @@ pub fn disks() -> Result<(), String> {
 /// # Errors
 /// Returns a human-readable reason.
 pub fn syncs() -> Result<(), String> {
-    let trial = Trial::new("syncs").map_err(|e| e.to_string())?;
-    let space = Space::open("probe", false).map_err(|e| told(&e))?;
-    let syncs = Syncs::of(&space).map_err(|e| told(&e))?;
+    let temp = ProbeDir::new("syncs").map_err(|e| e.to_string())?;
+    let namespace = Namespace::open("probe", false).map_err(|e| describe(&e))?;
+    let syncs = SyncDelay::install(&namespace).map_err(|e| describe(&e))?;
     let time = Duration::from_millis(20);
-    syncs.wait(time.as_micros() as u64);
-    let file = trial.0.join("file");
+    syncs.set(time.as_micros() as u64);
+    let file = temp.0.join("file");
     let sync = move || {
         let file = File::create(file)?;
         let since = Instant::now();
         file.sync_all().map(|()| since.elapsed())
     };
-    let took = space.run(sync).get().map_err(|e| told(&e))?.map_err(|e| e.to_string())?;
+    let took = namespace.run(sync).get().map_err(|e| describe(&e))?.map_err(|e| e.to_string())?;
     if took >= time { Ok(()) } else { Err(format!("a sync took {took:?}")) }
 }
 
 /// Returns the path of a working libfaketime, if there is one.
 pub fn clock_library() -> Option<PathBuf> {
-    let all = CLOCKS.iter().map(PathBuf::from);
-    all.filter(|path| path.exists()).find(|path| shifts(path).is_ok())
+    let all = FAKETIME_PATHS.iter().map(PathBuf::from);
+    all.filter(|path| path.exists()).find(|path| check_faketime(path).is_ok())
 }
 
 fn clocks() -> Result<String, String> {
@@ -230,16 +235,16 @@ fn clocks() -> Result<String, String> {
 }
 
 /// Checks that `library` shifts a child process's clock.
-fn shifts(library: &Path) -> Result<(), String> {
-    let trial = Trial::new("clock").map_err(|e| e.to_string())?;
-    let file = trial.0.join("clock");
+fn check_faketime(library: &Path) -> Result<(), String> {
+    let temp = ProbeDir::new("clock").map_err(|e| e.to_string())?;
+    let file = temp.0.join("clock");
     std::fs::write(&file, format!("+{SHIFT}.0")).map_err(|e| e.to_string())?;
     let mut date = Command::new("date");
     date.arg("+%s").env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", &file);
     let output = date.stdin(Stdio::null()).output().map_err(|e| format!("date: {e}"))?;
-    let told: u64 = String::from_utf8_lossy(&output.stdout).trim().parse().unwrap_or_default();
+    let reported: u64 = String::from_utf8_lossy(&output.stdout).trim().parse().unwrap_or_default();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_secs());
-    let off = told.saturating_sub(now).abs_diff(SHIFT);
+    let off = reported.saturating_sub(now).abs_diff(SHIFT);
     if off < 60 { Ok(()) } else { Err(format!("a clock was off by {off} s")) }
 }
 
@@ -248,15 +253,15 @@ fn shifts(library: &Path) -> Result<(), String> {
 /// # Errors
 /// Returns a human-readable reason.
 pub fn cores() -> Result<(), String> {
-    let cores = Cores::of("probe").map_err(|e| told(&e))?;
-    cores.limit(Some(0.05)).map_err(|e| told(&e))?;
+    let cores = CpuCgroup::new("probe").map_err(|e| describe(&e))?;
+    cores.limit(Some(0.05)).map_err(|e| describe(&e))?;
     let mut child = Command::new("sh");
-    sys::end_with_parent(&mut child);
+    sys::kill_with_parent(&mut child);
     let child = child.args(["-c", "while :; do :; done"]).stdin(Stdio::null()).spawn();
     let mut child = child.map_err(|e| format!("sh: {e}"))?;
-    let mut seen = cores.take(child.id()).map_err(|e| told(&e));
+    let mut seen = cores.add_process(child.id()).map_err(|e| describe(&e));
     let since = Instant::now();
-    while seen.is_ok() && cores.starved() == 0 {
+    while seen.is_ok() && cores.throttled_periods() == 0 {
         if since.elapsed() > Duration::from_secs(2) {
             seen = Err("a process got more than its share".into());
         }
@@ -274,14 +279,14 @@ fn traces() -> Result<String, String> {
 }
 
 fn memory() -> Result<String, String> {
-    let free = host_free().ok_or("/proc/meminfo does not say")?;
-    enough(free >> 20, ROOM.0)
+    let free = host_available_memory().ok_or("/proc/meminfo does not say")?;
+    enough(free >> 20, REQUIRED_MIB.0)
 }
 
-fn room() -> Result<String, String> {
+fn disk_space() -> Result<String, String> {
     let at = std::env::temp_dir();
     let seen = rustix::fs::statvfs(&at).map_err(|e| format!("{}: {e}", at.display()))?;
-    enough((seen.f_bavail * seen.f_frsize) >> 20, ROOM.1)
+    enough((seen.f_bavail * seen.f_frsize) >> 20, REQUIRED_MIB.1)
 }
 
 fn enough(free: u64, needed: u64) -> Result<String, String> {
@@ -294,13 +299,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_enough_is_told_from_what_is_not() {
+    fn enough_compares_against_requirement() {
         assert_eq!(enough(2_048, 2_048), Ok("2.0 GiB".into()));
         assert_eq!(enough(2_047, 2_048), Err("2.0 GiB".into()));
     }
 
     #[test]
-    fn every_ability_is_tried_and_says_what_it_serves() {
+    fn every_capability_has_result_and_help() {
         let all = all();
         assert!(all.iter().all(|a| !a.seen.is_empty() && !a.serves.is_empty()), "{all:#?}");
         assert!(all.iter().all(|a| !a.help.is_empty()));

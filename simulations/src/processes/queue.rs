@@ -4,34 +4,34 @@
 //! The fate of the n-th packet on a link derives from the seed, the link and n. Packets on a link
 //! stay in order unless a fault reorders them. A duplicate arrives late.
 
-use super::tcp::{Fate, Memory, corrupt};
+use super::tcp::{FilterResult, Firewall, corrupt};
 use crate::plan::{MILLI, Micros, PlannedLink, SECOND, unit};
-use crate::schedule::Trouble;
+use crate::schedule::LinkFaults;
+use domain::entropy::mix64;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
-use threat::entropy::mix64;
 
 /// Maximum packets in flight on all links. This is more than even high-latency links hold.
-const FLYING: usize = 65_536;
+const MAX_IN_FLIGHT: usize = 65_536;
 
 /// Maximum packets held by a clogged link. Further ones are dropped.
-const HELD: usize = 4_096;
+const MAX_HELD: usize = 4_096;
 
 /// Maximum queueing delay on a bandwidth-limited link. Further packets are dropped.
-const BUFFER: Micros = SECOND;
+const MAX_QUEUE_DELAY: Micros = SECOND;
 
 /// Maximum extra delay of a reordered packet.
-const OVERTAKEN: Micros = 20 * MILLI;
+const MAX_REORDER_DELAY: Micros = 20 * MILLI;
 
 /// Random stream IDs.
-const JITTER: u64 = 1;
-const LOSS: u64 = 2;
-const AGAIN: u64 = 3;
-const WRONG: u64 = 4;
-const LATE: u64 = 6;
+const JITTER_STREAM: u64 = 1;
+const LOSS_STREAM: u64 = 2;
+const DUPLICATE_STREAM: u64 = 3;
+const CORRUPT_STREAM: u64 = 4;
+const REORDER_STREAM: u64 = 6;
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Flying {
+struct InFlight {
     at: Micros,
     order: u64,
     from: usize,
@@ -41,45 +41,49 @@ struct Flying {
 
 /// The packets in flight on all links.
 #[derive(Debug)]
-pub struct Queue {
-    ends: usize,
+pub struct PacketQueue {
+    endpoints: usize,
     seed: u64,
-    ways: Vec<PlannedLink>,
-    troubles: Vec<Trouble>,
+    links: Vec<PlannedLink>,
+    faults: Vec<LinkFaults>,
     sent: Vec<u64>,
     /// Arrival time of the last packet, by link.
     last: Vec<Micros>,
     /// The time until which each bandwidth-limited link is busy.
-    taken: Vec<Micros>,
-    flying: BinaryHeap<Reverse<Flying>>,
-    held: Vec<Flying>,
-    connections: Memory,
+    busy_until: Vec<Micros>,
+    in_flight: BinaryHeap<Reverse<InFlight>>,
+    held: Vec<InFlight>,
+    connections: Firewall,
     order: u64,
     delivered: u64,
 }
 
-impl Queue {
+impl PacketQueue {
     /// Creates a full mesh of `endpoints`, with the link properties given by `base_link`.
-    pub fn new(ends: usize, seed: u64, way: impl Fn(usize, usize) -> PlannedLink) -> Self {
-        let pairs = (0..ends * ends).map(|at| (at / ends, at % ends));
+    pub fn new(
+        endpoints: usize,
+        seed: u64,
+        base_link: impl Fn(usize, usize) -> PlannedLink,
+    ) -> Self {
+        let pairs = (0..endpoints * endpoints).map(|at| (at / endpoints, at % endpoints));
         Self {
-            ends,
+            endpoints,
             seed,
-            ways: pairs.map(|(from, to)| way(from, to)).collect(),
-            troubles: vec![Trouble::default(); ends * ends],
-            sent: vec![0; ends * ends],
-            last: vec![0; ends * ends],
-            taken: vec![0; ends * ends],
-            flying: BinaryHeap::new(),
+            links: pairs.map(|(from, to)| base_link(from, to)).collect(),
+            faults: vec![LinkFaults::default(); endpoints * endpoints],
+            sent: vec![0; endpoints * endpoints],
+            last: vec![0; endpoints * endpoints],
+            busy_until: vec![0; endpoints * endpoints],
+            in_flight: BinaryHeap::new(),
             held: Vec::new(),
-            connections: Memory::default(),
+            connections: Firewall::default(),
             order: 0,
             delivered: 0,
         }
     }
 
-    pub const fn ends(&self) -> usize {
-        self.ends
+    pub const fn endpoints(&self) -> usize {
+        self.endpoints
     }
 
     /// Returns the number of packets delivered.
@@ -89,73 +93,74 @@ impl Queue {
 
     /// Enqueues a packet and applies its link's faults.
     pub fn send(&mut self, now: Micros, (from, to): (usize, usize), mut packet: Vec<u8>) {
-        let link = from * self.ends + to;
+        let link = from * self.endpoints + to;
         let number = self.sent[link];
         self.sent[link] += 1;
-        let (way, trouble) = (self.ways[link], self.troubles[link]);
+        let (base_link, fault) = (self.links[link], self.faults[link]);
         let seed = self.seed;
-        let draw = |what: u64| mix64(mix64(mix64(seed ^ what) ^ link as u64) ^ number);
-        let loss = way.loss.max(trouble.loss);
-        let lost = loss > 0.0 && unit(draw(LOSS)) < loss;
-        if trouble.cut || lost || self.flying.len() >= FLYING {
+        let draw = |stream: u64| mix64(mix64(mix64(seed ^ stream) ^ link as u64) ^ number);
+        let loss = base_link.loss.max(fault.loss);
+        let lost = loss > 0.0 && unit(draw(LOSS_STREAM)) < loss;
+        if fault.cut || lost || self.in_flight.len() >= MAX_IN_FLIGHT {
             return;
         }
-        match self.connections.meets((from, to), &mut packet) {
-            Fate::Passes => {}
-            Fate::Lost => return,
-            Fate::Reset => {
+        match self.connections.filter((from, to), &mut packet) {
+            FilterResult::Pass => {}
+            FilterResult::Drop => return,
+            FilterResult::Reset => {
                 self.order += 1;
-                let (at, order) = (now + way.delay, self.order);
-                self.flying.push(Reverse(Flying { at, order, from: to, to: from, packet }));
+                let (at, order) = (now + base_link.delay, self.order);
+                self.in_flight.push(Reverse(InFlight { at, order, from: to, to: from, packet }));
                 return;
             }
         }
-        if trouble.wrong > 0.0 && unit(draw(WRONG)) < trouble.wrong {
-            corrupt(&mut packet, draw(WRONG + 1));
+        if fault.corrupt > 0.0 && unit(draw(CORRUPT_STREAM)) < fault.corrupt {
+            corrupt(&mut packet, draw(CORRUPT_STREAM + 1));
         }
-        let Some(leaves) = self.leaves(now, link, packet.len()) else { return };
-        let drawn = draw(JITTER);
-        let at = leaves + way.delay + drawn % (way.jitter + 1) + trouble.extra;
+        let Some(departure) = self.departure_time(now, link, packet.len()) else { return };
+        let drawn = draw(JITTER_STREAM);
+        let at = departure + base_link.delay + drawn % (base_link.jitter + 1) + fault.extra_delay;
         let mut at = at.max(self.last[link]);
         self.last[link] = at;
-        if trouble.overtaken > 0.0 && unit(draw(LATE)) < trouble.overtaken {
-            at += MILLI + draw(LATE + 1) % OVERTAKEN;
+        if fault.reorder > 0.0 && unit(draw(REORDER_STREAM)) < fault.reorder {
+            at += MILLI + draw(REORDER_STREAM + 1) % MAX_REORDER_DELAY;
         }
         self.order += 1;
-        let flying = Flying { at, order: self.order, from, to, packet };
-        if trouble.clogged {
-            if self.held.iter().filter(|h| (h.from, h.to) == (from, to)).count() < HELD {
-                self.held.push(flying);
+        let in_flight = InFlight { at, order: self.order, from, to, packet };
+        if fault.clogged {
+            if self.held.iter().filter(|h| (h.from, h.to) == (from, to)).count() < MAX_HELD {
+                self.held.push(in_flight);
             }
             return;
         }
-        if trouble.twice > 0.0 && unit(draw(AGAIN)) < trouble.twice {
+        if fault.duplicate > 0.0 && unit(draw(DUPLICATE_STREAM)) < fault.duplicate {
             self.order += 1;
             let at = at + MILLI + drawn % (50 * MILLI);
-            let again = Flying { at, order: self.order, packet: flying.packet.clone(), ..flying };
-            self.flying.push(Reverse(again));
+            let again =
+                InFlight { at, order: self.order, packet: in_flight.packet.clone(), ..in_flight };
+            self.in_flight.push(Reverse(again));
         }
-        self.flying.push(Reverse(flying));
+        self.in_flight.push(Reverse(in_flight));
     }
 
     /// Reserves the link for a packet and returns the time at which its transmission completes, or
     /// `None` if the link's buffer is full.
-    fn leaves(&mut self, now: Micros, link: usize, bytes: usize) -> Option<Micros> {
-        let Some(kbit) = self.troubles[link].kbit else { return Some(now) };
-        let free = self.taken[link].max(now);
-        if free > now + BUFFER {
+    fn departure_time(&mut self, now: Micros, link: usize, bytes: usize) -> Option<Micros> {
+        let Some(kbit) = self.faults[link].kbit else { return Some(now) };
+        let free = self.busy_until[link].max(now);
+        if free > now + MAX_QUEUE_DELAY {
             return None;
         }
-        self.taken[link] = free + bytes as Micros * 8 * MILLI / kbit;
-        Some(self.taken[link])
+        self.busy_until[link] = free + bytes as Micros * 8 * MILLI / kbit;
+        Some(self.busy_until[link])
     }
 
     /// Returns the next packet that is due by `now`, with its destination.
-    pub fn arrived(&mut self, now: Micros) -> Option<(usize, Vec<u8>)> {
-        while self.flying.peek().is_some_and(|Reverse(next)| next.at <= now) {
-            let Reverse(next) = self.flying.pop()?;
+    pub fn pop_arrived(&mut self, now: Micros) -> Option<(usize, Vec<u8>)> {
+        while self.in_flight.peek().is_some_and(|Reverse(next)| next.at <= now) {
+            let Reverse(next) = self.in_flight.pop()?;
             // Packets in flight on a link that has been cut are lost.
-            if !self.troubles[next.from * self.ends + next.to].cut {
+            if !self.faults[next.from * self.endpoints + next.to].cut {
                 self.delivered += 1;
                 return Some((next.to, next.packet));
             }
@@ -164,32 +169,32 @@ impl Queue {
     }
 
     /// Returns the arrival time of the next packet.
-    pub fn next(&self) -> Option<Micros> {
-        self.flying.peek().map(|Reverse(next)| next.at)
+    pub fn next_arrival(&self) -> Option<Micros> {
+        self.in_flight.peek().map(|Reverse(next)| next.at)
     }
 
     /// Drops the existing connections between `pairs`, with a TCP reset or silently.
-    pub fn forget_connections(&mut self, pairs: &[(usize, usize)], told: bool) {
-        self.connections.forget(pairs, told);
+    pub fn forget_connections(&mut self, pairs: &[(usize, usize)], reset: bool) {
+        self.connections.forget(pairs, reset);
     }
 
     /// From now on, answers packets of dropped connections with a reset.
-    pub fn tell_of_forgotten(&mut self) {
-        self.connections.tell();
+    pub fn reset_half_open(&mut self) {
+        self.connections.reset_half_open();
     }
 
     /// Sets the faults of every link, and releases the packets held by links that are no longer
     /// clogged.
-    pub fn trouble(&mut self, now: Micros, trouble: impl Fn(usize, usize) -> Trouble) {
-        for at in 0..self.troubles.len() {
-            self.troubles[at] = trouble(at / self.ends, at % self.ends);
+    pub fn set_faults(&mut self, now: Micros, fault: impl Fn(usize, usize) -> LinkFaults) {
+        for at in 0..self.faults.len() {
+            self.faults[at] = fault(at / self.endpoints, at % self.endpoints);
         }
         for held in std::mem::take(&mut self.held) {
-            if self.troubles[held.from * self.ends + held.to].clogged {
+            if self.faults[held.from * self.endpoints + held.to].clogged {
                 self.held.push(held);
             } else {
                 let at = held.at.max(now);
-                self.flying.push(Reverse(Flying { at, ..held }));
+                self.in_flight.push(Reverse(InFlight { at, ..held }));
             }
         }
     }
@@ -199,22 +204,24 @@ impl Queue {
 mod tests {
     use super::*;
 
-    const WAY: PlannedLink = PlannedLink { delay: 10 * MILLI, jitter: 0, loss: 0.0 };
+    const LINK: PlannedLink = PlannedLink { delay: 10 * MILLI, jitter: 0, loss: 0.0 };
 
-    fn arrivals(queue: &mut Queue, until: Micros) -> Vec<(Micros, usize, u8)> {
+    fn arrivals(queue: &mut PacketQueue, until: Micros) -> Vec<(Micros, usize, u8)> {
         let mut all = Vec::new();
-        while let Some(at) = queue.next().filter(|at| *at <= until) {
-            while let Some((to, packet)) = queue.arrived(at) {
+        while let Some(at) = queue.next_arrival().filter(|at| *at <= until) {
+            while let Some((to, packet)) = queue.pop_arrived(at) {
                 all.push((at, to, packet[0]));
             }
         }
         all
     }
 
-    fn run(seed: u64, way: PlannedLink, trouble: Trouble) -> Vec<(Micros, usize, u8)> {
-        let mut queue = Queue::new(3, seed, |_, _| way);
-        queue
-            .trouble(0, |from, to| if (from, to) == (0, 1) { trouble } else { Trouble::default() });
+    fn run(seed: u64, base_link: PlannedLink, fault: LinkFaults) -> Vec<(Micros, usize, u8)> {
+        let mut queue = PacketQueue::new(3, seed, |_, _| base_link);
+        queue.set_faults(
+            0,
+            |from, to| if (from, to) == (0, 1) { fault } else { LinkFaults::default() },
+        );
         for n in 0..200 {
             queue.send(u64::from(n) * MILLI, (0, 1), vec![n]);
         }
@@ -222,45 +229,45 @@ mod tests {
     }
 
     #[test]
-    fn packets_take_their_time_and_keep_their_order() {
-        let all = run(1, PlannedLink { jitter: 9 * MILLI, ..WAY }, Trouble::default());
+    fn packets_are_delayed_and_stay_in_order() {
+        let all = run(1, PlannedLink { jitter: 9 * MILLI, ..LINK }, LinkFaults::default());
         assert_eq!(all.len(), 200);
         assert!(all.iter().enumerate().all(|(n, (_, to, byte))| (*to, *byte) == (1, n as u8)));
         let late = |(at, _, n): &(Micros, usize, u8)| at - u64::from(*n) * MILLI;
         assert!(all.iter().all(|a| (10 * MILLI..=19 * MILLI).contains(&late(a))));
         assert!(all.iter().any(|a| late(a) > 14 * MILLI), "there is jitter");
-        let slow = run(1, WAY, Trouble { extra: 5 * MILLI, ..Trouble::default() });
+        let slow = run(1, LINK, LinkFaults { extra_delay: 5 * MILLI, ..LinkFaults::default() });
         assert!(slow.iter().all(|a| late(a) == 15 * MILLI));
     }
 
     #[test]
-    fn the_seed_says_what_is_lost_and_what_comes_twice() {
-        let lossy = Trouble { loss: 0.3, ..Trouble::default() };
-        let lost = run(7, WAY, lossy);
+    fn loss_and_duplication_derive_from_seed() {
+        let lossy = LinkFaults { loss: 0.3, ..LinkFaults::default() };
+        let lost = run(7, LINK, lossy);
         assert!((100..180).contains(&lost.len()), "{}", lost.len());
-        assert_eq!(lost, run(7, WAY, lossy));
-        assert_ne!(lost, run(8, WAY, lossy));
-        let twice = run(7, WAY, Trouble { twice: 0.5, ..Trouble::default() });
+        assert_eq!(lost, run(7, LINK, lossy));
+        assert_ne!(lost, run(8, LINK, lossy));
+        let twice = run(7, LINK, LinkFaults { duplicate: 0.5, ..LinkFaults::default() });
         assert!((270..330).contains(&twice.len()), "{}", twice.len());
         let order: Vec<u8> = twice.iter().map(|a| a.2).collect();
         assert!(!order.is_sorted(), "a second one is late");
     }
 
     #[test]
-    fn some_packets_are_overtaken_and_none_is_lost() {
-        let all = run(7, WAY, Trouble { overtaken: 0.2, ..Trouble::default() });
+    fn reordering_loses_no_packets() {
+        let all = run(7, LINK, LinkFaults { reorder: 0.2, ..LinkFaults::default() });
         let late = |(at, _, n): &(Micros, usize, u8)| at - u64::from(*n) * MILLI;
         assert_eq!(all.len(), 200);
         let overtaken = all.iter().filter(|a| late(a) > 10 * MILLI).count();
         assert!((20..60).contains(&overtaken), "{overtaken}");
-        assert!(all.iter().all(|a| late(a) < 11 * MILLI + OVERTAKEN));
+        assert!(all.iter().all(|a| late(a) < 11 * MILLI + MAX_REORDER_DELAY));
         assert!(!all.iter().map(|a| a.2).is_sorted());
     }
 
     #[test]
-    fn so_many_bits_pass_a_narrow_link_and_what_waits_too_long_is_lost() {
-        let mut queue = Queue::new(2, 1, |_, _| WAY);
-        queue.trouble(0, |_, _| Trouble { kbit: Some(80), ..Trouble::default() });
+    fn bandwidth_limit_paces_packets_and_drops_overflow() {
+        let mut queue = PacketQueue::new(2, 1, |_, _| LINK);
+        queue.set_faults(0, |_, _| LinkFaults { kbit: Some(80), ..LinkFaults::default() });
         // Each packet takes 100 ms, so eleven fit within the one-second buffer.
         for n in 0..20 {
             queue.send(0, (0, 1), vec![n; 1_000]);
@@ -268,38 +275,38 @@ mod tests {
         let all = arrivals(&mut queue, Micros::MAX);
         let expected = (0..11).map(|n| ((u64::from(n) + 1) * 100 * MILLI + 10 * MILLI, 1, n));
         assert_eq!(all, expected.collect::<Vec<_>>());
-        queue.trouble(2 * SECOND, |_, _| Trouble::default());
+        queue.set_faults(2 * SECOND, |_, _| LinkFaults::default());
         queue.send(2 * SECOND, (0, 1), vec![20; 1_000]);
         assert_eq!(arrivals(&mut queue, Micros::MAX), [(2_010 * MILLI, 1, 20)]);
     }
 
     #[test]
-    fn a_cut_is_of_one_direction_and_takes_what_is_on_its_way() {
-        let cut = Trouble { cut: true, ..Trouble::default() };
-        let mut queue = Queue::new(2, 1, |_, _| WAY);
+    fn cut_is_directional_and_drops_packets_in_flight() {
+        let cut = LinkFaults { cut: true, ..LinkFaults::default() };
+        let mut queue = PacketQueue::new(2, 1, |_, _| LINK);
         queue.send(0, (0, 1), vec![1]);
-        queue.trouble(5 * MILLI, |from, _| if from == 0 { cut } else { Trouble::default() });
+        queue.set_faults(5 * MILLI, |from, _| if from == 0 { cut } else { LinkFaults::default() });
         queue.send(6 * MILLI, (0, 1), vec![2]);
         queue.send(6 * MILLI, (1, 0), vec![3]);
         assert_eq!(arrivals(&mut queue, Micros::MAX), [(16 * MILLI, 0, 3)]);
-        queue.trouble(20 * MILLI, |_, _| Trouble::default());
+        queue.set_faults(20 * MILLI, |_, _| LinkFaults::default());
         queue.send(20 * MILLI, (0, 1), vec![4]);
         assert_eq!(arrivals(&mut queue, Micros::MAX), [(30 * MILLI, 1, 4)]);
         assert_eq!(queue.delivered(), 2);
     }
 
     #[test]
-    fn a_clogged_link_lets_go_in_order_and_holds_so_much() {
-        let clogged = Trouble { clogged: true, ..Trouble::default() };
-        let mut queue = Queue::new(2, 1, |_, _| WAY);
-        queue.trouble(0, |_, _| clogged);
-        for n in 0..HELD + 10 {
+    fn clogged_link_releases_bounded_backlog_in_order() {
+        let clogged = LinkFaults { clogged: true, ..LinkFaults::default() };
+        let mut queue = PacketQueue::new(2, 1, |_, _| LINK);
+        queue.set_faults(0, |_, _| clogged);
+        for n in 0..MAX_HELD + 10 {
             queue.send(n as u64, (0, 1), vec![(n % 251) as u8]);
         }
         assert!(arrivals(&mut queue, Micros::MAX).is_empty());
-        queue.trouble(90 * MILLI, |_, _| Trouble::default());
+        queue.set_faults(90 * MILLI, |_, _| LinkFaults::default());
         let all = arrivals(&mut queue, Micros::MAX);
-        assert_eq!(all.len(), HELD);
+        assert_eq!(all.len(), MAX_HELD);
         assert!(all.iter().enumerate().all(|(n, a)| *a == (90 * MILLI, 1, (n % 251) as u8)));
     }
 }

@@ -1,84 +1,95 @@
 //! Polls every node's status four times a second and records the changes.
 
-use super::seen::Shared;
-use crate::experiment::{Moment, kibibytes};
-use crate::journal::What;
-use cluster::control::{ControlRequest, ControlResponse, NodeStatus, ask};
-use cluster::fabric::Fabric;
-use cluster::replication::Query;
+use super::state::SharedState;
+use crate::experiment::{Trigger, parse_proc_bytes};
+use crate::journal::JournalEvent;
+use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call};
+use cluster::replication::FindingQuery;
+use cluster::transport::Transport;
 use std::sync::Arc;
 use std::time::Duration;
 
-const EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-const PATIENCE: Duration = Duration::from_millis(1_500);
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// Maximum number of findings offered to analysts.
-const KNOWN: u32 = 64;
+const MAX_FINDINGS: u32 = 64;
 
 /// Polls the node with this plan index until the task is cancelled.
-pub async fn watch(shared: Arc<Shared>, fabric: Arc<Fabric>, place: usize, address: String) {
-    let mut looks = 0u32;
+pub async fn watch(
+    shared: Arc<SharedState>,
+    transport: Arc<Transport>,
+    index: usize,
+    address: String,
+) {
+    let mut polls = 0u32;
     loop {
-        tokio::time::sleep(EVERY).await;
-        memory(&shared, place);
-        let told =
-            ask(&fabric, &address, &ControlRequest::Status { digest: false }, PATIENCE).await;
-        let Ok(ControlResponse::Status(status)) = told else { continue };
-        stands(&shared, place, &status);
-        let told = ask(&fabric, &address, &ControlRequest::Regions, PATIENCE).await;
-        if let Ok(ControlResponse::Regions(view)) = told {
-            let acts = view.leases.values().filter(|held| held.left_ms > 0).count() as u32;
+        tokio::time::sleep(POLL_INTERVAL).await;
+        record_memory(&shared, index);
+        let response =
+            call(&transport, &address, &ControlRequest::Status { digest: false }, REQUEST_TIMEOUT)
+                .await;
+        let Ok(ControlResponse::Status(status)) = response else { continue };
+        record_status(&shared, index, &status);
+        let response = call(&transport, &address, &ControlRequest::Regions, REQUEST_TIMEOUT).await;
+        if let Ok(ControlResponse::Regions(view)) = response {
+            let acts = view.leases.values().filter(|lease| lease.left_ms > 0).count() as u32;
             let owners = view.workloads.iter().filter_map(|(n, w)| Some((*n, w.owner?)));
-            let mut seen = shared.seen();
+            let mut observed = shared.observed();
             // The leader has the most recent view.
             if view.leads {
-                seen.owners = owners.collect();
+                observed.owners = owners.collect();
             }
             // A node that was killed in the meantime owns nothing.
-            if seen.nodes[place].process.is_some() && seen.nodes[place].acts != acts {
-                if acts > seen.nodes[place].acts {
-                    seen.moments.push((Moment::Owner, place));
+            if observed.nodes[index].pid.is_some() && observed.nodes[index].acts != acts {
+                if acts > observed.nodes[index].acts {
+                    observed.triggers.push((Trigger::Owner, index));
                 }
-                seen.nodes[place].acts = acts;
-                shared.record.note(place, What::Acts { workloads: acts });
+                observed.nodes[index].acts = acts;
+                shared.recorder.record(index, JournalEvent::Acts { workloads: acts });
             }
         }
-        looks += 1;
-        if looks % 4 == 1 {
-            let query = Query { most: KNOWN, ..Query::default() };
-            let told =
-                ask(&fabric, &address, &ControlRequest::Threats(Box::new(query)), PATIENCE).await;
-            if let Ok(ControlResponse::Threats(page)) = told
+        polls += 1;
+        if polls % 4 == 1 {
+            let query = FindingQuery { limit: MAX_FINDINGS, ..FindingQuery::default() };
+            let response = call(
+                &transport,
+                &address,
+                &ControlRequest::Threats(Box::new(query)),
+                REQUEST_TIMEOUT,
+            )
+            .await;
+            if let Ok(ControlResponse::Threats(page)) = response
                 && !page.records.is_empty()
             {
-                shared.seen().threats = page.records.iter().map(|record| record.id).collect();
+                shared.observed().findings = page.records.iter().map(|record| record.id).collect();
             }
         }
     }
 }
 
-fn stands(shared: &Shared, place: usize, status: &NodeStatus) {
-    let mut seen = shared.seen();
-    if seen.nodes[place].process.is_none() {
+fn record_status(shared: &SharedState, index: usize, status: &NodeStatus) {
+    let mut observed = shared.observed();
+    if observed.nodes[index].pid.is_none() {
         return;
     }
-    (seen.nodes[place].id, seen.nodes[place].applied) = (status.id, status.applied);
-    if status.role == "leader" && seen.nodes[place].led < status.term {
-        seen.nodes[place].led = status.term;
-        if seen.leader.is_none_or(|(term, _)| term < status.term) {
-            seen.leader = Some((status.term, place));
-            seen.moments.push((Moment::Leader, place));
+    (observed.nodes[index].id, observed.nodes[index].applied) = (status.id, status.applied);
+    if status.role == "leader" && observed.nodes[index].led < status.term {
+        observed.nodes[index].led = status.term;
+        if observed.leader.is_none_or(|(term, _)| term < status.term) {
+            observed.leader = Some((status.term, index));
+            observed.triggers.push((Trigger::Leader, index));
         }
-        shared.record.note(place, What::Leads { term: status.term });
+        shared.recorder.record(index, JournalEvent::Leads { term: status.term });
     }
 }
 
 /// Updates a node's peak resident memory from `/proc`.
-fn memory(shared: &Shared, place: usize) {
-    let Some(process) = shared.seen().nodes[place].process else { return };
+fn record_memory(shared: &SharedState, index: usize) {
+    let Some(process) = shared.observed().nodes[index].pid else { return };
     let text = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap_or_default();
-    let most = kibibytes(&text, "VmHWM:").unwrap_or_default();
-    let known = &mut shared.seen().nodes[place].memory;
-    *known = most.max(*known);
+    let peak = parse_proc_bytes(&text, "VmHWM:").unwrap_or_default();
+    let recorded = &mut shared.observed().nodes[index].memory;
+    *recorded = peak.max(*recorded);
 }

@@ -1,18 +1,18 @@
 //! Renders a run report as a self-contained HTML page that makes no network requests.
 
-mod picture;
+mod svg;
 
-use super::{File, Line};
-use crate::experiment::World;
+use super::{ReportEntry, RunReport};
+use crate::experiment::WorldKind;
 use crate::plan::Micros;
-use crate::run::{Run, Verdict};
+use crate::run::{Run, RunVerdict};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 const STYLE: &str = include_str!("html/style.css");
 const SCRIPT: &str = include_str!("html/script.js");
 
 /// Renders the page. The same run always produces the same bytes.
-pub fn page(run: &Run, file: &File) -> String {
+pub fn page(run: &Run, file: &RunReport) -> String {
     let nonce = format!("{}{:x}", file.trace_hash, file.seed);
     let policy = format!(
         "default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; \
@@ -26,19 +26,19 @@ pub fn page(run: &Run, file: &File) -> String {
                 meta http-equiv="Content-Security-Policy" content=(policy);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
-                title { (file.plan.experiment) " seed " (file.seed) ": " (word(file.verdict)) }
+                title { (file.plan.experiment) " seed " (file.seed) ": " (verdict_label(file.verdict)) }
                 style nonce=(nonce) { (PreEscaped(STYLE)) }
             }
             body {
                 (head(file))
                 main {
                     h2 { "What happened" }
-                    div.scroll { (picture::timeline(run)) }
+                    div.scroll { (svg::timeline(run)) }
                     (legend())
                     (invariants(file))
                     (faults(file))
                     (numbers(file))
-                    (before(run, file))
+                    (violation_context(run, file))
                 }
                 script nonce=(nonce) { (PreEscaped(SCRIPT)) }
             }
@@ -47,11 +47,11 @@ pub fn page(run: &Run, file: &File) -> String {
     .into_string()
 }
 
-const fn word(verdict: Verdict) -> &'static str {
+const fn verdict_label(verdict: RunVerdict) -> &'static str {
     match verdict {
-        Verdict::Pass => "pass",
-        Verdict::Inconclusive => "inconclusive",
-        Verdict::Fail => "fail",
+        RunVerdict::Pass => "pass",
+        RunVerdict::Inconclusive => "inconclusive",
+        RunVerdict::Fail => "fail",
     }
 }
 
@@ -59,9 +59,9 @@ fn seconds(at: Micros) -> String {
     format!("{:.3} s", at as f64 / 1e6)
 }
 
-fn head(file: &File) -> Markup {
+fn head(file: &RunReport) -> Markup {
     let replay = format!("watchfire simulate replay {}-{}.json", file.plan.experiment, file.seed);
-    let verdict = word(file.verdict);
+    let verdict = verdict_label(file.verdict);
     html! {
         header {
             h1 {
@@ -69,24 +69,24 @@ fn head(file: &File) -> Markup {
                 span.verdict.(verdict) { (verdict) }
             }
             p.soft { (file.experiment.about) }
-            @for found in file.invariants.iter().filter(|f| f.what.is_some()) {
+            @for found in file.invariants.iter().filter(|f| f.message.is_some()) {
                 p.broken {
                     (found.id) " broken at " (seconds(found.at.unwrap_or_default())) ": "
-                    (found.what.as_deref().unwrap_or_default())
+                    (found.message.as_deref().unwrap_or_default())
                 }
             }
-            @for doubt in &file.doubts { p { "Says nothing: " (doubt) } }
+            @for doubt in &file.inconclusive_reasons { p { "Says nothing: " (doubt) } }
             p {
                 code { (replay) }
                 button type="button" data-copy=(replay) { "copy" }
             }
             p.soft {
-                (many(file.plan.nodes.len(), "node")) " in "
-                (many(file.plan.regions.len(), "region")) ", "
+                (pluralize(file.plan.nodes.len(), "node")) " in "
+                (pluralize(file.plan.regions.len(), "region")) ", "
                 (seconds(file.plan.duration)) " with faults and " (seconds(file.plan.heal))
                 " to heal; " (file.events) " events, "
                 // Runs on real processes are not deterministic, so they have no trace hash.
-                @if file.plan.world != World::Processes { "trace " (file.trace_hash) ", " }
+                @if file.plan.world != WorldKind::Processes { "trace " (file.trace_hash) ", " }
                 "version " (file.version)
             }
         }
@@ -104,7 +104,7 @@ fn legend() -> Markup {
     }
 }
 
-fn invariants(file: &File) -> Markup {
+fn invariants(file: &RunReport) -> Markup {
     html! {
         h2 { "What had to hold" }
         table {
@@ -113,11 +113,11 @@ fn invariants(file: &File) -> Markup {
                 tr {
                     td { (found.id) }
                     td {
-                        (found.says)
-                        @if let Some(what) = &found.what { br; span.broken { (what) } }
+                        (found.description)
+                        @if let Some(message) = &found.message { br; span.broken { (message) } }
                     }
                     td {
-                        @if found.not_judged { span.soft { "not judged in this world" } }
+                        @if found.not_checked { span.soft { "not judged in this world" } }
                         @else if !found.held { span.broken { "broken" } }
                         @else if found.checked == 0 { span.soft { "no case" } }
                         @else { "held" }
@@ -133,7 +133,7 @@ fn invariants(file: &File) -> Markup {
     }
 }
 
-fn faults(file: &File) -> Markup {
+fn faults(file: &RunReport) -> Markup {
     html! {
         h2 { "What broke" }
         @if file.recovery.is_empty() { p.soft { "Nothing did." } }
@@ -157,7 +157,7 @@ fn faults(file: &File) -> Markup {
     }
 }
 
-fn numbers(file: &File) -> Markup {
+fn numbers(file: &RunReport) -> Markup {
     let operations = &file.operations;
     let control = file.control.as_ref();
     let rows = [
@@ -174,9 +174,9 @@ fn numbers(file: &File) -> Markup {
         h2 { "Beside the same seed without faults" }
         table {
             tr { th { "" } th.n { "this run" } th.n { "without faults" } }
-            @for (what, here, there) in rows {
+            @for (label, here, there) in rows {
                 tr {
-                    td { (what) }
+                    td { (label) }
                     td.n { (here) }
                     td.n { @if let Some(there) = there { (there) } }
                 }
@@ -199,26 +199,26 @@ fn numbers(file: &File) -> Markup {
 }
 
 /// Renders the events just before the violation.
-fn before(run: &Run, file: &File) -> Markup {
-    if run.broken().is_none() {
+fn violation_context(run: &Run, file: &RunReport) -> Markup {
+    if run.first_violation().is_none() {
         return html! {};
     }
-    let from = file.timeline.len().saturating_sub(super::SHOWN);
+    let from = file.timeline.len().saturating_sub(super::CONTEXT_ENTRIES);
     html! {
         h2 { "The last events before the violation" }
         (log(&file.timeline[from..]))
     }
 }
 
-fn log(lines: &[Line]) -> Markup {
+fn log(lines: &[ReportEntry]) -> Markup {
     html! {
         div.scroll {
             table.log {
                 @for line in lines {
                     tr {
                         td.n { (format!("{:.6}", line.at as f64 / 1e6)) }
-                        td { (line.who.as_deref().unwrap_or_default()) }
-                        td { (line.what.to_string()) }
+                        td { (line.subject.as_deref().unwrap_or_default()) }
+                        td { (line.event.to_string()) }
                     }
                 }
             }
@@ -227,6 +227,6 @@ fn log(lines: &[Line]) -> Markup {
 }
 
 /// Formats a count with a pluralized noun.
-fn many(count: usize, of: &str) -> String {
-    format!("{count} {of}{}", if count == 1 { "" } else { "s" })
+fn pluralize(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

@@ -1,27 +1,27 @@
 //! Extracts the timeline's data series from a journal.
 
-use crate::journal::{Done, Source, What};
+use crate::journal::{Decider, JournalEvent, OperationResult};
 use crate::plan::{Micros, SECOND};
 use crate::run::Run;
 use std::collections::BTreeMap;
 
 /// The lifecycle status of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum NodeLifecycle {
     Up,
     Paused,
     Down,
 }
 
 /// Returns each node's status changes.
-pub fn standings(run: &Run) -> Vec<Vec<(Micros, Standing)>> {
+pub fn statuses(run: &Run) -> Vec<Vec<(Micros, NodeLifecycle)>> {
     let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
     for entry in &run.journal.entries {
-        let Some(node) = entry.who.and_then(|w| nodes.get_mut(w as usize)) else { continue };
-        match entry.what {
-            What::Up | What::Resumed => node.push((entry.at, Standing::Up)),
-            What::Paused => node.push((entry.at, Standing::Paused)),
-            What::Down => node.push((entry.at, Standing::Down)),
+        let Some(node) = entry.subject.and_then(|w| nodes.get_mut(w as usize)) else { continue };
+        match entry.event {
+            JournalEvent::Up | JournalEvent::Resumed => node.push((entry.at, NodeLifecycle::Up)),
+            JournalEvent::Paused => node.push((entry.at, NodeLifecycle::Paused)),
+            JournalEvent::Down => node.push((entry.at, NodeLifecycle::Down)),
             _ => {}
         }
     }
@@ -34,19 +34,19 @@ pub fn leaders(run: &Run) -> Vec<(usize, Micros, Micros)> {
     let mut led: Vec<(usize, Micros, Micros)> = Vec::new();
     let mut leader: Option<(usize, Micros)> = None;
     for entry in &run.journal.entries {
-        let ended = match entry.what {
-            What::Leads { .. } => true,
-            What::Down => entry.who == leader.map(|(l, _)| l as u32),
+        let ended = match entry.event {
+            JournalEvent::Leads { .. } => true,
+            JournalEvent::Down => entry.subject == leader.map(|(l, _)| l as u32),
             _ => false,
         };
-        if ended && let Some((who, since)) = leader.take() {
-            led.push((who, since, entry.at));
+        if ended && let Some((node, since)) = leader.take() {
+            led.push((node, since, entry.at));
         }
-        if let (What::Leads { .. }, Some(who)) = (&entry.what, entry.who) {
-            leader = Some((who as usize, entry.at));
+        if let (JournalEvent::Leads { .. }, Some(node)) = (&entry.event, entry.subject) {
+            leader = Some((node as usize, entry.at));
         }
     }
-    led.extend(leader.map(|(who, since)| (who, since, run.plan.end())));
+    led.extend(leader.map(|(node, since)| (node, since, run.plan.end())));
     led
 }
 
@@ -54,10 +54,10 @@ pub fn leaders(run: &Run) -> Vec<(usize, Micros, Micros)> {
 pub fn owners(run: &Run) -> Vec<Vec<(Micros, u32)>> {
     let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
     for entry in &run.journal.entries {
-        let Some(node) = entry.who.and_then(|w| nodes.get_mut(w as usize)) else { continue };
-        match entry.what {
-            What::Acts { workloads } => node.push((entry.at, workloads)),
-            What::Down => node.push((entry.at, 0)),
+        let Some(node) = entry.subject.and_then(|w| nodes.get_mut(w as usize)) else { continue };
+        match entry.event {
+            JournalEvent::Acts { workloads } => node.push((entry.at, workloads)),
+            JournalEvent::Down => node.push((entry.at, 0)),
             _ => {}
         }
     }
@@ -69,10 +69,10 @@ pub fn acting(run: &Run) -> Vec<(Micros, u32)> {
     let mut acts = vec![0u32; run.plan.nodes.len()];
     let mut changes = Vec::new();
     for entry in &run.journal.entries {
-        let Some(node) = entry.who.and_then(|w| acts.get_mut(w as usize)) else { continue };
-        match entry.what {
-            What::Acts { workloads } => *node = workloads,
-            What::Down => *node = 0,
+        let Some(node) = entry.subject.and_then(|w| acts.get_mut(w as usize)) else { continue };
+        match entry.event {
+            JournalEvent::Acts { workloads } => *node = workloads,
+            JournalEvent::Down => *node = 0,
             _ => continue,
         }
         changes.push((entry.at, acts.iter().sum()));
@@ -82,11 +82,11 @@ pub fn acting(run: &Run) -> Vec<(Micros, u32)> {
 
 /// Client and verdict statistics for one second.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Second {
+pub struct SecondStats {
     pub done: u64,
     pub failed: u64,
     /// Maximum latency of the operations that completed.
-    pub slowest: Micros,
+    pub max_latency: Micros,
     pub by_voters: u64,
     pub by_rules: u64,
     /// Number of operations in flight at the end of the second.
@@ -94,9 +94,9 @@ pub struct Second {
 }
 
 /// Returns the statistics for every second of a run.
-pub fn seconds(run: &Run) -> Vec<Second> {
+pub fn seconds(run: &Run) -> Vec<SecondStats> {
     let count = (run.plan.end() / SECOND + 1) as usize;
-    let mut seconds = vec![Second::default(); count];
+    let mut seconds = vec![SecondStats::default(); count];
     let mut open: BTreeMap<u64, Micros> = BTreeMap::new();
     let mut at = 0;
     for entry in &run.journal.entries {
@@ -106,22 +106,22 @@ pub fn seconds(run: &Run) -> Vec<Second> {
             at += 1;
         }
         let second = &mut seconds[now];
-        match &entry.what {
-            What::Asked { op, .. } => {
+        match &entry.event {
+            JournalEvent::Invoked { op, .. } => {
                 open.insert(*op, entry.at);
             }
-            What::Answered { op, done } => {
-                if matches!(done, Done::Failed | Done::Unknown) {
+            JournalEvent::Completed { op, result } => {
+                if matches!(result, OperationResult::Failed | OperationResult::Unknown) {
                     second.failed += 1;
                 } else {
                     second.done += 1;
                 }
-                let took = open.remove(op).map_or(0, |since| entry.at - since);
-                second.slowest = second.slowest.max(took);
+                let latency = open.remove(op).map_or(0, |since| entry.at - since);
+                second.max_latency = second.max_latency.max(latency);
             }
-            What::Verdict(verdict) => match verdict.by {
-                Source::Ml => second.by_voters += 1,
-                Source::Rules => second.by_rules += 1,
+            JournalEvent::Verdict(verdict) => match verdict.by {
+                Decider::Ml => second.by_voters += 1,
+                Decider::Rules => second.by_rules += 1,
             },
             _ => {}
         }

@@ -3,22 +3,22 @@
 
 mod duties;
 
-use super::node::Running;
-use super::{Body, Lane, NodeRequest, NodeResponse, Timer, World, raft};
-use crate::agreed::KEY;
-use crate::experiment::Moment;
-use crate::journal::What;
+use super::node::RunningNode;
+use super::{Lane, NodeMessage, NodeRequest, NodeResponse, Timer, VirtualWorld, raft};
+use crate::committed::KEY_PREFIX;
+use crate::experiment::Trigger;
+use crate::journal::JournalEvent;
 use crate::plan::Micros;
-use crate::schedule::Stage as _;
-use regions::control_log::{Client, ControlLog, Request};
-use regions::lease::Renewal;
+use crate::schedule::FaultInjector as _;
+use coordination::control_log::{Client, CommandRequest, ControlLog};
+use coordination::lease::LeaseRenewal;
+use domain::entropy::mix64;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use threat::entropy::mix64;
 
 /// The origin of a request.
 #[derive(Clone, Copy, Debug)]
-pub enum Asker {
+pub enum Requester {
     /// A node that forwarded a client's request, with its ticket.
     Node(usize, u64),
     /// A client of this node, with its ticket.
@@ -29,237 +29,249 @@ pub enum Asker {
 
 /// Work that waits until a quorum has confirmed this node's leadership.
 #[derive(Debug)]
-enum Look {
-    Read(Asker, u32),
-    Grant(usize, Rc<Vec<Renewal>>),
+enum LeaderTask {
+    Read(Requester, u32),
+    Grant(usize, Rc<Vec<LeaseRenewal>>),
     Duties,
 }
 
 /// A node's outstanding requests, both sent and received.
 #[derive(Debug)]
-pub struct Asking {
+pub struct RequestState {
     pub client: Client,
     pub sequence: u64,
-    waiting: BTreeMap<(Client, u64), Vec<Asker>>,
-    looks: Vec<(u64, Look)>,
-    forwarded: BTreeMap<u64, Asker>,
+    waiting: BTreeMap<(Client, u64), Vec<Requester>>,
+    leader_tasks: Vec<(u64, LeaderTask)>,
+    forwarded: BTreeMap<u64, Requester>,
     /// The number of unanswered leader duty commands, and the time at which they were proposed.
     duties: Option<(usize, Micros)>,
     /// Time of the last check for leader duties.
-    looked: Micros,
+    duties_checked: Micros,
     pub urgent: bool,
     /// Time of the last join request.
     joining: Option<Micros>,
     /// Generation of the current Raft timer. Older timers are ignored.
-    pub rings: u64,
+    pub timer_generation: u64,
 }
 
 /// Maximum number of forwarded requests tracked per node. The clients of older ones have given up.
-const FORWARDED: usize = 1_024;
+const MAX_FORWARDED: usize = 1_024;
 
-impl Asking {
+impl RequestState {
     pub const fn new(id: u64, applied: u64, seed: u64) -> Self {
         Self {
             client: Client { opened: applied, nonce: mix64(seed ^ id) },
             sequence: 0,
             waiting: BTreeMap::new(),
-            looks: Vec::new(),
+            leader_tasks: Vec::new(),
             forwarded: BTreeMap::new(),
             duties: None,
-            looked: 0,
+            duties_checked: 0,
             urgent: false,
             joining: None,
-            rings: 0,
+            timer_generation: 0,
         }
     }
 }
 
-impl World<'_> {
-    pub(super) fn raft_message(&mut self, run: &mut Running, from: usize, message: raft::Message) {
-        let (now, local) = (self.now, self.nodes[run.me].local(self.now));
+impl VirtualWorld<'_> {
+    pub(super) fn raft_message(
+        &mut self,
+        run: &mut RunningNode,
+        from: usize,
+        message: raft::Message,
+    ) {
+        let (now, local) = (self.now, self.nodes[run.index].local(self.now));
         let mut out = self.raft_out();
-        let disk = &mut self.nodes[run.me].disk;
-        run.raft.take((now, local), (from, message), disk, &self.shape, &mut out);
+        let disk = &mut self.nodes[run.index].disk;
+        run.raft.handle((now, local), (from, message), disk, &self.shape, &mut out);
         self.after_raft(run, out);
     }
 
-    pub(super) fn raft_timer(&mut self, run: &mut Running) {
-        let (now, local) = (self.now, self.nodes[run.me].local(self.now));
+    pub(super) fn raft_timer(&mut self, run: &mut RunningNode) {
+        let (now, local) = (self.now, self.nodes[run.index].local(self.now));
         let mut out = self.raft_out();
-        if run.raft.leads().is_some() {
-            run.raft.beat(now, &self.shape, &mut out);
+        if run.raft.leader_term().is_some() {
+            run.raft.heartbeat(now, &self.shape, &mut out);
         } else {
-            let disk = &mut self.nodes[run.me].disk;
-            run.raft.stand((now, local), disk, &self.shape, &mut out);
+            let disk = &mut self.nodes[run.index].disk;
+            run.raft.start_election((now, local), disk, &self.shape, &mut out);
         }
         let leads = out.leads;
         self.after_raft(run, out);
         if !leads {
-            self.raft_rings(run);
+            self.reset_raft_timer(run);
         }
     }
 
     /// Returns an empty output that reuses the send buffer.
-    fn raft_out(&mut self) -> raft::Out {
-        raft::Out { sends: std::mem::take(&mut self.sends), ..raft::Out::default() }
+    fn raft_out(&mut self) -> raft::StepOutput {
+        raft::StepOutput { sends: std::mem::take(&mut self.sends), ..raft::StepOutput::default() }
     }
 
-    fn raft_rings(&mut self, run: &mut Running) {
-        let local = self.nodes[run.me].local(self.now);
-        let wait = if run.raft.leads().is_some() {
+    fn reset_raft_timer(&mut self, run: &mut RunningNode) {
+        let local = self.nodes[run.index].local(self.now);
+        let wait = if run.raft.leader_term().is_some() {
             self.plan.tuning.consensus.0
         } else {
             run.raft.deadline.saturating_sub(local).max(1)
         };
-        run.asking.rings += 1;
-        self.timer(run, wait, Timer::Raft(run.asking.rings));
+        run.requests.timer_generation += 1;
+        self.set_timer(run, wait, Timer::Raft(run.requests.timer_generation));
     }
 
-    pub(super) fn raft_synced(&mut self, run: &mut Running) {
+    pub(super) fn raft_synced(&mut self, run: &mut RunningNode) {
         let mut out = self.raft_out();
-        let disk = &mut self.nodes[run.me].disk;
-        run.raft.synced(self.now, disk, &self.shape, &mut out);
+        let disk = &mut self.nodes[run.index].disk;
+        run.raft.on_synced(self.now, disk, &self.shape, &mut out);
         self.after_raft(run, out);
     }
 
-    fn after_raft(&mut self, run: &mut Running, out: raft::Out) {
-        let me = run.me;
+    fn after_raft(&mut self, run: &mut RunningNode, out: raft::StepOutput) {
+        let me = run.index;
         if self.nodes[me].disk.fails {
             // A failed fsync terminates the node, because the state of the data is unknown.
-            self.note(me, What::Sometimes("disk-error-ended-node"));
+            self.record(me, JournalEvent::Sometimes("disk-error-ended-node"));
             let restart = self.faults.disk_restart.remove(&me).flatten();
-            return self.end(me, true, restart);
+            return self.terminate(me, true, restart);
         }
         let mut sends = out.sends;
         for (to, message, at) in sends.drain(..) {
-            self.send((me, to), Lane::Raft, at.max(self.now), Body::Raft(message));
+            self.send((me, to), Lane::Raft, at.max(self.now), NodeMessage::Raft(message));
         }
         self.sends = sends;
         if let Some(at) = out.synced {
-            self.timer_at(run, at, Timer::Synced);
+            self.set_timer_at(run, at, Timer::Synced);
         }
         if let Some(snapshot) = out.installed {
-            self.note(me, What::Sometimes("snapshot-installed"));
+            self.record(me, JournalEvent::Sometimes("snapshot-installed"));
             match ControlLog::decode(&snapshot.state) {
                 Ok(log) => run.log = log,
-                Err(error) => self.broken("X3", Some(me), format!("a snapshot: {error}")),
+                Err(error) => self.record_violation("X3", Some(me), format!("a snapshot: {error}")),
             }
-            (run.applied, run.chain) = (snapshot.last.0, self.agreed.chain_at(snapshot.last.0));
-            self.note(me, What::Installed { index: run.applied, chain: run.chain });
-            self.learn(run);
-            self.moment(Moment::Snapshot, me);
+            (run.applied, run.chain) = (snapshot.last.0, self.committed.chain_at(snapshot.last.0));
+            self.record(me, JournalEvent::Installed { index: run.applied, chain: run.chain });
+            self.sync_from_log(run);
+            self.on_trigger(Trigger::Snapshot, me);
         }
         if out.voted {
-            self.moment(Moment::Vote, me);
+            self.on_trigger(Trigger::Vote, me);
         }
         if out.leads {
             let term = run.raft.term();
-            self.note(me, What::Leads { term });
+            self.record(me, JournalEvent::Leads { term });
             let now = std::time::Duration::from_micros(self.nodes[me].local(self.now));
-            run.coordinator.leads(now, term);
-            run.asking.looks.clear();
-            run.asking.duties = None;
-            self.moment(Moment::Leader, me);
-            self.raft_rings(run);
+            run.coordinator.begin_term(now, term);
+            run.requests.leader_tasks.clear();
+            run.requests.duties = None;
+            self.on_trigger(Trigger::Leader, me);
+            self.reset_raft_timer(run);
         }
         self.apply(run);
-        self.look_at_reads(run);
+        self.complete_leader_tasks(run);
     }
 
     /// Applies committed entries and responds to the requesters that wait for them.
-    fn apply(&mut self, run: &mut Running) {
+    fn apply(&mut self, run: &mut RunningNode) {
         let mut followed = false;
         while run.applied < run.raft.commit {
             let index = run.applied + 1;
             let Some(entry) = run.raft.entry(index).map(Rc::clone) else { break };
-            (run.applied, run.chain) = (index, mix64(run.chain ^ entry.print));
-            self.note(run.me, What::Applied { index, chain: run.chain });
-            let first = self.agreed.is_first(index, run.chain);
+            (run.applied, run.chain) = (index, mix64(run.chain ^ entry.fingerprint));
+            self.record(run.index, JournalEvent::Applied { index, chain: run.chain });
+            let first = self.committed.is_first(index, run.chain);
             for request in &entry.requests {
                 let reply = run.log.apply(index, request);
-                followed |= request.command.is_followed();
+                followed |= request.command.is_watched();
                 if first {
-                    self.tell_agreed(run, index, request, &reply);
+                    self.record_committed(run, index, request, &reply);
                 }
                 let key = (request.client, request.sequence);
-                if let Some(waiting) = run.asking.waiting.remove(&key) {
+                if let Some(waiting) = run.requests.waiting.remove(&key) {
                     let reply = Rc::new(reply);
-                    for asker in waiting {
-                        self.answer(run, asker, NodeResponse::Reply(index, Rc::clone(&reply)));
+                    for requester in waiting {
+                        self.respond(run, requester, NodeResponse::Reply(index, Rc::clone(&reply)));
                     }
                 }
             }
         }
         if followed {
-            self.learn(run);
-            run.asking.urgent = true;
+            self.sync_from_log(run);
+            run.requests.urgent = true;
         }
         if run.raft.wants_snapshot(run.applied, &self.shape) {
             match run.log.encode() {
                 Ok(state) => {
                     // All nodes produce the same snapshot, so verify it only once.
-                    let known = self.snapshot.as_ref();
-                    let known = known.filter(|(log, known)| **known == state && *log == run.log);
-                    let known = known.map(|(_, known)| Rc::clone(known));
-                    let state = known.unwrap_or_else(|| self.read_back(run, state));
-                    run.raft.compact(run.applied, state, &mut self.nodes[run.me].disk);
+                    let cached = self.snapshot.as_ref();
+                    let cached =
+                        cached.filter(|(log, cached)| **cached == state && *log == run.log);
+                    let cached = cached.map(|(_, cached)| Rc::clone(cached));
+                    let state = cached.unwrap_or_else(|| self.verify_snapshot(run, state));
+                    run.raft.compact(run.applied, state, &mut self.nodes[run.index].disk);
                 }
-                Err(error) => self.broken("X3", Some(run.me), format!("a snapshot: {error}")),
+                Err(error) => {
+                    self.record_violation("X3", Some(run.index), format!("a snapshot: {error}"))
+                }
             }
         }
     }
 
     /// Checks that a snapshot decodes to the state that it was made from.
-    fn read_back(&mut self, run: &Running, state: Vec<u8>) -> Rc<Vec<u8>> {
+    fn verify_snapshot(&mut self, run: &RunningNode, state: Vec<u8>) -> Rc<Vec<u8>> {
         let state = Rc::new(state);
         match ControlLog::decode(&state) {
             Ok(log) if log == run.log => self.snapshot = Some((log, Rc::clone(&state))),
-            _ => self.broken("X3", Some(run.me), "a snapshot is not what it is of".into()),
+            _ => self.record_violation(
+                "X3",
+                Some(run.index),
+                "a snapshot is not what it is of".into(),
+            ),
         }
         state
     }
 
     /// Returns the plan index of the node that currently has this ID.
-    pub(super) fn place_of(&self, id: u64) -> Option<usize> {
+    pub(super) fn index_of(&self, id: u64) -> Option<usize> {
         self.nodes.iter().position(|node| node.id == id)
     }
 
     /// Completes the work that was waiting for a leadership confirmation.
-    fn look_at_reads(&mut self, run: &mut Running) {
-        if run.asking.looks.is_empty() {
+    fn complete_leader_tasks(&mut self, run: &mut RunningNode) {
+        if run.requests.leader_tasks.is_empty() {
             return;
         }
-        if run.raft.leads().is_none() {
-            for (_, look) in std::mem::take(&mut run.asking.looks) {
-                if let Look::Read(asker, _) = look {
-                    self.answer(run, asker, NodeResponse::Waits);
+        if run.raft.leader_term().is_none() {
+            for (_, task) in std::mem::take(&mut run.requests.leader_tasks) {
+                if let LeaderTask::Read(requester, _) = task {
+                    self.respond(run, requester, NodeResponse::Retry);
                 }
             }
-            run.asking.duties = None;
+            run.requests.duties = None;
             return;
         }
         let Some(round) = run.raft.confirmed(&self.shape) else { return };
         // Rounds are in ascending order.
-        let due = run.asking.looks.partition_point(|(r, _)| *r <= round);
-        let due: Vec<_> = run.asking.looks.drain(..due).collect();
-        for (_, look) in due {
-            match look {
-                Look::Read(asker, key) => {
+        let due = run.requests.leader_tasks.partition_point(|(r, _)| *r <= round);
+        let due: Vec<_> = run.requests.leader_tasks.drain(..due).collect();
+        for (_, task) in due {
+            match task {
+                LeaderTask::Read(requester, key) => {
                     let flags = run.log.settings().flags();
-                    let value = flags.get(&threat::Text::from(format!("{KEY}{key}")));
+                    let value = flags.get(&domain::Text::from(format!("{KEY_PREFIX}{key}")));
                     let value = value.and_then(|v| v.parse().ok());
-                    self.answer(run, asker, NodeResponse::Value(run.applied, value));
+                    self.respond(run, requester, NodeResponse::Value(run.applied, value));
                 }
-                Look::Grant(node, renewals) => self.grant(run, node, &renewals),
-                Look::Duties => self.do_duties(run),
+                LeaderTask::Grant(node, renewals) => self.grant(run, node, &renewals),
+                LeaderTask::Duties => self.propose_duties(run),
             }
         }
     }
 
-    fn confirm(&mut self, run: &mut Running, look: Look) -> bool {
+    fn confirm(&mut self, run: &mut RunningNode, task: LeaderTask) -> bool {
         let mut out = self.raft_out();
         let Some(round) = run.raft.confirm(self.now, &self.shape, &mut out) else { return false };
-        run.asking.looks.push((round, look));
+        run.requests.leader_tasks.push((round, task));
         self.after_raft(run, out);
         true
     }
@@ -267,84 +279,109 @@ impl World<'_> {
     /// Grants lease renewals once leadership is confirmed. `from` may be this node.
     pub(super) fn confirm_grant(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         from: usize,
-        renewals: Rc<Vec<Renewal>>,
+        renewals: Rc<Vec<LeaseRenewal>>,
     ) {
-        self.confirm(run, Look::Grant(from, renewals));
+        self.confirm(run, LeaderTask::Grant(from, renewals));
     }
 
     /// Handles a request, or forwards it if only the leader can.
-    pub(super) fn asked(&mut self, run: &mut Running, asker: Asker, ask: NodeRequest) {
-        match ask {
+    pub(super) fn handle_request(
+        &mut self,
+        run: &mut RunningNode,
+        requester: Requester,
+        message: NodeRequest,
+    ) {
+        match message {
             NodeRequest::Propose(request) => {
-                if run.raft.leads().is_some() {
-                    return self.propose(run, asker, vec![request]);
+                if run.raft.leader_term().is_some() {
+                    return self.propose(run, requester, vec![request]);
                 }
-                self.forward(run, asker, NodeRequest::Propose(request));
+                self.forward(run, requester, NodeRequest::Propose(request));
             }
             NodeRequest::Read(key) => {
-                if run.raft.leads().is_some() {
-                    if !self.confirm(run, Look::Read(asker, key)) {
-                        self.answer(run, asker, NodeResponse::Waits);
+                if run.raft.leader_term().is_some() {
+                    if !self.confirm(run, LeaderTask::Read(requester, key)) {
+                        self.respond(run, requester, NodeResponse::Retry);
                     }
                     return;
                 }
-                self.forward(run, asker, NodeRequest::Read(key));
+                self.forward(run, requester, NodeRequest::Read(key));
             }
-            NodeRequest::Append(batch) => self.append(run, asker, batch),
-            NodeRequest::Handle(threat, said) => self.handle(run, asker, threat, &said),
+            NodeRequest::Append(batch) => self.append(run, requester, batch),
+            NodeRequest::Triage(finding, update) => self.triage(run, requester, finding, &update),
         }
     }
 
-    fn propose(&mut self, run: &mut Running, asker: Asker, requests: Vec<Rc<Request>>) {
+    fn propose(
+        &mut self,
+        run: &mut RunningNode,
+        requester: Requester,
+        requests: Vec<Rc<CommandRequest>>,
+    ) {
         for request in &requests {
             let key = (request.client, request.sequence);
-            run.asking.waiting.entry(key).or_default().push(asker);
+            run.requests.waiting.entry(key).or_default().push(requester);
         }
         let mut out = self.raft_out();
-        let disk = &mut self.nodes[run.me].disk;
+        let disk = &mut self.nodes[run.index].disk;
         run.raft.propose((self.now, requests), disk, &self.shape, &mut out);
         self.after_raft(run, out);
     }
 
     /// Forwards a request to the leader. Already forwarded requests are not forwarded again, which
     /// prevents loops.
-    fn forward(&mut self, run: &mut Running, asker: Asker, ask: NodeRequest) {
-        let leader = run.raft.leader.filter(|l| *l != run.me);
-        let (Some(leader), Asker::Client(..) | Asker::Own) = (leader, asker) else {
-            return self.answer(run, asker, NodeResponse::Waits);
+    fn forward(&mut self, run: &mut RunningNode, requester: Requester, message: NodeRequest) {
+        let leader = run.raft.leader.filter(|l| *l != run.index);
+        let (Some(leader), Requester::Client(..) | Requester::Own) = (leader, requester) else {
+            return self.respond(run, requester, NodeResponse::Retry);
         };
-        let ticket = self.ticket();
-        run.asking.forwarded.insert(ticket, asker);
-        if run.asking.forwarded.len() > FORWARDED {
-            run.asking.forwarded.pop_first();
+        let ticket = self.next_ticket();
+        run.requests.forwarded.insert(ticket, requester);
+        if run.requests.forwarded.len() > MAX_FORWARDED {
+            run.requests.forwarded.pop_first();
         }
-        self.send((run.me, leader), Lane::Control, self.now, Body::NodeRequest(ticket, ask));
+        self.send(
+            (run.index, leader),
+            Lane::Control,
+            self.now,
+            NodeMessage::NodeRequest(ticket, message),
+        );
     }
 
-    pub(super) fn told(&mut self, run: &mut Running, ticket: u64, told: NodeResponse) {
-        if let Some(asker) = run.asking.forwarded.remove(&ticket) {
-            self.answer(run, asker, told);
+    pub(super) fn on_forwarded_response(
+        &mut self,
+        run: &mut RunningNode,
+        ticket: u64,
+        response: NodeResponse,
+    ) {
+        if let Some(requester) = run.requests.forwarded.remove(&ticket) {
+            self.respond(run, requester, response);
         }
     }
 
-    pub(super) fn answer(&mut self, run: &mut Running, asker: Asker, told: NodeResponse) {
-        match asker {
-            Asker::Node(node, ticket) => {
+    pub(super) fn respond(
+        &mut self,
+        run: &mut RunningNode,
+        requester: Requester,
+        response: NodeResponse,
+    ) {
+        match requester {
+            Requester::Node(node, ticket) => {
                 self.send(
-                    (run.me, node),
+                    (run.index, node),
                     Lane::Control,
                     self.now,
-                    Body::NodeResponse(ticket, told),
+                    NodeMessage::NodeResponse(ticket, response),
                 );
             }
-            Asker::Client(client, ticket) => self.tell_client(client, ticket, told),
-            Asker::Own => {
-                if let Some((left, _)) = &mut run.asking.duties {
+            Requester::Client(client, ticket) => self.reply_to_client(client, ticket, response),
+            Requester::Own => {
+                if let Some((left, _)) = &mut run.requests.duties {
                     *left = left.saturating_sub(1);
                     if *left == 0 {
-                        run.asking.duties = None;
+                        run.requests.duties = None;
                     }
                 }
             }

@@ -1,32 +1,32 @@
 //! A node's detection pipeline: admission, ensemble voters, their supervision and the vote. Voters
 //! score from an event's ground truth, while all surrounding logic is production code.
 
-use super::data::{Part, Recorded, shard};
-use super::node::Running;
-use super::verdicts::{record, vote};
-use super::{START, Timer, World};
-use crate::journal::{Judged, Source, Truth, What};
+use super::data::{BatchPart, ScoredPart, shard};
+use super::node::RunningNode;
+use super::verdicts::{finding_record, vote};
+use super::{START_TIME, Timer, VirtualWorld};
+use crate::journal::{Decider, GroundTruth, JournalEvent, VerdictRecord};
 use crate::plan::{MILLI, Micros, Plan};
+use coordination::findings::{ReplicatedFinding, SourceCount};
 use detection::ensemble::voters;
-use flow::admission::{Admission, Decision, Patience, Priority};
-use flow::gather::{Effect, Gather, Input};
-use flow::supervision::{Exit, Policy, Restart, Strategy, Supervision};
-use regions::threats::{Count, Record};
+use domain::entropy::mix64;
+use domain::verdict::Absence;
+use domain::{DetectorKind, EventClass, VerdictSource};
+use flow::admission::{Admission, AdmissionDecision, OverflowPolicy, Priority};
+use flow::gather::{Gather, GatherEffect, GatherInput};
+use flow::supervision::{ExitReason, Restart, Strategy, Supervision, SupervisorPolicy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
-use threat::entropy::mix64;
-use threat::verdict::Absence;
-use threat::{DetectorKind, EventClass, VerdictSource};
 
 /// The voters' supervision tree paths, in the order of [`voters`].
 pub const PATHS: [&str; 3] = ["detection/0/forest", "detection/0/sequence", "detection/0/bayes"];
 
 /// Timeout for a voter that makes no progress, as in production.
-const PATIENCE: Duration = Duration::from_millis(80);
+const VOTER_TIMEOUT: Duration = Duration::from_millis(80);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Voter {
+pub enum VoterState {
     Up,
     Hung,
     Down,
@@ -34,27 +34,27 @@ pub enum Voter {
 
 /// A part that is being scored.
 #[derive(Debug)]
-struct Judging {
-    part: Rc<Part>,
+struct ScoringPart {
+    part: Rc<BatchPart>,
     from: usize,
     epochs: BTreeMap<u32, u64>,
     bundle: u64,
-    dealt: Micros,
+    dispatched: Micros,
 }
 
 /// A voter's reply in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Answer {
+pub struct VoterReply {
     at: Micros,
     ticket: u64,
     pub voter: usize,
     /// Whether the actor that sent the reply has since exited.
-    pub former: bool,
+    pub stale: bool,
 }
 
 /// The harness's own admission counts, kept for comparison with the product's.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Tally {
+pub struct AdmissionCounts {
     pub offered: u64,
     pub accepted: u64,
     pub shed: u64,
@@ -63,22 +63,22 @@ pub struct Tally {
 /// The state of a node's detection pipeline.
 pub struct Detection {
     admission: Admission,
-    room: usize,
-    pub tally: Tally,
+    capacity: usize,
+    pub tally: AdmissionCounts,
     /// Peak number of parts in the pipeline.
-    pub most: usize,
+    pub peak: usize,
     gather: Gather<DetectorKind, ()>,
     pub supervision: Supervision,
-    pub voters: [Voter; 3],
+    pub voters: [VoterState; 3],
     /// Voters that hang again after each restart, for as long as a fault lasts.
     pub hang: [bool; 3],
     /// Pending voter restarts and their times.
     pub restarts: Vec<(Micros, usize)>,
-    judging: BTreeMap<u64, Judging>,
+    scoring: BTreeMap<u64, ScoringPart>,
     /// Replies in flight.
-    pub answers: Vec<Answer>,
+    pub replies: Vec<VoterReply>,
     /// The ticket and voter of each reply that came from an exited actor.
-    former: BTreeSet<(u64, DetectorKind)>,
+    stale: BTreeSet<(u64, DetectorKind)>,
     tickets: u64,
     pub seed: u64,
     draws: u64,
@@ -86,45 +86,45 @@ pub struct Detection {
 
 pub fn supervision(seed: u64) -> Supervision {
     let children = PATHS.map(|path| (path.to_owned(), Restart::Permanent));
-    Supervision::new(Policy::new(Strategy::OneForOne), children, seed)
+    Supervision::new(SupervisorPolicy::new(Strategy::OneForOne), children, seed)
 }
 
 impl Detection {
     pub fn new(plan: &Plan, seed: u64) -> Self {
-        let settings = flow::breaker::Settings::default();
+        let settings = flow::breaker::BreakerConfig::default();
         let mut supervision = supervision(seed);
         for child in 0..3 {
-            let input = flow::supervision::Input::ChildStarted(child);
+            let input = flow::supervision::SupervisionInput::ChildStarted(child);
             supervision.step(Duration::ZERO, input, &mut Vec::new());
         }
         Self {
             admission: Admission::new(plan.tuning.room),
-            room: plan.tuning.room,
-            tally: Tally::default(),
-            most: 0,
-            gather: Gather::new(PATIENCE, settings, seed),
+            capacity: plan.tuning.room,
+            tally: AdmissionCounts::default(),
+            peak: 0,
+            gather: Gather::new(VOTER_TIMEOUT, settings, seed),
             supervision,
-            voters: [Voter::Up; 3],
+            voters: [VoterState::Up; 3],
             hang: [false; 3],
             restarts: Vec::new(),
-            judging: BTreeMap::new(),
-            answers: Vec::new(),
-            former: BTreeSet::new(),
+            scoring: BTreeMap::new(),
+            replies: Vec::new(),
+            stale: BTreeSet::new(),
             tickets: 0,
             seed,
             draws: seed,
         }
     }
 
-    pub const fn room(&self) -> usize {
-        self.room
+    pub const fn capacity(&self) -> usize {
+        self.capacity
     }
 
     /// Returns the product's offered, accepted and shed counts.
     pub fn counted(&self) -> (u64, u64, u64) {
         let mut sum = (0, 0, 0);
         for priority in Priority::ALL {
-            let tally = self.admission.tally(priority);
+            let tally = self.admission.counts(priority);
             sum.0 += tally.offered;
             sum.1 += tally.accepted;
             sum.2 += tally.shed.iter().sum::<u64>();
@@ -133,22 +133,27 @@ impl Detection {
     }
 
     /// Returns the number of batches with reserved capacity, and the number actually in flight.
-    pub fn rooms(&self) -> (u64, u64) {
-        (self.admission.used() as u64, self.judging.len() as u64)
+    pub fn capacity_usage(&self) -> (u64, u64) {
+        (self.admission.used() as u64, self.scoring.len() as u64)
     }
 
-    pub fn offer(&mut self, priority: Priority, events: u64, patience: Patience) -> Decision {
-        let decision = self.admission.offer(priority, events, patience);
+    pub fn offer(
+        &mut self,
+        priority: Priority,
+        events: u64,
+        backpressure: OverflowPolicy,
+    ) -> AdmissionDecision {
+        let decision = self.admission.offer(priority, events, backpressure);
         match decision {
-            Decision::Accept => {
+            AdmissionDecision::Accept => {
                 self.tally.offered += events;
                 self.tally.accepted += events;
             }
-            Decision::Shed(_) => {
+            AdmissionDecision::Shed(_) => {
                 self.tally.offered += events;
                 self.tally.shed += events;
             }
-            Decision::Wait => {}
+            AdmissionDecision::Wait => {}
         }
         decision
     }
@@ -158,33 +163,33 @@ impl Detection {
     }
 }
 
-impl World<'_> {
-    pub(super) fn monotonic(&self, run: &Running) -> Duration {
-        Duration::from_micros(self.nodes[run.me].local(self.now))
+impl VirtualWorld<'_> {
+    pub(super) fn monotonic(&self, run: &RunningNode) -> Duration {
+        Duration::from_micros(self.nodes[run.index].local(self.now))
     }
 
     /// Sends an admitted part to the voters.
-    pub(super) fn judge(
+    pub(super) fn score(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         from: usize,
-        part: Rc<Part>,
+        part: Rc<BatchPart>,
         epochs: BTreeMap<u32, u64>,
     ) {
-        let region = &self.plan.regions[self.plan.nodes[run.me].region];
+        let region = &self.plan.regions[self.plan.nodes[run.index].region];
         let bundle = run.log.bundles().used_in(region).unwrap_or_default();
         run.detection.tickets += 1;
         let ticket = run.detection.tickets;
         run.detection
-            .judging
-            .insert(ticket, Judging { part, from, epochs, bundle, dealt: self.now });
-        run.detection.most = run.detection.most.max(run.detection.judging.len());
+            .scoring
+            .insert(ticket, ScoringPart { part, from, epochs, bundle, dispatched: self.now });
+        run.detection.peak = run.detection.peak.max(run.detection.scoring.len());
         let all = voters(EventClass::Flow).to_vec();
-        self.gather(run, Input::Ask { ticket, voters: all });
+        self.gather(run, GatherInput::Submit { ticket, voters: all });
     }
 
     /// Steps the scatter-gather state machine and performs its effects.
-    pub(super) fn gather(&mut self, run: &mut Running, input: Input<DetectorKind, ()>) {
+    pub(super) fn gather(&mut self, run: &mut RunningNode, input: GatherInput<DetectorKind, ()>) {
         let now = self.monotonic(run);
         let mut effects = Vec::new();
         run.detection.gather.step(now, input, &mut effects);
@@ -193,16 +198,16 @@ impl World<'_> {
             let mut more = Vec::new();
             match std::mem::replace(
                 &mut effects[next],
-                Effect::Abandon { voter: DetectorKind::Forest },
+                GatherEffect::Abandon { voter: DetectorKind::Forest },
             ) {
-                Effect::Call { ticket, voter } => self.call(run, ticket, voter, &mut more),
-                Effect::Abandon { voter } => {
+                GatherEffect::Call { ticket, voter } => self.call(run, ticket, voter, &mut more),
+                GatherEffect::Abandon { voter } => {
                     let index = Detection::index(voter);
-                    if run.detection.voters[index] == Voter::Hung && effects.len() > next {
-                        self.actor_ends(run, index, Exit::Cancelled);
+                    if run.detection.voters[index] == VoterState::Hung && effects.len() > next {
+                        self.on_actor_exit(run, index, ExitReason::Cancelled);
                     }
                 }
-                Effect::Done { ticket, answers } => self.decide(run, ticket, &answers),
+                GatherEffect::Completed { ticket, results } => self.decide(run, ticket, &results),
             }
             for input in more {
                 run.detection.gather.step(now, input, &mut effects);
@@ -213,149 +218,153 @@ impl World<'_> {
 
     fn call(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         ticket: u64,
         voter: DetectorKind,
-        more: &mut Vec<Input<DetectorKind, ()>>,
+        more: &mut Vec<GatherInput<DetectorKind, ()>>,
     ) {
         let index = Detection::index(voter);
-        let answer = |at| Answer { at, ticket, voter: index, former: false };
+        let reply = |at| VoterReply { at, ticket, voter: index, stale: false };
         match run.detection.voters[index] {
-            Voter::Down => more.push(Input::Down { voter }),
-            Voter::Hung => {
-                run.detection.answers.push(answer(self.now));
-                self.timer(run, 100 * MILLI, Timer::Detection);
+            VoterState::Down => more.push(GatherInput::Down { voter }),
+            VoterState::Hung => {
+                run.detection.replies.push(reply(self.now));
+                self.set_timer(run, 100 * MILLI, Timer::Detection);
             }
-            Voter::Up => {
+            VoterState::Up => {
                 run.detection.draws = mix64(run.detection.draws);
                 let at = self.now + 500 + run.detection.draws % (2 * MILLI);
-                run.detection.answers.push(answer(at));
-                self.timer_at(run, at, Timer::Detection);
+                run.detection.replies.push(reply(at));
+                self.set_timer_at(run, at, Timer::Detection);
             }
         }
     }
 
     /// Delivers due replies, restarts actors and checks for timeouts.
-    pub(super) fn detection_due(&mut self, run: &mut Running) {
+    pub(super) fn detection_due(&mut self, run: &mut RunningNode) {
         let (now, all) = (self.now, voters(EventClass::Flow));
-        let due: Vec<_> = run.detection.answers.extract_if(.., |a| a.at <= now).collect();
-        for answer in due {
-            let (ticket, voter) = (answer.ticket, all[answer.voter]);
-            let state = run.detection.voters[answer.voter];
-            if answer.former || state == Voter::Down {
-                self.note(run.me, What::FormerAnswer { used: false });
-                if run.detection.judging.contains_key(&ticket) {
-                    run.detection.former.insert((ticket, voter));
+        let due: Vec<_> = run.detection.replies.extract_if(.., |a| a.at <= now).collect();
+        for reply in due {
+            let (ticket, voter) = (reply.ticket, all[reply.voter]);
+            let state = run.detection.voters[reply.voter];
+            if reply.stale || state == VoterState::Down {
+                self.record(run.index, JournalEvent::StaleReply { used: false });
+                if run.detection.scoring.contains_key(&ticket) {
+                    run.detection.stale.insert((ticket, voter));
                 }
-            } else if state == Voter::Hung {
-                run.detection.answers.push(answer);
+            } else if state == VoterState::Hung {
+                run.detection.replies.push(reply);
                 continue;
             }
-            self.gather(run, Input::Answered { ticket, voter, answer: Ok(()) });
+            self.gather(run, GatherInput::Responded { ticket, voter, result: Ok(()) });
         }
         let due: Vec<_> = run.detection.restarts.extract_if(.., |(at, _)| *at <= now).collect();
         for (_, index) in due {
-            if run.detection.voters[index] == Voter::Down {
+            if run.detection.voters[index] == VoterState::Down {
                 let hangs = run.detection.hang[index];
-                run.detection.voters[index] = if hangs { Voter::Hung } else { Voter::Up };
-                self.note(run.me, What::ActorUp { path: PATHS[index] });
-                let input = flow::supervision::Input::ChildStarted(index);
+                run.detection.voters[index] = if hangs { VoterState::Hung } else { VoterState::Up };
+                self.record(run.index, JournalEvent::ActorUp { path: PATHS[index] });
+                let input = flow::supervision::SupervisionInput::ChildStarted(index);
                 let local = self.monotonic(run);
                 run.detection.supervision.step(local, input, &mut Vec::new());
             }
         }
-        self.gather(run, Input::Tick);
+        self.gather(run, GatherInput::Tick);
     }
 
     /// Produces and stores a part's verdicts and findings, once all voters have replied or failed.
     fn decide(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         ticket: u64,
         answers: &BTreeMap<DetectorKind, Result<(), Absence>>,
     ) {
-        let Some(judging) = run.detection.judging.remove(&ticket) else { return };
+        let Some(scoring) = run.detection.scoring.remove(&ticket) else { return };
         run.detection.admission.release();
-        let Judging { part, from, epochs, bundle, dealt } = judging;
-        for (voter, answer) in answers {
-            if run.detection.former.remove(&(ticket, *voter)) && answer.is_ok() {
-                self.note(run.me, What::FormerAnswer { used: true });
+        let ScoringPart { part, from, epochs, bundle, dispatched } = scoring;
+        for (voter, reply) in answers {
+            if run.detection.stale.remove(&(ticket, *voter)) && reply.is_ok() {
+                self.record(run.index, JournalEvent::StaleReply { used: true });
             }
         }
-        let (mut verdicts, mut threats) = (Vec::new(), Vec::new());
+        let (mut verdicts, mut findings) = (Vec::new(), Vec::new());
         let mut ends: BTreeMap<(u32, u32), u64> = BTreeMap::new();
         for row in &part.rows {
             let (host, truth) = part.batch.events[*row as usize];
             let Some(workload) = run.ownership.workload_of(shard(host)) else { continue };
             let offset = part.batch.start + u64::from(*row) + 1;
             let key = (workload, part.batch.source);
-            let known = self.nodes[run.me].disk.ledger.get(&key).map_or(0, |j| j.end);
+            let ledger_end = self.nodes[run.index].disk.ledger.get(&key).map_or(0, |j| j.end);
             ends.insert(key, offset);
-            if offset <= known {
-                self.note(run.me, What::Sometimes("event-known-by-its-offset"));
+            if offset <= ledger_end {
+                self.record(run.index, JournalEvent::Sometimes("event-known-by-its-offset"));
                 continue;
             }
             let verdict = vote(truth, answers);
-            if verdict.threat {
-                threats.push(self.threat(run, (host, truth), (part.batch.source, offset)));
+            if verdict.flagged {
+                findings.push(self.fold_finding(run, (host, truth), (part.batch.source, offset)));
             }
-            verdicts.push(Judged {
+            verdicts.push(VerdictRecord {
                 source: part.batch.source,
                 offset,
                 workload,
                 epoch: epochs.get(&workload).copied().unwrap_or_default(),
                 taken: part.taken,
-                dealt,
+                dispatched,
                 decided: self.now,
                 bundle,
                 host,
                 truth,
                 voted: answers.values().filter(|a| a.is_ok()).count() as u32,
                 by: match verdict.source {
-                    VerdictSource::Ml => Source::Ml,
-                    VerdictSource::Rules => Source::Rules,
+                    VerdictSource::Ml => Decider::Ml,
+                    VerdictSource::Rules => Decider::Rules,
                 },
-                threat: verdict.threat,
+                flagged: verdict.flagged,
             });
         }
         for verdict in &verdicts {
-            self.note(run.me, What::Verdict(*verdict));
+            self.record(run.index, JournalEvent::Verdict(*verdict));
         }
-        let threats: Vec<Record> = threats.into_iter().flatten().collect();
+        let findings: Vec<ReplicatedFinding> = findings.into_iter().flatten().collect();
         let at = self.commit(run);
         let ends: Vec<_> = ends.into_iter().collect();
-        self.enter(run.me, &ends, at);
-        let own = self.ticket();
-        let recorded = Recorded { part, from, verdicts, threats, ends };
+        self.write_ledger(run.index, &ends, at);
+        let own = self.next_ticket();
+        let recorded = ScoredPart { part, from, verdicts, findings, ends };
         run.data.recording.insert(own, recorded);
-        self.timer_at(run, at, Timer::Recorded(own));
+        self.set_timer_at(run, at, Timer::Recorded(own));
     }
 
     /// Folds a flagged event into its finding.
-    fn threat(
+    fn fold_finding(
         &mut self,
-        run: &mut Running,
-        (host, truth): (u32, Truth),
+        run: &mut RunningNode,
+        (host, truth): (u32, GroundTruth),
         (source, offset): (u32, u64),
-    ) -> Option<Record> {
-        let mut count = Count { source: source.into(), segment: 0, offset, verdicts: 1 };
-        let mut record = record(host, truth, START + self.now as i64, count);
+    ) -> Option<ReplicatedFinding> {
+        let mut count = SourceCount { source: source.into(), segment: 0, offset, verdicts: 1 };
+        let mut record = finding_record(host, truth, START_TIME + self.now as i64, count);
         let id = record.id;
-        let known = run.threats.get(id).map(|known| known.counts());
-        if let Some(before) = known.and_then(|c| c.iter().find(|c| c.source == count.source)) {
+        let existing = run.findings.get(id).map(|existing| existing.counts());
+        if let Some(before) = existing.and_then(|c| c.iter().find(|c| c.source == count.source)) {
             // Events up to the recorded offset were already counted before a crash.
             count.verdicts = before.verdicts + u64::from(before.offset < offset);
-            record.count(count);
+            record.merge_count(count);
         }
         // Replicate only the detection result, without triage state.
-        let made = record.clone();
-        if let Err(error) = run.threats.take(record) {
-            self.broken("X1", Some(run.me), format!("an own record is refused: {error}"));
+        let detected = record.clone();
+        if let Err(error) = run.findings.merge_local(record) {
+            self.record_violation(
+                "X1",
+                Some(run.index),
+                format!("an own record is refused: {error}"),
+            );
             return None;
         }
-        if !self.known.contains(&id) && self.known.len() < 4_096 {
-            self.known.push(id);
+        if !self.findings.contains(&id) && self.findings.len() < 4_096 {
+            self.findings.push(id);
         }
-        Some(made)
+        Some(detected)
     }
 }

@@ -2,16 +2,16 @@
 
 use super::raft::{Entry, Snapshot};
 use crate::plan::Micros;
-use regions::clock::Stamp;
-use regions::threats::Record;
-use regions::threats::collection::Marks;
+use coordination::clock::Stamp;
+use coordination::findings::ReplicatedFinding;
+use coordination::findings::gc::GcMetadata;
+use domain::FindingId;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
-use threat::ThreatId;
 
 /// Raft's persistent state other than the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Hard {
+pub struct HardState {
     pub term: u64,
     /// The candidate voted for in this term.
     pub voted: Option<usize>,
@@ -19,15 +19,15 @@ pub struct Hard {
 
 /// An fsync that completes at `at`.
 #[derive(Clone, Copy, Debug)]
-struct Sync {
+struct PendingSync {
     at: Micros,
-    hard: Hard,
+    hard: HardState,
     last: u64,
 }
 
 /// The offset up to which one source's events in one workload have verdicts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Judged {
+pub struct LedgerEntry {
     /// Offset after the last event.
     pub end: u64,
     /// Time at which the entry becomes durable.
@@ -36,7 +36,7 @@ pub struct Judged {
     pub before: u64,
 }
 
-impl Judged {
+impl LedgerEntry {
     /// Returns the offset that is durable at `now`.
     pub const fn durable(&self, now: Micros) -> u64 {
         if self.at <= now { self.end } else { self.before }
@@ -45,28 +45,28 @@ impl Judged {
 
 /// One node's disk.
 #[derive(Debug, Default)]
-pub struct Disk {
+pub struct VirtualDisk {
     /// The Raft state that the last process left behind.
-    pub hard: Hard,
+    pub hard: HardState,
     pub log: VecDeque<Rc<Entry>>,
     pub snapshot: Option<Snapshot>,
-    syncs: VecDeque<Sync>,
-    done: Option<Sync>,
+    syncs: VecDeque<PendingSync>,
+    done: Option<PendingSync>,
     /// Completion times of the fsync in progress and of the next one, if any.
     busy: (Micros, Micros),
     /// Stored findings, with the sequence number of their last change.
-    pub threats: BTreeMap<ThreatId, (Record, u64)>,
+    pub findings: BTreeMap<FindingId, (ReplicatedFinding, u64)>,
     /// The close stamps of collected findings.
-    pub tombstones: BTreeMap<ThreatId, Stamp>,
-    pub marks: Marks,
+    pub tombstones: BTreeMap<FindingId, Stamp>,
+    pub marks: GcMetadata,
     /// By workload and source.
-    pub ledger: BTreeMap<(u32, u32), Judged>,
+    pub ledger: BTreeMap<(u32, u32), LedgerEntry>,
     /// Number of times that the disk was opened.
     pub opened: u64,
     /// Whether this disk replaces a lost one, in which case its node does not vote.
     pub lost: bool,
     /// Minimum and maximum fsync latency.
-    pub takes: (Micros, Micros),
+    pub latency: (Micros, Micros),
     /// Additional latency during a slow-disk fault.
     pub slow: Micros,
     /// Whether the next fsync fails.
@@ -74,37 +74,37 @@ pub struct Disk {
     draws: u64,
 }
 
-impl Disk {
-    pub fn new(takes: (Micros, Micros), seed: u64) -> Self {
-        Self { takes, draws: seed, ..Self::default() }
+impl VirtualDisk {
+    pub fn new(latency: (Micros, Micros), seed: u64) -> Self {
+        Self { latency, draws: seed, ..Self::default() }
     }
 
     /// Returns the time at which a write made now is durable. Writes made during an fsync share the
     /// next one (group commit).
-    pub fn time(&mut self, now: Micros) -> Micros {
-        let (under_way, next) = self.busy;
-        if now < under_way && next > under_way {
+    pub fn next_sync(&mut self, now: Micros) -> Micros {
+        let (current, next) = self.busy;
+        if now < current && next > current {
             return next;
         }
-        self.draws = threat::entropy::mix64(self.draws);
-        let (least, most) = self.takes;
-        let takes = least + self.draws % (most - least).max(1) + self.slow;
-        if now < under_way {
-            self.busy = (under_way, under_way + takes);
+        self.draws = domain::entropy::mix64(self.draws);
+        let (min, max) = self.latency;
+        let latency = min + self.draws % (max - min).max(1) + self.slow;
+        if now < current {
+            self.busy = (current, current + latency);
         } else if now < next {
-            self.busy = (next, next + takes);
+            self.busy = (next, next + latency);
         } else {
-            self.busy = (now + takes, 0);
-            return now + takes;
+            self.busy = (now + latency, 0);
+            return now + latency;
         }
         self.busy.1
     }
 
     /// Syncs the Raft state up to index `last`. Returns the completion time.
-    pub fn sync(&mut self, now: Micros, hard: Hard, last: u64) -> Micros {
-        let at = self.time(now);
+    pub fn sync(&mut self, now: Micros, hard: HardState, last: u64) -> Micros {
+        let at = self.next_sync(now);
         self.settle(now);
-        self.syncs.push_back(Sync { at, hard, last });
+        self.syncs.push_back(PendingSync { at, hard, last });
         at
     }
 
@@ -121,9 +121,9 @@ impl Disk {
     }
 
     /// Returns the hard state and last log index that are durable at `now`.
-    pub fn durable(&mut self, now: Micros) -> (Hard, u64) {
+    pub fn durable(&mut self, now: Micros) -> (HardState, u64) {
         self.settle(now);
-        self.done.map_or((Hard::default(), 0), |s| (s.hard, s.last))
+        self.done.map_or((HardState::default(), 0), |s| (s.hard, s.last))
     }
 
     /// Replaces the log with a snapshot.
@@ -133,31 +133,31 @@ impl Disk {
     }
 
     /// Sets the log entries that follow the snapshot.
-    pub fn log_from(&mut self, log: &VecDeque<Rc<Entry>>) {
+    pub fn set_log(&mut self, log: &VecDeque<Rc<Entry>>) {
         self.log.clone_from(log);
     }
 
     /// Handles a process exit. All writes survive and count as durable.
-    pub fn left(&mut self, hard: Hard, log: &VecDeque<Rc<Entry>>) {
+    pub fn on_process_exit(&mut self, hard: HardState, log: &VecDeque<Rc<Entry>>) {
         self.hard = hard;
         self.log.clone_from(log);
         let base = self.snapshot.as_ref().map_or(0, |s| s.last.0);
         let last = base + log.len() as u64;
         self.syncs.clear();
-        self.done = Some(Sync { at: 0, hard, last });
+        self.done = Some(PendingSync { at: 0, hard, last });
     }
 
     /// Handles a power cut, which loses all unsynced writes. `log` is the log as written.
-    pub fn cut(&mut self, now: Micros, log: &VecDeque<Rc<Entry>>) {
+    pub fn on_power_cut(&mut self, now: Micros, log: &VecDeque<Rc<Entry>>) {
         let (hard, last) = self.durable(now);
         let base = self.snapshot.as_ref().map_or(0, |s| s.last.0);
         self.hard = hard;
         self.log = log.iter().take(last.saturating_sub(base) as usize).cloned().collect();
         let last = base + self.log.len() as u64;
         self.syncs.clear();
-        self.done = Some(Sync { at: now, hard, last });
-        for judged in self.ledger.values_mut() {
-            *judged = Judged { end: judged.durable(now), at: now, before: 0 };
+        self.done = Some(PendingSync { at: now, hard, last });
+        for entry in self.ledger.values_mut() {
+            *entry = LedgerEntry { end: entry.durable(now), at: now, before: 0 };
         }
         self.busy = (now, 0);
     }

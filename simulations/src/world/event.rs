@@ -2,63 +2,63 @@
 
 use super::{data, raft};
 use crate::plan::Micros;
-use crate::schedule::Due;
-use cluster::coordinator::Beat;
-use regions::anti_entropy;
-use regions::control_log::{self, Request};
-use regions::gossip::Reply;
-use regions::lease::{Answer, Renewal};
-use regions::threats::Record;
+use crate::schedule::FaultEvent;
+use cluster::coordinator::Heartbeat;
+use coordination::anti_entropy;
+use coordination::control_log::{self, CommandRequest};
+use coordination::findings::ReplicatedFinding;
+use coordination::gossip::SyncReply;
+use coordination::lease::{LeaseRenewal, RenewalDecision};
+use domain::Timestamp;
 use std::rc::Rc;
-use threat::Timestamp;
 
 /// A message between nodes.
 #[derive(Clone, Debug)]
-pub enum Body {
+pub enum NodeMessage {
     Raft(raft::Message),
-    Beat(Rc<Beat>),
-    Renew(Rc<Vec<Renewal>>),
-    Renewed(u64, Rc<Vec<(Renewal, Answer)>>),
+    Heartbeat(Rc<Heartbeat>),
+    Renew(Rc<Vec<LeaseRenewal>>),
+    Renewed(u64, Rc<Vec<(LeaseRenewal, RenewalDecision)>>),
     Released(Rc<Vec<(u32, u64)>>),
     NodeRequest(u64, NodeRequest),
     NodeResponse(u64, NodeResponse),
-    Records { batch: u64, floor: Option<Timestamp>, records: Rc<Vec<Record>> },
-    Stored { batch: u64, taken: bool },
-    Compare { of: u64, floor: Option<Timestamp>, message: Rc<anti_entropy::Message> },
-    Compared(u64, Option<Rc<Reply>>),
-    Part(Rc<data::Part>),
-    Parted(u64, data::Parted),
-    Keep(u64, Rc<data::Copies>),
-    Kept(u64),
+    Records { batch: u64, floor: Option<Timestamp>, records: Rc<Vec<ReplicatedFinding>> },
+    Stored { batch: u64, accepted: bool },
+    Compare { ticket: u64, floor: Option<Timestamp>, message: Rc<anti_entropy::SyncMessage> },
+    Compared(u64, Option<Rc<SyncReply>>),
+    Part(Rc<data::BatchPart>),
+    PartResponse(u64, data::PartResponse),
+    Replicate(u64, Rc<data::VerdictReplica>),
+    Replicated(u64),
 }
 
 /// A request from a client to a node, or from a node to the leader.
 #[derive(Clone, Debug)]
 pub enum NodeRequest {
-    Propose(Rc<Request>),
+    Propose(Rc<CommandRequest>),
     Read(u32),
     Append(Rc<data::Batch>),
-    Handle(threat::ThreatId, Rc<regions::threats::Said>),
+    Triage(domain::FindingId, Rc<coordination::findings::TriageUpdate>),
 }
 
 /// The response to a [`NodeRequest`].
 #[derive(Clone, Debug)]
 pub enum NodeResponse {
-    Reply(u64, Rc<control_log::Reply>),
+    Reply(u64, Rc<control_log::CommandReply>),
     Value(u64, Option<u64>),
-    Judged,
-    Handled(usize, regions::clock::Stamp, bool),
+    Ingested,
+    Triaged(usize, coordination::clock::Stamp, bool),
     Refused,
     /// The request had no effect and can be retried.
-    Waits,
+    Retry,
 }
 
 /// A node's timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
     /// Runs failure detection, lease renewal and gossip.
-    Look,
-    Beat,
+    Tick,
+    Heartbeat,
     /// The election or heartbeat timeout, with its generation.
     Raft(u64),
     /// A Raft write has become durable.
@@ -68,7 +68,7 @@ pub enum Timer {
     /// A batch of verdicts has become durable.
     Recorded(u64),
     /// Retries an append.
-    Again(u64),
+    RetryAppend(u64),
 }
 
 /// A scheduled simulation event.
@@ -77,13 +77,13 @@ pub enum Event {
     Deliver {
         to: usize,
         from: usize,
-        life: u32,
-        left: Micros,
-        body: Body,
+        incarnation: u32,
+        sent_at: Micros,
+        body: NodeMessage,
     },
     Timer {
         node: usize,
-        life: u32,
+        incarnation: u32,
         timer: Timer,
     },
     /// A client starts its next operation.
@@ -92,25 +92,25 @@ pub enum Event {
         number: u32,
     },
     /// A client's attempt times out.
-    Patience {
+    ClientTimeout {
         client: usize,
         ticket: u64,
     },
     ToClient {
         client: usize,
         ticket: u64,
-        told: NodeResponse,
+        response: NodeResponse,
     },
     FromClient {
         client: usize,
         node: usize,
         ticket: u64,
-        ask: NodeRequest,
+        request: NodeRequest,
     },
-    Fault(Due),
+    Fault(FaultEvent),
     Restart {
         node: usize,
-        life: u32,
+        incarnation: u32,
     },
     Effect {
         node: usize,
@@ -121,6 +121,6 @@ pub enum Event {
         node: usize,
     },
     /// Retries ending the drain of the fault with this index.
-    EndOrder(usize),
+    Undrain(usize),
     Heal,
 }

@@ -1,20 +1,20 @@
 //! Fault injection for the virtual world.
 
-use super::{Event, World};
-use crate::experiment::{Core, Target};
-use crate::journal::What;
-use crate::plan::{Action, MILLI, Micros};
-use crate::schedule::{Due, Schedule, Stage};
-use crate::whom::Whom as _;
+use super::{Event, VirtualWorld};
+use crate::experiment::{HealthyCore, Target};
+use crate::journal::JournalEvent;
+use crate::plan::{FaultAction, MILLI, Micros};
+use crate::schedule::{FaultEvent, FaultInjector, Schedule};
+use crate::targeting::TargetResolver as _;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
 /// Random stream ID.
-const ACTORS: u64 = 70;
+const ACTOR_STREAM: u64 = 70;
 
 /// The state of past and active faults.
 #[derive(Debug, Default)]
-pub struct State {
+pub struct VirtualFaultState {
     pub schedule: Schedule,
     /// Nodes that are losing power.
     pub power: BTreeSet<usize>,
@@ -23,12 +23,12 @@ pub struct State {
     /// Multiplier for the client request rate.
     pub burst: f64,
     /// Coverage goals that have already been recorded.
-    pub seen: BTreeSet<&'static str>,
+    pub goals_recorded: BTreeSet<&'static str>,
     /// Responses deferred until a write is durable: node, incarnation, due time, client and ticket.
-    pub promises: Vec<(usize, u32, Micros, usize, u64)>,
+    pub deferred_responses: Vec<(usize, u32, Micros, usize, u64)>,
 }
 
-impl Stage for World<'_> {
+impl FaultInjector for VirtualWorld<'_> {
     type Error = Infallible;
 
     fn schedule(&mut self) -> &mut Schedule {
@@ -39,107 +39,112 @@ impl Stage for World<'_> {
         self.now
     }
 
-    fn later(&mut self, time: Micros, due: Due) {
+    fn schedule_after(&mut self, time: Micros, due: FaultEvent) {
         self.push(self.now + time, Event::Fault(due));
     }
 
-    fn note_fault(&mut self, what: What) {
-        self.note(None, what);
+    fn record_fault(&mut self, event: JournalEvent) {
+        self.record(None, event);
     }
 
     fn is_up(&self, node: usize) -> bool {
         !self.nodes[node].down
     }
 
-    fn perform(&mut self, at: usize) -> Result<Option<Vec<usize>>, Infallible> {
-        Ok(self.begin_fault(at))
+    fn inject(&mut self, at: usize) -> Result<Option<Vec<usize>>, Infallible> {
+        Ok(self.start_fault(at))
     }
 
-    fn take_back(&mut self, at: usize, nodes: &[usize]) -> Result<(), Infallible> {
+    fn revert(&mut self, at: usize, nodes: &[usize]) -> Result<(), Infallible> {
         match &self.plan.faults[at].action {
-            Action::DiskSlow(..) => nodes.iter().for_each(|n| self.nodes[*n].disk.slow = 0),
+            FaultAction::DiskSlow(..) => nodes.iter().for_each(|n| self.nodes[*n].disk.slow = 0),
             // A node that wrote nothing in the meantime never noticed the fault.
-            Action::DiskFull(_) => nodes.iter().for_each(|n| self.nodes[*n].disk.fails = false),
-            Action::ClockDrift(..) => {
+            FaultAction::DiskFull(_) => {
+                nodes.iter().for_each(|n| self.nodes[*n].disk.fails = false)
+            }
+            FaultAction::ClockDrift(..) => {
                 nodes.iter().for_each(|n| self.nodes[*n].drift(self.now, 1.0));
             }
-            Action::ActorHang(..) => {
-                nodes.iter().for_each(|n| self.with(*n, |world, run| world.unhang(run)));
+            FaultAction::ActorHang(..) => {
+                nodes.iter().for_each(|n| self.with_node(*n, |world, run| world.unhang(run)));
             }
-            Action::Burst(_) => self.faults.burst = 1.0,
-            Action::Drain(Target::Region(_)) => self.order(at, false),
+            FaultAction::Burst(_) => self.faults.burst = 1.0,
+            FaultAction::Drain(Target::Region(_)) => self.set_drain(at, false),
             _ => {}
         }
         Ok(())
     }
 
     fn set_links(&mut self) {
-        self.net.set(&self.faults.schedule.troubles());
+        self.net.set_faults(&self.faults.schedule.link_faults());
         self.unclog();
     }
 }
 
-impl World<'_> {
+impl VirtualWorld<'_> {
     /// Schedules the faults that have a fixed start time.
-    pub(super) fn plan_faults(&mut self) {
+    pub(super) fn schedule_faults(&mut self) {
         let (schedule, first) = Schedule::new(self.plan);
         (self.faults.schedule, self.faults.burst) = (schedule, 1.0);
         first.into_iter().for_each(|(time, due)| self.push(time, Event::Fault(due)));
     }
 
-    fn begin_fault(&mut self, at: usize) -> Option<Vec<usize>> {
+    fn start_fault(&mut self, at: usize) -> Option<Vec<usize>> {
         let action = &self.plan.faults[at].action;
         match action {
-            Action::Partition(..)
-            | Action::Flap(..)
-            | Action::Delay(..)
-            | Action::Loss(..)
-            | Action::Duplicate(..)
-            | Action::Clog(_) => self.hit_links(at),
-            Action::Kill(target, restart) | Action::PowerCut(target, restart) => {
-                let nodes = self.up(at, target)?;
-                let power = matches!(action, Action::PowerCut(..));
-                nodes.iter().for_each(|n| self.end(*n, power, *restart));
+            FaultAction::Partition(..)
+            | FaultAction::Flap(..)
+            | FaultAction::Delay(..)
+            | FaultAction::Loss(..)
+            | FaultAction::Duplicate(..)
+            | FaultAction::Clog(_) => self.apply_link_fault(at),
+            FaultAction::Kill(target, restart) | FaultAction::PowerCut(target, restart) => {
+                let nodes = self.running_targets(at, target)?;
+                let power = matches!(action, FaultAction::PowerCut(..));
+                nodes.iter().for_each(|n| self.terminate(*n, power, *restart));
                 Some(nodes)
             }
-            Action::DiskLost(target, restart) => {
-                let mut nodes = self.up(at, target)?;
+            FaultAction::DiskLost(target, restart) => {
+                let mut nodes = self.running_targets(at, target)?;
                 nodes.retain(|n| self.lose_disk(*n, *restart));
                 (!nodes.is_empty()).then_some(nodes)
             }
-            Action::DiskError(target, _) | Action::DiskFull(target) => {
-                let nodes = self.up(at, target)?;
+            FaultAction::DiskError(target, _) | FaultAction::DiskFull(target) => {
+                let nodes = self.running_targets(at, target)?;
                 // A node cannot restart on a full disk until the fault ends.
                 let lasts = Some(self.plan.faults[at].lasts);
-                let restart = if let Action::DiskError(_, after) = action { *after } else { lasts };
+                let restart =
+                    if let FaultAction::DiskError(_, after) = action { *after } else { lasts };
                 for node in &nodes {
                     self.nodes[*node].disk.fails = true;
                     self.faults.disk_restart.insert(*node, restart);
                 }
                 Some(nodes)
             }
-            Action::Pause(target) | Action::DiskSlow(target, _) | Action::ClockDrift(target, _) => {
-                let nodes = self.up(at, target)?;
-                self.begin_lasting(at, action, &nodes);
+            FaultAction::Pause(target)
+            | FaultAction::DiskSlow(target, _)
+            | FaultAction::ClockDrift(target, _) => {
+                let nodes = self.running_targets(at, target)?;
+                self.start_lasting_fault(at, action, &nodes);
                 Some(nodes)
             }
-            Action::ClockStep(target, by) => {
-                let nodes = self.up(at, target)?;
+            FaultAction::ClockStep(target, by) => {
+                let nodes = self.running_targets(at, target)?;
                 nodes.iter().for_each(|n| self.nodes[*n].offset += by);
                 Some(nodes)
             }
-            Action::ActorKill(Target::Actor(pattern), share)
-            | Action::ActorHang(Target::Actor(pattern), share) => {
-                let hang = matches!(action, Action::ActorHang(..));
-                self.begin_actors(at, pattern, *share, hang)
+            FaultAction::ActorKill(Target::Actor(pattern), share)
+            | FaultAction::ActorHang(Target::Actor(pattern), share) => {
+                let hang = matches!(action, FaultAction::ActorHang(..));
+                self.start_actor_fault(at, pattern, *share, hang)
             }
-            Action::Burst(factor) => {
+            FaultAction::Burst(factor) => {
                 self.faults.burst = *factor;
                 Some(Vec::new())
             }
-            Action::Drain(target) => {
+            FaultAction::Drain(target) => {
                 let Target::Region(_) = target else { return None };
-                self.order(at, true);
+                self.set_drain(at, true);
                 Some(self.targets(at, target, None))
             }
             // This world models no listeners, bytes or CPUs.
@@ -147,31 +152,33 @@ impl World<'_> {
         }
     }
 
-    fn begin_lasting(&mut self, at: usize, action: &Action, nodes: &[usize]) {
+    fn start_lasting_fault(&mut self, at: usize, action: &FaultAction, nodes: &[usize]) {
         let lasts = self.plan.faults[at].lasts;
         for &node in nodes {
             match action {
-                Action::Pause(_) => self.pause(node, self.now + lasts),
-                Action::DiskSlow(_, slow) => self.nodes[node].disk.slow = *slow,
-                Action::ClockDrift(_, ppm) => self.nodes[node].drift(self.now, 1.0 + ppm / 1e6),
+                FaultAction::Pause(_) => self.pause(node, self.now + lasts),
+                FaultAction::DiskSlow(_, slow) => self.nodes[node].disk.slow = *slow,
+                FaultAction::ClockDrift(_, ppm) => {
+                    self.nodes[node].drift(self.now, 1.0 + ppm / 1e6)
+                }
                 _ => {}
             }
         }
     }
 
-    fn begin_actors(
+    fn start_actor_fault(
         &mut self,
         at: usize,
         pattern: &str,
         share: f64,
         hang: bool,
     ) -> Option<Vec<usize>> {
-        let drawn = self.plan.draw(ACTORS, at as u64, 0);
+        let drawn = self.plan.draw(ACTOR_STREAM, at as u64, 0);
         let mut nodes = Vec::new();
         for node in 0..self.nodes.len() {
             let mut hit = 0;
-            self.with(node, |world, run| {
-                hit = world.hit_actors(run, pattern, (share, drawn), hang);
+            self.with_node(node, |world, run| {
+                hit = world.fail_actors(run, pattern, (share, drawn), hang);
             });
             if hit > 0 {
                 nodes.push(node);
@@ -181,21 +188,24 @@ impl World<'_> {
     }
 
     fn pause(&mut self, node: usize, until: Micros) {
-        let known = self.nodes[node].paused;
-        if known.is_none() {
-            self.nodes[node].stopped = self.now;
+        let previous = self.nodes[node].paused;
+        if previous.is_none() {
+            self.nodes[node].paused_at = self.now;
         }
-        self.nodes[node].paused = known.max(Some(until));
-        self.note(node, What::Paused);
+        self.nodes[node].paused = previous.max(Some(until));
+        self.record(node, JournalEvent::Paused);
         self.push(until, Event::Resume { node });
     }
 
     pub(super) fn resume(&mut self, node: usize) {
         if self.nodes[node].paused.is_some_and(|until| until <= self.now) {
-            let (stopped, now) = (self.nodes[node].stopped, self.now);
+            let (stopped, now) = (self.nodes[node].paused_at, self.now);
             self.nodes[node].paused = None;
-            self.note(node, What::Resumed);
-            self.nodes[node].heard.iter_mut().for_each(|heard| heard.excuse(stopped, now));
+            self.record(node, JournalEvent::Resumed);
+            self.nodes[node]
+                .heartbeats
+                .iter_mut()
+                .for_each(|history| history.record_pause(stopped, now));
             // Deliver held events now, even if the pause was cut short. The node sends no
             // heartbeats until its timers run.
             for event in std::mem::take(&mut self.nodes[node].held) {
@@ -210,15 +220,15 @@ impl World<'_> {
         if !self.can_spare_disk(node, &self.shape.lost) {
             return false;
         }
-        self.end(node, false, restart);
+        self.terminate(node, false, restart);
         self.ids += 1;
         let seed = self.plan.draw(20, node as u64, self.ids);
-        let mut disk = super::disk::Disk::new(self.plan.tuning.sync, seed);
+        let mut disk = super::disk::VirtualDisk::new(self.plan.tuning.sync, seed);
         disk.lost = true;
         self.shape.lost.insert(node);
         self.nodes[node].disk = disk;
         self.nodes[node].id = self.ids;
-        self.note(node, What::Reborn);
+        self.record(node, JournalEvent::DiskReplaced);
         true
     }
 
@@ -227,27 +237,29 @@ impl World<'_> {
         let core = self.core();
         let Ok(()) = self.end_faults(&core);
         for &node in &core {
-            let life = self.nodes[node].life;
+            let incarnation = self.nodes[node].incarnation;
             if self.nodes[node].down {
-                self.push(self.now + MILLI, Event::Restart { node, life });
+                self.push(self.now + MILLI, Event::Restart { node, incarnation });
             } else if self.nodes[node].paused.is_some() {
                 self.nodes[node].paused = Some(self.now);
                 self.resume(node);
             }
             self.nodes[node].disk.fails = false;
         }
-        let owed = self.owed(&core);
+        let owed = self.heartbeats_until_trust(&core);
         if owed > 0 {
-            self.note(None, What::Owed(owed));
+            self.record(None, JournalEvent::HeartbeatsOwed(owed));
         }
-        self.note(None, What::Heals { core });
+        self.record(None, JournalEvent::Heals { core });
     }
 
     /// Returns the nodes to heal for the liveness phase.
     fn core(&self) -> Vec<usize> {
         match self.plan.core {
-            Core::All => (0..self.nodes.len()).collect(),
-            Core::RandomMajority => crate::whom::core(self.plan, |n| self.nodes[n].disk.lost),
+            HealthyCore::All => (0..self.nodes.len()).collect(),
+            HealthyCore::RandomMajority => {
+                crate::targeting::healthy_core(self.plan, |n| self.nodes[n].disk.lost)
+            }
         }
     }
 }

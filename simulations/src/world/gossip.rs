@@ -1,36 +1,36 @@
 //! Replication of findings: gossip of changes, anti-entropy for lost updates, and garbage
-//! collection of closed findings. The production [`regions::gossip`] code makes the decisions, and
+//! collection of closed findings. The production [`coordination::gossip`] code makes the decisions, and
 //! this module carries the messages.
 
-use super::consensus::Asker;
-use super::node::Running;
-use super::{Body, Lane, NodeResponse, World};
-use crate::journal::What;
+use super::consensus::Requester;
+use super::node::RunningNode;
+use super::{Lane, NodeMessage, NodeResponse, VirtualWorld};
+use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND, unit};
-use cluster::replication::limits::{ASK_TIME, BATCHES, TOLD_BYTES};
-use regions::anti_entropy::{self, Message};
-use regions::control_log::Command;
-use regions::gossip::{Comparison, Links, Reply};
-use regions::peer_time::PeerTime;
-use regions::threats::{Handling, Record, Said, Taken};
+use cluster::replication::limits::{MAX_PUSH_BYTES, MAX_PUSHES_PER_TICK, RPC_TIMEOUT};
+use coordination::anti_entropy::{self, SyncMessage};
+use coordination::control_log::Command;
+use coordination::findings::{MergeOutcome, ReplicatedFinding, TriageState, TriageUpdate};
+use coordination::gossip::{GossipLinks, SyncReply, SyncSession};
+use coordination::peer_time::PeerTime;
+use domain::entropy::Rng;
+use domain::{FindingId, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
-use threat::entropy::Rng;
-use threat::{ThreatId, Timestamp};
 
 /// Minimum interval between a leader's proposals to raise the GC floor.
-const COLLECT_EVERY: Micros = 2 * SECOND;
+const GC_INTERVAL: Micros = 2 * SECOND;
 /// The floor is not raised this close to the end of a run.
-const QUIET: Micros = 10 * SECOND;
+const QUIET_PERIOD: Micros = 10 * SECOND;
 
 /// Random stream ID for dropped gossip.
-const FORGET: u64 = 30;
+const DROP_STREAM: u64 = 30;
 
 /// An anti-entropy session that is waiting for a reply.
 #[derive(Debug)]
-struct Waiting {
-    comparison: Comparison,
+struct PendingComparison {
+    comparison: SyncSession,
     floor: Option<Timestamp>,
     /// Identifies the message, so that a late reply is not mistaken for the current one.
     ticket: u64,
@@ -40,14 +40,14 @@ struct Waiting {
 /// A node's gossip state and messages in flight.
 #[derive(Debug)]
 pub struct Gossip {
-    links: Links,
+    links: GossipLinks,
     times: PeerTime,
     rng: Rng,
     /// Unacknowledged batches: recipient, batch number and send time.
     sent: Vec<(u64, u64, Duration)>,
     batches: u64,
     /// By member ID.
-    comparing: BTreeMap<u64, Waiting>,
+    comparing: BTreeMap<u64, PendingComparison>,
     /// Time at which this node last proposed a floor, or started. Peers that have not been
     /// contacted yet must not be mistaken for absent ones.
     pub raised: Micros,
@@ -56,7 +56,7 @@ pub struct Gossip {
 impl Gossip {
     pub fn new(seed: u64, local: Micros) -> Self {
         Self {
-            links: Links::default(),
+            links: GossipLinks::default(),
             times: PeerTime::default(),
             rng: Rng::fork(seed, "gossip"),
             sent: Vec::new(),
@@ -67,249 +67,271 @@ impl Gossip {
     }
 }
 
-impl World<'_> {
+impl VirtualWorld<'_> {
     /// Returns the node's wall time, bounded by its peers' clocks.
-    fn wall(&self, run: &Running) -> Timestamp {
-        run.gossip.times.bound(self.nodes[run.me].wall(self.now), self.clock(run))
+    fn wall(&self, run: &RunningNode) -> Timestamp {
+        run.gossip.times.bound(self.nodes[run.index].wall(self.now), self.clock(run))
     }
 
     /// Updates the gossip peers from the log. A node that is not a member has no peers, as after a
     /// disk loss until its new identity is committed.
-    pub(super) fn members(&mut self, run: &mut Running) {
-        let mut members: BTreeSet<u64> = run.log.nodes().present().keys().copied().collect();
+    pub(super) fn update_peers(&mut self, run: &mut RunningNode) {
+        let mut members: BTreeSet<u64> = run.log.nodes().members().keys().copied().collect();
         if !members.remove(&run.id) {
             members.clear();
         }
-        run.gossip.links.know(&members);
-        run.gossip.times.keep(|id| members.contains(&id));
-        self.settle(run);
+        run.gossip.links.set_members(&members);
+        run.gossip.times.retain(|id| members.contains(&id));
+        self.advance_floor(run);
     }
 
     /// Returns the command that raises the GC floor, if one is due.
-    pub(super) fn next_floor(&mut self, run: &mut Running) -> Option<Command> {
+    pub(super) fn next_floor(&mut self, run: &mut RunningNode) -> Option<Command> {
         let retention = Duration::from_micros(self.plan.tuning.retention);
-        if run.threats.is_empty() || self.plan.tuning.retention > self.plan.end() {
+        if run.findings.is_empty() || self.plan.tuning.retention > self.plan.end() {
             return None;
         }
         // Nodes diverge for a while after a new floor. Like triage updates, floor changes stop
         // early enough for the nodes to converge.
-        if self.now + QUIET > self.plan.end() {
+        if self.now + QUIET_PERIOD > self.plan.end() {
             return None;
         }
         // As in production, a floor outlasts many anti-entropy rounds.
-        let local = self.nodes[run.me].local(self.now);
-        if local < run.gossip.raised + COLLECT_EVERY {
+        let local = self.nodes[run.index].local(self.now);
+        if local < run.gossip.raised + GC_INTERVAL {
             return None;
         }
         // Use the log's membership, in which the old identity of a node that lost its disk is still
         // present.
-        let members = run.log.nodes().present().keys().copied().filter(|id| *id != run.id);
+        let members = run.log.nodes().members().keys().copied().filter(|id| *id != run.id);
         let members: BTreeSet<u64> = members.collect();
-        let answering = run.gossip.links.answering();
+        let answering = run.gossip.links.reachable();
         let now = self.wall(run);
-        let floor = run.threats.next_floor(now, retention, &members, &answering)?;
-        Some(Command::RaiseFloor { expected: run.threats.floor(), floor })
+        let floor = run.findings.next_floor(now, retention, &members, &answering)?;
+        Some(Command::RaiseFloor { expected: run.findings.floor(), floor })
     }
 
     /// Sends changed records and starts due anti-entropy sessions.
-    pub(super) fn gossip(&mut self, run: &mut Running) {
-        self.settle(run);
+    pub(super) fn gossip(&mut self, run: &mut RunningNode) {
+        self.advance_floor(run);
         let now = self.clock(run);
-        for _ in 0..BATCHES {
-            let records = run.threats.take_changed(self.plan.tuning.told_records, TOLD_BYTES);
+        for _ in 0..MAX_PUSHES_PER_TICK {
+            let records = run.findings.take_unsent(self.plan.tuning.gossip_records, MAX_PUSH_BYTES);
             if records.is_empty() {
                 break;
             }
             self.share(run, now, &Rc::new(records));
         }
         let own = &mut run.gossip;
-        let late = |since: Duration| now > since + ASK_TIME;
+        let late = |since: Duration| now > since + RPC_TIMEOUT;
         for (to, ..) in own.sent.extract_if(.., |(.., since)| late(*since)) {
-            own.links.lost(to, String::new());
+            own.links.on_lost(to, String::new());
         }
         for (id, _) in own.comparing.extract_if(.., |_, waiting| late(waiting.since)) {
-            own.links.failed(id, String::new());
-            own.links.end(id, now);
+            own.links.on_failure(id, String::new());
+            own.links.finish_sync(id, now);
         }
         let every = Duration::from_micros(self.plan.tuning.compare_every);
-        for id in own.links.begin(now, (every, 2 * every), &mut own.rng) {
-            self.begin(run, Comparison::new(run.id, id));
+        for id in own.links.start_syncs(now, (every, 2 * every), &mut own.rng) {
+            self.start_comparison(run, SyncSession::new(run.id, id));
         }
     }
 
     /// Sends records to every peer that is ready for them.
-    fn share(&mut self, run: &mut Running, now: Duration, records: &Rc<Vec<Record>>) {
+    fn share(
+        &mut self,
+        run: &mut RunningNode,
+        now: Duration,
+        records: &Rc<Vec<ReplicatedFinding>>,
+    ) {
         let members: Vec<u64> = run.gossip.links.all().keys().copied().collect();
         for id in members {
-            if !run.gossip.links.may_send(id) {
+            if !run.gossip.links.try_reserve(id) {
                 continue;
             }
             run.gossip.batches += 1;
             let batch = run.gossip.batches;
-            let drawn = self.plan.draw(FORGET, id << 6 | run.me as u64, batch);
-            let forgets = self.now < self.plan.duration;
-            if forgets && unit(drawn) < self.plan.tuning.gossip_forgotten {
+            let drawn = self.plan.draw(DROP_STREAM, id << 6 | run.index as u64, batch);
+            let may_drop = self.now < self.plan.duration;
+            if may_drop && unit(drawn) < self.plan.tuning.gossip_forgotten {
                 // Pretend that the batch was delivered.
-                run.gossip.links.arrived(id);
+                run.gossip.links.on_delivered(id);
                 continue;
             }
             run.gossip.sent.push((id, batch, now));
-            let (floor, records) = (run.threats.floor(), Rc::clone(records));
-            self.send_to(run, id, self.now, Body::Records { batch, floor, records });
+            let (floor, records) = (run.findings.floor(), Rc::clone(records));
+            self.send_to(run, id, self.now, NodeMessage::Records { batch, floor, records });
         }
     }
 
     /// Sends a message to a member ID. It is dropped if that member has lost its disk.
-    fn send_to(&mut self, run: &Running, id: u64, at: Micros, body: Body) {
-        if let Some(to) = self.place_of(id) {
-            self.send((run.me, to), Lane::Gossip, at, body);
+    fn send_to(&mut self, run: &RunningNode, id: u64, at: Micros, body: NodeMessage) {
+        if let Some(to) = self.index_of(id) {
+            self.send((run.index, to), Lane::Gossip, at, body);
         }
     }
 
     /// Returns whether to accept a peer's message: the peer must be a member and have the same GC
     /// floor.
-    fn counts(&mut self, run: &Running, from: usize, floor: Option<Timestamp>) -> bool {
-        let same = floor == run.threats.floor();
+    fn is_acceptable(&mut self, run: &RunningNode, from: usize, floor: Option<Timestamp>) -> bool {
+        let same = floor == run.findings.floor();
         if !same {
-            self.note(run.me, What::Sometimes("gossip-of-another-floor-refused"));
+            self.record(run.index, JournalEvent::Sometimes("gossip-of-another-floor-refused"));
         }
         same && run.gossip.links.all().contains_key(&self.nodes[from].id)
     }
 
     /// Merges records from another node.
-    pub(super) fn records(
+    pub(super) fn on_records(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         (from, batch): (usize, u64),
         floor: Option<Timestamp>,
-        records: &[Record],
+        records: &[ReplicatedFinding],
     ) {
-        let taken = self.counts(run, from, floor);
+        let accepted = self.is_acceptable(run, from, floor);
         let now = self.wall(run);
-        for record in records.iter().filter(|_| taken) {
-            if let Ok(Taken::Known) = run.threats.receive(record, &mut run.stamps, now) {
-                self.sometimes("known-record-told-again");
+        for record in records.iter().filter(|_| accepted) {
+            if let Ok(MergeOutcome::Unchanged) =
+                run.findings.merge_remote(record, &mut run.stamps, now)
+            {
+                self.record_goal_once("known-record-told-again");
             }
         }
         let at = self.commit(run);
-        self.send((run.me, from), Lane::Gossip, at, Body::Stored { batch, taken });
+        self.send((run.index, from), Lane::Gossip, at, NodeMessage::Stored { batch, accepted });
     }
 
-    fn sometimes(&mut self, goal: &'static str) {
-        if self.faults.seen.insert(goal) {
-            self.note(None, What::Sometimes(goal));
+    fn record_goal_once(&mut self, goal: &'static str) {
+        if self.faults.goals_recorded.insert(goal) {
+            self.record(None, JournalEvent::Sometimes(goal));
         }
     }
 
-    pub(super) fn stored(&mut self, run: &mut Running, batch: u64, taken: bool) {
+    pub(super) fn on_stored(&mut self, run: &mut RunningNode, batch: u64, accepted: bool) {
         let own = &mut run.gossip;
         let Some(at) = own.sent.iter().position(|(_, sent, _)| *sent == batch) else { return };
         let (to, ..) = own.sent.swap_remove(at);
-        if taken { own.links.arrived(to) } else { own.links.lost(to, String::new()) }
+        if accepted { own.links.on_delivered(to) } else { own.links.on_lost(to, String::new()) }
     }
 
     /// Starts an anti-entropy round.
-    fn begin(&mut self, run: &mut Running, mut comparison: Comparison) {
-        comparison.begin(&run.threats, self.wall(run));
-        let floor = run.threats.floor();
-        self.go_on(run, comparison, floor, self.now);
+    fn start_comparison(&mut self, run: &mut RunningNode, mut comparison: SyncSession) {
+        comparison.start_round(&run.findings, self.wall(run));
+        let floor = run.findings.floor();
+        self.continue_comparison(run, comparison, floor, self.now);
     }
 
     /// Sends the next anti-entropy message at `at`, or ends the round.
-    fn go_on(
+    fn continue_comparison(
         &mut self,
-        run: &mut Running,
-        mut comparison: Comparison,
+        run: &mut RunningNode,
+        mut comparison: SyncSession,
         floor: Option<Timestamp>,
         at: Micros,
     ) {
-        let (id, since) = (comparison.with(), self.clock(run));
-        if let Some(message) = comparison.message() {
-            let ticket = self.ticket();
-            run.gossip.comparing.insert(id, Waiting { comparison, floor, ticket, since });
-            let body = Body::Compare { of: ticket, floor, message: Rc::new(message) };
+        let (id, since) = (comparison.peer(), self.clock(run));
+        if let Some(message) = comparison.next_message() {
+            let ticket = self.next_ticket();
+            run.gossip.comparing.insert(id, PendingComparison { comparison, floor, ticket, since });
+            let body = NodeMessage::Compare { ticket, floor, message: Rc::new(message) };
             self.send_to(run, id, at, body);
-        } else if comparison.end(&mut run.threats, &mut run.gossip.links, since) {
-            self.begin(run, comparison);
+        } else if comparison.finish_round(&mut run.findings, &mut run.gossip.links, since) {
+            self.start_comparison(run, comparison);
         } else {
-            run.gossip.links.end(id, since);
+            run.gossip.links.finish_sync(id, since);
         }
     }
 
     /// Handles a step of an anti-entropy session that another node started.
-    pub(super) fn compare(
+    pub(super) fn on_compare(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         from: usize,
-        (floor, of): (Option<Timestamp>, u64),
-        message: Rc<Message>,
+        (floor, request_ticket): (Option<Timestamp>, u64),
+        message: Rc<SyncMessage>,
     ) {
         let now = self.clock(run);
-        run.gossip.links.asked(self.nodes[from].id, now);
-        let reply = self.counts(run, from, floor).then(|| self.take(run, message));
+        run.gossip.links.on_peer_sync(self.nodes[from].id, now);
+        let reply =
+            self.is_acceptable(run, from, floor).then(|| self.apply_comparison_step(run, message));
         let at = self.commit(run);
-        self.send((run.me, from), Lane::Gossip, at, Body::Compared(of, reply.map(Rc::new)));
+        self.send(
+            (run.index, from),
+            Lane::Gossip,
+            at,
+            NodeMessage::Compared(request_ticket, reply.map(Rc::new)),
+        );
     }
 
-    fn take(&self, run: &mut Running, message: Rc<Message>) -> Reply {
-        let (now, wall) = (self.wall(run), self.nodes[run.me].wall(self.now));
+    fn apply_comparison_step(&self, run: &mut RunningNode, message: Rc<SyncMessage>) -> SyncReply {
+        let (now, wall) = (self.wall(run), self.nodes[run.index].wall(self.now));
         let message = Rc::unwrap_or_clone(message);
-        Reply::new(anti_entropy::answer(&mut run.threats, &mut run.stamps, now, message), wall)
+        SyncReply::new(
+            anti_entropy::respond(&mut run.findings, &mut run.stamps, now, message),
+            wall,
+        )
     }
 
     /// Handles the reply to an anti-entropy step. `None` means that the peer rejected the step.
-    pub(super) fn compared(
+    pub(super) fn on_compared(
         &mut self,
-        run: &mut Running,
+        run: &mut RunningNode,
         from: usize,
-        (of, reply): (u64, Option<Rc<Reply>>),
+        (request_ticket, reply): (u64, Option<Rc<SyncReply>>),
     ) {
         let (id, now) = (self.nodes[from].id, self.clock(run));
         let Some(waiting) = run.gossip.comparing.remove(&id) else { return };
-        if waiting.ticket != of {
+        if waiting.ticket != request_ticket {
             run.gossip.comparing.insert(id, waiting);
             return;
         }
-        let Waiting { mut comparison, floor, .. } = waiting;
-        let same = floor == run.threats.floor();
+        let PendingComparison { mut comparison, floor, .. } = waiting;
+        let same = floor == run.findings.floor();
         let Some(reply) = reply.filter(|_| same) else {
-            run.gossip.links.failed(id, String::new());
-            return run.gossip.links.end(id, now);
+            run.gossip.links.on_failure(id, String::new());
+            return run.gossip.links.finish_sync(id, now);
         };
-        run.gossip.times.heard(id, reply.now, now);
+        run.gossip.times.record(id, reply.now, now);
         let mut repaired = reply.repaired;
         let reply = Rc::unwrap_or_clone(reply);
-        let Some(messages) = comparison.replied(&mut run.gossip.links, reply, now) else {
-            return run.gossip.links.end(id, now);
+        let Some(messages) = comparison.on_peer_reply(&mut run.gossip.links, reply, now) else {
+            return run.gossip.links.finish_sync(id, now);
         };
         for message in messages {
-            let reply = self.take(run, Rc::new(message));
+            let reply = self.apply_comparison_step(run, Rc::new(message));
             repaired += reply.repaired;
-            comparison.took(reply);
+            comparison.on_local_reply(reply);
         }
         if repaired > 0 {
-            self.sometimes("difference-repaired");
+            self.record_goal_once("difference-repaired");
         }
         let at = self.commit(run);
-        self.go_on(run, comparison, floor, at);
+        self.continue_comparison(run, comparison, floor, at);
     }
 
     /// Applies an analyst's triage update.
-    pub(super) fn handle(&mut self, run: &mut Running, asker: Asker, id: ThreatId, said: &Said) {
-        self.settle(run);
+    pub(super) fn triage(
+        &mut self,
+        run: &mut RunningNode,
+        requester: Requester,
+        id: FindingId,
+        update: &TriageUpdate,
+    ) {
+        self.advance_floor(run);
         let now = self.wall(run);
         let stamp = run.stamps.tick(now);
-        let told = match run.threats.handle(id, said, stamp) {
-            Ok(Taken::New | Taken::Grown | Taken::Known) => {
-                let last = run.threats.get(id).and_then(Record::handling);
-                let stands = last.and_then(Handling::last) == Some(stamp);
-                NodeResponse::Handled(run.me, stamp, stands)
+        let response = match run.findings.apply_triage(id, update, stamp) {
+            Ok(MergeOutcome::New | MergeOutcome::Updated | MergeOutcome::Unchanged) => {
+                let last = run.findings.get(id).and_then(ReplicatedFinding::triage);
+                let is_latest = last.and_then(TriageState::last_stamp) == Some(stamp);
+                NodeResponse::Triaged(run.index, stamp, is_latest)
             }
             Ok(_) | Err(_) => NodeResponse::Refused,
         };
         let at = self.commit(run);
-        if let Asker::Client(client, ticket) = asker {
-            self.tell_client_at(run.me, client, ticket, at, told);
+        if let Requester::Client(client, ticket) = requester {
+            self.reply_to_client_at(run.index, client, ticket, at, response);
         }
     }
 }

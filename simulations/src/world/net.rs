@@ -1,8 +1,8 @@
 //! The virtual network: message latency, loss and ordering.
 
-use super::{Event, World};
+use super::{Event, VirtualWorld};
 use crate::plan::{MILLI, Micros, unit};
-use crate::schedule::Trouble;
+use crate::schedule::LinkFaults;
 use std::collections::BTreeMap;
 
 /// An ordered channel on a link. Messages in one lane arrive in order, as on one connection.
@@ -17,15 +17,15 @@ pub enum Lane {
 const LANES: usize = 4;
 
 /// Random stream IDs.
-const JITTER: u64 = 1;
-const LOSS: u64 = 2;
-const AGAIN: u64 = 3;
+const JITTER_STREAM: u64 = 1;
+const LOSS_STREAM: u64 = 2;
+const DUPLICATE_STREAM: u64 = 3;
 
 /// The state of all links.
 #[derive(Debug)]
-pub struct Net {
+pub struct VirtualNetwork {
     nodes: usize,
-    trouble: Vec<Trouble>,
+    faults: Vec<LinkFaults>,
     /// Number of messages sent, by link.
     sent: Vec<u64>,
     /// Arrival time of the last message, by link and lane.
@@ -34,62 +34,62 @@ pub struct Net {
     pub held: Vec<(usize, usize, Event)>,
 }
 
-impl Net {
+impl VirtualNetwork {
     pub fn new(nodes: usize) -> Self {
         Self {
             nodes,
-            trouble: vec![Trouble::default(); nodes * nodes],
+            faults: vec![LinkFaults::default(); nodes * nodes],
             sent: vec![0; nodes * nodes],
             last: vec![[0; LANES]; nodes * nodes],
             held: Vec::new(),
         }
     }
 
-    pub fn trouble(&self, from: usize, to: usize) -> &Trouble {
-        &self.trouble[from * self.nodes + to]
+    pub fn link_faults(&self, from: usize, to: usize) -> &LinkFaults {
+        &self.faults[from * self.nodes + to]
     }
 
     /// Replaces the active link faults, keyed by `(from, to)`.
-    pub fn set(&mut self, troubles: &BTreeMap<(usize, usize), Trouble>) {
-        self.trouble.fill(Trouble::default());
-        for ((from, to), trouble) in troubles {
-            self.trouble[from * self.nodes + to] = *trouble;
+    pub fn set_faults(&mut self, faults: &BTreeMap<(usize, usize), LinkFaults>) {
+        self.faults.fill(LinkFaults::default());
+        for ((from, to), fault) in faults {
+            self.faults[from * self.nodes + to] = *fault;
         }
     }
 }
 
-impl World<'_> {
+impl VirtualWorld<'_> {
     /// Sends a message at `at`, provided that the sender is still alive then.
     pub(super) fn send(
         &mut self,
         (from, to): (usize, usize),
         lane: Lane,
         at: Micros,
-        body: super::Body,
+        body: super::NodeMessage,
     ) {
         let link = from * self.net.nodes + to;
         let plan = self.plan;
         let base = &plan.links[plan.nodes[from].region][plan.nodes[to].region];
         let number = self.net.sent[link];
         self.net.sent[link] += 1;
-        let trouble = self.net.trouble[link];
-        if trouble.cut {
+        let fault = self.net.faults[link];
+        if fault.cut {
             return;
         }
-        let loss = base.loss.max(trouble.loss);
-        if loss > 0.0 && unit(plan.draw(LOSS, link as u64, number)) < loss {
+        let loss = base.loss.max(fault.loss);
+        if loss > 0.0 && unit(plan.draw(LOSS_STREAM, link as u64, number)) < loss {
             return;
         }
-        let drawn = plan.draw(JITTER, link as u64, number);
-        let delay = base.delay + drawn % (base.jitter + 1) + trouble.extra;
+        let drawn = plan.draw(JITTER_STREAM, link as u64, number);
+        let delay = base.delay + drawn % (base.jitter + 1) + fault.extra_delay;
         let slot = &mut self.net.last[link][lane as usize];
         let arrives = (at + delay).max(*slot + 1);
         *slot = arrives;
-        let life = self.nodes[from].life;
-        let twice =
-            trouble.twice > 0.0 && unit(plan.draw(AGAIN, link as u64, number)) < trouble.twice;
-        let event = Event::Deliver { to, from, life, left: at, body };
-        if trouble.clogged {
+        let incarnation = self.nodes[from].incarnation;
+        let twice = fault.duplicate > 0.0
+            && unit(plan.draw(DUPLICATE_STREAM, link as u64, number)) < fault.duplicate;
+        let event = Event::Deliver { to, from, incarnation, sent_at: at, body };
+        if fault.clogged {
             self.net.held.push((from, to, event));
             return;
         }
@@ -103,7 +103,7 @@ impl World<'_> {
     pub(super) fn unclog(&mut self) {
         let held = std::mem::take(&mut self.net.held);
         for (from, to, event) in held {
-            if self.net.trouble(from, to).clogged {
+            if self.net.link_faults(from, to).clogged {
                 self.net.held.push((from, to, event));
             } else {
                 let at = self.now + self.plan.links[0][0].delay;

@@ -6,34 +6,34 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 /// Number of low bits of a key that hold the event's slot.
-const PLACE: u32 = 24;
+const SLOT_BITS: u32 = 24;
 
 /// A priority queue of events. The heap holds only small keys, because events are much larger and a
 /// heap moves each entry about a dozen times.
 #[derive(Default)]
-pub struct Queue {
+pub struct EventQueue {
     /// The time of each event, and its sequence number and slot packed together.
     keys: BinaryHeap<Reverse<(Micros, u64)>>,
     events: Vec<Option<Event>>,
     free: Vec<usize>,
     /// Number of events ever pushed.
-    made: u64,
+    sequence: u64,
 }
 
-impl Queue {
+impl EventQueue {
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 
     pub fn push(&mut self, at: Micros, event: Event) {
-        self.made += 1;
-        let place = self.free.pop().unwrap_or(self.events.len());
-        match self.events.get_mut(place) {
+        self.sequence += 1;
+        let slot = self.free.pop().unwrap_or(self.events.len());
+        match self.events.get_mut(slot) {
             Some(free) => *free = Some(event),
             None => self.events.push(Some(event)),
         }
         // A run ends long before the sequence number can overflow the key.
-        self.keys.push(Reverse((at, self.made << PLACE | place as u64)));
+        self.keys.push(Reverse((at, self.sequence << SLOT_BITS | slot as u64)));
     }
 
     /// Removes and returns the next event and its time, unless that is after `end`.
@@ -43,9 +43,9 @@ impl Queue {
             return None;
         }
         let Reverse((at, key)) = self.keys.pop()?;
-        let place = (key & ((1 << PLACE) - 1)) as usize;
-        let event = self.events[place].take()?;
-        self.free.push(place);
+        let slot = (key & ((1 << SLOT_BITS) - 1)) as usize;
+        let event = self.events[slot].take()?;
+        self.free.push(slot);
         Some((at, event))
     }
 }
@@ -55,20 +55,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn events_come_by_time_and_then_as_they_were_made() {
-        let mut queue = Queue::default();
+    fn events_pop_by_time_then_insertion_order() {
+        let mut queue = EventQueue::default();
         let event = |node| Event::Resume { node };
         for (at, node) in [(5, 0), (3, 1), (5, 2), (3, 3), (9, 4)] {
             queue.push(at, event(node));
         }
-        let mut come = Vec::new();
+        let mut popped = Vec::new();
         while let Some((at, Event::Resume { node })) = queue.pop(5) {
-            come.push((at, node));
+            popped.push((at, node));
             if node == 1 {
                 queue.push(4, event(7));
             }
         }
-        assert_eq!(come, [(3, 1), (3, 3), (4, 7), (5, 0), (5, 2)]);
+        assert_eq!(popped, [(3, 1), (3, 3), (4, 7), (5, 0), (5, 2)]);
         assert!(!queue.is_empty());
         assert!(matches!(queue.pop(9), Some((9, Event::Resume { node: 4 }))));
     }

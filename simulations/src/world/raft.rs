@@ -6,15 +6,15 @@
 //! replies and lagging nodes. The voter set is fixed, and a voter that loses its disk never votes
 //! again.
 
-mod leading;
-mod words;
+mod leader;
+mod messages;
 
-pub use words::{Append, Entry, Message, Out, Shape, Snapshot};
+pub use messages::{Append, Entry, Message, RaftConfig, Snapshot, StepOutput};
 
-use super::disk::{Disk, Hard};
+use super::disk::{HardState, VirtualDisk};
 use crate::plan::Micros;
-use leading::Leading;
-use regions::control_log::Request;
+use coordination::control_log::CommandRequest;
+use leader::LeaderState;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
@@ -22,14 +22,14 @@ use std::rc::Rc;
 enum Role {
     Follower,
     Candidate(BTreeSet<usize>),
-    Leader(Box<Leading>),
+    Leader(Box<LeaderState>),
 }
 
 /// One node's Raft state machine.
 #[derive(Debug)]
 pub struct Raft {
     me: usize,
-    hard: Hard,
+    hard: HardState,
     base: (u64, u64),
     log: VecDeque<Rc<Entry>>,
     snapshot: Option<Snapshot>,
@@ -37,7 +37,7 @@ pub struct Raft {
     role: Role,
     pub leader: Option<usize>,
     /// Local time of the last message from a leader.
-    heard: Micros,
+    leader_seen: Micros,
     /// The election deadline, in local time.
     pub deadline: Micros,
     draws: u64,
@@ -45,7 +45,13 @@ pub struct Raft {
 
 impl Raft {
     /// Restores a node from its disk.
-    pub fn start(me: usize, disk: &Disk, local: Micros, seed: u64, shape: &Shape) -> Self {
+    pub fn start(
+        me: usize,
+        disk: &VirtualDisk,
+        local: Micros,
+        seed: u64,
+        config: &RaftConfig,
+    ) -> Self {
         let (base, snapshot) = match &disk.snapshot {
             Some(snapshot) => (snapshot.last, Some(snapshot.clone())),
             None => ((0, 0), None),
@@ -59,18 +65,18 @@ impl Raft {
             commit: base.0,
             role: Role::Follower,
             leader: None,
-            heard: 0,
+            leader_seen: 0,
             deadline: 0,
             draws: seed,
         };
-        raft.wait(local, shape);
+        raft.reset_deadline(local, config);
         raft
     }
 
-    fn wait(&mut self, local: Micros, shape: &Shape) {
-        self.draws = threat::entropy::mix64(self.draws);
-        let (_, least, most) = shape.tuning.consensus;
-        self.deadline = local + least + self.draws % (most - least).max(1);
+    fn reset_deadline(&mut self, local: Micros, config: &RaftConfig) {
+        self.draws = domain::entropy::mix64(self.draws);
+        let (_, min, max) = config.tuning.consensus;
+        self.deadline = local + min + self.draws % (max - min).max(1);
     }
 
     pub fn last(&self) -> (u64, u64) {
@@ -91,12 +97,12 @@ impl Raft {
         &self.log
     }
 
-    pub const fn hard(&self) -> Hard {
+    pub const fn hard(&self) -> HardState {
         self.hard
     }
 
     /// Returns the current term if this node believes that it is the leader.
-    pub const fn leads(&self) -> Option<u64> {
+    pub const fn leader_term(&self) -> Option<u64> {
         if let Role::Leader(_) = self.role { Some(self.hard.term) } else { None }
     }
 
@@ -111,99 +117,111 @@ impl Raft {
     /// Appends an entry and returns its index and term, or `None` if this node is not the leader.
     pub fn propose(
         &mut self,
-        (now, requests): (Micros, Vec<Rc<Request>>),
-        disk: &mut Disk,
-        shape: &Shape,
-        out: &mut Out,
+        (now, requests): (Micros, Vec<Rc<CommandRequest>>),
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
     ) -> Option<(u64, u64)> {
-        self.leads()?;
+        self.leader_term()?;
         let term = self.hard.term;
-        let print = threat::entropy::mix64(term << 20 ^ self.last().0 << 8 ^ self.me as u64);
-        self.log.push_back(Rc::new(Entry { term, requests, print }));
+        let fingerprint = domain::entropy::mix64(term << 20 ^ self.last().0 << 8 ^ self.me as u64);
+        self.log.push_back(Rc::new(Entry { term, requests, fingerprint }));
         out.synced = Some(self.sync(now, disk));
-        self.replicate(now, shape, out);
+        self.replicate(now, config, out);
         Some((self.last().0, term))
     }
 
     /// Syncs the hard state and the log. Returns the completion time.
-    fn sync(&self, now: Micros, disk: &mut Disk) -> Micros {
+    fn sync(&self, now: Micros, disk: &mut VirtualDisk) -> Micros {
         disk.sync(now, self.hard, self.last().0)
     }
 
     /// Starts an election if the deadline has passed.
-    pub fn stand(
+    pub fn start_election(
         &mut self,
         (now, local): (Micros, Micros),
-        disk: &mut Disk,
-        shape: &Shape,
-        out: &mut Out,
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
     ) {
-        if local < self.deadline || self.leads().is_some() {
+        if local < self.deadline || self.leader_term().is_some() {
             return;
         }
-        self.wait(local, shape);
-        if !shape.voters.contains(&self.me) || disk.lost {
+        self.reset_deadline(local, config);
+        if !config.voters.contains(&self.me) || disk.lost {
             return;
         }
-        self.hard = Hard { term: self.hard.term + 1, voted: Some(self.me) };
+        self.hard = HardState { term: self.hard.term + 1, voted: Some(self.me) };
         self.leader = None;
         self.role = Role::Candidate([self.me].into());
         let at = self.sync(now, disk);
         let (term, last) = (self.hard.term, self.last());
-        let others = shape.voters.iter().filter(|v| **v != self.me);
+        let others = config.voters.iter().filter(|v| **v != self.me);
         out.sends.extend(others.map(|v| (*v, Message::Vote { term, last }, at)));
         out.synced = Some(at);
-        self.win(now, disk, shape, out);
+        self.try_become_leader(now, disk, config, out);
     }
 
-    fn win(&mut self, now: Micros, disk: &mut Disk, shape: &Shape, out: &mut Out) {
+    fn try_become_leader(
+        &mut self,
+        now: Micros,
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
+    ) {
         let Role::Candidate(votes) = &self.role else { return };
         // The node's own vote may be a majority. It must be durable first, or a power cut could let
         // the node lead the same term twice.
-        if votes.len() < shape.majority() || disk.durable(now).0 != self.hard {
+        if votes.len() < config.majority() || disk.durable(now).0 != self.hard {
             return;
         }
         let first = self.last().0 + 1;
-        self.role = Role::Leader(Box::new(Leading {
-            next: vec![first; shape.nodes],
-            matched: vec![0; shape.nodes],
-            acked: vec![0; shape.nodes],
-            asked: vec![None; shape.nodes],
-            questions: 0,
+        self.role = Role::Leader(Box::new(LeaderState {
+            next: vec![first; config.nodes],
+            matched: vec![0; config.nodes],
+            acked: vec![0; config.nodes],
+            in_flight: vec![None; config.nodes],
+            last_request: 0,
             first,
             round: 0,
         }));
         self.leader = Some(self.me);
         out.leads = true;
-        self.propose((now, Vec::new()), disk, shape, out);
+        self.propose((now, Vec::new()), disk, config, out);
     }
 
     /// Handles a completed fsync of this node's vote or entries.
-    pub fn synced(&mut self, now: Micros, disk: &mut Disk, shape: &Shape, out: &mut Out) {
-        self.win(now, disk, shape, out);
-        self.advance(now, disk, shape);
+    pub fn on_synced(
+        &mut self,
+        now: Micros,
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
+    ) {
+        self.try_become_leader(now, disk, config, out);
+        self.advance_commit(now, disk, config);
     }
 
     fn follow(&mut self, term: u64) {
         if term > self.hard.term {
-            self.hard = Hard { term, voted: None };
+            self.hard = HardState { term, voted: None };
             self.leader = None;
         }
         self.role = Role::Follower;
     }
 
     /// Handles a message. `local` is the time on the node's clock.
-    pub fn take(
+    pub fn handle(
         &mut self,
         (now, local): (Micros, Micros),
         (from, message): (usize, Message),
-        disk: &mut Disk,
-        shape: &Shape,
-        out: &mut Out,
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
     ) {
         match message {
             Message::Vote { term, last } => {
-                self.asked_to_vote((now, local), (from, term, last), disk, shape, out);
+                self.handle_vote((now, local), (from, term, last), disk, config, out);
             }
             Message::Voted { term, granted } => {
                 if term > self.hard.term {
@@ -213,11 +231,11 @@ impl Raft {
                     if let Role::Candidate(votes) = &mut self.role {
                         votes.insert(from);
                     }
-                    self.win(now, disk, shape, out);
+                    self.try_become_leader(now, disk, config, out);
                 }
             }
             Message::Append(append) => {
-                if !self.obeys((now, local), (from, append.term), disk, shape, out) {
+                if !self.accept_leader((now, local), (from, append.term), disk, config, out) {
                     return;
                 }
                 let matched = self.append(&append);
@@ -227,11 +245,11 @@ impl Raft {
                     self.commit = self.commit.max(append.commit.min(end));
                 }
                 let (term, end) = (self.hard.term, self.last().0);
-                let answer = Message::Appended { term, matched, end, round: append.round };
-                out.sends.push((from, answer, at));
+                let reply = Message::Appended { term, matched, end, round: append.round };
+                out.sends.push((from, reply, at));
             }
             Message::Install { term, snapshot, round } => {
-                if !self.obeys((now, local), (from, term), disk, shape, out) {
+                if !self.accept_leader((now, local), (from, term), disk, config, out) {
                     return;
                 }
                 let (end, term) = (snapshot.last.0, self.hard.term);
@@ -243,32 +261,32 @@ impl Raft {
                     out.installed = Some(snapshot);
                 }
                 let (at, matched) = (self.sync(now, disk), Some(end));
-                let answer = Message::Appended { term, matched, end, round };
-                out.sends.push((from, answer, at));
+                let reply = Message::Appended { term, matched, end, round };
+                out.sends.push((from, reply, at));
             }
             Message::Appended { term, matched, end, round } => {
                 if term > self.hard.term {
                     self.follow(term);
                     self.sync(now, disk);
                 } else if term == self.hard.term {
-                    self.answered(now, (from, matched, end, round), shape, out);
-                    self.advance(now, disk, shape);
+                    self.on_appended(now, (from, matched, end, round), config, out);
+                    self.advance_commit(now, disk, config);
                 }
             }
         }
     }
 
-    fn asked_to_vote(
+    fn handle_vote(
         &mut self,
         (now, local): (Micros, Micros),
         (from, term, last): (usize, u64, (u64, u64)),
-        disk: &mut Disk,
-        shape: &Shape,
-        out: &mut Out,
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
     ) {
         // Leader stickiness: ignore vote requests while the current leader is alive.
-        let steady = self.leader.is_some() && local < self.heard + shape.tuning.consensus.1;
-        if disk.lost || (steady && self.leads().is_none()) {
+        let steady = self.leader.is_some() && local < self.leader_seen + config.tuning.consensus.1;
+        if disk.lost || (steady && self.leader_term().is_none()) {
             return;
         }
         if term > self.hard.term {
@@ -276,10 +294,10 @@ impl Raft {
         }
         let newer = (last.1, last.0) >= (self.last().1, self.last().0);
         let free = self.hard.voted.is_none_or(|v| v == from);
-        let granted = term == self.hard.term && newer && free && self.leads().is_none();
+        let granted = term == self.hard.term && newer && free && self.leader_term().is_none();
         if granted {
             self.hard.voted = Some(from);
-            self.wait(local, shape);
+            self.reset_deadline(local, config);
             out.voted = true;
         }
         let (at, term) = (self.sync(now, disk), self.hard.term);
@@ -287,29 +305,29 @@ impl Raft {
     }
 
     /// Accepts the sender as leader, or rejects it and returns `false` if its term is stale.
-    fn obeys(
+    fn accept_leader(
         &mut self,
         (now, local): (Micros, Micros),
         (from, term): (usize, u64),
-        disk: &mut Disk,
-        shape: &Shape,
-        out: &mut Out,
+        disk: &mut VirtualDisk,
+        config: &RaftConfig,
+        out: &mut StepOutput,
     ) -> bool {
         if term < self.hard.term {
             let (term, end) = (self.hard.term, self.last().0);
             // The reply carries this node's term, which the sender may lead by the time it arrives.
             // Round 0 keeps it from confirming leadership in that term.
-            let answer = Message::Appended { term, matched: None, end, round: (0, 0) };
-            out.sends.push((from, answer, disk.durable_at(now)));
+            let reply = Message::Appended { term, matched: None, end, round: (0, 0) };
+            out.sends.push((from, reply, disk.durable_at(now)));
             return false;
         }
-        let news = term > self.hard.term;
+        let is_new_term = term > self.hard.term;
         self.follow(term);
-        if news {
+        if is_new_term {
             self.sync(now, disk);
         }
-        (self.leader, self.heard) = (Some(from), local);
-        self.wait(local, shape);
+        (self.leader, self.leader_seen) = (Some(from), local);
+        self.reset_deadline(local, config);
         true
     }
 
@@ -324,7 +342,7 @@ impl Raft {
             at += 1;
             match self.term_of(at) {
                 _ if at <= self.base.0 => {}
-                Some(known) if known == entry.term => {}
+                Some(existing) if existing == entry.term => {}
                 _ => {
                     self.log.truncate((at - 1 - self.base.0) as usize);
                     self.log.push_back(Rc::clone(entry));
@@ -335,18 +353,18 @@ impl Raft {
     }
 
     /// Returns whether enough entries have been applied to take a snapshot.
-    pub fn wants_snapshot(&self, applied: u64, shape: &Shape) -> bool {
-        applied.saturating_sub(self.base.0) >= shape.tuning.snapshot_entries
+    pub fn wants_snapshot(&self, applied: u64, config: &RaftConfig) -> bool {
+        applied.saturating_sub(self.base.0) >= config.tuning.snapshot_entries
     }
 
     /// Replaces the entries up to `applied` with a snapshot.
-    pub fn compact(&mut self, applied: u64, state: Rc<Vec<u8>>, disk: &mut Disk) {
+    pub fn compact(&mut self, applied: u64, state: Rc<Vec<u8>>, disk: &mut VirtualDisk) {
         let Some(term) = self.term_of(applied) else { return };
         let snapshot = Snapshot { last: (applied, term), state };
         self.log.drain(..(applied - self.base.0) as usize);
         self.base = snapshot.last;
         disk.snapshot = Some(snapshot.clone());
-        disk.log_from(&self.log);
+        disk.set_log(&self.log);
         self.snapshot = Some(snapshot);
     }
 }

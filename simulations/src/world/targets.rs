@@ -1,11 +1,11 @@
 //! Resolves role targets in the virtual world.
 
-use super::World;
+use super::VirtualWorld;
 use crate::experiment::Role;
 use crate::plan::Plan;
-use crate::whom::Whom;
+use crate::targeting::TargetResolver;
 
-impl Whom for World<'_> {
+impl TargetResolver for VirtualWorld<'_> {
     fn plan(&self) -> &Plan {
         self.plan
     }
@@ -18,15 +18,16 @@ impl Whom for World<'_> {
             .filter_map(|(n, node)| node.run.as_ref().map(|run| (n, run)));
         match role {
             Role::Leader => {
-                let leads = running.filter_map(|(n, run)| run.raft.leads().map(|term| (term, n)));
+                let leads =
+                    running.filter_map(|(n, run)| run.raft.leader_term().map(|term| (term, n)));
                 leads.max().map(|(_, n)| n).into_iter().collect()
             }
             Role::Owner(workload) => {
-                let owner = self.agreed.owners.get(workload).copied().or_else(|| {
-                    let known = self.founding.workloads().all().get(workload)?;
-                    Some((known.owner, known.epoch))
+                let owner = self.committed.owners.get(workload).copied().or_else(|| {
+                    let initial = self.initial_log.workloads().all().get(workload)?;
+                    Some((initial.owner, initial.epoch))
                 });
-                owner.and_then(|(id, _)| self.place_of(id?)).into_iter().collect()
+                owner.and_then(|(id, _)| self.index_of(id?)).into_iter().collect()
             }
             Role::Voter => self.shape.voters.first().copied().into_iter().collect(),
             Role::Learner => {

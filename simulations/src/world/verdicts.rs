@@ -1,16 +1,16 @@
 //! Verdicts in the virtual world. Voter scores derive from an event's ground truth, and production
 //! code combines them.
 
-use crate::journal::Truth;
+use crate::journal::GroundTruth;
+use coordination::findings::{ReplicatedFinding, SourceCount};
 use detection::blend::Tails;
-use detection::ensemble::{RULE_THREAT, settle, voters};
-use regions::threats::{Count, Record};
-use std::collections::BTreeMap;
-use threat::verdict::Absence;
-use threat::{
-    Ballot, DetectorKind, EventClass, RuleHit, Severity, Threat, ThreatClass, ThreatId, Timestamp,
-    Verdict, VerdictSource, Vote,
+use detection::ensemble::{MIN_RULE_SEVERITY, finalize_verdict, voters};
+use domain::verdict::Absence;
+use domain::{
+    Ballot, DetectorKind, EventClass, Finding, FindingClass, FindingId, RuleHit, Severity,
+    Timestamp, Verdict, VerdictSource, Vote,
 };
+use std::collections::BTreeMap;
 
 /// Tail scores for malicious and benign events, and the threshold between them.
 const HIGH: f32 = 5.0;
@@ -18,22 +18,22 @@ const LOW: f32 = 0.5;
 const THRESHOLD: f32 = 3.0;
 
 /// Combines the voters' replies into a verdict with the production logic.
-pub fn vote(truth: Truth, answers: &BTreeMap<DetectorKind, Result<(), Absence>>) -> Verdict {
-    let tail = if truth == Truth::Benign { LOW } else { HIGH };
+pub fn vote(truth: GroundTruth, replies: &BTreeMap<DetectorKind, Result<(), Absence>>) -> Verdict {
+    let tail = if truth == GroundTruth::Benign { LOW } else { HIGH };
     let votes = voters(EventClass::Flow).map(|detector| Vote {
         detector,
-        ballot: match answers.get(&detector) {
-            Some(Ok(())) => Ballot::Voted { score: tail, tail, threat: tail >= THRESHOLD },
-            Some(Err(why)) => Ballot::Missing(*why),
+        ballot: match replies.get(&detector) {
+            Some(Ok(())) => Ballot::Voted { score: tail, tail, flagged: tail >= THRESHOLD },
+            Some(Err(absence)) => Ballot::Missing(*absence),
             None => Ballot::Missing(Absence::Down),
         },
     });
-    let voted = answers.iter().filter(|(_, a)| a.is_ok()).map(|(kind, _)| (*kind, tail));
-    let decided = Tails { voters: voted.collect(), labelled: None }.decisive(0.0);
-    let rules = if truth == Truth::KnownBad { vec![hit()] } else { Vec::new() };
+    let voted = replies.iter().filter(|(_, a)| a.is_ok()).map(|(kind, _)| (*kind, tail));
+    let decided = Tails { voters: voted.collect(), labelled: None }.decision_statistic(0.0);
+    let rules = if truth == GroundTruth::KnownBad { vec![hit()] } else { Vec::new() };
     let mut verdict = Verdict {
         event: 0,
-        threat: decided.is_some_and(|tail| tail >= THRESHOLD),
+        flagged: decided.is_some_and(|tail| tail >= THRESHOLD),
         score: decided.unwrap_or_default(),
         severity: Severity::Informational,
         source: if decided.is_some() { VerdictSource::Ml } else { VerdictSource::Rules },
@@ -42,7 +42,7 @@ pub fn vote(truth: Truth, answers: &BTreeMap<DetectorKind, Result<(), Absence>>)
         bundle: 0,
         inputs: 0,
     };
-    settle(&mut verdict, THRESHOLD, RULE_THREAT);
+    finalize_verdict(&mut verdict, THRESHOLD, MIN_RULE_SEVERITY);
     verdict
 }
 
@@ -58,13 +58,19 @@ fn hit() -> RuleHit {
 }
 
 /// Builds the record of a finding that has one event.
-pub fn record(host: u32, truth: Truth, micros: i64, count: Count) -> Record {
+pub fn finding_record(
+    host: u32,
+    truth: GroundTruth,
+    micros: i64,
+    count: SourceCount,
+) -> ReplicatedFinding {
     let address = std::net::Ipv4Addr::from(0x0a00_0000 + host);
-    let entity = threat::entity::Entity::Host(threat::Host::Ip(address.into()));
-    let class = if truth == Truth::KnownBad { ThreatClass::Scan } else { ThreatClass::Anomaly };
+    let entity = domain::entity::Entity::Host(domain::Host::Ip(address.into()));
+    let class =
+        if truth == GroundTruth::KnownBad { FindingClass::Scan } else { FindingClass::Anomaly };
     let at = Timestamp::from_micros(micros);
-    let id = ThreatId::of(&entity, class, at.hour());
-    let threat = Threat {
+    let id = FindingId::new(&entity, class, at.hour());
+    let finding = Finding {
         id,
         entity,
         class,
@@ -80,5 +86,5 @@ pub fn record(host: u32, truth: Truth, micros: i64, count: Count) -> Record {
         missing: BTreeMap::new(),
         labels: Default::default(),
     };
-    Record::of(&threat, count)
+    ReplicatedFinding::from_finding(&finding, count)
 }

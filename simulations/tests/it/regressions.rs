@@ -5,22 +5,22 @@
 //! violate it, which shows that such a bug remains detectable.
 
 use simulations::experiment::Experiment;
-use simulations::invariants::Finding;
+use simulations::invariants::CheckResult;
 use simulations::plan::{Plan, expand};
 use simulations::run::Run;
 use std::path::Path;
 
-fn finding(plan: &Plan, experiment: &Experiment, invariant: &str) -> Finding {
-    let run = Run::of(plan, experiment);
-    let found = run.findings.into_iter().find(|(id, _)| *id == invariant);
+fn check_invariant(plan: &Plan, experiment: &Experiment, invariant: &str) -> CheckResult {
+    let run = Run::execute(plan, experiment);
+    let found = run.results.into_iter().find(|(id, _)| *id == invariant);
     found.unwrap_or_else(|| panic!("there is no invariant {invariant}")).1
 }
 
 #[test]
-fn what_was_broken_once_holds() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/regressions");
+fn past_failures_stay_fixed() {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/regressions");
     let mut files: Vec<_> =
-        std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+        std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.sort();
     assert!(!files.is_empty());
     for path in files {
@@ -30,11 +30,11 @@ fn what_was_broken_once_holds() {
         let experiment = experiment.unwrap_or_else(|error| panic!("{name}: {error}"));
         let plan = expand(&experiment, experiment.seeds.from);
         if plan.mutant.is_some() {
-            let found = finding(&plan, &experiment, &invariant);
+            let found = check_invariant(&plan, &experiment, &invariant);
             assert!(found.is_broken(), "{name}: the planted bug is not found: {found:?}");
         }
-        let sound = Plan { mutant: None, ..plan };
-        let found = finding(&sound, &experiment, &invariant);
-        assert!(found.held(), "{name}: {found:?}");
+        let unmutated = Plan { mutant: None, ..plan };
+        let found = check_invariant(&unmutated, &experiment, &invariant);
+        assert!(found.is_held(), "{name}: {found:?}");
     }
 }

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use text::number;
 
 /// Time that the nodes may take to exit after `up` is killed.
-const END_TIME: Duration = Duration::from_secs(20);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The title and command line of each job. `MODEL` stands for a bundle trained by the same binary.
 const JOBS: [(&str, &str); 4] = [
@@ -26,7 +26,7 @@ const JOBS: [(&str, &str); 4] = [
 ];
 
 /// Settings for the job benchmark.
-pub struct Jobs<'a> {
+pub struct JobBenchmark<'a> {
     /// A binary to compare with, such as the last release.
     pub beside: Option<&'a Path>,
     /// Runs per binary and job.
@@ -42,26 +42,26 @@ pub struct Jobs<'a> {
 struct Program<'a> {
     path: PathBuf,
     name: &'static str,
-    folder: &'a Path,
+    dir: &'a Path,
 }
 
 /// Wall-clock seconds and CPU seconds.
-type Took = [f64; 2];
+type Timing = [f64; 2];
 
-impl Jobs<'_> {
+impl JobBenchmark<'_> {
     /// Runs all jobs, printing each result as soon as it is available.
     pub fn run(&self) -> Result<()> {
-        let folder = tempfile::tempdir()?;
-        let folder = folder.path();
-        let mut programs = vec![Program { path: std::env::current_exe()?, name: "this", folder }];
+        let dir = tempfile::tempdir()?;
+        let dir = dir.path();
+        let mut programs = vec![Program { path: std::env::current_exe()?, name: "this", dir }];
         if let Some(path) = self.beside {
             let path = path.canonicalize().with_context(|| path.display().to_string())?;
-            programs.push(Program { path, name: "beside", folder });
+            programs.push(Program { path, name: "beside", dir });
         }
         eprintln!("generating logs and training bundles");
         let [mixed, busy] = self.generate(&programs[0])?;
         for program in &programs {
-            program.run(folder, "train good --output MODEL")?;
+            program.run(dir, "train good --output MODEL")?;
         }
         for ((title, line), events) in JOBS.into_iter().zip([mixed, mixed, mixed, busy]) {
             println!("{title}; {} events, medians of {}", number(events), self.rounds);
@@ -71,8 +71,8 @@ impl Jobs<'_> {
                     all.push(program.timed(line)?);
                 }
             }
-            for (program, took) in programs.iter().zip(&all) {
-                let [wall, cpu] = medians(took);
+            for (program, timing) in programs.iter().zip(&all) {
+                let [wall, cpu] = medians(timing);
                 let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
                 print!(
                     "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs an event",
@@ -85,7 +85,7 @@ impl Jobs<'_> {
                 println!();
             }
             if let [this, beside] = &all[..] {
-                let ratio = |(a, b): (&Took, &Took)| [a[0] / b[0], a[1] / b[1]];
+                let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
                 let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
                 println!("  this takes {wall:.2} of the time, and {cpu:.2} of the CPU time");
             }
@@ -95,7 +95,7 @@ impl Jobs<'_> {
 
     /// Generates the logs. Returns the event counts of the mixed logs and of the busy connection
     /// log.
-    fn generate(&self, by: &Program<'_>) -> Result<[u64; 2]> {
+    fn generate(&self, program: &Program<'_>) -> Result<[u64; 2]> {
         let (hours, seed) = (self.hours, self.seed);
         for logs in [
             format!("mixed --seed {seed} --hours {hours} --campaign scan --campaign beacon"),
@@ -103,98 +103,107 @@ impl Jobs<'_> {
             format!("good --hours {hours} --seed {}", seed.wrapping_add(1)),
             format!("busy --seed {seed} --hours {} --rate 60 --hosts 600", hours / 5.0),
         ] {
-            by.run(by.folder, &format!("generate --out {logs}"))?;
+            program.run(program.dir, &format!("generate --out {logs}"))?;
         }
         let records = |log: &PathBuf| -> Result<u64> {
             let mut lines = BufReader::new(std::fs::File::open(log)?).lines();
             Ok(lines
                 .try_fold(0, |sum, line| line.map(|it| sum + u64::from(!it.starts_with('#'))))?)
         };
-        let mixed = crate::paths::entries(&by.folder.join("mixed"))?;
+        let mixed = crate::paths::entries(&program.dir.join("mixed"))?;
         Ok([
             mixed.iter().map(records).sum::<Result<_>>()?,
-            records(&by.folder.join("busy/conn.log"))?,
+            records(&program.dir.join("busy/conn.log"))?,
         ])
     }
 }
 
-fn medians(all: &[Took]) -> Took {
-    [0, 1].map(|which| {
-        let mut some: Vec<f64> = all.iter().map(|took| took[which]).collect();
-        some.sort_by(f64::total_cmp);
-        (some[(some.len() - 1) / 2] + some[some.len() / 2]) / 2.0
+fn medians(all: &[Timing]) -> Timing {
+    [0, 1].map(|index| {
+        let mut sorted: Vec<f64> = all.iter().map(|timing| timing[index]).collect();
+        sorted.sort_by(f64::total_cmp);
+        (sorted[(sorted.len() - 1) / 2] + sorted[sorted.len() / 2]) / 2.0
     })
 }
 
 impl Program<'_> {
     /// Adds the arguments in `line` to `command`, and isolates it from the user's own state.
-    fn prepared(&self, mut command: Command, at: &Path, line: &str) -> Command {
+    fn prepare(&self, mut command: Command, cwd: &Path, line: &str) -> Command {
         let line = line.replace("MODEL", &format!("{}.model", self.name));
-        command.args(line.split(' ')).current_dir(at).env("XDG_STATE_HOME", at);
+        command.args(line.split(' ')).current_dir(cwd).env("XDG_STATE_HOME", cwd);
         command
     }
 
-    fn run(&self, at: &Path, line: &str) -> Result<()> {
-        let done = self.prepared(Command::new(&self.path), at, line).output();
-        let done = done.with_context(|| self.path.display().to_string())?;
-        let said = String::from_utf8_lossy(&done.stderr);
-        ensure!(done.status.success(), "`{} {line}` failed: {}", self.path.display(), said.trim());
+    fn run(&self, cwd: &Path, line: &str) -> Result<()> {
+        let output = self.prepare(Command::new(&self.path), cwd, line).output();
+        let output = output.with_context(|| self.path.display().to_string())?;
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        ensure!(
+            output.status.success(),
+            "`{} {line}` failed: {}",
+            self.path.display(),
+            stderr.trim()
+        );
         Ok(())
     }
 
-    fn timed(&self, line: &str) -> Result<Took> {
-        let own = tempfile::tempdir_in(self.folder)?;
-        let cluster = line.starts_with("send").then(|| Up::start(self, own.path())).transpose()?;
-        let at = if cluster.is_some() { own.path() } else { self.folder };
+    fn timed(&self, line: &str) -> Result<Timing> {
+        let scratch = tempfile::tempdir_in(self.dir)?;
+        let cluster = line
+            .starts_with("send")
+            .then(|| LocalCluster::start(self, scratch.path()))
+            .transpose()?;
+        let cwd = if cluster.is_some() { scratch.path() } else { self.dir };
         let used = || {
             let nodes = cluster.iter().flat_map(|up| &up.nodes);
-            usage::time_of_children() + nodes.filter_map(|id| usage::time_of(*id)).sum::<Duration>()
+            usage::children_cpu_time()
+                + nodes.filter_map(|id| usage::process_cpu_time(*id)).sum::<Duration>()
         };
-        let (began, before) = (Instant::now(), used());
-        self.run(at, line)?;
-        Ok([began.elapsed(), used().saturating_sub(before)].map(|time| time.as_secs_f64()))
+        let (started, before) = (Instant::now(), used());
+        self.run(cwd, line)?;
+        Ok([started.elapsed(), used().saturating_sub(before)].map(|time| time.as_secs_f64()))
     }
 
     fn instructions(&self, line: &str) -> Result<u64> {
         let mut valgrind = Command::new("valgrind");
         valgrind.args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=counted"]);
         valgrind.arg(&self.path);
-        let done = self.prepared(valgrind, self.folder, line).output();
-        let done = done.context("instructions are counted by valgrind: install it")?;
-        ensure!(done.status.success(), "valgrind: {}", String::from_utf8_lossy(&done.stderr));
-        let counted = std::fs::read_to_string(self.folder.join("counted"))?;
+        let output = self.prepare(valgrind, self.dir, line).output();
+        let output = output.context("instructions are counted by valgrind: install it")?;
+        ensure!(output.status.success(), "valgrind: {}", String::from_utf8_lossy(&output.stderr));
+        let counted = std::fs::read_to_string(self.dir.join("counted"))?;
         let sum = counted.lines().find_map(|line| line.strip_prefix("summary: "));
         sum.and_then(|sum| sum.trim().parse().ok()).context("valgrind has told no sum")
     }
 }
 
 /// A local cluster that runs until it is dropped.
-struct Up {
+struct LocalCluster {
     child: Child,
     /// Process IDs of the nodes.
     nodes: Vec<u32>,
 }
 
-impl Up {
-    fn start(program: &Program<'_>, at: &Path) -> Result<Self> {
+impl LocalCluster {
+    fn start(program: &Program<'_>, cwd: &Path) -> Result<Self> {
         let free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
         let all_free = |first: &u16| (*first..first + 3).all(free);
         let port = (3_100..3_400).step_by(3).find(all_free).context("no ports are free")?;
-        let (log, line) = (at.join("up.log"), format!("up --port {port}"));
+        let (log, line) = (cwd.join("up.log"), format!("up --port {port}"));
         let file = std::fs::File::create(&log)?;
-        let mut command = program.prepared(Command::new(&program.path), at, &line);
+        let mut command = program.prepare(Command::new(&program.path), cwd, &line);
         command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file);
         let mut up = Self { child: command.spawn()?, nodes: Vec::new() };
         loop {
             let has_ended = up.child.try_wait()?.is_some();
-            let said = std::fs::read_to_string(&log)?;
+            let output = std::fs::read_to_string(&log)?;
             if has_ended {
-                bail!("`{} {line}` ended: {said}", program.path.display());
+                bail!("`{} {line}` ended: {output}", program.path.display());
             }
-            if said.contains("\nready.") {
+            if output.contains("\nready.") {
                 up.nodes = usage::children(up.child.id());
                 // This first send blocks until the entities have owners.
-                program.run(at, "send ../first/conn.log --quiet")?;
+                program.run(cwd, "send ../first/conn.log --quiet")?;
                 return Ok(up);
             }
             std::thread::sleep(Duration::from_millis(50));
@@ -202,13 +211,13 @@ impl Up {
     }
 }
 
-impl Drop for Up {
+impl Drop for LocalCluster {
     /// Kills `up` and waits for its nodes to exit, so that they do not use CPU during the next run.
     fn drop(&mut self) {
         let _ended = self.child.kill().and_then(|()| self.child.wait());
-        let began = Instant::now();
-        while self.nodes.iter().any(|id| usage::time_of(*id).is_some())
-            && began.elapsed() < END_TIME
+        let started = Instant::now();
+        while self.nodes.iter().any(|id| usage::process_cpu_time(*id).is_some())
+            && started.elapsed() < SHUTDOWN_TIMEOUT
         {
             std::thread::sleep(Duration::from_millis(20));
         }

@@ -1,26 +1,26 @@
 //! `watchfire bundle compare`: compares the incidents that two bundles find in the same logs.
 
-use crate::dates::Dates;
+use crate::dates::DateArgs;
 use crate::paths;
-use crate::prompt::{Common, say};
+use crate::prompt::{ClusterArgs, emit};
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use detect::Request;
+use detect::RunRequest;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use detection::incidents::attacks;
+use detection::incidents::group_unsorted;
 use detection::rules::RuleSet;
-use detection::tally::Names;
+use detection::tally::HostNames;
+use domain::{Finding, FindingId, Incident};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use text::{number, visible};
-use threat::{Incident, Threat, ThreatId};
 
 #[derive(Args)]
-pub struct Compare {
+pub struct CompareArgs {
     /// First bundle: a file, or a version in the cluster
     a: String,
     /// Second bundle, or the same one to compare budgets
@@ -35,49 +35,52 @@ pub struct Compare {
     #[arg(long, value_name = "RATE")]
     budget_b: Option<Budget>,
     #[command(flatten)]
-    dates: Dates,
+    dates: DateArgs,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub async fn run(it: &Compare) -> Result<ExitCode> {
-    let (a, b) = (it.bundle(&it.a).await?, it.bundle(&it.b).await?);
-    let (events, a) = it.judge(a, it.budget).await?;
-    let (again, b) = it.judge(b, it.budget_b.unwrap_or(it.budget)).await?;
-    if events != again {
-        bail!("the logs had {events} events and then {again}: compare on files that do not change");
+pub async fn run(it: &CompareArgs) -> Result<ExitCode> {
+    let (a, b) = (it.load_bundle(&it.a).await?, it.load_bundle(&it.b).await?);
+    let (events, a) = it.analyze(a, it.budget).await?;
+    let (events_b, b) = it.analyze(b, it.budget_b.unwrap_or(it.budget)).await?;
+    if events != events_b {
+        bail!(
+            "the logs had {events} events and then {events_b}: compare on files that do not change"
+        );
     }
     // Group the findings of both runs together, so that both sides refer to the same incidents.
-    let all: Vec<Threat> =
+    let all: Vec<Finding> =
         a.values().filter(|it| !b.contains_key(&it.id)).chain(b.values()).cloned().collect();
     let sides = |incident: Incident| {
         let counts = [&a, &b].map(|side| {
-            incident.threats.iter().filter_map(|id| side.get(id)).map(|it| it.count).sum::<u64>()
+            incident.findings.iter().filter_map(|id| side.get(id)).map(|it| it.count).sum::<u64>()
         });
-        let by = match counts {
+        let found_by = match counts {
             [_, 0] => "A alone",
             [0, _] => "B alone",
             _ => "both",
         };
-        (by, counts, incident)
+        (found_by, counts, incident)
     };
-    let mut all: Vec<_> = attacks(&all, &Names::default()).into_iter().map(sides).collect();
-    all.sort_by_key(|(by, _, incident)| (*by, std::cmp::Reverse(incident.severity)));
+    let mut all: Vec<_> =
+        group_unsorted(&all, &HostNames::default()).into_iter().map(sides).collect();
+    all.sort_by_key(|(found_by, _, incident)| (*found_by, std::cmp::Reverse(incident.severity)));
     let incidents = all.iter().map(|(_, [a, b], it)| json!({ "a": a, "b": b, "incident": it }));
-    say(
+    emit(
         it.common.output,
         &json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() }),
         || {
             let mut text = "found by  verdicts A       B  incident\n".to_owned();
-            for (by, [a, b], it) in &all {
+            for (found_by, [a, b], it) in &all {
                 text += &format!(
-                    "{by:8} {a:11} {b:7}  {}: {}\n",
+                    "{found_by:8} {a:11} {b:7}  {}: {}\n",
                     it.severity.name(),
                     visible(&it.title)
                 );
             }
-            let [both, gone, new] =
-                ["both", "A alone", "B alone"].map(|by| all.iter().filter(|it| it.0 == by).count());
+            let [both, gone, new] = ["both", "A alone", "B alone"]
+                .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
             format!(
                 "{text}{} events; from A to B, {both} incidents stay, {gone} go away and \
                  {new} come",
@@ -88,26 +91,26 @@ pub async fn run(it: &Compare) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-impl Compare {
-    async fn bundle(&self, name: &str) -> Result<Bundle> {
-        let Ok(version) = name.parse() else { return paths::bundle(Path::new(name)) };
+impl CompareArgs {
+    async fn load_bundle(&self, name: &str) -> Result<Bundle> {
+        let Ok(version) = name.parse() else { return paths::read_bundle(Path::new(name)) };
         let bytes = self.common.open()?.bundle(version).await?;
         Bundle::decode(&bytes).with_context(|| format!("bundle {version}"))
     }
 
-    async fn judge(
+    async fn analyze(
         &self,
         bundle: Bundle,
         budget: Budget,
-    ) -> Result<(u64, BTreeMap<ThreatId, Threat>)> {
-        let (places, problems) = paths::logs(&self.on);
-        let request = Request {
+    ) -> Result<(u64, BTreeMap<FindingId, Finding>)> {
+        let (inputs, problems) = paths::logs(&self.on);
+        let request = RunRequest {
             problems,
             bundle: Some(Arc::new(bundle)),
             options: self.dates.options(),
-            ..Request::new(places, RuleSet::load(true, &[]).0.into(), budget)
+            ..RunRequest::new(inputs, RuleSet::load(true, &[]).0.into(), budget)
         };
-        let (_never, stop) = tokio::sync::watch::channel(false);
+        let (_stop_tx, stop) = tokio::sync::watch::channel(false);
         let report = detect::run(request, stop, drop).await?;
         for source in &report.sources {
             if let Some(problem) = source.problems.first() {
@@ -120,6 +123,6 @@ impl Compare {
                 report.verdicts.total
             );
         }
-        Ok((report.verdicts.total, report.threats.into_iter().map(|it| (it.id, it)).collect()))
+        Ok((report.verdicts.total, report.findings.into_iter().map(|it| (it.id, it)).collect()))
     }
 }

@@ -1,10 +1,10 @@
 //! `watchfire ca invite`: invites one node with a single-use token. Runs on the machine that holds
 //! the CA.
 
-use super::{Folder, NO_AUTHORITY};
-use crate::prompt::{Printed, say};
+use super::{CaDirArgs, NO_AUTHORITY};
+use crate::prompt::{OutputArgs, emit};
 use admin::adapters::cluster_files::operator_config;
-use admin::adapters::joining::Invite;
+use admin::adapters::enrollment::InviteConfig;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use host::files::read;
@@ -15,9 +15,9 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// Maximum validity of a token.
-const LONGEST: Duration = Duration::from_secs(24 * 3600);
+const MAX_TOKEN_VALIDITY: Duration = Duration::from_secs(24 * 3600);
 
-pub const AFTER: &str = "\
+pub const AFTER_HELP: &str = "\
 Prints a token and waits until the new node has used it. The token works once and expires. Whoever
 has it becomes that node: hand it over like a password. It holds this machine's address and the hash
 of the authority's certificate, so that the new node trusts no other. The new node makes its own
@@ -30,7 +30,7 @@ Examples:
 Exit codes: 0 the node has its certificate, 1 the token expired or somebody tried wrong tokens.";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Name of the new node: lowercase letters, digits and hyphens
     name: String,
@@ -55,81 +55,82 @@ pub struct Arguments {
     #[arg(long, value_name = "ADDRESS")]
     advertise: Option<String>,
     /// Validity of the token, such as 90s, 15m or 2h; at most one day
-    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = time)]
+    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = parse_duration)]
     within: Duration,
     /// Days until the certificate expires
     #[arg(long, value_name = "DAYS", default_value_t = 90)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
     days: u64,
     #[command(flatten)]
-    folder: Folder,
+    folder: CaDirArgs,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
-fn time(text: &str) -> Result<Duration, String> {
-    let bad = || format!("{text:?} is not a duration such as 90s, 15m or 2h");
-    let unit = text.chars().last().ok_or_else(bad)?;
-    let number: u64 = text[..text.len() - unit.len_utf8()].parse().map_err(|_| bad())?;
+fn parse_duration(text: &str) -> Result<Duration, String> {
+    let invalid = || format!("{text:?} is not a duration such as 90s, 15m or 2h");
+    let unit = text.chars().last().ok_or_else(invalid)?;
+    let number: u64 = text[..text.len() - unit.len_utf8()].parse().map_err(|_| invalid())?;
     let seconds = match unit {
         's' => Some(number),
         'm' => number.checked_mul(60),
         'h' => number.checked_mul(3_600),
-        _ => return Err(bad()),
+        _ => return Err(invalid()),
     };
-    let time = seconds.map(Duration::from_secs).filter(|t| !t.is_zero() && *t <= LONGEST);
+    let time =
+        seconds.map(Duration::from_secs).filter(|t| !t.is_zero() && *t <= MAX_TOKEN_VALIDITY);
     time.ok_or_else(|| "it must be more than 0 and at most a day".to_owned())
 }
 
-pub fn run(a: &Arguments) -> Result<ExitCode> {
-    let folder = &a.folder.path;
-    let cluster = read(&folder.join("cluster")).context(NO_AUTHORITY)?;
-    if a.name == "ca" {
+pub fn run(args: &Arguments) -> Result<ExitCode> {
+    let dir = &args.folder.path;
+    let cluster = read(&dir.join("cluster")).context(NO_AUTHORITY)?;
+    if args.name == "ca" {
         bail!("the name \"ca\" is reserved for the authority's files");
     }
-    let seeds = if a.seeds.is_empty() {
-        let known = operator_config(&folder.join("operator.toml"));
-        known.context("give the addresses of some nodes with --seeds")?.nodes
+    let seeds = if args.seeds.is_empty() {
+        let config = operator_config(&dir.join("operator.toml"));
+        config.context("give the addresses of some nodes with --seeds")?.nodes
     } else {
-        a.seeds.clone()
+        args.seeds.clone()
     };
-    let invite = Invite {
-        authorities: read(&folder.join("ca.pem")).context(NO_AUTHORITY)?,
-        authority_key: read(&folder.join("ca.key")).context(NO_AUTHORITY)?,
-        identity: Identity::node(cluster.trim(), &a.region, &a.name)?,
-        life: Duration::from_secs(a.days * 24 * 3_600),
+    let invite = InviteConfig {
+        authorities: read(&dir.join("ca.pem")).context(NO_AUTHORITY)?,
+        authority_key: read(&dir.join("ca.key")).context(NO_AUTHORITY)?,
+        identity: Identity::node(cluster.trim(), &args.region, &args.name)?,
+        lifetime: Duration::from_secs(args.days * 24 * 3_600),
         seeds,
-        votes: a.votes,
-        profile: a.profile.clone(),
-        listen: a.listen.clone(),
-        advertise: a.advertise.clone(),
-        within: a.within,
+        votes: args.votes,
+        profile: args.profile.clone(),
+        listen: args.listen.clone(),
+        advertise: args.advertise.clone(),
+        token_lifetime: args.within,
     };
     crate::runtime()?.block_on(async {
         let open = invite.open().await?;
-        let (seconds, address) = (a.within.as_secs(), open.token.address.to_string());
+        let (seconds, address) = (args.within.as_secs(), open.token.address.to_string());
         let token = open.token.to_string();
         let value = json!({ "token": token, "address": address, "seconds": seconds });
-        say(a.printed.output, &value, || {
+        emit(args.printed.output, &value, || {
             format!(
                 "Run this once on the new machine, within {seconds} seconds:\n\n  \
                  watchfire join {token}\n\nIt has to reach {address}. Waiting for {}; Ctrl-C \
                  cancels the invitation.",
-                a.name
+                args.name
             )
         })?;
         let used = tokio::select! {
-            used = timeout(a.within, open.until_used()) => used,
+            used = timeout(args.within, open.serve()) => used,
             stopped = crate::commands::detect::stop_signal() => {
                 stopped?;
                 bail!("interrupted; the token is no longer valid");
             }
         };
-        used.with_context(|| format!("the token expired: {} did not come in time", a.name))??;
-        say(
-            a.printed.output,
-            &json!({ "done": format!("{} has its certificate", a.name) }),
-            || format!("{} has its certificate. It joins when it starts.", a.name),
+        used.with_context(|| format!("the token expired: {} did not come in time", args.name))??;
+        emit(
+            args.printed.output,
+            &json!({ "done": format!("{} has its certificate", args.name) }),
+            || format!("{} has its certificate. It joins when it starts.", args.name),
         )?;
         Ok(ExitCode::SUCCESS)
     })

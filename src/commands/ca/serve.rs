@@ -1,19 +1,19 @@
 //! `watchfire ca serve`: renews node certificates. Runs on the machine that holds the CA.
 
-use super::{Folder, NO_AUTHORITY};
-use crate::prompt::{Printed, say};
+use super::{CaDirArgs, NO_AUTHORITY};
+use crate::prompt::{OutputArgs, emit};
 use admin::adapters::cluster_files::operator_config;
-use admin::renewal::Authority;
+use admin::renewal::RenewalServer;
 use anyhow::{Context, Result};
 use clap::Args;
-use cluster::tcp::Door;
+use cluster::tcp::PeerListener;
 use host::files::read;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-pub const AFTER: &str = "\
+pub const AFTER_HELP: &str = "\
 Runs until it is stopped. A node with `renew = \"HOST:PORT\"` under [tls] in its configuration asks
 here for a new certificate in the last third of the life of the one that it has. It makes a new key,
 which never leaves it. Only members of the cluster get a certificate, for the name and region that
@@ -23,7 +23,7 @@ Example:
   watchfire ca serve --folder etc --listen 0.0.0.0:7790 --cluster operator.toml";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Address to listen on for renewal requests
     #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0:7790")]
@@ -36,26 +36,26 @@ pub struct Arguments {
     #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
     days: u64,
     #[command(flatten)]
-    folder: Folder,
+    folder: CaDirArgs,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
-pub fn run(a: &Arguments) -> Result<ExitCode> {
-    let folder = &a.folder.path;
-    let cluster = read(&folder.join("cluster")).context(NO_AUTHORITY)?;
-    let config = a.cluster.clone().unwrap_or_else(|| folder.join("operator.toml"));
-    let authority = Authority {
-        folder: folder.clone(),
+pub fn run(args: &Arguments) -> Result<ExitCode> {
+    let dir = &args.folder.path;
+    let cluster = read(&dir.join("cluster")).context(NO_AUTHORITY)?;
+    let config = args.cluster.clone().unwrap_or_else(|| dir.join("operator.toml"));
+    let authority = RenewalServer {
+        dir: dir.clone(),
         cluster: cluster.trim().to_owned(),
         nodes: operator_config(&config).context("name a file with --cluster")?.nodes,
-        life: Duration::from_secs(a.days * 24 * 3_600),
+        lifetime: Duration::from_secs(args.days * 24 * 3_600),
     };
     crate::runtime()?.block_on(async {
-        let door = Door::bind(&a.listen).await.with_context(|| a.listen.clone())?;
-        let address = door.address()?.to_string();
-        let serving = authority.open(door).with_context(|| folder.display().to_string())?;
-        say(a.printed.output, &json!({ "address": address }), || {
+        let listener = PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
+        let address = listener.address()?.to_string();
+        let serving = authority.open(listener).with_context(|| dir.display().to_string())?;
+        emit(args.printed.output, &json!({ "address": address }), || {
             format!("{address}: renews the certificates of nodes until Ctrl-C")
         })?;
         tokio::select! {

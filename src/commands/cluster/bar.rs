@@ -2,13 +2,13 @@
 //! expire.
 
 use super::show_outcome;
-use crate::prompt::{Common, Output, print_json};
+use crate::prompt::{ClusterArgs, Output, print_json};
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
 use std::process::ExitCode;
 
-pub const AFTER: &str = "\
+pub const AFTER_HELP: &str = "\
 A certificate is valid until it expires. Bar its name to revoke access earlier: every node that has
 learned of the bar ignores the name, on open connections too, and no node can join under it. A
 barred node stays a member; `watchfire cluster remove NAME --bar` removes it as well. To restore a
@@ -22,34 +22,34 @@ Examples:
   watchfire cluster unbar us-2           restore access";
 
 #[derive(Args)]
-pub struct Bar {
+pub struct BarArgs {
     /// Name to deny, which need not be a member [default: show the deny list]
     name: Option<String>,
     /// The name belongs to an operator, not a node
     #[arg(long, requires = "name")]
     operator: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
-pub struct Unbar {
+pub struct UnbarArgs {
     /// Name to remove from the deny list
     name: String,
     /// The name belongs to an operator, not a node
     #[arg(long)]
     operator: bool,
     #[command(flatten)]
-    common: Common,
+    common: ClusterArgs,
 }
 
-pub async fn bar(it: &Bar) -> Result<ExitCode> {
-    let cluster = it.common.open()?;
-    if let Some(name) = &it.name {
-        return show_outcome(&it.common, cluster.bar(name, it.operator, true).await?);
+pub async fn bar(args: &BarArgs) -> Result<ExitCode> {
+    let cluster = args.common.open()?;
+    if let Some(name) = &args.name {
+        return show_outcome(&args.common, cluster.set_denied(name, args.operator, true).await?);
     }
-    let barred = cluster.barred().await?;
-    if it.common.output == Output::Json {
+    let barred = cluster.deny_list().await?;
+    if args.common.output == Output::Json {
         print_json(&json!(barred))?;
     } else {
         barred.nodes.iter().for_each(|name| println!("{name}"));
@@ -58,7 +58,7 @@ pub async fn bar(it: &Bar) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-pub async fn unbar(it: &Unbar) -> Result<ExitCode> {
-    let done = it.common.open()?.bar(&it.name, it.operator, false).await?;
-    show_outcome(&it.common, done)
+pub async fn unbar(args: &UnbarArgs) -> Result<ExitCode> {
+    let outcome = args.common.open()?.set_denied(&args.name, args.operator, false).await?;
+    show_outcome(&args.common, outcome)
 }

@@ -1,13 +1,13 @@
 //! Evaluation output: a CSV file with one line per row, and a human-readable summary.
 
 use anyhow::{Context, Result};
-use learning::evaluation::metrics::{Confusion, Summary, interval};
-use learning::evaluation::units::Judged;
+use learning::evaluation::metrics::{Confusion, RankingMetrics, bootstrap_interval};
+use learning::evaluation::units::ScoredUnits;
 use std::fmt::Write as _;
 use std::path::Path;
 
 /// Scored rows with their names and labels.
-pub struct Outcome<'a> {
+pub struct EvaluationOutcome<'a> {
     /// The name of each row.
     pub rows: Vec<String>,
     /// Whether each row belongs to the positive (attack) class.
@@ -17,22 +17,22 @@ pub struct Outcome<'a> {
     /// The name of the detector.
     pub detector: &'a str,
     /// The detector's scores and verdicts.
-    pub judged: Judged,
+    pub scored: ScoredUnits,
 }
 
-impl Outcome<'_> {
+impl EvaluationOutcome<'_> {
     /// Writes `row,label,score,verdict` and the detector's calibrated tail.
     pub fn write(&self, path: &Path) -> Result<()> {
         let mut text = format!("row,label,score,verdict,{}\n", self.detector);
         for (i, row) in self.rows.iter().enumerate() {
             let label = if self.positive[i] { self.label } else { "benign" };
-            let verdict = u8::from(self.judged.verdicts[i]);
-            let (score, tail) = (self.judged.scores[i], self.judged.tails[i]);
+            let verdict = u8::from(self.scored.verdicts[i]);
+            let (score, tail) = (self.scored.scores[i], self.scored.tails[i]);
             // Writing to a `String` cannot fail.
             let _ = writeln!(text, "{row},{label},{score},{verdict},{tail}");
         }
-        if let Some(folder) = path.parent() {
-            std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
+        if let Some(dir) = path.parent() {
+            std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
         }
         std::fs::write(path, text).with_context(|| path.display().to_string())
     }
@@ -43,29 +43,37 @@ impl Outcome<'_> {
     /// # Errors
     /// Fails if all rows belong to one class.
     pub fn print(&self, seed: u64) -> Result<()> {
-        let (scores, positive) = (self.judged.scores.as_slice(), self.positive.as_slice());
-        let bad = positive.iter().filter(|p| **p).count();
-        println!("{} rows, {bad} of them {}", positive.len(), self.label);
-        let at = Summary::of(scores, positive)?;
-        let (low, high) = interval(scores, positive, seed)?;
-        let measure = |name: &str, of: fn(&Summary) -> f64| {
-            println!("{name:<22} {:.4}  [{:.4}, {:.4}]", of(&at), of(&low), of(&high));
+        let (scores, positive) = (self.scored.scores.as_slice(), self.positive.as_slice());
+        let positives = positive.iter().filter(|p| **p).count();
+        println!("{} rows, {positives} of them {}", positive.len(), self.label);
+        let estimate = RankingMetrics::from_scores(scores, positive)?;
+        let (low, high) = bootstrap_interval(scores, positive, seed)?;
+        let measure = |name: &str, selected: fn(&RankingMetrics) -> f64| {
+            println!(
+                "{name:<22} {:.4}  [{:.4}, {:.4}]",
+                selected(&estimate),
+                selected(&low),
+                selected(&high)
+            );
         };
         measure("ROC-AUC", |s| s.auc);
         measure("average precision", |s| s.precision);
         measure("TPR at FPR <= 1%", |s| s.hits_at_one_percent);
-        println!("own threshold, from {} held-out units of training:", self.judged.held_out);
-        for (name, wanted) in [("FPR", false), ("TPR", true)] {
-            let of: Vec<bool> = positive
+        println!("own threshold, from {} held-out units of training:", self.scored.held_out);
+        for (name, class) in [("FPR", false), ("TPR", true)] {
+            let selected: Vec<bool> = positive
                 .iter()
-                .zip(&self.judged.verdicts)
-                .filter(|(p, _)| **p == wanted)
+                .zip(&self.scored.verdicts)
+                .filter(|(p, _)| **p == class)
                 .map(|(_, v)| *v)
                 .collect();
-            let hits = of.iter().filter(|v| **v).count();
-            let (low, high) = Confusion::wilson(hits, of.len());
-            let share = hits as f64 / of.len().max(1) as f64;
-            println!("  {name:<20} {share:.4}  [{low:.4}, {high:.4}]  {hits} of {}", of.len());
+            let hits = selected.iter().filter(|v| **v).count();
+            let (low, high) = Confusion::wilson(hits, selected.len());
+            let share = hits as f64 / selected.len().max(1) as f64;
+            println!(
+                "  {name:<20} {share:.4}  [{low:.4}, {high:.4}]  {hits} of {}",
+                selected.len()
+            );
         }
         Ok(())
     }

@@ -1,22 +1,22 @@
 //! `watchfire evaluate sequences`: evaluates the sequence detector on sessions of event IDs, as
 //! produced by log parsers.
 
-use super::outcome::Outcome;
+use super::outcome::EvaluationOutcome;
 use anyhow::{Context, Result, bail};
 use detection::calibration::Budget;
-use learning::evaluation::sequences::{Session, judge};
+use domain::DetectorKind;
+use learning::evaluation::sequences::{Session, evaluate};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Instant;
-use threat::DetectorKind;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 A session is a line of event numbers or names, separated by blanks. Rows are numbered from 0
 through the normal file and on through the abnormal one. `score` is the surprise of the session's
 most surprising event; `sequence` its calibrated tail.";
 
 #[derive(clap::Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Args {
     /// Normal sessions to train on
     #[arg(long, value_name = "TXT")]
@@ -54,17 +54,17 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
     let normal = sessions.len();
     sessions.extend(read(&arguments.abnormal)?);
     let start = Instant::now();
-    let judged = judge(&training, &sessions, &arguments.budget, arguments.seed)?;
-    let took = start.elapsed();
-    let outcome = Outcome {
+    let scored = evaluate(&training, &sessions, &arguments.budget, arguments.seed)?;
+    let elapsed = start.elapsed();
+    let outcome = EvaluationOutcome {
         rows: (0..sessions.len()).map(|row| row.to_string()).collect(),
         positive: (0..sessions.len()).map(|row| row >= normal).collect(),
         label: "abnormal",
         detector: DetectorKind::Sequence.name(),
-        judged,
+        scored,
     };
     outcome.write(&arguments.scores)?;
-    println!("trained on {} sessions, judged {} in {took:.2?}", training.len(), sessions.len());
+    println!("trained on {} sessions, judged {} in {elapsed:.2?}", training.len(), sessions.len());
     outcome.print(arguments.seed)?;
     Ok(ExitCode::SUCCESS)
 }

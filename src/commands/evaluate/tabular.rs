@@ -8,22 +8,23 @@ use anyhow::{Context, Result, bail};
 use detection::block::Block;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use detection::detectors::bayes::posterior::Belief;
-use files::{Events, Table};
+use detection::detectors::bayes::posterior::ClassProbability;
+use domain::{DetectorKind, EventClass};
+use files::{FlowEvents, TableFile};
 use indicatif::{ProgressBar, ProgressStyle};
 use learning::evaluation::{
-    Chosen, Evaluation, Judge, Judged, Layout, Namer, Sheet, flows, reasons, table,
+    AttackClassifier, ColumnOverrides, Evaluation, Evaluator, ScoredRow, Sheet, TableLayout, flows,
+    measure_faithfulness, table,
 };
-use learning::{CLASS_MIN_ROWS, Labelled, Settings};
-use report::evaluation::{Subject, evaluation};
+use learning::{CLASS_MIN_ROWS, LabelledRows, TrainingConfig};
+use report::evaluation::{EvaluationInputs, evaluation};
 use std::collections::BTreeMap;
 use std::io::{IsTerminal as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
-use threat::{DetectorKind, EventClass};
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Both files are tables with a header (comma, semicolon, tab or |). The training file decides which
 columns are numeric and which are text. Hosts, accounts, client ports, times, row numbers and ids
 are not features unless --feature names them; the label never is. The command prints the columns
@@ -44,7 +45,7 @@ Examples:
       --ignore difficulty --budget 0.1% --scores scores.csv --report report.html";
 
 #[derive(clap::Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Args {
     /// Training table
     #[arg(long, value_name = "CSV")]
@@ -88,7 +89,7 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
     bar.set_message(format!("reading {}", arguments.train.display()));
     let chosen = [arguments.ignore.as_slice(), &arguments.feature].concat();
     let train = files::read(&arguments.train, &arguments.label, &chosen)?;
-    let learnt = learn(arguments, &train, &bar)?;
+    let trained = train_models(arguments, &train, &bar)?;
     bar.set_message(format!("reading {}", arguments.test.display()));
     let test = files::read(&arguments.test, &arguments.label, train.sheet.names())?;
     let column = test.sheet.column(&arguments.label);
@@ -96,18 +97,18 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
     if test.sheet.is_empty() {
         bail!("{}: no rows to judge", arguments.test.display());
     }
-    let rows = rows(arguments, &learnt, &test)?;
-    let judged = judge(arguments, &learnt, &rows, &bar);
+    let rows = rows(arguments, &trained, &test)?;
+    let scored = score_rows(arguments, &trained, &rows, &bar);
     bar.set_message("measuring");
-    let names = names(arguments, &learnt, &rows, &judged)?;
-    write_scores(arguments, &test.sheet, &judged, names.as_deref())?;
-    let benign = Benign::of(&test.sheet, column, arguments);
+    let names = classify(arguments, &trained, &rows, &scored)?;
+    write_scores(arguments, &test.sheet, &scored, names.as_deref())?;
+    let benign = BenignLabel::new(&test.sheet, column, arguments);
     let labels: Vec<&str> =
-        (0..judged.len()).map(|r| benign.label(test.sheet.cell(r, column))).collect();
+        (0..scored.len()).map(|r| benign.label(test.sheet.cell(r, column))).collect();
     let measured =
-        Evaluation::of(&judged, &labels, &arguments.benign, arguments.budget, arguments.seed)?;
+        Evaluation::new(&scored, &labels, &arguments.benign, arguments.budget, arguments.seed)?;
     if let Some(path) = &arguments.report {
-        let subject = Subject {
+        let subject = EvaluationInputs {
             train: arguments.train.display().to_string(),
             test: arguments.test.display().to_string(),
         };
@@ -115,12 +116,12 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
             .with_context(|| path.display().to_string())?;
     }
     if arguments.reasons {
-        print_reasons(arguments, &learnt, &rows)?;
+        print_reasons(arguments, &trained, &rows)?;
     }
     bar.finish_and_clear();
     let mut text = output::summary(&measured)?;
     if let Some(names) = &names {
-        text += &output::named(names, &labels, &arguments.benign);
+        text += &output::classification_summary(names, &labels, &arguments.benign);
     }
     if arguments.scores.as_os_str() == "-" {
         eprint!("{text}");
@@ -131,13 +132,13 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
 }
 
 /// The trained models and the mapping from table columns to features.
-struct Learnt {
+struct TrainedModels {
     bundle: Arc<Bundle>,
     /// `None` for a flow log.
-    layout: Option<Layout>,
+    layout: Option<TableLayout>,
     class: EventClass,
     /// The attack classifier, if the training table has labelled attacks.
-    namer: Option<Namer>,
+    classifier: Option<AttackClassifier>,
 }
 
 fn progress() -> ProgressBar {
@@ -152,91 +153,97 @@ fn progress() -> ProgressBar {
     bar
 }
 
-fn learn(arguments: &Args, train: &Table, bar: &ProgressBar) -> Result<Learnt> {
-    let named = || arguments.train.display().to_string();
-    let labels = labels(&train.sheet, arguments).with_context(named)?;
+fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Result<TrainedModels> {
+    let train_path = || arguments.train.display().to_string();
+    let labels = labels(&train.sheet, arguments).with_context(train_path)?;
     if labels.iter().all(|l| *l > 0) {
-        bail!("{}: no row has {:?} in {:?}", named(), arguments.benign, arguments.label);
+        bail!("{}: no row has {:?} in {:?}", train_path(), arguments.benign, arguments.label);
     }
-    let chosen = Chosen { ignored: &arguments.ignore, features: &arguments.feature };
-    let layout = (!train.flows)
-        .then(|| Layout::of(&train.sheet, &arguments.label, chosen))
+    let chosen = ColumnOverrides { ignored: &arguments.ignore, features: &arguments.feature };
+    let layout = (!train.is_flow_log)
+        .then(|| TableLayout::infer(&train.sheet, &arguments.label, chosen))
         .transpose()
-        .with_context(named)?;
+        .with_context(train_path)?;
     eprint!("{}", output::columns(layout.as_ref()));
     let (class, block) = match &layout {
         Some(layout) => {
-            let (block, odd) = layout.block(&train.sheet).with_context(named)?;
-            warn_of_text(&arguments.train, &odd);
+            let (block, non_numeric) = layout.block(&train.sheet).with_context(train_path)?;
+            warn_non_numeric(&arguments.train, &non_numeric);
             (EventClass::Generic, block)
         }
         None => {
             let batches = files::events(train, &arguments.train)?;
-            let block =
-                flows::block(&batches.batches).with_context(|| format!("{}: no flow", named()))?;
+            let block = flows::block(&batches.batches)
+                .with_context(|| format!("{}: no flow", train_path()))?;
             (EventClass::Flow, block)
         }
     };
     bar.set_message(format!("learning from {} rows", block.len()));
-    let settings =
-        Settings { seed: arguments.seed, version: 1, origin: named(), class_rows: CLASS_MIN_ROWS };
-    let rows = Labelled { block, labels };
-    let bundle = learning::train_labelled(class, &rows, &settings).with_context(named)?;
+    let settings = TrainingConfig {
+        seed: arguments.seed,
+        version: 1,
+        origin: train_path(),
+        class_rows: CLASS_MIN_ROWS,
+    };
+    let rows = LabelledRows { block, labels };
+    let bundle = learning::train_labelled(class, &rows, &settings).with_context(train_path)?;
     let bundle = Arc::new(bundle);
-    let namer = namer(arguments, &bundle, class, &rows, &train.sheet)?;
-    Ok(Learnt { bundle, layout, class, namer })
+    let classifier = train_classifier(arguments, &bundle, class, &rows, &train.sheet)?;
+    Ok(TrainedModels { bundle, layout, class, classifier })
 }
 
 /// Trains a classifier on the labelled attacks. Returns `None` if there are none, or if there are
 /// too many labels.
-fn namer(
+fn train_classifier(
     arguments: &Args,
     bundle: &Arc<Bundle>,
     class: EventClass,
-    rows: &Labelled,
+    rows: &LabelledRows,
     sheet: &Sheet,
-) -> Result<Option<Namer>> {
-    let attacks = rows.places(true);
+) -> Result<Option<AttackClassifier>> {
+    let attacks = rows.indices(true);
     if attacks.is_empty() {
         return Ok(None);
     }
     let column = sheet.column(&arguments.label)?;
     let labels: Vec<&str> = attacks.iter().map(|&r| sheet.cell(r, column)).collect();
-    let judge = Judge::new(Arc::clone(bundle), arguments.budget);
-    let learnt = Namer::learn(&judge.encoded(class, rows.block.select(&attacks)), &labels);
-    if let Err(error) = &learnt {
+    let scorer = Evaluator::new(Arc::clone(bundle), arguments.budget);
+    let trained =
+        AttackClassifier::train(&scorer.encode(class, rows.block.select(&attacks)), &labels);
+    if let Err(error) = &trained {
         eprintln!("watchfire: attacks are not named: {error}");
     }
-    Ok(learnt.ok())
+    Ok(trained.ok())
 }
 
 /// Predicts the attack label of each flagged row, if a classifier was trained.
-fn names(
+fn classify(
     arguments: &Args,
-    learnt: &Learnt,
-    rows: &Rows,
-    judged: &[Judged],
-) -> Result<Option<Vec<Option<Belief>>>> {
-    let (Some(namer), Some(block)) = (&learnt.namer, rows.block()) else { return Ok(None) };
-    let judge = Judge::new(Arc::clone(&learnt.bundle), arguments.budget);
-    let block = judge.encoded(learnt.class, block);
-    let name = |row: usize| if judged[row].threat { namer.name(&block, row) } else { Ok(None) };
-    Ok(Some((0..judged.len()).map(name).collect::<Result<_, _>>()?))
+    trained: &TrainedModels,
+    rows: &TestRows,
+    scored: &[ScoredRow],
+) -> Result<Option<Vec<Option<ClassProbability>>>> {
+    let (Some(namer), Some(block)) = (&trained.classifier, rows.block()) else { return Ok(None) };
+    let scorer = Evaluator::new(Arc::clone(&trained.bundle), arguments.budget);
+    let block = scorer.encode(trained.class, block);
+    let name =
+        |row: usize| if scored[row].flagged { namer.classify(&block, row) } else { Ok(None) };
+    Ok(Some((0..scored.len()).map(name).collect::<Result<_, _>>()?))
 }
 
 /// Recognizes the benign label in a table's cells.
-struct Benign<'a> {
-    wanted: &'a str,
+struct BenignLabel<'a> {
+    expected: &'a str,
     /// Whether the table contains the exact spelling, in which case other spellings are different
     /// labels.
     exact: bool,
 }
 
-impl<'a> Benign<'a> {
-    fn of(sheet: &Sheet, column: usize, arguments: &'a Args) -> Self {
-        let wanted = arguments.benign.as_str();
-        let exact = (0..sheet.len()).any(|row| sheet.cell(row, column) == wanted);
-        Self { wanted, exact }
+impl<'a> BenignLabel<'a> {
+    fn new(sheet: &Sheet, column: usize, arguments: &'a Args) -> Self {
+        let expected = arguments.benign.as_str();
+        let exact = (0..sheet.len()).any(|row| sheet.cell(row, column) == expected);
+        Self { expected, exact }
     }
 
     /// Returns the label of a cell. Without an exact match in the table, case and whitespace are
@@ -248,24 +255,24 @@ impl<'a> Benign<'a> {
         let letters = |text: &'b str| {
             text.chars().filter(|c| !c.is_whitespace()).flat_map(char::to_lowercase)
         };
-        let same = !self.exact && letters(cell).eq(letters(self.wanted));
-        if same { self.wanted } else { cell }
+        let same = !self.exact && letters(cell).eq(letters(self.expected));
+        if same { self.expected } else { cell }
     }
 }
 
 /// Returns a numeric ID for each row's label, with 0 for benign rows.
 fn labels(sheet: &Sheet, arguments: &Args) -> Result<Vec<u16>> {
     let column = sheet.column(&arguments.label)?;
-    let benign = Benign::of(sheet, column, arguments);
-    let mut known: BTreeMap<&str, u16> = BTreeMap::from([(arguments.benign.as_str(), 0)]);
+    let benign = BenignLabel::new(sheet, column, arguments);
+    let mut ids: BTreeMap<&str, u16> = BTreeMap::from([(arguments.benign.as_str(), 0)]);
     let number = |row| {
-        let next = u16::try_from(known.len()).unwrap_or(u16::MAX);
-        *known.entry(benign.label(sheet.cell(row, column))).or_insert(next)
+        let next = u16::try_from(ids.len()).unwrap_or(u16::MAX);
+        *ids.entry(benign.label(sheet.cell(row, column))).or_insert(next)
     };
     Ok((0..sheet.len()).map(number).collect())
 }
 
-fn warn_of_text(path: &Path, lines: &[u64]) {
+fn warn_non_numeric(path: &Path, lines: &[u64]) {
     if let Some(first) = lines.first() {
         eprintln!(
             "watchfire: {}: text where a number was expected on {} lines (first: line {first}); \
@@ -277,12 +284,12 @@ fn warn_of_text(path: &Path, lines: &[u64]) {
 }
 
 /// The rows to score, as a feature block or as flow events.
-enum Rows {
+enum TestRows {
     Table(Box<Block>),
-    Flows(Events),
+    Flows(FlowEvents),
 }
 
-impl Rows {
+impl TestRows {
     /// Returns the rows as one unencoded block, or `None` if there are no rows.
     fn block(&self) -> Option<Block> {
         match self {
@@ -292,28 +299,39 @@ impl Rows {
     }
 }
 
-fn rows(arguments: &Args, learnt: &Learnt, test: &Table) -> Result<Rows> {
-    let Some(layout) = &learnt.layout else {
-        return Ok(Rows::Flows(files::events(test, &arguments.test)?));
+fn rows(arguments: &Args, trained: &TrainedModels, test: &TableFile) -> Result<TestRows> {
+    let Some(layout) = &trained.layout else {
+        return Ok(TestRows::Flows(files::events(test, &arguments.test)?));
     };
     let block = layout.block(&test.sheet);
-    let (block, odd) = block.with_context(|| arguments.test.display().to_string())?;
-    warn_of_text(&arguments.test, &odd);
-    Ok(Rows::Table(Box::new(block)))
+    let (block, non_numeric) = block.with_context(|| arguments.test.display().to_string())?;
+    warn_non_numeric(&arguments.test, &non_numeric);
+    Ok(TestRows::Table(Box::new(block)))
 }
 
-fn judge(arguments: &Args, learnt: &Learnt, rows: &Rows, bar: &ProgressBar) -> Vec<Judged> {
-    let mut judge = Judge::new(Arc::clone(&learnt.bundle), arguments.budget);
-    let seen = |n: usize| bar.set_message(format!("judged {n} rows"));
+fn score_rows(
+    arguments: &Args,
+    trained: &TrainedModels,
+    rows: &TestRows,
+    bar: &ProgressBar,
+) -> Vec<ScoredRow> {
+    let mut scorer = Evaluator::new(Arc::clone(&trained.bundle), arguments.budget);
+    let on_progress = |n: usize| bar.set_message(format!("judged {n} rows"));
     match rows {
-        Rows::Table(block) => judge.table(learnt.class, block, seen),
-        Rows::Flows(events) => flows::judge(&mut judge, &events.batches, seen),
+        TestRows::Table(block) => scorer.score_block(trained.class, block, on_progress),
+        TestRows::Flows(events) => flows::score(&mut scorer, &events.batches, on_progress),
     }
 }
 
-fn print_reasons(arguments: &Args, learnt: &Learnt, rows: &Rows) -> Result<()> {
+fn print_reasons(arguments: &Args, trained: &TrainedModels, rows: &TestRows) -> Result<()> {
     let Some(block) = rows.block() else { return Ok(()) };
-    let r = reasons(&learnt.bundle, learnt.class, &block, arguments.budget, arguments.seed)?;
+    let r = measure_faithfulness(
+        &trained.bundle,
+        trained.class,
+        &block,
+        arguments.budget,
+        arguments.seed,
+    )?;
     eprint!("{}", output::reasons(&r)?);
     Ok(())
 }
@@ -321,8 +339,8 @@ fn print_reasons(arguments: &Args, learnt: &Learnt, rows: &Rows) -> Result<()> {
 fn write_scores(
     arguments: &Args,
     sheet: &Sheet,
-    judged: &[Judged],
-    names: Option<&[Option<Belief>]>,
+    scored: &[ScoredRow],
+    names: Option<&[Option<ClassProbability>]>,
 ) -> Result<()> {
     let path = &arguments.scores;
     let write = || -> Result<()> {
@@ -335,15 +353,15 @@ fn write_scores(
         let label = sheet.column(&arguments.label)?;
         let kinds: Vec<DetectorKind> = DetectorKind::ALL
             .into_iter()
-            .filter(|k| judged.iter().any(|j| j.tails.iter().any(|t| t.0 == *k)))
+            .filter(|k| scored.iter().any(|j| j.tails.iter().any(|t| t.0 == *k)))
             .collect();
         write!(out, "row,label,score,verdict")?;
         kinds.iter().try_for_each(|k| write!(out, ",{}", k.name()))?;
         writeln!(out, "{}", if names.is_some() { ",named,sure" } else { "" })?;
-        for (row, j) in judged.iter().enumerate() {
+        for (row, j) in scored.iter().enumerate() {
             let id = row_column.map_or_else(|| row.to_string(), |c| sheet.cell(row, c).to_owned());
-            let label = files::quoted(sheet.cell(row, label));
-            write!(out, "{},{label},{},{}", files::quoted(&id), j.score, u8::from(j.threat))?;
+            let label = files::quote_cell(sheet.cell(row, label));
+            write!(out, "{},{label},{},{}", files::quote_cell(&id), j.score, u8::from(j.flagged))?;
             for kind in &kinds {
                 match j.tails.iter().find(|t| t.0 == *kind) {
                     Some((_, tail)) => write!(out, ",{tail}")?,
@@ -351,7 +369,7 @@ fn write_scores(
                 }
             }
             match names.map(|n| &n[row]) {
-                Some(Some(b)) => write!(out, ",{},{:.4}", files::quoted(&b.class), b.mean)?,
+                Some(Some(b)) => write!(out, ",{},{:.4}", files::quote_cell(&b.class), b.mean)?,
                 Some(None) => write!(out, ",,")?,
                 None => {}
             }

@@ -1,20 +1,20 @@
 //! `watchfire evaluate users`: evaluates masquerader detection on the command histories of
 //! accounts.
 
-use super::outcome::Outcome;
+use super::outcome::EvaluationOutcome;
 use anyhow::{Context, Result, bail};
 use detection::calibration::Budget;
-use learning::evaluation::users::{Account, judge};
+use domain::DetectorKind;
+use learning::evaluation::users::{AccountCommands, evaluate};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Instant;
-use threat::DetectorKind;
 
 /// Number of commands per block.
-const BLOCK: usize = 100;
+const BLOCK_SIZE: usize = 100;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 The folder holds a NAME.txt for each account, one command a line, in blocks of 100. The labels are
 CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used for training;
 later ones with a label are judged. A later block that scores like its owner's is learned at once,
@@ -23,7 +23,7 @@ whatever its label. Rows are `user:block`.
 tail.";
 
 #[derive(clap::Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Args {
     /// Directory of command histories
     #[arg(long, value_name = "DIR")]
@@ -48,16 +48,16 @@ pub struct Args {
 /// Whether each block to score is a masquerader's, by account name and block index.
 type Labels = BTreeMap<(String, usize), bool>;
 
-fn labels(path: &Path, clean: usize) -> Result<Labels> {
+fn read_labels(path: &Path, clean: usize) -> Result<Labels> {
     let text = std::fs::read_to_string(path).with_context(|| path.display().to_string())?;
     let mut all = Labels::new();
     for (number, line) in text.lines().enumerate().skip(1).filter(|(_, l)| !l.trim().is_empty()) {
-        let place = || format!("{}:{}", path.display(), number + 1);
+        let location = || format!("{}:{}", path.display(), number + 1);
         let fields: Vec<&str> = line.trim().split(',').collect();
         let [user, block, masquerader] = fields[..] else {
-            bail!("{}: not `user,block,masquerader`", place());
+            bail!("{}: not `user,block,masquerader`", location());
         };
-        let block: usize = block.parse().with_context(place)?;
+        let block: usize = block.parse().with_context(location)?;
         if block >= clean {
             all.insert((user.to_owned(), block), masquerader != "0");
         }
@@ -68,8 +68,8 @@ fn labels(path: &Path, clean: usize) -> Result<Labels> {
     Ok(all)
 }
 
-fn accounts(folder: &Path, labels: &Labels, clean: usize) -> Result<Vec<Account>> {
-    let entries = std::fs::read_dir(folder).with_context(|| folder.display().to_string())?;
+fn read_accounts(dir: &Path, labels: &Labels, clean: usize) -> Result<Vec<AccountCommands>> {
+    let entries = std::fs::read_dir(dir).with_context(|| dir.display().to_string())?;
     let mut all = Vec::new();
     for entry in entries {
         let path = entry?.path();
@@ -81,34 +81,38 @@ fn accounts(folder: &Path, labels: &Labels, clean: usize) -> Result<Vec<Account>
         }
         let text = std::fs::read_to_string(&path).with_context(|| path.display().to_string())?;
         let commands: Vec<String> = text.lines().map(Into::into).collect();
-        let blocks: Vec<Vec<String>> = commands.chunks(BLOCK).map(<[_]>::to_vec).collect();
-        let judged = (0..blocks.len()).filter(|b| labels.contains_key(&(name.clone(), *b)));
-        all.push(Account { judged: judged.collect(), name, blocks, clean });
+        let blocks: Vec<Vec<String>> = commands.chunks(BLOCK_SIZE).map(<[_]>::to_vec).collect();
+        let scored = (0..blocks.len()).filter(|b| labels.contains_key(&(name.clone(), *b)));
+        all.push(AccountCommands { test_blocks: scored.collect(), name, blocks, clean });
     }
     all.sort_by(|a, b| a.name.cmp(&b.name));
     Ok(all)
 }
 
 pub fn run(arguments: &Args) -> Result<ExitCode> {
-    let labels = labels(&arguments.labels, arguments.clean)?;
-    let accounts = accounts(&arguments.commands, &labels, arguments.clean)?;
+    let labels = read_labels(&arguments.labels, arguments.clean)?;
+    let accounts = read_accounts(&arguments.commands, &labels, arguments.clean)?;
     let start = Instant::now();
-    let judged = judge(&accounts, &arguments.budget, arguments.seed)?;
-    let took = start.elapsed();
+    let scored = evaluate(&accounts, &arguments.budget, arguments.seed)?;
+    let elapsed = start.elapsed();
     let keys: Vec<(String, usize)> =
-        accounts.iter().flat_map(|a| a.judged.iter().map(|b| (a.name.clone(), *b))).collect();
+        accounts.iter().flat_map(|a| a.test_blocks.iter().map(|b| (a.name.clone(), *b))).collect();
     if keys.len() < labels.len() {
         bail!("{} labelled blocks are not in the folder", labels.len() - keys.len());
     }
-    let outcome = Outcome {
+    let outcome = EvaluationOutcome {
         rows: keys.iter().map(|(user, block)| format!("{user}:{block}")).collect(),
         positive: keys.iter().map(|key| labels[key]).collect(),
         label: "masquerader",
         detector: DetectorKind::Users.name(),
-        judged,
+        scored,
     };
     outcome.write(&arguments.scores)?;
-    println!("trained on {} accounts, judged {} blocks in {took:.2?}", accounts.len(), keys.len());
+    println!(
+        "trained on {} accounts, judged {} blocks in {elapsed:.2?}",
+        accounts.len(),
+        keys.len()
+    );
     outcome.print(arguments.seed)?;
     Ok(ExitCode::SUCCESS)
 }

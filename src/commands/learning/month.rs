@@ -1,19 +1,19 @@
 //! `watchfire learning month`: simulates a month of traffic and prints the findings and retraining
 //! of each day.
 
-use crate::prompt::{Output, Printed};
+use crate::prompt::{Output, OutputArgs};
 use anyhow::{Result, anyhow};
 use clap::{Args, value_parser};
 use detection::calibration::Budget;
 use learning::schedule::Schedule;
-use models::retraining::month::{self, Day, Settings};
-use models::retraining::words;
+use models::retraining::display;
+use models::retraining::month::{self, DayReport, MonthConfig};
 use serde_json::json;
 use text::{number, plural};
 use traffic::month::DAYS;
 
 #[derive(Args)]
-pub struct Month {
+pub struct MonthArgs {
     /// Random seed for the traffic
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -34,29 +34,31 @@ pub struct Month {
     #[arg(long, default_value_t = 0)]
     trials: u32,
     #[command(flatten)]
-    printed: Printed,
+    printed: OutputArgs,
 }
 
-pub fn run(it: &Month) -> Result<()> {
-    let Month { seed, days, budget, labels, until, trials, .. } = *it;
+pub fn run(it: &MonthArgs) -> Result<()> {
+    let MonthArgs { seed, days, budget, labels, until, trials, .. } = *it;
     let schedule = Schedule { trials, ..Schedule::default() };
-    let tell = |day: Day| match it.printed.output {
+    let on_day = |day: DayReport| match it.printed.output {
         Output::Json => println!("{}", json!(day)),
         Output::Text => show(&day),
     };
-    month::run(Settings { seed, days, budget, schedule, labels, until }, tell)
+    month::run(MonthConfig { seed, days, budget, schedule, labels, until }, on_day)
         .map_err(|it| anyhow!(it))
 }
 
-fn show(it: &Day) {
-    let weekday = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][it.day as usize % 7];
-    let wrong = plural(it.false_findings as u64, "false finding", "false findings");
-    let news = it.news.as_ref().map_or_else(String::new, |news| format!("  [{news}]"));
-    println!("day {:2} {weekday}  {} events, {wrong}{news}", it.day, number(it.events));
-    for attack in &it.attacks {
+fn show(day: &DayReport) {
+    let weekday = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][day.day as usize % 7];
+    let false_positives = plural(day.false_findings as u64, "false finding", "false findings");
+    let news = day.news.as_ref().map_or_else(String::new, |news| format!("  [{news}]"));
+    println!("day {:2} {weekday}  {} events, {false_positives}{news}", day.day, number(day.events));
+    for attack in &day.attacks {
         println!("  FOUND {attack}");
     }
-    for (cause, classes) in &it.cycles {
-        classes.iter().for_each(|class| println!("  {}, {}", cause.words(), words::tried(class).0));
+    for (cause, classes) in &day.cycles {
+        classes.iter().for_each(|class| {
+            println!("  {}, {}", cause.description(), display::class_result(class).0)
+        });
     }
 }

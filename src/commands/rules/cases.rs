@@ -2,27 +2,27 @@
 
 use anyhow::{Context, Result, bail};
 use detection::rules::pack::CASES_SUFFIX;
-use intake::{Decoder, Error, Options};
+use domain::SourceId;
+use parsers::{Decoder, DecoderOptions, Error};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::path::{Path, PathBuf};
-use threat::SourceId;
 
 /// Name of the SigmaHQ files that describe a regression test.
-const INFO: &str = "info.yml";
+const REGRESSION_FILE: &str = "info.yml";
 
 /// Unix time assigned to the first record that lacks a timestamp: 2026-01-01.
-const BEGIN: i64 = 1_767_225_600;
+const START_TIME: i64 = 1_767_225_600;
 
 /// Maximum records per case: ten times the count of the largest built-in correlation.
-const RECORDS: u64 = 100_000;
+const MAX_RECORDS: u64 = 100_000;
 
 /// Field names under which the parsers look for a record's timestamp.
-const TIMES: [&str; 2] = ["timestamp", "ts"];
+const TIME_FIELDS: [&str; 2] = ["timestamp", "ts"];
 
 /// The expected behavior of a rule on a case's records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Expected {
+pub enum Expectation {
     Fires,
     /// The rule fires exactly this many times.
     Counted(usize),
@@ -31,42 +31,46 @@ pub enum Expected {
 
 /// The source of a case's records.
 #[derive(Debug)]
-pub enum Records {
+pub enum CaseRecords {
     Text(String),
     File(PathBuf),
 }
 
 /// A test case for one rule.
 #[derive(Debug)]
-pub struct Case {
+pub struct TestCase {
     /// The file that defines the case.
     pub file: String,
     /// The name of the case within its file, such as `fires 2`.
     pub name: String,
     /// The rule's title or ID.
     pub rule: String,
-    pub expected: Expected,
-    pub records: Records,
+    pub expected: Expectation,
+    pub records: CaseRecords,
     /// Whether the rule may be missing. SigmaHQ's regression tests can cover more rules than are
     /// loaded.
-    pub foreign: bool,
+    pub is_external: bool,
 }
 
 /// Returns whether a YAML file, given as name and text, contains test cases rather than rules.
-pub fn is_cases((name, text): &(String, String)) -> bool {
-    let info = || Path::new(name).file_name().is_some_and(|n| n == INFO);
+pub fn is_case_file((name, text): &(String, String)) -> bool {
+    let info = || Path::new(name).file_name().is_some_and(|n| n == REGRESSION_FILE);
     name.ends_with(CASES_SUFFIX) || (info() && text.contains("regression_tests_info:"))
 }
 
 /// Parses the cases in a file.
-pub fn read(file: &str, text: &str) -> Result<Vec<Case>> {
-    let read = if file.ends_with(CASES_SUFFIX) { ours(file, text) } else { regression(file, text) };
+pub fn read(file: &str, text: &str) -> Result<Vec<TestCase>> {
+    let read = if file.ends_with(CASES_SUFFIX) {
+        parse_cases(file, text)
+    } else {
+        parse_regression_tests(file, text)
+    };
     read.with_context(|| file.to_owned())
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Entry {
+struct CaseEntry {
     rule: String,
     #[serde(default)]
     fires: Vec<Value>,
@@ -74,22 +78,22 @@ struct Entry {
     quiet: Vec<Value>,
 }
 
-fn ours(file: &str, text: &str) -> Result<Vec<Case>> {
-    let entries: Vec<Entry> = yaml_serde::from_str(text)?;
+fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
+    let entries: Vec<CaseEntry> = yaml_serde::from_str(text)?;
     let mut cases = Vec::new();
-    for Entry { rule, fires, quiet } in entries {
-        let kinds = [(Expected::Fires, "fires", fires), (Expected::Quiet, "quiet", quiet)];
+    for CaseEntry { rule, fires, quiet } in entries {
+        let kinds = [(Expectation::Fires, "fires", fires), (Expectation::Quiet, "quiet", quiet)];
         for (expected, word, items) in kinds {
-            for (place, item) in items.iter().enumerate() {
-                let name = format!("{word} {}", place + 1);
-                let text = log(item).with_context(|| format!("{rule}: {name}"))?;
-                cases.push(Case {
+            for (index, item) in items.iter().enumerate() {
+                let name = format!("{word} {}", index + 1);
+                let text = expand_item(item).with_context(|| format!("{rule}: {name}"))?;
+                cases.push(TestCase {
                     file: file.to_owned(),
                     name,
                     rule: rule.clone(),
                     expected,
-                    records: Records::Text(text),
-                    foreign: false,
+                    records: CaseRecords::Text(text),
+                    is_external: false,
                 });
             }
         }
@@ -98,7 +102,7 @@ fn ours(file: &str, text: &str) -> Result<Vec<Case>> {
 }
 
 /// Expands a case item into log text.
-fn log(item: &Value) -> Result<String> {
+fn expand_item(item: &Value) -> Result<String> {
     let single = std::slice::from_ref(item);
     let (mut text, mut count) = (String::new(), 0);
     for record in item.as_array().map_or(single, Vec::as_slice) {
@@ -109,19 +113,19 @@ fn log(item: &Value) -> Result<String> {
             }
             _ => (1, record),
         };
-        let left = RECORDS - count;
+        let left = MAX_RECORDS - count;
         if times > left {
-            bail!("more than {RECORDS} records");
+            bail!("more than {MAX_RECORDS} records");
         }
         match record {
             Value::String(lines) => {
                 (0..times).for_each(|_| text += &format!("{}\n", lines.trim_end()));
             }
             Value::Object(map) => {
-                let (mut map, field) = (map.clone(), lacking_time(map));
+                let (mut map, field) = (map.clone(), missing_time_field(map));
                 for at in count..count + times {
                     if let Some(field) = field {
-                        map.insert(field.to_owned(), (BEGIN + at as i64).into());
+                        map.insert(field.to_owned(), (START_TIME + at as i64).into());
                     }
                     text += &format!("{}\n", Value::from(map.clone()));
                 }
@@ -134,29 +138,29 @@ fn log(item: &Value) -> Result<String> {
 }
 
 /// Returns the field in which `record` needs a timestamp, or `None` if it does not lack one.
-fn lacking_time(record: &Map<String, Value>) -> Option<&'static str> {
+fn missing_time_field(record: &Map<String, Value>) -> Option<&'static str> {
     let lacks = |record: &Map<String, Value>| {
-        let mut decoder = Decoder::new(SourceId(0), Options::default());
+        let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
         decoder.push(Value::from(record.clone()).to_string().as_bytes());
         decoder.finish();
         while decoder.next_batch(true).is_some() {}
         let missing = Error::NoTime.to_string();
-        decoder.quarantine().kept.iter().any(|record| record.reason == missing)
+        decoder.quarantine().records.iter().any(|record| record.reason == missing)
     };
     let with = |name: &&str| {
         let mut timed = record.clone();
-        timed.insert((*name).to_owned(), BEGIN.into());
+        timed.insert((*name).to_owned(), START_TIME.into());
         !lacks(&timed)
     };
-    lacks(record).then(|| TIMES.into_iter().find(with)).flatten()
+    lacks(record).then(|| TIME_FIELDS.into_iter().find(with)).flatten()
 }
 
 #[derive(Deserialize)]
-struct Info {
+struct RegressionInfo {
     #[serde(default)]
     rule_metadata: Vec<Metadata>,
     #[serde(default)]
-    regression_tests_info: Vec<Regression>,
+    regression_tests_info: Vec<RegressionTest>,
 }
 
 #[derive(Deserialize)]
@@ -165,33 +169,33 @@ struct Metadata {
 }
 
 #[derive(Deserialize)]
-struct Regression {
+struct RegressionTest {
     name: String,
     match_count: Option<usize>,
     path: String,
 }
 
-fn regression(file: &str, text: &str) -> Result<Vec<Case>> {
-    let info: Info = yaml_serde::from_str(text)?;
-    let folder = Path::new(file).parent().unwrap_or(Path::new("."));
+fn parse_regression_tests(file: &str, text: &str) -> Result<Vec<TestCase>> {
+    let info: RegressionInfo = yaml_serde::from_str(text)?;
+    let dir = Path::new(file).parent().unwrap_or(Path::new("."));
     let mut cases = Vec::new();
     for test in &info.regression_tests_info {
         // The path is relative to SigmaHQ's repository root, but the log is next to this file. A
         // text-only checkout has just the JSON version.
-        let named = folder.join(Path::new(&test.path).file_name().context("`path` names a file")?);
+        let named = dir.join(Path::new(&test.path).file_name().context("`path` names a file")?);
         let log = [named.clone(), named.with_extension("json")].into_iter().find(|p| p.is_file());
         let log = log.with_context(|| format!("{} is missing", named.display()))?;
-        cases.extend(info.rule_metadata.iter().map(|rule| Case {
+        cases.extend(info.rule_metadata.iter().map(|rule| TestCase {
             file: file.to_owned(),
             name: test.name.clone(),
             rule: rule.id.clone(),
             expected: match test.match_count {
-                Some(0) => Expected::Quiet,
-                Some(count) => Expected::Counted(count),
-                None => Expected::Fires,
+                Some(0) => Expectation::Quiet,
+                Some(count) => Expectation::Counted(count),
+                None => Expectation::Fires,
             },
-            records: Records::File(log.clone()),
-            foreign: true,
+            records: CaseRecords::File(log.clone()),
+            is_external: true,
         }));
     }
     Ok(cases)
@@ -203,15 +207,15 @@ mod tests {
 
     fn texts(yaml: &str) -> Vec<String> {
         let cases = read("a.cases.yml", yaml).unwrap();
-        let text = |case: Case| match case.records {
-            Records::Text(text) => text,
-            Records::File(file) => panic!("{file:?}"),
+        let text = |case: TestCase| match case.records {
+            CaseRecords::Text(text) => text,
+            CaseRecords::File(file) => panic!("{file:?}"),
         };
         cases.into_iter().map(text).collect()
     }
 
     #[test]
-    fn records_without_a_time_get_one_a_second_apart() {
+    fn untimed_records_are_spaced_one_second_apart() {
         let cases = texts(
             "- rule: a\n  fires:\n    - - {times: 2, record: {Channel: System, EventID: 1}}\n      \
              - {id.orig_h: 192.0.2.1, id.resp_h: 192.0.2.2, proto: tcp}\n      \
@@ -228,15 +232,15 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_case_is_told_with_its_place() {
-        for (yaml, told) in [
+    fn invalid_case_error_names_its_location() {
+        for (yaml, expected) in [
             ("- rule: a\n  fire: []\n", "unknown field `fire`"),
             ("- rule: a\n  quiet: [{EventID: 1}, 7]\n", "a: quiet 2: a record is a mapping"),
             ("- rule: a\n  fires: [{times: 2, records: {}}]\n", "there is `record`"),
             ("- rule: a\n  fires: [{times: 900000, record: x}]\n", "more than 100000 records"),
         ] {
             let error = format!("{:#}", read("a.cases.yml", yaml).unwrap_err());
-            assert!(error.starts_with("a.cases.yml: ") && error.contains(told), "{error}");
+            assert!(error.starts_with("a.cases.yml: ") && error.contains(expected), "{error}");
         }
     }
 }

@@ -1,16 +1,19 @@
 //! `watchfire rules explain`: shows the records that a rule matches in a log, or the reason that it
 //! matches none.
 
-use super::library::Library;
-use super::replay::Replay;
-use crate::dates::Dates;
-use crate::documents::Whose;
+use super::library::RuleLibrary;
+use super::replay::RuleReplay;
+use crate::dates::DateArgs;
+use crate::documents::DocumentStoreArgs;
 use crate::paths;
 use crate::prompt::print_json;
 use anyhow::{Result, bail};
 use clap::Args;
-use detection::rules::{Diagnosis, EventView, Item, Told, WindowValues, fields};
-use host::Place;
+use detection::rules::{
+    Diagnosis, EventView, ItemResult, RuleDiagnoser, WindowValues, field_names,
+};
+use domain::{Event, RuleHit};
+use host::InputLocation;
 use pipeline::adapters::documents::RULES;
 use serde::Serialize;
 use serde_json::json;
@@ -18,9 +21,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use text::time;
-use threat::{Event, RuleHit};
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Tells which records match; else takes the record that comes closest and tells what of it is
 otherwise than the rule asks: its log source, each field with its value, and the condition.
 
@@ -29,17 +31,17 @@ Examples:
   watchfire rules explain 3f2a9c1e-5d1f-4c55-9d6f-0d7f3c1c7a10 --rules my-rules/ auth.log";
 
 /// Maximum matching records shown. The rest are counted.
-const TOLD: usize = 10;
+const MAX_MATCHES_SHOWN: usize = 10;
 
 /// Maximum characters shown of a record.
-const EXCERPT: usize = 400;
+const MAX_EXCERPT_CHARS: usize = 400;
 
 /// Jaro-Winkler similarity from which a field name counts as a likely misspelling of one in the
 /// record.
-const ALIKE: f64 = 0.8;
+const MIN_SIMILARITY: f64 = 0.8;
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Rule ID, title, or part of the title
     #[arg(value_name = "RULE")]
@@ -51,9 +53,9 @@ pub struct Arguments {
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]
-    whose: Whose,
+    whose: DocumentStoreArgs,
     #[command(flatten)]
-    dates: Dates,
+    dates: DateArgs,
     /// Print as JSON
     #[arg(long)]
     json: bool,
@@ -61,7 +63,7 @@ pub struct Arguments {
 
 /// A log record prepared for display.
 #[derive(Serialize)]
-struct Record {
+struct RecordExcerpt {
     log: String,
     line: u64,
     time: String,
@@ -70,7 +72,7 @@ struct Record {
 }
 
 /// The record that has come closest to matching so far.
-struct Closest {
+struct ClosestRecord {
     closeness: f32,
     log: String,
     event: Event,
@@ -80,97 +82,99 @@ struct Closest {
 
 /// The results of running one rule over the logs.
 #[derive(Default)]
-struct Seen {
+struct MatchSummary {
     records: u64,
     of_source: u64,
     matches: u64,
-    first: Vec<Record>,
-    closest: Option<Closest>,
+    first: Vec<RecordExcerpt>,
+    closest: Option<ClosestRecord>,
     /// Match counts by rule ID, used for the rules that a correlation counts.
     counted: BTreeMap<String, u64>,
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    let load = |state| Library::load(&arguments.rules, true, state);
-    let library = arguments.whose.with(RULES, load)?.all_speak();
+    let load = |state| RuleLibrary::load(&arguments.rules, true, state);
+    let library = arguments.whose.edit(RULES, load)?.report_all_hits();
     let rule = library.find(&arguments.rule)?;
     let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
     let counted: Vec<(String, String)> = library
         .rules
-        .counted(&id)
+        .correlated_rules(&id)
         .map(|rule| (rule.id.to_owned(), rule.title.to_owned()))
         .collect();
-    let diagnosis = Diagnosis::of(library.text(rule.file), &id);
+    let diagnosis = RuleDiagnoser::from_yaml(library.text(rule.file), &id);
     let (logs, problems) = paths::logs(&arguments.logs);
-    for (name, why) in &problems {
-        eprintln!("watchfire: {name}: {why}");
+    for (name, reason) in &problems {
+        eprintln!("watchfire: {name}: {reason}");
     }
     if logs.is_empty() {
-        bail!("nothing to read: {}", paths::nothing(&arguments.logs));
+        bail!("nothing to read: {}", paths::explain_no_input(&arguments.logs));
     }
-    let mut seen = Seen::default();
-    for (place, _) in &logs {
-        let mut replay = Replay::new(&library.rules, arguments.dates.options());
-        let each = &mut |view: &EventView<'_>, hits: Vec<RuleHit>| {
-            seen.record(place, view, &hits, &id, diagnosis.as_ref());
+    let mut summary = MatchSummary::default();
+    for (input, _) in &logs {
+        let mut replay = RuleReplay::new(&library.rules, arguments.dates.options());
+        let on_event = &mut |view: &EventView<'_>, hits: Vec<RuleHit>| {
+            summary.record(input, view, &hits, &id, diagnosis.as_ref());
         };
-        replay.read(place, each)?;
-        let unread = replay.finish(each);
-        if let Some(first) = unread.kept.first() {
-            let count = unread.kept.len() as u64 + unread.turned_away;
-            eprintln!("watchfire: {place}: {count} records cannot be read: {}", first.reason);
+        replay.read(input, on_event)?;
+        let quarantine = replay.finish(on_event);
+        if let Some(first) = quarantine.records.first() {
+            let count = quarantine.records.len() as u64 + quarantine.overflow;
+            eprintln!("watchfire: {input}: {count} records cannot be read: {}", first.reason);
         }
     }
-    let told = seen.closest.as_ref().filter(|_| seen.matches == 0).zip(diagnosis.as_ref());
-    let told = told.map(|(closest, diagnosis)| {
+    let explanation =
+        summary.closest.as_ref().filter(|_| summary.matches == 0).zip(diagnosis.as_ref());
+    let explanation = explanation.map(|(closest, diagnosis)| {
         let view = closest.view();
-        (closest.record(), diagnosis.tell(&view), fields(&view))
+        (closest.record(), diagnosis.diagnose(&view), field_names(&view))
     });
     if arguments.json {
         let counts = |(id, title): &(String, String)| {
-            let matches = seen.counted.get(id);
+            let matches = summary.counted.get(id);
             json!({ "id": id, "title": title, "matches": matches })
         };
-        let closest =
-            told.as_ref().map(|(record, told, _)| json!({ "record": record, "told": told }));
+        let closest = explanation
+            .as_ref()
+            .map(|(record, explanation, _)| json!({ "record": record, "told": explanation }));
         print_json(&json!({
-            "id": id, "title": title, "records": seen.records, "of_source": seen.of_source,
-            "matches": seen.matches, "first": seen.first,
+            "id": id, "title": title, "records": summary.records, "of_source": summary.of_source,
+            "matches": summary.matches, "first": summary.first,
             "counts": counted.iter().map(counts).collect::<Vec<_>>(), "closest": closest,
         }))?;
         return Ok(ExitCode::SUCCESS);
     }
-    println!("{title}{}", if library.off.contains(&id) { " (off)" } else { "" });
-    tell(&seen, &counted);
-    if let Some((record, told, fields)) = &told {
-        why(&seen, record, told, fields);
+    println!("{title}{}", if library.disabled.contains(&id) { " (off)" } else { "" });
+    print_matches(&summary, &counted);
+    if let Some((record, explanation, fields)) = &explanation {
+        print_mismatch(&summary, record, explanation, fields);
     }
     Ok(ExitCode::SUCCESS)
 }
 
 /// Prints the matching records and, for a correlation, the match counts of its rules.
-fn tell(seen: &Seen, counted: &[(String, String)]) {
-    println!("{} records read, {} match", seen.records, seen.matches);
-    seen.first.iter().for_each(show);
-    if seen.matches > seen.first.len() as u64 {
-        println!("  and {} more", seen.matches - seen.first.len() as u64);
+fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
+    println!("{} records read, {} match", summary.records, summary.matches);
+    summary.first.iter().for_each(print_record);
+    if summary.matches > summary.first.len() as u64 {
+        println!("  and {} more", summary.matches - summary.first.len() as u64);
     }
     for (id, title) in counted {
-        println!("  it counts: {title}: {} match", seen.counted.get(id).unwrap_or(&0));
+        println!("  it counts: {title}: {} match", summary.counted.get(id).unwrap_or(&0));
     }
-    if !counted.is_empty() && seen.matches == 0 {
+    if !counted.is_empty() && summary.matches == 0 {
         println!("Explain a rule that it counts to see why too few match.");
     }
 }
 
-impl Seen {
+impl MatchSummary {
     fn record(
         &mut self,
-        place: &Place,
+        input: &InputLocation,
         view: &EventView<'_>,
         hits: &[RuleHit],
         id: &str,
-        diagnosis: Option<&Diagnosis>,
+        diagnosis: Option<&RuleDiagnoser>,
     ) {
         self.records += 1;
         for hit in hits {
@@ -178,24 +182,24 @@ impl Seen {
         }
         if let Some(hit) = hits.iter().find(|hit| hit.id == id) {
             self.matches += 1;
-            if self.first.len() < TOLD {
+            if self.first.len() < MAX_MATCHES_SHOWN {
                 let fields = hit.fields.iter().map(|(n, v)| (n.to_string(), v.to_string()));
-                self.first.push(Record {
+                self.first.push(RecordExcerpt {
                     fields: fields.collect(),
-                    ..Record::of(place.to_string(), view.event(), view.raw_text())
+                    ..RecordExcerpt::new(input.to_string(), view.event(), view.raw_text())
                 });
             }
         }
         let Some(diagnosis) = diagnosis else { return };
-        self.of_source += u64::from(diagnosis.is_of_source(view));
+        self.of_source += u64::from(diagnosis.matches_source(view));
         if self.matches > 0 {
             return;
         }
         let closeness = diagnosis.closeness(view);
         if self.closest.as_ref().is_none_or(|best| closeness > best.closeness) {
-            self.closest = Some(Closest {
+            self.closest = Some(ClosestRecord {
                 closeness,
-                log: place.to_string(),
+                log: input.to_string(),
                 event: view.event().clone(),
                 window: *view.windows(),
                 raw: view.raw_text().as_bytes().to_vec(),
@@ -204,29 +208,29 @@ impl Seen {
     }
 }
 
-impl Closest {
+impl ClosestRecord {
     fn view(&self) -> EventView<'_> {
         EventView::new(&self.event, &self.window, &self.raw)
     }
 
-    fn record(&self) -> Record {
-        Record::of(self.log.clone(), &self.event, &String::from_utf8_lossy(&self.raw))
+    fn record(&self) -> RecordExcerpt {
+        RecordExcerpt::new(self.log.clone(), &self.event, &String::from_utf8_lossy(&self.raw))
     }
 }
 
-impl Record {
-    fn of(log: String, event: &Event, text: &str) -> Self {
+impl RecordExcerpt {
+    fn new(log: String, event: &Event, text: &str) -> Self {
         Self {
             log,
             line: event.position.line,
             time: time(event.time),
-            text: text.chars().take(EXCERPT).collect(),
+            text: text.chars().take(MAX_EXCERPT_CHARS).collect(),
             fields: Vec::new(),
         }
     }
 }
 
-fn show(record: &Record) {
+fn print_record(record: &RecordExcerpt) {
     println!("  {} line {}, {}", record.log, record.line, record.time);
     for (name, value) in &record.fields {
         println!("    {name}: {value}");
@@ -234,50 +238,55 @@ fn show(record: &Record) {
 }
 
 /// Prints the reasons that the closest record does not match.
-fn why(seen: &Seen, record: &Record, told: &Told, fields: &[String]) {
+fn print_mismatch(
+    summary: &MatchSummary,
+    record: &RecordExcerpt,
+    explanation: &Diagnosis,
+    fields: &[String],
+) {
     let mark = |holds| if holds { "ok" } else { "NO" };
-    println!("{} are of the log source {}", seen.of_source, told.source);
+    println!("{} are of the log source {}", summary.of_source, explanation.source);
     println!("\nThe closest is line {} of {}, {}:", record.line, record.log, record.time);
     println!("  {}\n", record.text);
-    println!("{}  log source: {}", mark(told.source_holds), told.source);
-    if !told.source_holds {
-        println!("      the record is of {}", told.record_source);
+    println!("{}  log source: {}", mark(explanation.source_holds), explanation.source);
+    if !explanation.source_holds {
+        println!("      the record is of {}", explanation.record_source);
     }
-    for selection in &told.selections {
+    for selection in &explanation.selections {
         println!(
             "    {}: {}",
             selection.name,
             if selection.holds { "holds" } else { "does not hold" }
         );
         for item in &selection.items {
-            println!("{}    {}", mark(item.holds), item.asked);
-            if let Some(there) = there(item, fields) {
-                println!("          {there}");
+            println!("{}    {}", mark(item.holds), item.expected);
+            if let Some(actual) = describe_actual(item, fields) {
+                println!("          {actual}");
             }
         }
     }
-    println!("{}  condition: {}", mark(told.because.is_empty()), told.condition);
-    told.because.iter().for_each(|why| println!("      {why}"));
-    if told.because.is_empty() && told.source_holds {
+    println!("{}  condition: {}", mark(explanation.because.is_empty()), explanation.condition);
+    explanation.because.iter().for_each(|reason| println!("      {reason}"));
+    if explanation.because.is_empty() && explanation.source_holds {
         println!("      a filter that was loaded with the rules excludes the record");
     }
 }
 
 /// Describes the record's actual value for the field that `item` tests, suggesting similar field
 /// names if it is absent.
-fn there(item: &Item, fields: &[String]) -> Option<String> {
+fn describe_actual(item: &ItemResult, fields: &[String]) -> Option<String> {
     let name = item.field.as_ref()?;
     if let Some(value) = &item.value {
         return Some(format!("the record has {value}"));
     }
-    let alike = |other: &&String| {
-        strsim::jaro_winkler(&name.to_lowercase(), &other.to_lowercase()) >= ALIKE
+    let similar = |other: &&String| {
+        strsim::jaro_winkler(&name.to_lowercase(), &other.to_lowercase()) >= MIN_SIMILARITY
     };
-    let mut alike: Vec<&str> = fields.iter().filter(alike).map(String::as_str).collect();
-    alike.sort_by(|a, b| strsim::jaro_winkler(b, name).total_cmp(&strsim::jaro_winkler(a, name)));
-    alike.truncate(3);
-    Some(match alike.is_empty() {
+    let mut similar: Vec<&str> = fields.iter().filter(similar).map(String::as_str).collect();
+    similar.sort_by(|a, b| strsim::jaro_winkler(b, name).total_cmp(&strsim::jaro_winkler(a, name)));
+    similar.truncate(3);
+    Some(match similar.is_empty() {
         true => "the record has no such field".to_owned(),
-        false => format!("the record has no such field, but {}", alike.join(", ")),
+        false => format!("the record has no such field, but {}", similar.join(", ")),
     })
 }

@@ -1,7 +1,7 @@
 //! The available rules, together with the text that they were loaded from.
 
-use super::is_cases;
-use super::shelf::Shelf;
+use super::is_case_file;
+use super::rule_store::RuleStore;
 use crate::paths;
 use anyhow::{Result, bail};
 use detection::rules::pack::PACK;
@@ -10,66 +10,66 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 /// Maximum titles listed when a name is ambiguous.
-const TOLD: usize = 5;
+const MAX_TITLES: usize = 5;
 
 /// The source name of the built-in rules.
 const SHIPPED: &str = "shipped";
 
 /// Prefix of the file names of added rules.
-const ADDED: &str = "added:";
+const ADDED_PREFIX: &str = "added:";
 
-pub struct Library {
+pub struct RuleLibrary {
     pub rules: RuleSet,
     /// IDs of the disabled rules. After [`Self::load`], `rules` still contains them.
-    pub off: BTreeSet<String>,
+    pub disabled: BTreeSet<String>,
     files: Vec<(String, String)>,
 }
 
-impl Library {
+impl RuleLibrary {
     /// Loads the built-in rules if `built_in` is set, the rules added to the state directory, and
     /// the rules in `rule_paths`.
-    pub fn load(named: &[PathBuf], pack: bool, state: Option<PathBuf>) -> Result<Self> {
-        Self::of(named, pack, Shelf::open(state)?, RuleSet::whole)
+    pub fn load(rule_paths: &[PathBuf], built_in: bool, state: Option<PathBuf>) -> Result<Self> {
+        Self::from_sources(rule_paths, built_in, RuleStore::open(state)?, RuleSet::load_eager)
     }
 
     /// Like [`Self::load`], but omits disabled rules. If there are only built-in rules, they are
     /// loaded lazily.
-    pub fn in_use(named: &[PathBuf], pack: bool, shelf: Shelf) -> Result<Self> {
-        let load = if shelf.off.is_empty() { RuleSet::load } else { RuleSet::whole };
-        let it = Self::of(named, pack, shelf, load)?;
-        Ok(Self { rules: it.rules.without(&it.off), ..it })
+    pub fn load_enabled(rule_paths: &[PathBuf], built_in: bool, store: RuleStore) -> Result<Self> {
+        let load = if store.off.is_empty() { RuleSet::load } else { RuleSet::load_eager };
+        let library = Self::from_sources(rule_paths, built_in, store, load)?;
+        Ok(Self { rules: library.rules.without(&library.disabled), ..library })
     }
 
-    fn of(
-        named: &[PathBuf],
-        pack: bool,
-        shelf: Shelf,
+    fn from_sources(
+        rule_paths: &[PathBuf],
+        built_in: bool,
+        store: RuleStore,
         load: impl Fn(bool, &[(String, String)]) -> (RuleSet, Vec<LoadProblem>),
     ) -> Result<Self> {
-        let mut given = paths::yaml(named)?;
-        given.retain(|file| !is_cases(file));
-        let added = shelf.files().map(|(name, text)| (format!("{ADDED}{name}"), text));
-        let files: Vec<(String, String)> = added.chain(given).collect();
-        let (rules, mut problems) = load(pack, &files);
+        let mut supplied = paths::yaml_files(rule_paths)?;
+        supplied.retain(|file| !is_case_file(file));
+        let added = store.files().map(|(name, text)| (format!("{ADDED_PREFIX}{name}"), text));
+        let files: Vec<(String, String)> = added.chain(supplied).collect();
+        let (rules, mut problems) = load(built_in, &files);
         // Problems with added rules were reported when the rules were added.
-        problems.retain(|problem| !problem.file.starts_with(ADDED));
-        paths::tell(&problems);
-        Ok(Self { rules, off: shelf.off, files })
+        problems.retain(|problem| !problem.file.starts_with(ADDED_PREFIX));
+        paths::report_problems(&problems);
+        Ok(Self { rules, disabled: store.off, files })
     }
 
     /// Makes every rule report its hits, including rules that only feed correlations.
-    pub fn all_speak(self) -> Self {
-        Self { rules: self.rules.all_speak(), ..self }
+    pub fn report_all_hits(self) -> Self {
+        Self { rules: self.rules.with_all_hits(), ..self }
     }
 
     /// Returns whether any rules come from an added source.
     pub fn has_added(&self) -> bool {
-        self.files.iter().any(|(name, _)| name.starts_with(ADDED))
+        self.files.iter().any(|(name, _)| name.starts_with(ADDED_PREFIX))
     }
 
     /// Returns a rule's origin: `shipped`, the name of an added source, or its file.
     pub fn source<'a>(&'a self, rule: &RuleInfo<'a>) -> &'a str {
-        match rule.file.strip_prefix(ADDED).and_then(|file| file.split_once('/')) {
+        match rule.file.strip_prefix(ADDED_PREFIX).and_then(|file| file.split_once('/')) {
             Some((source, _)) => source,
             None if self.files.iter().any(|(name, _)| name == rule.file) => rule.file,
             None => SHIPPED,
@@ -79,32 +79,32 @@ impl Library {
     /// Returns whether any correlation counts the rule.
     pub fn is_counted(&self, id: &str) -> bool {
         let mut correlations = self.rules.rules().filter(|rule| rule.correlation);
-        correlations.any(|it| self.rules.counted(it.id).any(|rule| rule.id == id))
+        correlations.any(|it| self.rules.correlated_rules(it.id).any(|rule| rule.id == id))
     }
 
     /// Returns the text of a loaded rule file.
     pub fn text(&self, file: &str) -> &str {
-        let given = self.files.iter().map(|(name, text)| (name.as_str(), text.as_str()));
-        let mut all = given.chain(PACK.iter().copied());
+        let supplied = self.files.iter().map(|(name, text)| (name.as_str(), text.as_str()));
+        let mut all = supplied.chain(PACK.iter().copied());
         all.find(|(name, _)| *name == file).map_or("", |(_, text)| text)
     }
 
     /// Finds the rule with this exact ID or title, or else the only rule whose title contains
     /// `query`.
-    pub fn find(&self, named: &str) -> Result<RuleInfo<'_>> {
-        if let Some(rule) = self.rules.rules().find(|r| r.id == named || r.title == named) {
+    pub fn find(&self, query: &str) -> Result<RuleInfo<'_>> {
+        if let Some(rule) = self.rules.rules().find(|r| r.id == query || r.title == query) {
             return Ok(rule);
         }
-        let part = named.to_lowercase();
+        let part = query.to_lowercase();
         let found: Vec<RuleInfo<'_>> =
             self.rules.rules().filter(|r| r.title.to_lowercase().contains(&part)).collect();
         match &found[..] {
-            [] => bail!("no rule has the id or title `{named}`; `watchfire rules list` has them"),
+            [] => bail!("no rule has the id or title `{query}`; `watchfire rules list` has them"),
             [one] => Ok(one.clone()),
             several => {
-                let titles: Vec<&str> = several.iter().take(TOLD).map(|r| r.title).collect();
-                let more = if several.len() > TOLD { ", ..." } else { "" };
-                bail!("`{named}` is in {} titles: {}{more}", several.len(), titles.join(", "))
+                let titles: Vec<&str> = several.iter().take(MAX_TITLES).map(|r| r.title).collect();
+                let more = if several.len() > MAX_TITLES { ", ..." } else { "" };
+                bail!("`{query}` is in {} titles: {}{more}", several.len(), titles.join(", "))
             }
         }
     }

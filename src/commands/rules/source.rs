@@ -10,24 +10,24 @@ use std::collections::BTreeMap;
 use std::io::{Cursor, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use unpacking::Files;
+use unpacking::ZipFiles;
 
 /// Maximum archive size in bytes. SigmaHQ's full archive is about 4 MB.
-const ARCHIVE_BYTES: u64 = 64 << 20;
+const MAX_ARCHIVE_BYTES: u64 = 64 << 20;
 
 /// Maximum file size in bytes. A typical rule has a few kB.
-const FILE_BYTES: usize = 4 << 20;
+const MAX_FILE_BYTES: usize = 4 << 20;
 
 /// Maximum total size of the files, about thirty times that of SigmaHQ's rules.
-const ALL_BYTES: usize = 256 << 20;
+const MAX_TOTAL_BYTES: usize = 256 << 20;
 
 /// Maximum number of files. SigmaHQ has about 4,000.
-const FILES: usize = 30_000;
+const MAX_FILES: usize = 30_000;
 
-const PATIENCE: Duration = Duration::from_secs(120);
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Maximum redirects. Release downloads use one or two.
-const REDIRECTS: u32 = 5;
+const MAX_REDIRECTS: u32 = 5;
 
 /// Returns the text of every rule file, keyed by its path within the source.
 pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
@@ -37,7 +37,7 @@ pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
         }
         let bytes = fetch(from).with_context(|| from.to_owned())?;
         match bytes.starts_with(b"PK") {
-            true => archive(Cursor::new(bytes)).with_context(|| from.to_owned())?,
+            true => read_archive(Cursor::new(bytes)).with_context(|| from.to_owned())?,
             false => {
                 let text = String::from_utf8(bytes).ok().context("neither an archive nor text")?;
                 let name = from.rsplit('/').next().unwrap_or(from);
@@ -45,22 +45,22 @@ pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
             }
         }
     } else if Path::new(from).is_dir() {
-        let found = paths::yaml(&[PathBuf::from(from)])?;
-        let within = |name: String| name[from.len()..].trim_start_matches('/').to_owned();
-        found.into_iter().map(|(name, text)| (within(name), text)).collect()
+        let found = paths::yaml_files(&[PathBuf::from(from)])?;
+        let relative = |name: String| name[from.len()..].trim_start_matches('/').to_owned();
+        found.into_iter().map(|(name, text)| (relative(name), text)).collect()
     } else {
         let mut file = std::fs::File::open(from).with_context(|| from.to_owned())?;
         let mut magic = [0; 2];
         if file.read_exact(&mut magic).is_ok() && magic == *b"PK" {
-            archive(std::fs::File::open(from)?).with_context(|| from.to_owned())?
+            read_archive(std::fs::File::open(from)?).with_context(|| from.to_owned())?
         } else {
             let name = |path: String| path.rsplit('/').next().unwrap_or(&path).to_owned();
-            let found = paths::yaml(&[PathBuf::from(from)])?;
+            let found = paths::yaml_files(&[PathBuf::from(from)])?;
             found.into_iter().map(|(path, text)| (name(path), text)).collect()
         }
     };
     let rules: BTreeMap<String, String> =
-        files.into_iter().filter(|(_, text)| is_in_use(text)).collect();
+        files.into_iter().filter(|(_, text)| has_active_rules(text)).collect();
     if rules.is_empty() {
         bail!("{from}: there are no Sigma rules (.yml) in it");
     }
@@ -68,20 +68,20 @@ pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
 }
 
 /// Returns whether a YAML file contains Sigma rules that are neither deprecated nor unsupported.
-fn is_in_use(text: &str) -> bool {
+fn has_active_rules(text: &str) -> bool {
     let has = |start: &[&str]| text.lines().any(|line| start.iter().any(|s| line.starts_with(s)));
     has(&["detection:", "correlation:", "filter:"])
         && !has(&["status: deprecated", "status: unsupported"])
 }
 
-fn archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, String>> {
-    let mut files = Files::of(archive.take(ARCHIVE_BYTES));
+fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, String>> {
+    let mut files = ZipFiles::new(archive.take(MAX_ARCHIVE_BYTES));
     let (mut found, mut bytes) = (BTreeMap::new(), 0);
     let is_yaml = |path: &str| path.ends_with(".yml") || path.ends_with(".yaml");
-    while let Some((path, content)) = files.next(FILE_BYTES, is_yaml)? {
+    while let Some((path, content)) = files.next(MAX_FILE_BYTES, is_yaml)? {
         bytes += content.len();
-        if found.len() >= FILES || bytes > ALL_BYTES {
-            bail!("more than {FILES} files or {} MB", ALL_BYTES >> 20);
+        if found.len() >= MAX_FILES || bytes > MAX_TOTAL_BYTES {
+            bail!("more than {MAX_FILES} files or {} MB", MAX_TOTAL_BYTES >> 20);
         }
         // Paths are displayed to users, so replace control characters.
         let path = path.replace(|c: char| c.is_control(), "\u{fffd}");
@@ -92,18 +92,18 @@ fn archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, Strin
 }
 
 /// Downloads a file over HTTPS, trusting the system's root certificates.
-fn fetch(address: &str) -> Result<Vec<u8>> {
+fn fetch(url: &str) -> Result<Vec<u8>> {
     let roots = http::roots();
     if roots.is_empty() {
         bail!("this machine has no trusted authorities: install ca-certificates");
     }
-    let agent = http::client(PATIENCE)
+    let agent = http::client(DOWNLOAD_TIMEOUT)
         .https_only(true)
-        .max_redirects(REDIRECTS)
+        .max_redirects(MAX_REDIRECTS)
         .http_status_as_error(true)
         .tls_config(http::tls(roots))
         .build()
         .new_agent();
-    let mut answer = agent.get(address).call()?;
-    Ok(answer.body_mut().with_config().limit(ARCHIVE_BYTES).read_to_vec()?)
+    let mut response = agent.get(url).call()?;
+    Ok(response.body_mut().with_config().limit(MAX_ARCHIVE_BYTES).read_to_vec()?)
 }

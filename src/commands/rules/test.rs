@@ -1,24 +1,24 @@
 //! `watchfire rules test`: checks that rules match their positive cases and ignore their negative
 //! ones.
 
-use super::cases::{self, Case, Expected, Records, is_cases};
+use super::cases::{self, CaseRecords, Expectation, TestCase, is_case_file};
 use super::junit;
-use super::replay::{Each, Replay};
+use super::replay::{EventCallback, RuleReplay};
 use crate::prompt::print_json;
 use crate::{exit, paths};
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use detection::rules::pack::{CASES, CASES_SUFFIX};
 use detection::rules::{RuleInfo, RuleSet};
-use host::Place;
-use intake::{Options, Quarantine};
+use domain::RuleHit;
+use host::InputLocation;
+use parsers::{DecoderOptions, Quarantine};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use threat::RuleHit;
 
-const AFTER: &str = "\
+const AFTER_HELP: &str = "\
 Beside a rule file NAME.yml, NAME.cases.yml lists for each rule the records that must match it and
 those that must not:
   - rule: Service installed from a temporary folder      # title or id
@@ -38,7 +38,7 @@ Examples:
 Exit codes: 0 all as expected, 1 a case failed or could not be run.";
 
 #[derive(Args)]
-#[command(after_help = AFTER)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Directory of rules and cases, or a single file [default: the built-in rules]
     #[arg(value_name = "PATH")]
@@ -55,8 +55,8 @@ pub struct Arguments {
 }
 
 /// The result of one test case.
-pub struct Outcome {
-    pub case: Case,
+pub struct CaseOutcome {
+    pub case: TestCase,
     /// The rule's title, or `None` if the rule was not found.
     pub rule: Option<String>,
     /// The failure message, if the case failed.
@@ -66,26 +66,28 @@ pub struct Outcome {
 /// A rule set and its test cases.
 struct Suite {
     rules: RuleSet,
-    cases: Vec<Case>,
+    cases: Vec<TestCase>,
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let suite = match &arguments.path {
-        Some(path) => Suite::of(path, &arguments.rules)?,
+        Some(path) => Suite::from_path(path, &arguments.rules)?,
         None => Suite::shipped()?,
     };
     if suite.cases.is_empty() {
         bail!("there are no cases; they belong into NAME{CASES_SUFFIX} beside each NAME.yml");
     }
-    let outcomes: Vec<Outcome> = suite.cases.into_iter().map(|c| judge(&suite.rules, c)).collect();
+    let outcomes: Vec<CaseOutcome> =
+        suite.cases.into_iter().map(|c| run_case(&suite.rules, c)).collect();
     if let Some(file) = &arguments.junit {
-        std::fs::write(file, junit::page(&outcomes)).with_context(|| file.display().to_string())?;
+        std::fs::write(file, junit::render(&outcomes))
+            .with_context(|| file.display().to_string())?;
     }
     let untested = untested(&suite.rules, &outcomes);
     if arguments.json {
-        print_json(&value(&outcomes, &untested))?;
+        print_json(&results_json(&outcomes, &untested))?;
     } else {
-        tell(&outcomes, &untested);
+        print_results(&outcomes, &untested);
     }
     let failed = outcomes.iter().any(|o| o.failure.is_some());
     Ok(if failed { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
@@ -95,91 +97,97 @@ impl Suite {
     fn shipped() -> Result<Self> {
         let cases: Result<Vec<_>> =
             CASES.iter().map(|(file, text)| cases::read(file, text)).collect();
-        let (rules, _) = RuleSet::whole(true, &[]);
-        Ok(Self { rules: rules.all_speak(), cases: cases?.into_iter().flatten().collect() })
+        let (rules, _) = RuleSet::load_eager(true, &[]);
+        Ok(Self { rules: rules.with_all_hits(), cases: cases?.into_iter().flatten().collect() })
     }
 
     /// Loads the rules and cases at `path`. For a single file, the sibling rules are loaded too,
     /// because correlations may refer to them.
-    fn of(path: &Path, more: &[PathBuf]) -> Result<Self> {
-        let mut files = paths::yaml(&[path.to_owned()])?;
+    fn from_path(path: &Path, more: &[PathBuf]) -> Result<Self> {
+        let mut files = paths::yaml_files(&[path.to_owned()])?;
         if path.is_file() {
-            let folder = path.parent().filter(|p| !p.as_os_str().is_empty());
-            let mut around = paths::entries(folder.unwrap_or(Path::new(".")))?;
-            around.retain(|path| path.is_file());
-            files = paths::yaml(&around)?;
+            let dir = path.parent().filter(|p| !p.as_os_str().is_empty());
+            let mut siblings = paths::entries(dir.unwrap_or(Path::new(".")))?;
+            siblings.retain(|path| path.is_file());
+            files = paths::yaml_files(&siblings)?;
         }
-        let (mut cases, mut rules): (Vec<_>, Vec<_>) = files.into_iter().partition(is_cases);
+        let (mut cases, mut rules): (Vec<_>, Vec<_>) = files.into_iter().partition(is_case_file);
         if path.is_file() {
             let named = path.display().to_string();
-            let beside = named.strip_suffix(".yml").unwrap_or(&named).to_owned() + CASES_SUFFIX;
-            cases.retain(|(name, _)| same(name, &named) || same(name, &beside));
+            let adjacent = named.strip_suffix(".yml").unwrap_or(&named).to_owned() + CASES_SUFFIX;
+            cases.retain(|(name, _)| is_same_path(name, &named) || is_same_path(name, &adjacent));
         }
-        rules.extend(paths::yaml(more)?.into_iter().filter(|file| !is_cases(file)));
+        rules.extend(paths::yaml_files(more)?.into_iter().filter(|file| !is_case_file(file)));
         let cases: Result<Vec<_>> =
             cases.iter().map(|(name, text)| cases::read(name, text)).collect();
         let (rules, problems) = RuleSet::load(false, &rules);
-        paths::tell(&problems);
-        Ok(Self { rules: rules.all_speak(), cases: cases?.into_iter().flatten().collect() })
+        paths::report_problems(&problems);
+        Ok(Self { rules: rules.with_all_hits(), cases: cases?.into_iter().flatten().collect() })
     }
 }
 
 /// Returns whether two paths are equal, ignoring a leading `./`.
-fn same(a: &str, b: &str) -> bool {
+fn is_same_path(a: &str, b: &str) -> bool {
     a.trim_start_matches("./") == b.trim_start_matches("./")
 }
 
 /// Finds the rule that a case tests. If several share the name, prefers the one in the adjacent
 /// rule file.
-fn find<'r>(rules: &'r RuleSet, case: &Case) -> Option<RuleInfo<'r>> {
-    let beside = case.file.replace(CASES_SUFFIX, ".yml");
+fn find<'r>(rules: &'r RuleSet, case: &TestCase) -> Option<RuleInfo<'r>> {
+    let adjacent = case.file.replace(CASES_SUFFIX, ".yml");
     let named: Vec<_> =
         rules.rules().filter(|r| r.id == case.rule || r.title == case.rule).collect();
-    named.iter().find(|r| same(r.file, &beside)).or(named.first()).cloned()
+    named.iter().find(|r| is_same_path(r.file, &adjacent)).or(named.first()).cloned()
 }
 
-fn judge(rules: &RuleSet, case: Case) -> Outcome {
+fn run_case(rules: &RuleSet, case: TestCase) -> CaseOutcome {
     let Some(rule) = find(rules, &case) else {
-        let missing = (!case.foreign).then(|| "no rule has this title or id".to_owned());
-        return Outcome { case, rule: None, failure: missing };
+        let missing = (!case.is_external).then(|| "no rule has this title or id".to_owned());
+        return CaseOutcome { case, rule: None, failure: missing };
     };
     let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
-    let failure = match matched(rules, &case.records) {
-        Ok((events, hits)) => contradiction(&id, case.expected, events, &hits),
+    let failure = match replay_records(rules, &case.records) {
+        Ok((events, hits)) => check_expectation(&id, case.expected, events, &hits),
         Err(error) => Some(format!("{error:#}")),
     };
-    Outcome { case, rule: Some(title), failure }
+    CaseOutcome { case, rule: Some(title), failure }
 }
 
 /// Replays `records` and returns the number of events and all rule hits.
-fn matched(rules: &RuleSet, records: &Records) -> Result<(usize, Vec<RuleHit>)> {
-    let mut replay = Replay::new(rules, Options::default());
+fn replay_records(rules: &RuleSet, records: &CaseRecords) -> Result<(usize, Vec<RuleHit>)> {
+    let mut replay = RuleReplay::new(rules, DecoderOptions::default());
     let (mut events, mut hits) = (0, Vec::new());
-    let each: Each<'_> = &mut |_, matched| {
+    let on_event: EventCallback<'_> = &mut |_, matched| {
         events += 1;
         hits.extend(matched);
     };
     match records {
-        Records::Text(text) => replay.push(text.as_bytes(), each),
-        Records::File(path) => replay.read(&Place::File(path.clone()), each)?,
+        CaseRecords::Text(text) => replay.push(text.as_bytes(), on_event),
+        CaseRecords::File(path) => replay.read(&InputLocation::File(path.clone()), on_event)?,
     }
-    let Quarantine { kept, .. } = replay.finish(each);
-    if let Some(record) = kept.first() {
+    let Quarantine { records, .. } = replay.finish(on_event);
+    if let Some(record) = records.first() {
         bail!("a record cannot be read: {}: {}", record.reason, record.excerpt);
     }
     Ok((events, hits))
 }
 
 /// Returns a failure message if `hits` do not meet the expectation.
-fn contradiction(id: &str, expected: Expected, events: usize, hits: &[RuleHit]) -> Option<String> {
+fn check_expectation(
+    id: &str,
+    expected: Expectation,
+    events: usize,
+    hits: &[RuleHit],
+) -> Option<String> {
     let (own, others): (Vec<_>, Vec<_>) = hits.iter().partition(|hit| hit.id == id);
-    let wrong = match expected {
-        Expected::Fires if own.is_empty() => "stayed quiet".to_owned(),
-        Expected::Counted(count) if own.len() != count => {
+    let problem = match expected {
+        Expectation::Fires if own.is_empty() => "stayed quiet".to_owned(),
+        Expectation::Counted(count) if own.len() != count => {
             format!("fired {} times instead of {count}", own.len())
         }
-        Expected::Quiet if !own.is_empty() => {
-            let fields = own[0].fields.iter().map(|(name, value)| format!("{name}={value}"));
+        Expectation::Quiet if !own.is_empty() => {
+            let fields =
+                own[0].fields.iter().map(|(name, results_json)| format!("{name}={results_json}"));
             return Some(format!("fired: {}", fields.collect::<Vec<_>>().join(", ")));
         }
         _ => return None,
@@ -189,24 +197,24 @@ fn contradiction(id: &str, expected: Expected, events: usize, hits: &[RuleHit]) 
         true => "nothing".to_owned(),
         false => others.into_iter().collect::<Vec<_>>().join(", "),
     };
-    Some(format!("{wrong}; {instead} matched instead, of {events} records"))
+    Some(format!("{problem}; {instead} matched instead, of {events} records"))
 }
 
 /// Returns the rules that have a case file but lack a positive or a negative case.
-fn untested<'r>(rules: &'r RuleSet, outcomes: &[Outcome]) -> Vec<(&'r str, &'static str)> {
+fn untested<'r>(rules: &'r RuleSet, outcomes: &[CaseOutcome]) -> Vec<(&'r str, &'static str)> {
     let mut tested: BTreeMap<&str, [bool; 2]> = BTreeMap::new();
-    for outcome in outcomes.iter().filter(|o| !o.case.foreign) {
+    for outcome in outcomes.iter().filter(|o| !o.case.is_external) {
         if let Some(rule) = &outcome.rule {
             tested.entry(rule).or_default()
-                [usize::from(outcome.case.expected == Expected::Quiet)] = true;
+                [usize::from(outcome.case.expected == Expectation::Quiet)] = true;
         }
     }
-    let beside: BTreeSet<String> = outcomes
+    let adjacent: BTreeSet<String> = outcomes
         .iter()
-        .filter(|o| !o.case.foreign)
+        .filter(|o| !o.case.is_external)
         .map(|o| o.case.file.replace(CASES_SUFFIX, ".yml"))
         .collect();
-    let of_files = rules.rules().filter(|r| beside.iter().any(|file| same(file, r.file)));
+    let of_files = rules.rules().filter(|r| adjacent.iter().any(|file| is_same_path(file, r.file)));
     of_files
         .filter_map(|rule| match tested.get(rule.title).copied().unwrap_or_default() {
             [true, true] => None,
@@ -217,8 +225,8 @@ fn untested<'r>(rules: &'r RuleSet, outcomes: &[Outcome]) -> Vec<(&'r str, &'sta
         .collect()
 }
 
-fn tell(outcomes: &[Outcome], untested: &[(&str, &str)]) {
-    for Outcome { case, rule, failure } in outcomes {
+fn print_results(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) {
+    for CaseOutcome { case, rule, failure } in outcomes {
         if let Some(failure) = failure {
             let rule = rule.as_deref().unwrap_or(&case.rule);
             println!("FAILED {}: {rule}: {}\n  {failure}", case.file, case.name);
@@ -228,20 +236,20 @@ fn tell(outcomes: &[Outcome], untested: &[(&str, &str)]) {
         println!("{rule}: {lacks}");
     }
     let failed = outcomes.iter().filter(|o| o.failure.is_some()).count();
-    let left_out = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();
+    let skipped = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();
     let rules: BTreeSet<_> = outcomes.iter().filter_map(|o| o.rule.as_ref()).collect();
-    let passed = outcomes.len() - failed - left_out;
-    let missing = match left_out {
+    let passed = outcomes.len() - failed - skipped;
+    let missing = match skipped {
         0 => String::new(),
         n => format!(", {n} left out because their rules are not here"),
     };
     println!("{} rules: {passed} cases as expected, {failed} failed{missing}", rules.len());
 }
 
-fn value(outcomes: &[Outcome], untested: &[(&str, &str)]) -> Value {
+fn results_json(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) -> Value {
     let cases: Vec<Value> = outcomes
         .iter()
-        .map(|Outcome { case, rule, failure }| {
+        .map(|CaseOutcome { case, rule, failure }| {
             let result = match (rule, failure) {
                 (_, Some(_)) => "failed",
                 (None, None) => "left out",
@@ -261,10 +269,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_shipped_rule_fires_and_stays_quiet_as_its_cases_say() {
+    fn built_in_rules_pass_their_cases() {
         let suite = Suite::shipped().unwrap();
-        let outcomes: Vec<Outcome> =
-            suite.cases.into_iter().map(|case| judge(&suite.rules, case)).collect();
+        let outcomes: Vec<CaseOutcome> =
+            suite.cases.into_iter().map(|case| run_case(&suite.rules, case)).collect();
         let failed: Vec<String> = outcomes
             .iter()
             .filter_map(|o| {

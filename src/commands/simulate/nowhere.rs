@@ -2,14 +2,14 @@
 
 use super::Output;
 use anyhow::{Result, bail};
-use simulations::experiment::{Experiment, Seeds};
+use simulations::experiment::{Experiment, SeedRange};
 use simulations::plan::Plan;
 use simulations::run::{Run as One, Verdict};
 use std::path::PathBuf;
 
 const NEEDS: &str = "real nodes are run in network namespaces, which Linux alone has";
 
-pub fn run(_: &Experiment, _: Seeds, _: &super::Run, _: &Output) -> Result<Verdict> {
+pub fn run(_: &Experiment, _: SeedRange, _: &super::Run, _: &Output) -> Result<Verdict> {
     bail!(NEEDS)
 }
 

@@ -1,7 +1,7 @@
 //! Waits until the nodes of `up` form a cluster.
 
-use super::{Planned, last_line, log_path};
-use admin::{Cluster, operator};
+use super::{PlannedNode, last_line, log_path};
+use admin::{ClusterClient, operator};
 use anyhow::{Result, bail};
 use node::bootstrap::NodeStatus;
 use std::io::IsTerminal as _;
@@ -20,19 +20,25 @@ const REMOVED_AFTER: Duration = Duration::from_secs(4);
 /// Waits until every running node is a member, and stops nodes that were removed. A resumed cluster
 /// continues without nodes that exited or are not ready, because the others may be needed to repair
 /// them.
-pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child]) -> Result<()> {
-    let fabric = Arc::new(operator(&directory.join("operator.toml"))?.0);
+pub async fn wait(
+    directory: &Path,
+    nodes: &mut [PlannedNode],
+    children: &mut [Child],
+) -> Result<()> {
+    let transport = Arc::new(operator(&directory.join("operator.toml"))?.0);
     let is_fresh = !nodes.iter().any(|node| node.has_state);
     let (started, mut working_since, mut shown) = (Instant::now(), None, usize::MAX);
     loop {
-        note_ended(directory, is_fresh, nodes, children)?;
+        mark_exited(directory, is_fresh, nodes, children)?;
         let (mut ready, mut waiting) = (Vec::new(), Vec::new());
-        for (at, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_running) {
+        for (index, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_running) {
             // Query each node directly, because a removed node has an outdated member list.
-            let status = Cluster::of(Arc::clone(&fabric), vec![node.address.clone()]).first().await;
+            let status = ClusterClient::new(Arc::clone(&transport), vec![node.address.clone()])
+                .first_reachable()
+                .await;
             match status {
-                Ok((_, status)) if is_ready(&status, nodes) => ready.push((at, status)),
-                _ => waiting.push(at),
+                Ok((_, status)) if is_ready(&status, nodes) => ready.push((index, status)),
+                _ => waiting.push(index),
             }
         }
         // A removed node may be unaware of its removal and still report that it is ready.
@@ -40,7 +46,7 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
         let is_member = |name: &str| {
             newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
         };
-        waiting.extend(ready.iter().filter(|(_, s)| !is_member(&s.name)).map(|(at, _)| *at));
+        waiting.extend(ready.iter().filter(|(_, s)| !is_member(&s.name)).map(|(index, _)| *index));
         if ready.len() != shown && !waiting.is_empty() && std::io::stderr().is_terminal() {
             shown = ready.len();
             eprintln!("{shown} of {} nodes are ready", nodes.len());
@@ -52,10 +58,10 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
         if !ready.is_empty() {
             let is_settled =
                 working_since.get_or_insert_with(Instant::now).elapsed() > REMOVED_AFTER;
-            for &at in &waiting {
-                let node = &mut nodes[at];
+            for &index in &waiting {
+                let node = &mut nodes[index];
                 if is_settled && node.has_state && !is_member(&node.name) {
-                    stop_removed(node, &mut children[at]).await?;
+                    stop_removed(node, &mut children[index]).await?;
                 } else if is_late {
                     let reason = last_line(&log_path(directory, node));
                     println!("{} is not ready; the others keep running\n  {reason}", node.name);
@@ -71,8 +77,8 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
 
 /// Returns whether a node has a quorum and sees every running new node admitted, as a voter if so
 /// planned. Existing members keep the role that the operator gave them.
-fn is_ready(status: &NodeStatus, nodes: &[Planned]) -> bool {
-    let has_joined = |node: &Planned| {
+fn is_ready(status: &NodeStatus, nodes: &[PlannedNode]) -> bool {
+    let has_joined = |node: &PlannedNode| {
         status.members.iter().any(|(id, member)| {
             member.name == node.name
                 && member.admitted
@@ -85,10 +91,10 @@ fn is_ready(status: &NodeStatus, nodes: &[Planned]) -> bool {
 }
 
 /// Marks the nodes whose process has exited. Fails if that leaves no cluster.
-fn note_ended(
+fn mark_exited(
     directory: &Path,
     is_fresh: bool,
-    nodes: &mut [Planned],
+    nodes: &mut [PlannedNode],
     children: &mut [Child],
 ) -> Result<()> {
     let mut ended = 0;
@@ -108,7 +114,7 @@ fn note_ended(
 }
 
 /// Stops a removed node, which would otherwise respond to commands with stale state.
-async fn stop_removed(node: &mut Planned, child: &mut Child) -> Result<()> {
+async fn stop_removed(node: &mut PlannedNode, child: &mut Child) -> Result<()> {
     let (name, data) = (&node.name, node.data.display());
     println!("{name} was removed from the cluster and is stopped. To add it again, delete {data}");
     node.is_running = false;

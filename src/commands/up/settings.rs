@@ -18,12 +18,12 @@ const RECORD: &str = ".up-options";
 const KEYS: [&str; 6] = ["listen", "seeds", "votes", "profile", "wan_ms", "nodes"];
 
 /// The configuration files in a cluster's directory.
-pub struct Settings {
+pub struct ConfigFiles {
     directory: PathBuf,
     record: Table,
 }
 
-impl Settings {
+impl ConfigFiles {
     /// Reads the record of the previous run. Without one, the options win and changes are reported.
     pub fn open(directory: &Path) -> Self {
         let text = std::fs::read_to_string(directory.join(RECORD)).unwrap_or_default();
@@ -33,16 +33,16 @@ impl Settings {
     /// Creates a file with the `generated` text, or updates the keys whose options changed.
     pub fn update(&mut self, name: &str, generated: &str) -> Result<()> {
         let path = self.directory.join(name);
-        let mut wanted: Table = generated.parse()?;
-        wanted.retain(|key, _| KEYS.contains(&key));
+        let mut desired: Table = generated.parse()?;
+        desired.retain(|key, _| KEYS.contains(&key));
         match std::fs::read_to_string(&path) {
-            Ok(known) => {
+            Ok(existing) => {
                 let previous = self.record.get(name).and_then(Value::as_table);
-                let (text, replaced) = merge(&known, previous, &wanted);
+                let (text, replaced) = merge(&existing, previous, &desired);
                 for change in replaced {
                     eprintln!("watchfire: {}: the options of this run {change}", path.display());
                 }
-                if text != known {
+                if text != existing {
                     write(&path, text.as_bytes(), false)?;
                 }
             }
@@ -51,7 +51,7 @@ impl Settings {
             }
             Err(error) => return Err(error).with_context(|| path.display().to_string()),
         }
-        self.record.insert(name.to_owned(), wanted.into());
+        self.record.insert(name.to_owned(), desired.into());
         Ok(write(&self.directory.join(RECORD), self.record.to_string().as_bytes(), false)?)
     }
 }
@@ -62,12 +62,12 @@ fn get(table: &Table, key: &str) -> Option<Value> {
 }
 
 /// Returns the updated text and a description of each user edit that it overwrites.
-fn merge(known: &str, previous: Option<&Table>, wanted: &Table) -> (String, Vec<String>) {
-    let (mut text, mut replaced) = (known.to_owned(), Vec::new());
+fn merge(existing: &str, previous: Option<&Table>, desired: &Table) -> (String, Vec<String>) {
+    let (mut text, mut replaced) = (existing.to_owned(), Vec::new());
     // The node reports a syntax error with its position.
-    let Ok(current) = known.parse::<Table>() else { return (text, replaced) };
+    let Ok(current) = existing.parse::<Table>() else { return (text, replaced) };
     for key in KEYS {
-        let Some(new) = get(wanted, key) else { continue };
+        let Some(new) = get(desired, key) else { continue };
         let (old, before) = (get(&current, key), previous.and_then(|table| get(table, key)));
         if old.as_ref() == Some(&new) || before.as_ref() == Some(&new) {
             continue;
@@ -101,16 +101,16 @@ mod tests {
     #[test]
     fn changed_option_touches_only_its_key() {
         let previous = table("listen = 'a'\nseeds = ['x']");
-        let wanted = table("listen = 'b'\nseeds = ['x']\nwan_ms = 80");
+        let desired = table("listen = 'b'\nseeds = ['x']\nwan_ms = 80");
         let expected = format!("wan_ms = 80\n{}", EDITED.replace("\"a\"", "\"b\""));
-        assert_eq!(merge(EDITED, Some(&previous), &wanted), (expected, Vec::new()));
+        assert_eq!(merge(EDITED, Some(&previous), &desired), (expected, Vec::new()));
     }
 
     #[test]
     fn replaced_edit_is_reported() {
-        let wanted = table("listen = 'a'\nseeds = ['y']");
+        let desired = table("listen = 'a'\nseeds = ['y']");
         for previous in [Some(table("listen = 'a'\nseeds = ['x']")), None] {
-            let (text, replaced) = merge(EDITED, previous.as_ref(), &wanted);
+            let (text, replaced) = merge(EDITED, previous.as_ref(), &desired);
             assert!(text.contains("\nseeds = [\"y\"]\n\n[[syslog]]"), "{text}");
             assert_eq!(replaced, ["change `seeds` from [\"own\"] to [\"y\"]"]);
         }

@@ -1,10 +1,10 @@
 //! Tests that, for each source, received records equal analyzed plus rejected records under
 //! concurrent senders.
 
-use super::nats::Bus;
+use super::nats::NatsServer;
 use super::{HEC, LOGS, Site, failure};
 use crate::cluster::{ports, until};
-use crate::kills::Nodes;
+use crate::kills::NodeProcesses;
 use crate::limits::{key, metrics, value, warnings};
 use serde_json::json;
 use std::io::Write as _;
@@ -43,10 +43,10 @@ fn count(all: &[String], source: &str, outcome: &str) -> u64 {
 #[test]
 fn received_equals_analyzed_plus_rejected_for_each_source() {
     let (site, up) = Site::start();
-    let (syslog, splunk) = (ports(2), key(&site.at, "platform-operator"));
+    let (syslog, splunk) = (ports(2), key(&site.dir, "platform-operator"));
     site.configure(&format!("[[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\n"));
-    let bus = Bus::start(&site, "", 60);
-    let _nodes = Nodes::take_over(up, &site.at);
+    let bus = NatsServer::start(&site, "", 60);
+    let _nodes = NodeProcesses::take_over(up, &site.dir);
     let (site, bus, splunk) = (&site, &bus, &format!("{splunk}\r\n"));
     std::thread::scope(|scope| {
         for number in 0..BATCHES {
@@ -79,13 +79,17 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
         let all: Vec<_> = (0..3).map(|node| metrics(site.port + node, &site.viewer)).collect();
         sources.iter().all(|it| count(&all, it, "received") >= 56 * BATCHES).then_some(all)
     });
-    let warnings = warnings(&site.at);
+    let warnings = warnings(&site.dir);
     for source in &sources {
         for (outcome, expected) in EXPECTED {
             assert_eq!(count(&all, source, outcome), expected * BATCHES, "{source}: {outcome}");
         }
-        let of_source = |text| warnings.lines().any(|it| it.contains(source) && it.contains(text));
-        assert!(["malformed", "oversized", "linux smtpd"].into_iter().all(of_source), "{warnings}");
+        let has_warning =
+            |text| warnings.lines().any(|it| it.contains(source) && it.contains(text));
+        assert!(
+            ["malformed", "oversized", "linux smtpd"].into_iter().all(has_warning),
+            "{warnings}"
+        );
     }
     // The pipeline's own count confirms the accounting. It includes the unsupported records.
     site.expect_events(52 * BATCHES * sources.len() as u64);

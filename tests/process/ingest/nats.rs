@@ -2,31 +2,31 @@
 
 use super::{Site, attack, failure};
 use crate::cluster::{ports, until};
-use crate::kills::Nodes;
-use crate::shippers::{Running, publish};
+use crate::kills::NodeProcesses;
+use crate::shippers::{ChildGuard, publish};
 use serde_json::{Value, json};
 use std::process::{Command, Stdio};
 
 /// A NATS server with the stream `logs` and the consumer `watchfire`.
-pub struct Bus {
+pub struct NatsServer {
     port: u16,
-    _server: Running,
+    _server: ChildGuard,
 }
 
-impl Bus {
+impl NatsServer {
     /// Starts a server and configures the site's first node for it. Returns `None` if
     /// `nats-server` is not installed.
     pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Option<Self> {
-        let (port, file) = (ports(2), site.at.join("nats.conf"));
+        let (port, file) = (ports(2), site.dir.join("nats.conf"));
         std::fs::write(&file, format!("max_payload: 8MB\n{config}")).unwrap();
         let mut server = Command::new("nats-server");
         server.args(["-js", "-a", "127.0.0.1", "-p", &port.to_string(), "-c"]).arg(file);
-        let server = server.arg("-sd").arg(site.at.join("bus")).stderr(Stdio::null()).spawn();
+        let server = server.arg("-sd").arg(site.dir.join("bus")).stderr(Stdio::null()).spawn();
         let Ok(server) = server else {
             println!("skipped: nats-server is not installed");
             return None;
         };
-        let bus = Self { port, _server: Running(server) };
+        let bus = Self { port, _server: ChildGuard(server) };
         let stream = json!({ "name": "logs", "subjects": ["logs.>"], "storage": "file" });
         bus.create("STREAM.CREATE.logs", &stream, "logs");
         let consumer = json!({ "stream_name": "logs", "config": {
@@ -41,10 +41,10 @@ impl Bus {
     }
 
     /// Calls the JetStream API and waits for the response.
-    fn create(&self, subject: &str, body: &Value, what: &str) {
+    fn create(&self, subject: &str, body: &Value, description: &str) {
         use std::io::{BufRead as _, BufReader, Write as _};
         let body = body.to_string();
-        until(what, || {
+        until(description, || {
             let mut server = std::net::TcpStream::connect(("127.0.0.1", self.port)).ok()?;
             server.set_read_timeout(Some(std::time::Duration::from_secs(5))).unwrap();
             let head = "CONNECT {\"verbose\":false}\r\nSUB reply 1\r\nPUB $JS.API";
@@ -63,10 +63,10 @@ impl Bus {
 #[test]
 fn backlog_over_the_byte_limit_of_a_pull_counts_once() {
     let (site, up) = Site::start();
-    let Some(bus) = Bus::start(&site, "", 60) else { return };
+    let Some(bus) = NatsServer::start(&site, "", 60) else { return };
     let wide = |n| failure("198.51.100.7", n).replace('\n', &(" ".repeat(70_000) + "\n"));
     bus.publish((0..300).map(wide));
-    let _nodes = Nodes::take_over(up, &site.at);
+    let _nodes = NodeProcesses::take_over(up, &site.dir);
     site.expect_events(300);
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"nats:logs\"}"), 0);
 }
@@ -75,11 +75,11 @@ fn backlog_over_the_byte_limit_of_a_pull_counts_once() {
 fn redelivered_messages_count_once_after_a_kill() {
     let (site, up) = Site::start();
     // The server never receives an acknowledgement, so it redelivers everything.
-    let deaf = "no_auth_user: u\nauthorization { users: [\n\
+    let deny_acks = "no_auth_user: u\nauthorization { users: [\n\
                 { user: u, password: p, permissions: { publish: { deny: \"$JS.ACK.>\" } } }\n] }";
-    let Some(bus) = Bus::start(&site, deaf, 1) else { return };
+    let Some(bus) = NatsServer::start(&site, deny_acks, 1) else { return };
     bus.publish(attack("198.51.100.7", 100).lines().map(str::to_owned));
-    let mut nodes = Nodes::take_over(up, &site.at);
+    let mut nodes = NodeProcesses::take_over(up, &site.dir);
     site.expect_events(100);
     let verdicts = |address| site.findings(address)[0]["verdicts"].as_u64().unwrap();
 

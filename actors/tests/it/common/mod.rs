@@ -3,14 +3,14 @@
 use actors::mailbox::{Envelope, Inbox};
 use actors::observe::Directory;
 use actors::ports::Clock;
-use actors::supervise::{Child, Context, Place};
-use flow::supervision::{Backoff, Intensity, Policy, Strategy};
-use flow::tree::{Spec, diff};
+use actors::supervise::{ActorContext, Child, ChildContext};
+use domain::Timestamp;
+use flow::supervision::{Backoff, RestartIntensity, Strategy, SupervisorPolicy};
+use flow::tree::{TreeSpec, diff};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::SeqCst};
 use std::time::{Duration, Instant};
-use threat::Timestamp;
 use tokio::sync::oneshot;
 
 pub const MS: Duration = Duration::from_millis(1);
@@ -32,15 +32,15 @@ pub fn clock() -> Arc<dyn Clock> {
     Arc::new(RealClock(Instant::now()))
 }
 
-pub fn context() -> Context {
-    Context { clock: clock(), directory: Directory::new(), seed: 7 }
+pub fn context() -> ActorContext {
+    ActorContext { clock: clock(), directory: Directory::new(), seed: 7 }
 }
 
 /// Returns a policy with a backoff of a few milliseconds, so that tests run quickly.
-pub fn policy(strategy: Strategy, restarts: u32) -> Policy {
-    Policy {
+pub fn policy(strategy: Strategy, restarts: u32) -> SupervisorPolicy {
+    SupervisorPolicy {
         strategy,
-        intensity: Intensity { restarts, window: Duration::from_secs(60) },
+        intensity: RestartIntensity { restarts, window: Duration::from_secs(60) },
         backoff: Backoff {
             first: 2 * MS,
             factor: 1.5,
@@ -52,7 +52,7 @@ pub fn policy(strategy: Strategy, restarts: u32) -> Policy {
 }
 
 #[derive(Debug)]
-pub enum Order {
+pub enum Command {
     Ping(oneshot::Sender<u64>),
     Count,
     Sleep(Duration),
@@ -66,26 +66,26 @@ pub enum Order {
 
 /// Counters shared by all incarnations of a [`Puppet`].
 #[derive(Debug, Default)]
-pub struct Fate {
+pub struct PuppetStats {
     /// Incarnations started.
     pub starts: AtomicU64,
     /// The number of live incarnations. `max_alive` is its peak.
     pub alive: AtomicI64,
-    pub most_alive: AtomicI64,
+    pub max_alive: AtomicI64,
     /// The number of upcoming starts that must fail.
     pub failing_starts: AtomicI64,
     pub counted: AtomicU64,
     /// The position of this actor's last exit among the exits of all puppets.
-    pub ended: AtomicU64,
+    pub exit_order: AtomicU64,
 }
 
-static ENDS: AtomicU64 = AtomicU64::new(0);
+static EXIT_COUNTER: AtomicU64 = AtomicU64::new(0);
 
-pub struct Alive(Arc<Fate>);
+pub struct AliveGuard(Arc<PuppetStats>);
 
-impl Drop for Alive {
+impl Drop for AliveGuard {
     fn drop(&mut self) {
-        self.0.ended.store(ENDS.fetch_add(1, SeqCst), SeqCst);
+        self.0.exit_order.store(EXIT_COUNTER.fetch_add(1, SeqCst), SeqCst);
         self.0.alive.fetch_sub(1, SeqCst);
     }
 }
@@ -93,40 +93,40 @@ impl Drop for Alive {
 pub struct Puppet;
 
 impl Actor for Puppet {
-    type Msg = Envelope<Order>;
-    type State = Alive;
-    type Arguments = Arc<Fate>;
+    type Msg = Envelope<Command>;
+    type State = AliveGuard;
+    type Arguments = Arc<PuppetStats>;
 
     async fn pre_start(
         &self,
         _: ActorRef<Self::Msg>,
-        fate: Arc<Fate>,
-    ) -> Result<Alive, ActorProcessingErr> {
-        fate.starts.fetch_add(1, SeqCst);
-        if fate.failing_starts.fetch_sub(1, SeqCst) > 0 {
+        stats: Arc<PuppetStats>,
+    ) -> Result<AliveGuard, ActorProcessingErr> {
+        stats.starts.fetch_add(1, SeqCst);
+        if stats.failing_starts.fetch_sub(1, SeqCst) > 0 {
             return Err("will not start".into());
         }
-        let now = fate.alive.fetch_add(1, SeqCst) + 1;
-        fate.most_alive.fetch_max(now, SeqCst);
-        Ok(Alive(fate))
+        let now = stats.alive.fetch_add(1, SeqCst) + 1;
+        stats.max_alive.fetch_max(now, SeqCst);
+        Ok(AliveGuard(stats))
     }
 
     async fn handle(
         &self,
         myself: ActorRef<Self::Msg>,
-        envelope: Envelope<Order>,
-        state: &mut Alive,
+        envelope: Envelope<Command>,
+        state: &mut AliveGuard,
     ) -> Result<(), ActorProcessingErr> {
-        let (order, _slip) = envelope.open();
-        match order {
-            Order::Ping(reply) => drop(reply.send(state.0.starts.load(SeqCst))),
-            Order::Count => drop(state.0.counted.fetch_add(1, SeqCst)),
-            Order::Sleep(time) => tokio::time::sleep(time).await,
-            Order::Block(time) => std::thread::sleep(time),
-            Order::Panic => panic!("a panic"),
-            Order::Fail => return Err("an error".into()),
-            Order::Stop => myself.stop(None),
-            Order::Hang => std::future::pending().await,
+        let (command, _guard) = envelope.open();
+        match command {
+            Command::Ping(reply) => drop(reply.send(state.0.starts.load(SeqCst))),
+            Command::Count => drop(state.0.counted.fetch_add(1, SeqCst)),
+            Command::Sleep(time) => tokio::time::sleep(time).await,
+            Command::Block(time) => std::thread::sleep(time),
+            Command::Panic => panic!("a panic"),
+            Command::Fail => return Err("an error".into()),
+            Command::Stop => myself.stop(None),
+            Command::Hang => std::future::pending().await,
         }
         Ok(())
     }
@@ -134,44 +134,44 @@ impl Actor for Puppet {
 
 /// A handle for controlling and inspecting a [`Puppet`].
 #[derive(Clone, Debug)]
-pub struct Strings {
-    pub inbox: Inbox<Order>,
-    pub fate: Arc<Fate>,
+pub struct PuppetHandle {
+    pub inbox: Inbox<Command>,
+    pub stats: Arc<PuppetStats>,
 }
 
-impl Strings {
+impl PuppetHandle {
     pub fn new() -> Self {
-        Self { inbox: Inbox::new(), fate: Arc::default() }
+        Self { inbox: Inbox::new(), stats: Arc::default() }
     }
 
     pub fn child(&self, name: &str) -> Child {
-        let fate = Arc::clone(&self.fate);
-        Child::worker(name, &self.inbox, move |_: &Place| (Puppet, Arc::clone(&fate)))
+        let stats = Arc::clone(&self.stats);
+        Child::worker(name, &self.inbox, move |_: &ChildContext| (Puppet, Arc::clone(&stats)))
     }
 
     pub fn starts(&self) -> u64 {
-        self.fate.starts.load(SeqCst)
+        self.stats.starts.load(SeqCst)
     }
 }
 
 /// Waits until the live tree matches `declared`. Panics with the differences after 10 s.
-pub async fn settled(directory: &Directory, declared: &Spec) {
-    let began = Instant::now();
+pub async fn wait_for_tree(directory: &Directory, declared: &TreeSpec) {
+    let started = Instant::now();
     loop {
         let live = directory.tree(&declared.name).expect("the root is entered");
         let differences = diff(declared, &live);
         if differences.is_empty() {
             return;
         }
-        assert!(began.elapsed() < Duration::from_secs(10), "{differences:?}\n{live}");
+        assert!(started.elapsed() < Duration::from_secs(10), "{differences:?}\n{live}");
         tokio::time::sleep(MS).await;
     }
 }
 
-pub async fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
-    let began = Instant::now();
-    while !holds() {
-        assert!(began.elapsed() < Duration::from_secs(10), "never: {what}");
+pub async fn eventually(description: &str, mut condition: impl FnMut() -> bool) {
+    let started = Instant::now();
+    while !condition() {
+        assert!(started.elapsed() < Duration::from_secs(10), "never: {description}");
         tokio::time::sleep(MS).await;
     }
 }

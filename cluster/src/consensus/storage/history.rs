@@ -1,34 +1,34 @@
 //! Reads the Raft log of a stopped node, for checking afterwards which entries were committed.
 
-use super::{Fatal, log_disk, state_disk};
+use super::{FatalHandler, log_disk, state_disk};
 use crate::consensus::storage::log_store::LogStore;
-use crate::consensus::storage::log_writer::Place;
+use crate::consensus::storage::log_writer::WriterMode;
 use crate::consensus::types::Entry;
+use coordination::control_log::CommandRequest;
 use openraft::{EntryPayload, RaftLogReader as _};
-use regions::control_log::Request;
 use std::path::Path;
 use store::journal::Journal;
 use tokio::sync::mpsc;
 
 /// The Raft log as recorded in a node's files.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct History {
+pub struct LogHistory {
     /// The applied index of the last checkpoint. All entries up to it are committed.
     pub applied: u64,
     /// The retained entries, in order.
-    pub entries: Vec<Logged>,
+    pub entries: Vec<HistoryEntry>,
 }
 
 /// One entry of the Raft log.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Logged {
+pub struct HistoryEntry {
     pub index: u64,
     pub term: u64,
     /// Empty for blank and membership entries.
-    pub requests: Vec<Request>,
+    pub requests: Vec<CommandRequest>,
 }
 
-impl From<Entry> for Logged {
+impl From<Entry> for HistoryEntry {
     fn from(entry: Entry) -> Self {
         let requests = match entry.payload {
             EntryPayload::Normal(batch) => batch.0,
@@ -38,21 +38,21 @@ impl From<Entry> for Logged {
     }
 }
 
-impl History {
+impl LogHistory {
     /// Reads the files in the data directory of a stopped node.
     ///
     /// # Errors
     /// See [`ConsensusStorage::open`](super::ConsensusStorage::open).
-    pub async fn read(folder: &Path) -> store::Result<Self> {
+    pub async fn read(dir: &Path) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
-        let log = log_disk::LogDisk::open(&folder.join("raft.redb"), alive.clone())?;
-        let journal = Journal::open(&folder.join("raft.journal"), super::JOURNAL_AREA)?;
-        let state = state_disk::StateDisk::open(&folder.join("state.redb"), alive)?;
+        let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
+        let journal = Journal::open(&dir.join("raft.journal"), super::JOURNAL_AREA_BYTES)?;
+        let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
         let last = state.checkpoint()?.unwrap_or_default().last;
-        let mut log = LogStore::load(log, journal, Place::Thread, Fatal::new(|_| ()))?;
-        let corrupt = |e| store::Error::Corrupt { what: format!("{e}") };
+        let mut log = LogStore::load(log, journal, WriterMode::Thread, FatalHandler::new(|_| ()))?;
+        let corrupt = |e| store::Error::Corrupt { detail: format!("{e}") };
         let entries = log.try_get_log_entries(0..).await.map_err(corrupt)?;
         let applied = last.map_or(0, |id| id.index);
-        Ok(Self { applied, entries: entries.into_iter().map(Logged::from).collect() })
+        Ok(Self { applied, entries: entries.into_iter().map(HistoryEntry::from).collect() })
     }
 }

@@ -1,7 +1,7 @@
 //! `raft.redb`: the log, the vote, and the committed and purged positions, up to the point where
 //! the journal takes over.
 
-use super::Alive;
+use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;
 use crate::consensus::types::{Entry, LogId, NodeId, Vote};
 use redb::{ReadableTable, StorageBackend, TableDefinition, WriteTransaction};
@@ -11,7 +11,7 @@ use store::database::{Database, Schema};
 use store::{Result, record};
 
 const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
-const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
+const METADATA: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 const SCHEMA: Schema = Schema { first: 1, steps: &[], create };
 
 /// The record version of both tables.
@@ -26,13 +26,13 @@ const JOURNAL: &str = "journal";
 
 fn create(txn: &WriteTransaction) -> Result<()> {
     txn.open_table(ENTRIES)?;
-    txn.open_table(MARKS)?;
+    txn.open_table(METADATA)?;
     Ok(())
 }
 
 /// One change to the log.
 #[derive(Debug, PartialEq)]
-pub(super) enum Write {
+pub(super) enum LogWrite {
     /// Entries as sealed records.
     Append(Vec<(LogId, Vec<u8>)>),
     Vote(Vote),
@@ -46,7 +46,7 @@ pub(super) enum Write {
 
 /// The log's metadata as read at startup.
 #[derive(Debug, Default)]
-pub(super) struct Found {
+pub(super) struct LogMetadata {
     pub owner: Option<NodeId>,
     pub vote: Option<Vote>,
     pub committed: Option<LogId>,
@@ -58,7 +58,7 @@ pub(super) struct Found {
 pub(super) struct LogDisk {
     db: Database,
     // Declared after `db`, so that it is dropped after the file closes.
-    _alive: Alive,
+    _alive: OpenGuard,
 }
 
 /// Seals an entry as a record.
@@ -67,51 +67,51 @@ pub(super) fn seal(entry: &Entry) -> Result<Vec<u8>> {
 }
 
 impl LogDisk {
-    pub fn open(path: &Path, alive: Alive) -> Result<Self> {
+    pub fn open(path: &Path, alive: OpenGuard) -> Result<Self> {
         Ok(Self { db: Database::open(path, &SCHEMA, CACHE_BYTES)?, _alive: alive })
     }
 
-    pub fn with_backend(backend: impl StorageBackend, alive: Alive) -> Result<Self> {
+    pub fn with_backend(backend: impl StorageBackend, alive: OpenGuard) -> Result<Self> {
         Ok(Self { db: Database::with_backend(backend, &SCHEMA)?, _alive: alive })
     }
 
     /// Returns the node that owns this file, claiming it for `id` if it has no owner.
-    pub fn owner(&self, id: NodeId) -> Result<NodeId> {
+    pub fn claim(&self, id: NodeId) -> Result<NodeId> {
         self.db.write(true, |txn| {
-            let mut marks = txn.open_table(MARKS)?;
-            if let Some(owner) = get(&marks, OWNER)? {
+            let mut metadata = txn.open_table(METADATA)?;
+            if let Some(owner) = get(&metadata, OWNER)? {
                 return Ok(owner);
             }
-            put(&mut marks, OWNER, &id)?;
+            put(&mut metadata, OWNER, &id)?;
             Ok(id)
         })
     }
 
     /// Returns the first unflushed journal generation, or `None` if no journal was ever used.
-    pub fn journal(&self) -> Result<Option<u64>> {
-        get(&self.db.read()?.open_table(MARKS)?, JOURNAL)
+    pub fn journal_generation(&self) -> Result<Option<u64>> {
+        get(&self.db.read()?.open_table(METADATA)?, JOURNAL)
     }
 
     /// Applies the writes atomically and durably, and records that replay starts at generation
     /// `next`.
-    pub fn fold(&self, writes: &[Write], next: u64) -> Result<()> {
+    pub fn apply(&self, writes: &[LogWrite], next: u64) -> Result<()> {
         self.db.write(true, |txn| {
             let mut entries = txn.open_table(ENTRIES)?;
-            let mut marks = txn.open_table(MARKS)?;
-            put(&mut marks, JOURNAL, &next)?;
+            let mut metadata = txn.open_table(METADATA)?;
+            put(&mut metadata, JOURNAL, &next)?;
             for write in writes {
                 match write {
-                    Write::Append(new) => {
+                    LogWrite::Append(new) => {
                         for (id, sealed) in new {
                             entries.insert(id.index, sealed.as_slice())?;
                         }
                     }
-                    Write::Vote(vote) => put(&mut marks, VOTE, vote)?,
-                    Write::Committed(upto) => put(&mut marks, COMMITTED, upto)?,
-                    Write::Truncate(from) => entries.retain_in(*from.., |_, _| false)?,
-                    Write::Purge(upto) => {
+                    LogWrite::Vote(vote) => put(&mut metadata, VOTE, vote)?,
+                    LogWrite::Committed(upto) => put(&mut metadata, COMMITTED, upto)?,
+                    LogWrite::Truncate(from) => entries.retain_in(*from.., |_, _| false)?,
+                    LogWrite::Purge(upto) => {
                         entries.retain_in(..=upto.index, |_, _| false)?;
-                        put(&mut marks, PURGED, &Some(*upto))?;
+                        put(&mut metadata, PURGED, &Some(*upto))?;
                     }
                 }
             }
@@ -136,11 +136,11 @@ impl LogDisk {
         Ok(found)
     }
 
-    pub fn find(&self) -> Result<Found> {
+    pub fn read_metadata(&self) -> Result<LogMetadata> {
         let txn = self.db.read()?;
-        let marks = txn.open_table(MARKS)?;
+        let metadata = txn.open_table(METADATA)?;
         let entries = txn.open_table(ENTRIES)?;
-        let purged = get::<Option<LogId>>(&marks, PURGED)?.flatten();
+        let purged = get::<Option<LogId>>(&metadata, PURGED)?.flatten();
         let last = match entries.last()? {
             Some((index, stored)) => {
                 let key = index.value().to_be_bytes();
@@ -151,23 +151,23 @@ impl LogDisk {
         };
         // A commit position beyond the log would make openraft look for missing entries. Dropping
         // it is safe.
-        let committed = get::<Option<LogId>>(&marks, COMMITTED)?.flatten();
+        let committed = get::<Option<LogId>>(&metadata, COMMITTED)?.flatten();
         let committed = committed.filter(|c| last.is_some_and(|l| c.index <= l.index));
-        let (owner, vote) = (get(&marks, OWNER)?, get(&marks, VOTE)?);
-        Ok(Found { owner, vote, committed, purged, last })
+        let (owner, vote) = (get(&metadata, OWNER)?, get(&metadata, VOTE)?);
+        Ok(LogMetadata { owner, vote, committed, purged, last })
     }
 }
 
-fn put<T: Serialize>(marks: &mut redb::Table<&str, &[u8]>, name: &str, value: &T) -> Result<()> {
+fn put<T: Serialize>(metadata: &mut redb::Table<&str, &[u8]>, name: &str, value: &T) -> Result<()> {
     let sealed = record::seal(VERSION, name.as_bytes(), value)?;
-    marks.insert(name, sealed.as_slice())?;
+    metadata.insert(name, sealed.as_slice())?;
     Ok(())
 }
 
 fn get<T: DeserializeOwned>(
-    marks: &impl ReadableTable<&'static str, &'static [u8]>,
+    metadata: &impl ReadableTable<&'static str, &'static [u8]>,
     name: &str,
 ) -> Result<Option<T>> {
-    let Some(stored) = marks.get(name)? else { return Ok(None) };
+    let Some(stored) = metadata.get(name)? else { return Ok(None) };
     record::open("marks", VERSION, name.as_bytes(), stored.value()).map(Some)
 }

@@ -1,14 +1,15 @@
 //! The openraft log storage. Entries are readable as soon as they are appended, and count toward a
 //! commit once they are durable.
 
+use super::durable::DurableLogId;
 use super::frame;
-use super::log_disk::{LogDisk, Write, seal};
-use super::log_writer::{Place, Tell, Writer};
-use super::state_machine::Durable;
-use super::stored::Stored;
-use super::{Closed, Fatal, broken};
-use crate::consensus::limits::{APPEND_BYTES, CACHE_ENTRIES_BYTES};
+use super::log_disk::{LogDisk, LogWrite, seal};
+use super::log_writer::{FlushListener, LogWriter, WriterMode};
+use super::state_machine::CheckpointedCount;
+use super::{Closed, FatalHandler, storage_error};
+use crate::consensus::limits::{ENTRY_CACHE_BYTES, MAX_APPEND_BYTES};
 use crate::consensus::types::{Entry, LogId, NodeId, StorageError, Types, Vote};
+use domain::mutants::{Mutant, is_live};
 use openraft::storage::{LogFlushed, LogState, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend, RaftLogReader};
 use std::collections::BTreeMap;
@@ -16,29 +17,28 @@ use std::fmt::Debug;
 use std::ops::{Bound, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::journal::Journal;
-use threat::mutants::{Mutant, is_live};
 use tokio::sync::watch;
 
-struct Cached {
+struct CachedEntry {
     entry: Entry,
     bytes: usize,
     /// Whether the entry is in the database. Until then it must stay cached.
-    folded: bool,
+    flushed: bool,
 }
 
 /// The log's in-memory state. The cache holds a contiguous suffix of the log.
-pub(super) struct Memory {
+pub(super) struct LogCache {
     owner: Option<NodeId>,
     vote: Option<Vote>,
     committed: Option<LogId>,
     purged: Option<LogId>,
     last: Option<LogId>,
-    cache: BTreeMap<u64, Cached>,
+    cache: BTreeMap<u64, CachedEntry>,
     cached_bytes: usize,
-    stored: Stored,
+    durable: DurableLogId,
 }
 
-impl Memory {
+impl LogCache {
     /// Returns whether these are all commands of this node as leader. It may report them as flushed
     /// early, because applying them waits for [`DurableLogId`]. Membership changes take effect
     /// without being applied, and a follower's acknowledgments must be durable, so neither
@@ -56,60 +56,61 @@ impl Memory {
 
     /// Marks the disk as failed.
     pub fn fail(&self) {
-        self.stored.fail();
+        self.durable.fail();
     }
 
     /// Returns whether the disk has failed. No later write may then succeed, or the log would have
     /// a gap.
-    pub fn failed(&self) -> bool {
-        self.stored.failed()
+    pub fn has_failed(&self) -> bool {
+        self.durable.has_failed()
     }
 
     fn add(&mut self, entry: Entry, bytes: usize) {
         self.last = Some(entry.log_id);
         self.cached_bytes += bytes;
-        self.cache.insert(entry.log_id.index, Cached { entry, bytes, folded: false });
+        self.cache.insert(entry.log_id.index, CachedEntry { entry, bytes, flushed: false });
     }
 
-    fn forget(&mut self, index: u64) {
+    fn evict(&mut self, index: u64) {
         if let Some(cached) = self.cache.remove(&index) {
             self.cached_bytes -= cached.bytes;
         }
     }
 
     /// Advances the durable position to `last`, unless that entry has since been replaced.
-    pub fn stored(&mut self, last: Option<LogId>) {
-        let there = |id: &LogId| self.cache.get(&id.index).is_some_and(|c| c.entry.log_id == *id);
-        self.stored.grow(last.filter(there));
+    pub fn mark_durable(&mut self, last: Option<LogId>) {
+        let is_current =
+            |id: &LogId| self.cache.get(&id.index).is_some_and(|c| c.entry.log_id == *id);
+        self.durable.advance(last.filter(is_current));
     }
 
     /// Marks entries as present in the database, unless they have since been replaced, and trims
     /// the cache.
-    pub fn folded(&mut self, ids: &[LogId]) {
+    pub fn mark_flushed(&mut self, ids: &[LogId]) {
         for id in ids {
             if let Some(cached) = self.cache.get_mut(&id.index) {
-                cached.folded |= cached.entry.log_id == *id;
+                cached.flushed |= cached.entry.log_id == *id;
             }
         }
-        while self.cached_bytes > CACHE_ENTRIES_BYTES
-            && let Some((&index, _)) = self.cache.first_key_value().filter(|(_, c)| c.folded)
+        while self.cached_bytes > ENTRY_CACHE_BYTES
+            && let Some((&index, _)) = self.cache.first_key_value().filter(|(_, c)| c.flushed)
         {
-            self.forget(index);
+            self.evict(index);
         }
     }
 
     fn truncate(&mut self, from: u64, last: Option<LogId>) {
         let gone: Vec<u64> = self.cache.range(from..).map(|(i, _)| *i).collect();
-        gone.into_iter().for_each(|index| self.forget(index));
-        self.stored.cut(last);
+        gone.into_iter().for_each(|index| self.evict(index));
+        self.durable.truncate(last);
         self.last = last;
     }
 
     fn purge(&mut self, upto: LogId) {
         let gone: Vec<u64> = self.cache.range(..=upto.index).map(|(i, _)| *i).collect();
-        gone.into_iter().for_each(|index| self.forget(index));
+        gone.into_iter().for_each(|index| self.evict(index));
         self.purged = Some(upto);
-        self.stored.grow(Some(upto));
+        self.durable.advance(Some(upto));
         self.last = self.last.filter(|l| l.index > upto.index).or(Some(upto));
     }
 
@@ -139,7 +140,7 @@ impl Memory {
 
 /// Demotes a restarted leader until it is re-elected. It may have sent entries that never became
 /// durable, and must not replace them under the same vote.
-fn as_a_follower(vote: Vote, owner: Option<NodeId>) -> Vote {
+fn demote_own_vote(vote: Vote, owner: Option<NodeId>) -> Vote {
     let own = owner == Some(vote.leader_id.node_id);
     if own { Vote::new(vote.leader_id.term, vote.leader_id.node_id) } else { vote }
 }
@@ -147,72 +148,72 @@ fn as_a_follower(vote: Vote, owner: Option<NodeId>) -> Vote {
 /// A shared handle to the Raft log.
 #[derive(Clone)]
 pub(in crate::consensus) struct LogStore {
-    memory: Arc<Mutex<Memory>>,
+    memory: Arc<Mutex<LogCache>>,
     disk: Arc<LogDisk>,
-    writer: Arc<Writer>,
+    writer: Arc<LogWriter>,
     /// The number of durably applied entries, which limits purging. `None` in openraft's test
     /// suite, which purges unapplied entries.
-    applied: Option<watch::Receiver<Durable>>,
-    fatal: Fatal,
+    applied: Option<watch::Receiver<CheckpointedCount>>,
+    fatal: FatalHandler,
 }
 
 impl LogStore {
     pub(super) fn load(
         disk: LogDisk,
         mut journal: Journal,
-        place: Place,
-        fatal: Fatal,
+        mode: WriterMode,
+        fatal: FatalHandler,
     ) -> store::Result<Self> {
         // Flush the journal's remaining contents to the database before using it.
-        let from = disk.journal()?.unwrap_or_default();
+        let from = disk.journal_generation()?.unwrap_or_default();
         let mut writes = Vec::new();
         for bytes in journal.replay(from)? {
             writes.append(&mut frame::unpack(&bytes)?);
         }
-        disk.fold(&writes, from + 2)?;
-        journal.begin(from + 2);
-        let found = disk.find()?;
-        let memory = Memory {
-            owner: found.owner,
-            vote: found.vote.map(|vote| as_a_follower(vote, found.owner)),
-            committed: found.committed,
-            purged: found.purged,
-            last: found.last,
+        disk.apply(&writes, from + 2)?;
+        journal.start_generation(from + 2);
+        let metadata = disk.read_metadata()?;
+        let memory = LogCache {
+            owner: metadata.owner,
+            vote: metadata.vote.map(|vote| demote_own_vote(vote, metadata.owner)),
+            committed: metadata.committed,
+            purged: metadata.purged,
+            last: metadata.last,
             cache: BTreeMap::new(),
             cached_bytes: 0,
-            stored: Stored::new(found.last),
+            durable: DurableLogId::new(metadata.last),
         };
         let (memory, disk) = (Arc::new(Mutex::new(memory)), Arc::new(disk));
-        let (whose, its) = (Arc::clone(&disk), Arc::clone(&memory));
-        let writer = Writer::new(whose, journal, its, place, fatal.clone());
+        let (writer_disk, writer_memory) = (Arc::clone(&disk), Arc::clone(&memory));
+        let writer = LogWriter::new(writer_disk, journal, writer_memory, mode, fatal.clone());
         Ok(Self { memory, disk, writer: Arc::new(writer), applied: None, fatal })
     }
 
     /// Limits purging to the entries that the durable applied state covers.
-    pub(super) fn kept_for(self, applied: watch::Receiver<Durable>) -> Self {
+    pub(super) fn with_purge_limit(self, applied: watch::Receiver<CheckpointedCount>) -> Self {
         Self { applied: Some(applied), ..self }
     }
 
     /// Returns the node that owns this log, claiming it for `id` if it has no owner.
-    pub fn owner(&self, id: NodeId) -> store::Result<NodeId> {
-        let owner = self.disk.owner(id)?;
+    pub fn claim(&self, id: NodeId) -> store::Result<NodeId> {
+        let owner = self.disk.claim(id)?;
         self.lock().owner = Some(owner);
         Ok(owner)
     }
 
     /// Returns the vote and the last log index.
     #[cfg(any(test, feature = "sim"))]
-    pub fn kept(&self) -> (Option<Vote>, Option<u64>) {
+    pub fn vote_and_last_index(&self) -> (Option<Vote>, Option<u64>) {
         let memory = self.lock();
         (memory.vote, memory.last.map(|last| last.index))
     }
 
     /// Returns a handle to the log's durable position.
-    pub fn stored(&self) -> Stored {
-        self.lock().stored.clone()
+    pub fn durable(&self) -> DurableLogId {
+        self.lock().durable.clone()
     }
 
-    fn lock(&self) -> MutexGuard<'_, Memory> {
+    fn lock(&self) -> MutexGuard<'_, LogCache> {
         // No holder of this lock can leave the state half updated.
         self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -227,7 +228,7 @@ impl LogStore {
             let mut found = Vec::new();
             if from < cache {
                 let disk = self.disk.entries(from, to.min(cache), bytes);
-                found = disk.map_err(|e| self.fatal.tell(&e))?;
+                found = disk.map_err(|e| self.fatal.abort(&e))?;
                 // The range or byte limit was reached, or the log was purged concurrently.
                 let last = found.last().map(|e| e.log_id.index + 1);
                 if to <= cache || last.is_some_and(|last| last < cache) {
@@ -267,7 +268,7 @@ impl RaftLogReader<Types> for LogStore {
         start: u64,
         end: u64,
     ) -> Result<Vec<Entry>, StorageError> {
-        self.read(start, end, APPEND_BYTES)
+        self.read(start, end, MAX_APPEND_BYTES)
     }
 }
 
@@ -285,9 +286,9 @@ impl RaftLogStorage<Types> for LogStore {
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), StorageError> {
         if is_live(Mutant::VoteNotStored) {
-            self.writer.send(Write::Vote(*vote), Tell::Nobody).await?;
+            self.writer.send(LogWrite::Vote(*vote), FlushListener::Deferred).await?;
         } else {
-            self.writer.wait(Write::Vote(*vote)).await?;
+            self.writer.write_sync(LogWrite::Vote(*vote)).await?;
         }
         self.lock().vote = Some(*vote);
         Ok(())
@@ -299,7 +300,7 @@ impl RaftLogStorage<Types> for LogStore {
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), StorageError> {
         self.lock().committed = committed;
-        self.writer.send(Write::Committed(committed), Tell::Nobody).await
+        self.writer.send(LogWrite::Committed(committed), FlushListener::Deferred).await
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId>, StorageError> {
@@ -319,18 +320,18 @@ impl RaftLogStorage<Types> for LogStore {
         let own = self.lock().are_own_commands(&entries);
         let mut sealed = Vec::new();
         for entry in entries {
-            let bytes = seal(&entry).map_err(|e| self.fatal.tell(&e))?;
+            let bytes = seal(&entry).map_err(|e| self.fatal.abort(&e))?;
             let id = entry.log_id;
             self.lock().add(entry, bytes.len());
             sealed.push((id, bytes));
         }
         if !own {
-            return self.writer.send(Write::Append(sealed), Tell::Raft(callback)).await;
+            return self.writer.send(LogWrite::Append(sealed), FlushListener::Raft(callback)).await;
         }
-        if self.stored().failed() {
-            return Err(broken(&Closed));
+        if self.durable().has_failed() {
+            return Err(storage_error(&Closed));
         }
-        self.writer.send(Write::Append(sealed), Tell::Watchers).await?;
+        self.writer.send(LogWrite::Append(sealed), FlushListener::Watchers).await?;
         callback.log_io_completed(Ok(()));
         Ok(())
     }
@@ -345,21 +346,21 @@ impl RaftLogStorage<Types> for LogStore {
             let last = before.or(memory.purged);
             memory.truncate(since.index, last);
         }
-        self.writer.wait(Write::Truncate(since.index)).await
+        self.writer.write_sync(LogWrite::Truncate(since.index)).await
     }
 
     async fn purge(&mut self, upto: LogId) -> Result<(), StorageError> {
         if let Some(applied) = &mut self.applied {
-            let there = applied.wait_for(|d| d.is_none_or(|count| count > upto.index)).await;
-            if there.map_or(true, |d| d.is_none()) {
-                return Err(broken(&Closed));
+            let reached = applied.wait_for(|d| d.is_none_or(|count| count > upto.index)).await;
+            if reached.map_or(true, |d| d.is_none()) {
+                return Err(storage_error(&Closed));
             }
         }
         if self.lock().purged >= Some(upto) {
             return Ok(());
         }
         self.lock().purge(upto);
-        self.writer.wait(Write::Purge(upto)).await
+        self.writer.write_sync(LogWrite::Purge(upto)).await
     }
 }
 
@@ -369,8 +370,8 @@ mod tests {
     use openraft::CommittedLeaderId;
 
     #[test]
-    fn what_the_cache_has_forgotten_leaves_no_gap() {
-        let mut memory = Memory {
+    fn cache_read_after_eviction_has_no_gap() {
+        let mut memory = LogCache {
             owner: None,
             vote: None,
             committed: None,
@@ -378,21 +379,21 @@ mod tests {
             last: None,
             cache: BTreeMap::new(),
             cached_bytes: 0,
-            stored: Stored::new(None),
+            durable: DurableLogId::new(None),
         };
         let id = |index| LogId::new(CommittedLeaderId::new(1, 1), index);
         for index in 5..9 {
             let entry = Entry { log_id: id(index), payload: EntryPayload::Blank };
-            memory.add(entry, CACHE_ENTRIES_BYTES / 3);
+            memory.add(entry, ENTRY_CACHE_BYTES / 3);
         }
-        let read = |memory: &Memory, from, bytes, is_first| {
+        let read = |memory: &LogCache, from, bytes, is_first| {
             let found = memory.cached((from, 9), bytes, is_first);
             found.map(|all| all.iter().map(|e| e.log_id.index).collect::<Vec<_>>())
         };
         assert_eq!(read(&memory, 5, usize::MAX, true), Some(vec![5, 6, 7, 8]));
         assert_eq!(read(&memory, 5, 1, true), Some(vec![5]));
         assert_eq!(read(&memory, 5, 1, false), Some(vec![]));
-        memory.folded(&[id(5), id(6)]);
+        memory.mark_flushed(&[id(5), id(6)]);
         assert_eq!(read(&memory, 5, usize::MAX, true), None);
         assert_eq!(read(&memory, 6, usize::MAX, true), Some(vec![6, 7, 8]));
     }

@@ -2,12 +2,12 @@
 //! covers them all (group commit). One journal area is flushed to the database while the other is
 //! written.
 
-use super::folding::Folding;
+use super::flusher::Flusher;
 use super::frame;
-use super::log_disk::{LogDisk, Write};
-use super::log_store::Memory;
-use super::{Closed, Fatal, broken};
-use crate::consensus::limits::WRITES_WAITING;
+use super::log_disk::{LogDisk, LogWrite};
+use super::log_store::LogCache;
+use super::{Closed, FatalHandler, storage_error};
+use crate::consensus::limits::MAX_QUEUED_WRITES;
 use crate::consensus::runtime::Runtime;
 use crate::consensus::types::{StorageError, Types};
 use openraft::AsyncRuntime;
@@ -22,9 +22,9 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 
 /// The party to notify once a write is durable.
-pub(super) enum Tell {
+pub(super) enum FlushListener {
     /// No listener, so the write can wait for another write's fsync.
-    Nobody,
+    Deferred,
     /// Only the watchers of [`DurableLogId`](super::durable::DurableLogId), which every append
     /// updates.
     Watchers,
@@ -35,87 +35,88 @@ pub(super) enum Tell {
 }
 
 pub(super) struct Job {
-    write: Write,
-    tell: Tell,
+    write: LogWrite,
+    listener: FlushListener,
 }
 
 /// The execution context of the writer.
 #[derive(Clone, Debug)]
-pub(super) enum Place {
+pub(super) enum WriterMode {
     /// A dedicated thread.
     Thread,
     /// A tokio task, for simulations. Each write takes a random time up to `latency`.
-    Task { slowest: Slowest },
+    Task { latency: SimulatedLatency },
 }
 
 /// The maximum write latency of a simulated disk, adjustable at run time.
 #[derive(Clone, Debug, Default)]
-pub struct Slowest(Arc<AtomicU64>);
+pub struct SimulatedLatency(Arc<AtomicU64>);
 
-impl Slowest {
+impl SimulatedLatency {
     /// Sets the maximum latency.
-    pub fn set(&self, time: Duration) {
+    pub fn set_max(&self, time: Duration) {
         self.0.store(time.as_micros() as u64, Ordering::Relaxed);
     }
 
     /// Sleeps for a random time up to the maximum.
     pub(crate) async fn wait(&self) {
-        let most = Duration::from_micros(self.0.load(Ordering::Relaxed));
-        if !most.is_zero() {
-            sleep(most.mul_f64(Runtime::thread_rng().r#gen())).await;
+        let max = Duration::from_micros(self.0.load(Ordering::Relaxed));
+        if !max.is_zero() {
+            sleep(max.mul_f64(Runtime::thread_rng().r#gen())).await;
         }
     }
 }
 
-impl From<Duration> for Slowest {
+impl From<Duration> for SimulatedLatency {
     fn from(time: Duration) -> Self {
-        let slowest = Self::default();
-        slowest.set(time);
-        slowest
+        let latency = Self::default();
+        latency.set_max(time);
+        latency
     }
 }
 
 /// A handle that queues log writes in call order.
-pub(super) struct Writer(mpsc::Sender<Job>);
+pub(super) struct LogWriter(mpsc::Sender<Job>);
 
 /// The state of the writer thread or task.
-struct Commits {
+struct Committer {
     journal: Journal,
     /// The writes in the current journal area.
-    area: Vec<Write>,
-    folding: Folding,
-    memory: Arc<Mutex<Memory>>,
-    fatal: Fatal,
+    area: Vec<LogWrite>,
+    flusher: Flusher,
+    memory: Arc<Mutex<LogCache>>,
+    fatal: FatalHandler,
     /// The latest write that is waiting for another write's fsync.
-    lazy: Option<Write>,
+    deferred: Option<LogWrite>,
 }
 
-impl Writer {
+impl LogWriter {
     pub fn new(
         disk: Arc<LogDisk>,
         journal: Journal,
-        memory: Arc<Mutex<Memory>>,
-        place: Place,
-        fatal: Fatal,
+        memory: Arc<Mutex<LogCache>>,
+        mode: WriterMode,
+        fatal: FatalHandler,
     ) -> Self {
-        let on_thread = matches!(place, Place::Thread);
-        let folding = Folding::new(disk, Arc::clone(&memory), on_thread);
-        let mut commits = Commits { journal, area: Vec::new(), folding, memory, fatal, lazy: None };
-        let (jobs, mut queue) = mpsc::channel::<Job>(WRITES_WAITING);
-        match place {
-            Place::Thread => {
+        let on_thread = matches!(mode, WriterMode::Thread);
+        let flusher = Flusher::new(disk, Arc::clone(&memory), on_thread);
+        let mut committer =
+            Committer { journal, area: Vec::new(), flusher, memory, fatal, deferred: None };
+        let (jobs, mut queue) = mpsc::channel::<Job>(MAX_QUEUED_WRITES);
+        match mode {
+            WriterMode::Thread => {
                 thread::spawn(move || {
                     while let Some(first) = queue.blocking_recv() {
-                        commits.commit(with_all_that_waits(first, &mut queue));
+                        committer.commit(drain_queue(first, &mut queue));
                     }
                 });
             }
-            Place::Task { slowest } => {
+            WriterMode::Task { latency } => {
                 tokio::spawn(async move {
                     while let Some(first) = queue.recv().await {
-                        let all = with_all_that_waits(first, &mut queue);
-                        slowest.wait().await;
-                        commits.commit(all);
+                        let all = drain_queue(first, &mut queue);
+                        latency.wait().await;
+                        committer.commit(all);
                     }
                 });
             }
@@ -124,19 +125,19 @@ impl Writer {
     }
 
     /// Queues a write without waiting for it to become durable.
-    pub async fn send(&self, write: Write, tell: Tell) -> Result<(), StorageError> {
-        self.0.send(Job { write, tell }).await.map_err(|_| broken(&Closed))
+    pub async fn send(&self, write: LogWrite, listener: FlushListener) -> Result<(), StorageError> {
+        self.0.send(Job { write, listener }).await.map_err(|_| storage_error(&Closed))
     }
 
     /// Queues a write and waits until it is durable.
-    pub async fn wait(&self, write: Write) -> Result<(), StorageError> {
-        let (tell, told) = oneshot::channel();
-        self.send(write, Tell::Caller(tell)).await?;
-        told.await.unwrap_or_else(|_| Err(broken(&Closed)))
+    pub async fn write_sync(&self, write: LogWrite) -> Result<(), StorageError> {
+        let (done_tx, done_rx) = oneshot::channel();
+        self.send(write, FlushListener::Caller(done_tx)).await?;
+        done_rx.await.unwrap_or_else(|_| Err(storage_error(&Closed)))
     }
 }
 
-fn with_all_that_waits(first: Job, queue: &mut mpsc::Receiver<Job>) -> Vec<Job> {
+fn drain_queue(first: Job, queue: &mut mpsc::Receiver<Job>) -> Vec<Job> {
     let mut all = vec![first];
     while let Ok(next) = queue.try_recv() {
         all.push(next);
@@ -144,51 +145,51 @@ fn with_all_that_waits(first: Job, queue: &mut mpsc::Receiver<Job>) -> Vec<Job> 
     all
 }
 
-impl Commits {
-    fn memory(&self) -> MutexGuard<'_, Memory> {
+impl Committer {
+    fn memory(&self) -> MutexGuard<'_, LogCache> {
         // No holder of this lock can leave the state half updated.
         self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn commit(&mut self, jobs: Vec<Job>) {
-        let (mut writes, tells): (Vec<Write>, Vec<Tell>) =
-            jobs.into_iter().map(|j| (j.write, j.tell)).unzip();
-        if tells.iter().all(|tell| matches!(tell, Tell::Nobody)) {
-            self.lazy = writes.pop().or(self.lazy.take());
+        let (mut writes, listeners): (Vec<LogWrite>, Vec<FlushListener>) =
+            jobs.into_iter().map(|j| (j.write, j.listener)).unzip();
+        if listeners.iter().all(|listener| matches!(listener, FlushListener::Deferred)) {
+            self.deferred = writes.pop().or(self.deferred.take());
             return;
         }
-        if let Some(lazy) = self.lazy.take() {
-            writes.insert(0, lazy);
+        if let Some(deferred) = self.deferred.take() {
+            writes.insert(0, deferred);
         }
         let appended = writes.iter().rev().find_map(|write| match write {
-            Write::Append(entries) => entries.last().map(|(id, _)| *id),
+            LogWrite::Append(entries) => entries.last().map(|(id, _)| *id),
             _ => None,
         });
-        let told = self.store(writes).map_err(|e| {
+        let result = self.store(writes).map_err(|e| {
             self.memory().fail();
-            (self.fatal.tell(&e), e.to_string())
+            (self.fatal.abort(&e), e.to_string())
         });
-        if told.is_ok() {
-            self.memory().stored(appended);
+        if result.is_ok() {
+            self.memory().mark_durable(appended);
         }
-        for tell in tells {
-            match tell {
-                Tell::Nobody | Tell::Watchers => {}
-                Tell::Raft(flushed) => {
-                    let io = told.as_ref().map_err(|(_, e)| std::io::Error::other(e.clone()));
+        for listener in listeners {
+            match listener {
+                FlushListener::Deferred | FlushListener::Watchers => {}
+                FlushListener::Raft(flushed) => {
+                    let io = result.as_ref().map_err(|(_, e)| std::io::Error::other(e.clone()));
                     flushed.log_io_completed(io.copied());
                 }
-                Tell::Caller(tell) => {
+                FlushListener::Caller(listener) => {
                     // The caller may have given up.
-                    let _ = tell.send(told.as_ref().copied().map_err(|(e, _)| e.clone()));
+                    let _ = listener.send(result.as_ref().copied().map_err(|(e, _)| e.clone()));
                 }
             }
         }
     }
 
     /// Writes a batch durably.
-    fn store(&mut self, mut writes: Vec<Write>) -> store::Result<()> {
-        if self.memory().failed() {
+    fn store(&mut self, mut writes: Vec<LogWrite>) -> store::Result<()> {
+        if self.memory().has_failed() {
             return Err(store::Error::Fatal(Box::new(redb::Error::PreviousIo)));
         }
         let frame = frame::pack(&writes)?;
@@ -196,23 +197,23 @@ impl Commits {
             self.area.append(&mut writes);
             return Ok(());
         }
-        self.turn()?;
+        self.switch_area()?;
         let fits = self.journal.append(&frame)?;
         self.area.append(&mut writes);
         if !fits {
             // The frame exceeds a journal area, so flush it straight to the database.
-            self.turn()?;
-            self.folding.wait()?;
+            self.switch_area()?;
+            self.flusher.wait()?;
         }
         Ok(())
     }
 
     /// Switches to the other area once its flush is complete, and starts flushing the current one.
-    fn turn(&mut self) -> store::Result<()> {
-        self.folding.wait()?;
+    fn switch_area(&mut self) -> store::Result<()> {
+        self.flusher.wait()?;
         let next = self.journal.generation() + 1;
-        self.folding.start(std::mem::take(&mut self.area), next)?;
-        self.journal.begin(next);
+        self.flusher.start(std::mem::take(&mut self.area), next)?;
+        self.journal.start_generation(next);
         Ok(())
     }
 }

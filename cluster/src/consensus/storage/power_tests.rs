@@ -3,14 +3,14 @@
 
 use super::*;
 use crate::consensus::types::{Batch, Entry, LogId, SnapshotMeta, Vote};
+use coordination::control_log::{Client, Command, CommandRequest, ControlLog};
+use domain::entropy::Rng;
 use openraft::storage::{
     RaftLogReaderExt, RaftLogStorage, RaftLogStorageExt, RaftStateMachine, StorageHelper,
 };
 use openraft::{CommittedLeaderId, EntryPayload, RaftLogReader, RaftSnapshotBuilder};
-use regions::control_log::{Client, Command, ControlLog, Request};
 use std::io::Cursor;
 use store::sim::SimDisk;
-use threat::entropy::Rng;
 
 /// The expected state after recovery.
 #[derive(Default)]
@@ -20,10 +20,10 @@ struct Model {
     applied: usize,
     vote: Option<Vote>,
     /// Entries in flight at the power loss, which may or may not survive.
-    flying: Vec<Entry>,
-    flying_vote: Option<Vote>,
+    in_flight: Vec<Entry>,
+    in_flight_vote: Option<Vote>,
     /// The target length of a truncation in flight.
-    cut_to: Option<usize>,
+    truncating_to: Option<usize>,
     term: u64,
 }
 
@@ -46,9 +46,13 @@ impl World {
         Self { rng, disks, model: Model { term: 1, ..Model::default() }, sequence: 0 }
     }
 
-    fn open(&self) -> store::Result<Storage> {
+    fn open(&self) -> store::Result<ConsensusStorage> {
         let disks = self.disks.each_ref().map(SimDisk::backend);
-        Storage::with_backends(disks, Slowest::default(), Fatal::new(|_| {}))
+        ConsensusStorage::with_backends(
+            disks,
+            SimulatedLatency::default(),
+            FatalHandler::new(|_| {}),
+        )
     }
 
     fn entry(&mut self, index: usize) -> Entry {
@@ -57,29 +61,33 @@ impl World {
             let name = format!("f{}", self.rng.below(5)).into();
             let value = Some("x".repeat(self.rng.below(600)).into());
             let client = Client { opened: 0, nonce: self.sequence % 3 };
-            Request { client, sequence: self.sequence, command: Command::SetFlag { name, value } }
+            CommandRequest {
+                client,
+                sequence: self.sequence,
+                command: Command::SetFlag { name, value },
+            }
         });
         let payload = EntryPayload::Normal(Batch(requests.collect()));
         Entry { log_id: id(self.model.term, index), payload }
     }
 
     /// Performs one random operation. An error means that the power was lost.
-    async fn step(&mut self, s: &mut Storage) -> Result<(), StorageError> {
+    async fn step(&mut self, s: &mut ConsensusStorage) -> Result<(), StorageError> {
         let m = &mut self.model;
         match self.rng.below(10) {
             0 => {
                 m.term += 1;
                 let vote = Vote::new(m.term, 1);
-                m.flying_vote = Some(vote);
+                m.in_flight_vote = Some(vote);
                 s.log.save_vote(&vote).await?;
-                m.vote = m.flying_vote.take();
+                m.vote = m.in_flight_vote.take();
             }
             1 if m.log.len() > m.applied => {
                 let keep = m.applied + self.rng.below(m.log.len() - m.applied);
-                m.cut_to = Some(keep);
+                m.truncating_to = Some(keep);
                 s.log.truncate(m.log[keep].log_id).await?;
                 m.log.truncate(keep);
-                m.cut_to = None;
+                m.truncating_to = None;
             }
             2..=4 if m.log.len() > m.applied => {
                 let to = m.applied + 1 + self.rng.below(m.log.len() - m.applied);
@@ -100,9 +108,9 @@ impl World {
                 let first = m.log.len();
                 let count = 1 + self.rng.below(5);
                 let new: Vec<Entry> = (first..first + count).map(|i| self.entry(i)).collect();
-                self.model.flying.clone_from(&new);
+                self.model.in_flight.clone_from(&new);
                 s.log.blocking_append(new).await?;
-                self.model.log.append(&mut self.model.flying);
+                self.model.log.append(&mut self.model.in_flight);
             }
         }
         Ok(())
@@ -110,7 +118,7 @@ impl World {
 
     /// Installs a snapshot from a leader that is ahead. Like openraft, it purges the log
     /// concurrently.
-    async fn install(&mut self, s: &mut Storage) -> Result<(), StorageError> {
+    async fn install(&mut self, s: &mut ConsensusStorage) -> Result<(), StorageError> {
         let upto = self.model.log.len() + self.rng.below(4);
         let mut ahead = self.model.log.clone();
         for index in self.model.log.len()..=upto {
@@ -126,21 +134,21 @@ impl World {
             ..SnapshotMeta::default()
         };
         let bytes = Box::new(Cursor::new(log.encode().expect("it is small")));
-        self.model.flying = ahead[self.model.log.len()..].to_vec();
+        self.model.in_flight = ahead[self.model.log.len()..].to_vec();
         let (purged, installed) =
             tokio::join!(s.log.purge(ahead[upto].log_id), s.state.install_snapshot(&meta, bytes),);
         installed.and(purged)?;
-        self.model.flying.clear();
+        self.model.in_flight.clear();
         self.model.applied = ahead.len();
         self.model.log = ahead;
         Ok(())
     }
 
     /// Checks the recovered state against the model, then adopts it as the new model.
-    async fn check(&mut self, s: &mut Storage) {
+    async fn check(&mut self, s: &mut ConsensusStorage) {
         let m = &mut self.model;
         let vote = s.log.read_vote().await.unwrap();
-        assert!(vote == m.vote || vote == m.flying_vote, "the vote was lost");
+        assert!(vote == m.vote || vote == m.in_flight_vote, "the vote was lost");
         let state = s.log.get_log_state().await.unwrap();
         let durable = s.state.durable().borrow().expect("the disk is well");
         let purged = state.last_purged_log_id.map_or(0, |p| p.index + 1);
@@ -150,9 +158,9 @@ impl World {
         let state = s.log.get_log_state().await.unwrap();
         let end = state.last_log_id.map_or(0, |l| l.index as usize + 1);
         let mut all = m.log.clone();
-        all.append(&mut m.flying);
-        let least = m.cut_to.unwrap_or(m.log.len());
-        assert!((least..=all.len()).contains(&end), "{end} is not in {least}..={}", all.len());
+        all.append(&mut m.in_flight);
+        let min_len = m.truncating_to.unwrap_or(m.log.len());
+        assert!((min_len..=all.len()).contains(&end), "{end} is not in {min_len}..={}", all.len());
         all.truncate(end);
         let first = state.last_purged_log_id.map_or(0, |p| p.index as usize + 1);
         let found = s.log.try_get_log_entries(first as u64..).await.unwrap();
@@ -170,7 +178,7 @@ impl World {
         // Later truncations never go below the applied entries.
         m.applied = count;
         m.log = all;
-        (m.vote, m.flying_vote, m.cut_to) = (vote, None, None);
+        (m.vote, m.in_flight_vote, m.truncating_to) = (vote, None, None);
     }
 }
 
@@ -219,15 +227,15 @@ fn run(seed: u64, cuts: usize) -> usize {
 }
 
 #[test]
-fn after_a_power_cut_nothing_acknowledged_is_lost_or_applied_twice() {
+fn acknowledged_writes_survive_power_loss_exactly_once() {
     let steps: usize = (0..20).map(|seed| run(seed, 15)).sum();
     assert!(steps > 2_000, "only {steps} steps were acknowledged");
 }
 
 /// The harness itself detects a disk that ignores fsync.
 #[test]
-fn a_disk_that_ignores_syncs_is_found_out() {
-    let lied = |seed| {
+fn disk_that_ignores_fsync_is_detected() {
+    let is_detected = |seed| {
         std::panic::catch_unwind(|| {
             let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
             runtime.block_on(async {
@@ -245,11 +253,11 @@ fn a_disk_that_ignores_syncs_is_found_out() {
         })
         .is_err()
     };
-    assert!((0..5).any(lied));
+    assert!((0..5).any(is_detected));
 }
 
 #[test]
-fn a_purge_waits_until_the_state_is_on_the_disk() {
+fn purge_waits_for_checkpoint() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {
         let mut world = World::new(1);
@@ -269,7 +277,7 @@ fn a_purge_waits_until_the_state_is_on_the_disk() {
 }
 
 #[test]
-fn nothing_is_stored_behind_what_failed() {
+fn writes_after_failed_fsync_are_rejected() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {
         let mut world = World::new(3);
@@ -291,11 +299,11 @@ fn nothing_is_stored_behind_what_failed() {
 }
 
 #[tokio::test]
-async fn a_journal_that_lost_all_is_not_taken_for_a_new_one() {
-    let folder = tempfile::tempdir().unwrap();
-    let open = || Storage::open(folder.path(), Fatal::new(|e| panic!("{e}")));
-    let close = async |storage: Storage| {
-        let Storage { log, state, closed, .. } = storage;
+async fn zeroed_journal_is_reported_as_corrupt() {
+    let dir = tempfile::tempdir().unwrap();
+    let open = || ConsensusStorage::open(dir.path(), FatalHandler::new(|e| panic!("{e}")));
+    let close = async |storage: ConsensusStorage| {
+        let ConsensusStorage { log, state, closed, .. } = storage;
         drop((log, state));
         closed.wait().await;
     };
@@ -305,7 +313,7 @@ async fn a_journal_that_lost_all_is_not_taken_for_a_new_one() {
     storage.log.save_vote(&Vote::new(3, 1)).await.unwrap();
     close(storage).await;
     close(open().unwrap()).await;
-    let path = folder.path().join("raft.journal");
+    let path = dir.path().join("raft.journal");
     let length = std::fs::metadata(&path).unwrap().len();
     std::fs::write(&path, vec![0; length as usize]).unwrap();
     assert!(matches!(open(), Err(store::Error::Corrupt { .. })));

@@ -4,11 +4,11 @@
 //! together with the checkpoint. A file would need a write, a rename and a directory sync, and a
 //! power loss could fall between them.
 
-use super::Alive;
+use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;
 use crate::consensus::types::{LogId, SnapshotMeta, StoredMembership};
+use coordination::features::FeatureLevel;
 use redb::{StorageBackend, TableDefinition, WriteTransaction};
-use regions::features::Level;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::path::Path;
 use store::database::{Database, Schema, raise_schema};
@@ -31,8 +31,8 @@ fn create(txn: &WriteTransaction) -> Result<()> {
 /// Returns the schema number of a file whose control log has this feature level: 1 up to level 2,
 /// then one more per level. Every release checks the number before it reads the log, so an older
 /// one reports the state as newer rather than as corrupt.
-const fn schema_of(level: Level) -> u32 {
-    1 + level.0.saturating_sub(Level::LEGACY.0)
+const fn schema_for(level: FeatureLevel) -> u32 {
+    1 + level.0.saturating_sub(FeatureLevel::LEGACY.0)
 }
 
 /// The serialized applied state.
@@ -48,20 +48,25 @@ pub(super) struct Checkpoint {
 pub(super) struct StateDisk {
     db: Database,
     // Declared after `db`, so that it is dropped after the file closes.
-    _alive: Alive,
+    _alive: OpenGuard,
 }
 
 impl StateDisk {
-    pub fn open(path: &Path, alive: Alive) -> Result<Self> {
+    pub fn open(path: &Path, alive: OpenGuard) -> Result<Self> {
         Ok(Self {
-            db: Database::open_up_to(path, &SCHEMA, schema_of(Level::CURRENT), CACHE_BYTES)?,
+            db: Database::open_up_to(
+                path,
+                &SCHEMA,
+                schema_for(FeatureLevel::CURRENT),
+                CACHE_BYTES,
+            )?,
             _alive: alive,
         })
     }
 
-    pub fn with_backend(backend: impl StorageBackend, alive: Alive) -> Result<Self> {
+    pub fn with_backend(backend: impl StorageBackend, alive: OpenGuard) -> Result<Self> {
         Ok(Self {
-            db: Database::with_backend_up_to(backend, &SCHEMA, schema_of(Level::CURRENT))?,
+            db: Database::with_backend_up_to(backend, &SCHEMA, schema_for(FeatureLevel::CURRENT))?,
             _alive: alive,
         })
     }
@@ -72,11 +77,11 @@ impl StateDisk {
     pub fn store(
         &self,
         state: &Checkpoint,
-        level: Level,
+        level: FeatureLevel,
         snapshot: Option<&SnapshotMeta>,
     ) -> Result<()> {
         self.db.write(true, |txn| {
-            raise_schema(txn, schema_of(level))?;
+            raise_schema(txn, schema_for(level))?;
             let mut table = txn.open_table(TABLE)?;
             let stored: Option<Checkpoint> = get(&table, CHECKPOINT)?;
             if stored.is_none_or(|s| s.last <= state.last) {

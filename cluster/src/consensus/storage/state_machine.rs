@@ -1,52 +1,52 @@
 //! The openraft state machine: the control log in memory, with checkpoints on disk.
 
+use super::durable::DurableLogId;
 use super::state_disk::{Checkpoint, StateDisk};
-use super::stored::Stored;
 use super::worker::Worker;
-use super::{Closed, Fatal, Watch, broken};
+use super::{Closed, FatalHandler, RaftObserver, storage_error};
 use crate::consensus::types::{
     Batch, Entry, LogId, Replies, SnapshotMeta, StorageError, StoredMembership, Types,
 };
+use coordination::control_log::{self, ControlLog};
+use domain::mutants::{Mutant, is_live};
 use openraft::storage::{RaftStateMachine, Snapshot};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
-use regions::control_log::{self, ControlLog};
 use std::io::Cursor;
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
-use threat::mutants::{Mutant, is_live};
 use tokio::sync::watch;
 
 /// The control log and its position in the Raft log.
 #[derive(Clone, Debug, Default)]
-pub(in crate::consensus) struct Applied {
+pub(in crate::consensus) struct AppliedState {
     pub log: ControlLog,
     pub last: Option<LogId>,
     membership: StoredMembership,
 }
 
 /// The number of entries in the checkpoint, or `None` after a disk failure.
-pub(in crate::consensus) type Durable = Option<u64>;
+pub(in crate::consensus) type CheckpointedCount = Option<u64>;
 
 struct Shared {
-    applied: RwLock<Applied>,
+    applied: RwLock<AppliedState>,
     /// The last applied index.
     index: watch::Sender<u64>,
     /// The last applied index with a watched command
-    /// ([`regions::control_log::Command::is_watched`]).
-    followed: watch::Sender<u64>,
-    durable: watch::Sender<Durable>,
+    /// ([`coordination::control_log::Command::is_watched`]).
+    watched: watch::Sender<u64>,
+    durable: watch::Sender<CheckpointedCount>,
     disk: Worker<StateDisk>,
     /// The log's durable position, beyond which nothing is applied. `None` in openraft's test
     /// suite, which applies entries without appending them.
-    stored: Option<Stored>,
-    watch: OnceLock<Arc<dyn Watch>>,
-    fatal: Fatal,
+    durable_log: Option<DurableLogId>,
+    observer: OnceLock<Arc<dyn RaftObserver>>,
+    fatal: FatalHandler,
 }
 
 /// A shared handle that applies entries and builds snapshots.
 #[derive(Clone)]
 pub(in crate::consensus) struct StateMachine(Arc<Shared>);
 
-fn count(last: Option<LogId>) -> u64 {
+fn entry_count(last: Option<LogId>) -> u64 {
     last.map_or(0, |l| l.index + 1)
 }
 
@@ -63,34 +63,34 @@ fn decode(bytes: &[u8]) -> store::Result<ControlLog> {
 impl StateMachine {
     pub(super) fn load(
         disk: Worker<StateDisk>,
-        stored: Option<Stored>,
-        fatal: Fatal,
+        durable_log: Option<DurableLogId>,
+        fatal: FatalHandler,
     ) -> store::Result<Self> {
         let Checkpoint { last, membership, log } = disk.disk().checkpoint()?.unwrap_or_default();
-        let applied = Applied { log: decode(&log)?, last, membership };
+        let applied = AppliedState { log: decode(&log)?, last, membership };
         Ok(Self(Arc::new(Shared {
             index: watch::Sender::new(last.map_or(0, |l| l.index)),
-            followed: watch::Sender::new(0),
-            durable: watch::Sender::new(Some(count(last))),
+            watched: watch::Sender::new(0),
+            durable: watch::Sender::new(Some(entry_count(last))),
             applied: RwLock::new(applied),
             disk,
-            stored,
-            watch: OnceLock::new(),
+            durable_log,
+            observer: OnceLock::new(),
             fatal,
         })))
     }
 
     /// Sets the observer. Only the first call has an effect.
-    pub fn watched_by(&self, watch: Arc<dyn Watch>) {
-        let _ = self.0.watch.set(watch);
+    pub fn set_observer(&self, observer: Arc<dyn RaftObserver>) {
+        let _ = self.0.observer.set(observer);
     }
 
-    pub fn watch(&self) -> Option<Arc<dyn Watch>> {
-        self.0.watch.get().cloned()
+    pub fn observer(&self) -> Option<Arc<dyn RaftObserver>> {
+        self.0.observer.get().cloned()
     }
 
     /// Subscribes to the number of checkpointed entries.
-    pub fn durable(&self) -> watch::Receiver<Durable> {
+    pub fn durable(&self) -> watch::Receiver<CheckpointedCount> {
         self.0.durable.subscribe()
     }
 
@@ -100,23 +100,23 @@ impl StateMachine {
     }
 
     /// Subscribes to the last applied index with a watched command.
-    pub fn followed(&self) -> watch::Receiver<u64> {
-        self.0.followed.subscribe()
+    pub fn watched(&self) -> watch::Receiver<u64> {
+        self.0.watched.subscribe()
     }
 
     /// Locks the applied state for reading. The guard blocks the state machine, so hold it briefly.
-    pub fn read(&self) -> RwLockReadGuard<'_, Applied> {
+    pub fn read(&self) -> RwLockReadGuard<'_, AppliedState> {
         // Only a panic while applying poisons the lock, and then openraft has stopped.
         self.0.applied.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn write(&self) -> RwLockWriteGuard<'_, Applied> {
+    fn write(&self) -> RwLockWriteGuard<'_, AppliedState> {
         self.0.applied.write().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Checkpoints the applied state if it has advanced.
     pub async fn checkpoint(&self) -> Result<(), StorageError> {
-        if Some(count(self.read().last)) <= *self.0.durable.borrow() {
+        if Some(entry_count(self.read().last)) <= *self.0.durable.borrow() {
             return Ok(());
         }
         let state = self.capture()?;
@@ -125,7 +125,7 @@ impl StateMachine {
 
     fn capture(&self) -> Result<Checkpoint, StorageError> {
         let applied = self.read();
-        let log = applied.log.encode().map_err(|e| broken(&e))?;
+        let log = applied.log.encode().map_err(|e| storage_error(&e))?;
         Ok(Checkpoint { last: applied.last, membership: applied.membership.clone(), log })
     }
 
@@ -134,20 +134,20 @@ impl StateMachine {
         state: Checkpoint,
         snapshot: Option<SnapshotMeta>,
     ) -> Result<(), StorageError> {
-        let (reached, level) = (count(state.last), self.read().log.level());
+        let (reached, level) = (entry_count(state.last), self.read().log.level());
         let job = move |disk: &StateDisk| disk.store(&state, level, snapshot.as_ref());
-        let stored = self.0.disk.run(job).await.map_err(|e| broken(&e))?;
+        let stored = self.0.disk.run(job).await.map_err(|e| storage_error(&e))?;
         if let Err(error) = stored {
             // Wake the waiters, which would otherwise hang.
             self.0.durable.send_replace(None);
-            return Err(self.0.fatal.tell(&error));
+            return Err(self.0.fatal.abort(&error));
         }
         self.0.durable.send_if_modified(|known| {
-            let more = known.is_some_and(|k| reached > k);
-            if more {
+            let advanced = known.is_some_and(|k| reached > k);
+            if advanced {
                 *known = Some(reached);
             }
-            more
+            advanced
         });
         Ok(())
     }
@@ -155,15 +155,15 @@ impl StateMachine {
 
 /// Returns whether an entry wakes watchers. Membership changes and a new leader's blank entry
 /// always do.
-fn is_followed(entry: &Entry) -> bool {
+fn is_watched(entry: &Entry) -> bool {
     match &entry.payload {
-        EntryPayload::Normal(batch) => batch.0.iter().any(|r| r.command.is_followed()),
+        EntryPayload::Normal(batch) => batch.0.iter().any(|r| r.command.is_watched()),
         EntryPayload::Blank | EntryPayload::Membership(_) => true,
     }
 }
 
-impl Applied {
-    fn apply(&mut self, entry: Entry, watch: Option<&Arc<dyn Watch>>) -> Replies {
+impl AppliedState {
+    fn apply(&mut self, entry: Entry, observer: Option<&Arc<dyn RaftObserver>>) -> Replies {
         let index = entry.log_id.index;
         self.last = Some(entry.log_id);
         let (requests, replies): (Batch, Replies) = match entry.payload {
@@ -177,8 +177,8 @@ impl Applied {
                 Default::default()
             }
         };
-        if let Some(watch) = watch {
-            watch.applied(index, &requests.0, &replies, &self.log);
+        if let Some(observer) = observer {
+            observer.on_applied(index, &requests.0, &replies, &self.log);
         }
         replies
     }
@@ -214,21 +214,21 @@ impl RaftStateMachine<Types> for StateMachine {
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
         if let Some(stored) =
-            self.0.stored.as_ref().filter(|_| !is_live(Mutant::AppliedBeforeStored))
+            self.0.durable_log.as_ref().filter(|_| !is_live(Mutant::AppliedBeforeStored))
             && !stored.wait(entries.last().map(|e| e.log_id)).await
         {
-            return Err(broken(&Closed));
+            return Err(storage_error(&Closed));
         }
-        let followed = entries.iter().rev().find(|e| is_followed(e)).map(|e| e.log_id.index);
+        let watched = entries.iter().rev().find(|e| is_watched(e)).map(|e| e.log_id.index);
         let (replies, last) = {
             let mut applied = self.write();
-            let watch = self.0.watch.get();
-            let replies = entries.into_iter().map(|e| applied.apply(e, watch)).collect();
+            let observer = self.0.observer.get();
+            let replies = entries.into_iter().map(|e| applied.apply(e, observer)).collect();
             (replies, applied.last)
         };
         self.0.index.send_replace(last.map_or(0, |l| l.index));
-        if let Some(index) = followed {
-            self.0.followed.send_replace(index);
+        if let Some(index) = watched {
+            self.0.watched.send_replace(index);
         }
         Ok(replies)
     }
@@ -247,24 +247,24 @@ impl RaftStateMachine<Types> for StateMachine {
         snapshot: Box<Cursor<Vec<u8>>>,
     ) -> Result<(), StorageError> {
         let bytes = snapshot.into_inner();
-        let log = decode(&bytes).map_err(|e| broken(&e))?;
+        let log = decode(&bytes).map_err(|e| storage_error(&e))?;
         let (last, membership) = (meta.last_log_id, meta.last_membership.clone());
         let state = Checkpoint { last, membership: membership.clone(), log: bytes };
         let index = last.map_or(0, |l| l.index);
-        if let Some(watch) = self.0.watch.get() {
-            watch.installed(index, &log);
+        if let Some(observer) = self.0.observer.get() {
+            observer.on_snapshot_installed(index, &log);
         }
         // Update memory first, so that a concurrent checkpoint captures the new state.
-        *self.write() = Applied { log, last, membership };
+        *self.write() = AppliedState { log, last, membership };
         self.store(state, Some(meta.clone())).await?;
         self.0.index.send_replace(index);
-        self.0.followed.send_replace(index);
+        self.0.watched.send_replace(index);
         Ok(())
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Types>>, StorageError> {
-        let read = self.0.disk.run(StateDisk::snapshot).await.map_err(|e| broken(&e))?;
-        let found = read.map_err(|e| self.0.fatal.tell(&e))?;
+        let read = self.0.disk.run(StateDisk::snapshot).await.map_err(|e| storage_error(&e))?;
+        let found = read.map_err(|e| self.0.fatal.abort(&e))?;
         Ok(found.map(|(meta, bytes)| Snapshot { meta, snapshot: Box::new(Cursor::new(bytes)) }))
     }
 }

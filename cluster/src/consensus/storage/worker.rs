@@ -9,7 +9,7 @@ type Job<D> = Box<dyn FnOnce(&D) + Send>;
 
 /// Capacity of the job queue. Checkpoints, snapshots and snapshot reads each have at most one job
 /// outstanding.
-const WAITING: usize = 8;
+const MAX_QUEUED_JOBS: usize = 8;
 
 /// A serial executor of jobs on one disk.
 pub(super) enum Worker<D> {
@@ -26,11 +26,11 @@ impl<D: Send + Sync + 'static> Worker<D> {
 
     pub fn thread(disk: D) -> Self {
         let disk = Arc::new(disk);
-        let (jobs, mut queue) = mpsc::channel::<Job<D>>(WAITING);
-        let its = Arc::clone(&disk);
+        let (jobs, mut queue) = mpsc::channel::<Job<D>>(MAX_QUEUED_JOBS);
+        let thread_disk = Arc::clone(&disk);
         thread::spawn(move || {
             while let Some(job) = queue.blocking_recv() {
-                job(&its);
+                job(&thread_disk);
             }
         });
         Self::Thread(jobs, disk)
@@ -51,13 +51,13 @@ impl<D: Send + Sync + 'static> Worker<D> {
         match self {
             Self::Inline(disk) => Ok(job(disk)),
             Self::Thread(jobs, _) => {
-                let (tell, told) = oneshot::channel();
+                let (result_tx, result_rx) = oneshot::channel();
                 let job: Job<D> = Box::new(move |disk| {
                     // The job runs even if the caller has given up.
-                    let _ = tell.send(job(disk));
+                    let _ = result_tx.send(job(disk));
                 });
                 jobs.send(job).await.map_err(|_| Closed)?;
-                told.await.map_err(|_| Closed)
+                result_rx.await.map_err(|_| Closed)
             }
         }
     }

@@ -1,7 +1,7 @@
 //! A single-threaded Raft cluster with virtual time and simulated disks.
 
 use crate::consensus::*;
-use regions::control_log::{Client, Command, ControlLog, Reply, Request};
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use store::sim::SimDisk;
 use tokio::sync::Mutex;
 use tokio::time::sleep;
 
-pub const WITHIN: Duration = Duration::from_millis(1_500);
+pub const TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// Runs a seeded test in virtual time.
 pub fn simulate<F: Future<Output = ()>>(seed: u64, test: F) {
@@ -42,13 +42,13 @@ impl World {
     /// Like [`Self::new`], but log writes take up to `sync`.
     pub async fn with_disks(seed: u64, voters: u64, snapshot_every: u64, sync: Duration) -> Self {
         let net = MemoryNet::new(seed);
-        net.weather(0.0, Duration::from_millis(4));
+        net.set_faults(0.0, Duration::from_millis(4));
         let world = Self { net, hosts: Arc::default(), snapshot_every, sync };
         for id in 1..=voters {
             world.add(id, seed).await;
         }
         let voters = (1..=voters).map(|id| (id, format!("n{id}"))).collect();
-        world.node(1).await.unwrap().found(voters).await.unwrap();
+        world.node(1).await.unwrap().bootstrap(voters).await.unwrap();
         world.leader().await;
         world
     }
@@ -63,12 +63,16 @@ impl World {
         let mut hosts = self.hosts.lock().await;
         let host = hosts.get_mut(&id).unwrap();
         let disks = host.disks.each_ref().map(SimDisk::backend);
-        let fatal = Fatal::new(|_| {});
-        let storage = Storage::with_backends(disks, self.sync, fatal).unwrap();
+        let fatal = FatalHandler::new(|_| {});
+        let storage = ConsensusStorage::with_backends(disks, self.sync, fatal).unwrap();
         let snapshot_every = self.snapshot_every;
-        let options = Options { snapshot_every, entries_kept: 5, ..Options::new(id, Profile::LAN) };
-        let node = Consensus::start(options, storage, self.net.wire(id)).await.unwrap();
-        self.net.connect(id, node.responder());
+        let options = ConsensusConfig {
+            snapshot_every,
+            retained_entries: 5,
+            ..ConsensusConfig::new(id, TimingProfile::LAN)
+        };
+        let node = Consensus::start(options, storage, self.net.transport(id)).await.unwrap();
+        self.net.connect(id, node.handler());
         host.node = Some(Arc::new(node));
     }
 
@@ -79,7 +83,7 @@ impl World {
         let host = hosts.get_mut(&id).unwrap();
         host.disks.iter().for_each(SimDisk::power_cut);
         if let Some(node) = host.node.take() {
-            let _ = tokio::time::timeout(WITHIN, node.abandon()).await;
+            let _ = tokio::time::timeout(TIMEOUT, node.crash()).await;
         }
     }
 
@@ -95,7 +99,7 @@ impl World {
     pub async fn leader(&self) -> Arc<Consensus> {
         for _ in 0..600 {
             for node in self.nodes().await {
-                if node.read_linearizable(WITHIN, |_| ()).await.is_ok() {
+                if node.read_linearizable(TIMEOUT, |_| ()).await.is_ok() {
                     return node;
                 }
             }
@@ -105,11 +109,11 @@ impl World {
     }
 
     /// Retries a request on each node in turn until one replies.
-    pub async fn ask(&self, client: Client, sequence: u64, command: Command) -> Reply {
-        let request = Request { client, sequence, command };
+    pub async fn propose(&self, client: Client, sequence: u64, command: Command) -> CommandReply {
+        let request = CommandRequest { client, sequence, command };
         for _ in 0..400 {
             for node in self.nodes().await {
-                match node.propose(request.clone(), WITHIN).await {
+                match node.propose(request.clone(), TIMEOUT).await {
                     Ok(reply) => return reply,
                     Err(Error::NotLeader { .. } | Error::Timeout | Error::Stopped) => {}
                     Err(other) => panic!("{other}"),
@@ -137,7 +141,7 @@ impl World {
     }
 
     /// Creates a region, an admitted node and one workload per client.
-    pub async fn furnish(&self, clients: u32) {
+    pub async fn populate(&self, clients: u32) {
         let (region, name) = ("a", "n1");
         let mut commands = vec![
             Command::AddRegion { region: region.into() },
@@ -157,7 +161,7 @@ impl World {
             failover: region.into(),
         }));
         for (command, sequence) in commands.into_iter().zip(1..) {
-            assert_eq!(self.ask(client(99), sequence, command).await, Reply::Done);
+            assert_eq!(self.propose(client(99), sequence, command).await, CommandReply::Done);
         }
     }
 }

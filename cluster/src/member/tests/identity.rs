@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::BoxFuture;
-use crate::fabric::{Answer, Caller, Error as LinkError, Gate, Lane};
+use crate::transport::{Caller, Error as LinkError, Lane, RequestHandler, TransportServer};
 use openraft::Vote;
 use openraft::raft::VoteRequest;
 use std::sync::atomic::AtomicUsize;
@@ -10,28 +10,28 @@ use std::sync::atomic::AtomicUsize;
 const LANES: [Lane; 5] = [Lane::Control, Lane::Raft, Lane::Gossip, Lane::Data, Lane::Bulk];
 
 /// Returns a request that would change state if the lane accepted it.
-fn harm(lane: Lane) -> Vec<u8> {
+fn mutating_request(lane: Lane) -> Vec<u8> {
     match lane {
         Lane::Control => {
             let client = Client { opened: 0, nonce: 77 };
-            let request = Box::new(Request { client, sequence: 1, command: flag("forged") });
+            let request = Box::new(CommandRequest { client, sequence: 1, command: flag("forged") });
             control::encode(&ControlRequest::Propose(request)).unwrap()
         }
         Lane::Raft => {
             let request = VoteRequest::<u64>::new(Vote::new(1_000, 2), None);
-            threat::codec::encode(1, &(1u32, request)).unwrap()
+            domain::codec::encode(1, &(1u32, request)).unwrap()
         }
         _ => vec![1; 9],
     }
 }
 
 /// Sends a request on each lane and returns the rejection reasons.
-async fn refused_on_each(world: &World, identity: &Identity, id: u64, at: &str) -> Vec<String> {
-    let fabric = world.fabric(identity);
-    fabric.is_node(id);
+async fn rejections_per_lane(world: &World, identity: &Identity, id: u64, at: &str) -> Vec<String> {
+    let transport = world.transport(identity);
+    transport.set_node_id(id);
     let mut reasons = Vec::new();
     for lane in LANES {
-        match fabric.ask(at, 0, lane, harm(lane), LONG).await {
+        match transport.call(at, 0, lane, mutating_request(lane), TIMEOUT).await {
             Err(LinkError::Refused(reason)) => reasons.push(reason),
             other => panic!("{identity} as node {id} on {lane:?}: {other:?}"),
         }
@@ -45,7 +45,7 @@ fn node(region: &str, name: &str) -> Identity {
 
 async fn three(world: &World) -> [Member; 3] {
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     let us = world.join("us-1", "eu-1").await;
     let ap = world.join("ap-1", "eu-1").await;
     until("three vote", || eu.status().voters.len() == 3).await;
@@ -53,11 +53,13 @@ async fn three(world: &World) -> [Member; 3] {
 }
 
 async fn propose(world: &World, to: &str, command: Command) -> ControlResponse {
-    let request = Request { client: Client { opened: 0, nonce: 5 }, sequence: 0, command };
-    let opened = world.ask(&[to], ControlRequest::Status { digest: false }).await;
+    let request = CommandRequest { client: Client { opened: 0, nonce: 5 }, sequence: 0, command };
+    let opened = world.call_leader(&[to], ControlRequest::Status { digest: false }).await;
     let ControlResponse::Status(status) = opened else { panic!("{opened:?}") };
     let client = Client { opened: status.applied, ..request.client };
-    world.ask(&[to], ControlRequest::Propose(Box::new(Request { client, ..request }))).await
+    world
+        .call_leader(&[to], ControlRequest::Propose(Box::new(CommandRequest { client, ..request })))
+        .await
 }
 
 fn bar(name: &str, operator: bool) -> Command {
@@ -69,109 +71,115 @@ fn unbar(name: &str, operator: bool) -> Command {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_forged_id_is_refused_on_each_lane_and_changes_nothing() {
+async fn forged_id_is_rejected_on_every_lane() {
     let world = World::new();
     let [eu, us, _ap] = three(&world).await;
     let before = eu.status();
     // A wrong name, a wrong region, and the right name with another node's id.
-    for (who, id) in [(node("us", "us-9"), 2), (node("eu", "us-1"), 2), (node("us", "us-1"), 1)] {
-        let reasons = refused_on_each(&world, &who, id, "eu-1").await;
-        let whose = if id == 2 { "us-1 in us" } else { "eu-1 in eu" };
-        assert!(reasons.iter().all(|r| r.contains(whose)), "{reasons:?}");
+    for (identity, id) in
+        [(node("us", "us-9"), 2), (node("eu", "us-1"), 2), (node("us", "us-1"), 1)]
+    {
+        let reasons = rejections_per_lane(&world, &identity, id, "eu-1").await;
+        let owner = if id == 2 { "us-1 in us" } else { "eu-1 in eu" };
+        assert!(reasons.iter().all(|r| r.contains(owner)), "{reasons:?}");
     }
     let after = eu.status();
     assert_eq!(after.connections.refused, before.connections.refused + 15);
     assert_eq!(after.term, before.term);
     assert!(!eu.read(|log| log.settings().flags().contains_key("forged")).1);
     // A member that impersonates another over its own connection.
-    let member = world.fabric(&node("us", "us-1"));
-    member.is_node(2);
+    let member = world.transport(&node("us", "us-1"));
+    member.set_node_id(2);
     let arrive =
         ControlRequest::Arrive { id: 3, address: "x".into(), incarnation: 99, votes: true };
-    let told = control::ask(&member, "eu-1", &arrive, LONG).await.unwrap();
+    let response = control::call(&member, "eu-1", &arrive, TIMEOUT).await.unwrap();
     assert!(
-        matches!(&told, ControlResponse::Refused(r) if r.contains("cannot arrive as 3")),
-        "{told:?}"
+        matches!(&response, ControlResponse::Refused(r) if r.contains("cannot arrive as 3")),
+        "{response:?}"
     );
     let other = VoteRequest::<u64>::new(Vote::new(1_000, 3), None);
-    let other = threat::codec::encode(1, &(1u32, other)).unwrap();
-    assert!(member.ask("eu-1", 1, Lane::Raft, other, LONG).await.unwrap().is_empty());
+    let other = domain::codec::encode(1, &(1u32, other)).unwrap();
+    assert!(member.call("eu-1", 1, Lane::Raft, other, TIMEOUT).await.unwrap().is_empty());
     assert_eq!(eu.status().term, before.term);
     // An unknown node may only request to join.
-    let stranger = world.fabric(&node("us", "us-9"));
-    let told = stranger.ask("eu-1", 0, Lane::Control, harm(Lane::Control), LONG).await.unwrap();
-    let told: ControlResponse = control::decode(&told).unwrap();
+    let unknown_node = world.transport(&node("us", "us-9"));
+    let response = unknown_node
+        .call("eu-1", 0, Lane::Control, mutating_request(Lane::Control), TIMEOUT)
+        .await
+        .unwrap();
+    let response: ControlResponse = control::decode(&response).unwrap();
     assert!(
-        matches!(&told, ControlResponse::Refused(r) if r.contains("is no member here")),
-        "{told:?}"
+        matches!(&response, ControlResponse::Refused(r) if r.contains("is no member here")),
+        "{response:?}"
     );
-    assert_eq!(us.propose(flag("honest")).await.unwrap(), Reply::Done);
+    assert_eq!(us.propose(flag("honest")).await.unwrap(), CommandReply::Done);
 }
 
 /// A handler that counts its requests.
 #[derive(Default)]
 struct Counting(AtomicUsize);
 
-impl Answer for Counting {
-    fn answer<'a>(&'a self, _: &'a Caller, _: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+impl RequestHandler for Counting {
+    fn handle_request<'a>(&'a self, _: &'a Caller, _: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
         self.0.fetch_add(1, Ordering::SeqCst);
         Box::pin(std::future::ready(Vec::new()))
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_answers_in_the_place_of_a_member_is_asked_nothing() {
+async fn impostor_at_member_address_gets_no_requests() {
     let world = World::new();
     let [eu, us, _ap] = three(&world).await;
     us.shutdown().await.unwrap();
-    let imposter = world.fabric(&node("us", "us-9"));
-    imposter.is_node(2);
-    let asked = Arc::new(Counting::default());
-    let gate = Gate::open(&imposter, Box::new(world.listen("us-1")), asked.clone());
+    let imposter = world.transport(&node("us", "us-9"));
+    imposter.set_node_id(2);
+    let requests = Arc::new(Counting::default());
+    let server =
+        TransportServer::start(&imposter, Box::new(world.listen("us-1")), requests.clone());
     until("it is found out", || {
-        let trouble = eu.status().threats.peers.remove(&2).and_then(|peer| peer.trouble);
+        let trouble = eu.status().threats.peers.remove(&2).and_then(|peer| peer.error);
         trouble.is_some_and(|t| t.contains("not listened to") && t.contains("us-1 in us"))
     })
     .await;
-    assert!(gate.counts().greeted > 0);
-    assert_eq!(asked.0.load(Ordering::SeqCst), 0);
+    assert!(server.stats().established > 0);
+    assert_eq!(requests.0.load(Ordering::SeqCst), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_was_removed_is_refused_under_its_former_id() {
+async fn removed_node_is_rejected_under_old_id() {
     let world = World::new();
     let [eu, us, _ap] = three(&world).await;
     us.shutdown().await.unwrap();
-    removed(&world, &eu).await;
-    let reasons = refused_on_each(&world, &node("us", "us-1"), 2, "eu-1").await;
+    remove_us_1(&world, &eu).await;
+    let reasons = rejections_per_lane(&world, &node("us", "us-1"), 2, "eu-1").await;
     assert!(reasons.iter().all(|r| r.contains("removed for good")), "{reasons:?}");
     // A removed node that returns gets an explanation.
-    let fabric = world.fabric(&node("us", "us-1"));
-    fabric.is_node(2);
-    let (to, asked) = (["eu-1".into(), "ap-1".into()], ControlRequest::Status { digest: false });
-    let told = control::ask_leader(&fabric, &to, &asked, Duration::from_secs(1)).await;
-    let told = told.unwrap_err().to_string();
-    assert!(told.contains("delete the folder of its state"), "{told}");
+    let transport = world.transport(&node("us", "us-1"));
+    transport.set_node_id(2);
+    let (to, request) = (["eu-1".into(), "ap-1".into()], ControlRequest::Status { digest: false });
+    let response = control::call_leader(&transport, &to, &request, Duration::from_secs(1)).await;
+    let response = response.unwrap_err().to_string();
+    assert!(response.contains("delete the folder of its state"), "{response}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_name_that_is_barred_gets_nothing_until_that_is_lifted() {
+async fn barred_node_is_rejected_until_unbarred() {
     let world = World::new();
     let [eu, us, _ap] = three(&world).await;
     assert!(matches!(
         propose(&world, "eu-1", bar("us-1", false)).await,
-        ControlResponse::Reply(Reply::Done)
+        ControlResponse::Reply(CommandReply::Done)
     ));
     // Both new and existing connections are rejected.
-    let reasons = refused_on_each(&world, &node("us", "us-1"), 2, "eu-1").await;
+    let reasons = rejections_per_lane(&world, &node("us", "us-1"), 2, "eu-1").await;
     assert!(reasons.iter().all(|r| r.contains("cluster unbar us-1")), "{reasons:?}");
     assert!(us.propose(flag("barred")).await.is_err());
     assert!(!eu.read(|log| log.settings().flags().contains_key("barred")).1);
     // Barring a second of three voters would destroy the quorum.
-    let told = propose(&world, "eu-1", bar("ap-1", false)).await;
+    let response = propose(&world, "eu-1", bar("ap-1", false)).await;
     assert!(
-        matches!(&told, ControlResponse::Refused(r) if r.contains("1 of 3 voters")),
-        "{told:?}"
+        matches!(&response, ControlResponse::Refused(r) if r.contains("1 of 3 voters")),
+        "{response:?}"
     );
     assert!(matches!(
         propose(&world, "eu-1", unbar("us-1", false)).await,
@@ -180,15 +188,15 @@ async fn a_name_that_is_barred_gets_nothing_until_that_is_lifted() {
     until("it goes on as who it was", || us.status().digest == eu.status().digest).await;
     // After removal, the certificate allows rejoining only once the bar is lifted.
     propose(&world, "eu-1", bar("us-1", false)).await;
-    removed(&world, &eu).await;
+    remove_us_1(&world, &eu).await;
     us.shutdown().await.unwrap();
     std::fs::remove_dir_all(world.path("us-1")).unwrap();
-    let again = world.fabric(&node("us", "us-1"));
+    let again = world.transport(&node("us", "us-1"));
     let soon = Duration::from_secs(1);
-    let refused = ask_for_id(&again, &["eu-1".into()], "us-1", soon).await.unwrap_err();
+    let refused = reserve_node_id(&again, &["eu-1".into()], "us-1", soon).await.unwrap_err();
     assert!(refused.to_string().contains("us-1 is barred"), "{refused}");
     let ControlResponse::Barred(nodes, operators) =
-        world.ask(&["eu-1"], ControlRequest::Barred).await
+        world.call_leader(&["eu-1"], ControlRequest::Barred).await
     else {
         panic!("no list")
     };
@@ -199,47 +207,51 @@ async fn a_name_that_is_barred_gets_nothing_until_that_is_lifted() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_operator_that_is_barred_asks_nothing_more() {
+async fn barred_operator_is_rejected_until_unbarred() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
-    timeout(LONG, eu.admitted()).await.unwrap();
-    let ann = world.fabric(&Identity::operator("acme", "ann").unwrap());
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
+    let ann = world.transport(&Identity::operator("acme", "ann").unwrap());
     assert!(
-        control::ask(&ann, "eu-1", &ControlRequest::Status { digest: false }, LONG).await.is_ok()
+        control::call(&ann, "eu-1", &ControlRequest::Status { digest: false }, TIMEOUT)
+            .await
+            .is_ok()
     );
     assert!(matches!(
         propose(&world, "eu-1", bar("ann", true)).await,
-        ControlResponse::Reply(Reply::Done)
+        ControlResponse::Reply(CommandReply::Done)
     ));
     // Rejected on both the existing connection and a new one.
     for _ in 0..2 {
         let refused =
-            control::ask(&ann, "eu-1", &ControlRequest::Status { digest: false }, LONG).await;
+            control::call(&ann, "eu-1", &ControlRequest::Status { digest: false }, TIMEOUT).await;
         assert!(refused.is_err(), "{refused:?}");
     }
-    let data = ann.ask("eu-1", 0, Lane::Data, vec![1], LONG).await;
+    let data = ann.call("eu-1", 0, Lane::Data, vec![1], TIMEOUT).await;
     assert!(matches!(&data, Err(LinkError::Refused(r)) if r.contains("--operator")), "{data:?}");
     propose(&world, "eu-1", unbar("ann", true)).await;
     until_async(|| async {
-        control::ask(&ann, "eu-1", &ControlRequest::Status { digest: false }, LONG).await.is_ok()
+        control::call(&ann, "eu-1", &ControlRequest::Status { digest: false }, TIMEOUT)
+            .await
+            .is_ok()
     })
     .await;
 }
 
 /// Removes `us-1`, with retries because draining it can exceed one request's timeout.
-async fn removed(world: &World, eu: &Member) {
+async fn remove_us_1(world: &World, eu: &Member) {
     until_async(|| async {
-        let _ = world.ask(&["eu-1", "ap-1"], ControlRequest::Remove("us-1".into())).await;
+        let _ = world.call_leader(&["eu-1", "ap-1"], ControlRequest::Remove("us-1".into())).await;
         eu.status().members.values().all(|m| m.name != "us-1")
     })
     .await;
 }
 
 /// Polls an async condition, to ride out the reconnect backoff.
-async fn until_async<F: Future<Output = bool>>(mut holds: impl FnMut() -> F) {
+async fn until_async<F: Future<Output = bool>>(mut condition: impl FnMut() -> F) {
     let since = Instant::now();
-    while !holds().await {
-        assert!(since.elapsed() < LONG, "it does not come about");
+    while !condition().await {
+        assert!(since.elapsed() < TIMEOUT, "it does not come about");
         sleep(Duration::from_millis(10)).await;
     }
 }

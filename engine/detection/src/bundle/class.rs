@@ -1,30 +1,30 @@
 //! Serialization and validation of one event class in a bundle.
 
-use super::{Artifact, ClassModels, Error, Reference};
+use super::{Artifact, ClassModels, Error, ReferenceSet};
 use crate::blend::Blend;
 use crate::calibration::Calibrator;
 use crate::encoder::Encoder;
 use crate::schema::Schema;
+use domain::{DetectorKind, EntityId, EventClass, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use threat::{DetectorKind, EntityId, EventClass, Timestamp};
 
 /// The serialized form of one class.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Stored {
+pub(super) struct StoredClass {
     schema: Schema,
     encoder: Encoder,
     voters: [DetectorKind; 3],
     models: Vec<(Artifact, Calibrator)>,
     ensemble: Blend,
-    reference: Reference,
+    reference: ReferenceSet,
     rows: u64,
     window: (Timestamp, Timestamp),
 }
 
 impl ClassModels {
-    pub(super) fn store(&self, class: EventClass, seed: u64) -> Result<Stored, Error> {
+    pub(super) fn to_stored(&self, class: EventClass, seed: u64) -> Result<StoredClass, Error> {
         let schema_hash = self.schema.hash();
         let models = self.models.iter().map(|(kind, model, calibrator)| {
             let (class, detector) = (class.name(), kind.name());
@@ -33,7 +33,7 @@ impl ClassModels {
             let format = bytes.first().copied();
             let artifact = Artifact {
                 kind: *kind,
-                format: format.ok_or(Error::Unknown { class, detector, format: 0 })?,
+                format: format.ok_or(Error::UnknownDetector { class, detector, format: 0 })?,
                 schema_hash,
                 hash: *blake3::hash(&bytes).as_bytes(),
                 bytes,
@@ -44,7 +44,7 @@ impl ClassModels {
             };
             Ok((artifact, calibrator.clone()))
         });
-        Ok(Stored {
+        Ok(StoredClass {
             schema: self.schema.as_ref().clone(),
             encoder: self.encoder.clone(),
             voters: self.voters,
@@ -56,9 +56,9 @@ impl ClassModels {
         })
     }
 
-    pub(super) fn load(
+    pub(super) fn from_stored(
         class: EventClass,
-        stored: Stored,
+        stored: StoredClass,
         seed: u64,
         entities: BTreeSet<EntityId>,
     ) -> Result<Self, Error> {
@@ -91,35 +91,35 @@ impl ClassModels {
     }
 
     /// Checks that the components of the class are consistent.
-    pub(super) fn check(&self, class: EventClass) -> Result<(), Error> {
-        let refuse =
+    pub(super) fn validate(&self, class: EventClass) -> Result<(), Error> {
+        let reject =
             |reason: &str| Err(Error::Class { class: class.name(), reason: reason.to_owned() });
-        if !self.encoder.fits(&self.schema) {
-            return refuse("the encoder has other columns than the schema");
+        if !self.encoder.is_compatible(&self.schema) {
+            return reject("the encoder has other columns than the schema");
         }
         if let Some(problem) = self.ensemble.problem() {
-            return refuse(problem);
+            return reject(problem);
         }
         let [a, b, c] = self.voters;
         if a == b || b == c || a == c {
-            return refuse("a voter is named twice");
+            return reject("a voter is named twice");
         }
         if !self.models.is_sorted_by(|a, b| a.0 < b.0) {
-            return refuse("the models are not in catalogue order");
+            return reject("the models are not in catalogue order");
         }
         if self.models.iter().any(|(kind, model, _)| model.kind() != *kind) {
-            return refuse("a model is of another kind than its place says");
+            return reject("a model is of another kind than its place says");
         }
         if self.metrics.keys().any(|k| self.models.iter().all(|m| m.0 != *k)) {
-            return refuse("a metric is of no model");
+            return reject("a metric is of no model");
         }
         if self.metrics.values().flat_map(|m| m.values()).any(|v| !v.is_finite()) {
-            return refuse("a metric is no number");
+            return reject("a metric is no number");
         }
         if self.window.0 > self.window.1 {
-            return refuse("the training window ends before it begins");
+            return reject("the training window ends before it begins");
         }
-        self.reference.check(self).or_else(|reason| refuse(&reason))
+        self.reference.validate(self).or_else(|reason| reject(&reason))
     }
 
     /// Re-scores the reference rows and compares the scores bit for bit.
@@ -133,12 +133,12 @@ impl ClassModels {
             let expected = self.reference.expected.get(kind).map_or(&[][..], Vec::as_slice);
             let differs = (0..got.len()).find(|&row| expected.get(row) != Some(&got[row]));
             if let Some(row) = differs {
-                let words = |bits: Option<&Option<u32>>| match bits {
+                let describe = |bits: Option<&Option<u32>>| match bits {
                     Some(Some(bits)) => format!("{} ({bits:#010x})", f32::from_bits(*bits)),
                     Some(None) => "abstained".to_owned(),
                     None => "nothing".to_owned(),
                 };
-                let (expected, got) = (words(expected.get(row)), words(got.get(row)));
+                let (expected, got) = (describe(expected.get(row)), describe(got.get(row)));
                 return Err(Error::SelfTest { class, detector, row, expected, got });
             }
         }

@@ -6,11 +6,11 @@ use crate::calibration::Calibrator;
 use crate::detector::{Error, Model, RowScore};
 use crate::encoder::Encoder;
 use crate::schema::Schema;
+use domain::{DetectorKind, EntityId, Timestamp};
 use ndarray::Array2;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::{DetectorKind, EntityId, Timestamp};
 
 /// Number of reference rows per class. Enough for a wrong operation to change some bit, and few
 /// enough for the self-test of all classes to take milliseconds.
@@ -33,13 +33,13 @@ pub struct ReferenceRow {
 /// Self-test rows in event order, with the bit pattern of each model's score (`None` if it
 /// abstains).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Reference {
+pub struct ReferenceSet {
     pub rows: Vec<ReferenceRow>,
     /// Expected score bits per model and row, from a fresh scorer.
     pub expected: BTreeMap<DetectorKind, Vec<Option<u32>>>,
 }
 
-impl Reference {
+impl ReferenceSet {
     /// Takes up to [`REFERENCE_ROWS`] evenly spaced rows of `block`, in order, and records the
     /// models' scores for them. The block's `encoded` columns are ignored.
     pub fn record(
@@ -68,7 +68,7 @@ impl Reference {
     ///
     /// # Errors
     /// Fails if the model rejects the rows.
-    pub fn renew(
+    pub fn update_expected(
         &mut self,
         kind: DetectorKind,
         (schema, encoder): (&Arc<Schema>, &Encoder),
@@ -114,7 +114,7 @@ impl Reference {
     }
 
     /// Checks that the rows and expected scores have the shapes that `class` requires.
-    pub(super) fn check(&self, class: &ClassModels) -> Result<(), String> {
+    pub(super) fn validate(&self, class: &ClassModels) -> Result<(), String> {
         let schema = &class.schema;
         let fits = |r: &ReferenceRow| {
             r.raw.len() == schema.numeric.len()

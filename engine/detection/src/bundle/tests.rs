@@ -1,13 +1,13 @@
 use super::*;
 use crate::blend::{Blend, Tails};
 use crate::block::Block;
-use crate::calibration::CALIBRATION_ROWS;
+use crate::calibration::MIN_CALIBRATION_ROWS;
 use crate::detector::TrainOptions;
 use crate::detectors::{forest, neighbours, tests as shared};
+use domain::entropy::Rng;
 use ndarray::Array2;
 use proptest::prelude::{any, prop, prop_assert, proptest};
 use std::sync::OnceLock;
-use threat::entropy::Rng;
 
 const SEED: u64 = 3;
 
@@ -34,16 +34,16 @@ fn class() -> ClassModels {
         .collect();
     let (forest, near) = (DetectorKind::Forest, DetectorKind::Neighbours);
     let tails = |i| Tails { voters: vec![(forest, i as f32 / 20.0), (near, 9.0)], labelled: None };
-    let said: Vec<Tails> = (0..CALIBRATION_ROWS).map(tails).collect();
+    let held_out_tails: Vec<Tails> = (0..MIN_CALIBRATION_ROWS).map(tails).collect();
     let auc = BTreeMap::from([("auc".to_owned(), 0.97)]);
     ClassModels {
         schema: Arc::clone(&train.schema),
-        reference: Reference::record(&held_out, &encoder, &models).unwrap(),
+        reference: ReferenceSet::record(&held_out, &encoder, &models).unwrap(),
         encoder,
         voters: [DetectorKind::Forest, DetectorKind::Bayes, DetectorKind::Neighbours],
         metrics: BTreeMap::from([(DetectorKind::Forest, auc)]),
         models,
-        ensemble: Blend::fit(vec![(forest, 1.0)], 0.0, &said).unwrap(),
+        ensemble: Blend::fit(vec![(forest, 1.0)], 0.0, &held_out_tails).unwrap(),
         rows: train.len() as u64,
         window: (train.time[0], train.time[299]),
         entities: BTreeSet::new(),
@@ -61,34 +61,38 @@ fn bytes() -> &'static [u8] {
 }
 
 #[test]
-fn a_bundle_comes_back_whole() {
-    let (made, back) = (bundle(), Bundle::decode(bytes()).unwrap());
-    assert_eq!((back.version, back.seed, back.hash), (4, SEED, made.hash));
-    assert_eq!(back.created_from, "300 rows of a test");
-    assert_eq!(back.id().to_le_bytes(), back.hash[..8]);
-    assert_eq!(back.encode().unwrap(), bytes());
-    let (was, is) = (&made.classes[&EventClass::Flow], &back.classes[&EventClass::Flow]);
-    assert_eq!((&is.encoder, &is.metrics), (&was.encoder, &was.metrics));
-    assert_eq!((&is.reference, &is.ensemble), (&was.reference, &was.ensemble));
-    assert_eq!((is.rows, is.window, is.voters), (was.rows, was.window, was.voters));
-    assert_eq!(is.reference.rows.len(), 50);
+fn bundle_round_trips() {
+    let (original, decoded) = (bundle(), Bundle::decode(bytes()).unwrap());
+    assert_eq!((decoded.version, decoded.seed, decoded.hash), (4, SEED, original.hash));
+    assert_eq!(decoded.created_from, "300 rows of a test");
+    assert_eq!(decoded.id().to_le_bytes(), decoded.hash[..8]);
+    assert_eq!(decoded.encode().unwrap(), bytes());
+    let (expected, actual) =
+        (&original.classes[&EventClass::Flow], &decoded.classes[&EventClass::Flow]);
+    assert_eq!((&actual.encoder, &actual.metrics), (&expected.encoder, &expected.metrics));
+    assert_eq!((&actual.reference, &actual.ensemble), (&expected.reference, &expected.ensemble));
     assert_eq!(
-        is.model(DetectorKind::Forest).unwrap().1,
-        was.model(DetectorKind::Forest).unwrap().1
+        (actual.rows, actual.window, actual.voters),
+        (expected.rows, expected.window, expected.voters)
     );
-    assert!(is.model(DetectorKind::Bayes).is_none());
+    assert_eq!(actual.reference.rows.len(), 50);
+    assert_eq!(
+        actual.model(DetectorKind::Forest).unwrap().1,
+        expected.model(DetectorKind::Forest).unwrap().1
+    );
+    assert!(actual.model(DetectorKind::Bayes).is_none());
     println!("bundle of two classes: {} bytes", bytes().len());
 }
 
 #[test]
-fn an_entity_is_new_only_where_every_class_names_its_own() {
+fn entity_is_unseen_only_if_every_class_lists_entities() {
     let mut classes = bundle().classes;
     for (class, id, new) in [(EventClass::Flow, 1, false), (EventClass::Generic, 2, true)] {
         classes.get_mut(&class).unwrap().entities.insert(EntityId(id));
         let bytes = Bundle::new(1, SEED, "", classes.clone()).unwrap().encode().unwrap();
-        let back = Bundle::decode(&bytes).unwrap();
-        assert_eq!(back.encode().unwrap(), bytes);
-        assert_eq!([1, 2, 3].map(|id| back.is_new(EntityId(id))), [false, false, new]);
+        let decoded = Bundle::decode(&bytes).unwrap();
+        assert_eq!(decoded.encode().unwrap(), bytes);
+        assert_eq!([1, 2, 3].map(|id| decoded.is_unseen_entity(EntityId(id))), [false, false, new]);
     }
 }
 
@@ -100,7 +104,7 @@ const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/bundle-1
 /// write_golden`.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a golden file is read by its test")]
-fn a_stored_bundle_still_loads_and_scores_the_same() {
+fn golden_bundle_loads_with_identical_scores() {
     let golden = std::fs::read(GOLDEN).unwrap();
     let bundle = Bundle::decode(&golden).unwrap();
     assert_eq!(bundle.encode().unwrap(), golden);
@@ -118,12 +122,12 @@ fn write_golden() {
 }
 
 #[test]
-fn training_twice_gives_equal_bytes() {
+fn training_is_deterministic() {
     assert_eq!(bundle().encode().unwrap(), bytes());
 }
 
 #[test]
-fn every_altered_byte_of_the_head_and_any_cut_is_refused() {
+fn corrupt_header_or_wrong_length_is_rejected() {
     for at in 0..64 {
         for bit in 0..8 {
             let mut altered = bytes().to_vec();
@@ -141,7 +145,7 @@ fn every_altered_byte_of_the_head_and_any_cut_is_refused() {
 
 proptest! {
     #[test]
-    fn any_altered_byte_is_refused(at in any::<prop::sample::Index>(), change in 1u8..) {
+    fn any_altered_byte_is_rejected(at in any::<prop::sample::Index>(), change in 1u8..) {
         let mut altered = bytes().to_vec();
         let at = at.index(altered.len());
         altered[at] ^= change;
@@ -150,17 +154,17 @@ proptest! {
 }
 
 /// Returns a bundle with altered content and a matching hash.
-fn resealed(change: impl FnOnce(&mut Stored)) -> Vec<u8> {
-    let sealed: Sealed = codec::decode(FORMAT, bytes()).unwrap();
-    let mut stored: Stored = codec::decode(FORMAT, &sealed.content).unwrap();
+fn resealed(change: impl FnOnce(&mut BundleContent)) -> Vec<u8> {
+    let sealed: SealedBundle = codec::decode(FORMAT, bytes()).unwrap();
+    let mut stored: BundleContent = codec::decode(FORMAT, &sealed.content).unwrap();
     change(&mut stored);
     let content = codec::encode(FORMAT, &stored).unwrap();
     let hash = *blake3::hash(&content).as_bytes();
-    codec::encode(FORMAT, &Sealed { hash, content }).unwrap()
+    codec::encode(FORMAT, &SealedBundle { hash, content }).unwrap()
 }
 
 /// Alters the flow class and returns the validation error.
-fn refusal(change: impl FnOnce(&mut ClassModels)) -> String {
+fn validation_error(change: impl FnOnce(&mut ClassModels)) -> String {
     let mut class = class();
     change(&mut class);
     let classes = BTreeMap::from([(EventClass::Flow, class)]);
@@ -168,42 +172,42 @@ fn refusal(change: impl FnOnce(&mut ClassModels)) -> String {
 }
 
 #[test]
-fn a_self_test_that_differs_names_class_detector_and_row() {
-    let reason = refusal(|c| {
+fn self_test_failure_names_class_detector_and_row() {
+    let reason = validation_error(|c| {
         let scores = c.reference.expected.get_mut(&DetectorKind::Neighbours).unwrap();
         scores[7] = scores[7].map(|bits| bits ^ 1);
     });
     assert!(reason.starts_with("class flow, detector neighbours: reference row 7 "), "{reason}");
-    let abstained = refusal(|c| {
+    let abstained = validation_error(|c| {
         c.reference.expected.get_mut(&DetectorKind::Forest).unwrap()[0] = None;
     });
     assert!(abstained.contains("forest") && abstained.ends_with("expected abstained"));
 }
 
 #[test]
-fn altered_content_under_a_right_hash_is_refused() {
+fn invalid_content_with_valid_hash_is_rejected() {
     let other_seed = Bundle::decode(&resealed(|s| s.seed += 1)).unwrap_err().to_string();
     assert!(other_seed.contains("another training"), "{other_seed}");
-    let long = resealed(|s| s.created_from = "x".repeat(DESCRIPTION_BYTES + 1));
+    let long = resealed(|s| s.created_from = "x".repeat(MAX_DESCRIPTION_BYTES + 1));
     assert!(matches!(Bundle::decode(&long), Err(Error::Description(_))));
     assert!(Bundle::decode(&resealed(|_| ())).is_ok());
 }
 
 #[test]
-fn parts_that_do_not_fit_are_refused() {
-    let reason = refusal(|c| c.voters[1] = DetectorKind::Forest);
+fn inconsistent_class_is_rejected() {
+    let reason = validation_error(|c| c.voters[1] = DetectorKind::Forest);
     assert!(reason.contains("named twice"), "{reason}");
-    let reason = refusal(|c| c.models.swap(0, 1));
+    let reason = validation_error(|c| c.models.swap(0, 1));
     assert!(reason.contains("catalogue order"), "{reason}");
-    let reason = refusal(|c| c.window = (c.window.1, c.window.0));
+    let reason = validation_error(|c| c.window = (c.window.1, c.window.0));
     assert!(reason.contains("window"), "{reason}");
-    let reason = refusal(|c| {
+    let reason = validation_error(|c| {
         c.metrics.insert(DetectorKind::Forest, BTreeMap::from([("auc".into(), f64::NAN)]));
     });
     assert!(reason.contains("no number"), "{reason}");
-    let reason = refusal(|c| c.reference.rows[3].raw.clear());
+    let reason = validation_error(|c| c.reference.rows[3].raw.clear());
     assert!(reason.contains("other columns"), "{reason}");
-    let reason = refusal(|c| {
+    let reason = validation_error(|c| {
         let narrow = shared::block(100, 2, |r, _| r as f32);
         c.encoder = Encoder::fit(&narrow.schema, &narrow.raw, &Array2::zeros((100, 0)));
     });

@@ -7,10 +7,10 @@ use std::str::FromStr;
 
 /// Event rate assumed by a per-day budget until the real rate is known: about 12 per second, a
 /// small office. A busier site must measure its rate, or it will exceed the budget proportionally.
-pub const EVENTS_PER_DAY: f64 = 1_000_000.0;
+pub const DEFAULT_EVENTS_PER_DAY: f64 = 1_000_000.0;
 
 /// The smallest probability that a threshold may require. No sample supports a smaller one.
-const LEAST: f64 = 1e-12;
+const MIN_PROBABILITY: f64 = 1e-12;
 
 /// A false positive budget.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -31,12 +31,12 @@ impl Budget {
         let p = match *self {
             Self::PerDay(n) => {
                 let known = events_per_day.filter(|r| r.is_finite() && *r > 0.0);
-                n / known.unwrap_or(EVENTS_PER_DAY)
+                n / known.unwrap_or(DEFAULT_EVENTS_PER_DAY)
             }
             Self::PerMillion(n) => n / 1e6,
             Self::Percent(n) => n / 1e2,
         };
-        p.clamp(LEAST, 1.0)
+        p.clamp(MIN_PROBABILITY, 1.0)
     }
 
     /// Returns the tail score above which an event is flagged: −log10 of
@@ -61,7 +61,7 @@ impl FromStr for Budget {
 
     /// Parses `5/day`, `10/million` or `1%`. Whitespace around the parts is ignored.
     fn from_str(text: &str) -> Result<Self, Error> {
-        let refuse = |reason| Error::Budget { text: text.into(), reason };
+        let invalid = |reason| Error::Budget { text: text.into(), reason };
         let trimmed = text.trim();
         let (number, make): (&str, fn(f64) -> Self) = if let Some(n) = trimmed.strip_suffix('%') {
             (n, Self::Percent)
@@ -69,18 +69,18 @@ impl FromStr for Budget {
             match trimmed.split_once('/').map(|(n, unit)| (n, unit.trim())) {
                 Some((n, "day")) => (n, Self::PerDay),
                 Some((n, "million")) => (n, Self::PerMillion),
-                Some(_) => return Err(refuse("the unit after `/` is day or million")),
-                None => return Err(refuse("it has no unit")),
+                Some(_) => return Err(invalid("the unit after `/` is day or million")),
+                None => return Err(invalid("it has no unit")),
             }
         };
-        let number: f64 = number.trim().parse().map_err(|_| refuse("it starts with no number"))?;
+        let number: f64 = number.trim().parse().map_err(|_| invalid("it starts with no number"))?;
         if !(number.is_finite() && number > 0.0) {
-            return Err(refuse("the number must be above 0"));
+            return Err(invalid("the number must be above 0"));
         }
         let budget = make(number);
         match budget {
-            Self::Percent(n) if n > 100.0 => Err(refuse("a share is at most 100%")),
-            Self::PerMillion(n) if n > 1e6 => Err(refuse("at most all of a million are false")),
+            Self::Percent(n) if n > 100.0 => Err(invalid("a share is at most 100%")),
+            Self::PerMillion(n) if n > 1e6 => Err(invalid("at most all of a million are false")),
             _ => Ok(budget),
         }
     }

@@ -1,11 +1,11 @@
 use super::*;
+use domain::entropy::Rng;
 use proptest::prelude::*;
-use threat::entropy::Rng;
 
-type Draw = fn(&mut Rng) -> f32;
+type Sampler = fn(&mut Rng) -> f32;
 
 /// Distributions with lighter, equal and heavier tails than the exponential, plus two with ties.
-const LAWS: [(&str, Draw); 7] = [
+const DISTRIBUTIONS: [(&str, Sampler); 7] = [
     ("normal", |r| r.normal() as f32),
     ("uniform", |r| r.unit() as f32),
     ("exponential", |r| r.exponential(3.0) as f32),
@@ -16,9 +16,9 @@ const LAWS: [(&str, Draw); 7] = [
 ];
 
 #[test]
-fn a_one_percent_budget_is_kept_on_unseen_rows() {
+fn one_percent_budget_holds_on_unseen_rows() {
     let threshold = Budget::Percent(1.0).threshold_tail(None);
-    for (name, draw) in LAWS {
+    for (name, draw) in DISTRIBUTIONS {
         let mut shares: Vec<f64> = (0..60)
             .map(|seed| {
                 let mut rng = Rng::fork(seed, name);
@@ -38,7 +38,7 @@ fn a_one_percent_budget_is_kept_on_unseen_rows() {
 }
 
 #[test]
-fn small_samples_follow_the_recipe_exactly() {
+fn small_sample_matches_formula() {
     let scores: Vec<f32> = (1u8..=100).map(f32::from).collect();
     let c = Calibrator::fit(&scores).unwrap();
     let near = |tail: f32, p: f64| (f64::from(tail) + p.log10()).abs() < 1e-5;
@@ -49,12 +49,12 @@ fn small_samples_follow_the_recipe_exactly() {
     // Five scores exceed 95, with a mean excess of 3. That is too few to move the shape from its
     // prior of 1/4.
     assert!(near(c.tail(98.0), 5.0 / 101.0 * (1.0f64 + 0.25 * 3.0 / 2.25).powi(-4)));
-    assert_eq!(c.tail(f32::INFINITY), TAIL_MAX);
+    assert_eq!(c.tail(f32::INFINITY), MAX_TAIL);
     assert_eq!(c.tail(f32::NAN), 0.0);
 }
 
 #[test]
-fn ties_at_the_top_still_leave_room_above() {
+fn score_above_tied_maximum_is_rare() {
     for scores in [vec![0.0f32; 200], vec![7.5; 60]] {
         let c = Calibrator::fit(&scores).unwrap();
         assert_eq!(c.tail(scores[0]), 0.0);
@@ -64,14 +64,14 @@ fn ties_at_the_top_still_leave_room_above() {
 }
 
 #[test]
-fn thinning_moves_no_probability_by_more_than_a_thousandth() {
+fn thinning_error_is_within_a_thousandth() {
     let mut rng = Rng::new(3);
     let mut scores: Vec<f32> = (0..30_000).map(|_| rng.normal() as f32).collect();
     scores.extend(vec![0.5; 5_000]);
     let c = Calibrator::fit(&scores).unwrap();
-    assert!(c.parts.knots.len() <= QUANTILES_KEPT + 1, "{}", c.parts.knots.len());
+    assert!(c.params.knots.len() <= MAX_QUANTILES + 1, "{}", c.params.knots.len());
     for &s in scores.iter().step_by(97).chain([&0.5]) {
-        if s > c.parts.knots.last().unwrap().0 {
+        if s > c.params.knots.last().unwrap().0 {
             continue;
         }
         let true_p = (scores.iter().filter(|&&o| o >= s).count() + 1) as f64 / 35_001.0;
@@ -81,7 +81,7 @@ fn thinning_moves_no_probability_by_more_than_a_thousandth() {
 }
 
 #[test]
-fn what_is_no_sample_is_refused() {
+fn short_or_non_finite_sample_is_rejected() {
     assert_eq!(Calibrator::fit(&[1.0; 59]), Err(Error::TooFew(59)));
     let mut scores = vec![1.0; 100];
     scores[40] = f32::NAN;
@@ -89,22 +89,22 @@ fn what_is_no_sample_is_refused() {
 }
 
 #[test]
-fn broken_calibrators_do_not_load() {
+fn invalid_calibrator_fails_to_deserialize() {
     let good = Calibrator::fit(&(0u8..100).map(f32::from).collect::<Vec<_>>()).unwrap();
-    let broken: [fn(&mut Parts); 4] =
+    let broken: [fn(&mut CalibratorParams); 4] =
         [|p| p.knots.swap(0, 1), |p| p.knots.clear(), |p| p.scale = 0.0, |p| p.beyond = f64::NAN];
     for change in broken {
-        let mut parts = good.parts.clone();
-        change(&mut parts);
-        let json = serde_json::to_string(&parts).unwrap();
+        let mut params = good.params.clone();
+        change(&mut params);
+        let json = serde_json::to_string(&params).unwrap();
         assert!(serde_json::from_str::<Calibrator>(&json).is_err());
     }
-    let bytes = threat::codec::encode(1, &good).unwrap();
-    assert_eq!(threat::codec::decode::<Calibrator>(1, &bytes).unwrap(), good);
+    let bytes = domain::codec::encode(1, &good).unwrap();
+    assert_eq!(domain::codec::decode::<Calibrator>(1, &bytes).unwrap(), good);
 }
 
 #[test]
-fn budgets_read_and_write() {
+fn budget_round_trips() {
     for (text, budget, p) in [
         ("5/day", Budget::PerDay(5.0), 5e-6),
         ("10/million", Budget::PerMillion(10.0), 1e-5),
@@ -129,26 +129,26 @@ fn budgets_read_and_write() {
 
 proptest! {
     #[test]
-    fn tails_never_fall_and_stay_finite(
+    fn tail_is_monotonic_and_finite(
         scores in prop::collection::vec(
             prop_oneof![-1e30f32..1e30, 0f32..1.0, Just(0.25f32)],
             60..3000,
         ),
-        asked in prop::collection::vec(any::<f32>(), 2..60),
+        queries in prop::collection::vec(any::<f32>(), 2..60),
     ) {
         let c = Calibrator::fit(&scores).unwrap();
-        let mut asked: Vec<f32> = asked.into_iter().filter(|s| !s.is_nan()).collect();
-        asked.extend(&scores);
-        asked.sort_by(f32::total_cmp);
-        let tails: Vec<f32> = asked.iter().map(|&s| c.tail(s)).collect();
+        let mut queries: Vec<f32> = queries.into_iter().filter(|s| !s.is_nan()).collect();
+        queries.extend(&scores);
+        queries.sort_by(f32::total_cmp);
+        let tails: Vec<f32> = queries.iter().map(|&s| c.tail(s)).collect();
         prop_assert!(tails.is_sorted(), "{tails:?}");
-        prop_assert!(tails.iter().all(|t| (0.0..=TAIL_MAX).contains(t)));
+        prop_assert!(tails.iter().all(|t| (0.0..=MAX_TAIL).contains(t)));
     }
 
     #[test]
-    fn score_at_is_the_inverse(seed: u64, law in 0..LAWS.len(), tail in 0f32..8.0) {
+    fn score_at_inverts_tail(seed: u64, distribution in 0..DISTRIBUTIONS.len(), tail in 0f32..8.0) {
         let mut rng = Rng::new(seed);
-        let scores: Vec<f32> = (0..500).map(|_| (LAWS[law].1)(&mut rng)).collect();
+        let scores: Vec<f32> = (0..500).map(|_| (DISTRIBUTIONS[distribution].1)(&mut rng)).collect();
         let c = Calibrator::fit(&scores).unwrap();
         let score = c.score_at(tail);
         prop_assert!(c.tail(score) >= tail - 1e-4, "{score} {} {tail}", c.tail(score));
@@ -160,7 +160,7 @@ proptest! {
     }
 
     #[test]
-    fn order_of_scores_does_not_matter(seed: u64) {
+    fn fit_is_order_independent(seed: u64) {
         let mut rng = Rng::new(seed);
         let mut scores: Vec<f32> = (0..300).map(|_| rng.normal() as f32).collect();
         let first = Calibrator::fit(&scores).unwrap();

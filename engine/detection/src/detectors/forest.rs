@@ -7,16 +7,18 @@
 //! branchless. `tree` grows and traverses a single tree.
 
 use crate::block::Block;
-use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
-use crate::observed::Observed;
+use crate::detector::{
+    CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
+};
+use crate::observed::ObservedRow;
+use domain::DetectorKind;
+use domain::codec;
+use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use threat::DetectorKind;
-use threat::codec;
-use threat::entropy::Rng;
 
 mod tree;
-use tree::{LANES, Step, StoredTree, Tree, average_path};
+use tree::{LANES, PathStep, StoredTree, Tree, average_path};
 
 /// Number of trees, as in the paper. Path lengths converge well before this.
 pub const FOREST_TREES: usize = 100;
@@ -25,11 +27,11 @@ pub const FOREST_TREES: usize = 100;
 pub const FOREST_SAMPLE: usize = 256;
 
 /// Minimum number of training rows. With fewer, the trees are too shallow to separate rows.
-pub const FOREST_ROWS: usize = 64;
+pub const MIN_FOREST_ROWS: usize = 64;
 
 /// Maximum number of columns. Rows are padded to a power of two up to this width, and a column
 /// index must fit in one artifact byte.
-pub const FOREST_COLUMNS: usize = 128;
+pub const MAX_FOREST_COLUMNS: usize = 128;
 
 /// Number of rows run through one tree before the next, chosen so that rows and tree stay in L1
 /// cache.
@@ -41,11 +43,11 @@ const FORMAT: u8 = 1;
 const NAME: &str = "forest";
 
 /// The catalogue entry for this detector.
-pub const ENTRY: Entry = Entry {
+pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Forest,
     summary: "isolation forest: how few random splits separate a row from the benign ones",
     format: FORMAT,
-    train: Train::Benign(train),
+    train: Trainer::Benign(train),
     decode,
 };
 
@@ -57,12 +59,12 @@ pub struct Forest {
     /// Sample size per tree.
     sample: usize,
     /// The total path length that scores 0.
-    usual: f32,
+    baseline_length: f32,
     trees: Vec<Tree>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Stored {
+struct StoredForest {
     width: u32,
     sample: u32,
     trees: Vec<StoredTree>,
@@ -86,8 +88,8 @@ impl Forest {
     /// Grows [`FOREST_TREES`] trees, each from its own random sample of rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = block.encoded.nrows();
-        if rows < FOREST_ROWS {
-            return Err(Error::TooFewRows { detector: NAME, needed: FOREST_ROWS, got: rows });
+        if rows < MIN_FOREST_ROWS {
+            return Err(Error::TooFewRows { detector: NAME, needed: MIN_FOREST_ROWS, got: rows });
         }
         let width = block.encoded.ncols();
         check_width(width)?;
@@ -104,12 +106,12 @@ impl Forest {
             }
             Tree::grow(&chosen, width, &mut rng)
         });
-        Ok(Self::of(width, sample, trees.collect()))
+        Ok(Self::from_trees(width, sample, trees.collect()))
     }
 
     /// Loads a forest and validates every tree.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let stored: Stored = codec::decode(FORMAT, bytes)?;
+        let stored: StoredForest = codec::decode(FORMAT, bytes)?;
         let (width, sample) = (stored.width as usize, stored.sample as usize);
         check_width(width)?;
         if !(2..=FOREST_SAMPLE).contains(&sample) || stored.trees.len() != FOREST_TREES {
@@ -117,16 +119,21 @@ impl Forest {
         }
         let trees = stored.trees.iter().map(|t| Tree::load(t, width, sample));
         let trees = trees.collect::<Result<_, _>>().map_err(invalid)?;
-        Ok(Self::of(width, sample, trees))
+        Ok(Self::from_trees(width, sample, trees))
     }
 
-    fn of(width: usize, sample: usize, trees: Vec<Tree>) -> Self {
-        Self { width, sample, usual: trees.len() as f32 * average_path(sample) as f32, trees }
+    fn from_trees(width: usize, sample: usize, trees: Vec<Tree>) -> Self {
+        Self {
+            width,
+            sample,
+            baseline_length: trees.len() as f32 * average_path(sample) as f32,
+            trees,
+        }
     }
 
     /// Converts a total path length over all trees to a score.
-    fn score_of(&self, lengths: f32) -> f32 {
-        1.0 - lengths / self.usual
+    fn score_from_length(&self, lengths: f32) -> f32 {
+        1.0 - lengths / self.baseline_length
     }
 
     /// Scores a `rows x width` matrix into `out`, in tiles of rows padded to `W` columns.
@@ -143,7 +150,9 @@ impl Forest {
             for tree in &self.trees {
                 tree.add_lengths(&tile[..walked], &mut lengths[..walked]);
             }
-            out.extend(lengths[..count].iter().map(|&l| RowScore::Score(self.score_of(l))));
+            out.extend(
+                lengths[..count].iter().map(|&l| RowScore::Score(self.score_from_length(l))),
+            );
         }
     }
 
@@ -159,17 +168,17 @@ impl Forest {
             ..=16 => self.score_rows::<16>(rows, out),
             17..=32 => self.score_rows::<32>(rows, out),
             33..=64 => self.score_rows::<64>(rows, out),
-            _ => self.score_rows::<FOREST_COLUMNS>(rows, out),
+            _ => self.score_rows::<MAX_FOREST_COLUMNS>(rows, out),
         }
         Ok(())
     }
 }
 
 fn check_width(width: usize) -> Result<(), Error> {
-    if (1..=FOREST_COLUMNS).contains(&width) {
+    if (1..=MAX_FOREST_COLUMNS).contains(&width) {
         Ok(())
     } else {
-        Err(invalid(format!("{width} columns; 1 to {FOREST_COLUMNS} can be read")))
+        Err(invalid(format!("{width} columns; 1 to {MAX_FOREST_COLUMNS} can be read")))
     }
 }
 
@@ -202,34 +211,34 @@ impl Model for Forest {
                 shares[s.column] -= f64::from(s.change) / scale;
             }
         }
-        let score = self.score_of(lengths);
+        let score = self.score_from_length(lengths);
         let base = (1.0 - expected / scale) as f32;
-        Explanation::of_shares(score, base, &shares)
+        Explanation::from_shares(score, base, &shares)
     }
 
     /// Describes the splits of the tree that isolates the row first.
-    fn path(&self, row: &Observed<'_>) -> Vec<String> {
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
         let values = row.block.encoded.row(row.row).to_vec();
         if values.len() != self.width {
             return Vec::new();
         }
         let paths = self.trees.iter().map(|tree| tree.path(&values));
         let steps = paths.min_by(|a, b| a.0.total_cmp(&b.0)).map_or_else(Vec::new, |p| p.1);
-        let mut of = format!("{} benign events", self.sample);
-        let mut words = Vec::with_capacity(steps.len());
-        for Step { column, threshold, right, rows, .. } in steps {
-            let side = row.side(column, threshold, right);
-            words.push(format!("{side}: shared by {rows} of {of}"));
-            of = format!("these {rows}");
+        let mut population = format!("{} benign events", self.sample);
+        let mut lines = Vec::with_capacity(steps.len());
+        for PathStep { column, threshold, right, rows, .. } in steps {
+            let side = row.format_split(column, threshold, right);
+            lines.push(format!("{side}: shared by {rows} of {population}"));
+            population = format!("these {rows}");
         }
-        words
+        lines
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        let stored = Stored {
+        let stored = StoredForest {
             width: self.width as u32,
             sample: self.sample as u32,
-            trees: self.trees.iter().map(Tree::store).collect(),
+            trees: self.trees.iter().map(Tree::to_stored).collect(),
         };
         Ok(codec::encode(FORMAT, &stored)?)
     }

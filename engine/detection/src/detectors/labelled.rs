@@ -11,45 +11,45 @@
 //! numeric features, encode categories by their rarity among benign rows, and score from 0 to 1.
 
 use crate::block::Block;
-use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train};
+use crate::detector::{CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, Trainer};
 use crate::encoder::{ln_from_one, signed_log};
-use crate::observed::Observed;
+use crate::observed::ObservedRow;
+use domain::entropy::Rng;
+use domain::{DetectorKind, codec};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::{share, value};
-use threat::entropy::Rng;
-use threat::{DetectorKind, codec};
 
 mod grow;
 mod random;
-use grow::{Binned, Node, Tree};
+use grow::{BinnedColumns, Node, Tree};
 
 /// Number of boosted trees. At this learning rate, held-out loss on the public tables plateaus much
 /// earlier.
 pub const LABELLED_TREES: usize = 200;
 
 /// Shrinkage applied to each tree. Many small steps generalize better than a few large ones.
-const STEP: f64 = 0.1;
+const LEARNING_RATE: f64 = 0.1;
 
 /// Minimum number of rows in each class. With fewer, splits fit individual rows.
-pub const LABELLED_ROWS: usize = 10;
+pub const MIN_LABELLED_ROWS: usize = 10;
 
 /// Minimum number of attacks for boosting. Randomized trees performed better below this on the
 /// public training tables, but they grow with every attack, and boosted trees do not.
-pub const BOOSTED_ATTACKS: usize = 1_000;
+pub const MIN_BOOSTED_ATTACKS: usize = 1_000;
 
 /// Number of randomized trees, so that their mean moves in steps of under 1%.
 const RANDOM_TREES: usize = 150;
 
 /// Maximum number of columns. It bounds the artifact size and the cost per row.
-pub const LABELLED_COLUMNS: usize = 512;
+pub const MAX_LABELLED_COLUMNS: usize = 512;
 
 /// Pseudo-count that smooths a category's attack rate toward the global rate, so that a value seen
 /// once does not leak its row's label.
-const KIND_PRIOR: f64 = 10.0;
+const CATEGORY_PRIOR: f64 = 10.0;
 
 /// Number of columns named in a decision path, by largest effect on the score.
-const SHOWN: usize = 6;
+const MAX_EXPLAINED_COLUMNS: usize = 6;
 
 /// Artifact format versions for boosted and randomized trees.
 const FORMAT: u8 = 1;
@@ -58,13 +58,13 @@ const RANDOM_FORMAT: u8 = 2;
 const NAME: &str = "labelled";
 
 /// The catalogue entry for this detector.
-pub const ENTRY: Entry = Entry {
+pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Labelled,
     summary: "trees: how much a row is like attacks that were labelled in training",
     format: RANDOM_FORMAT,
-    train: Train::Labelled(|block, attack, options| {
+    train: Trainer::Labelled(|block, attack, options| {
         Ok(Arc::new(match attack.iter().filter(|a| **a).count() {
-            ..BOOSTED_ATTACKS => Labelled::randomised(block, attack, options.seed)?,
+            ..MIN_BOOSTED_ATTACKS => Labelled::train_randomized(block, attack, options.seed)?,
             _ => Labelled::train(block, attack)?,
         }))
     }),
@@ -92,19 +92,19 @@ fn invalid(reason: &str) -> Error {
     Error::Invalid { detector: NAME, reason: reason.into() }
 }
 
-fn probability(odds: f64) -> f64 {
+fn sigmoid(odds: f64) -> f64 {
     1.0 / (1.0 + (-odds).exp())
 }
 
 /// Returns the number of attacks, after checking that each class has `needed` rows and the width is
 /// supported.
-fn attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error> {
+fn count_attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error> {
     let attacks = attack.iter().filter(|a| **a).count();
     let got = attacks.min(block.len().saturating_sub(attacks));
     if attack.len() != block.len() || got < needed {
         return Err(Error::TooFewRows { detector: NAME, needed, got });
     }
-    if !(1..=LABELLED_COLUMNS).contains(&block.schema.width()) {
+    if !(1..=MAX_LABELLED_COLUMNS).contains(&block.schema.width()) {
         return Err(invalid("it reads 1 to 512 columns"));
     }
     Ok(attacks)
@@ -118,26 +118,26 @@ impl Labelled {
     /// Returns [`Error::TooFewRows`] if either class has fewer than [`MIN_LABELLED_ROWS`] rows, or
     /// [`Error::Invalid`] if there are too many columns.
     pub fn train(block: &Block, attack: &[bool]) -> Result<Self, Error> {
-        let attacks = attacks(block, attack, LABELLED_ROWS)?;
+        let attacks = count_attacks(block, attack, MIN_LABELLED_ROWS)?;
         let share = attacks as f64 / attack.len() as f64;
         let kinds = block.categories.columns().into_iter();
         let mut model = Self {
             numeric: block.schema.numeric.len(),
-            kinds: kinds.map(|c| shares(c.iter().zip(attack), share)).collect(),
+            kinds: kinds.map(|c| attack_rates(c.iter().zip(attack), share)).collect(),
             usual: share as f32,
             start: (share / (1.0 - share)).ln(),
             trees: Vec::with_capacity(LABELLED_TREES),
             random: false,
         };
-        let binned = Binned::of(&model.columns(block));
+        let binned = BinnedColumns::from_columns(&model.columns(block));
         let mut odds = vec![model.start; block.len()];
-        let mut slopes = vec![(0.0, 0.0); block.len()];
+        let mut gradients = vec![(0.0, 0.0); block.len()];
         for _ in 0..LABELLED_TREES {
-            for (slope, (&odds, &attack)) in slopes.iter_mut().zip(odds.iter().zip(attack)) {
-                let p = probability(odds);
-                *slope = (p - f64::from(u8::from(attack)), (p * (1.0 - p)).max(1e-12));
+            for (gradient, (&odds, &attack)) in gradients.iter_mut().zip(odds.iter().zip(attack)) {
+                let p = sigmoid(odds);
+                *gradient = (p - f64::from(u8::from(attack)), (p * (1.0 - p)).max(1e-12));
             }
-            let (tree, leaves) = grow::grow(&binned, &slopes, STEP);
+            let (tree, leaves) = grow::grow(&binned, &gradients, LEARNING_RATE);
             for (odds, &leaf) in odds.iter_mut().zip(&leaves) {
                 *odds += f64::from(tree.nodes[usize::from(leaf)].value);
             }
@@ -151,8 +151,8 @@ impl Labelled {
     /// # Errors
     /// Returns [`Error::TooFewRows`] if either class is empty, or [`Error::Invalid`] if there are
     /// too many columns.
-    pub fn randomised(block: &Block, attack: &[bool], seed: u64) -> Result<Self, Error> {
-        let attacks = attacks(block, attack, 1)?;
+    pub fn train_randomized(block: &Block, attack: &[bool], seed: u64) -> Result<Self, Error> {
+        let attacks = count_attacks(block, attack, 1)?;
         let benign = (block.len() - attacks) as f64;
         let surprisal = |rows: usize| ln_from_one((benign + 1.0) / (rows as f64 + 0.5)) as f32;
         let kinds = block.categories.columns().into_iter().map(|column| {
@@ -170,7 +170,7 @@ impl Labelled {
             random: true,
         };
         let columns = model.columns(block);
-        let rows = random::Rows::new(&columns, attack);
+        let rows = random::TrainingSet::new(&columns, attack);
         let mut rng = Rng::fork(seed, "labelled/random");
         model.trees = (0..RANDOM_TREES).map(|_| rows.grow(RANDOM_TREES, &mut rng)).collect();
         Ok(model)
@@ -194,9 +194,11 @@ impl Labelled {
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let random = bytes.first() == Some(&RANDOM_FORMAT);
         let (format, nodes) =
-            if random { (RANDOM_FORMAT, random::NODES) } else { (FORMAT, grow::NODES) };
+            if random { (RANDOM_FORMAT, random::MAX_NODES) } else { (FORMAT, grow::MAX_NODES) };
         let model = Self { random, ..codec::decode(format, bytes)? };
-        if !(1..=LABELLED_COLUMNS).contains(&model.width()) || model.trees.len() > LABELLED_TREES {
+        if !(1..=MAX_LABELLED_COLUMNS).contains(&model.width())
+            || model.trees.len() > LABELLED_TREES
+        {
             return Err(invalid("too many columns or trees"));
         }
         let shares = model.kinds.iter().flatten().map(|k| k.1);
@@ -207,7 +209,7 @@ impl Labelled {
             return Err(invalid("values are out of order"));
         }
         let width = model.width();
-        if model.trees.iter().all(|t| t.is_whole(width, nodes)) {
+        if model.trees.iter().all(|t| t.is_valid(width, nodes)) {
             Ok(model)
         } else {
             Err(invalid("a tree is not whole"))
@@ -231,7 +233,7 @@ impl Labelled {
         }
     }
 
-    fn check(&self, block: &Block) -> Result<(), Error> {
+    fn check_width(&self, block: &Block) -> Result<(), Error> {
         let (expected, got) = (self.width(), block.raw.ncols() + block.categories.ncols());
         let fits = block.raw.ncols() == self.numeric && expected == got;
         if fits { Ok(()) } else { Err(Error::Width { expected, got }) }
@@ -244,13 +246,17 @@ impl Labelled {
 }
 
 /// Returns the smoothed attack rate of each value, sorted by value.
-fn shares<'a>(rows: impl Iterator<Item = (&'a u64, &'a bool)>, usual: f64) -> Vec<(u64, f32)> {
+fn attack_rates<'a>(
+    rows: impl Iterator<Item = (&'a u64, &'a bool)>,
+    global_rate: f64,
+) -> Vec<(u64, f32)> {
     let mut rows: Vec<(u64, bool)> = rows.map(|(&v, &a)| (v, a)).collect();
     rows.sort_unstable();
     rows.chunk_by(|a, b| a.0 == b.0)
         .map(|same| {
             let attacks = same.iter().filter(|s| s.1).count() as f64;
-            let share = (attacks + KIND_PRIOR * usual) / (same.len() as f64 + KIND_PRIOR);
+            let share =
+                (attacks + CATEGORY_PRIOR * global_rate) / (same.len() as f64 + CATEGORY_PRIOR);
             (same[0].0, share as f32)
         })
         .collect()
@@ -268,7 +274,7 @@ impl Model for Labelled {
     /// Credits each split's change in expected log-odds to the split's column (after Saabas), so
     /// that the contributions sum to the score.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
-        if self.check(block).is_err() || row >= block.len() {
+        if self.check_width(block).is_err() || row >= block.len() {
             return Explanation::default();
         }
         let mut values = Vec::new();
@@ -284,24 +290,24 @@ impl Model for Labelled {
                 at = next;
             }
         }
-        Explanation::of_shares(self.score(&values), base as f32, &shares)
+        Explanation::from_shares(self.score(&values), base as f32, &shares)
     }
 
     /// Describes each column's effect on the odds, since no single split is informative.
-    fn path(&self, row: &Observed<'_>) -> Vec<String> {
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
         let mut columns = self.explain(row.block, row.row).contributions;
         columns.sort_by(|a, b| b.1.abs().total_cmp(&a.1.abs()).then(a.0.cmp(&b.0)));
         let mut values = Vec::new();
         self.row(row.block, row.row, &mut values);
-        let words = columns.iter().take(SHOWN).map(|&(column, change)| {
+        let lines = columns.iter().take(MAX_EXPLAINED_COLUMNS).map(|&(column, change)| {
             let (name, times) = (row.name(column), value(change.abs().exp()));
             if self.random {
-                let (here, trees) = (row.here(column), share(f64::from(change.abs())));
+                let (here, trees) = (row.format_value(column), share(f64::from(change.abs())));
                 let side = if change > 0.0 { "for an attack" } else { "against one" };
                 return format!("{name} {here}: speaks {side} (by {trees} of the trees)");
             }
             let here = match row.category(column) {
-                None => row.here(column),
+                None => row.format_value(column),
                 Some(_) => format!(
                     "with {} attacks among labelled events",
                     share(f64::from(values[column]))
@@ -312,7 +318,7 @@ impl Model for Labelled {
                 false => format!("{name} {here}: speaks against one (odds divided by {times})"),
             }
         });
-        words.collect()
+        lines.collect()
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
@@ -329,7 +335,7 @@ struct LabelledScorer {
 impl Scorer for LabelledScorer {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
-        self.model.check(block)?;
+        self.model.check_width(block)?;
         for row in 0..block.len() {
             self.model.row(block, row, &mut self.row);
             out.push(RowScore::Score(self.model.score(&self.row)));

@@ -1,6 +1,6 @@
 //! The detectors, one per module, and the catalogue that lists them.
 
-use crate::detector::Entry;
+use crate::detector::CatalogueEntry;
 
 pub mod bayes;
 pub mod forest;
@@ -10,7 +10,7 @@ pub mod sequence;
 pub mod users;
 
 /// All detectors, in the order in which votes are displayed.
-pub const CATALOGUE: &[Entry] = &[
+pub const CATALOGUE: &[CatalogueEntry] = &[
     forest::ENTRY,
     sequence::ENTRY,
     bayes::ENTRY,

@@ -6,17 +6,19 @@
 //! (`scan`) that never changes the result. A spatial index would be slower at twenty columns.
 
 use crate::block::Block;
-use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
-use crate::observed::Observed;
+use crate::detector::{
+    CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
+};
+use crate::observed::ObservedRow;
+use domain::DetectorKind;
+use domain::codec;
+use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::value;
-use threat::DetectorKind;
-use threat::codec;
-use threat::entropy::Rng;
 
 mod scan;
-use scan::{Near, Points};
+use scan::{Neighbour, PointIndex};
 
 /// Size of the benign sample: the most that keeps scoring a 40-column row within 5 µs.
 pub const NEIGHBOUR_POINTS: usize = 3_000;
@@ -25,13 +27,13 @@ pub const NEIGHBOUR_POINTS: usize = 3_000;
 pub const NEAREST: usize = 3;
 
 /// Number of columns named when describing the difference from a neighbour.
-const SHOWN: usize = 3;
+const MAX_EXPLAINED_COLUMNS: usize = 3;
 
 /// Minimum number of training rows. With fewer, three neighbours do not estimate density.
-pub const NEIGHBOUR_ROWS: usize = 64;
+pub const MIN_NEIGHBOUR_ROWS: usize = 64;
 
 /// Maximum number of columns. It bounds the artifact size and the cost per row.
-pub const NEIGHBOUR_COLUMNS: usize = 128;
+pub const MAX_NEIGHBOUR_COLUMNS: usize = 128;
 
 /// Number of points used for the baseline distances: enough for a mean, few enough for fast
 /// training.
@@ -44,23 +46,23 @@ const FORMAT: u8 = 2;
 const NAME: &str = "neighbours";
 
 /// The catalogue entry for this detector.
-pub const ENTRY: Entry = Entry {
+pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Neighbours,
     summary: "neighbours: the distance to the three nearest of a sample of benign rows",
     format: FORMAT,
-    train: Train::Benign(train),
+    train: Trainer::Benign(train),
     decode,
 };
 
 /// A sample of benign rows with its baseline distances.
 #[derive(Debug)]
 pub struct Neighbours {
-    stored: Stored,
-    points: Points,
+    stored: StoredNeighbours,
+    points: PointIndex,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct Stored {
+struct StoredNeighbours {
     width: u32,
     /// Training row index of each point, ascending.
     rows: Vec<u32>,
@@ -88,22 +90,27 @@ impl Neighbours {
     /// Draws up to [`NEIGHBOUR_POINTS`] rows without replacement.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let count = block.encoded.nrows();
-        if count < NEIGHBOUR_ROWS {
-            return Err(Error::TooFewRows { detector: NAME, needed: NEIGHBOUR_ROWS, got: count });
+        if count < MIN_NEIGHBOUR_ROWS {
+            return Err(Error::TooFewRows {
+                detector: NAME,
+                needed: MIN_NEIGHBOUR_ROWS,
+                got: count,
+            });
         }
         let width = block.encoded.ncols();
         let mut order: Vec<u32> = (0..count as u32).collect();
-        let kept = count.min(NEIGHBOUR_POINTS);
+        let sample_size = count.min(NEIGHBOUR_POINTS);
         let mut rng = Rng::fork(options.seed, NAME);
-        for i in 0..kept {
+        for i in 0..sample_size {
             order.swap(i, i + rng.below(count - i));
         }
-        order.truncate(kept);
+        order.truncate(sample_size);
         order.sort_unstable();
         let values = order.iter().flat_map(|&r| block.encoded.row(r as usize).to_vec()).collect();
         let typical = vec![0.0; width];
-        let mut model = Self::load(Stored { width: width as u32, rows: order, values, typical })?;
-        model.stored.typical = model.typical();
+        let mut model =
+            Self::load(StoredNeighbours { width: width as u32, rows: order, values, typical })?;
+        model.stored.typical = model.baseline_distances();
         Ok(model)
     }
 
@@ -112,10 +119,12 @@ impl Neighbours {
         Self::load(codec::decode(FORMAT, bytes)?)
     }
 
-    fn load(stored: Stored) -> Result<Self, Error> {
+    fn load(stored: StoredNeighbours) -> Result<Self, Error> {
         let width = stored.width as usize;
-        if !(1..=NEIGHBOUR_COLUMNS).contains(&width) || stored.typical.len() != width {
-            return Err(invalid(format!("{width} columns; 1 to {NEIGHBOUR_COLUMNS} can be read")));
+        if !(1..=MAX_NEIGHBOUR_COLUMNS).contains(&width) || stored.typical.len() != width {
+            return Err(invalid(format!(
+                "{width} columns; 1 to {MAX_NEIGHBOUR_COLUMNS} can be read"
+            )));
         }
         let count = stored.rows.len();
         if !(NEAREST + 1..=NEIGHBOUR_POINTS).contains(&count)
@@ -129,16 +138,16 @@ impl Neighbours {
         if !stored.values.iter().chain(&stored.typical).all(|v| v.is_finite()) {
             return Err(invalid("a value is no number"));
         }
-        let points = Points::new(&stored.values, width);
+        let points = PointIndex::new(&stored.values, width);
         Ok(Self { stored, points })
     }
 
     /// Returns the mean per-column distance between points and their nearest neighbours.
-    fn typical(&self) -> Vec<f32> {
+    fn baseline_distances(&self) -> Vec<f32> {
         let (width, count) = (self.stored.width as usize, self.stored.rows.len());
         let step = count.div_ceil(BASELINE_POINTS);
         let mut sums = vec![0.0f64; width];
-        let mut asked = 0;
+        let mut pairs = 0;
         for own in (0..count).step_by(step) {
             let row = self.point(own);
             // Fetch one extra neighbour, because the point matches itself (or a duplicate) first.
@@ -151,9 +160,9 @@ impl Neighbours {
                     *sum += f64::from((a - b).abs());
                 }
             }
-            asked += NEAREST;
+            pairs += NEAREST;
         }
-        sums.iter().map(|s| (s / asked as f64) as f32).collect()
+        sums.iter().map(|s| (s / pairs as f64) as f32).collect()
     }
 
     fn point(&self, index: usize) -> &[f32] {
@@ -178,7 +187,7 @@ impl Neighbours {
     }
 }
 
-fn mean(near: &[Near; NEAREST]) -> f32 {
+fn mean(near: &[Neighbour; NEAREST]) -> f32 {
     near.iter().map(|n| n.distance).sum::<f32>() / NEAREST as f32
 }
 
@@ -208,11 +217,11 @@ impl Model for Neighbours {
                 *share += f64::from((p - v).abs()) / NEAREST as f64;
             }
         }
-        Explanation::of_shares(mean(&near), base as f32, &shares)
+        Explanation::from_shares(mean(&near), base as f32, &shares)
     }
 
     /// Describes the distance to the nearest benign rows and the main differences from each.
-    fn path(&self, row: &Observed<'_>) -> Vec<String> {
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
         let values = row.block.encoded.row(row.row).to_vec();
         if values.len() != self.stored.width as usize {
             return Vec::new();
@@ -224,7 +233,9 @@ impl Model for Neighbours {
             format!("its nearest benign events are {times} times as far as is usual among them")
         });
         far.into_iter()
-            .chain(near.iter().map(|n| words(row, &values, self.point(n.point as usize))))
+            .chain(
+                near.iter().map(|n| describe_neighbour(row, &values, self.point(n.point as usize))),
+            )
             .collect()
     }
 
@@ -234,15 +245,19 @@ impl Model for Neighbours {
 }
 
 /// Describes a neighbour by the columns in which it differs most from the row.
-fn words(row: &Observed<'_>, values: &[f32], point: &[f32]) -> String {
+fn describe_neighbour(row: &ObservedRow<'_>, values: &[f32], point: &[f32]) -> String {
     let gap = |c: usize| (values[c] - point[c]).abs();
     let mut order: Vec<usize> = (0..values.len()).filter(|&c| gap(c) > 0.0).collect();
     order.sort_by(|&a, &b| gap(b).total_cmp(&gap(a)).then(a.cmp(&b)));
-    let apart: Vec<String> = order.iter().take(SHOWN).map(|&c| row.beside(c, point[c])).collect();
-    if apart.is_empty() {
+    let differences: Vec<String> = order
+        .iter()
+        .take(MAX_EXPLAINED_COLUMNS)
+        .map(|&c| row.format_comparison(c, point[c]))
+        .collect();
+    if differences.is_empty() {
         "a benign event is the same in all that is compared".to_owned()
     } else {
-        format!("a near benign event: {}", apart.join(", "))
+        format!("a near benign event: {}", differences.join(", "))
     }
 }
 

@@ -4,18 +4,18 @@ use super::CATALOGUE;
 use crate::block::{Block, History};
 use crate::detector::{Model, RowScore};
 use crate::encoder::Encoder;
-use crate::observed::Observed;
-use crate::schema::{Group, Numeric, Schema};
+use crate::observed::ObservedRow;
+use crate::schema::{FeatureGroup, NumericFeature, Schema};
+use domain::{EntityId, Timestamp};
 use ndarray::Array2;
 use std::sync::Arc;
-use threat::{EntityId, Timestamp};
 
 /// Builds a block of numeric columns `n0`, `n1`, … whose raw and encoded values are `value(row,
 /// column)`.
 pub fn block(rows: usize, width: usize, mut value: impl FnMut(usize, usize) -> f32) -> Block {
-    let numeric = (0..width).map(|i| Numeric {
+    let numeric = (0..width).map(|i| NumericFeature {
         name: format!("n{i}"),
-        group: Group::Core,
+        group: FeatureGroup::Core,
         unit: "count".into(),
         volume: true,
     });
@@ -55,15 +55,15 @@ pub fn scores(model: Arc<dyn Model>, block: &Block) -> Vec<f32> {
 /// Returns a row's decision path, using an encoder fitted to the block itself.
 pub fn path(model: &dyn Model, block: &Block, row: usize) -> Vec<String> {
     let encoder = Encoder::fit(&block.schema, &block.raw, &block.categories);
-    model.path(&Observed { block, row, encoder: &encoder })
+    model.decision_path(&ObservedRow { block, row, encoder: &encoder })
 }
 
 /// Returns the area under the ROC curve: the probability that an anomalous score exceeds a benign
 /// one, with ties counting half.
-pub fn auc(quiet: &[f32], loud: &[f32]) -> f64 {
-    let wins: f64 = loud
+pub fn auc(benign: &[f32], anomalous: &[f32]) -> f64 {
+    let wins: f64 = anomalous
         .iter()
-        .flat_map(|l| quiet.iter().map(move |q| (l > q, l == q)))
+        .flat_map(|l| benign.iter().map(move |q| (l > q, l == q)))
         .map(|(above, tie)| {
             if above {
                 1.0
@@ -74,10 +74,10 @@ pub fn auc(quiet: &[f32], loud: &[f32]) -> f64 {
             }
         })
         .sum();
-    wins / (quiet.len() * loud.len()) as f64
+    wins / (benign.len() * anomalous.len()) as f64
 }
 
 #[test]
-fn the_catalogue_is_in_the_order_of_votes() {
+fn catalogue_is_sorted_by_kind() {
     assert!(CATALOGUE.is_sorted_by(|a, b| a.kind < b.kind));
 }

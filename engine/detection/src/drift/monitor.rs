@@ -1,17 +1,17 @@
 //! Drift monitoring for every voter of every event class.
 
-use super::{Alarm, Change, RUN_LENGTH, Watch};
+use super::{DriftAlarm, DriftDetector, DriftKind, RUN_LENGTH};
+use domain::{Ballot, DetectorKind, EntityId, EventClass, Timestamp, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use threat::{Ballot, DetectorKind, EntityId, EventClass, Timestamp, Verdict};
 
 /// Number of most recently observed entities per class that are skipped. A burst from one host
 /// counts as one observation, while a quiet network still yields some.
-const RECENT: usize = 16;
+const RECENT_ENTITIES: usize = 16;
 
 /// The drift status of one voter on one event class.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Drift {
+pub struct DriftStatus {
     pub class: EventClass,
     pub detector: DetectorKind,
     /// Total number of observations.
@@ -23,25 +23,25 @@ pub struct Drift {
     /// Event time of the latest alarm.
     pub last: Timestamp,
     /// The kind of change in the latest alarm.
-    pub change: Change,
+    pub change: DriftKind,
 }
 
 #[derive(Clone, Debug)]
-struct Watched {
+struct VoterDrift {
     bundle: u64,
-    watch: Watch,
+    detector_state: DriftDetector,
     observations: u64,
-    drift: Option<Drift>,
+    drift: Option<DriftStatus>,
 }
 
 /// One drift detector per class and voter. A bundle change resets them.
 #[derive(Clone, Debug, Default)]
-pub struct Monitor {
-    watched: BTreeMap<(EventClass, DetectorKind), Watched>,
-    recent: BTreeMap<EventClass, ([u64; RECENT], usize)>,
+pub struct DriftMonitor {
+    voters: BTreeMap<(EventClass, DetectorKind), VoterDrift>,
+    recent: BTreeMap<EventClass, ([u64; RECENT_ENTITIES], usize)>,
 }
 
-impl Monitor {
+impl DriftMonitor {
     /// Observes a verdict. Flagged events and rule matches are ignored, because they are expected
     /// to score high.
     pub fn observe(
@@ -51,39 +51,45 @@ impl Monitor {
         time: Timestamp,
         verdict: &Verdict,
     ) {
-        if verdict.threat || !verdict.rules.is_empty() || verdict.bundle == 0 {
+        if verdict.flagged || !verdict.rules.is_empty() || verdict.bundle == 0 {
             return;
         }
-        let (recent, next) = self.recent.entry(class).or_insert(([0; RECENT], 0));
+        let (recent, next) = self.recent.entry(class).or_insert(([0; RECENT_ENTITIES], 0));
         if recent.contains(&entity.0) {
             return;
         }
         recent[*next] = entity.0;
-        *next = (*next + 1) % RECENT;
+        *next = (*next + 1) % RECENT_ENTITIES;
         for vote in &verdict.votes {
             let Ballot::Voted { tail, .. } = vote.ballot else { continue };
             let p = 10f64.powf(-f64::from(tail));
-            self.watched
+            self.voters
                 .entry((class, vote.detector))
-                .and_modify(|w| w.adopt(verdict.bundle))
-                .or_insert_with(|| Watched::new(verdict.bundle))
+                .and_modify(|w| w.reset_on_bundle_change(verdict.bundle))
+                .or_insert_with(|| VoterDrift::new(verdict.bundle))
                 .observe(class, vote.detector, time, p);
         }
     }
 
     /// Returns the voters that have drifted under the current bundle.
-    pub fn drifts(&self) -> Vec<Drift> {
-        let with_all = |w: &Watched| Some(Drift { observations: w.observations, ..w.drift? });
-        self.watched.values().filter_map(with_all).collect()
+    pub fn drifts(&self) -> Vec<DriftStatus> {
+        let with_all =
+            |w: &VoterDrift| Some(DriftStatus { observations: w.observations, ..w.drift? });
+        self.voters.values().filter_map(with_all).collect()
     }
 }
 
-impl Watched {
+impl VoterDrift {
     fn new(bundle: u64) -> Self {
-        Self { bundle, watch: Watch::new(RUN_LENGTH), observations: 0, drift: None }
+        Self {
+            bundle,
+            detector_state: DriftDetector::new(RUN_LENGTH),
+            observations: 0,
+            drift: None,
+        }
     }
 
-    fn adopt(&mut self, bundle: u64) {
+    fn reset_on_bundle_change(&mut self, bundle: u64) {
         if self.bundle != bundle {
             *self = Self::new(bundle);
         }
@@ -91,9 +97,9 @@ impl Watched {
 
     fn observe(&mut self, class: EventClass, detector: DetectorKind, time: Timestamp, p: f64) {
         self.observations += 1;
-        let Some(Alarm { change, .. }) = self.watch.observe(p) else { return };
+        let Some(DriftAlarm { change, .. }) = self.detector_state.observe(p) else { return };
         let before = self.drift.map_or((0, time), |d| (d.alarms, d.first));
-        self.drift = Some(Drift {
+        self.drift = Some(DriftStatus {
             class,
             detector,
             observations: self.observations,
@@ -109,20 +115,20 @@ impl Watched {
 mod tests {
     use super::*;
     use crate::ensemble::voters;
-    use threat::entropy::Rng;
-    use threat::{Severity, VerdictSource, Vote};
+    use domain::entropy::Rng;
+    use domain::{Severity, VerdictSource, Vote};
 
     fn verdict(bundle: u64, tails: [f32; 3]) -> Verdict {
         let kinds = voters(EventClass::Flow);
         Verdict {
             event: 0,
-            threat: false,
+            flagged: false,
             score: 0.0,
             severity: Severity::Informational,
             source: VerdictSource::Ml,
             votes: std::array::from_fn(|i| Vote {
                 detector: kinds[i],
-                ballot: Ballot::Voted { score: tails[i], tail: tails[i], threat: false },
+                ballot: Ballot::Voted { score: tails[i], tail: tails[i], flagged: false },
             }),
             rules: Vec::new(),
             bundle,
@@ -131,13 +137,13 @@ mod tests {
     }
 
     #[test]
-    fn the_voter_that_moved_is_named_until_its_models_change() {
-        let (mut monitor, mut rng) = (Monitor::default(), Rng::new(3));
-        let mut feed = |monitor: &mut Monitor, bundle, moved: bool| {
+    fn drifted_voter_is_reported_until_bundle_changes() {
+        let (mut monitor, mut rng) = (DriftMonitor::default(), Rng::new(3));
+        let mut feed = |monitor: &mut DriftMonitor, bundle, drifted: bool| {
             for i in 0..3_000u64 {
                 let mut tail = || -(1.0 - rng.unit()).log10() as f32;
                 let mut tails = [tail(), tail(), tail()];
-                tails[1] = if moved { tails[1] * 2.0 } else { tails[1] };
+                tails[1] = if drifted { tails[1] * 2.0 } else { tails[1] };
                 let time = Timestamp::from_micros(i as i64);
                 monitor.observe(EventClass::Flow, EntityId(i + 1), time, &verdict(bundle, tails));
             }
@@ -154,8 +160,8 @@ mod tests {
     }
 
     #[test]
-    fn a_burst_of_one_entity_is_one_observation() {
-        let mut monitor = Monitor::default();
+    fn burst_from_one_entity_counts_once() {
+        let mut monitor = DriftMonitor::default();
         for i in 0..10_000 {
             let time = Timestamp::from_micros(i);
             monitor.observe(EventClass::Flow, EntityId(7), time, &verdict(1, [6.0; 3]));

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// Maximum number of distinct values per column; the most frequent are retained. Rarer values
 /// encode as unseen, which makes little difference at this size. A column with more values is an
 /// identifier.
-pub const CATEGORY_VALUES: usize = 65_536;
+pub const MAX_CATEGORY_VALUES: usize = 65_536;
 
 /// Pseudo-count added to each value (Jeffreys prior).
 const PRIOR: f64 = 0.5;
@@ -25,7 +25,7 @@ const EMPTY: Slot = Slot { hash: 0, surprisal: -1.0 };
 
 /// The encoder of one categorical column.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct CategoryCode {
+pub(super) struct CategoryEncoder {
     /// `(hash, count)` of each retained value, sorted by hash.
     counts: Vec<(u64, u64)>,
     /// Number of distinct training values, including those not retained.
@@ -36,33 +36,33 @@ pub(super) struct CategoryCode {
 
 /// The serialized form.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Parts {
+pub(super) struct CategoryStats {
     counts: Vec<(u64, u64)>,
     distinct: u64,
 }
 
-impl CategoryCode {
+impl CategoryEncoder {
     pub(super) fn fit(mut values: Vec<u64>) -> Self {
         let rows = values.len() as u64;
         values.sort_unstable();
         let mut counts: Vec<(u64, u64)> =
             values.chunk_by(|a, b| a == b).map(|same| (same[0], same.len() as u64)).collect();
         let distinct = counts.len() as u64;
-        if counts.len() > CATEGORY_VALUES {
+        if counts.len() > MAX_CATEGORY_VALUES {
             counts.sort_unstable_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(&b.0)));
-            counts.truncate(CATEGORY_VALUES);
+            counts.truncate(MAX_CATEGORY_VALUES);
             counts.sort_unstable();
         }
         Self::build(counts, distinct, rows)
     }
 
-    pub(super) fn into_parts(self) -> Parts {
-        Parts { counts: self.counts, distinct: self.distinct }
+    pub(super) fn into_parts(self) -> CategoryStats {
+        CategoryStats { counts: self.counts, distinct: self.distinct }
     }
 
-    pub(super) fn from_parts(parts: Parts, rows: u64) -> Result<Self, String> {
-        let Parts { counts, distinct } = parts;
-        if counts.len() > CATEGORY_VALUES || distinct < counts.len() as u64 {
+    pub(super) fn from_parts(parts: CategoryStats, rows: u64) -> Result<Self, String> {
+        let CategoryStats { counts, distinct } = parts;
+        if counts.len() > MAX_CATEGORY_VALUES || distinct < counts.len() as u64 {
             return Err(format!("{} category values of {distinct} distinct", counts.len()));
         }
         let sum = counts.iter().try_fold(0u64, |a, c| a.checked_add(c.1));
@@ -81,7 +81,7 @@ impl CategoryCode {
         let mut slots = vec![EMPTY; (counts.len() * 2).next_power_of_two().max(2)];
         let mask = slots.len() - 1;
         for &(hash, count) in &counts {
-            let mut at = start(hash) & mask;
+            let mut at = probe_start(hash) & mask;
             while slots[at].surprisal >= 0.0 {
                 at = (at + 1) & mask;
             }
@@ -94,7 +94,7 @@ impl CategoryCode {
     #[inline]
     pub(super) fn surprisal(&self, hash: u64) -> f32 {
         let mask = self.slots.len() - 1;
-        let mut at = start(hash) & mask;
+        let mut at = probe_start(hash) & mask;
         loop {
             let slot = self.slots[at & mask];
             if slot.surprisal < 0.0 {
@@ -118,6 +118,6 @@ impl CategoryCode {
 
 /// Returns the unmasked probe start. Fibonacci hashing (multiplying by 2^64/φ) spreads even
 /// consecutive keys.
-fn start(hash: u64) -> usize {
+fn probe_start(hash: u64) -> usize {
     (hash.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as usize
 }

@@ -1,19 +1,19 @@
 use super::*;
-use crate::schema::{Category, Group, Numeric};
+use crate::schema::{CategoricalFeature, FeatureGroup, NumericFeature};
+use domain::codec;
+use domain::entropy::Rng;
 use ndarray::{Array2, Axis};
 use proptest::prelude::*;
-use threat::codec;
-use threat::entropy::Rng;
 
 fn schema(numeric: usize, categories: usize) -> Schema {
-    let numeric = (0..numeric).map(|i| Numeric {
+    let numeric = (0..numeric).map(|i| NumericFeature {
         name: format!("n{i}"),
-        group: Group::Core,
+        group: FeatureGroup::Core,
         unit: "count".into(),
         volume: true,
     });
-    let categories =
-        (0..categories).map(|i| Category { name: format!("c{i}"), group: Group::Core });
+    let categories = (0..categories)
+        .map(|i| CategoricalFeature { name: format!("c{i}"), group: FeatureGroup::Core });
     Schema {
         name: "test".into(),
         version: 1,
@@ -31,7 +31,7 @@ fn sample(rows: usize, numeric: usize, categories: usize) -> (Array2<f32>, Array
 }
 
 #[test]
-fn own_logarithm_is_the_logarithm() {
+fn ln_from_one_matches_std() {
     let mut worst = 0.0f64;
     for i in 0..200_000 {
         let y = 1.0 + (f64::from(i) * 4.4e-4).exp_m1() * 1e-6;
@@ -54,7 +54,7 @@ impl Reference for f64 {
 }
 
 #[test]
-fn training_rows_are_standardised_in_log_and_constants_vanish() {
+fn columns_are_standardized_and_constants_encode_to_zero() {
     let (mut raw, kinds) = sample(2_000, 3, 1);
     raw.column_mut(2).fill(42.0);
     let encoder = Encoder::fit(&schema(3, 1), &raw, &kinds);
@@ -72,12 +72,12 @@ fn training_rows_are_standardised_in_log_and_constants_vanish() {
 }
 
 #[test]
-fn surprisal_follows_the_smoothed_frequency() {
+fn surprisal_matches_smoothed_frequency() {
     let raw = Array2::zeros((10, 0));
     let kinds = Array2::from_shape_fn((10, 1), |(r, _)| if r < 9 { 0 } else { u64::MAX });
     let encoder = Encoder::fit(&schema(0, 1), &raw, &kinds);
-    let asked = ndarray::array![[0u64], [u64::MAX], [77]];
-    let out = encoder.encode(Array2::zeros((3, 0)).view(), asked.view());
+    let queries = ndarray::array![[0u64], [u64::MAX], [77]];
+    let out = encoder.encode(Array2::zeros((3, 0)).view(), queries.view());
     for (row, k) in [(0, 9.0f64), (1, 1.0), (2, 0.0)] {
         let want = -((k + 0.5) / (10.0 + 0.5 * 3.0)).ln();
         assert!((f64::from(out[[row, 0]]) - want).abs() < 1e-6, "{row}");
@@ -89,7 +89,7 @@ fn surprisal_follows_the_smoothed_frequency() {
 }
 
 #[test]
-fn baseline_is_in_the_features_own_unit() {
+fn baseline_uses_native_unit() {
     let raw = Array2::from_shape_fn((101, 1), |(r, _)| r as f32);
     let encoder = Encoder::fit(&schema(1, 0), &raw, &Array2::zeros((101, 0)));
     assert_eq!(encoder.baseline(0), [5.0, 50.0, 95.0]);
@@ -97,25 +97,26 @@ fn baseline_is_in_the_features_own_unit() {
 }
 
 #[test]
-fn a_column_of_too_many_values_keeps_the_frequent_ones() {
-    let rows = CATEGORY_VALUES + 1_000;
+fn oversized_column_retains_frequent_values() {
+    let rows = MAX_CATEGORY_VALUES + 1_000;
     let kinds = Array2::from_shape_fn((rows + 10, 1), |(r, _)| {
-        threat::entropy::mix64(r.saturating_sub(10) as u64)
+        domain::entropy::mix64(r.saturating_sub(10) as u64)
     });
     let encoder = Encoder::fit(&schema(0, 1), &Array2::zeros((rows + 10, 0)), &kinds);
-    let frequent = threat::entropy::mix64(0);
+    let frequent = domain::entropy::mix64(0);
     assert_eq!(encoder.most_frequent(0), Some(frequent));
     assert!((encoder.frequency(0, frequent) - 11.0 / (rows + 10) as f32).abs() < 1e-9);
-    let kept = (0..rows).filter(|&r| encoder.frequency(0, threat::entropy::mix64(r as u64)) > 0.0);
-    assert_eq!(kept.count(), CATEGORY_VALUES);
+    let retained =
+        (0..rows).filter(|&r| encoder.frequency(0, domain::entropy::mix64(r as u64)) > 0.0);
+    assert_eq!(retained.count(), MAX_CATEGORY_VALUES);
 }
 
 #[test]
-fn what_breaks_the_rules_does_not_load() {
+fn invalid_encoder_fails_to_load() {
     let (raw, kinds) = sample(50, 1, 1);
     let encoder = Encoder::fit(&schema(1, 1), &raw, &kinds);
-    let bad = |change: fn(&mut Parts)| {
-        let mut parts = Parts::from(encoder.clone());
+    let bad = |change: fn(&mut StoredEncoder)| {
+        let mut parts = StoredEncoder::from(encoder.clone());
         change(&mut parts);
         Encoder::try_from(parts).is_err()
     };
@@ -127,7 +128,7 @@ fn what_breaks_the_rules_does_not_load() {
 
 proptest! {
     #[test]
-    fn one_row_encodes_as_the_matrix_does(
+    fn single_row_matches_matrix_encoding(
         rows in prop::collection::vec(any::<([f32; 4], [u64; 2])>(), 1..40)
     ) {
         let (train, kinds) = sample(200, 4, 2);
@@ -136,8 +137,8 @@ proptest! {
         let kinds = Array2::from_shape_fn((rows.len(), 2), |(r, c)| rows[r].1[c] % 9);
         let all = encoder.encode(raw.view(), kinds.view());
         // Column-major storage must give the same result.
-        let turned = raw.t().as_standard_layout().into_owned();
-        let all_turned = encoder.encode(turned.t(), kinds.view());
+        let transposed = raw.t().as_standard_layout().into_owned();
+        let all_transposed = encoder.encode(transposed.t(), kinds.view());
         for r in 0..rows.len() {
             let one = encoder.encode(
                 raw.view().slice_axis(Axis(0), (r..=r).into()),
@@ -146,30 +147,30 @@ proptest! {
             for c in 0..6 {
                 prop_assert!(all[[r, c]].is_finite() && all[[r, c]].abs() <= CLIP);
                 prop_assert_eq!(all[[r, c]].to_bits(), one[[0, c]].to_bits());
-                prop_assert_eq!(all[[r, c]].to_bits(), all_turned[[r, c]].to_bits());
+                prop_assert_eq!(all[[r, c]].to_bits(), all_transposed[[r, c]].to_bits());
             }
         }
     }
 
     #[test]
-    fn decoding_undoes_encoding_within_the_clip(x in -1e6f32..1e6) {
+    fn decode_inverts_encode_within_clip(x in -1e6f32..1e6) {
         let (mut train, kinds) = sample(400, 1, 0);
         train.map_inplace(|v| if *v > 1.0 { *v = -*v * 100.0 });
         let encoder = Encoder::fit(&schema(1, 0), &train, &kinds);
         let z = encoder.encode(ndarray::array![[x]].view(), Array2::zeros((1, 0)).view())[[0, 0]];
-        let back = encoder.decode_numeric(0, z);
-        prop_assert!((back - x).abs() <= 1e-4 * (1.0 + x.abs()), "{x} -> {z} -> {back}");
+        let decoded = encoder.decode_numeric(0, z);
+        prop_assert!((decoded - x).abs() <= 1e-4 * (1.0 + x.abs()), "{x} -> {z} -> {decoded}");
     }
 
     #[test]
-    fn encoders_survive_the_codec(seed: u64) {
+    fn encoder_round_trips(seed: u64) {
         let mut rng = Rng::new(seed);
         let raw = Array2::from_shape_fn((60, 3), |_| rng.exponential(100.0) as f32);
         let kinds = Array2::from_shape_fn((60, 2), |_| rng.next_u64() % 40);
         let encoder = Encoder::fit(&schema(3, 2), &raw, &kinds);
         let bytes = codec::encode(1, &encoder).unwrap();
-        let back: Encoder = codec::decode(1, &bytes).unwrap();
-        prop_assert_eq!(&back, &encoder);
-        prop_assert_eq!(codec::encode(1, &back).unwrap(), bytes);
+        let decoded: Encoder = codec::decode(1, &bytes).unwrap();
+        prop_assert_eq!(&decoded, &encoder);
+        prop_assert_eq!(codec::encode(1, &decoded).unwrap(), bytes);
     }
 }

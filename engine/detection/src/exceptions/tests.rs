@@ -1,9 +1,9 @@
 use super::*;
-use crate::ensemble::RULE_THREAT;
-use crate::folding::Folder;
+use crate::aggregation::FindingAggregator;
+use crate::ensemble::MIN_RULE_SEVERITY;
+use domain::event::{Flow, Origin};
+use domain::{Ballot, Body, DetectorKind, Endpoint, RuleHit, Timestamp, Vote};
 use std::collections::BTreeSet;
-use threat::event::{Flow, Origin};
-use threat::{Ballot, Body, DetectorKind, Endpoint, RuleHit, Timestamp, Vote};
 
 /// The score at which the models' vote flags an event.
 const THRESHOLD: f32 = 3.0;
@@ -30,10 +30,10 @@ fn verdict(rules: &[&str], score: f32) -> Verdict {
         correlation: false,
     };
     let voted = score >= THRESHOLD;
-    let ballot = Ballot::Voted { score, tail: score, threat: voted };
+    let ballot = Ballot::Voted { score, tail: score, flagged: voted };
     Verdict {
         event: 0,
-        threat: true,
+        flagged: true,
         score,
         severity: Severity::High,
         source: VerdictSource::Ml,
@@ -57,42 +57,45 @@ fn exception(host: &str, rules: &[&str]) -> Exception {
 
 /// Returns the remaining rules and whether the verdict is still flagged, or `None` if nothing was
 /// suppressed.
-fn left(all: Vec<Exception>, event: &Event, verdict: &Verdict) -> Option<(Vec<String>, bool)> {
-    let left = Exceptions::new(all).left(event, (verdict, RULE_THREAT), || THRESHOLD)?;
-    let rules = left.verdict.rules.iter().map(|hit| hit.title.to_string()).collect();
-    Some((rules, left.verdict.threat))
+fn apply(all: Vec<Exception>, event: &Event, verdict: &Verdict) -> Option<(Vec<String>, bool)> {
+    let remaining =
+        Exceptions::new(all).apply(event, (verdict, MIN_RULE_SEVERITY), || THRESHOLD)?;
+    let rules = remaining.verdict.rules.iter().map(|hit| hit.title.to_string()).collect();
+    Some((rules, remaining.verdict.flagged))
 }
 
 #[test]
-fn a_host_that_is_excepted_for_one_rule_is_reported_for_others() {
+fn exception_for_one_rule_leaves_others_active() {
     let (event, both) = (event("10.0.0.5", "10.0.0.9"), verdict(&["a", "b"], 0.0));
     let one = exception("10.0.0.5", &["A"]);
-    assert_eq!(left(vec![one.clone()], &event, &both), Some((vec!["b".into()], true)));
+    assert_eq!(apply(vec![one.clone()], &event, &both), Some((vec!["b".into()], true)));
     let by_id = exception("10.0.0.5", &["id of a", "id of b"]);
-    assert_eq!(left(vec![by_id], &event, &both), Some((vec![], false)));
+    assert_eq!(apply(vec![by_id], &event, &both), Some((vec![], false)));
     let other = exception("", &["b"]);
-    let together =
-        Exceptions::new([one.clone(), other.clone()])
-            .left(&event, (&both, RULE_THREAT), || THRESHOLD);
-    assert_eq!(together.unwrap().by.len(), 2);
-    assert_eq!(left(vec![exception("10.0.0.6", &["a"])], &event, &both), None);
+    let together = Exceptions::new([one.clone(), other.clone()]).apply(
+        &event,
+        (&both, MIN_RULE_SEVERITY),
+        || THRESHOLD,
+    );
+    assert_eq!(together.unwrap().suppressed_by.len(), 2);
+    assert_eq!(apply(vec![exception("10.0.0.6", &["a"])], &event, &both), None);
     // The models flag an event independently of the rules.
     let voted = verdict(&["a"], 4.0);
-    assert_eq!(left(vec![one], &event, &voted), Some((vec![], true)));
-    assert_eq!(left(vec![exception("", &["a", MODELS])], &event, &voted), Some((vec![], false)));
+    assert_eq!(apply(vec![one], &event, &voted), Some((vec![], true)));
+    assert_eq!(apply(vec![exception("", &["a", MODELS])], &event, &voted), Some((vec![], false)));
     assert_eq!(
-        left(vec![exception("", &[MODELS])], &event, &voted),
+        apply(vec![exception("", &[MODELS])], &event, &voted),
         Some((vec!["a".into()], true))
     );
 }
 
 #[test]
-fn all_parts_have_to_hold_and_the_end_is_by_event_time() {
+fn all_conditions_must_match_before_expiry() {
     let (event, verdict) = (event("10.0.0.5", "203.0.113.9"), verdict(&["a"], 0.0));
     let hides = |change: &dyn Fn(&mut Exception)| {
         let mut one = exception("10.0.0.0/24", &[]);
         change(&mut one);
-        left(vec![one], &event, &verdict).is_some()
+        apply(vec![one], &event, &verdict).is_some()
     };
     assert!(hides(&|_| {}));
     assert!(hides(&|e| e.account = Some("ann".into())));
@@ -104,30 +107,30 @@ fn all_parts_have_to_hold_and_the_end_is_by_event_time() {
 }
 
 #[test]
-fn what_is_proposed_for_a_finding_hides_it_and_not_its_neighbours() {
+fn proposed_exception_suppresses_only_its_finding() {
     let finding = |src: &str, dst: &[&str], verdict: &Verdict| {
-        let mut folder = Folder::default();
+        let mut aggregator = FindingAggregator::default();
         for dst in dst {
-            folder.fold(threat::SourceId(0), &event(src, dst), verdict, 0);
+            aggregator.add(domain::SourceId(0), &event(src, dst), verdict, 0);
         }
-        folder.open().next().unwrap().clone()
+        aggregator.open_findings().next().unwrap().clone()
     };
     let found = finding("10.0.0.5", &["10.0.0.9", "10.0.0.9"], &verdict(&["a"], 4.0));
-    let proposal = Exception { until: Timestamp::from_micros(11), ..proposed(&found) };
+    let proposal = Exception { until: Timestamp::from_micros(11), ..propose(&found) };
     assert_eq!(proposal.scope(), "rule a, models · host 10.0.0.5 · address 10.0.0.9");
-    assert!(hides(&proposal, &found));
+    assert!(suppresses(&proposal, &found));
     assert!(
-        left(vec![proposal.clone()], &event("10.0.0.5", "10.0.0.9"), &verdict(&["a"], 4.0))
-            .is_some_and(|(_, threat)| !threat)
+        apply(vec![proposal.clone()], &event("10.0.0.5", "10.0.0.9"), &verdict(&["a"], 4.0))
+            .is_some_and(|(_, flagged)| !flagged)
     );
     for other in [
         finding("10.0.0.6", &["10.0.0.9"], &verdict(&["a"], 4.0)),
         finding("10.0.0.5", &["10.0.0.8"], &verdict(&["a"], 4.0)),
         finding("10.0.0.5", &["10.0.0.9"], &verdict(&["a", "b"], 0.0)),
     ] {
-        assert!(!hides(&proposal, &other), "{other:?}");
+        assert!(!suppresses(&proposal, &other), "{other:?}");
     }
     let spread = finding("10.0.0.5", &["10.0.0.8", "10.0.0.9"], &verdict(&["a"], 0.0));
-    assert_eq!(proposed(&spread).address, None);
-    assert_eq!(proposed(&spread).rules, BTreeSet::from(["a".into()]));
+    assert_eq!(propose(&spread).address, None);
+    assert_eq!(propose(&spread).rules, BTreeSet::from(["a".into()]));
 }

@@ -4,19 +4,19 @@
 //! less than 50% likely for this account count, so accounts that roam or are active around the
 //! clock accumulate none.
 
-use super::places::{self, Place};
-use super::sketch::{Distinct, Halves};
+use super::geo::{self, GeoPoint};
+use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{HOUR, TEN_MINUTES};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
+use domain::event::{AuthActivity, AuthOutcome, Authentication};
+use domain::{Event, Timestamp};
 use serde::{Deserialize, Serialize};
-use threat::event::{AuthActivity, Authentication, Outcome};
-use threat::{Event, Timestamp};
 
 /// Minimum observation time before an account's hours count: nearly a day.
-const WATCHED_SECONDS: f64 = 20.0 * 3_600.0;
+const MIN_OBSERVED_SECONDS: f64 = 20.0 * 3_600.0;
 
 /// Minimum number of logons for an account to have a baseline.
-const PAST_LOGONS: u32 = 20;
+const MIN_BASELINE_LOGONS: u32 = 20;
 
 /// Risk halves in a day, so one unusual night fades quickly but an unusual week accumulates.
 const RISK_HALF_LIFE: f64 = 86_400.0;
@@ -26,62 +26,62 @@ const RISK_HALF_LIFE: f64 = 86_400.0;
 pub const HOUR_BITS: f32 = 4.0;
 
 /// Speed in km/h above which travel is impossible, even by airliner.
-pub const TRAVEL_SPEED: f32 = 1_000.0;
+pub const MAX_TRAVEL_SPEED: f32 = 1_000.0;
 
 /// Risk added by impossible travel: as much as a new hour and two new hosts.
 const TRAVEL_RISK: f32 = 6.0;
 
 /// Locations closer than this are treated as the same, to allow for GeoIP error.
-const SAME_PLACE_KM: f64 = 300.0;
+const SAME_LOCATION_KM: f64 = 300.0;
 
 /// Logons to the same host within this many seconds are one visit. Both sshd and PAM log each
 /// logon, and tools open several sessions at once.
-const ONE_VISIT: f64 = 60.0;
+const VISIT_SECONDS: f64 = 60.0;
 
 /// Weight of the site-wide novelty rate in an account's own rate, in visits.
 const SITE_PRIOR: f32 = 3.0;
 
 /// Minimum travel time in seconds, to allow for clock skew between logs.
-const JOURNEY_LEAST: f64 = 60.0;
+const MIN_TRAVEL_SECONDS: f64 = 60.0;
 
 /// The distinct hosts or sources that an account has used.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
-struct Known {
-    seen: Distinct<4>,
+struct SeenItems {
+    seen: DistinctSketch<4>,
     count: u32,
 }
 
-impl Known {
+impl SeenItems {
     /// Records `item` after `visits` earlier visits. Returns whether it is new, and the evidence in
     /// nats beyond ln 2.
     ///
     /// The novelty rate is `count / visits` (Witten and Bell 1991), smoothed toward the site-wide
     /// rate. Half of the expected evidence is subtracted on every visit, so an account that sees
     /// new items daily accumulates little.
-    fn add(&mut self, thing: u64, visits: u32, site: &mut Novelty) -> (bool, f32) {
+    fn add(&mut self, item: u64, visits: u32, site: &mut SiteNovelty) -> (bool, f32) {
         let share = (self.count as f32 + SITE_PRIOR * site.share()) / (visits as f32 + SITE_PRIOR);
-        let told = (-share.ln() - std::f32::consts::LN_2).max(0.0);
-        let new = self.seen.add(thing);
+        let evidence = (-share.ln() - std::f32::consts::LN_2).max(0.0);
+        let new = self.seen.add(item);
         if new {
             self.count = self.count.saturating_add(1);
             site.new = site.new.saturating_add(1);
         }
-        (new, told * (f32::from(u8::from(new)) - share / 2.0))
+        (new, evidence * (f32::from(u8::from(new)) - share / 2.0))
     }
 }
 
 /// The site-wide rate at which accounts use new hosts and sources. It starts high and falls with
 /// time, and is the prior for accounts without history.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub struct Novelty {
+pub struct SiteNovelty {
     new: u32,
     visits: u32,
 }
 
-impl Novelty {
+impl SiteNovelty {
     /// Returns a value that orders replicas: of two with a common origin, the greater includes the
     /// other's observations.
-    pub const fn seen(&self) -> (u32, u32) {
+    pub const fn progress(&self) -> (u32, u32) {
         (self.visits, self.new)
     }
 
@@ -92,11 +92,11 @@ impl Novelty {
 
 /// One account's windows and behaviour profile.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
-pub struct Account {
-    failures: Halves<u32>,
-    hosts: Halves<Distinct<2>>,
-    known_hosts: Known,
-    known_sources: Known,
+pub struct AccountState {
+    failures: RotatingWindow<u32>,
+    hosts: RotatingWindow<DistinctSketch<2>>,
+    known_hosts: SeenItems,
+    known_sources: SeenItems,
     visits: u32,
     /// Host and time of the last visit.
     last_visit: (u64, Timestamp),
@@ -106,7 +106,8 @@ pub struct Account {
     last_hour: i64,
     risk: f32,
     risk_at: Timestamp,
-    place: Option<(Place, Timestamp)>,
+    #[serde(rename = "place")]
+    location: Option<(GeoPoint, Timestamp)>,
 }
 
 /// Returns the hour of the day in UTC.
@@ -114,23 +115,23 @@ pub fn hour_of_day(time: Timestamp) -> usize {
     time.secs().div_euclid(3_600).rem_euclid(24) as usize
 }
 
-impl Account {
+impl AccountState {
     /// Returns a value that orders replicas: of two with a common origin, the greater includes the
     /// other's observations.
-    pub const fn seen(&self) -> (u32, Timestamp, u32) {
+    pub const fn progress(&self) -> (u32, Timestamp, u32) {
         (self.logons, self.failures.start(), self.failures.now)
     }
 
     /// Validates state received from another node.
-    pub fn sound(&self) -> bool {
-        self.risk.is_finite() && self.place.is_none_or(|(place, _)| place.sound())
+    pub fn is_valid(&self) -> bool {
+        self.risk.is_finite() && self.location.is_none_or(|(location, _)| location.is_valid())
     }
 
     /// Returns −log2 of the fraction of the account's logons in this hour and its neighbours.
     /// Returns 0 until the account has been observed for about a day, because every hour is new on
     /// the first day.
     fn hour_rarity(&self, time: Timestamp) -> f32 {
-        if self.logons < PAST_LOGONS || time.since(self.first) < WATCHED_SECONDS {
+        if self.logons < MIN_BASELINE_LOGONS || time.since(self.first) < MIN_OBSERVED_SECONDS {
             return 0.0;
         }
         let hour = hour_of_day(time);
@@ -141,8 +142,8 @@ impl Account {
 
     /// Returns the decayed risk at `time`.
     pub(super) fn risk(&self, time: Timestamp) -> f32 {
-        let passed = time.since(self.risk_at).max(0.0);
-        self.risk * (-passed / RISK_HALF_LIFE).exp2() as f32
+        let elapsed = time.since(self.risk_at).max(0.0);
+        self.risk * (-elapsed / RISK_HALF_LIFE).exp2() as f32
     }
 
     /// Returns the start of the account's windows.
@@ -152,12 +153,12 @@ impl Account {
 
     /// Counts an event in the account's windows and writes their values to `w`.
     pub(super) fn count(&mut self, event: &Event, auth: &Authentication, w: &mut WindowValues) {
-        self.failures.turn(event.time, TEN_MINUTES);
-        self.hosts.turn(event.time, HOUR);
-        if auth.outcome == Outcome::Failure {
+        self.failures.advance(event.time, TEN_MINUTES);
+        self.hosts.advance(event.time, HOUR);
+        if auth.outcome == AuthOutcome::Failure {
             self.failures.now = self.failures.now.saturating_add(auth.attempts.max(1));
         }
-        if let Some(host) = event.dst.as_ref().filter(|_| auth.outcome == Outcome::Success) {
+        if let Some(host) = event.dst.as_ref().filter(|_| auth.outcome == AuthOutcome::Success) {
             self.hosts.now.add(host.host.hash64());
         }
         w.set(W::AuthFailuresUser10m, self.failures.total());
@@ -170,10 +171,10 @@ impl Account {
         event: &Event,
         auth: &Authentication,
         late: bool,
-        site: &mut Novelty,
+        site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) {
-        let success = auth.outcome == Outcome::Success;
+        let success = auth.outcome == AuthOutcome::Success;
         if success {
             window.set(W::AuthHourRarity, self.hour_rarity(event.time));
         }
@@ -181,26 +182,26 @@ impl Account {
             self.first = event.time;
         }
         if success && !late {
-            self.success(event, auth, site, window);
+            self.record_success(event, auth, site, window);
         }
     }
 
     /// Records a successful authentication, and updates the risk if it starts a session.
-    fn success(
+    fn record_success(
         &mut self,
         event: &Event,
         auth: &Authentication,
-        site: &mut Novelty,
+        site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) {
         if auth.activity == AuthActivity::Logon {
-            let told = self.told(event, site, window);
-            self.risk = (self.risk(event.time) + told).max(0.0);
+            let evidence = self.logon_evidence(event, site, window);
+            self.risk = (self.risk(event.time) + evidence).max(0.0);
             self.risk_at = event.time;
-            if told > 0.0 {
+            if evidence > 0.0 {
                 window.set(W::AuthAccountRisk, self.risk);
             }
-            self.visit(event, site);
+            self.record_visit(event, site);
         }
         self.logons = self.logons.saturating_add(1);
         let hour = hour_of_day(event.time);
@@ -208,35 +209,40 @@ impl Account {
     }
 
     /// Returns a logon's evidence against the account, in nats beyond ln 2.
-    fn told(&mut self, event: &Event, site: &mut Novelty, window: &mut WindowValues) -> f32 {
-        let mut told = 0.0;
-        let past = self.logons >= PAST_LOGONS;
+    fn logon_evidence(
+        &mut self,
+        event: &Event,
+        site: &mut SiteNovelty,
+        window: &mut WindowValues,
+    ) -> f32 {
+        let mut evidence = 0.0;
+        let has_baseline = self.logons >= MIN_BASELINE_LOGONS;
         if let Some(host) = &event.dst {
-            let (new, tells) = self.known_hosts.add(host.host.hash64(), self.visits, site);
-            window.set(W::AuthNewHostForUser, f32::from(u8::from(new && past)));
-            told += tells;
+            let (new, added) = self.known_hosts.add(host.host.hash64(), self.visits, site);
+            window.set(W::AuthNewHostForUser, f32::from(u8::from(new && has_baseline)));
+            evidence += added;
         }
         if let Some(source) = &event.src {
-            let (new, tells) = self.known_sources.add(source.host.hash64(), self.visits, site);
-            window.set(W::AuthNewSourceForUser, f32::from(u8::from(new && past)));
-            told += tells;
+            let (new, added) = self.known_sources.add(source.host.hash64(), self.visits, site);
+            window.set(W::AuthNewSourceForUser, f32::from(u8::from(new && has_baseline)));
+            evidence += added;
         }
         // Count each hour once, so that a burst of sessions is one visit.
         if event.time.hour() != self.last_hour {
             let hour = window.get(W::AuthHourRarity) - HOUR_BITS;
-            told += hour.max(0.0) * std::f32::consts::LN_2;
+            evidence += hour.max(0.0) * std::f32::consts::LN_2;
             self.last_hour = event.time.hour();
         }
-        let speed = self.journey(event);
+        let speed = self.travel_speed(event);
         window.set(W::AuthTravelSpeed, speed);
-        if speed > TRAVEL_SPEED { told + TRAVEL_RISK } else { told }
+        if speed > MAX_TRAVEL_SPEED { evidence + TRAVEL_RISK } else { evidence }
     }
 
     /// Counts a visit, unless this logon continues the previous one.
-    fn visit(&mut self, event: &Event, site: &mut Novelty) {
+    fn record_visit(&mut self, event: &Event, site: &mut SiteNovelty) {
         let host = event.dst.as_ref().map_or(0, |d| d.host.hash64());
         let (last, at) = self.last_visit;
-        if self.visits == 0 || last != host || event.time.since(at) >= ONE_VISIT {
+        if self.visits == 0 || last != host || event.time.since(at) >= VISIT_SECONDS {
             self.visits = self.visits.saturating_add(1);
             site.visits = site.visits.saturating_add(1);
             self.last_visit = (host, event.time);
@@ -245,29 +251,30 @@ impl Account {
 
     /// Returns the speed in km/h between the previous logon's location and this one. Returns 0 if a
     /// location is missing or unchanged.
-    fn journey(&mut self, event: &Event) -> f32 {
-        let Some(here) = places::of(event) else { return 0.0 };
-        let before = self.place.replace((here, event.time));
+    fn travel_speed(&mut self, event: &Event) -> f32 {
+        let Some(here) = geo::location(event) else { return 0.0 };
+        let before = self.location.replace((here, event.time));
         let Some((there, at)) = before else { return 0.0 };
-        let far = here.distance(&there);
-        if far < SAME_PLACE_KM {
+        let distance = here.distance(&there);
+        if distance < SAME_LOCATION_KM {
             return 0.0;
         }
-        let hours = event.time.since(at).abs().max(JOURNEY_LEAST) / HOUR;
-        (far / hours) as f32
+        let hours = event.time.since(at).abs().max(MIN_TRAVEL_SECONDS) / HOUR;
+        (distance / hours) as f32
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::event::Origin;
-    use threat::event::Value;
-    use threat::{Body, Endpoint, Host};
+    use domain::event::Origin;
+    use domain::event::Value;
+    use domain::{Body, Endpoint, Host};
 
     fn logon(secs: f64, src: &str, dst: &str) -> Event {
         let time = Timestamp::from_secs_f64(secs).unwrap();
-        let auth = Authentication { outcome: Outcome::Success, attempts: 1, ..Default::default() };
+        let auth =
+            Authentication { outcome: AuthOutcome::Success, attempts: 1, ..Default::default() };
         let body = Body::Authentication(Box::new(auth));
         let mut event = Event::new(time, Origin::new("linux", "sshd"), body);
         event.src = Some(Endpoint { host: Host::parse(src), port: None });
@@ -275,11 +282,15 @@ mod tests {
         event
     }
 
-    fn observe(account: &mut Account, event: &Event) -> WindowValues {
-        observe_at(account, event, &mut Novelty::default())
+    fn observe(account: &mut AccountState, event: &Event) -> WindowValues {
+        observe_at(account, event, &mut SiteNovelty::default())
     }
 
-    fn observe_at(account: &mut Account, event: &Event, site: &mut Novelty) -> WindowValues {
+    fn observe_at(
+        account: &mut AccountState,
+        event: &Event,
+        site: &mut SiteNovelty,
+    ) -> WindowValues {
         let mut window = WindowValues::default();
         let Body::Authentication(auth) = &event.body else { panic!("not a logon") };
         account.observe(event, auth, false, site, &mut window);
@@ -287,9 +298,9 @@ mod tests {
     }
 
     #[test]
-    fn new_servers_raise_the_risk_of_a_settled_account_and_of_no_roaming_one() {
-        let (mut settled, mut roaming) = (Account::default(), Account::default());
-        let mut site = Novelty::default();
+    fn new_servers_raise_risk_only_for_settled_account() {
+        let (mut settled, mut roaming) = (AccountState::default(), AccountState::default());
+        let mut site = SiteNovelty::default();
         let mut risks = (0.0, 0.0);
         for i in 0..40 {
             let at = f64::from(i) * 600.0;
@@ -314,21 +325,22 @@ mod tests {
     }
 
     #[test]
-    fn a_stranger_on_many_servers_is_odd_only_where_the_site_is_known() {
-        let visits = |mut site: Novelty| {
-            let mut stranger = Account::default();
+    fn new_account_is_risky_only_on_established_site() {
+        let visits = |mut site: SiteNovelty| {
+            let mut newcomer = AccountState::default();
             let visits = (0..3).map(|i| logon(f64::from(i) * 90.0, "10.0.0.9", &format!("s{i}")));
-            let windows = visits.map(|v| observe_at(&mut stranger, &v, &mut site));
+            let windows = visits.map(|v| observe_at(&mut newcomer, &v, &mut site));
             windows.map(|w| w.get(W::AuthAccountRisk)).fold(0.0, f32::max)
         };
-        let (fresh, known) = (visits(Novelty::default()), Novelty { new: 60, visits: 3_000 });
+        let (fresh, known) =
+            (visits(SiteNovelty::default()), SiteNovelty { new: 60, visits: 3_000 });
         assert!(fresh < 1.5, "{fresh}");
         assert!(visits(known) > 6.0, "{}", visits(known));
     }
 
     #[test]
     fn sessions_of_one_visit_count_once() {
-        let (mut account, mut site) = (Account::default(), Novelty::default());
+        let (mut account, mut site) = (AccountState::default(), SiteNovelty::default());
         for i in 0..10 {
             observe_at(&mut account, &logon(f64::from(i), "10.0.0.5", "10.0.1.1"), &mut site);
         }
@@ -337,21 +349,21 @@ mod tests {
     }
 
     #[test]
-    fn a_journey_that_nobody_makes_is_told_where_the_log_says_places() {
+    fn impossible_travel_is_detected_from_logged_locations() {
         let at = |secs, lat, lon| {
             let mut event = logon(secs, "203.0.113.9", "10.0.1.1");
             event.extra.push(("remote_location.latitude".into(), Value::Float(lat)));
             event.extra.push(("remote_location.longitude".into(), Value::Float(lon)));
             event
         };
-        let mut account = Account::default();
+        let mut account = AccountState::default();
         let first = observe(&mut account, &at(0.0, 52.5, 13.4));
         assert_eq!(first.get(W::AuthTravelSpeed), 0.0);
         // Berlin to Tokyo (8,900 km) in two hours, and back in twelve.
         let speed = observe(&mut account, &at(7_200.0, 35.7, 139.7)).get(W::AuthTravelSpeed);
         assert!((4_000.0..5_000.0).contains(&speed), "{speed}");
         let back = observe(&mut account, &at(50_400.0, 52.5, 13.4));
-        assert!(back.get(W::AuthTravelSpeed) < TRAVEL_SPEED);
+        assert!(back.get(W::AuthTravelSpeed) < MAX_TRAVEL_SPEED);
         assert!(account.risk(Timestamp::from_secs_f64(50_400.0).unwrap()) > 3.0);
         let nowhere = observe(&mut account, &logon(50_500.0, "203.0.113.9", "10.0.1.1"));
         assert_eq!(nowhere.get(W::AuthTravelSpeed), 0.0);

@@ -4,9 +4,9 @@
 //! Days are counted instead of logons, so repetition alone cannot create a habit. The result is
 //! stored in the row, so a score remains a function of the row and the bundle.
 
+use domain::Timestamp;
+use domain::entropy::mix64;
 use serde::{Deserialize, Serialize};
-use threat::Timestamp;
-use threat::entropy::mix64;
 
 /// Number of days on which a value must recur after its first use. That takes at least 60 hours,
 /// the length of a weekend.
@@ -17,14 +17,14 @@ pub const HABIT_DAYS: u8 = 3;
 const DAY_HOURS: i32 = 20;
 
 /// Number of hours after which an unused habit expires. It is longer than a holiday.
-const KEPT_HOURS: i32 = 30 * 24;
+const RETENTION_HOURS: i32 = 30 * 24;
 
 /// Maximum number of values per account: all hours and weekdays, and twice as many others, in about
 /// 1 KB.
-const VALUES: usize = 96;
+const MAX_VALUES: usize = 96;
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
-struct Value {
+struct HabitValue {
     key: u32,
     /// Hour since the epoch at which the value was last counted.
     hour: i32,
@@ -35,7 +35,7 @@ struct Value {
 /// One account's habits and candidate habits.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Habits {
-    values: Vec<Value>,
+    values: Vec<HabitValue>,
     /// Number of events learned from. On merge, the replica with more wins.
     pub(super) seen: u32,
 }
@@ -43,41 +43,42 @@ pub(super) struct Habits {
 impl Habits {
     /// Returns a bit mask of the `values` that are habits. A value of 0 means absent. If `trains`
     /// is set, the event also counts toward them.
-    pub(super) fn observe(&mut self, values: &[u64], time: Timestamp, teaches: bool) -> u8 {
+    pub(super) fn observe(&mut self, values: &[u64], time: Timestamp, trains: bool) -> u8 {
         let hour = time.hour() as i32;
-        let kept = |v: &Value| hour.saturating_sub(v.hour) < KEPT_HOURS;
-        if teaches {
+        let is_fresh = |v: &HabitValue| hour.saturating_sub(v.hour) < RETENTION_HOURS;
+        if trains {
             self.seen = self.seen.saturating_add(1);
-            self.values.retain(kept);
+            self.values.retain(is_fresh);
         }
         let mut habits = 0;
-        for (place, &value) in (0..u8::BITS).zip(values).filter(|v| *v.1 != 0) {
-            let key = mix64(mix64(value) ^ u64::from(place)) as u32;
-            if teaches {
+        for (bit, &value) in (0..u8::BITS).zip(values).filter(|v| *v.1 != 0) {
+            let key = mix64(mix64(value) ^ u64::from(bit)) as u32;
+            if trains {
                 self.learn(key, hour);
             }
-            let habit = self.values.iter().any(|v| v.key == key && v.days >= HABIT_DAYS && kept(v));
-            habits |= u8::from(habit) << place;
+            let habit =
+                self.values.iter().any(|v| v.key == key && v.days >= HABIT_DAYS && is_fresh(v));
+            habits |= u8::from(habit) << bit;
         }
         habits
     }
 
     fn learn(&mut self, key: u32, hour: i32) {
-        let new = Value { key, hour, days: 0 };
-        if let Some(known) = self.values.iter_mut().find(|v| v.key == key) {
-            if hour.saturating_sub(known.hour) > DAY_HOURS {
-                *known = Value { days: (known.days + 1).min(HABIT_DAYS), ..new };
+        let new = HabitValue { key, hour, days: 0 };
+        if let Some(existing) = self.values.iter_mut().find(|v| v.key == key) {
+            if hour.saturating_sub(existing.hour) > DAY_HOURS {
+                *existing = HabitValue { days: (existing.days + 1).min(HABIT_DAYS), ..new };
             }
-        } else if self.values.len() < VALUES {
+        } else if self.values.len() < MAX_VALUES {
             self.values.push(new);
-        } else if let Some(least) = self.values.iter_mut().min_by_key(|v| (v.days, v.hour)) {
-            *least = new;
+        } else if let Some(weakest) = self.values.iter_mut().min_by_key(|v| (v.days, v.hour)) {
+            *weakest = new;
         }
     }
 
     /// Validates state received from another node.
-    pub(super) fn sound(&self) -> bool {
-        self.values.len() <= VALUES && self.values.iter().all(|v| v.days <= HABIT_DAYS)
+    pub(super) fn is_valid(&self) -> bool {
+        self.values.len() <= MAX_VALUES && self.values.iter().all(|v| v.days <= HABIT_DAYS)
     }
 }
 

@@ -5,19 +5,19 @@
 //! event time. The features do not depend on how the stream is split into batches.
 
 pub mod account;
-pub mod company;
+pub mod cross_shard;
+pub mod descriptions;
+pub mod geo;
 pub mod habits;
 pub mod phrases;
-pub mod places;
+pub mod population;
 pub mod rows;
 pub mod schemas;
 pub mod sketch;
 pub mod source_state;
 pub mod state;
-pub mod surroundings;
 pub mod table;
 pub mod tokens;
-pub mod words;
 
 mod featurizer;
 #[cfg(test)]
@@ -27,6 +27,6 @@ mod processes;
 mod source_windows;
 pub(crate) mod timelines;
 
-pub use featurizer::{FeatureBatch, Featurizer, Limits};
-pub use surroundings::{Around, Surroundings};
+pub use cross_shard::{CrossShardState, EventContext};
+pub use featurizer::{FeatureBatch, FeatureLimits, Featurizer};
 pub use table::TableLosses;

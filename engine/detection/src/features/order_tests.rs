@@ -1,15 +1,15 @@
 //! Tests that features do not depend on the order in which a log's records were written.
 
-use super::{Featurizer, Limits, Surroundings};
+use super::{CrossShardState, FeatureLimits, Featurizer};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
-use flow::order::{Order, ROOM_BYTES};
+use domain::entropy::Rng;
+use domain::event::{AuthOutcome, Authentication, ConnState, Flow, Origin};
+use domain::limits::LATE_SECONDS;
+use domain::{Body, Endpoint, Event, EventBatch, Host, Timestamp};
+use flow::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
 use proptest::prelude::*;
 use std::cmp::Reverse;
 use std::sync::Arc;
-use threat::entropy::Rng;
-use threat::event::{Authentication, ConnState, Flow, Origin, Outcome};
-use threat::limits::LATE_SECONDS;
-use threat::{Body, Endpoint, Event, EventBatch, Host, Timestamp};
 
 fn event(start: f64, from: usize, to: usize, body: Body) -> Event {
     let time = Timestamp::from_secs_f64(1_700_000_000.0 + start).unwrap();
@@ -37,7 +37,7 @@ fn log(rng: &mut Rng, n: usize) -> Vec<Event> {
         at += rng.range(0.01, 40.0);
         let seconds = if rng.chance(0.2) { rng.range(60.0, 10_800.0) } else { rng.range(0.0, 3.0) };
         let body = if rng.chance(0.3) {
-            let outcome = if rng.chance(0.5) { Outcome::Failure } else { Outcome::Success };
+            let outcome = if rng.chance(0.5) { AuthOutcome::Failure } else { AuthOutcome::Success };
             Body::Authentication(Box::new(Authentication { outcome, ..Default::default() }))
         } else {
             flow(seconds, rng.below(1_000_000) as u64)
@@ -48,19 +48,19 @@ fn log(rng: &mut Rng, n: usize) -> Vec<Event> {
 }
 
 /// Returns each event's features, in processing order.
-fn described(batches: impl IntoIterator<Item = EventBatch>) -> Vec<(Timestamp, WindowValues, u32)> {
-    let mut around = Surroundings::default();
-    let mut featurizer = Featurizer::new(Limits { hot: 100, compact: 100 });
-    let mut told = Vec::new();
+fn extract(batches: impl IntoIterator<Item = EventBatch>) -> Vec<(Timestamp, WindowValues, u32)> {
+    let mut state = CrossShardState::default();
+    let mut featurizer = Featurizer::new(FeatureLimits { hot: 100, compact: 100 });
+    let mut extracted = Vec::new();
     for batch in batches {
-        let (near, batch) = (around.observe(&batch), Arc::new(batch));
+        let (context, batch) = (state.observe(&batch), Arc::new(batch));
         let rows = (0..batch.events.len() as u32).collect();
-        let features = featurizer.extract(&batch, rows, &near, None);
+        let features = featurizer.extract(&batch, rows, &context, None);
         let times = batch.events.iter().map(|event| event.time);
         let rows = times.zip(features.windows).zip(features.repeats);
-        told.extend(rows.map(|((time, window), repeats)| (time, window, repeats)));
+        extracted.extend(rows.map(|((time, window), repeats)| (time, window, repeats)));
     }
-    told
+    extracted
 }
 
 fn batches(log: &[Event]) -> impl Iterator<Item = EventBatch> {
@@ -68,25 +68,25 @@ fn batches(log: &[Event]) -> impl Iterator<Item = EventBatch> {
 }
 
 fn sorted(log: &[Event]) -> Vec<EventBatch> {
-    let mut order = Order::new(|_| 0);
-    batches(log).for_each(|batch| order.push(batch, ROOM_BYTES));
+    let mut order = ReorderBuffer::new(|_| 0);
+    batches(log).for_each(|batch| order.push(batch, MAX_REORDER_BYTES));
     std::iter::from_fn(|| order.finish().then(|| order.pop()).flatten()).collect()
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(32))]
     #[test]
-    fn a_log_gives_the_same_rows_whatever_its_order(seed: u64, n in 1usize..300) {
+    fn features_are_independent_of_record_order(seed: u64, n in 1usize..300) {
         let mut rng = Rng::new(seed);
         let mut log = log(&mut rng, n);
-        let by_start = described(sorted(&log));
-        prop_assert_eq!(&described(batches(&log)), &by_start);
-        log.sort_by_key(Event::over);
-        prop_assert_eq!(&described(sorted(&log)), &by_start);
+        let by_start = extract(sorted(&log));
+        prop_assert_eq!(&extract(batches(&log)), &by_start);
+        log.sort_by_key(Event::end_time);
+        prop_assert_eq!(&extract(sorted(&log)), &by_start);
         log.sort_by_key(|event| Reverse(event.time));
-        prop_assert_eq!(&described(sorted(&log)), &by_start);
+        prop_assert_eq!(&extract(sorted(&log)), &by_start);
         rng.shuffle(&mut log);
-        prop_assert_eq!(&described(sorted(&log)), &by_start);
+        prop_assert_eq!(&extract(sorted(&log)), &by_start);
     }
 }
 
@@ -95,17 +95,17 @@ fn last(log: &[Event]) -> WindowValues {
     let own = Host::parse("10.0.0.1");
     let ours = |event: &&Event| event.src.as_ref().is_some_and(|side| side.host == own);
     let last = log.iter().rfind(ours).unwrap().time;
-    described(batches(log)).into_iter().find(|(time, ..)| *time == last).unwrap().1
+    extract(batches(log)).into_iter().find(|(time, ..)| *time == last).unwrap().1
 }
 
 #[test]
-fn connections_of_any_length_count_in_a_log_by_start_and_in_one_by_end() {
+fn long_connections_count_in_start_and_end_order() {
     let mut log: Vec<Event> =
         (0..7_200).map(|i| event(i as f64 + 0.5, 2, i % 9, flow(0.2, 100))).collect();
     log.extend((0..59).map(|i| event(f64::from(i) * 120.0, 1, 7, flow(600.0, 1_000_000))));
     log.sort_by_key(|event| event.time);
     let by_start = last(&log);
-    log.sort_by_key(Event::over);
+    log.sort_by_key(Event::end_time);
     let by_end = last(&log);
     for (field, value) in [
         (W::PairCount, 59.0),
@@ -120,15 +120,15 @@ fn connections_of_any_length_count_in_a_log_by_start_and_in_one_by_end() {
 }
 
 #[test]
-fn what_was_over_long_before_is_late() {
+fn event_ending_long_before_watermark_is_late() {
     let at = |start, seconds| event(start, 1, 1, flow(seconds, 1));
-    let mut around = Surroundings::default();
+    let mut state = CrossShardState::default();
     let events = vec![at(1_000.0, 0.0), at(100.0, 880.0), at(100.0, 800.0), at(990.0, 0.0)];
-    let late: Vec<bool> = around
+    let late: Vec<bool> = state
         .observe(&EventBatch { events, ..EventBatch::default() })
         .iter()
-        .map(|near| near.late)
+        .map(|context| context.late)
         .collect();
     assert_eq!((late, LATE_SECONDS), (vec![false, false, true, false], 60.0));
-    assert_eq!(around.late(EventBatch::default().source), 1);
+    assert_eq!(state.late_count(EventBatch::default().source), 1);
 }

@@ -29,17 +29,17 @@ pub fn pack(bytes: &[u8], out: &mut Vec<u8>) {
 pub fn unpack(packed: &[u8], limit: usize) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     let mut rest = packed;
-    while let Some((mask, behind)) = rest.split_first() {
-        rest = behind;
+    while let Some((mask, tail)) = rest.split_first() {
+        rest = tail;
         if *mask == 0 {
-            let (more, behind) = rest.split_first()?;
-            rest = behind;
+            let (more, tail) = rest.split_first()?;
+            rest = tail;
             out.resize(out.len() + WORD * (usize::from(*more) + 1), 0);
         } else {
-            for place in 0..WORD {
+            for bit in 0..WORD {
                 let mut byte = 0;
-                if mask & 1 << place != 0 {
-                    (byte, rest) = rest.split_first().map(|(b, behind)| (*b, behind))?;
+                if mask & 1 << bit != 0 {
+                    (byte, rest) = rest.split_first().map(|(b, tail)| (*b, tail))?;
                 }
                 out.push(byte);
             }
@@ -58,7 +58,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_packed_comes_back(
+        fn pack_round_trips(
             parts in prop::collection::vec((0usize..3_000, any::<Vec<u8>>()), 0..6)
         ) {
             let mut bytes = Vec::new();
@@ -68,22 +68,22 @@ mod tests {
             }
             let mut packed = Vec::new();
             pack(&bytes, &mut packed);
-            let back = unpack(&packed, bytes.len() + WORD).unwrap();
-            prop_assert_eq!(&back[..bytes.len()], &bytes[..]);
-            prop_assert!(back.len() < bytes.len() + WORD);
-            prop_assert!(back[bytes.len()..].iter().all(|b| *b == 0));
+            let unpacked = unpack(&packed, bytes.len() + WORD).unwrap();
+            prop_assert_eq!(&unpacked[..bytes.len()], &bytes[..]);
+            prop_assert!(unpacked.len() < bytes.len() + WORD);
+            prop_assert!(unpacked[bytes.len()..].iter().all(|b| *b == 0));
         }
 
         #[test]
-        fn no_bytes_panic_or_outgrow_the_limit(bytes: Vec<u8>) {
-            if let Some(back) = unpack(&bytes, 500) {
-                prop_assert!(back.len() <= 500);
+        fn arbitrary_input_never_panics_or_exceeds_limit(bytes: Vec<u8>) {
+            if let Some(unpacked) = unpack(&bytes, 500) {
+                prop_assert!(unpacked.len() <= 500);
             }
         }
     }
 
     #[test]
-    fn zeros_take_next_to_nothing() {
+    fn zero_run_packs_to_two_bytes() {
         let mut packed = Vec::new();
         pack(&[0; 2_048], &mut packed);
         assert_eq!(packed, [0, 255]);

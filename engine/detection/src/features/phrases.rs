@@ -9,7 +9,7 @@ use text::{list, number};
 const DIFFERENT: Token = Token::MAX;
 
 /// Maximum number of groups named in a history. More would obscure the first.
-const GROUPS: usize = 3;
+const MAX_GROUPS: usize = 3;
 
 /// Singular and plural forms.
 type Forms = [&'static str; 2];
@@ -100,29 +100,32 @@ const CREDENTIALS: [&str; 4] =
 
 /// Describes `count` events with the same token, such as "a failed logon with a password" or "3
 /// failed logons with a password".
-pub fn events(schema: &Schema, token: Token, count: usize) -> String {
-    counted(schema, &letters(schema, token), count)
+pub fn describe_events(schema: &Schema, token: Token, count: usize) -> String {
+    describe_group(schema, &token_components(schema, token), count)
 }
 
 /// Describes a history by grouping equal tokens: "8 refused or aborted TCP connections to
 /// registered ports and a DNS query for A". If there are too many groups, those that differ only in
 /// the last component are merged.
-pub fn past(schema: &Schema, history: &[Token]) -> String {
+pub fn describe_history(schema: &Schema, history: &[Token]) -> String {
     let mut groups: Vec<(Vec<Token>, usize)> = Vec::new();
     // Iterate newest first, so that the most recent group wins ties.
-    for letters in history.iter().rev().map(|&token| letters(schema, token)) {
-        match groups.iter_mut().find(|g| g.0 == letters) {
+    for components in history.iter().rev().map(|&token| token_components(schema, token)) {
+        match groups.iter_mut().find(|g| g.0 == components) {
             Some(group) => group.1 += 1,
-            None => groups.push((letters, 1)),
+            None => groups.push((components, 1)),
         }
     }
-    if groups.len() > GROUPS {
-        groups = merged(groups);
+    if groups.len() > MAX_GROUPS {
+        groups = merge_groups(groups);
     }
     groups.sort_by_key(|g| std::cmp::Reverse(g.1));
-    let rest: usize = groups.iter().skip(GROUPS).map(|g| g.1).sum();
-    let mut words: Vec<String> =
-        groups.iter().take(GROUPS).map(|(l, count)| counted(schema, l, *count)).collect();
+    let rest: usize = groups.iter().skip(MAX_GROUPS).map(|g| g.1).sum();
+    let mut words: Vec<String> = groups
+        .iter()
+        .take(MAX_GROUPS)
+        .map(|(l, count)| describe_group(schema, l, *count))
+        .collect();
     if rest > 0 {
         words.push(format!("{} more", number(rest as u64)));
     }
@@ -130,30 +133,30 @@ pub fn past(schema: &Schema, history: &[Token]) -> String {
 }
 
 /// Merges groups that differ only in their last component.
-fn merged(groups: Vec<(Vec<Token>, usize)>) -> Vec<(Vec<Token>, usize)> {
+fn merge_groups(groups: Vec<(Vec<Token>, usize)>) -> Vec<(Vec<Token>, usize)> {
     let mut merged: Vec<(Vec<Token>, usize)> = Vec::new();
-    for (letters, count) in groups {
-        let last = letters.len() - 1;
-        match merged.iter_mut().find(|(other, _)| other[..last] == letters[..last]) {
+    for (components, count) in groups {
+        let last = components.len() - 1;
+        match merged.iter_mut().find(|(other, _)| other[..last] == components[..last]) {
             Some((other, sum)) => {
                 other[last] = DIFFERENT;
                 *sum += count;
             }
-            None => merged.push((letters, count)),
+            None => merged.push((components, count)),
         }
     }
     merged
 }
 
 /// Returns a token's components, or the token itself if they are unknown.
-fn letters(schema: &Schema, token: Token) -> Vec<Token> {
+fn token_components(schema: &Schema, token: Token) -> Vec<Token> {
     let parts = parts(schema);
     if parts.is_empty() { vec![token] } else { values(parts, token) }
 }
 
-fn counted(schema: &Schema, letters: &[Token], count: usize) -> String {
+fn describe_group(schema: &Schema, components: &[Token], count: usize) -> String {
     let form = usize::from(count != 1);
-    let what = match (schema.name.as_str(), letters) {
+    let phrase = match (schema.name.as_str(), components) {
         ("flow", &[protocol, state, port]) => flow(form, protocol, state, port),
         ("dns", &[kind, answer, length]) => {
             let queries = ["DNS query", "DNS queries"][form];
@@ -179,19 +182,19 @@ fn counted(schema: &Schema, letters: &[Token], count: usize) -> String {
             format!("{outcome}{activity}{}{user}", word(&CREDENTIALS, method))
         }
         (_, &[DIFFERENT]) => "events of different kinds".to_owned(),
-        (_, letters) => {
-            let kind = letters.first().copied().unwrap_or_default();
+        (_, components) => {
+            let kind = components.first().copied().unwrap_or_default();
             format!("{} of kind {kind}", ["event", "events"][form])
         }
     };
     match count {
-        1 => format!("{} {what}", article(&what)),
-        _ => format!("{} {what}", number(count as u64)),
+        1 => format!("{} {phrase}", article(&phrase)),
+        _ => format!("{} {phrase}", number(count as u64)),
     }
 }
 
 fn flow(form: usize, protocol: Token, state: Token, port: Token) -> String {
-    let (how, after) = match state {
+    let (prefix, suffix) = match state {
         0 if protocol == TCP => ("established ", ""),
         0 => ("answered ", ""),
         1 => ("unanswered ", ""),
@@ -204,7 +207,7 @@ fn flow(form: usize, protocol: Token, state: Token, port: Token) -> String {
         (ICMP, _) => " with a code",
         _ => ports(&PORTS, port, form),
     };
-    format!("{how}{}{port}{after}", forms(&PROTOCOLS, protocol, form))
+    format!("{prefix}{}{port}{suffix}", forms(&PROTOCOLS, protocol, form))
 }
 
 fn ports(table: &[Forms], port: Token, form: usize) -> &'static str {
@@ -230,17 +233,17 @@ fn article(words: &str) -> &'static str {
 mod tests {
     use super::*;
     use crate::features::{schemas, tokens};
+    use domain::EventClass;
+    use domain::event::{AuthOutcome, Authentication, ConnState, Dns, Flow, Http, Protocol};
     use std::collections::BTreeMap;
-    use threat::EventClass;
-    use threat::event::{Authentication, ConnState, Dns, Flow, Http, Outcome, Protocol};
 
     #[test]
-    fn every_token_has_words_of_its_own() {
-        for schema in EventClass::ALL.map(schemas::of) {
+    fn every_token_has_distinct_phrase() {
+        for schema in EventClass::ALL.map(schemas::for_class) {
             for count in [1, 2] {
                 let mut seen = BTreeMap::new();
                 for token in 0..schema.tokens {
-                    let words = events(&schema, token, count);
+                    let words = describe_events(&schema, token, count);
                     let known = !words.contains("of kind") && !words.contains("  ");
                     assert!(known, "{}: {words}", schema.name);
                     let other = seen.insert(words.clone(), token);
@@ -259,45 +262,48 @@ mod tests {
     }
 
     #[test]
-    fn tokens_read_as_a_person_would_say_them() {
-        let flows = schemas::of(EventClass::Flow);
+    fn tokens_render_as_natural_phrases() {
+        let flows = schemas::for_class(EventClass::Flow);
         let one = "a refused or aborted TCP connection to a registered port";
-        assert_eq!(events(&flows, tcp(ConnState::REJ, 3_306), 1), one);
+        assert_eq!(describe_events(&flows, tcp(ConnState::REJ, 3_306), 1), one);
         let dns = Dns {
             qtype: Some("TXT".into()),
             rcode: Some("NXDOMAIN".into()),
             query: Some("a".repeat(40).into()),
             ..Dns::default()
         };
-        let words = events(&schemas::of(EventClass::Dns), tokens::dns(&dns), 1);
+        let words = describe_events(&schemas::for_class(EventClass::Dns), tokens::dns(&dns), 1);
         assert_eq!(words, "a DNS query for TXT with a long name that found no such name");
         let http = Http { method: Some("POST".into()), status: Some(404), ..Http::default() };
-        let words = events(&schemas::of(EventClass::Http), tokens::http(&http), 1);
+        let words = describe_events(&schemas::for_class(EventClass::Http), tokens::http(&http), 1);
         assert_eq!(words, "an HTTP POST request answered 4xx");
         let logon = Authentication {
-            outcome: Outcome::Failure,
+            outcome: AuthOutcome::Failure,
             invalid_user: true,
             method: Some("password".into()),
             ..Authentication::default()
         };
-        let logons = schemas::of(EventClass::Authentication);
-        let words = events(&logons, tokens::authentication(&logon), 3);
+        let logons = schemas::for_class(EventClass::Authentication);
+        let words = describe_events(&logons, tokens::authentication(&logon), 3);
         assert_eq!(words, "3 failed logons with a password as unknown users");
     }
 
     #[test]
-    fn the_past_is_counted_and_many_groups_are_merged() {
-        let flows = schemas::of(EventClass::Flow);
+    fn history_is_grouped_and_merged() {
+        let flows = schemas::for_class(EventClass::Flow);
         let [rejected, done] = [ConnState::REJ, ConnState::SF];
         let mut history = vec![tcp(done, 443), tcp(rejected, 3_306), tcp(rejected, 3_306)];
         let ports = "2 refused or aborted TCP connections to registered ports";
         let one = "an established TCP connection to port 443";
-        assert_eq!(past(&flows, &history), format!("{ports} and {one}"));
+        assert_eq!(describe_history(&flows, &history), format!("{ports} and {one}"));
         history.extend([22, 25, 40_000].map(|port| tcp(rejected, port)));
         let ports = "5 refused or aborted TCP connections to different ports";
-        assert_eq!(past(&flows, &history), format!("{ports} and {one}"));
+        assert_eq!(describe_history(&flows, &history), format!("{ports} and {one}"));
         let table = Schema { name: "commands".into(), tokens: 90, ..flows };
-        assert_eq!(past(&table, &[7, 7, 8]), "2 events of kind 7 and an event of kind 8");
-        assert_eq!(past(&table, &[1, 2, 3, 4]), "4 events of different kinds");
+        assert_eq!(
+            describe_history(&table, &[7, 7, 8]),
+            "2 events of kind 7 and an event of kind 8"
+        );
+        assert_eq!(describe_history(&table, &[1, 2, 3, 4]), "4 events of different kinds");
     }
 }

@@ -4,48 +4,48 @@
 //! Program names are lowercased, and host- or account-specific directory components are masked, so
 //! a program looks the same everywhere.
 
-use super::rows::{Row, entropy};
+use super::rows::{FeatureRow, entropy};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
-use threat::Event;
-use threat::entity::hash_bytes;
-use threat::event::{Process, file_name};
+use domain::Event;
+use domain::entity::hash_bytes;
+use domain::event::{Process, file_name};
 
 /// Maximum number of command line bytes inspected. The prefix is representative, and an attacker
 /// controls the length.
-const COMMAND_BYTES: usize = 4_096;
+const MAX_COMMAND_BYTES: usize = 4_096;
 
-pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut Row) {
+pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut FeatureRow) {
     let process = event.process().unwrap_or_default();
     let command = process.command_line;
-    let command = &command[..command.floor_char_boundary(COMMAND_BYTES)];
+    let command = &command[..command.floor_char_boundary(MAX_COMMAND_BYTES)];
     let words = command.split_whitespace().map(str::len);
-    let signs = command.bytes().filter(|b| b.is_ascii_punctuation()).count() as f32;
+    let punctuation = command.bytes().filter(|b| b.is_ascii_punctuation()).count() as f32;
     row.number(process.command_line.len() as f32);
     row.number(entropy(command));
     row.number(words.max().unwrap_or(0) as f32);
-    row.number(signs / command.len().max(1) as f32);
+    row.number(punctuation / command.len().max(1) as f32);
     row.number(window.get(W::ProcessNewOnHost));
     row.number(window.get(W::ProcessFollowers));
     let program = file_name(process.program).to_ascii_lowercase();
     let parent = file_name(process.parent).to_ascii_lowercase();
-    row.kind(Some(&program));
-    row.kind(Some(&format!("{parent} > {program}")));
-    row.kind(Some(&folder(process.program)));
-    row.kind(Some(&format!("{program} as {}", kind_of_account(process.user))));
-    row.kind(Some(process.integrity));
+    row.category(Some(&program));
+    row.category(Some(&format!("{parent} > {program}")));
+    row.category(Some(&normalized_dir(process.program)));
+    row.category(Some(&format!("{program} as {}", account_kind(process.user))));
+    row.category(Some(process.integrity));
 }
 
 /// Returns a hash that identifies the program, so that repeats are counted per program.
-pub(super) fn program(process: &Process<'_>) -> u64 {
+pub(super) fn program_hash(process: &Process<'_>) -> u64 {
     hash_bytes(file_name(process.program).to_ascii_lowercase().as_bytes())
 }
 
 /// Returns a program's directory, with the home directory's user name and any numeric or generated
 /// components masked.
-fn folder(path: &str) -> String {
+fn normalized_dir(path: &str) -> String {
     let lower = path.to_ascii_lowercase().replace('\\', "/");
-    let folder = lower.rsplit_once('/').map_or("", |(folder, _)| folder);
-    let mut parts: Vec<&str> = folder.split('/').collect();
+    let dir = lower.rsplit_once('/').map_or("", |(dir, _)| dir);
+    let mut parts: Vec<&str> = dir.split('/').collect();
     if let Some(home) = parts.iter().position(|part| matches!(*part, "users" | "home"))
         && let Some(name) = parts.get_mut(home + 1)
     {
@@ -56,7 +56,7 @@ fn folder(path: &str) -> String {
 }
 
 /// Classifies an account, so that all human users share one category.
-fn kind_of_account(user: &str) -> &'static str {
+fn account_kind(user: &str) -> &'static str {
     let name = user.rsplit('\\').next().unwrap_or(user);
     match name.to_ascii_lowercase().as_str() {
         "" | "-" => "nobody named",
@@ -72,13 +72,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_is_the_same_for_everybody() {
-        let of = |user: &str| folder(&format!(r"C:\Users\{user}\AppData\Local\App\1.2.33\app.exe"));
-        assert_eq!(of("ann"), "c:/users/*/appdata/local/app/*");
-        assert_eq!(of("ann"), of("bob"));
-        assert_eq!(folder("/usr/bin/ls"), "/usr/bin");
-        assert_eq!(folder("cmd.exe"), "");
-        assert_eq!(kind_of_account(r"NT AUTHORITY\SYSTEM"), kind_of_account("WS1$"));
-        assert_ne!(kind_of_account("root"), kind_of_account("ann"));
+    fn program_features_are_user_independent() {
+        let dir_for = |user: &str| {
+            normalized_dir(&format!(r"C:\Users\{user}\AppData\Local\App\1.2.33\app.exe"))
+        };
+        assert_eq!(dir_for("ann"), "c:/users/*/appdata/local/app/*");
+        assert_eq!(dir_for("ann"), dir_for("bob"));
+        assert_eq!(normalized_dir("/usr/bin/ls"), "/usr/bin");
+        assert_eq!(normalized_dir("cmd.exe"), "");
+        assert_eq!(account_kind(r"NT AUTHORITY\SYSTEM"), account_kind("WS1$"));
+        assert_ne!(account_kind("root"), account_kind("ann"));
     }
 }

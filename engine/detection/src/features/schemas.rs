@@ -2,20 +2,21 @@
 //! version bump.
 
 use crate::schema::{
-    ACCOUNT, Category, Group, Group::*, HABITS, HOUR, Numeric, RISK, Schema, WEEKDAY,
+    ACCOUNT, CategoricalFeature, FeatureGroup, FeatureGroup::*, HABITS, HOUR, NumericFeature, RISK,
+    Schema, WEEKDAY,
 };
+use domain::EventClass;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::EventClass;
 
 /// Bump this whenever a built-in schema changes.
 pub const VERSION: u32 = 3;
 
-type NumericLine = (&'static str, Group, &'static str, bool);
-type CategoryLine = (&'static str, Group);
+type NumericSpec = (&'static str, FeatureGroup, &'static str, bool);
+type CategorySpec = (&'static str, FeatureGroup);
 
 /// The first ten columns are a flow's core dimensions: eight volumes and two mean packet sizes.
-const FLOW: &[NumericLine] = &[
+const FLOW: &[NumericSpec] = &[
     ("duration", Core, "seconds", true),
     ("orig_bytes", Core, "bytes", true),
     ("resp_bytes", Core, "bytes", true),
@@ -35,7 +36,7 @@ const FLOW: &[NumericLine] = &[
     ("pair_interval", Temporal, "seconds", false),
     ("pair_interval_cv", Temporal, "ratio", false),
 ];
-const FLOW_KINDS: &[CategoryLine] = &[
+const FLOW_KINDS: &[CategorySpec] = &[
     ("protocol", Core),
     ("service", Core),
     ("state", Core),
@@ -43,7 +44,7 @@ const FLOW_KINDS: &[CategoryLine] = &[
     ("port", Topology),
 ];
 
-const DNS: &[NumericLine] = &[
+const DNS: &[NumericSpec] = &[
     ("query_length", Core, "characters", true),
     ("labels", Core, "count", true),
     ("query_entropy", Distribution, "bits", true),
@@ -54,9 +55,9 @@ const DNS: &[NumericLine] = &[
     ("nxdomain_ratio_10m", Behavioural, "ratio", false),
     ("subdomains_10m", Distribution, "count", false),
 ];
-const DNS_KINDS: &[CategoryLine] = &[("qtype", Core), ("rcode", Core), ("tld", Topology)];
+const DNS_KINDS: &[CategorySpec] = &[("qtype", Core), ("rcode", Core), ("tld", Topology)];
 
-const HTTP: &[NumericLine] = &[
+const HTTP: &[NumericSpec] = &[
     ("uri_length", Core, "characters", true),
     ("request_bytes", Core, "bytes", true),
     ("response_bytes", Core, "bytes", true),
@@ -65,7 +66,7 @@ const HTTP: &[NumericLine] = &[
     ("user_agent_length", Core, "characters", true),
     ("hosts_ua_10m", Topology, "count", false),
 ];
-const HTTP_KINDS: &[CategoryLine] = &[
+const HTTP_KINDS: &[CategorySpec] = &[
     ("method", Core),
     ("status", Core),
     ("mime", Core),
@@ -73,13 +74,13 @@ const HTTP_KINDS: &[CategoryLine] = &[
     ("port", Topology),
 ];
 
-const TLS: &[NumericLine] = &[
+const TLS: &[NumericSpec] = &[
     ("server_name_length", Core, "characters", true),
     ("server_name_entropy", Distribution, "bits", true),
     ("subject_length", Core, "characters", true),
     ("pair_interval_cv", Temporal, "ratio", false),
 ];
-const TLS_KINDS: &[CategoryLine] = &[
+const TLS_KINDS: &[CategorySpec] = &[
     ("version", Core),
     ("cipher", Core),
     ("established", Core),
@@ -89,7 +90,7 @@ const TLS_KINDS: &[CategoryLine] = &[
     ("port", Topology),
 ];
 
-const AUTHENTICATION: &[NumericLine] = &[
+const AUTHENTICATION: &[NumericSpec] = &[
     ("attempts", Core, "count", true),
     ("failures_src_10m", Behavioural, "count", false),
     ("failures_user_10m", Behavioural, "count", false),
@@ -98,7 +99,7 @@ const AUTHENTICATION: &[NumericLine] = &[
     ("hour_rarity", Temporal, "bits", false),
     (RISK, Behavioural, "nats", false),
 ];
-const AUTHENTICATION_KINDS: &[CategoryLine] = &[
+const AUTHENTICATION_KINDS: &[CategorySpec] = &[
     ("activity", Core),
     ("outcome", Core),
     ("service", Core),
@@ -115,12 +116,12 @@ const AUTHENTICATION_KINDS: &[CategoryLine] = &[
     (HABITS, Identity),
 ];
 
-const RECORD: &[NumericLine] =
+const RECORD: &[NumericSpec] =
     &[("record_length", Core, "bytes", true), ("fields", Core, "count", true)];
-const RECORD_KINDS: &[CategoryLine] =
+const RECORD_KINDS: &[CategorySpec] =
     &[("service", Core), ("name", Core), ("kind", Core), ("shape", Packet), ("port", Topology)];
 
-const PROCESS: &[NumericLine] = &[
+const PROCESS: &[NumericSpec] = &[
     ("command_length", Core, "characters", true),
     ("command_entropy", Distribution, "bits", true),
     ("longest_word", Distribution, "characters", true),
@@ -128,7 +129,7 @@ const PROCESS: &[NumericLine] = &[
     ("new_on_host", Behavioural, "ratio", false),
     ("program_followers", Topology, "ratio", false),
 ];
-const PROCESS_KINDS: &[CategoryLine] = &[
+const PROCESS_KINDS: &[CategorySpec] = &[
     ("program", Core),
     ("started_by", Topology),
     ("folder", Core),
@@ -136,7 +137,7 @@ const PROCESS_KINDS: &[CategoryLine] = &[
     ("integrity", Core),
 ];
 
-fn lines(class: EventClass) -> (&'static [NumericLine], &'static [CategoryLine], /* tokens */ u16) {
+fn specs(class: EventClass) -> (&'static [NumericSpec], &'static [CategorySpec], /* tokens */ u16) {
     match class {
         EventClass::Flow => (FLOW, FLOW_KINDS, super::tokens::FLOW_TOKENS),
         EventClass::Dns => (DNS, DNS_KINDS, super::tokens::DNS_TOKENS),
@@ -153,14 +154,14 @@ fn lines(class: EventClass) -> (&'static [NumericLine], &'static [CategoryLine],
 }
 
 /// Returns the schema of `class`.
-pub fn of(class: EventClass) -> Schema {
-    let (numeric, categories, tokens) = lines(class);
+pub fn for_class(class: EventClass) -> Schema {
+    let (numeric, categories, tokens) = specs(class);
     Schema {
         name: class.name().to_owned(),
         version: VERSION,
         numeric: numeric
             .iter()
-            .map(|&(name, group, unit, volume)| Numeric {
+            .map(|&(name, group, unit, volume)| NumericFeature {
                 name: name.to_owned(),
                 group,
                 unit: unit.to_owned(),
@@ -169,7 +170,7 @@ pub fn of(class: EventClass) -> Schema {
             .collect(),
         categories: categories
             .iter()
-            .map(|&(name, group)| Category { name: name.to_owned(), group })
+            .map(|&(name, group)| CategoricalFeature { name: name.to_owned(), group })
             .collect(),
         tokens,
     }
@@ -177,7 +178,7 @@ pub fn of(class: EventClass) -> Schema {
 
 /// Returns all built-in schemas.
 pub fn all() -> BTreeMap<EventClass, Arc<Schema>> {
-    EventClass::ALL.into_iter().map(|class| (class, Arc::new(of(class)))).collect()
+    EventClass::ALL.into_iter().map(|class| (class, Arc::new(for_class(class)))).collect()
 }
 
 #[cfg(test)]
@@ -186,9 +187,9 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn columns_have_distinct_names_and_every_schema_has_a_volume() {
+    fn every_schema_has_distinct_columns_and_a_volume() {
         for class in EventClass::ALL {
-            let s = of(class);
+            let s = for_class(class);
             let names: BTreeSet<_> = (0..s.width()).map(|i| s.column(i)).collect();
             assert_eq!(names.len(), s.width(), "{class:?}");
             assert!(!s.volumes().is_empty(), "{class:?}");
@@ -197,8 +198,9 @@ mod tests {
     }
 
     #[test]
-    fn hashes_tell_schemas_apart() {
-        let hashes: BTreeSet<_> = EventClass::ALL.into_iter().map(|c| of(c).hash()).collect();
+    fn schema_hashes_are_distinct() {
+        let hashes: BTreeSet<_> =
+            EventClass::ALL.into_iter().map(|c| for_class(c).hash()).collect();
         assert_eq!(hashes.len(), EventClass::ALL.len());
     }
 }

@@ -3,10 +3,10 @@
 //! Hot sources have full windows. An evicted source keeps its compact state, so its baselines and
 //! age survive a flood of new sources.
 
-use super::sketch::{Distinct, Halves};
+use super::sketch::{DistinctSketch, RotatingWindow};
 use crate::block::History;
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
-use threat::Timestamp;
 
 /// One hour, in seconds.
 pub const HOUR: f64 = 3_600.0;
@@ -25,14 +25,14 @@ const MAX_HOURS_AHEAD: i64 = 7 * 24;
 
 /// The current hour's sum and the mean of earlier hours.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub struct Hourly {
+pub struct HourlySum {
     hour: i64,
     sum: f32,
     mean: f32,
     hours: f32,
 }
 
-impl Hourly {
+impl HourlySum {
     /// Adds `amount` to the current hour. A later hour first folds the current one into the
     /// baseline.
     pub fn add(&mut self, hour: i64, amount: f32) {
@@ -56,7 +56,7 @@ impl Hourly {
     }
 
     /// Validates state received from another node.
-    pub const fn sound(&self) -> bool {
+    pub const fn is_valid(&self) -> bool {
         self.sum.is_finite() && self.mean.is_finite() && self.hours.is_finite()
     }
 
@@ -76,48 +76,48 @@ pub const TOKEN_CLASSES: usize = 5;
 
 /// The state retained for every entity, within a budget of 256 bytes.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub struct Compact {
+pub struct CompactState {
     pub first_seen: Timestamp,
     pub last_seen: Timestamp,
     pub events: u32,
     /// Bytes sent to external hosts.
-    pub bytes_out: Hourly,
+    pub bytes_out: HourlySum,
     /// Hosts reached on administration ports.
-    pub admin_hosts: Hourly,
+    pub admin_hosts: HourlySum,
 }
 
 /// The full state of a hot source.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub struct Source {
+pub struct SourceState {
     /// The part that survives eviction.
-    pub compact: Compact,
+    pub compact: CompactState,
     /// One token history per event class that has tokens.
     pub histories: [History; TOKEN_CLASSES],
     /// Flows per minute.
-    pub flows: Halves<u32>,
+    pub flows: RotatingWindow<u32>,
     /// Failed flows per minute.
-    pub failed: Halves<u32>,
+    pub failed: RotatingWindow<u32>,
     /// Distinct destination hosts per minute.
-    pub hosts: Halves<Distinct<4>>,
+    pub hosts: RotatingWindow<DistinctSketch<4>>,
     /// Distinct destination host and port pairs per minute.
-    pub ports: Halves<Distinct<8>>,
+    pub ports: RotatingWindow<DistinctSketch<8>>,
     /// Distinct destination hosts per ten minutes.
-    pub hosts_long: Halves<Distinct<4>>,
+    pub hosts_long: RotatingWindow<DistinctSketch<4>>,
     /// Failed flows per ten minutes.
-    pub failed_long: Halves<u32>,
+    pub failed_long: RotatingWindow<u32>,
     /// Distinct internal hosts reached on administration ports, per hour.
-    pub admin: Halves<Distinct<2>>,
+    pub admin: RotatingWindow<DistinctSketch<2>>,
     /// DNS queries per ten minutes.
-    pub queries: Halves<u32>,
+    pub queries: RotatingWindow<u32>,
     /// NXDOMAIN responses per ten minutes.
-    pub nxdomain: Halves<u32>,
+    pub nxdomain: RotatingWindow<u32>,
     /// Distinct registered domains with an NXDOMAIN response, per ten minutes.
-    pub domains_nx: Halves<Distinct<4>>,
+    pub domains_nx: RotatingWindow<DistinctSketch<4>>,
 }
 
 /// The state of a source's traffic to one destination and port.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub struct Pair {
+pub struct PairState {
     /// Time of the first event.
     pub first: Timestamp,
     /// Time of the newest event.
@@ -138,29 +138,29 @@ pub struct Pair {
 const PAIR_MEMORY: u32 = 120;
 
 /// Number of gaps that regularity is averaged over.
-const REGULAR_MEMORY: f32 = 32.0;
+const REGULARITY_MEMORY: f32 = 32.0;
 
 /// Relative tolerance for a gap to be near the median. It exceeds the 20% jitter of common
 /// implants.
-const NEAR: f32 = 0.35;
+const GAP_TOLERANCE: f32 = 0.35;
 
-impl Pair {
+impl PairState {
     /// Updates the regularity, tracking the median with shrinking multiplicative steps ("frugal
     /// streaming", Ma, Muthukrishnan and Sandler 2013, in log space).
-    fn regular(&mut self, gap: f32) {
+    fn update_regularity(&mut self, gap: f32) {
         let n = self.count as f32;
         if self.count == 1 || self.median_gap <= 0.0 {
             self.median_gap = gap;
         }
         let step = (1.0 / n.sqrt()).max(0.05);
         self.median_gap *= if gap > self.median_gap { 1.0 + step * 0.5 } else { 1.0 - step * 0.33 };
-        let near = (gap - self.median_gap).abs() <= NEAR * self.median_gap;
-        self.regularity += (f32::from(u8::from(near)) - self.regularity) / n.min(REGULAR_MEMORY);
+        let near = (gap - self.median_gap).abs() <= GAP_TOLERANCE * self.median_gap;
+        self.regularity += (f32::from(u8::from(near)) - self.regularity) / n.min(REGULARITY_MEMORY);
     }
 
     /// Validates state received from another node.
-    pub const fn sound(&self) -> bool {
-        let moments = self.gaps.sound() && self.bytes.sound();
+    pub const fn is_valid(&self) -> bool {
+        let moments = self.gaps.is_valid() && self.bytes.is_valid();
         moments && self.median_gap.is_finite() && self.regularity.is_finite()
     }
 
@@ -172,7 +172,7 @@ impl Pair {
             let gap = time.since(self.last);
             if gap >= 0.0 {
                 self.gaps.add(gap as f32, PAIR_MEMORY);
-                self.regular(gap as f32);
+                self.update_regularity(gap as f32);
             }
         }
         self.bytes.add(bytes, PAIR_MEMORY);
@@ -184,13 +184,13 @@ impl Pair {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     #[test]
-    fn a_jittered_beacon_is_regular_and_a_person_is_not() {
+    fn jittered_beacon_is_regular_and_human_traffic_is_not() {
         let mut rng = Rng::new(5);
         let mut run = |mut gap: Box<dyn FnMut(&mut Rng) -> f64>| {
-            let mut pair = Pair::default();
+            let mut pair = PairState::default();
             let mut at = Timestamp::default();
             for _ in 0..200 {
                 at = at.plus_secs(gap(&mut rng));
@@ -206,13 +206,13 @@ mod tests {
 
     #[test]
     fn compact_state_stays_in_its_budget() {
-        assert!(size_of::<Compact>() <= 256, "{}", size_of::<Compact>());
-        assert!(size_of::<Source>() <= 1_280, "{}", size_of::<Source>());
+        assert!(size_of::<CompactState>() <= 256, "{}", size_of::<CompactState>());
+        assert!(size_of::<SourceState>() <= 1_280, "{}", size_of::<SourceState>());
     }
 
     #[test]
-    fn an_hour_becomes_the_baseline_of_the_next() {
-        let mut h = Hourly::default();
+    fn closed_hour_becomes_baseline() {
+        let mut h = HourlySum::default();
         h.add(10, 5.0);
         h.add(10, 5.0);
         assert_eq!((h.current(), h.baseline()), (10.0, 0.0));

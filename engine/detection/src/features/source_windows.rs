@@ -2,28 +2,28 @@
 //! [`source_state`](super::source_state). Pairs and cross-shard state are updated elsewhere.
 
 use super::rows;
-use super::source_state::{HOUR, MINUTE, Source, TEN_MINUTES};
+use super::source_state::{HOUR, MINUTE, SourceState, TEN_MINUTES};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
-use threat::Event;
-use threat::entity::hash_bytes;
-use threat::entropy::mix64;
-use threat::event::{Dns, Flow};
+use domain::Event;
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
+use domain::event::{Dns, Flow};
 
 /// Remote administration ports.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 139, 445, 3389, 5985, 5986];
 
 /// Updates the flow windows and writes their values to `w`.
-pub fn flow(s: &mut Source, event: &Event, flow: &Flow, w: &mut WindowValues) {
+pub fn update_flow(s: &mut SourceState, event: &Event, flow: &Flow, w: &mut WindowValues) {
     let time = event.time;
-    s.flows.turn(time, MINUTE);
-    s.failed.turn(time, MINUTE);
-    s.hosts.turn(time, MINUTE);
-    s.ports.turn(time, MINUTE);
-    s.hosts_long.turn(time, TEN_MINUTES);
-    s.failed_long.turn(time, TEN_MINUTES);
-    s.admin.turn(time, HOUR);
+    s.flows.advance(time, MINUTE);
+    s.failed.advance(time, MINUTE);
+    s.hosts.advance(time, MINUTE);
+    s.ports.advance(time, MINUTE);
+    s.hosts_long.advance(time, TEN_MINUTES);
+    s.failed_long.advance(time, TEN_MINUTES);
+    s.admin.advance(time, HOUR);
     s.flows.now = s.flows.now.saturating_add(1);
-    if flow.state.failed() {
+    if flow.state.is_failed() {
         s.failed.now = s.failed.now.saturating_add(1);
         s.failed_long.now = s.failed_long.now.saturating_add(1);
     }
@@ -57,10 +57,10 @@ pub fn flow(s: &mut Source, event: &Event, flow: &Flow, w: &mut WindowValues) {
 }
 
 /// Updates the DNS windows and writes their values to `w`.
-pub fn dns(s: &mut Source, event: &Event, dns: &Dns, w: &mut WindowValues) {
-    s.queries.turn(event.time, TEN_MINUTES);
-    s.nxdomain.turn(event.time, TEN_MINUTES);
-    s.domains_nx.turn(event.time, TEN_MINUTES);
+pub fn update_dns(s: &mut SourceState, event: &Event, dns: &Dns, w: &mut WindowValues) {
+    s.queries.advance(event.time, TEN_MINUTES);
+    s.nxdomain.advance(event.time, TEN_MINUTES);
+    s.domains_nx.advance(event.time, TEN_MINUTES);
     s.queries.now = s.queries.now.saturating_add(1);
     if dns.rcode.as_deref() == Some("NXDOMAIN") {
         s.nxdomain.now = s.nxdomain.now.saturating_add(1);

@@ -5,24 +5,24 @@
 //! because a full table evicts on its own. Lateness is tracked per source, not per entity, and is
 //! not checkpointed.
 
-use super::account::{Account, Novelty};
-use super::company::{Following, Site, Standing};
+use super::account::{AccountState, SiteNovelty};
+use super::cross_shard::{DestinationState, FailureReports, LogonSource};
 use super::habits::Habits;
 use super::packed::{pack, unpack};
-use super::sketch::{Distinct, Halves};
-use super::source_state::{Compact, Pair, Source};
-use super::surroundings::{Destination, LogonSource, Witnesses};
+use super::population::{HostProfile, Prevalence, SiteHosts};
+use super::sketch::{DistinctSketch, RotatingWindow};
+use super::source_state::{CompactState, PairState, SourceState};
 use super::tokens;
 use crate::block::{HISTORY_TOKENS, History, Token};
+use domain::{EntityId, codec};
 use serde::{Serialize, de::DeserializeOwned};
-use threat::{EntityId, codec};
 
 /// Format version of an entry. Bump it whenever a table's state or its meaning changes. Entries of
 /// another version are rejected, and their entities start cold.
 pub const VERSION: u8 = 1;
 
 /// Maximum size of an unpacked entry. The largest state is about 1,100 bytes.
-const PIECE_BYTES: usize = 4_096;
+const MAX_ENTRY_BYTES: usize = 4_096;
 
 /// Number of entity groups for state that belongs to a node instead of a shard. Groups use the high
 /// bits of the entity ID, as shards do. If both counts are powers of two, a group lies within one
@@ -34,10 +34,10 @@ pub const GROUPS: usize = 64;
 pub enum Error {
     /// This build does not know the entry's kind.
     #[error("no state of kind {0} is known")]
-    Kind(u8),
+    UnknownKind(u8),
     /// A cross-shard entry was passed to a shard, or the reverse.
     #[error("{0:?} is state of another table")]
-    Place(Kind),
+    WrongTable(StateKind),
     /// The bytes cannot be unpacked.
     #[error("{0} packed bytes are no state")]
     Packing(usize),
@@ -46,13 +46,13 @@ pub enum Error {
     Codec(#[from] codec::Error),
     /// The state violates its invariants.
     #[error("{0:?} with numbers that no events give")]
-    Unsound(Kind),
+    Invalid(StateKind),
 }
 
 /// The table that an entry belongs to. The discriminants are persisted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
-pub enum Kind {
+pub enum StateKind {
     /// A hot source.
     Source = 0,
     /// The part of a source that survives eviction.
@@ -78,16 +78,16 @@ pub enum Kind {
     /// The set of internal hosts.
     Site = 11,
     /// The internal hosts that query a domain or contact an external host.
-    Following = 12,
+    Prevalence = 12,
     /// The traffic profile of an internal host.
-    Standing = 13,
+    HostProfile = 13,
     /// The logs that reported a logon source's latest failures.
-    Witnesses = 14,
+    FailureReports = 14,
     /// An account's habits.
     Habits = 15,
 }
 
-impl Kind {
+impl StateKind {
     /// All kinds, indexed by discriminant.
     pub const ALL: [Self; 16] = [
         Self::Source,
@@ -102,26 +102,26 @@ impl Kind {
         Self::LogonSource,
         Self::Novelty,
         Self::Site,
-        Self::Following,
-        Self::Standing,
-        Self::Witnesses,
+        Self::Prevalence,
+        Self::HostProfile,
+        Self::FailureReports,
         Self::Habits,
     ];
 
     /// Returns the kind with the given discriminant.
-    pub fn of(number: u8) -> Option<Self> {
+    pub fn from_u8(number: u8) -> Option<Self> {
         Self::ALL.get(usize::from(number)).copied()
     }
 
     /// Returns `true` for cross-shard state, and `false` for shard state.
-    pub fn is_around(self) -> bool {
+    pub fn is_cross_shard(self) -> bool {
         self >= Self::Destination
     }
 }
 
 /// The serialized state of one table entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Piece {
+pub struct StateEntry {
     /// Discriminant of the table's [`StateKind`].
     pub kind: u8,
     pub key: u64,
@@ -132,88 +132,89 @@ pub struct Piece {
     pub bytes: Vec<u8>,
 }
 
-impl Piece {
+impl StateEntry {
     /// Returns the entry's kind.
     ///
     /// # Errors
     /// Returns [`Error::UnknownKind`] if this build does not know it.
-    pub fn kind(&self) -> Result<Kind, Error> {
-        Kind::of(self.kind).ok_or(Error::Kind(self.kind))
+    pub fn kind(&self) -> Result<StateKind, Error> {
+        StateKind::from_u8(self.kind).ok_or(Error::UnknownKind(self.kind))
     }
 }
 
 /// Returns the mask bit of an entity's group.
-pub fn group(entity: EntityId) -> u64 {
+pub fn group_bit(entity: EntityId) -> u64 {
     1 << entity.shard(GROUPS)
 }
 
 /// State that can be checkpointed.
-pub(super) trait Carried: Serialize + DeserializeOwned {
-    const KIND: Kind;
+pub(super) trait Checkpointed: Serialize + DeserializeOwned {
+    const KIND: StateKind;
 
     /// Checks the invariants that scorers rely on. The state may come from another node.
-    fn sound(&self) -> bool;
+    fn is_valid(&self) -> bool;
 }
 
 /// Encodes `state` as its unpacked length followed by the packed bytes.
-pub(super) fn piece<S: Carried>(key: u64, owner: u64, state: &S) -> Piece {
+pub(super) fn encode_entry<S: Checkpointed>(key: u64, owner: u64, state: &S) -> StateEntry {
     // Encoding fails only above the codec's size limit, and all states are far below it.
-    let whole = codec::encode(VERSION, state).unwrap_or_default();
-    let mut bytes = (whole.len() as u16).to_le_bytes().to_vec();
-    pack(&whole, &mut bytes);
-    Piece { kind: S::KIND as u8, key, owner, bytes }
+    let unpacked = codec::encode(VERSION, state).unwrap_or_default();
+    let mut bytes = (unpacked.len() as u16).to_le_bytes().to_vec();
+    pack(&unpacked, &mut bytes);
+    StateEntry { kind: S::KIND as u8, key, owner, bytes }
 }
 
 /// Decodes and validates an entry's state.
-pub(super) fn state<S: Carried>(piece: &Piece) -> Result<S, Error> {
-    let packing = || Error::Packing(piece.bytes.len());
-    let (length, packed) = piece.bytes.split_first_chunk().ok_or_else(packing)?;
+pub(super) fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Error> {
+    let packing = || Error::Packing(entry.bytes.len());
+    let (length, packed) = entry.bytes.split_first_chunk().ok_or_else(packing)?;
     let length = usize::from(u16::from_le_bytes(*length));
-    let mut whole = unpack(packed, PIECE_BYTES).ok_or_else(packing)?;
-    let filling = whole.get(length..).ok_or_else(packing)?;
-    if filling.iter().any(|b| *b != 0) {
+    let mut unpacked = unpack(packed, MAX_ENTRY_BYTES).ok_or_else(packing)?;
+    let padding = unpacked.get(length..).ok_or_else(packing)?;
+    if padding.iter().any(|b| *b != 0) {
         return Err(packing());
     }
-    whole.truncate(length);
-    let state: S = codec::decode(VERSION, &whole)?;
-    if state.sound() { Ok(state) } else { Err(Error::Unsound(S::KIND)) }
+    unpacked.truncate(length);
+    let state: S = codec::decode(VERSION, &unpacked)?;
+    if state.is_valid() { Ok(state) } else { Err(Error::Invalid(S::KIND)) }
 }
 
 /// Returns `true` if `history` is valid for the alphabet at this index of [`Source::histories`].
-fn spells(history: &History, place: usize) -> bool {
-    const LETTERS: [Token; super::source_state::TOKEN_CLASSES] = [
+fn is_valid_history(history: &History, class: usize) -> bool {
+    const ALPHABETS: [Token; super::source_state::TOKEN_CLASSES] = [
         tokens::FLOW_TOKENS,
         tokens::DNS_TOKENS,
         tokens::HTTP_TOKENS,
         tokens::TLS_TOKENS,
         tokens::AUTHENTICATION_TOKENS,
     ];
-    let known = |token: &Token| *token < LETTERS[place];
+    let known = |token: &Token| *token < ALPHABETS[class];
     usize::from(history.len) <= HISTORY_TOKENS && history.tokens.iter().all(known)
 }
 
-impl Carried for Source {
-    const KIND: Kind = Kind::Source;
+impl Checkpointed for SourceState {
+    const KIND: StateKind = StateKind::Source;
 
-    fn sound(&self) -> bool {
-        let spelt = self.histories.iter().enumerate().all(|(place, h)| spells(h, place));
-        spelt && self.compact.sound()
+    fn is_valid(&self) -> bool {
+        let histories_valid =
+            self.histories.iter().enumerate().all(|(class, h)| is_valid_history(h, class));
+        histories_valid && self.compact.is_valid()
     }
 }
 
-impl Carried for Compact {
-    const KIND: Kind = Kind::Compact;
+impl Checkpointed for CompactState {
+    const KIND: StateKind = StateKind::Compact;
 
-    fn sound(&self) -> bool {
-        self.bytes_out.sound() && self.admin_hosts.sound()
+    fn is_valid(&self) -> bool {
+        self.bytes_out.is_valid() && self.admin_hosts.is_valid()
     }
 }
 
-impl Carried for Pair {
-    const KIND: Kind = Kind::Pair;
+impl Checkpointed for PairState {
+    const KIND: StateKind = StateKind::Pair;
 
-    fn sound(&self) -> bool {
-        Self::sound(self)
+    fn is_valid(&self) -> bool {
+        Self::is_valid(self)
     }
 }
 
@@ -222,12 +223,12 @@ macro_rules! carried_sketches {
     ($($name:ident: $words:literal),*) => {$(
         #[doc = concat!("Of the kind ", stringify!($name), ".")]
         #[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
-        pub(super) struct $name(pub(super) Halves<Distinct<$words>>);
+        pub(super) struct $name(pub(super) RotatingWindow<DistinctSketch<$words>>);
 
-        impl Carried for $name {
-            const KIND: Kind = Kind::$name;
+        impl Checkpointed for $name {
+            const KIND: StateKind = StateKind::$name;
 
-            fn sound(&self) -> bool {
+            fn is_valid(&self) -> bool {
                 true
             }
         }
@@ -240,85 +241,85 @@ carried_sketches!(PortsOnHost: 4, Subdomains: 4, Agents: 2);
 #[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Repeats(pub(super) u32);
 
-impl Carried for Repeats {
-    const KIND: Kind = Kind::Repeats;
+impl Checkpointed for Repeats {
+    const KIND: StateKind = StateKind::Repeats;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Destination {
-    const KIND: Kind = Kind::Destination;
+impl Checkpointed for DestinationState {
+    const KIND: StateKind = StateKind::Destination;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Account {
-    const KIND: Kind = Kind::Account;
+impl Checkpointed for AccountState {
+    const KIND: StateKind = StateKind::Account;
 
-    fn sound(&self) -> bool {
-        Self::sound(self)
+    fn is_valid(&self) -> bool {
+        Self::is_valid(self)
     }
 }
 
-impl Carried for Habits {
-    const KIND: Kind = Kind::Habits;
+impl Checkpointed for Habits {
+    const KIND: StateKind = StateKind::Habits;
 
-    fn sound(&self) -> bool {
-        Self::sound(self)
+    fn is_valid(&self) -> bool {
+        Self::is_valid(self)
     }
 }
 
-impl Carried for LogonSource {
-    const KIND: Kind = Kind::LogonSource;
+impl Checkpointed for LogonSource {
+    const KIND: StateKind = StateKind::LogonSource;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Witnesses {
-    const KIND: Kind = Kind::Witnesses;
+impl Checkpointed for FailureReports {
+    const KIND: StateKind = StateKind::FailureReports;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Novelty {
-    const KIND: Kind = Kind::Novelty;
+impl Checkpointed for SiteNovelty {
+    const KIND: StateKind = StateKind::Novelty;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Site {
-    const KIND: Kind = Kind::Site;
+impl Checkpointed for SiteHosts {
+    const KIND: StateKind = StateKind::Site;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Following {
-    const KIND: Kind = Kind::Following;
+impl Checkpointed for Prevalence {
+    const KIND: StateKind = StateKind::Prevalence;
 
-    fn sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         true
     }
 }
 
-impl Carried for Standing {
-    const KIND: Kind = Kind::Standing;
+impl Checkpointed for HostProfile {
+    const KIND: StateKind = StateKind::HostProfile;
 
-    fn sound(&self) -> bool {
-        Self::sound(self)
+    fn is_valid(&self) -> bool {
+        Self::is_valid(self)
     }
 }
 
 #[cfg(test)]
-mod law_tests;
+mod tests;

@@ -20,7 +20,7 @@ impl Hasher for KeyHasher {
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        self.0 = threat::entity::hash_bytes(bytes);
+        self.0 = domain::entity::hash_bytes(bytes);
     }
 
     fn write_u64(&mut self, key: u64) {
@@ -86,11 +86,11 @@ pub struct StateTable<V> {
     /// The tenant of new entries.
     tenant: u8,
     /// Number of entries per tenant.
-    held: Vec<u32>,
+    tenant_counts: Vec<u32>,
     /// The tenant that holds more than half of the capacity, if there is one.
     largest: u8,
     /// Whether change tracking is enabled.
-    tracks: bool,
+    tracks_changes: bool,
     /// Slots changed since the last checkpoint, in order of first change.
     changed: Vec<u32>,
 }
@@ -105,9 +105,9 @@ impl<V: Default> StateTable<V> {
             capacity: capacity.clamp(1, u32::MAX as usize),
             losses: TableLosses::default(),
             tenant: 0,
-            held: vec![0; 1 << u8::BITS],
+            tenant_counts: vec![0; 1 << u8::BITS],
             largest: 0,
-            tracks: false,
+            tracks_changes: false,
             changed: Vec::new(),
         }
     }
@@ -132,7 +132,7 @@ impl<V: Default> StateTable<V> {
     }
 
     /// Returns `true` if the table has `key`. Does not count as use.
-    pub fn holds(&self, key: u64) -> bool {
+    pub fn contains(&self, key: u64) -> bool {
         self.index.contains_key(&key)
     }
 
@@ -144,7 +144,7 @@ impl<V: Default> StateTable<V> {
         fresh: impl FnOnce() -> V,
         evict: impl FnOnce(u64, V),
     ) -> &mut V {
-        let at = self.place(key, fresh, evict);
+        let at = self.find_or_insert(key, fresh, evict);
         &mut self.slots[at].value
     }
 
@@ -166,22 +166,22 @@ impl<V: Default> StateTable<V> {
         fresh: impl FnOnce() -> V,
         evict: impl FnOnce(u64, V),
     ) -> &mut V {
-        let at = self.place(key, fresh, evict);
-        self.note(at, owner);
+        let at = self.find_or_insert(key, fresh, evict);
+        self.record_change(at, owner);
         &mut self.slots[at].value
     }
 
     /// Marks `key` as changed if it is present.
     pub fn mark(&mut self, key: u64, owner: u64) {
         if let Some(&at) = self.index.get(&key) {
-            self.note(at as usize, owner);
+            self.record_change(at as usize, owner);
         }
     }
 
     /// Calls `f` with the key, owner and state of each entry changed since the last call. The first
     /// call enables change tracking.
     pub fn take_changed(&mut self, mut f: impl FnMut(u64, u64, &V)) {
-        self.tracks = true;
+        self.tracks_changes = true;
         for at in std::mem::take(&mut self.changed) {
             let slot = &mut self.slots[at as usize];
             slot.changed = false;
@@ -189,8 +189,8 @@ impl<V: Default> StateTable<V> {
         }
     }
 
-    fn note(&mut self, at: usize, owner: u64) {
-        if !self.tracks {
+    fn record_change(&mut self, at: usize, owner: u64) {
+        if !self.tracks_changes {
             return;
         }
         let slot = &mut self.slots[at];
@@ -200,7 +200,12 @@ impl<V: Default> StateTable<V> {
         }
     }
 
-    fn place(&mut self, key: u64, fresh: impl FnOnce() -> V, evict: impl FnOnce(u64, V)) -> usize {
+    fn find_or_insert(
+        &mut self,
+        key: u64,
+        fresh: impl FnOnce() -> V,
+        evict: impl FnOnce(u64, V),
+    ) -> usize {
         if let Some(&at) = self.index.get(&key) {
             self.slots[at as usize].used = true;
             return at as usize;
@@ -216,21 +221,22 @@ impl<V: Default> StateTable<V> {
             let listed = self.slots[at].changed;
             let old = std::mem::replace(&mut self.slots[at], new(listed));
             self.index.remove(&old.key);
-            self.held[usize::from(old.tenant)] -= 1;
+            self.tenant_counts[usize::from(old.tenant)] -= 1;
             self.losses.evicted += 1;
             evict(old.key, old.value);
             at
         };
         self.index.insert(key, at as u32);
-        self.held[usize::from(tenant)] += 1;
-        if self.held[usize::from(tenant)] > self.held[usize::from(self.largest)] {
+        self.tenant_counts[usize::from(tenant)] += 1;
+        if self.tenant_counts[usize::from(tenant)] > self.tenant_counts[usize::from(self.largest)] {
             self.largest = tenant;
         }
         at
     }
 
     fn victim(&mut self) -> usize {
-        let has_majority = self.held[usize::from(self.largest)] as usize > self.capacity / 2;
+        let has_majority =
+            self.tenant_counts[usize::from(self.largest)] as usize > self.capacity / 2;
         loop {
             let at = self.hand;
             self.hand = (self.hand + 1) % self.slots.len();
@@ -262,7 +268,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn never_over_capacity_and_always_right(keys in prop::collection::vec(0u64..40, 1..400)) {
+        fn lookups_are_correct_within_capacity(keys in prop::collection::vec(0u64..40, 1..400)) {
             let mut table: StateTable<u64> = StateTable::new(16);
             for key in keys {
                 let value = table.entry(key, || key * 10, |old, v| assert_eq!(v, old * 10));
@@ -274,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn what_changed_is_taken_once_with_its_owners() {
+    fn changes_are_taken_once_with_owners() {
         let mut table: StateTable<u32> = StateTable::new(2);
         *table.touch_by(1, 4) = 10;
         let taken = |table: &mut StateTable<u32>| {
@@ -296,17 +302,17 @@ mod tests {
     }
 
     #[test]
-    fn a_flood_of_one_tenant_does_not_evict_the_others() {
+    fn tenant_flood_does_not_evict_other_tenants() {
         let mut table: StateTable<u32> = StateTable::new(100);
         (0..40).for_each(|key| _ = table.touch(key));
         table.set_tenant(1);
         (1_000..9_000).for_each(|key| _ = table.touch(key));
-        assert!((0..40).all(|key| table.holds(key)));
+        assert!((0..40).all(|key| table.contains(key)));
         assert_eq!(table.take_losses().evicted, 8_000 - 60);
     }
 
     #[test]
-    fn what_is_used_stays() {
+    fn recently_used_entry_is_not_evicted() {
         let mut table: StateTable<u32> = StateTable::new(4);
         for key in 0..4 {
             table.touch(key);

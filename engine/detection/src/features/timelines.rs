@@ -8,8 +8,8 @@
 //! The first timeline has the entity's own key, so ordered logs use one entry each.
 
 use super::table::StateTable;
-use threat::entropy::mix64;
-use threat::{Event, Timestamp};
+use domain::entropy::mix64;
+use domain::{Event, Timestamp};
 
 /// Timelines per entity: the present, a backfill, and two wrong clocks.
 pub const TIMELINES: usize = 4;
@@ -46,7 +46,7 @@ impl<V: Default + Clone> Timelines<V> {
         event: &Event,
     ) -> Option<(usize, Option<Timestamp>)> {
         // Sensors log a long connection when it ends, with the time of its start.
-        let fits = |time: Timestamp| time.since(event.over()) <= self.skew;
+        let fits = |time: Timestamp| time.since(event.end_time()) <= self.skew;
         (0..TIMELINES)
             .map(|timeline| (timeline, table.peek(key_on(timeline, key)).and_then(self.time)))
             .find(|(_, time)| time.is_none_or(fits))

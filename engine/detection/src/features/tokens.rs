@@ -3,52 +3,52 @@
 
 use crate::block::Token;
 use crate::schema::Schema;
-use threat::EventClass;
-use threat::event::{Authentication, ConnState, Dns, Flow, Http, Outcome, Protocol, Tls};
+use domain::EventClass;
+use domain::event::{AuthOutcome, Authentication, ConnState, Dns, Flow, Http, Protocol, Tls};
 
 /// One component of a mixed-radix token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Part {
+pub struct TokenPart {
     /// The column that the component is attributed to.
     pub column: &'static str,
     /// Number of possible values.
     pub values: Token,
 }
 
-const fn part(column: &'static str, values: Token) -> Part {
-    Part { column, values }
+const fn part(column: &'static str, values: Token) -> TokenPart {
+    TokenPart { column, values }
 }
 
-const FLOW: &[Part] = &[part("protocol", 4), part("state", 4), part("port", 16)];
-const DNS: &[Part] = &[part("qtype", 8), part("rcode", 4), part("query_length", 4)];
-const HTTP: &[Part] = &[part("method", 6), part("status", 6), part("mime", 6)];
-const TLS: &[Part] =
+const FLOW: &[TokenPart] = &[part("protocol", 4), part("state", 4), part("port", 16)];
+const DNS: &[TokenPart] = &[part("qtype", 8), part("rcode", 4), part("query_length", 4)];
+const HTTP: &[TokenPart] = &[part("method", 6), part("status", 6), part("mime", 6)];
+const TLS: &[TokenPart] =
     &[part("version", 3), part("established", 3), part("validation", 3), part("port", 4)];
-const AUTHENTICATION: &[Part] =
+const AUTHENTICATION: &[TokenPart] =
     &[part("activity", 3), part("outcome", 3), part("invalid_user", 2), part("method", 4)];
 
 /// Alphabet size for flows.
-pub const FLOW_TOKENS: u16 = size(FLOW);
+pub const FLOW_TOKENS: u16 = alphabet_size(FLOW);
 /// Alphabet size for DNS.
-pub const DNS_TOKENS: u16 = size(DNS);
+pub const DNS_TOKENS: u16 = alphabet_size(DNS);
 /// Alphabet size for HTTP.
-pub const HTTP_TOKENS: u16 = size(HTTP);
+pub const HTTP_TOKENS: u16 = alphabet_size(HTTP);
 /// Alphabet size for TLS.
-pub const TLS_TOKENS: u16 = size(TLS);
+pub const TLS_TOKENS: u16 = alphabet_size(TLS);
 /// Alphabet size for authentication.
-pub const AUTHENTICATION_TOKENS: u16 = size(AUTHENTICATION);
+pub const AUTHENTICATION_TOKENS: u16 = alphabet_size(AUTHENTICATION);
 
 /// Returns the alphabet size for the given components.
-const fn size(parts: &[Part]) -> u16 {
+const fn alphabet_size(parts: &[TokenPart]) -> u16 {
     match parts.split_first() {
-        Some((first, rest)) => first.values * size(rest),
+        Some((first, rest)) => first.values * alphabet_size(rest),
         None => 1,
     }
 }
 
 /// Returns the components of a schema's tokens, most significant first. The result is empty unless
 /// the tokens belong to a built-in event class.
-pub fn parts(schema: &Schema) -> &'static [Part] {
+pub fn parts(schema: &Schema) -> &'static [TokenPart] {
     let class = EventClass::ALL.into_iter().find(|c| c.name() == schema.name);
     let parts = match class {
         Some(EventClass::Flow) => FLOW,
@@ -58,11 +58,11 @@ pub fn parts(schema: &Schema) -> &'static [Part] {
         Some(EventClass::Authentication) => AUTHENTICATION,
         _ => &[],
     };
-    if size(parts) == schema.tokens { parts } else { &[] }
+    if alphabet_size(parts) == schema.tokens { parts } else { &[] }
 }
 
 /// Splits a token into its component values.
-pub fn values(parts: &[Part], token: Token) -> Vec<Token> {
+pub fn values(parts: &[TokenPart], token: Token) -> Vec<Token> {
     let mut rest = token;
     let mut values: Vec<Token> = Vec::with_capacity(parts.len());
     for part in parts.iter().rev() {
@@ -113,7 +113,7 @@ pub fn flow(flow: &Flow, port: Option<u16>) -> Token {
     (protocol * 4 + state) * 16 + port_class(port)
 }
 
-fn place(text: Option<&str>, known: &[&str]) -> u16 {
+fn index_of(text: Option<&str>, known: &[&str]) -> u16 {
     match text {
         None => 0,
         Some(t) => known
@@ -125,8 +125,8 @@ fn place(text: Option<&str>, known: &[&str]) -> u16 {
 
 /// Tokenizes a DNS query.
 pub fn dns(dns: &Dns) -> Token {
-    let qtype = place(dns.qtype.as_deref(), &["A", "AAAA", "PTR", "TXT", "SRV", "CNAME"]);
-    let rcode = place(dns.rcode.as_deref(), &["NOERROR", "NXDOMAIN"]);
+    let qtype = index_of(dns.qtype.as_deref(), &["A", "AAAA", "PTR", "TXT", "SRV", "CNAME"]);
+    let rcode = index_of(dns.rcode.as_deref(), &["NOERROR", "NXDOMAIN"]);
     let length = match dns.query.as_ref().map_or(0, |q| q.len()) {
         0..=12 => 0,
         13..=30 => 1,
@@ -138,7 +138,7 @@ pub fn dns(dns: &Dns) -> Token {
 
 /// Tokenizes an HTTP request.
 pub fn http(http: &Http) -> Token {
-    let method = place(http.method.as_deref(), &["GET", "POST", "HEAD", "PUT"]);
+    let method = index_of(http.method.as_deref(), &["GET", "POST", "HEAD", "PUT"]);
     let status = http.status.map_or(0, |s| (s / 100).clamp(1, 5));
     let mime = http.mime.as_deref().map_or(0, |m| {
         1 + ["text/", "image/", "application/json", "application/"]
@@ -178,9 +178,9 @@ pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
 /// Tokenizes an authentication event.
 pub fn authentication(auth: &Authentication) -> Token {
     let outcome = match auth.outcome {
-        Outcome::Success => 0,
-        Outcome::Failure => 1,
-        Outcome::Unknown => 2,
+        AuthOutcome::Success => 0,
+        AuthOutcome::Failure => 1,
+        AuthOutcome::Unknown => 2,
     };
     let method = match auth.method.as_deref() {
         None => 0,
@@ -195,13 +195,13 @@ pub fn authentication(auth: &Authentication) -> Token {
 mod tests {
     use super::*;
     use crate::features::schemas;
+    use domain::event::AuthActivity;
     use proptest::prelude::*;
-    use threat::event::AuthActivity;
 
     #[test]
-    fn every_part_is_a_column_and_comes_back_out_of_the_token() {
+    fn token_parts_are_columns_and_round_trip() {
         for class in EventClass::ALL {
-            let schema = schemas::of(class);
+            let schema = schemas::for_class(class);
             let parts = parts(&schema);
             assert_eq!(parts.is_empty(), schema.tokens == 0, "{class:?}");
             for part in parts {
@@ -215,7 +215,7 @@ mod tests {
         }
         let udp = Flow { protocol: Protocol::Udp, state: ConnState::S0, ..Flow::default() };
         assert_eq!(values(FLOW, flow(&udp, Some(53))), [1, 1, 1], "protocol, state, port");
-        let other = Schema { tokens: 9, ..schemas::of(EventClass::Flow) };
+        let other = Schema { tokens: 9, ..schemas::for_class(EventClass::Flow) };
         assert!(super::parts(&other).is_empty());
     }
 
@@ -225,7 +225,7 @@ mod tests {
             port: Option<u16>, text: Option<String>, status: Option<u16>, flag: Option<bool>,
             state in 0usize..13, proto in 0usize..4, pick in 0usize..3,
         ) {
-            let t = text.map(threat::Text::from);
+            let t = text.map(domain::Text::from);
             let f = Flow {
                 state: ConnState::ALL[state],
                 protocol: [Protocol::Tcp, Protocol::Udp, Protocol::Icmp, Protocol::Other][proto],
@@ -245,7 +245,7 @@ mod tests {
             prop_assert!(tls(&s, port) < TLS_TOKENS);
             let a = Authentication {
                 activity: [AuthActivity::Logon, AuthActivity::Logoff, AuthActivity::Switch][pick],
-                outcome: [Outcome::Success, Outcome::Failure, Outcome::Unknown][pick],
+                outcome: [AuthOutcome::Success, AuthOutcome::Failure, AuthOutcome::Unknown][pick],
                 invalid_user: flag.unwrap_or_default(),
                 method: t,
                 ..Authentication::default()

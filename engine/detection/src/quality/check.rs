@@ -1,22 +1,22 @@
 //! A single data quality check, and the list of issues that checks report.
 
 use super::fields::Reading;
-use super::note::{Change, Note};
-use super::rate::{Outcome, Rate};
-use crate::features::sketch::Distinct;
-use threat::{EventClass, Text, Timestamp};
+use super::issue::{QualityChange, QualityIssue};
+use super::rate::{RateDetector, RateOutcome};
+use crate::features::sketch::DistinctSketch;
+use domain::{EventClass, Text, Timestamp};
 
 /// The record being checked.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Seen {
+pub(super) struct Observation {
     pub class: EventClass,
-    pub who: u64,
+    pub entity: u64,
     pub time: Timestamp,
 }
 
 /// The condition that a check counts as a violation.
 #[derive(Clone, Debug)]
-pub(super) enum What {
+pub(super) enum Condition {
     /// The field is missing from a record kind that always has it.
     Missing { before: f64 },
     /// The field is missing from a record kind that often has it.
@@ -29,11 +29,11 @@ pub(super) enum What {
     /// The value equals the previous one.
     Constant { last: u64, before: u64 },
     /// The value is not in `known`.
-    Varied { known: Vec<u64>, new: Distinct<16> },
+    Varied { known: Vec<u64>, new: DistinctSketch<16> },
     /// The value is not in `known`. Reported only if most records violate this.
     Replaced { known: Vec<u64> },
     /// The event time lags by more than `limit` seconds.
-    Backwards { limit: f64, usual: f64, most: f64 },
+    Backwards { limit: f64, usual: f64, max: f64 },
     /// The event time equals the previous one.
     Stuck { last: u64 },
 }
@@ -45,82 +45,94 @@ pub(super) struct Check {
     pub bit: usize,
     /// The field's name, or `None` for event time.
     pub field: Option<Text>,
-    pub what: What,
-    pub rate: Rate,
+    pub condition: Condition,
+    pub rate: RateDetector,
     /// Index of the check's open issue, if any.
-    pub note: Option<usize>,
+    pub issue: Option<usize>,
 }
 
 /// New values are reported once they reach this multiple of the baseline cardinality and this
 /// minimum count. Daytime traffic has more query types than night traffic, and upgrades add a few.
-const MANY: (u64, u64) = (4, 20);
+const VARIED_THRESHOLDS: (u64, u64) = (4, 20);
 
 /// Returns the estimated number of distinct values in `sketch`.
-fn distinct(sketch: &Distinct<16>) -> u64 {
-    sketch.union_estimate(&Distinct::default()).round() as u64
+fn distinct(sketch: &DistinctSketch<16>) -> u64 {
+    sketch.union_estimate(&DistinctSketch::default()).round() as u64
 }
 
 impl Check {
-    pub const fn new(bit: usize, field: Option<Text>, what: What, rate: Rate) -> Self {
-        Self { bit, field, what, rate, note: None }
+    pub const fn new(
+        bit: usize,
+        field: Option<Text>,
+        condition: Condition,
+        rate: RateDetector,
+    ) -> Self {
+        Self { bit, field, condition, rate, issue: None }
     }
 
     /// Returns whether `reading` is a violation, or `None` if the check does not apply to it.
-    pub fn case(&mut self, reading: Reading) -> Option<bool> {
-        let case = match (&mut self.what, reading) {
-            (What::Outside { limits, .. }, Reading::Amount(v)) => {
+    pub fn is_violation(&mut self, reading: Reading) -> Option<bool> {
+        let case = match (&mut self.condition, reading) {
+            (Condition::Outside { limits, .. }, Reading::Amount(v)) => {
                 v.is_nan() | (v < limits.0) | (v > limits.1)
             }
-            (What::Shifted { low, high }, Reading::Amount(v)) => {
+            (Condition::Shifted { low, high }, Reading::Amount(v)) => {
                 v.is_nan() | (v < *low) | (v > *high)
             }
-            (What::Constant { last, .. }, Reading::Category(v) | Reading::Name(v)) => same(last, v),
-            (What::Constant { last, .. }, Reading::Amount(v)) => same(last, v.to_bits()),
-            (What::Stuck { last }, Reading::Category(v)) => same(last, v),
-            (What::Varied { known, .. } | What::Replaced { known }, Reading::Category(v)) => {
-                known.binary_search(&v).is_err()
+            (Condition::Constant { last, .. }, Reading::Category(v) | Reading::Name(v)) => {
+                repeats_last(last, v)
             }
-            (What::Backwards { limit, .. }, Reading::Amount(v)) => v > *limit,
+            (Condition::Constant { last, .. }, Reading::Amount(v)) => {
+                repeats_last(last, v.to_bits())
+            }
+            (Condition::Stuck { last }, Reading::Category(v)) => repeats_last(last, v),
+            (
+                Condition::Varied { known, .. } | Condition::Replaced { known },
+                Reading::Category(v),
+            ) => known.binary_search(&v).is_err(),
+            (Condition::Backwards { limit, .. }, Reading::Amount(v)) => v > *limit,
             _ => return None,
         };
         if case {
-            self.note_case(reading);
+            self.record_violation(reading);
         }
         Some(case)
     }
 
     /// Records how far a violation lies from the baseline.
-    fn note_case(&mut self, reading: Reading) {
-        if self.rate.calm() {
-            self.begin();
+    fn record_violation(&mut self, reading: Reading) {
+        if self.rate.is_idle() {
+            self.reset_violations();
         }
-        match (&mut self.what, reading) {
-            (What::Outside { now, .. }, Reading::Amount(v)) if v.is_finite() => {
+        match (&mut self.condition, reading) {
+            (Condition::Outside { now, .. }, Reading::Amount(v)) if v.is_finite() => {
                 *now = (now.0.min(v), now.1.max(v));
             }
-            (What::Varied { new, .. }, Reading::Category(v)) => {
+            (Condition::Varied { new, .. }, Reading::Category(v)) => {
                 new.add(v);
             }
-            (What::Backwards { most, .. }, Reading::Amount(v)) => *most = most.max(v),
+            (Condition::Backwards { max, .. }, Reading::Amount(v)) => *max = max.max(v),
             _ => {}
         }
     }
 
     /// Clears the statistics of earlier violations.
-    fn begin(&mut self) {
-        match &mut self.what {
-            What::Outside { now, .. } => *now = (f64::INFINITY, f64::NEG_INFINITY),
-            What::Varied { new, .. } => *new = Distinct::default(),
-            What::Backwards { most, .. } => *most = 0.0,
+    fn reset_violations(&mut self) {
+        match &mut self.condition {
+            Condition::Outside { now, .. } => *now = (f64::INFINITY, f64::NEG_INFINITY),
+            Condition::Varied { new, .. } => *new = DistinctSketch::default(),
+            Condition::Backwards { max, .. } => *max = 0.0,
             _ => {}
         }
     }
 
     /// Returns `true` if the change is large enough to report. A vocabulary must grow severalfold.
-    fn credible(&self) -> bool {
-        match &self.what {
-            What::Varied { known, new } => {
-                !self.rate.calm() && distinct(new) >= (known.len() as u64 * MANY.0).max(MANY.1)
+    fn is_reportable(&self) -> bool {
+        match &self.condition {
+            Condition::Varied { known, new } => {
+                !self.rate.is_idle()
+                    && distinct(new)
+                        >= (known.len() as u64 * VARIED_THRESHOLDS.0).max(VARIED_THRESHOLDS.1)
             }
             _ => true,
         }
@@ -128,88 +140,88 @@ impl Check {
 
     /// Observes one record and updates the check's issue, if it has one.
     #[inline]
-    pub fn observe(&mut self, case: bool, seen: &Seen, notes: &mut Notes) {
-        if !case && self.rate.calm() {
+    pub fn observe(&mut self, case: bool, observation: &Observation, issues: &mut IssueLog) {
+        if !case && self.rate.is_idle() {
             return;
         }
-        self.count(case, seen, notes);
+        self.count(case, observation, issues);
     }
 
-    fn count(&mut self, case: bool, seen: &Seen, notes: &mut Notes) {
-        let Seen { class, who, time } = *seen;
-        let credible = self.credible();
-        let outcome = self.rate.observe(case, who, time, credible);
-        if outcome != Outcome::Quiet {
+    fn count(&mut self, case: bool, observation: &Observation, issues: &mut IssueLog) {
+        let Observation { class, entity, time } = *observation;
+        let reportable = self.is_reportable();
+        let outcome = self.rate.observe(case, entity, time, reportable);
+        if outcome != RateOutcome::Quiet {
             let (about, change) = ((Some(class), self.field.as_ref()), self.change());
-            notes.follow(&mut self.note, about, change, outcome, (case, time));
+            issues.apply_outcome(&mut self.issue, about, change, outcome, (case, time));
         }
     }
 
-    fn change(&self) -> Change {
+    fn change(&self) -> QualityChange {
         let finite = |v: f64| v.is_finite().then_some(v);
-        match &self.what {
-            What::Missing { before } => Change::Missing { before: *before },
-            What::Vanished { before } => Change::Vanished { before: *before },
-            What::Outside { seen, now, .. } => Change::Outside {
+        match &self.condition {
+            Condition::Missing { before } => QualityChange::Missing { before: *before },
+            Condition::Vanished { before } => QualityChange::Vanished { before: *before },
+            Condition::Outside { seen, now, .. } => QualityChange::Outside {
                 low: seen.0,
                 high: seen.1,
                 now_low: finite(now.0),
                 now_high: finite(now.1),
             },
-            What::Shifted { low, high } => Change::Shifted { low: *low, high: *high },
-            What::Constant { before, .. } => Change::Constant { before: *before },
-            What::Varied { known, new } => {
-                Change::Varied { before: known.len() as u64, new: distinct(new) }
+            Condition::Shifted { low, high } => QualityChange::Shifted { low: *low, high: *high },
+            Condition::Constant { before, .. } => QualityChange::Constant { before: *before },
+            Condition::Varied { known, new } => {
+                QualityChange::Varied { before: known.len() as u64, new: distinct(new) }
             }
-            What::Replaced { known } => Change::Replaced { before: known.len() as u64 },
-            What::Backwards { usual, most, .. } => {
-                Change::Backwards { seconds: *most, usual: *usual }
+            Condition::Replaced { known } => QualityChange::Replaced { before: known.len() as u64 },
+            Condition::Backwards { usual, max, .. } => {
+                QualityChange::Backwards { seconds: *max, usual: *usual }
             }
-            What::Stuck { .. } => Change::Stuck,
+            Condition::Stuck { .. } => QualityChange::Stuck,
         }
     }
 }
 
-fn same(last: &mut u64, value: u64) -> bool {
+fn repeats_last(last: &mut u64, value: u64) -> bool {
     std::mem::replace(last, value) == value
 }
 
 /// The issues of one source, at most [`MAX_ISSUES`].
 #[derive(Clone, Debug, Default)]
-pub(super) struct Notes {
+pub(super) struct IssueLog {
     /// In reporting order.
-    pub told: Vec<Note>,
+    pub reported: Vec<QualityIssue>,
     /// Number of issues dropped because the list was full.
-    pub turned_away: u64,
+    pub dropped: u64,
 }
 
 /// Maximum number of issues stored per source, more than anyone reads. Further issues are only
 /// counted.
-pub(super) const NOTES: usize = 64;
+pub(super) const MAX_ISSUES: usize = 64;
 
-impl Notes {
+impl IssueLog {
     /// Stores an issue and returns its index, or `None` if the list is full.
-    pub fn add(&mut self, note: Note) -> Option<usize> {
-        if self.told.len() >= NOTES {
-            self.turned_away += 1;
+    pub fn add(&mut self, issue: QualityIssue) -> Option<usize> {
+        if self.reported.len() >= MAX_ISSUES {
+            self.dropped += 1;
             return None;
         }
-        self.told.push(note);
-        Some(self.told.len() - 1)
+        self.reported.push(issue);
+        Some(self.reported.len() - 1)
     }
 
     /// Applies the outcome of an observation at `time`: opens a new issue, or updates the one at
     /// `index`.
-    pub fn follow(
+    pub fn apply_outcome(
         &mut self,
-        place: &mut Option<usize>,
+        index: &mut Option<usize>,
         (class, field): (Option<EventClass>, Option<&Text>),
-        change: Change,
-        outcome: Outcome,
+        change: QualityChange,
+        outcome: RateOutcome,
         (case, time): (bool, Timestamp),
     ) {
-        if let Outcome::Told(stretch) = outcome {
-            *place = self.add(Note {
+        if let RateOutcome::Alarm(stretch) = outcome {
+            *index = self.add(QualityIssue {
                 class,
                 field: field.cloned(),
                 change,
@@ -221,16 +233,18 @@ impl Notes {
             });
             return;
         }
-        let told = outcome != Outcome::Quiet;
-        let Some(note) = place.filter(|_| told).and_then(|n| self.told.get_mut(n)) else { return };
-        note.looked_at += 1;
-        note.change = change;
+        let is_open = outcome != RateOutcome::Quiet;
+        let Some(issue) = index.filter(|_| is_open).and_then(|n| self.reported.get_mut(n)) else {
+            return;
+        };
+        issue.looked_at += 1;
+        issue.change = change;
         if case {
-            note.cases += 1;
-            note.last = note.last.max(time);
+            issue.cases += 1;
+            issue.last = issue.last.max(time);
         }
-        if outcome == Outcome::Healed {
-            note.until = Some(time);
+        if outcome == RateOutcome::Recovered {
+            issue.until = Some(time);
         }
     }
 }

@@ -1,101 +1,113 @@
 //! Data quality monitoring of one event class from one source.
 
-use super::check::{Check, Notes, Seen, What};
+use super::check::{Check, Condition, IssueLog, Observation};
 use super::fields::{Reading, Readings};
-use super::freshness::{Course, Step};
-use super::note::{Change, Note};
-use super::reference::{BEHIND_BIT, Learnt, Reference, Shape, TIME_BIT};
+use super::freshness::{EventClock, TimeStep};
+use super::issue::{QualityChange, QualityIssue};
+use super::reference::{BEHIND_BIT, Baseline, BaselineBuilder, Shape, TIME_BIT};
+use domain::entropy::mix64;
+use domain::{Event, EventClass, Text, Timestamp};
 use std::collections::BTreeMap;
-use threat::entropy::mix64;
-use threat::{Event, EventClass, Text, Timestamp};
 
 /// Number of most recently observed entities that are skipped, until [`MAX_SKIPPED`] records in a
 /// row have been skipped. A burst from one host yields few observations.
-const RECENT: usize = 16;
+const RECENT_ENTITIES: usize = 16;
 
 /// After this many skipped records, the next is observed regardless of its entity. Sources with few
 /// machines are still monitored, and one flood does not dominate.
-const PASSED: u32 = 8;
+const MAX_SKIPPED: u32 = 8;
 
 /// Number of observations after the baseline that are not sampled, so that small logs get full
 /// coverage.
-const ALL: u64 = 10_000;
+const UNSAMPLED_OBSERVATIONS: u64 = 10_000;
 
 /// After that, one record in this many is observed. A sample reveals any widespread corruption and
 /// keeps the overhead within 2% of the pipeline's cost.
-const SAMPLED: u64 = 8;
+const SAMPLE_INTERVAL: u64 = 8;
 
 /// Number of records that the source must deliver while a class is silent before the silence is
 /// reported.
-const MEANWHILE: u64 = 1_000;
+const MIN_RECORDS_DURING_SILENCE: u64 = 1_000;
 
 #[derive(Clone, Debug)]
 enum Phase {
-    Learning(Box<Reference>),
-    Watching(Box<Watching>),
+    Learning(Box<BaselineBuilder>),
+    Monitoring(Box<ActiveChecks>),
 }
 
 #[derive(Clone, Debug)]
-struct Watching {
+struct ActiveChecks {
     shapes: Vec<(u64, Shape)>,
     other: Shape,
     names: Vec<Text>,
-    missing: Presence,
-    vanished: Presence,
+    missing: PresenceChecks,
+    vanished: PresenceChecks,
     values: Vec<Check>,
 }
 
 /// Field presence checks. Only checks with a current or recent violation cost any time.
 #[derive(Clone, Debug)]
-struct Presence {
+struct PresenceChecks {
     /// Keyed by field bit.
     checks: BTreeMap<usize, Check>,
     /// Mask of the checks that are not idle.
     busy: u64,
 }
 
-impl Presence {
-    fn observe(&mut self, judged: u64, present: u64, seen: &Seen, notes: &mut Notes) {
-        let mut bits = judged & (!present | self.busy);
+impl PresenceChecks {
+    fn observe(
+        &mut self,
+        checked: u64,
+        present: u64,
+        observation: &Observation,
+        issues: &mut IssueLog,
+    ) {
+        let mut bits = checked & (!present | self.busy);
         while bits != 0 {
             let bit = bits.trailing_zeros() as usize;
             bits &= bits - 1;
             let Some(check) = self.checks.get_mut(&bit) else { continue };
-            check.observe(present >> bit & 1 == 0, seen, notes);
-            let busy = u64::from(!check.rate.calm());
+            check.observe(present >> bit & 1 == 0, observation, issues);
+            let busy = u64::from(!check.rate.is_idle());
             self.busy = self.busy & !(1 << bit) | busy << bit;
         }
     }
 }
 
-impl Watching {
-    fn new(learnt: Learnt) -> Self {
-        let Learnt { shapes, other, checks, names } = learnt;
-        let part = |checks: Vec<Check>| Presence {
+impl ActiveChecks {
+    fn new(baseline: Baseline) -> Self {
+        let Baseline { shapes, other, checks, names } = baseline;
+        let part = |checks: Vec<Check>| PresenceChecks {
             checks: checks.into_iter().map(|c| (c.bit, c)).collect(),
             busy: 0,
         };
         let (missing, rest): (Vec<Check>, Vec<Check>) =
-            checks.into_iter().partition(|c| matches!(c.what, What::Missing { .. }));
+            checks.into_iter().partition(|c| matches!(c.condition, Condition::Missing { .. }));
         let (vanished, values): (Vec<Check>, Vec<Check>) =
-            rest.into_iter().partition(|c| matches!(c.what, What::Vanished { .. }));
+            rest.into_iter().partition(|c| matches!(c.condition, Condition::Vanished { .. }));
         Self { shapes, other, names, missing: part(missing), vanished: part(vanished), values }
     }
 
-    fn observe(&mut self, event: &Event, behind: f64, seen: &Seen, notes: &mut Notes) {
-        let readings = Readings::of(event, &self.names);
-        let place = self.shapes.binary_search_by_key(&readings.kind, |(kind, _)| *kind);
-        let shape = place.map_or(self.other, |i| self.shapes[i].1);
-        self.missing.observe(shape.has, readings.present, seen, notes);
-        self.vanished.observe(shape.often, readings.present, seen, notes);
+    fn observe(
+        &mut self,
+        event: &Event,
+        behind: f64,
+        observation: &Observation,
+        issues: &mut IssueLog,
+    ) {
+        let readings = Readings::from_event(event, &self.names);
+        let index = self.shapes.binary_search_by_key(&readings.kind, |(kind, _)| *kind);
+        let shape = index.map_or(self.other, |i| self.shapes[i].1);
+        self.missing.observe(shape.required, readings.present, observation, issues);
+        self.vanished.observe(shape.frequent, readings.present, observation, issues);
         for check in &mut self.values {
-            let case = check.case(match check.bit {
+            let case = check.is_violation(match check.bit {
                 BEHIND_BIT => Reading::Amount(behind),
-                TIME_BIT => Reading::Category(seen.time.micros() as u64),
+                TIME_BIT => Reading::Category(observation.time.micros() as u64),
                 bit => readings.values[bit],
             });
             if let Some(case) = case {
-                check.observe(case, seen, notes);
+                check.observe(case, observation, issues);
             }
         }
     }
@@ -103,141 +115,152 @@ impl Watching {
 
 /// The data quality monitor of one event class.
 #[derive(Clone, Debug)]
-pub(super) struct ClassWatch {
+pub(super) struct ClassMonitor {
     class: EventClass,
     phase: Phase,
-    recent: [u64; RECENT],
+    recent: [u64; RECENT_ENTITIES],
     next: usize,
-    passed: u32,
-    course: Course,
+    skipped: u32,
+    clock: EventClock,
     /// The source's record count at the last record of this class that was not a stray.
     at: u64,
     /// Number of records of other classes during a possible gap that is not yet confirmed.
-    meanwhile: Option<u64>,
+    records_during_gap: Option<u64>,
     gap: Option<usize>,
     /// Number of observations compared with the baseline.
     pub compared: u64,
 }
 
-impl ClassWatch {
+impl ClassMonitor {
     pub fn new(class: EventClass) -> Self {
         Self {
             class,
-            phase: Phase::Learning(Box::new(Reference::new(class))),
-            recent: [0; RECENT],
+            phase: Phase::Learning(Box::new(BaselineBuilder::new(class))),
+            recent: [0; RECENT_ENTITIES],
             next: 0,
-            passed: 0,
-            course: Course::default(),
+            skipped: 0,
+            clock: EventClock::default(),
             at: 0,
-            meanwhile: None,
+            records_during_gap: None,
             gap: None,
             compared: 0,
         }
     }
 
     /// Observes the next record, which is record `number` of its source.
-    pub fn observe(&mut self, event: &Event, number: u64, notes: &mut Notes) {
-        let behind = self.go_on(event.time, number, notes);
-        if self.compared >= ALL && !mix64(self.course.records).is_multiple_of(SAMPLED) {
+    pub fn observe(&mut self, event: &Event, number: u64, issues: &mut IssueLog) {
+        let behind = self.advance_time(event.time, number, issues);
+        if self.compared >= UNSAMPLED_OBSERVATIONS
+            && !mix64(self.clock.records).is_multiple_of(SAMPLE_INTERVAL)
+        {
             return;
         }
         let entity = event.entity_id().0;
-        if self.passes_over(entity) {
+        if self.should_skip(entity) {
             return;
         }
         match &mut self.phase {
             Phase::Learning(reference) => {
                 reference.add(event, entity, behind);
-                if reference.complete() {
-                    self.phase = Phase::Watching(Box::new(Watching::new(reference.learn())));
+                if reference.is_complete() {
+                    self.phase = Phase::Monitoring(Box::new(ActiveChecks::new(reference.build())));
                 }
             }
-            Phase::Watching(watching) => {
+            Phase::Monitoring(active) => {
                 self.compared += 1;
-                let seen = Seen { class: self.class, who: entity, time: event.time };
-                watching.observe(event, behind, &seen, notes);
+                let observation = Observation { class: self.class, entity, time: event.time };
+                active.observe(event, behind, &observation, issues);
             }
         }
     }
 
     /// Advances event time and returns the record's lag in seconds.
-    fn go_on(&mut self, time: Timestamp, number: u64, notes: &mut Notes) -> f64 {
-        let step = self.course.step(time);
-        if step == Step::Waiting {
+    fn advance_time(&mut self, time: Timestamp, number: u64, issues: &mut IssueLog) -> f64 {
+        let step = self.clock.step(time);
+        if step == TimeStep::Waiting {
             let others = number.saturating_sub(self.at + 1);
-            self.meanwhile.get_or_insert(others);
+            self.records_during_gap.get_or_insert(others);
             return 0.0;
         }
-        let meanwhile = self.meanwhile.take();
+        let records_during_gap = self.records_during_gap.take();
         self.at = number;
         match step {
-            Step::Behind(seconds) => seconds,
-            Step::Gap(from, to) => {
+            TimeStep::Behind(seconds) => seconds,
+            TimeStep::Gap(from, to) => {
                 // If all classes were silent, the gap is reported for the source instead.
-                if meanwhile.is_some_and(|n| n >= MEANWHILE) {
-                    let usual = self.course.longest;
-                    tell_gap(Some(self.class), (from, to), usual, &mut self.gap, notes);
+                if records_during_gap.is_some_and(|n| n >= MIN_RECORDS_DURING_SILENCE) {
+                    let usual = self.clock.longest;
+                    report_gap(Some(self.class), (from, to), usual, &mut self.gap, issues);
                 }
                 0.0
             }
-            Step::Waiting | Step::Astray(..) => 0.0,
+            TimeStep::Waiting | TimeStep::Strays(..) => 0.0,
         }
     }
 
     /// Returns `true` if this record should be skipped because its entity was observed recently.
-    fn passes_over(&mut self, entity: u64) -> bool {
-        if self.passed < PASSED && self.recent.contains(&entity) {
-            self.passed += 1;
+    fn should_skip(&mut self, entity: u64) -> bool {
+        if self.skipped < MAX_SKIPPED && self.recent.contains(&entity) {
+            self.skipped += 1;
             return true;
         }
-        self.passed = 0;
+        self.skipped = 0;
         self.recent[self.next] = entity;
-        self.next = (self.next + 1) % RECENT;
+        self.next = (self.next + 1) % RECENT_ENTITIES;
         false
     }
 
     /// Returns an issue if the class stopped long before its source, which has `records` records up
     /// to `latest`.
-    pub fn silent(&self, records: u64, latest: Timestamp) -> Option<Note> {
-        let last = self.course.latest?;
+    pub fn silence_issue(&self, records: u64, latest: Timestamp) -> Option<QualityIssue> {
+        let last = self.clock.latest?;
         let seconds = latest.since(last);
-        let silent = seconds > self.course.limit() && records - self.at >= MEANWHILE;
-        silent.then(|| Note {
+        let silent =
+            seconds > self.clock.limit() && records - self.at >= MIN_RECORDS_DURING_SILENCE;
+        silent.then(|| QualityIssue {
             class: Some(self.class),
             field: None,
-            change: Change::Silent { seconds, usual: self.course.longest },
+            change: QualityChange::Silent { seconds, usual: self.clock.longest },
             since: last,
             last: latest,
             until: None,
-            looked_at: self.course.records,
+            looked_at: self.clock.records,
             cases: 1,
         })
     }
 }
 
 /// Reports a gap, or adds it to the existing gap issue.
-pub(super) fn tell_gap(
+pub(super) fn report_gap(
     class: Option<EventClass>,
     (from, to): (Timestamp, Timestamp),
     usual: f64,
-    place: &mut Option<usize>,
-    notes: &mut Notes,
+    index: &mut Option<usize>,
+    issues: &mut IssueLog,
 ) {
     let seconds = to.since(from);
-    match place.and_then(|n| notes.told.get_mut(n)) {
-        Some(note) => {
-            note.cases += 1;
-            (note.last, note.until) = (to, Some(to));
-            if let Change::Gap { seconds: longest, .. } = &mut note.change {
+    match index.and_then(|n| issues.reported.get_mut(n)) {
+        Some(issue) => {
+            issue.cases += 1;
+            (issue.last, issue.until) = (to, Some(to));
+            if let QualityChange::Gap { seconds: longest, .. } = &mut issue.change {
                 *longest = longest.max(seconds);
             }
         }
         None => {
-            let change = Change::Gap { seconds, usual };
+            let change = QualityChange::Gap { seconds, usual };
             let (since, last, until) = (from, to, Some(to));
-            let note =
-                Note { class, field: None, change, since, last, until, looked_at: 1, cases: 1 };
-            *place = notes.add(note);
+            let issue = QualityIssue {
+                class,
+                field: None,
+                change,
+                since,
+                last,
+                until,
+                looked_at: 1,
+                cases: 1,
+            };
+            *index = issues.add(issue);
         }
     }
 }

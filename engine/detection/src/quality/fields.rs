@@ -1,15 +1,15 @@
 //! The monitored fields of each event class, and their values in a record.
 
-use threat::entity::hash_bytes;
-use threat::entropy::mix64;
-use threat::event::{Body, Flow, Http, Outcome, Protocol, Tls, Value};
-use threat::{Event, EventClass, Text};
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
+use domain::event::{AuthOutcome, Body, Flow, Http, Protocol, Tls, Value};
+use domain::{Event, EventClass, Text};
 
 /// Maximum number of typed fields per class: six common ones and up to fourteen of its own.
-pub(super) const TYPED: usize = 20;
+pub(super) const MAX_TYPED_FIELDS: usize = 20;
 /// Maximum number of untyped fields monitored per class, enough for a sensor's schema.
-pub(super) const EXTRA: usize = 32;
-/// The bit of the first untyped field in [`Readings::present`].
+pub(super) const MAX_EXTRA_FIELDS: usize = 32;
+/// The bit of the first untyped field in [`Readings::members`].
 pub(super) const FIRST_EXTRA: usize = 32;
 
 /// A typed field.
@@ -119,8 +119,8 @@ const FILE: [Field; 7] = [
 
 const ANOMALY: [Field; 2] = [kind("name"), field("detail")];
 
-/// Returns the typed field of `class` at a bit of [`Readings::present`].
-pub(super) fn typed(class: EventClass, bit: usize) -> Option<Field> {
+/// Returns the typed field of `class` at a bit of [`Readings::members`].
+pub(super) fn typed_field(class: EventClass, bit: usize) -> Option<Field> {
     let own: &[Field] = match class {
         EventClass::Flow => &FLOW,
         EventClass::Http => &HTTP,
@@ -158,17 +158,17 @@ pub(super) struct Readings {
     /// Presence mask: typed fields by index, then untyped fields from [`FIRST_EXTRA`].
     pub present: u64,
     /// The values of the typed fields.
-    pub values: [Reading; TYPED],
+    pub values: [Reading; MAX_TYPED_FIELDS],
     filled: usize,
 }
 
 impl Readings {
     /// Reads the monitored values of `event`. `names` lists the monitored untyped fields.
-    pub fn of(event: &Event, names: &[Text]) -> Self {
+    pub fn from_event(event: &Event, names: &[Text]) -> Self {
         let mut all = Self::default();
         let sides = [&event.src, &event.dst];
         for (side, endpoint) in sides.into_iter().enumerate() {
-            all.seen(endpoint.is_some());
+            all.presence(endpoint.is_some());
             let port = endpoint.as_ref().and_then(|e| e.port);
             // Destination ports reflect behaviour, but a constant client port indicates bad data.
             all.push(match port {
@@ -193,11 +193,11 @@ impl Readings {
         self.filled += 1;
     }
 
-    fn seen(&mut self, there: bool) {
-        self.push(if there { Reading::Present } else { Reading::Absent });
+    fn presence(&mut self, is_present: bool) {
+        self.push(if is_present { Reading::Present } else { Reading::Absent });
     }
 
-    fn word(&mut self, text: Option<&Text>) {
+    fn category(&mut self, text: Option<&Text>) {
         self.push(
             text.filter(|t| !t.is_empty())
                 .map_or(Reading::Absent, |t| Reading::Category(hash_bytes(t.as_bytes()))),
@@ -228,24 +228,24 @@ impl Readings {
                 let hash = |t: &Option<Text>| t.as_ref().map_or(0, |t| hash_bytes(t.as_bytes()));
                 let kind = hash(&dns.rcode) ^ mix64(hash(&dns.qtype));
                 self.name(dns.query.as_ref());
-                self.word(dns.qtype.as_ref());
-                self.word(dns.rcode.as_ref());
-                self.seen(!dns.answers.is_empty());
+                self.category(dns.qtype.as_ref());
+                self.category(dns.rcode.as_ref());
+                self.presence(!dns.answers.is_empty());
                 self.amount(dns.rtt);
-                self.seen(dns.rejected.is_some());
+                self.presence(dns.rejected.is_some());
                 kind
             }
             Body::Tls(tls) => self.tls(tls),
             Body::Authentication(a) => {
                 self.push(Reading::Category(a.activity as u64));
-                let known = a.outcome != Outcome::Unknown;
+                let known = a.outcome != AuthOutcome::Unknown;
                 self.push(if known {
                     Reading::Category(a.outcome as u64)
                 } else {
                     Reading::Absent
                 });
-                self.word(a.service.as_ref());
-                self.word(a.method.as_ref());
+                self.category(a.service.as_ref());
+                self.category(a.method.as_ref());
                 self.amount(Some(f64::from(a.attempts)));
                 self.name(a.client.as_ref());
                 self.name(a.server.as_ref());
@@ -254,38 +254,38 @@ impl Readings {
             }
             Body::Finding(f) => {
                 self.name(Some(&f.name));
-                self.word(f.category.as_ref());
-                self.seen(f.rule_id.is_some());
+                self.category(f.category.as_ref());
+                self.presence(f.rule_id.is_some());
                 self.push(Reading::Category(f.severity as u64));
-                self.seen(f.message.is_some());
-                self.word(f.action.as_ref());
+                self.presence(f.message.is_some());
+                self.category(f.action.as_ref());
                 0
             }
             Body::File(f) => {
                 self.name(f.mime.as_ref());
-                self.seen(f.name.is_some());
+                self.presence(f.name.is_some());
                 self.count(f.bytes);
-                self.word(f.source.as_ref());
-                self.seen(f.md5.is_some());
-                self.seen(f.sha1.is_some());
-                self.seen(f.sha256.is_some());
+                self.category(f.source.as_ref());
+                self.presence(f.md5.is_some());
+                self.presence(f.sha1.is_some());
+                self.presence(f.sha256.is_some());
                 f.source.as_ref().map_or(0, |s| hash_bytes(s.as_bytes()))
             }
-            Body::Anomaly(oddity) => {
-                self.name(Some(&oddity.name));
-                self.seen(oddity.detail.is_some());
-                hash_bytes(oddity.name.as_bytes())
+            Body::Anomaly(anomaly) => {
+                self.name(Some(&anomaly.name));
+                self.presence(anomaly.detail.is_some());
+                hash_bytes(anomaly.name.as_bytes())
             }
             Body::Generic => 0,
         }
     }
 
     fn flow(&mut self, f: &Flow) -> u64 {
-        let told = f.protocol != Protocol::Other;
+        let is_known = f.protocol != Protocol::Other;
         let proto = f.protocol as u64;
-        self.push(if told { Reading::Category(proto) } else { Reading::Absent });
+        self.push(if is_known { Reading::Category(proto) } else { Reading::Absent });
         self.push(Reading::Category(f.state as u64));
-        self.word(f.service.as_ref());
+        self.category(f.service.as_ref());
         self.amount(f.duration);
         self.count(f.orig_bytes);
         self.count(f.resp_bytes);
@@ -294,17 +294,17 @@ impl Readings {
         self.count(f.orig_ip_bytes);
         self.count(f.resp_ip_bytes);
         self.count(f.missed_bytes);
-        self.word(f.history.as_ref());
-        self.seen(f.local_orig.is_some());
-        self.seen(f.local_resp.is_some());
+        self.category(f.history.as_ref());
+        self.presence(f.local_orig.is_some());
+        self.presence(f.local_resp.is_some());
         proto * 16 + f.state as u64
     }
 
     fn http(&mut self, h: &Http) -> u64 {
-        self.word(h.method.as_ref());
+        self.category(h.method.as_ref());
         self.name(h.host.as_ref());
         self.name(h.uri.as_ref());
-        self.seen(h.referrer.is_some());
+        self.presence(h.referrer.is_some());
         self.name(h.user_agent.as_ref());
         self.count(h.status.map(u64::from));
         self.count(h.request_bytes);
@@ -315,15 +315,15 @@ impl Readings {
     }
 
     fn tls(&mut self, t: &Tls) -> u64 {
-        self.word(t.version.as_ref());
-        self.word(t.cipher.as_ref());
+        self.category(t.version.as_ref());
+        self.category(t.cipher.as_ref());
         self.name(t.server_name.as_ref());
-        self.seen(t.established.is_some());
-        self.seen(t.resumed.is_some());
+        self.presence(t.established.is_some());
+        self.presence(t.resumed.is_some());
         self.name(t.ja3.as_ref());
         self.name(t.subject.as_ref());
-        self.seen(t.issuer.is_some());
-        self.word(t.validation.as_ref());
+        self.presence(t.issuer.is_some());
+        self.category(t.validation.as_ref());
         let flag = |f: Option<bool>| f.map_or(0, |f| 1 + u64::from(f));
         let version = t.version.as_ref().map_or(0, |v| hash_bytes(v.as_bytes()));
         version ^ mix64(3 * flag(t.established) + flag(t.resumed))
@@ -347,15 +347,15 @@ impl Readings {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::Timestamp;
-    use threat::event::Origin;
+    use domain::Timestamp;
+    use domain::event::Origin;
 
     fn event(body: Body) -> Event {
         Event::new(Timestamp::default(), Origin::new("zeek", "conn"), body)
     }
 
     #[test]
-    fn every_class_has_a_name_for_every_reading() {
+    fn every_reading_has_a_field_name() {
         let bodies = [
             Body::Flow(Flow::default()),
             Body::Http(Box::default()),
@@ -369,18 +369,19 @@ mod tests {
         ];
         for body in bodies {
             let class = body.class();
-            let readings = Readings::of(&event(body), &[]);
-            let named = (0..TYPED).take_while(|&bit| typed(class, bit).is_some()).count();
+            let readings = Readings::from_event(&event(body), &[]);
+            let named =
+                (0..MAX_TYPED_FIELDS).take_while(|&bit| typed_field(class, bit).is_some()).count();
             assert_eq!(readings.filled, named, "{}", class.name());
         }
     }
 
     #[test]
-    fn an_untyped_field_is_found_in_any_order() {
+    fn untyped_fields_are_found_in_any_order() {
         let names = [Text::from("a"), Text::from("b"), Text::from("c")];
         let mut e = event(Body::Generic);
         e.extra = ["c", "other", "a"].map(|n| (Text::from(n), Value::Int(1))).to_vec();
         e.extra.push((Text::from("b"), Value::Null));
-        assert_eq!(Readings::of(&e, &names).present >> FIRST_EXTRA, 0b101);
+        assert_eq!(Readings::from_event(&e, &names).present >> FIRST_EXTRA, 0b101);
     }
 }

@@ -7,24 +7,24 @@
 //! framework for sequential change detection", 2022). Observations need not be independent,
 //! provided that each one's conditional probability is within the tolerance.
 
-use threat::Timestamp;
+use domain::Timestamp;
 
 /// The alternative rates, as fractions of the way from the tolerated rate to 1.
-const STEPS: [f64; 4] = [0.03, 0.12, 0.4, 0.95];
+const ALTERNATIVES: [f64; 4] = [0.03, 0.12, 0.4, 0.95];
 
 /// Bounds on the tolerated rate. They keep it above 0 and far enough below 1 to be exceeded.
-const TOLERATED: (f64, f64) = (1e-4, 0.98);
+const TOLERANCE_BOUNDS: (f64, f64) = (1e-4, 0.98);
 
 /// Minimum number of violations for an alarm. A handful is not worth investigating.
-pub(super) const CASES: u32 = 20;
+pub(super) const MIN_VIOLATIONS: u32 = 20;
 
 /// Number of entities that must show a change, if the source has that many. One scanning, flooding
 /// or broken host is not a problem with the source.
-pub(super) const BREADTH: usize = 8;
+pub(super) const MIN_ENTITIES: usize = 8;
 
 /// Number of observations between recovery checks. With a true rate of 5% and a tolerance of 1%, a
 /// false recovery has a probability of 1e-5.
-const HEALED: u32 = 400;
+const RECOVERY_WINDOW: u32 = 400;
 
 #[derive(Clone, Debug)]
 struct Bet {
@@ -32,12 +32,12 @@ struct Bet {
     case: f64,
     other: f64,
     wealth: f64,
-    stretch: Stretch,
+    run: ViolationRun,
 }
 
 /// The observations since a bet last restarted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Stretch {
+pub(super) struct ViolationRun {
     /// Time of the first violation.
     pub since: Timestamp,
     /// Number of observations.
@@ -48,20 +48,20 @@ pub(super) struct Stretch {
 
 /// The outcome of one observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum RateOutcome {
     /// No alarm.
     Quiet,
     /// The rate has become too high.
-    Told(Stretch),
+    Alarm(ViolationRun),
     /// The alarm continues.
-    Lasts,
+    Ongoing,
     /// The rate is within tolerance again.
-    Healed,
+    Recovered,
 }
 
 /// A change detector for a violation rate.
 #[derive(Clone, Debug)]
-pub(super) struct Rate {
+pub(super) struct RateDetector {
     bets: Vec<Bet>,
     tolerated: f64,
     threshold: f64,
@@ -69,119 +69,136 @@ pub(super) struct Rate {
     /// Whether any bet is above its initial wealth.
     active: bool,
     /// The distinct entities with violations in the current run, up to `breadth`.
-    who: Vec<u64>,
-    told: bool,
-    healing: (u32, u32),
+    entities: Vec<u64>,
+    alarmed: bool,
+    recovery: (u32, u32),
 }
 
-impl Rate {
+impl RateDetector {
     /// Creates a detector for rates above `tolerated`, with one false alarm per `threshold`
     /// observations on average.
     pub fn new(tolerated: f64, threshold: f64, breadth: usize) -> Self {
-        let p = tolerated.clamp(TOLERATED.0, TOLERATED.1);
-        Self::with(p, STEPS.map(|step| p + (1.0 - p) * step).to_vec(), threshold, breadth)
+        let p = tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1);
+        Self::with_rates(
+            p,
+            ALTERNATIVES.map(|step| p + (1.0 - p) * step).to_vec(),
+            threshold,
+            breadth,
+        )
     }
 
     /// Like `new`, but detects only a rate of 1.
-    pub fn always(tolerated: f64, threshold: f64, breadth: usize) -> Self {
-        Self::with(tolerated.clamp(TOLERATED.0, TOLERATED.1), vec![1.0], threshold, breadth)
+    pub fn for_constant(tolerated: f64, threshold: f64, breadth: usize) -> Self {
+        Self::with_rates(
+            tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1),
+            vec![1.0],
+            threshold,
+            breadth,
+        )
     }
 
-    fn with(p: f64, rates: Vec<f64>, threshold: f64, breadth: usize) -> Self {
+    fn with_rates(p: f64, rates: Vec<f64>, threshold: f64, breadth: usize) -> Self {
         let bet = |q: f64| Bet {
             case: q / p,
             other: (1.0 - q) / (1.0 - p),
             wealth: 1.0,
-            stretch: Stretch::default(),
+            run: ViolationRun::default(),
         };
         Self {
             bets: rates.into_iter().map(bet).collect(),
             tolerated: p,
             threshold,
-            breadth: breadth.clamp(1, BREADTH),
+            breadth: breadth.clamp(1, MIN_ENTITIES),
             active: false,
-            who: Vec::new(),
-            told: false,
-            healing: (0, 0),
+            entities: Vec::new(),
+            alarmed: false,
+            recovery: (0, 0),
         }
     }
 
     /// Returns `true` if there is currently no evidence of a change.
-    pub const fn calm(&self) -> bool {
-        !self.active && !self.told
+    pub const fn is_idle(&self) -> bool {
+        !self.active && !self.alarmed
     }
 
     /// Observes one record. An alarm is raised only if `reportable` is set.
-    pub fn observe(&mut self, case: bool, who: u64, time: Timestamp, credible: bool) -> Outcome {
-        if self.told {
-            return self.heal(case);
+    pub fn observe(
+        &mut self,
+        case: bool,
+        entity: u64,
+        time: Timestamp,
+        reportable: bool,
+    ) -> RateOutcome {
+        if self.alarmed {
+            return self.check_recovery(case);
         }
         if !case && !self.active {
-            return Outcome::Quiet;
+            return RateOutcome::Quiet;
         }
-        if case && self.who.len() < self.breadth && !self.who.contains(&who) {
-            self.who.push(who);
+        if case && self.entities.len() < self.breadth && !self.entities.contains(&entity) {
+            self.entities.push(entity);
         }
         self.bet(case, time);
         if !self.active {
-            self.who.clear();
+            self.entities.clear();
         }
         let mean = self.bets.iter().map(|b| b.wealth).sum::<f64>() / self.bets.len() as f64;
-        if mean < self.threshold || self.who.len() < self.breadth || !credible {
-            return Outcome::Quiet;
+        if mean < self.threshold || self.entities.len() < self.breadth || !reportable {
+            return RateOutcome::Quiet;
         }
         let best = self.bets.iter().max_by(|a, b| a.wealth.total_cmp(&b.wealth));
-        let Some(stretch) = best.map(|b| b.stretch) else { return Outcome::Quiet };
-        if stretch.cases < u64::from(CASES) {
-            return Outcome::Quiet;
+        let Some(run) = best.map(|b| b.run) else { return RateOutcome::Quiet };
+        if run.cases < u64::from(MIN_VIOLATIONS) {
+            return RateOutcome::Quiet;
         }
-        self.told = true;
-        self.healing = (0, 0);
-        Outcome::Told(stretch)
+        self.alarmed = true;
+        self.recovery = (0, 0);
+        RateOutcome::Alarm(run)
     }
 
     fn bet(&mut self, case: bool, time: Timestamp) {
         // Cap the wealth, because any excess would only delay recovery.
-        let most = self.threshold * self.bets.len() as f64;
+        let max_wealth = self.threshold * self.bets.len() as f64;
         self.active = false;
         for bet in &mut self.bets {
-            if case && bet.stretch.seen == 0 {
-                bet.stretch.since = time;
+            if case && bet.run.seen == 0 {
+                bet.run.since = time;
             }
-            bet.stretch.seen += 1;
-            bet.stretch.cases += u64::from(case);
-            bet.wealth = (bet.wealth.max(1.0) * if case { bet.case } else { bet.other }).min(most);
+            bet.run.seen += 1;
+            bet.run.cases += u64::from(case);
+            bet.wealth =
+                (bet.wealth.max(1.0) * if case { bet.case } else { bet.other }).min(max_wealth);
             if bet.wealth <= 1.0 {
-                *bet = Bet { wealth: 1.0, stretch: Stretch::default(), ..*bet };
+                *bet = Bet { wealth: 1.0, run: ViolationRun::default(), ..*bet };
             } else {
                 self.active = true;
             }
         }
     }
 
-    fn heal(&mut self, case: bool) -> Outcome {
-        self.healing.0 += 1;
-        self.healing.1 += u32::from(case);
-        if self.healing.0 < HEALED {
-            return Outcome::Lasts;
+    fn check_recovery(&mut self, case: bool) -> RateOutcome {
+        self.recovery.0 += 1;
+        self.recovery.1 += u32::from(case);
+        if self.recovery.0 < RECOVERY_WINDOW {
+            return RateOutcome::Ongoing;
         }
-        let healed = f64::from(self.healing.1) <= self.tolerated * f64::from(HEALED);
-        self.healing = (0, 0);
-        if !healed {
-            return Outcome::Lasts;
+        let recovered = f64::from(self.recovery.1) <= self.tolerated * f64::from(RECOVERY_WINDOW);
+        self.recovery = (0, 0);
+        if !recovered {
+            return RateOutcome::Ongoing;
         }
-        self.told = false;
+        self.alarmed = false;
         self.active = false;
-        self.who.clear();
+        self.entities.clear();
         for bet in &mut self.bets {
-            *bet = Bet { wealth: 1.0, stretch: Stretch::default(), ..*bet };
+            *bet = Bet { wealth: 1.0, run: ViolationRun::default(), ..*bet };
         }
-        Outcome::Healed
+        RateOutcome::Recovered
     }
 }
 
 /// Returns a 99.7% Poisson upper bound on the rate behind `cases` out of `seen`.
-pub(super) fn at_most(cases: usize, seen: usize) -> f64 {
+pub(super) fn rate_upper_bound(cases: usize, seen: usize) -> f64 {
     let k = cases as f64;
     (k + 3.0 + 3.0 * (k + 1.0).sqrt()) / (seen as f64).max(1.0)
 }
@@ -189,33 +206,40 @@ pub(super) fn at_most(cases: usize, seen: usize) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     /// Returns the number of observations until the first alarm, up to `limit`, at a true rate of
     /// `rate`.
-    fn first(rate: f64, tolerated: f64, threshold: f64, seed: u64, most: u64) -> Option<u64> {
-        let (mut rng, mut watch) = (Rng::new(seed), Rate::new(tolerated, threshold, 1));
-        (0..most).find(|&i| {
+    fn first_alarm(
+        rate: f64,
+        tolerated: f64,
+        threshold: f64,
+        seed: u64,
+        limit: u64,
+    ) -> Option<u64> {
+        let (mut rng, mut detector) = (Rng::new(seed), RateDetector::new(tolerated, threshold, 1));
+        (0..limit).find(|&i| {
             let time = Timestamp::from_micros(i as i64);
-            matches!(watch.observe(rng.chance(rate), 0, time, true), Outcome::Told(_))
+            matches!(detector.observe(rng.chance(rate), 0, time, true), RateOutcome::Alarm(_))
         })
     }
 
     #[test]
-    fn false_alarms_are_rarer_than_stated() {
+    fn false_alarm_rate_is_within_bound() {
         for tolerated in [0.01, 0.05, 0.5] {
             let runs = 300;
-            let told = (0..runs).filter(|&s| first(tolerated, tolerated, 1e4, s, 2_000).is_some());
+            let alarms =
+                (0..runs).filter(|&s| first_alarm(tolerated, tolerated, 1e4, s, 2_000).is_some());
             // At most a fifth of the runs may alarm within a fifth of the run length.
-            assert!(told.count() <= 60);
+            assert!(alarms.count() <= 60);
         }
     }
 
     #[test]
-    fn the_more_the_sooner() {
+    fn higher_rates_are_detected_sooner() {
         let median = |rate| {
             let mut all: Vec<u64> =
-                (0..51).filter_map(|s| first(rate, 0.01, 5e7, s, 100_000)).collect();
+                (0..51).filter_map(|s| first_alarm(rate, 0.01, 5e7, s, 100_000)).collect();
             assert_eq!(all.len(), 51);
             all.sort_unstable();
             all[25]
@@ -225,18 +249,19 @@ mod tests {
     }
 
     #[test]
-    fn one_entity_alone_is_not_told_and_a_change_that_ends_heals() {
-        let mut watch = Rate::new(0.01, 1e6, BREADTH);
+    fn alarm_needs_several_entities_and_recovers() {
+        let mut detector = RateDetector::new(0.01, 1e6, MIN_ENTITIES);
         let at = Timestamp::from_micros;
         for i in 0..10_000 {
-            assert_eq!(watch.observe(i % 3 == 0, 7, at(i), true), Outcome::Quiet);
+            assert_eq!(detector.observe(i % 3 == 0, 7, at(i), true), RateOutcome::Quiet);
         }
-        let told = (0..).find(|&i| {
-            matches!(watch.observe(true, i as u64, at(20_000 + i), true), Outcome::Told(_))
+        let alarms = (0..).find(|&i| {
+            matches!(detector.observe(true, i as u64, at(20_000 + i), true), RateOutcome::Alarm(_))
         });
-        assert!(told.is_some_and(|n| n < 20), "{told:?}");
-        let healed = (0..1_000).find(|&i| watch.observe(false, 1, at(i), true) == Outcome::Healed);
-        assert!(healed.is_some());
-        assert!(watch.calm());
+        assert!(alarms.is_some_and(|n| n < 20), "{alarms:?}");
+        let recovered =
+            (0..1_000).find(|&i| detector.observe(false, 1, at(i), true) == RateOutcome::Recovered);
+        assert!(recovered.is_some());
+        assert!(detector.is_idle());
     }
 }

@@ -1,23 +1,25 @@
 //! Collects a source's baseline and derives the checks from it.
 
-use super::check::{Check, What};
-use super::fields::{EXTRA, FIRST_EXTRA, Reading, Readings, TYPED, typed};
-use super::rate::{BREADTH, Rate, at_most};
-use super::{FALSE_ALARM_EVERY, REFERENCE};
+use super::check::{Check, Condition};
+use super::fields::{
+    FIRST_EXTRA, MAX_EXTRA_FIELDS, MAX_TYPED_FIELDS, Reading, Readings, typed_field,
+};
+use super::rate::{MIN_ENTITIES, RateDetector, rate_upper_bound};
+use super::{FALSE_ALARM_RUN_LENGTH, REFERENCE_SIZE};
+use domain::{Event, EventClass, Text};
 use std::collections::{BTreeMap, BTreeSet};
-use threat::{Event, EventClass, Text};
 
 /// Maximum number of record kinds per class. Flows have 52 combinations of protocol and state.
 /// Further kinds are not checked for missing fields.
-const KINDS: usize = 64;
+const MAX_KINDS: usize = 64;
 
 /// Fraction of a kind's records that must have a field for it to be required.
-const HAS: f64 = 0.98;
+const REQUIRED_SHARE: f64 = 0.98;
 /// Fraction of a kind's records that must have a field for it to be frequent.
-const OFTEN: f64 = 0.1;
+const FREQUENT_SHARE: f64 = 0.1;
 /// Minimum number of records of a kind for its required fields, and for its frequent fields, to be
 /// checked.
-const KIND_RECORDS: (u32, u32) = (20, 100);
+const MIN_KIND_RECORDS: (u32, u32) = (20, 100);
 
 /// Violation rates that are always tolerated, because lower rates are not worth investigating.
 const MISSING: f64 = 0.01;
@@ -30,47 +32,47 @@ const BACKWARDS: f64 = 0.01;
 /// raise an alarm.
 const CONSTANT: f64 = 0.95;
 /// Multiple of the baseline's upper bound that is tolerated.
-const TIMES: f64 = 3.0;
+const TOLERANCE_FACTOR: f64 = 3.0;
 /// A frequent field has vanished when its presence falls to this fraction of its lowest baseline
 /// rate.
 const VANISHED: f64 = 0.25;
 
 /// Maximum cardinality at which a field's values are tracked individually.
-const FEW_VALUES: usize = 64;
+const MAX_TRACKED_VALUES: usize = 64;
 /// A field whose top value exceeds this share is not checked for becoming constant.
-const MOSTLY_ONE: f64 = 0.9;
+const MAX_TOP_VALUE_SHARE: f64 = 0.9;
 /// Minimum number of values for a field's range and constancy to be checked.
-const VALUES: usize = 100;
+const MIN_VALUES: usize = 100;
 
 /// Multiple of the baseline extremes beyond which a value is out of range, for normal sources and
 /// for sources with few machines. The latter vary more, and are not checked for shifts at all.
-const BEYOND: (f64, f64) = (10.0, 1_000.0);
+const RANGE_FACTORS: (f64, f64) = (10.0, 1_000.0);
 
 /// Lag in seconds that is never reported. It matches the lateness limit.
-const BEHIND: f64 = threat::limits::LATE_SECONDS;
+const MIN_LAG_SECONDS: f64 = domain::limits::LATE_SECONDS;
 
 /// The field presence pattern of a record kind.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Shape {
     /// Mask of the required fields.
-    pub has: u64,
+    pub required: u64,
     /// Mask of the frequent fields.
-    pub often: u64,
+    pub frequent: u64,
 }
 
 #[derive(Clone, Debug)]
-struct Kind {
+struct KindStats {
     records: u32,
-    present: [u32; FIRST_EXTRA + EXTRA],
+    present: [u32; FIRST_EXTRA + MAX_EXTRA_FIELDS],
 }
 
 /// The baseline observations of one class.
 #[derive(Clone, Debug)]
-pub(super) struct Reference {
+pub(super) struct BaselineBuilder {
     class: EventClass,
     records: usize,
-    kinds: BTreeMap<u64, Kind>,
-    all: Kind,
+    kinds: BTreeMap<u64, KindStats>,
+    all: KindStats,
     values: Vec<Vec<Reading>>,
     behind: f64,
     times: Vec<u64>,
@@ -79,7 +81,7 @@ pub(super) struct Reference {
 }
 
 /// The shapes and checks derived from a baseline.
-pub(super) struct Learnt {
+pub(super) struct Baseline {
     pub shapes: Vec<(u64, Shape)>,
     /// The shape assumed for an unknown kind: only the kind-determining fields, one of which may be
     /// missing.
@@ -88,9 +90,9 @@ pub(super) struct Learnt {
     pub names: Vec<Text>,
 }
 
-impl Kind {
+impl KindStats {
     const fn new() -> Self {
-        Self { records: 0, present: [0; FIRST_EXTRA + EXTRA] }
+        Self { records: 0, present: [0; FIRST_EXTRA + MAX_EXTRA_FIELDS] }
     }
 
     fn add(&mut self, present: u64) {
@@ -109,26 +111,28 @@ impl Kind {
     /// Derives the required and frequent fields from their presence rates.
     fn shape(&self) -> Shape {
         let mut shape = Shape::default();
-        for bit in 0..FIRST_EXTRA + EXTRA {
+        for bit in 0..FIRST_EXTRA + MAX_EXTRA_FIELDS {
             let share = self.share(bit);
-            if share >= HAS && self.records >= KIND_RECORDS.0 {
-                shape.has |= 1 << bit;
-            } else if (OFTEN..HAS).contains(&share) && self.records >= KIND_RECORDS.1 {
-                shape.often |= 1 << bit;
+            if share >= REQUIRED_SHARE && self.records >= MIN_KIND_RECORDS.0 {
+                shape.required |= 1 << bit;
+            } else if (FREQUENT_SHARE..REQUIRED_SHARE).contains(&share)
+                && self.records >= MIN_KIND_RECORDS.1
+            {
+                shape.frequent |= 1 << bit;
             }
         }
         shape
     }
 }
 
-impl Reference {
+impl BaselineBuilder {
     pub fn new(class: EventClass) -> Self {
         Self {
             class,
             records: 0,
             kinds: BTreeMap::new(),
-            all: Kind::new(),
-            values: vec![Vec::new(); TYPED],
+            all: KindStats::new(),
+            values: vec![Vec::new(); MAX_TYPED_FIELDS],
             behind: 0.0,
             times: Vec::new(),
             entities: BTreeSet::new(),
@@ -139,15 +143,15 @@ impl Reference {
     /// Adds an observation that lags the latest time by `behind` seconds.
     pub fn add(&mut self, event: &Event, entity: u64, behind: f64) {
         for (name, _) in &event.extra {
-            if self.names.len() < EXTRA && !self.names.contains(name) {
+            if self.names.len() < MAX_EXTRA_FIELDS && !self.names.contains(name) {
                 self.names.push(name.clone());
             }
         }
-        let readings = Readings::of(event, &self.names);
+        let readings = Readings::from_event(event, &self.names);
         self.records += 1;
         self.all.add(readings.present);
-        if self.kinds.len() < KINDS || self.kinds.contains_key(&readings.kind) {
-            self.kinds.entry(readings.kind).or_insert_with(Kind::new).add(readings.present);
+        if self.kinds.len() < MAX_KINDS || self.kinds.contains_key(&readings.kind) {
+            self.kinds.entry(readings.kind).or_insert_with(KindStats::new).add(readings.present);
         }
         for (values, reading) in self.values.iter_mut().zip(readings.values) {
             if !matches!(reading, Reading::Absent | Reading::Present) {
@@ -160,76 +164,81 @@ impl Reference {
     }
 
     /// Returns `true` once the baseline has enough observations.
-    pub const fn complete(&self) -> bool {
-        self.records >= REFERENCE
+    pub const fn is_complete(&self) -> bool {
+        self.records >= REFERENCE_SIZE
     }
 
     /// Returns the number of entities that must show a change.
     fn breadth(&self) -> usize {
-        (self.entities.len() / 3).clamp(1, BREADTH)
+        (self.entities.len() / 3).clamp(1, MIN_ENTITIES)
     }
 
     /// Returns `true` if there are too few machines to separate their behaviour from the source's.
-    fn few(&self) -> bool {
-        self.entities.len() < BREADTH
+    fn has_few_entities(&self) -> bool {
+        self.entities.len() < MIN_ENTITIES
     }
 
     /// Derives the checks. Their thresholds share the false alarm rate (Bonferroni correction).
-    pub fn learn(&self) -> Learnt {
+    pub fn build(&self) -> Baseline {
         let shapes: Vec<(u64, Shape)> =
             self.kinds.iter().map(|(&k, s)| (k, self.shape(s))).collect();
-        let mut whats: Vec<(usize, What, f64)> = Vec::new();
-        for bit in 0..FIRST_EXTRA + EXTRA {
-            self.presence(bit, &shapes, &mut whats);
+        let mut conditions: Vec<(usize, Condition, f64)> = Vec::new();
+        for bit in 0..FIRST_EXTRA + MAX_EXTRA_FIELDS {
+            self.add_presence_checks(bit, &shapes, &mut conditions);
         }
-        for bit in 0..TYPED {
-            self.amounts(bit, &mut whats);
-            self.categories(bit, &mut whats);
+        for bit in 0..MAX_TYPED_FIELDS {
+            self.add_range_checks(bit, &mut conditions);
+            self.add_cardinality_checks(bit, &mut conditions);
         }
-        self.course(&mut whats);
-        let threshold = FALSE_ALARM_EVERY * whats.len().max(1) as f64;
+        self.add_time_checks(&mut conditions);
+        let threshold = FALSE_ALARM_RUN_LENGTH * conditions.len().max(1) as f64;
         let breadth = self.breadth();
-        let checks = whats.into_iter().map(|(bit, what, tolerated)| {
-            let rate = match what {
-                What::Constant { .. } | What::Stuck { .. } => {
-                    Rate::always(tolerated, threshold, breadth)
+        let checks = conditions.into_iter().map(|(bit, condition, tolerated)| {
+            let rate = match condition {
+                Condition::Constant { .. } | Condition::Stuck { .. } => {
+                    RateDetector::for_constant(tolerated, threshold, breadth)
                 }
-                _ => Rate::new(tolerated, threshold, breadth),
+                _ => RateDetector::new(tolerated, threshold, breadth),
             };
-            Check::new(bit, self.name(bit), what, rate)
+            Check::new(bit, self.name(bit), condition, rate)
         });
-        let other = self.shape(&Kind::new());
-        Learnt { checks: checks.collect(), shapes, other, names: self.names.clone() }
+        let other = self.shape(&KindStats::new());
+        Baseline { checks: checks.collect(), shapes, other, names: self.names.clone() }
     }
 
     fn name(&self, bit: usize) -> Option<Text> {
         match bit.checked_sub(FIRST_EXTRA) {
             Some(extra) => self.names.get(extra).cloned(),
-            None => typed(self.class, bit).map(|f| Text::from(f.name)),
+            None => typed_field(self.class, bit).map(|f| Text::from(f.name)),
         }
     }
 
     /// Returns a kind's shape, taking the kind-determining fields from all records. A record that
     /// lacks its protocol belongs to a different kind.
-    fn shape(&self, kind: &Kind) -> Shape {
+    fn shape(&self, kind: &KindStats) -> Shape {
         let (mut shape, all) = (kind.shape(), self.all.shape());
-        for bit in 0..TYPED {
-            if typed(self.class, bit).is_some_and(|f| f.kind) {
+        for bit in 0..MAX_TYPED_FIELDS {
+            if typed_field(self.class, bit).is_some_and(|f| f.kind) {
                 let mask = 1u64 << bit;
-                shape.has = shape.has & !mask | all.has & mask;
-                shape.often = shape.often & !mask | all.often & mask;
+                shape.required = shape.required & !mask | all.required & mask;
+                shape.frequent = shape.frequent & !mask | all.frequent & mask;
             }
         }
         shape
     }
 
-    fn presence(&self, bit: usize, shapes: &[(u64, Shape)], whats: &mut Vec<(usize, What, f64)>) {
+    fn add_presence_checks(
+        &self,
+        bit: usize,
+        shapes: &[(u64, Shape)],
+        conditions: &mut Vec<(usize, Condition, f64)>,
+    ) {
         // Over the kinds in which the field is checked, compute the record count, the count without
         // the field, and the lowest presence rate.
-        let over = |judged: fn(&Shape) -> u64| {
+        let over = |mask_of: fn(&Shape) -> u64| {
             let mut sum = (0, 0, 1.0f64);
             for (key, shape) in shapes {
-                if judged(shape) >> bit & 1 == 1 {
+                if mask_of(shape) >> bit & 1 == 1 {
                     let kind = &self.kinds[key];
                     sum.0 += kind.records as usize;
                     sum.1 += (kind.records - kind.present[bit]) as usize;
@@ -238,32 +247,32 @@ impl Reference {
             }
             sum
         };
-        let (records, missing, _) = over(|s| s.has);
+        let (records, missing, _) = over(|s| s.required);
         if records > 0 {
-            let tolerated = (TIMES * at_most(missing, records)).max(MISSING);
+            let tolerated = (TOLERANCE_FACTOR * rate_upper_bound(missing, records)).max(MISSING);
             let before = missing as f64 / records as f64;
-            whats.push((bit, What::Missing { before }, tolerated));
+            conditions.push((bit, Condition::Missing { before }, tolerated));
         }
-        let (records, missing, least) = over(|s| s.often);
+        let (records, missing, min_share) = over(|s| s.frequent);
         if records > 0 {
             let before = missing as f64 / records as f64;
-            whats.push((bit, What::Vanished { before }, 1.0 - VANISHED * least));
+            conditions.push((bit, Condition::Vanished { before }, 1.0 - VANISHED * min_share));
         }
     }
 
-    fn amounts(&self, bit: usize, whats: &mut Vec<(usize, What, f64)>) {
+    fn add_range_checks(&self, bit: usize, conditions: &mut Vec<(usize, Condition, f64)>) {
         let amount = |r: &Reading| match r {
             Reading::Amount(v) if v.is_finite() => Some(*v),
             _ => None,
         };
         let mut all: Vec<f64> = self.values[bit].iter().filter_map(amount).collect();
-        if all.len() < VALUES {
+        if all.len() < MIN_VALUES {
             return;
         }
         all.sort_by(f64::total_cmp);
         let (low, high) = (all[0], all[all.len() - 1]);
-        let times = if self.few() { BEYOND.1 } else { BEYOND.0 };
-        let what = What::Outside {
+        let times = if self.has_few_entities() { RANGE_FACTORS.1 } else { RANGE_FACTORS.0 };
+        let condition = Condition::Outside {
             // If the baseline has no negative values, only negative values are too low.
             limits: (low.min(0.0) * times, high.max(1.0) * times),
             seen: (low, high),
@@ -271,15 +280,19 @@ impl Reference {
         };
         // Among exchangeable values, a new one is the maximum with probability 1/(n + 1), and
         // likewise the minimum.
-        whats.push((bit, what, (TIMES * 2.0 / (all.len() + 1) as f64).max(OUTSIDE)));
-        if !self.few() {
+        conditions.push((
+            bit,
+            condition,
+            (TOLERANCE_FACTOR * 2.0 / (all.len() + 1) as f64).max(OUTSIDE),
+        ));
+        if !self.has_few_entities() {
             let edge = all.len() / 100;
             let (low, high) = (all[edge], all[all.len() - 1 - edge]);
-            whats.push((bit, What::Shifted { low, high }, SHIFTED));
+            conditions.push((bit, Condition::Shifted { low, high }, SHIFTED));
         }
     }
 
-    fn categories(&self, bit: usize, whats: &mut Vec<(usize, What, f64)>) {
+    fn add_cardinality_checks(&self, bit: usize, conditions: &mut Vec<(usize, Condition, f64)>) {
         let values = &self.values[bit];
         let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
         for reading in values {
@@ -290,39 +303,39 @@ impl Reference {
             };
             *counts.entry(value).or_default() += 1;
         }
-        let most = counts.values().copied().max().unwrap_or_default();
-        let one = most as f64 / values.len().max(1) as f64;
-        if values.len() >= VALUES && one <= MOSTLY_ONE && !self.few() {
+        let top_count = counts.values().copied().max().unwrap_or_default();
+        let one = top_count as f64 / values.len().max(1) as f64;
+        if values.len() >= MIN_VALUES && one <= MAX_TOP_VALUE_SHARE && !self.has_few_entities() {
             let before = counts.len() as u64;
-            whats.push((bit, What::Constant { last: 0, before }, CONSTANT));
+            conditions.push((bit, Condition::Constant { last: 0, before }, CONSTANT));
         }
         let named = matches!(values.first(), Some(Reading::Category(_)));
-        if named && values.len() >= VALUES && counts.len() <= FEW_VALUES {
+        if named && values.len() >= MIN_VALUES && counts.len() <= MAX_TRACKED_VALUES {
             // Good-Turing: the frequency of singletons estimates the frequency of unseen values.
             let once = counts.values().filter(|&&n| n == 1).count();
-            let tolerated = (TIMES * at_most(once, values.len())).max(VARIED);
+            let tolerated = (TOLERANCE_FACTOR * rate_upper_bound(once, values.len())).max(VARIED);
             let known: Vec<u64> = counts.into_keys().collect();
             let replaced = tolerated.max(REPLACED);
-            whats.push((bit, What::Replaced { known: known.clone() }, replaced));
-            whats.push((bit, What::Varied { known, new: Default::default() }, tolerated));
+            conditions.push((bit, Condition::Replaced { known: known.clone() }, replaced));
+            conditions.push((bit, Condition::Varied { known, new: Default::default() }, tolerated));
         }
     }
 
     /// Adds the event time checks.
-    fn course(&self, whats: &mut Vec<(usize, What, f64)>) {
-        let limit = (self.behind * BEYOND.0).max(BEHIND);
-        let what = What::Backwards { limit, usual: self.behind, most: 0.0 };
-        whats.push((BEHIND_BIT, what, BACKWARDS));
+    fn add_time_checks(&self, conditions: &mut Vec<(usize, Condition, f64)>) {
+        let limit = (self.behind * RANGE_FACTORS.0).max(MIN_LAG_SECONDS);
+        let condition = Condition::Backwards { limit, usual: self.behind, max: 0.0 };
+        conditions.push((BEHIND_BIT, condition, BACKWARDS));
         let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
         self.times.iter().for_each(|&t| *counts.entry(t).or_default() += 1);
-        let most = counts.values().copied().max().unwrap_or_default();
-        if most as f64 <= MOSTLY_ONE * self.times.len() as f64 {
-            whats.push((TIME_BIT, What::Stuck { last: 0 }, CONSTANT));
+        let top_count = counts.values().copied().max().unwrap_or_default();
+        if top_count as f64 <= MAX_TOP_VALUE_SHARE * self.times.len() as f64 {
+            conditions.push((TIME_BIT, Condition::Stuck { last: 0 }, CONSTANT));
         }
     }
 }
 
 /// Pseudo field bit for a record's lag.
-pub(super) const BEHIND_BIT: usize = FIRST_EXTRA + EXTRA;
+pub(super) const BEHIND_BIT: usize = FIRST_EXTRA + MAX_EXTRA_FIELDS;
 /// Pseudo field bit for a record's timestamp.
 pub(super) const TIME_BIT: usize = BEHIND_BIT + 1;

@@ -2,9 +2,9 @@
 //! not.
 
 use super::*;
-use threat::entropy::Rng;
-use threat::event::{Body, ConnState, Dns, Endpoint, Flow, Origin, Protocol};
-use threat::{Event, Host, Text};
+use domain::entropy::Rng;
+use domain::event::{Body, ConnState, Dns, Endpoint, Flow, Origin, Protocol};
+use domain::{Event, Host, Text};
 
 /// Generates flows from `hosts` office machines. Failed flows have no duration or byte counts.
 struct Office {
@@ -43,11 +43,11 @@ fn event(time: Timestamp, from: u32, port: u16, flow: Flow) -> Event {
     e.src = Some(Endpoint { host: host(from), port: Some(port) });
     e.dst = Some(Endpoint { host: host(70_000), port: Some(443) });
     e.uid = Some(Text::from(format!("C{}", time.micros())));
-    e.extra = vec![(Text::from("tunnel"), threat::event::Value::Bool(false))];
+    e.extra = vec![(Text::from("tunnel"), domain::event::Value::Bool(false))];
     e
 }
 
-fn feed(quality: &mut Quality, events: Vec<Event>) {
+fn feed(quality: &mut QualityMonitor, events: Vec<Event>) {
     let read = events.len() as u64;
     let mut counts = quality.counts.unwrap_or_default();
     counts.add(&IntakeCounts { read, events: read, ..IntakeCounts::default() });
@@ -55,12 +55,12 @@ fn feed(quality: &mut Quality, events: Vec<Event>) {
 }
 
 /// Returns the issues after `good` clean flows and `bad` flows passed through `corrupt`.
-fn notes(
+fn run_stream(
     seed: u64,
     (good, bad): (usize, usize),
     mut corrupt: impl FnMut(&mut Rng, &mut Event),
-) -> Vec<Note> {
-    let (mut office, mut quality) = (Office::new(seed, 40), Quality::default());
+) -> Vec<QualityIssue> {
+    let (mut office, mut quality) = (Office::new(seed, 40), QualityMonitor::default());
     let mut rng = Rng::fork(seed, "corrupt");
     for i in 0..good + bad {
         let mut e = office.flow();
@@ -69,7 +69,7 @@ fn notes(
         }
         feed(&mut quality, vec![e]);
     }
-    quality.notes()
+    quality.issues()
 }
 
 fn flow(e: &mut Event) -> &mut Flow {
@@ -81,108 +81,125 @@ fn flow(e: &mut Event) -> &mut Flow {
 
 /// Asserts that there is exactly one issue, about `field`, and returns its change.
 #[track_caller]
-fn only(notes: &[Note], field: &str) -> Change {
-    assert_eq!(notes.len(), 1, "{notes:?}");
-    assert_eq!(notes[0].field.as_deref(), Some(field));
-    notes[0].change
+fn single_change(issues: &[QualityIssue], field: &str) -> QualityChange {
+    assert_eq!(issues.len(), 1, "{issues:?}");
+    assert_eq!(issues[0].field.as_deref(), Some(field));
+    issues[0].change
 }
 
-const AMOUNT: (usize, usize) = (10_000, 10_000);
+const STREAM_LENGTHS: (usize, usize) = (10_000, 10_000);
 
 #[test]
-fn a_field_that_vanishes_is_told() {
-    let told = notes(1, AMOUNT, |_, e| flow(e).orig_bytes = None);
-    assert!(matches!(only(&told, "orig_bytes"), Change::Missing { before } if before < 0.01));
-    assert!(told[0].cases == told[0].looked_at && told[0].until.is_none());
-    let told = notes(2, AMOUNT, |r, e| {
+fn vanished_field_is_reported() {
+    let reported = run_stream(1, STREAM_LENGTHS, |_, e| flow(e).orig_bytes = None);
+    assert!(
+        matches!(single_change(&reported, "orig_bytes"), QualityChange::Missing { before } if before < 0.01)
+    );
+    assert!(reported[0].cases == reported[0].looked_at && reported[0].until.is_none());
+    let reported = run_stream(2, STREAM_LENGTHS, |r, e| {
         if r.chance(0.1) {
             flow(e).duration = None;
         }
     });
-    assert!(matches!(only(&told, "duration"), Change::Missing { .. }));
-    let share = told[0].cases as f64 / told[0].looked_at as f64;
+    assert!(matches!(single_change(&reported, "duration"), QualityChange::Missing { .. }));
+    let share = reported[0].cases as f64 / reported[0].looked_at as f64;
     assert!((0.07..0.14).contains(&share), "{share}");
-    let told = notes(3, AMOUNT, |_, e| flow(e).service = None);
-    assert!(matches!(only(&told, "service"), Change::Vanished { .. }));
+    let reported = run_stream(3, STREAM_LENGTHS, |_, e| flow(e).service = None);
+    assert!(matches!(single_change(&reported, "service"), QualityChange::Vanished { .. }));
     // Without its protocol, a record is of an unseen kind.
-    let told = notes(5, AMOUNT, |_, e| flow(e).protocol = Protocol::Other);
-    assert!(matches!(only(&told, "proto"), Change::Missing { .. }));
-    let told = notes(4, AMOUNT, |_, e| e.extra.clear());
-    assert!(matches!(only(&told, "tunnel"), Change::Missing { .. }));
+    let reported = run_stream(5, STREAM_LENGTHS, |_, e| flow(e).protocol = Protocol::Other);
+    assert!(matches!(single_change(&reported, "proto"), QualityChange::Missing { .. }));
+    let reported = run_stream(4, STREAM_LENGTHS, |_, e| e.extra.clear());
+    assert!(matches!(single_change(&reported, "tunnel"), QualityChange::Missing { .. }));
 }
 
 #[test]
-fn values_that_leave_their_range_are_told() {
-    let told = notes(1, AMOUNT, |_, e| {
+fn out_of_range_values_are_reported() {
+    let reported = run_stream(1, STREAM_LENGTHS, |_, e| {
         let f = flow(e);
         f.duration = f.duration.map(|d| d * 1e6);
     });
-    assert!(told.iter().all(|n| n.field.as_deref() == Some("duration")), "{told:?}");
-    let far = |n: &Note| matches!(n.change, Change::Outside { now_high: Some(h), .. } if h > 1e4);
-    assert!(told.iter().any(far), "{told:?}");
+    assert!(reported.iter().all(|n| n.field.as_deref() == Some("duration")), "{reported:?}");
+    let far = |n: &QualityIssue| matches!(n.change, QualityChange::Outside { now_high: Some(h), .. } if h > 1e4);
+    assert!(reported.iter().any(far), "{reported:?}");
     // Seconds converted to hours stay within the baseline extremes.
-    let told = notes(2, AMOUNT, |_, e| {
+    let reported = run_stream(2, STREAM_LENGTHS, |_, e| {
         let f = flow(e);
         f.duration = f.duration.map(|d| d / 3_600.0);
     });
-    assert!(matches!(only(&told, "duration"), Change::Shifted { .. }));
-    let told = notes(3, AMOUNT, |r, e| {
+    assert!(matches!(single_change(&reported, "duration"), QualityChange::Shifted { .. }));
+    let reported = run_stream(3, STREAM_LENGTHS, |r, e| {
         if r.chance(0.2) {
             flow(e).duration = Some(f64::NAN);
         }
     });
-    assert!(matches!(only(&told, "duration"), Change::Outside { now_high: None, .. }));
+    assert!(matches!(
+        single_change(&reported, "duration"),
+        QualityChange::Outside { now_high: None, .. }
+    ));
 }
 
 #[test]
-fn one_value_and_too_many_are_told() {
-    let told = notes(1, AMOUNT, |_, e| flow(e).protocol = Protocol::Tcp);
-    assert!(matches!(only(&told, "proto"), Change::Constant { before: 2 }));
-    let told = notes(2, AMOUNT, |_, e| {
+fn cardinality_changes_are_reported() {
+    let reported = run_stream(1, STREAM_LENGTHS, |_, e| flow(e).protocol = Protocol::Tcp);
+    assert!(matches!(single_change(&reported, "proto"), QualityChange::Constant { before: 2 }));
+    let reported = run_stream(2, STREAM_LENGTHS, |_, e| {
         let f = flow(e);
         f.resp_bytes = f.resp_bytes.map(|_| 3_000);
     });
-    assert!(matches!(only(&told, "resp_bytes"), Change::Constant { .. }));
-    let told = notes(3, AMOUNT, |r, e| {
+    assert!(matches!(single_change(&reported, "resp_bytes"), QualityChange::Constant { .. }));
+    let reported = run_stream(3, STREAM_LENGTHS, |r, e| {
         flow(e).service = Some(Text::from(format!("s{}", r.below(1_000))));
     });
-    let Change::Varied { before: 1, new } = only(&told, "service") else { panic!("{told:?}") };
+    let QualityChange::Varied { before: 1, new } = single_change(&reported, "service") else {
+        panic!("{reported:?}")
+    };
     assert!((500..1_500).contains(&new), "{new}");
     // A vocabulary of the same size with different spellings.
-    let told = notes(4, AMOUNT, |_, e| {
+    let reported = run_stream(4, STREAM_LENGTHS, |_, e| {
         let f = flow(e);
         f.service = f.service.take().map(|_| Text::from("tls"));
     });
-    assert!(matches!(only(&told, "service"), Change::Replaced { before: 1 }));
+    assert!(matches!(single_change(&reported, "service"), QualityChange::Replaced { before: 1 }));
 }
 
 #[test]
-fn event_time_that_stops_leaps_or_returns_is_told() {
-    let stop = |course: fn(i64) -> f64| {
-        let (mut office, mut quality) = (Office::new(1, 40), Quality::default());
+fn event_time_anomalies_are_reported() {
+    let stop = |offset: fn(i64) -> f64| {
+        let (mut office, mut quality) = (Office::new(1, 40), QualityMonitor::default());
         for i in 0..20_000 {
             let mut e = office.flow();
-            e.time = e.time.plus_secs(if i < 10_000 { 0.0 } else { course(i - 10_000) });
+            e.time = e.time.plus_secs(if i < 10_000 { 0.0 } else { offset(i - 10_000) });
             feed(&mut quality, vec![e]);
         }
-        quality.notes()
+        quality.issues()
     };
-    let told = stop(|_| 7_800.0);
-    let [Note { change: Change::Gap { seconds, usual }, class: None, .. }] = &told[..] else {
-        panic!("{told:?}")
+    let reported = stop(|_| 7_800.0);
+    let [QualityIssue { change: QualityChange::Gap { seconds, usual }, class: None, .. }] =
+        &reported[..]
+    else {
+        panic!("{reported:?}")
     };
     assert!((seconds - 7_800.0).abs() < 10.0 && *usual < 10.0);
-    let told = stop(|_| -86_400.0);
-    assert!(matches!(&told[..], [Note { change: Change::Backwards { .. }, .. }]), "{told:?}");
-    let told = stop(|i| if i % 20 == 0 { 1e9 } else { 0.0 });
-    assert!(matches!(&told[..], [Note { change: Change::Ahead { .. }, .. }]), "{told:?}");
-    let told = notes(1, AMOUNT, |_, e| e.time = Timestamp::from_micros(1_767_605_000_000_000));
-    assert!(told.iter().any(|n| n.change == Change::Stuck), "{told:?}");
+    let reported = stop(|_| -86_400.0);
+    assert!(
+        matches!(&reported[..], [QualityIssue { change: QualityChange::Backwards { .. }, .. }]),
+        "{reported:?}"
+    );
+    let reported = stop(|i| if i % 20 == 0 { 1e9 } else { 0.0 });
+    assert!(
+        matches!(&reported[..], [QualityIssue { change: QualityChange::Ahead { .. }, .. }]),
+        "{reported:?}"
+    );
+    let reported = run_stream(1, STREAM_LENGTHS, |_, e| {
+        e.time = Timestamp::from_micros(1_767_605_000_000_000)
+    });
+    assert!(reported.iter().any(|n| n.change == QualityChange::Stuck), "{reported:?}");
 }
 
 #[test]
-fn a_class_that_ends_before_its_source_is_told() {
-    let (mut office, mut quality) = (Office::new(1, 40), Quality::default());
+fn silent_class_is_reported() {
+    let (mut office, mut quality) = (Office::new(1, 40), QualityMonitor::default());
     for i in 0..20_000 {
         let mut e = office.flow();
         if i < 12_000 && i % 3 == 0 {
@@ -191,15 +208,15 @@ fn a_class_that_ends_before_its_source_is_told() {
         }
         feed(&mut quality, vec![e]);
     }
-    let told = quality.notes();
-    let [note] = &told[..] else { panic!("{told:?}") };
-    assert_eq!(note.class, Some(EventClass::Dns));
-    assert!(matches!(note.change, Change::Silent { seconds, .. } if seconds > 3_000.0));
+    let reported = quality.issues();
+    let [issue] = &reported[..] else { panic!("{reported:?}") };
+    assert_eq!(issue.class, Some(EventClass::Dns));
+    assert!(matches!(issue.change, QualityChange::Silent { seconds, .. } if seconds > 3_000.0));
 }
 
 #[test]
-fn a_rising_share_of_malformed_records_is_told() {
-    let mut quality = Quality::default();
+fn rising_malformed_rate_is_reported() {
+    let mut quality = QualityMonitor::default();
     let mut office = Office::new(1, 40);
     let mut counts = IntakeCounts::default();
     for i in 0..200u64 {
@@ -209,33 +226,41 @@ fn a_rising_share_of_malformed_records_is_told() {
         counts.add(&IntakeCounts { read, events: 100, quarantined, ..IntakeCounts::default() });
         quality.observe(&EventBatch { events, counts, ..EventBatch::default() });
     }
-    let told = quality.notes();
-    assert!(matches!(&told[..], [Note { change: Change::Malformed { .. }, .. }]), "{told:?}");
+    let reported = quality.issues();
+    assert!(
+        matches!(&reported[..], [QualityIssue { change: QualityChange::Malformed { .. }, .. }]),
+        "{reported:?}"
+    );
 }
 
 #[test]
-fn a_change_that_ends_is_over() {
+fn issue_ends_after_recovery() {
     let mut n = 0;
-    let told = notes(1, (10_000, 20_000), |_, e| {
+    let reported = run_stream(1, (10_000, 20_000), |_, e| {
         n += 1;
         if n < 8_000 {
             flow(e).orig_bytes = None;
         }
     });
-    only(&told, "orig_bytes");
-    assert!(told[0].until.is_some_and(|end| end > told[0].last && told[0].last > told[0].since));
+    single_change(&reported, "orig_bytes");
+    assert!(
+        reported[0]
+            .until
+            .is_some_and(|end| end > reported[0].last && reported[0].last > reported[0].since)
+    );
 }
 
 #[test]
-fn ordinary_streams_are_rarely_told_of() {
+fn clean_streams_rarely_alarm() {
     // 40 streams of about 4,000 observations each: at one false alarm per million, 0.16 are
     // expected.
-    let told: Vec<Note> = (0..40).flat_map(|seed| notes(seed, (24_000, 0), |_, _| {})).collect();
-    assert!(told.len() <= 1, "{told:?}");
+    let reported: Vec<QualityIssue> =
+        (0..40).flat_map(|seed| run_stream(seed, (24_000, 0), |_, _| {})).collect();
+    assert!(reported.len() <= 1, "{reported:?}");
 }
 
 #[test]
-fn a_burst_of_one_host_is_not_told() {
+fn single_host_burst_is_not_reported() {
     // Each burst is unlike the baseline: an unanswered scan with a new protocol, a flood of
     // identical flows, and a transfer of terabytes.
     let bursts: [fn(u16) -> Flow; 3] = [
@@ -258,7 +283,7 @@ fn a_burst_of_one_host_is_not_told() {
         },
     ];
     for (kind, burst) in bursts.into_iter().enumerate() {
-        let (mut office, mut quality) = (Office::new(kind as u64, 40), Quality::default());
+        let (mut office, mut quality) = (Office::new(kind as u64, 40), QualityMonitor::default());
         for i in 0..40_000u32 {
             let mut events = vec![office.flow()];
             if i > 20_000 && i % 4_000 < 2_000 {
@@ -267,6 +292,6 @@ fn a_burst_of_one_host_is_not_told() {
             }
             feed(&mut quality, events);
         }
-        assert_eq!(quality.notes(), [], "burst {kind}");
+        assert_eq!(quality.issues(), [], "burst {kind}");
     }
 }

@@ -5,30 +5,30 @@
 //! randomly seeded hash map), and must feed fired correlations into higher-level ones.
 
 use crate::features::timelines::TIMELINES;
+use domain::limits::LATE_SECONDS;
 use rsigma_eval::correlation::{WindowDecision, apply_window_open};
 use rsigma_eval::{CompiledCorrelation, CorrelationAction, Event, GroupKey, WindowState};
 use rsigma_parser::{CorrelationType, WindowMode};
 use std::collections::BTreeMap;
-use threat::limits::LATE_SECONDS;
 
 /// Maximum number of groups across all correlations. At about 200 bytes per group, a flood of
 /// sources takes about 15 MB. See `evict_if_full` for the eviction policy.
-pub const CORRELATION_GROUPS: usize = 65_536;
+pub const MAX_CORRELATION_GROUPS: usize = 65_536;
 
 /// Maximum number of window entries across all groups, at 16 to 60 bytes each.
-pub const CORRELATION_ENTRIES: usize = 500_000;
+pub const MAX_CORRELATION_ENTRIES: usize = 500_000;
 
 /// Default entry limit for one group, or for one rule in a temporal group. Every event checks the
 /// condition against all entries. Count correlations with a higher threshold get a limit that fits
 /// it.
-pub const GROUP_ENTRIES: usize = 1_024;
+pub const DEFAULT_GROUP_ENTRIES: usize = 1_024;
 
 /// Hard entry limit for one group, regardless of its threshold.
-pub const GROUP_ENTRIES_MOST: usize = 65_536;
+pub const MAX_GROUP_ENTRIES: usize = 65_536;
 
 /// Counts of correlation state discarded to stay within the limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Turned {
+pub struct CorrelationLosses {
     /// Groups evicted.
     pub groups: u64,
     /// Oldest entries dropped from full groups, where that can change the result.
@@ -39,7 +39,7 @@ pub struct Turned {
 
 /// A satisfied correlation condition.
 #[derive(Debug, PartialEq)]
-pub struct Fired {
+pub struct FiredCorrelation {
     /// The aggregated value.
     pub value: f64,
     /// Group-by names and values.
@@ -57,7 +57,7 @@ struct Timeline {
 }
 
 #[derive(Debug, Default)]
-struct Group {
+struct CorrelationGroup {
     /// Newest first. Events from a backfill or a wrong clock are counted separately.
     timelines: Vec<Timeline>,
     /// Value of the update counter when the group was last used.
@@ -66,27 +66,27 @@ struct Group {
 
 /// The windows of all correlation groups.
 #[derive(Debug, Default)]
-pub struct States {
-    groups: BTreeMap<(u16, Vec<Option<String>>), Group>,
+pub struct CorrelationStates {
+    groups: BTreeMap<(u16, Vec<Option<String>>), CorrelationGroup>,
     updates: u64,
     entries: usize,
-    turned: Turned,
+    losses: CorrelationLosses,
 }
 
 /// Returns the entry limit for a group of this correlation.
-pub fn group_entries(correlation: &CompiledCorrelation) -> usize {
+pub fn group_entry_limit(correlation: &CompiledCorrelation) -> usize {
     let highest = correlation.condition.predicates.iter().map(|p| p.1).fold(0.0, f64::max);
     match correlation.correlation_type {
         CorrelationType::EventCount | CorrelationType::ValueCount => {
-            (highest as usize).saturating_add(1).clamp(GROUP_ENTRIES, GROUP_ENTRIES_MOST)
+            (highest as usize).saturating_add(1).clamp(DEFAULT_GROUP_ENTRIES, MAX_GROUP_ENTRIES)
         }
-        CorrelationType::ValueSum | CorrelationType::ValueAvg => 4 * GROUP_ENTRIES,
+        CorrelationType::ValueSum | CorrelationType::ValueAvg => 4 * DEFAULT_GROUP_ENTRIES,
         // These types sort their entries or scan those of every rule.
-        _ => GROUP_ENTRIES,
+        _ => DEFAULT_GROUP_ENTRIES,
     }
 }
 
-impl States {
+impl CorrelationStates {
     pub fn groups(&self) -> usize {
         self.groups.len()
     }
@@ -95,62 +95,68 @@ impl States {
         self.entries
     }
 
-    pub const fn turned(&self) -> Turned {
-        self.turned
+    pub const fn losses(&self) -> CorrelationLosses {
+        self.losses
     }
 
     /// Adds an event matched by `key` to the correlation at `index`. Returns the result if the
     /// condition now holds and is not suppressed.
     pub fn update(
         &mut self,
-        place: u16,
+        index: u16,
         correlation: &CompiledCorrelation,
         key: &str,
         event: &impl Event,
         secs: i64,
-    ) -> Option<Fired> {
+    ) -> Option<FiredCorrelation> {
         // Clamp as rsigma does, so that adding a time span cannot overflow.
         let secs = secs.clamp(0, i64::MAX / 2);
-        self.make_room();
+        self.evict_if_full();
         self.updates += 1;
         let group_key = GroupKey::extract(event, &correlation.group_by, &[key]);
-        let group = self.groups.entry((place, group_key.0.clone())).or_default();
+        let group = self.groups.entry((index, group_key.0.clone())).or_default();
         group.touched = self.updates;
         let before = group.entries();
-        let timeline = group.timeline(correlation, secs, &mut self.turned.resets);
-        let fired = timeline.step(correlation, key, event, secs, &mut self.turned.entries);
+        let timeline = group.timeline(correlation, secs, &mut self.losses.resets);
+        let fired = timeline.step(correlation, key, event, secs, &mut self.losses.entries);
         self.entries = self.entries + group.entries() - before;
-        fired.map(|value| Fired { value, group: group_key.to_pairs(&correlation.group_by) })
+        fired.map(|value| FiredCorrelation {
+            value,
+            group: group_key.to_pairs(&correlation.group_by),
+        })
     }
 
     /// If a limit is reached, evicts half the groups of the largest correlations, so that a flood
     /// against one rule does not affect the others. Single-entry groups, which are typical of
     /// forged sources, go first, then the least recently used.
-    fn make_room(&mut self) {
-        let by_entries = self.entries >= CORRELATION_ENTRIES;
-        if self.groups.len() < CORRELATION_GROUPS && !by_entries {
+    fn evict_if_full(&mut self) {
+        let by_entries = self.entries >= MAX_CORRELATION_ENTRIES;
+        if self.groups.len() < MAX_CORRELATION_GROUPS && !by_entries {
             return;
         }
-        let rank = |group: &Group| (group.entries() > 1, group.touched);
-        let mut held: BTreeMap<u16, (usize, Vec<(bool, u64)>)> = BTreeMap::new();
-        for ((place, _), group) in &self.groups {
-            let (size, ranks) = held.entry(*place).or_default();
+        let rank = |group: &CorrelationGroup| (group.entries() > 1, group.touched);
+        let mut by_correlation: BTreeMap<u16, (usize, Vec<(bool, u64)>)> = BTreeMap::new();
+        for ((index, _), group) in &self.groups {
+            let (size, ranks) = by_correlation.entry(*index).or_default();
             *size += if by_entries { group.entries() } else { 1 };
             ranks.push(rank(group));
         }
-        let mean = held.values().map(|(size, _)| size).sum::<usize>() / held.len().max(1);
-        held.retain(|_, (size, _)| *size >= mean / 2);
-        held.values_mut().for_each(|(_, ranks)| ranks.sort_unstable());
+        let mean = by_correlation.values().map(|(size, _)| size).sum::<usize>()
+            / by_correlation.len().max(1);
+        by_correlation.retain(|_, (size, _)| *size >= mean / 2);
+        by_correlation.values_mut().for_each(|(_, ranks)| ranks.sort_unstable());
         let before = self.groups.len();
-        self.groups.retain(|(place, _), group| {
-            held.get(place).is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
+        self.groups.retain(|(index, _), group| {
+            by_correlation
+                .get(index)
+                .is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
         });
-        self.turned.groups += (before - self.groups.len()) as u64;
-        self.entries = self.groups.values().map(Group::entries).sum();
+        self.losses.groups += (before - self.groups.len()) as u64;
+        self.entries = self.groups.values().map(CorrelationGroup::entries).sum();
     }
 }
 
-impl Group {
+impl CorrelationGroup {
     fn entries(&self) -> usize {
         self.timelines.iter().map(|timeline| len(&timeline.window)).sum()
     }
@@ -195,15 +201,15 @@ impl Timeline {
             return None;
         }
         push(&mut self.window, correlation, key, event, secs);
-        let room = group_entries(correlation);
-        let cut = bound(&mut self.window, room);
+        let limit = group_entry_limit(correlation);
+        let truncated = truncate_window(&mut self.window, limit);
         // A count's limit exceeds its threshold, so dropping entries does not stop it from firing.
         let is_count =
             matches!(self.window, WindowState::EventCount { .. } | WindowState::ValueCount { .. });
-        *dropped += if is_count && room < GROUP_ENTRIES_MOST { 0 } else { cut };
+        *dropped += if is_count && limit < MAX_GROUP_ENTRIES { 0 } else { truncated };
         let value = check(&self.window, correlation)?;
-        let quiet = correlation.suppress_secs.zip(self.alerted);
-        if quiet.is_some_and(|(suppress, last)| secs - last < suppress as i64) {
+        let suppression = correlation.suppress_secs.zip(self.alerted);
+        if suppression.is_some_and(|(suppress, last)| secs - last < suppress as i64) {
             return None;
         }
         self.alerted = Some(secs);
@@ -291,16 +297,18 @@ fn len(window: &WindowState) -> usize {
 }
 
 /// Drops the oldest entries beyond `limit` and returns their number.
-fn bound(window: &mut WindowState, most: usize) -> u64 {
-    fn cut<T>(entries: &mut std::collections::VecDeque<T>, most: usize) -> u64 {
-        let over = entries.len().saturating_sub(most);
+fn truncate_window(window: &mut WindowState, limit: usize) -> u64 {
+    fn truncate<T>(entries: &mut std::collections::VecDeque<T>, limit: usize) -> u64 {
+        let over = entries.len().saturating_sub(limit);
         entries.drain(..over);
         over as u64
     }
     match window {
-        WindowState::EventCount { timestamps } => cut(timestamps, most),
-        WindowState::ValueCount { entries } => cut(entries, most),
-        WindowState::Temporal { rule_hits } => rule_hits.values_mut().map(|t| cut(t, most)).sum(),
-        WindowState::NumericAgg { entries } => cut(entries, most),
+        WindowState::EventCount { timestamps } => truncate(timestamps, limit),
+        WindowState::ValueCount { entries } => truncate(entries, limit),
+        WindowState::Temporal { rule_hits } => {
+            rule_hits.values_mut().map(|t| truncate(t, limit)).sum()
+        }
+        WindowState::NumericAgg { entries } => truncate(entries, limit),
     }
 }

@@ -5,22 +5,22 @@
 //! small and owned, so inputs from all shards can meet here and no group is ever split. All eight
 //! Sigma correlation types are supported, as are correlations of correlations.
 
-use super::correlation_state::{Fired, States};
-use super::hit::number;
+use super::correlation_state::{CorrelationStates, FiredCorrelation};
+use super::hit::format_number;
 use super::load::{LoadedCorrelation, correlation_key, rule_key};
 use super::set::RuleSet;
+use domain::entity::hash_bytes;
+use domain::{RuleHit, Text, Timestamp};
 use rsigma_eval::EventValue;
 use rsigma_parser::CorrelationType;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::entity::hash_bytes;
-use threat::{RuleHit, Text, Timestamp};
 
 /// Maximum length of a string that is grouped by or counted. A longer string is replaced by its
 /// prefix and a hash, which keeps keys small and distinct.
-pub const FIELD_TEXT_BYTES: usize = 128;
+pub const MAX_FIELD_TEXT_BYTES: usize = 128;
 
 /// A scalar field value used by a correlation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -36,13 +36,13 @@ pub enum FieldValue {
 
 impl FieldValue {
     /// Converts a scalar value. Returns `None` for arrays and maps.
-    pub fn of(value: &EventValue<'_>) -> Option<Self> {
+    pub fn from_event_value(value: &EventValue<'_>) -> Option<Self> {
         Some(match value {
             EventValue::Null => Self::Null,
             EventValue::Bool(b) => Self::Bool(*b),
             EventValue::Int(n) => Self::Int(*n),
             EventValue::Float(f) => Self::Float(*f),
-            EventValue::Str(s) => Self::Text(bounded(s)),
+            EventValue::Str(s) => Self::Text(truncate_with_hash(s)),
             EventValue::Array(_) | EventValue::Map(_) => return None,
         })
     }
@@ -58,11 +58,11 @@ impl FieldValue {
     }
 }
 
-fn bounded(text: &str) -> Text {
-    if text.len() <= FIELD_TEXT_BYTES {
+fn truncate_with_hash(text: &str) -> Text {
+    if text.len() <= MAX_FIELD_TEXT_BYTES {
         return text.into();
     }
-    let start = &text[..text.floor_char_boundary(FIELD_TEXT_BYTES)];
+    let start = &text[..text.floor_char_boundary(MAX_FIELD_TEXT_BYTES)];
     Text::from(format!("{start}#{:016x}", hash_bytes(text.as_bytes())))
 }
 
@@ -99,17 +99,17 @@ pub struct CorrelatorCounts {
 }
 
 /// Presents the fields of an input or a fired correlation as an rsigma event.
-enum Fields<'a> {
+enum FieldsEvent<'a> {
     Input(&'a [Box<str>], &'a [(u32, FieldValue)]),
     Fired(&'a [(String, String)]),
 }
 
-impl rsigma_eval::Event for Fields<'_> {
+impl rsigma_eval::Event for FieldsEvent<'_> {
     fn get_field(&self, path: &str) -> Option<EventValue<'_>> {
         match self {
             Self::Input(names, fields) => fields
                 .iter()
-                .find(|(place, _)| names.get(*place as usize).is_some_and(|n| **n == *path))
+                .find(|(index, _)| names.get(*index as usize).is_some_and(|n| **n == *path))
                 .map(|(_, value)| value.borrow()),
             Self::Fired(group) => group
                 .iter()
@@ -137,10 +137,10 @@ pub struct Correlator {
     correlations: Arc<[LoadedCorrelation]>,
     names: Arc<[Box<str>]>,
     /// For each rule index, the correlations that refer to it.
-    of_rule: BTreeMap<u32, Vec<u16>>,
+    by_rule: BTreeMap<u32, Vec<u16>>,
     /// For each correlation index, the correlations that refer to it.
-    of_correlation: BTreeMap<u16, Vec<u16>>,
-    states: States,
+    by_correlation: BTreeMap<u16, Vec<u16>>,
+    states: CorrelationStates,
     inputs: u64,
     hits: u64,
     /// Correlators for the built-in host rules, per operating system. Each is created on first use.
@@ -150,38 +150,38 @@ pub struct Correlator {
 impl Correlator {
     /// Creates an empty correlator for the correlations of `set`.
     pub fn new(set: &RuleSet) -> Self {
-        let mut of_rule: BTreeMap<u32, Vec<u16>> = BTreeMap::new();
-        let mut of_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
-        for (place, correlation) in set.correlations.iter().enumerate() {
+        let mut by_rule: BTreeMap<u32, Vec<u16>> = BTreeMap::new();
+        let mut by_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
+        for (index, correlation) in set.correlations.iter().enumerate() {
             for key in &correlation.compiled.rule_refs {
                 match (key.strip_prefix('r'), key.strip_prefix('c')) {
                     (Some(rule), _) => {
                         let rule = rule.parse().unwrap_or(u32::MAX);
-                        of_rule.entry(rule).or_default().push(place as u16);
+                        by_rule.entry(rule).or_default().push(index as u16);
                     }
                     (_, Some(lower)) => {
                         let lower = lower.parse().unwrap_or(u16::MAX);
-                        of_correlation.entry(lower).or_default().push(place as u16);
+                        by_correlation.entry(lower).or_default().push(index as u16);
                     }
                     _ => {}
                 }
             }
         }
-        for places in of_rule.values_mut().chain(of_correlation.values_mut()) {
-            places.sort_unstable();
-            places.dedup();
+        for indices in by_rule.values_mut().chain(by_correlation.values_mut()) {
+            indices.sort_unstable();
+            indices.dedup();
         }
         let (correlations, names) = (Arc::clone(&set.correlations), Arc::clone(&set.names));
-        let states = States::default();
+        let states = CorrelationStates::default();
         let hosts = BTreeMap::new();
-        Self { correlations, names, of_rule, of_correlation, states, inputs: 0, hits: 0, hosts }
+        Self { correlations, names, by_rule, by_correlation, states, inputs: 0, hits: 0, hosts }
     }
 
     /// Processes the next input and returns the hits of the correlations that it satisfies.
     pub fn feed(&mut self, input: &CorrelationInput) -> Vec<RuleHit> {
         let mut hits = self.feed_own(input);
         if let Some((system, input)) = &input.hosts {
-            let new = || Self::new(RuleSet::about(*system));
+            let new = || Self::new(RuleSet::host_rules(*system));
             hits.extend(self.hosts.entry(*system).or_insert_with(new).feed_own(input));
         }
         hits
@@ -192,50 +192,50 @@ impl Correlator {
         let secs = input.time.secs();
         let correlations = Arc::clone(&self.correlations);
         let names = Arc::clone(&self.names);
-        let event = Fields::Input(&names, &input.fields);
-        let mut fired: Vec<(u16, Fired)> = Vec::new();
+        let event = FieldsEvent::Input(&names, &input.fields);
+        let mut fired: Vec<(u16, FiredCorrelation)> = Vec::new();
         for &rule in &input.rules {
-            let Some(places) = self.of_rule.get(&rule) else { continue };
+            let Some(indices) = self.by_rule.get(&rule) else { continue };
             let key = rule_key(rule as usize);
-            for &place in places {
-                let correlation = &correlations[usize::from(place)].compiled;
-                let answer = self.states.update(place, correlation, &key, &event, secs);
-                fired.extend(answer.map(|f| (place, f)));
+            for &index in indices {
+                let correlation = &correlations[usize::from(index)].compiled;
+                let result = self.states.update(index, correlation, &key, &event, secs);
+                fired.extend(result.map(|f| (index, f)));
             }
         }
         // Correlations are topologically sorted, so this loop terminates.
         let mut next = 0;
-        while let Some((lower, answer)) = fired.get(next) {
-            let group = answer.group.clone();
+        while let Some((lower, result)) = fired.get(next) {
+            let group = result.group.clone();
             let key = correlation_key(usize::from(*lower));
-            for &place in self.of_correlation.get(lower).map_or(&[][..], Vec::as_slice) {
-                let correlation = &correlations[usize::from(place)].compiled;
-                let event = Fields::Fired(&group);
-                let answer = self.states.update(place, correlation, &key, &event, secs);
-                fired.extend(answer.map(|f| (place, f)));
+            for &index in self.by_correlation.get(lower).map_or(&[][..], Vec::as_slice) {
+                let correlation = &correlations[usize::from(index)].compiled;
+                let event = FieldsEvent::Fired(&group);
+                let result = self.states.update(index, correlation, &key, &event, secs);
+                fired.extend(result.map(|f| (index, f)));
             }
             next += 1;
         }
         let hits: Vec<RuleHit> = fired
             .into_iter()
-            .map(|(place, answer)| (&correlations[usize::from(place)], answer))
+            .map(|(index, result)| (&correlations[usize::from(index)], result))
             .filter(|(correlation, _)| correlation.emits)
-            .map(|(correlation, answer)| hit(correlation, answer))
+            .map(|(correlation, result)| build_hit(correlation, result))
             .collect();
         self.hits += hits.len() as u64;
         hits
     }
 
     pub fn counts(&self) -> CorrelatorCounts {
-        let turned = self.states.turned();
+        let losses = self.states.losses();
         let own = CorrelatorCounts {
             inputs: self.inputs,
             hits: self.hits,
             groups: self.states.groups(),
             entries: self.states.entries(),
-            evicted_groups: turned.groups,
-            dropped_entries: turned.entries,
-            resets: turned.resets,
+            evicted_groups: losses.groups,
+            dropped_entries: losses.entries,
+            resets: losses.resets,
         };
         self.hosts.values().map(Self::counts).fold(own, |sum, more| CorrelatorCounts {
             inputs: sum.inputs,
@@ -249,7 +249,7 @@ impl Correlator {
     }
 }
 
-fn hit(correlation: &LoadedCorrelation, answer: Fired) -> RuleHit {
+fn build_hit(correlation: &LoadedCorrelation, result: FiredCorrelation) -> RuleHit {
     let compiled = &correlation.compiled;
     let kind = match compiled.correlation_type {
         CorrelationType::EventCount => "event_count",
@@ -262,8 +262,8 @@ fn hit(correlation: &LoadedCorrelation, answer: Fired) -> RuleHit {
         CorrelationType::ValueMedian => "value_median",
     };
     let mut fields: Vec<(Text, Text)> =
-        answer.group.into_iter().map(|(k, v)| (k.into(), v.into())).collect();
-    fields.push((kind.into(), number(answer.value)));
-    fields.push(("timespan_seconds".into(), number(compiled.timespan_secs as f64)));
+        result.group.into_iter().map(|(k, v)| (k.into(), v.into())).collect();
+    fields.push((kind.into(), format_number(result.value)));
+    fields.push(("timespan_seconds".into(), format_number(compiled.timespan_secs as f64)));
     correlation.template.hit(fields, true)
 }

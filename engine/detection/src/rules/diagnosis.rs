@@ -4,9 +4,9 @@
 
 use super::event_view::EventView;
 use super::field::Field;
-use super::hit::cut;
-use super::logsource::{Router, Source, described};
-use super::semantics::settle;
+use super::hit::truncate;
+use super::logsource::{Router, RuleSource, describe_source};
+use super::semantics::normalize;
 use rsigma_eval::{CompiledRule, Event as _, EventValue, compile_rule, evaluate_rule};
 use rsigma_parser::{
     ConditionExpr, Detection, DetectionItem, Quantifier, SelectorPattern, SigmaRule, SigmaValue,
@@ -16,33 +16,33 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// Maximum number of an item's values that are shown. Lists of programs can have hundreds.
-const VALUES: usize = 4;
+const MAX_SHOWN_VALUES: usize = 4;
 
 /// Closeness bonus for a record from the right log source. A record from another source ranks
 /// higher only if nearly everything else matches.
-const SOURCE: f32 = 0.4;
+const SOURCE_BONUS: f32 = 0.4;
 
 /// A rule prepared for part-by-part evaluation.
 #[derive(Debug)]
-pub struct Diagnosis {
-    source: Source,
+pub struct RuleDiagnoser {
+    source: RuleSource,
     router: Router,
     /// The condition's source text.
     condition: String,
     conditions: Vec<ConditionExpr>,
-    selections: BTreeMap<String, Part>,
+    selections: BTreeMap<String, DetectionPart>,
 }
 
 #[derive(Debug)]
-enum Part {
-    All(Vec<Part>),
-    Any(Vec<Part>),
-    Item { field: Option<String>, asked: String, rule: Box<CompiledRule> },
+enum DetectionPart {
+    All(Vec<DetectionPart>),
+    Any(Vec<DetectionPart>),
+    Item { field: Option<String>, expected: String, rule: Box<CompiledRule> },
 }
 
 /// The diagnosis of one rule against one record.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Told {
+pub struct Diagnosis {
     /// The log source that the rule requires.
     pub source: String,
     /// The record's log source, in Sigma terms.
@@ -50,7 +50,7 @@ pub struct Told {
     /// Whether the two log sources match.
     pub source_holds: bool,
     /// The rule's named selections.
-    pub selections: Vec<Selection>,
+    pub selections: Vec<SelectionResult>,
     /// The condition's source text.
     pub condition: String,
     /// The reasons why the condition fails. Empty if it holds.
@@ -59,19 +59,20 @@ pub struct Told {
 
 /// The result of one named selection.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Selection {
+pub struct SelectionResult {
     pub name: String,
     /// Whether the record matches the selection.
     pub holds: bool,
     /// The selection's items. Only the closest of several alternatives is included.
-    pub items: Vec<Item>,
+    pub items: Vec<ItemResult>,
 }
 
 /// The result of one detection item: the expected and the actual value.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Item {
+pub struct ItemResult {
     /// The field, modifiers and values, as written in the rule.
-    pub asked: String,
+    #[serde(rename = "asked")]
+    pub expected: String,
     /// The field name, or `None` for a keyword search.
     pub field: Option<String>,
     /// The record's value, if it has the field.
@@ -80,16 +81,16 @@ pub struct Item {
     pub holds: bool,
 }
 
-impl Diagnosis {
+impl RuleDiagnoser {
     /// Prepares the rule with the given ID or title from a rule file. Returns `None` if it is
     /// missing or fails to load.
-    pub fn of(yaml: &str, rule: &str) -> Option<Self> {
+    pub fn from_yaml(yaml: &str, rule: &str) -> Option<Self> {
         let named = |r: &SigmaRule| r.id.as_deref() == Some(rule) || r.title == rule;
         let rule = parse_sigma_yaml(yaml).ok()?.rules.into_iter().find(named)?;
         let part = |(name, detection): (&String, &Detection)| {
-            Some((name.clone(), Part::of(&rule, detection)?))
+            Some((name.clone(), DetectionPart::from_detection(&rule, detection)?))
         };
-        let source = Source::of(&rule.logsource);
+        let source = RuleSource::from_sigma(&rule.logsource);
         Some(Self {
             router: Router::new(vec![source.clone()]),
             source,
@@ -100,38 +101,42 @@ impl Diagnosis {
     }
 
     /// Returns `true` if the record is from the rule's log source.
-    pub fn is_of_source(&self, view: &EventView<'_>) -> bool {
+    pub fn matches_source(&self, view: &EventView<'_>) -> bool {
         !self.router.route(view.event()).is_empty()
     }
 
     /// Scores how nearly the record matches, for finding the closest record.
     pub fn closeness(&self, view: &EventView<'_>) -> f32 {
-        let held: BTreeMap<&str, f32> =
-            self.selections.iter().map(|(name, part)| (name.as_str(), part.held(view))).collect();
-        let best = self.conditions.iter().map(|c| held_of(c, &held)).fold(0.0, f32::max);
-        if self.is_of_source(view) { best + SOURCE } else { best }
+        let fractions: BTreeMap<&str, f32> = self
+            .selections
+            .iter()
+            .map(|(name, part)| (name.as_str(), part.match_fraction(view)))
+            .collect();
+        let best =
+            self.conditions.iter().map(|c| condition_fraction(c, &fractions)).fold(0.0, f32::max);
+        if self.matches_source(view) { best + SOURCE_BONUS } else { best }
     }
 
     /// Diagnoses the rule against one record.
-    pub fn tell(&self, view: &EventView<'_>) -> Told {
-        let mut held = BTreeMap::new();
+    pub fn diagnose(&self, view: &EventView<'_>) -> Diagnosis {
+        let mut fractions = BTreeMap::new();
         let mut selections = Vec::new();
         for (name, part) in &self.selections {
-            let share = part.held(view);
-            held.insert(name.as_str(), share);
+            let share = part.match_fraction(view);
+            fractions.insert(name.as_str(), share);
             let mut items = Vec::new();
             part.items(view, &mut items);
-            selections.push(Selection { name: name.clone(), holds: share >= 1.0, items });
+            selections.push(SelectionResult { name: name.clone(), holds: share >= 1.0, items });
         }
-        let holds = self.conditions.iter().any(|c| held_of(c, &held) >= 1.0);
+        let holds = self.conditions.iter().any(|c| condition_fraction(c, &fractions) >= 1.0);
         let mut because = Vec::new();
         if !holds {
-            self.conditions.iter().for_each(|c| blame(c, &held, &mut because));
+            self.conditions.iter().for_each(|c| collect_failures(c, &fractions, &mut because));
         }
-        Told {
+        Diagnosis {
             source: self.source.to_string(),
-            record_source: described(view.event()),
-            source_holds: self.is_of_source(view),
+            record_source: describe_source(view.event()),
+            source_holds: self.matches_source(view),
             selections,
             condition: self.condition.clone(),
             because,
@@ -139,25 +144,25 @@ impl Diagnosis {
     }
 }
 
-impl Part {
-    fn of(rule: &SigmaRule, detection: &Detection) -> Option<Self> {
+impl DetectionPart {
+    fn from_detection(rule: &SigmaRule, detection: &Detection) -> Option<Self> {
         Some(match detection {
             Detection::AllOf(items) => {
                 let one = |item: &DetectionItem| {
-                    let (field, asked) = (item.field.name.clone(), asked(item));
-                    Self::item(rule, Detection::AllOf(vec![item.clone()]), field, asked)
+                    let (field, expected) = (item.field.name.clone(), describe_item(item));
+                    Self::item(rule, Detection::AllOf(vec![item.clone()]), field, expected)
                 };
                 Self::All(items.iter().map(one).collect::<Option<_>>()?)
             }
             Detection::AnyOf(parts) => Self::Any(Self::each(rule, parts)?),
             Detection::And(parts) => Self::All(Self::each(rule, parts)?),
             Detection::Keywords(words) => {
-                let asked = format!("keywords: {}", values(words, " or "));
-                Self::item(rule, detection.clone(), None, asked)?
+                let expected = format!("keywords: {}", format_values(words, " or "));
+                Self::item(rule, detection.clone(), None, expected)?
             }
             Detection::ArrayMatch { field, quantifier, .. } => {
-                let asked = format!("{field}[{quantifier}]");
-                Self::item(rule, detection.clone(), Some(field.clone()), asked)?
+                let expected = format!("{field}[{quantifier}]");
+                Self::item(rule, detection.clone(), Some(field.clone()), expected)?
             }
             Detection::Conditional { condition, .. } => {
                 Self::item(rule, detection.clone(), None, condition.to_string())?
@@ -166,7 +171,7 @@ impl Part {
     }
 
     fn each(rule: &SigmaRule, parts: &[Detection]) -> Option<Vec<Self>> {
-        parts.iter().map(|part| Self::of(rule, part)).collect()
+        parts.iter().map(|part| Self::from_detection(rule, part)).collect()
     }
 
     /// Compiles a rule that contains only `detection`.
@@ -174,39 +179,43 @@ impl Part {
         rule: &SigmaRule,
         detection: Detection,
         field: Option<String>,
-        asked: String,
+        expected: String,
     ) -> Option<Self> {
         let (mut alone, name) = (rule.clone(), "it".to_owned());
         alone.detection.conditions = vec![ConditionExpr::Identifier(name.clone())];
         alone.detection.named = std::iter::once((name, detection)).collect();
-        settle(&mut alone.detection).ok()?;
-        Some(Self::Item { field, asked, rule: Box::new(compile_rule(&alone).ok()?) })
+        normalize(&mut alone.detection).ok()?;
+        Some(Self::Item { field, expected, rule: Box::new(compile_rule(&alone).ok()?) })
     }
 
     /// Returns the fraction of this part that matches, from 0 to 1.
-    fn held(&self, view: &EventView<'_>) -> f32 {
+    fn match_fraction(&self, view: &EventView<'_>) -> f32 {
         match self {
             Self::Item { rule, .. } => f32::from(evaluate_rule(rule, view).is_some()),
-            Self::All(parts) => mean(parts.iter().map(|part| part.held(view))),
-            Self::Any(parts) => parts.iter().map(|part| part.held(view)).fold(0.0, f32::max),
+            Self::All(parts) => mean(parts.iter().map(|part| part.match_fraction(view))),
+            Self::Any(parts) => {
+                parts.iter().map(|part| part.match_fraction(view)).fold(0.0, f32::max)
+            }
         }
     }
 
-    fn items(&self, view: &EventView<'_>, out: &mut Vec<Item>) {
+    fn items(&self, view: &EventView<'_>, out: &mut Vec<ItemResult>) {
         match self {
             Self::All(parts) => parts.iter().for_each(|part| part.items(view, out)),
             Self::Any(parts) => {
-                let closest = |a: &&Self, b: &&Self| a.held(view).total_cmp(&b.held(view));
+                let closest = |a: &&Self, b: &&Self| {
+                    a.match_fraction(view).total_cmp(&b.match_fraction(view))
+                };
                 if let Some(part) = parts.iter().rev().max_by(closest) {
                     part.items(view, out);
                 }
             }
-            Self::Item { field, asked, rule } => {
+            Self::Item { field, expected, rule } => {
                 let value = field.as_ref().and_then(|name| view.value(Field::parse(name), name));
-                out.push(Item {
-                    asked: asked.clone(),
+                out.push(ItemResult {
+                    expected: expected.clone(),
                     field: field.clone(),
-                    value: value.as_ref().map(shown),
+                    value: value.as_ref().map(format_value),
                     holds: evaluate_rule(rule, view).is_some(),
                 });
             }
@@ -215,18 +224,18 @@ impl Part {
 }
 
 /// Formats a value, without quotes if it is a scalar.
-fn shown(value: &EventValue<'_>) -> String {
+fn format_value(value: &EventValue<'_>) -> String {
     let text = value.as_str().map(|text| text.into_owned());
-    cut(&text.unwrap_or_else(|| value.to_json().to_string())).into()
+    truncate(&text.unwrap_or_else(|| value.to_json().to_string())).into()
 }
 
 /// Returns the names of the record's fields, as rules refer to them.
-pub fn fields(view: &EventView<'_>) -> Vec<String> {
+pub fn field_names(view: &EventView<'_>) -> Vec<String> {
     let serde_json::Value::Object(fields) = view.to_json() else { return Vec::new() };
     fields.into_iter().map(|(name, _)| name).collect()
 }
 
-fn asked(item: &DetectionItem) -> String {
+fn describe_item(item: &DetectionItem) -> String {
     let all = item.field.has_modifier(rsigma_parser::Modifier::All);
     let modifiers = item.field.modifiers.iter().filter_map(|modifier| {
         let name = serde_json::to_value(modifier).ok()?;
@@ -234,19 +243,19 @@ fn asked(item: &DetectionItem) -> String {
     });
     let name = item.field.name.as_deref().unwrap_or_default();
     let name = modifiers.fold(name.to_owned(), |name, modifier| name + &modifier);
-    format!("{name}: {}", values(&item.values, if all { " and " } else { " or " }))
+    format!("{name}: {}", format_values(&item.values, if all { " and " } else { " or " }))
 }
 
-fn values(values: &[SigmaValue], between: &str) -> String {
+fn format_values(values: &[SigmaValue], separator: &str) -> String {
     let quoted = |value: &SigmaValue| match value {
         SigmaValue::String(text) => format!("'{text}'"),
         other => other.to_string(),
     };
-    let mut told: Vec<String> = values.iter().take(VALUES).map(quoted).collect();
-    if let more @ 1.. = values.len().saturating_sub(VALUES) {
-        told.push(format!("{more} more"));
+    let mut shown_values: Vec<String> = values.iter().take(MAX_SHOWN_VALUES).map(quoted).collect();
+    if let more @ 1.. = values.len().saturating_sub(MAX_SHOWN_VALUES) {
+        shown_values.push(format!("{more} more"));
     }
-    told.join(between)
+    shown_values.join(separator)
 }
 
 fn mean(shares: impl Iterator<Item = f32>) -> f32 {
@@ -254,21 +263,30 @@ fn mean(shares: impl Iterator<Item = f32>) -> f32 {
     if count > 0.0 { sum / count } else { 0.0 }
 }
 
-fn selected<'h>(held: &'h BTreeMap<&str, f32>, pattern: &SelectorPattern) -> Vec<(&'h str, f32)> {
-    let chosen = held.iter().filter(|(name, _)| pattern.matches_detection_name(name));
+fn selected<'h>(
+    fractions: &'h BTreeMap<&str, f32>,
+    pattern: &SelectorPattern,
+) -> Vec<(&'h str, f32)> {
+    let chosen = fractions.iter().filter(|(name, _)| pattern.matches_detection_name(name));
     chosen.map(|(name, share)| (*name, *share)).collect()
 }
 
 /// Returns the fraction of `condition` that matches, from 0 to 1.
-fn held_of(condition: &ConditionExpr, held: &BTreeMap<&str, f32>) -> f32 {
+fn condition_fraction(condition: &ConditionExpr, fractions: &BTreeMap<&str, f32>) -> f32 {
     match condition {
-        ConditionExpr::Identifier(name) => held.get(name.as_str()).copied().unwrap_or_default(),
-        ConditionExpr::And(parts) => mean(parts.iter().map(|part| held_of(part, held))),
-        ConditionExpr::Or(parts) => parts.iter().map(|p| held_of(p, held)).fold(0.0, f32::max),
-        ConditionExpr::Not(part) => f32::from(held_of(part, held) < 1.0),
+        ConditionExpr::Identifier(name) => {
+            fractions.get(name.as_str()).copied().unwrap_or_default()
+        }
+        ConditionExpr::And(parts) => {
+            mean(parts.iter().map(|part| condition_fraction(part, fractions)))
+        }
+        ConditionExpr::Or(parts) => {
+            parts.iter().map(|p| condition_fraction(p, fractions)).fold(0.0, f32::max)
+        }
+        ConditionExpr::Not(part) => f32::from(condition_fraction(part, fractions) < 1.0),
         ConditionExpr::Selector { quantifier, pattern } => {
             let mut shares: Vec<f32> =
-                selected(held, pattern).into_iter().map(|(_, share)| share).collect();
+                selected(fractions, pattern).into_iter().map(|(_, share)| share).collect();
             shares.sort_by(|a, b| b.total_cmp(a));
             match quantifier {
                 Quantifier::All => mean(shares.into_iter()),
@@ -284,28 +302,32 @@ fn held_of(condition: &ConditionExpr, held: &BTreeMap<&str, f32>) -> f32 {
 }
 
 /// Collects the reasons why `condition` fails.
-fn blame(condition: &ConditionExpr, held: &BTreeMap<&str, f32>, because: &mut Vec<String>) {
-    if held_of(condition, held) >= 1.0 {
+fn collect_failures(
+    condition: &ConditionExpr,
+    fractions: &BTreeMap<&str, f32>,
+    because: &mut Vec<String>,
+) {
+    if condition_fraction(condition, fractions) >= 1.0 {
         return;
     }
     match condition {
         ConditionExpr::And(parts) | ConditionExpr::Or(parts) => {
-            parts.iter().for_each(|part| blame(part, held, because));
+            parts.iter().for_each(|part| collect_failures(part, fractions, because));
         }
         ConditionExpr::Identifier(name) => because.push(format!("{name} does not hold")),
         ConditionExpr::Selector { .. } => because.push(format!("{condition} does not hold")),
         ConditionExpr::Not(part) => {
             let holds = |(_, share): &(&str, f32)| *share >= 1.0;
             let names: Vec<&str> = match &**part {
-                ConditionExpr::Selector { pattern, .. } => selected(held, pattern)
+                ConditionExpr::Selector { pattern, .. } => selected(fractions, pattern)
                     .into_iter()
                     .filter(holds)
                     .map(|(name, _)| name)
                     .collect(),
                 _ => Vec::new(),
             };
-            let what = if names.is_empty() { part.to_string() } else { names.join(" and ") };
-            because.push(format!("{what} holds, which the condition excludes"));
+            let subject = if names.is_empty() { part.to_string() } else { names.join(" and ") };
+            because.push(format!("{subject} holds, which the condition excludes"));
         }
     }
 }

@@ -5,33 +5,33 @@
 //! inline buffer. Lists (`answers`, untyped lists and maps) allocate a vector when a rule reads
 //! them.
 
-use super::field::{Field, Typed};
-use super::taxonomy::renamed;
+use super::field::{Field, TypedField};
+use super::taxonomy::field_aliases;
 use super::typed_value::typed_value;
 use super::window_fields::WindowValues;
+use domain::event::Value;
+use domain::{Endpoint, Event, Host, Text};
 use rsigma_eval::EventValue;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::fmt::Write;
-use threat::event::Value;
-use threat::{Endpoint, Event, Host, Text};
 
 /// Maximum length of an IPv6 address as text (RFC 4291, with an embedded IPv4 address).
-const ADDRESS_TEXT: usize = 45;
+const MAX_ADDRESS_LEN: usize = 45;
 
 /// Maximum nesting depth for keyword search. The parsers enforce a lower limit.
-const VALUE_DEPTH: usize = 32;
+const MAX_VALUE_DEPTH: usize = 32;
 
 /// An address formatted into an inline buffer.
 #[derive(Clone, Debug)]
 struct AddressText {
-    bytes: [u8; ADDRESS_TEXT],
+    bytes: [u8; MAX_ADDRESS_LEN],
     len: usize,
 }
 
 impl AddressText {
-    fn of(address: std::net::IpAddr) -> Self {
-        let mut text = Self { bytes: [0; ADDRESS_TEXT], len: 0 };
+    fn new(address: std::net::IpAddr) -> Self {
+        let mut text = Self { bytes: [0; MAX_ADDRESS_LEN], len: 0 };
         // The buffer fits any address, so writing cannot fail.
         let _ = write!(text, "{address}");
         text
@@ -107,9 +107,11 @@ impl<'a> EventView<'a> {
         match field {
             Field::Window(w) => Some(EventValue::Float(f64::from(self.window.get(w)))),
             Field::Typed(t) => typed_value(self, t).or_else(|| self.fallback(t, path)),
-            Field::Kept(t) => self.event.extra(path).map(borrowed).or_else(|| typed_value(self, t)),
-            Field::Other => self.other(path),
-            Field::Texts => {
+            Field::RawFirst(t) => {
+                self.event.extra(path).map(borrowed).or_else(|| typed_value(self, t))
+            }
+            Field::Untyped => self.untyped_value(path),
+            Field::AllStrings => {
                 let all = || rsigma_eval::Event::all_string_values(self).join("\n");
                 Some(EventValue::Str(Cow::Borrowed(self.texts.get_or_init(all))))
             }
@@ -117,10 +119,10 @@ impl<'a> EventView<'a> {
     }
 
     /// Looks up an untyped field by its name or by a log-specific alias.
-    fn other(&self, path: &str) -> Option<EventValue<'_>> {
+    fn untyped_value(&self, path: &str) -> Option<EventValue<'_>> {
         let extra = &self.event.extra;
-        let known = renamed(path);
-        let mut names = std::iter::once(path).chain(known.iter().copied());
+        let aliases = field_aliases(path);
+        let mut names = std::iter::once(path).chain(aliases.iter().copied());
         let found = names
             .clone()
             .find_map(|name| untyped(extra, name))
@@ -135,10 +137,10 @@ impl<'a> EventView<'a> {
         *self.spaces.get_or_init(|| event.origin.product == "windows" && any())
     }
 
-    fn fallback(&self, typed: Typed, path: &str) -> Option<EventValue<'_>> {
-        let found = self.other(path);
+    fn fallback(&self, typed: TypedField, path: &str) -> Option<EventValue<'_>> {
+        let found = self.untyped_value(path);
         match typed {
-            Typed::Message if found.is_none() && !self.raw.is_empty() => {
+            TypedField::Message if found.is_none() && !self.raw.is_empty() => {
                 Some(EventValue::Str(Cow::Borrowed(self.raw_text())))
             }
             _ => found,
@@ -152,7 +154,7 @@ fn host_text<'v>(
 ) -> Option<EventValue<'v>> {
     let text = match &side?.host {
         Host::Name(name) => name.as_str(),
-        Host::Ip(address) => cell.get_or_init(|| AddressText::of(*address)).as_str(),
+        Host::Ip(address) => cell.get_or_init(|| AddressText::new(*address)).as_str(),
     };
     Some(EventValue::Str(Cow::Borrowed(text)))
 }
@@ -208,19 +210,19 @@ impl rsigma_eval::Event for EventView<'_> {
 
     fn any_string_value(&self, pred: &dyn Fn(&str) -> bool) -> bool {
         (!self.raw.is_empty() && pred(self.raw_text()))
-            || Typed::CANONICAL.iter().any(|&(typed, _)| match typed_value(self, typed) {
+            || TypedField::CANONICAL.iter().any(|&(typed, _)| match typed_value(self, typed) {
                 Some(EventValue::Str(s)) => pred(&s),
                 Some(EventValue::Array(list)) => {
                     list.iter().any(|v| matches!(v, EventValue::Str(s) if pred(s)))
                 }
                 _ => false,
             })
-            || self.event.extra.iter().any(|(_, v)| any_text(v, VALUE_DEPTH, &mut |s| pred(s)))
+            || self.event.extra.iter().any(|(_, v)| any_text(v, MAX_VALUE_DEPTH, &mut |s| pred(s)))
     }
 
     fn all_string_values(&self) -> Vec<Cow<'_, str>> {
         let mut all = vec![Cow::Borrowed(self.raw_text())];
-        for &(typed, _) in Typed::CANONICAL {
+        for &(typed, _) in TypedField::CANONICAL {
             match typed_value(self, typed) {
                 Some(EventValue::Str(s)) => all.push(s),
                 Some(EventValue::Array(list)) => {
@@ -233,7 +235,7 @@ impl rsigma_eval::Event for EventView<'_> {
             }
         }
         for (_, value) in &self.event.extra {
-            any_text(value, VALUE_DEPTH, &mut |s| {
+            any_text(value, MAX_VALUE_DEPTH, &mut |s| {
                 all.push(Cow::Borrowed(s));
                 false
             });
@@ -242,7 +244,7 @@ impl rsigma_eval::Event for EventView<'_> {
     }
 
     fn to_json(&self) -> serde_json::Value {
-        let typed = Typed::CANONICAL
+        let typed = TypedField::CANONICAL
             .iter()
             .filter_map(|&(t, name)| Some((name.to_owned(), typed_value(self, t)?.to_json())));
         let extra = self.event.extra.iter().map(|(n, v)| (n.to_string(), borrowed(v).to_json()));
@@ -253,9 +255,9 @@ impl rsigma_eval::Event for EventView<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use domain::event::{AuthOutcome, Authentication, Flow, Origin, Protocol};
+    use domain::{Body, Timestamp};
     use rsigma_eval::Event as _;
-    use threat::event::{Authentication, Flow, Origin, Outcome, Protocol};
-    use threat::{Body, Timestamp};
 
     fn zeek_conn() -> Event {
         let flow = Flow { protocol: Protocol::Udp, orig_bytes: Some(7), ..Flow::default() };
@@ -276,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn every_dialect_reads_the_same_flow() {
+    fn field_aliases_resolve_to_same_flow() {
         let (event, mut window) = (zeek_conn(), WindowValues::default());
         window.set(crate::rules::WindowField::PairCount, 12.0);
         let view = EventView::new(&event, &window, b"raw Zeek line");
@@ -309,8 +311,8 @@ mod tests {
     }
 
     #[test]
-    fn outcomes_and_process_audit_names() {
-        let auth = Authentication { outcome: Outcome::Failure, ..Authentication::default() };
+    fn outcome_and_process_audit_fields_resolve() {
+        let auth = Authentication { outcome: AuthOutcome::Failure, ..Authentication::default() };
         let body = Body::Authentication(Box::new(auth));
         let mut event = Event::new(Timestamp::default(), Origin::new("linux", "sshd"), body);
         event.extra.push(("NewProcessName".into(), Value::Text("C:\\a.exe".into())));
@@ -324,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn what_powershell_runs_has_one_name() {
+    fn powershell_text_resolves_under_one_name() {
         for (name, value) in [
             ("ScriptBlockText", Value::Text("iex $a".into())),
             ("Payload", Value::Text("iex $a".into())),
@@ -342,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_windows_lose_their_spaces() {
+    fn windows_field_names_match_without_spaces() {
         let origin = Origin::new("windows", "windefend");
         let mut event = Event::new(Timestamp::default(), origin, Body::Generic);
         event.extra = [("Threat Name", "Test_File"), ("Process Name", "a.exe"), ("Path", "b")]

@@ -4,13 +4,13 @@
 //! data, and a rule may use any of them. Names are resolved once, at load time ([`Field::parse`]).
 //! Other names are looked up in the event's untyped fields. Value lookup is in `event_view`.
 
-use super::field_names::{KEPT, NAMES};
+use super::field_names::{NAMES, RAW_FIRST};
 use super::window_fields::{WINDOW_PREFIX, WindowField};
 
 /// A typed field of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
-pub enum Typed {
+pub enum TypedField {
     /// The source's address or name.
     SrcHost,
     SrcPort,
@@ -100,10 +100,10 @@ pub enum Typed {
     Client,
     Server,
     /// Signature or notice name.
-    FindingName,
+    AlertName,
     /// Classification of another product's alert.
-    FindingCategory,
-    FindingRuleId,
+    AlertCategory,
+    AlertRuleId,
     /// Severity on Suricata's scale, where 1 is worst. Derived from the normalized severity if the
     /// record has none.
     AlertSeverity,
@@ -127,9 +127,9 @@ pub enum Typed {
     /// SHA-256 in hex.
     Sha256,
     /// Name of a protocol anomaly.
-    OddityName,
+    AnomalyName,
     /// Details of a protocol anomaly.
-    OddityDetail,
+    AnomalyDetail,
     /// The account.
     User,
     /// The sensor's record ID.
@@ -150,7 +150,7 @@ pub enum Typed {
     Time,
 }
 
-impl Typed {
+impl TypedField {
     /// Every field with its canonical name, which is used when an event is serialized.
     pub const CANONICAL: &[(Self, &str)] = &[
         (Self::SrcHost, "src_ip"),
@@ -205,9 +205,9 @@ impl Typed {
         (Self::Activity, "activity"),
         (Self::Client, "client"),
         (Self::Server, "server"),
-        (Self::FindingName, "signature"),
-        (Self::FindingCategory, "classification"),
-        (Self::FindingRuleId, "signature_id"),
+        (Self::AlertName, "signature"),
+        (Self::AlertCategory, "classification"),
+        (Self::AlertRuleId, "signature_id"),
         (Self::AlertSeverity, "alert.severity"),
         (Self::SeverityId, "severity_id"),
         (Self::SeverityName, "severity"),
@@ -219,8 +219,8 @@ impl Typed {
         (Self::Md5, "md5"),
         (Self::Sha1, "sha1"),
         (Self::Sha256, "sha256"),
-        (Self::OddityName, "name"),
-        (Self::OddityDetail, "addl"),
+        (Self::AnomalyName, "name"),
+        (Self::AnomalyDetail, "addl"),
         (Self::User, "user"),
         (Self::Uid, "uid"),
         (Self::Class, "class"),
@@ -239,25 +239,25 @@ pub enum Field {
     /// A windowed aggregate over recent events.
     Window(WindowField),
     /// A typed field. Falls back to the untyped field of that name if the event's class lacks it.
-    Typed(Typed),
+    Typed(TypedField),
     /// A typed field that may be lossy, so an untyped field of the same name takes precedence.
-    Kept(Typed),
+    RawFirst(TypedField),
     /// An untyped field.
-    Other,
+    Untyped,
     /// All strings in the event, one per line. The prefilter searches this for keywords.
-    Texts,
+    AllStrings,
 }
 
 impl Field {
     /// Resolves a field name. An unknown name is an untyped field.
     pub fn parse(path: &str) -> Self {
         if let Some(name) = path.strip_prefix(WINDOW_PREFIX) {
-            return WindowField::parse(name).map_or(Self::Other, Self::Window);
+            return WindowField::parse(name).map_or(Self::Untyped, Self::Window);
         }
         match NAMES.binary_search_by(|(name, _)| (*name).cmp(path)) {
-            Ok(i) if KEPT.contains(&path) => Self::Kept(NAMES[i].1),
+            Ok(i) if RAW_FIRST.contains(&path) => Self::RawFirst(NAMES[i].1),
             Ok(i) => Self::Typed(NAMES[i].1),
-            Err(_) => Self::Other,
+            Err(_) => Self::Untyped,
         }
     }
 }
@@ -267,22 +267,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_sorted_and_canonical_ones_resolve() {
+    fn names_are_sorted_and_canonical_names_resolve() {
         assert!(NAMES.is_sorted_by(|a, b| a.0 < b.0));
-        for (i, &(typed, name)) in Typed::CANONICAL.iter().enumerate() {
+        for (i, &(typed, name)) in TypedField::CANONICAL.iter().enumerate() {
             assert_eq!(typed as usize, i);
             let field = Field::parse(name);
-            assert!(field == Field::Typed(typed) || field == Field::Kept(typed), "{name}");
+            assert!(field == Field::Typed(typed) || field == Field::RawFirst(typed), "{name}");
         }
     }
 
     #[test]
-    fn dialects_meet() {
+    fn aliases_resolve_to_same_field() {
         for name in ["id.orig_h", "src_ip", "src_endpoint.ip", "source.ip"] {
-            assert_eq!(Field::parse(name), Field::Typed(Typed::SrcHost));
+            assert_eq!(Field::parse(name), Field::Typed(TypedField::SrcHost));
         }
         assert_eq!(Field::parse("window.pair.count"), Field::Window(WindowField::PairCount));
-        assert_eq!(Field::parse("window.nothing"), Field::Other);
-        assert_eq!(Field::parse("CommandLine"), Field::Other);
+        assert_eq!(Field::parse("window.nothing"), Field::Untyped);
+        assert_eq!(Field::parse("CommandLine"), Field::Untyped);
     }
 }

@@ -1,20 +1,20 @@
 //! Builds rule hits from a rule's static metadata and a bounded list of matched fields.
 
+use domain::{RuleHit, Severity, Text};
 use rsigma_eval::EvaluationResult;
 use rsigma_parser::Level;
 use serde_json::Value;
-use threat::{RuleHit, Severity, Text};
 
 /// Maximum number of fields per hit. Readers look at only a few, and hits are stored with verdicts.
-pub const HIT_FIELDS: usize = 12;
+pub const MAX_HIT_FIELDS: usize = 12;
 
 /// Maximum number of characters per matched value: enough for the significant part of a command
 /// line.
-pub const HIT_VALUE_CHARS: usize = 200;
+pub const MAX_HIT_VALUE_CHARS: usize = 200;
 
 /// The metadata shared by all hits of a rule.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Template {
+pub struct HitTemplate {
     pub id: Text,
     pub title: Text,
     pub severity: Severity,
@@ -23,7 +23,7 @@ pub struct Template {
     pub credits: Vec<(Text, Text)>,
 }
 
-impl Template {
+impl HitTemplate {
     /// Creates a template from a rule's metadata. Sigma defines no default level, so a missing
     /// level is informational.
     pub fn new(id: Option<&str>, title: &str, level: Option<Level>, tags: &[String]) -> Self {
@@ -43,15 +43,16 @@ impl Template {
     }
 
     /// Adds the rule's author and licence.
-    pub fn credited(mut self, author: Option<&str>, license: Option<&str>) -> Self {
+    pub fn with_credits(mut self, author: Option<&str>, license: Option<&str>) -> Self {
         let named = [("author", author), ("license", license)];
-        self.credits = named.into_iter().filter_map(|(n, v)| Some((n.into(), cut(v?)))).collect();
+        self.credits =
+            named.into_iter().filter_map(|(n, v)| Some((n.into(), truncate(v?)))).collect();
         self
     }
 
     /// Creates a hit of this rule.
     pub fn hit(&self, mut fields: Vec<(Text, Text)>, correlation: bool) -> RuleHit {
-        fields.truncate(HIT_FIELDS);
+        fields.truncate(MAX_HIT_FIELDS);
         RuleHit {
             id: self.id.clone(),
             title: self.title.clone(),
@@ -67,7 +68,7 @@ impl Template {
 fn technique(tags: &[String]) -> Option<Text> {
     tags.iter().find_map(|tag| {
         let id = tag.strip_prefix("attack.t")?;
-        id.starts_with(|c: char| c.is_ascii_digit()).then(|| threat::Text::from("T") + id)
+        id.starts_with(|c: char| c.is_ascii_digit()).then(|| domain::Text::from("T") + id)
     })
 }
 
@@ -78,33 +79,33 @@ pub fn matched_fields(result: &EvaluationResult) -> Vec<(Text, Text)> {
     let mut fields: Vec<(Text, Text)> = body
         .matched_fields
         .iter()
-        .map(|m| (Text::from(m.field.as_str()), shown(&m.value)))
+        .map(|m| (Text::from(m.field.as_str()), format_json(&m.value)))
         .collect();
     fields.sort_unstable();
     fields.dedup();
     fields
 }
 
-fn shown(value: &Value) -> Text {
+fn format_json(value: &Value) -> Text {
     match value {
-        Value::String(s) => cut(s),
+        Value::String(s) => truncate(s),
         Value::Number(n) => match n.as_f64() {
-            Some(f) if !n.is_i64() && !n.is_u64() => number(f),
-            _ => cut(&n.to_string()),
+            Some(f) if !n.is_i64() && !n.is_u64() => format_number(f),
+            _ => truncate(&n.to_string()),
         },
-        other => cut(&other.to_string()),
+        other => truncate(&other.to_string()),
     }
 }
 
 /// Formats a number with at most three decimals and no trailing zeros.
-pub fn number(f: f64) -> Text {
+pub fn format_number(f: f64) -> Text {
     let text = format!("{f:.3}");
-    cut(text.trim_end_matches('0').trim_end_matches('.'))
+    truncate(text.trim_end_matches('0').trim_end_matches('.'))
 }
 
 /// Truncates `text` to [`MAX_HIT_VALUE_CHARS`] characters.
-pub fn cut(text: &str) -> Text {
-    match text.char_indices().nth(HIT_VALUE_CHARS) {
+pub fn truncate(text: &str) -> Text {
+    match text.char_indices().nth(MAX_HIT_VALUE_CHARS) {
         Some((end, _)) => text[..end].into(),
         None => text.into(),
     }
@@ -115,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn techniques_are_the_first_numbered_tag() {
+    fn technique_is_first_numbered_tag() {
         let tags = ["attack.discovery", "cve.2024-1", "attack.t1568.002", "attack.t1046"];
         let tags = tags.map(str::to_owned);
         assert_eq!(technique(&tags).as_deref(), Some("T1568.002"));
@@ -123,10 +124,10 @@ mod tests {
     }
 
     #[test]
-    fn values_are_short() {
-        assert_eq!(number(25.0), "25");
-        assert_eq!(number(0.100_000_001_49), "0.1");
-        assert_eq!(cut(&"é".repeat(500)).chars().count(), HIT_VALUE_CHARS);
-        assert_eq!(shown(&serde_json::json!([1, "a"])), "[1,\"a\"]");
+    fn values_are_truncated() {
+        assert_eq!(format_number(25.0), "25");
+        assert_eq!(format_number(0.100_000_001_49), "0.1");
+        assert_eq!(truncate(&"é".repeat(500)).chars().count(), MAX_HIT_VALUE_CHARS);
+        assert_eq!(format_json(&serde_json::json!([1, "a"])), "[1,\"a\"]");
     }
 }

@@ -4,8 +4,8 @@
 //! others. Correlations are sorted topologically, and their references by ID, name or title are
 //! resolved to indices.
 
-use super::hit::Template;
-use super::semantics::settle;
+use super::hit::HitTemplate;
+use super::semantics::normalize;
 use rsigma_eval::correlation::compile_correlation;
 use rsigma_eval::{CompiledCorrelation, CompiledRule, Engine, GroupByField, compile_rule};
 use rsigma_parser::{
@@ -17,13 +17,13 @@ use std::sync::OnceLock;
 
 /// Maximum size of a rule file. The largest public files hold a few hundred rules in under 1 MB,
 /// and the parser must not be fed arbitrary files from a directory.
-pub const RULE_FILE_BYTES: usize = 4 << 20;
+pub const MAX_RULE_FILE_BYTES: usize = 4 << 20;
 
 /// Maximum number of rules in a set: about ten times the public SigmaHQ corpus.
-pub const RULES: usize = 30_000;
+pub const MAX_RULES: usize = 30_000;
 
 /// Maximum number of correlations in a set. All of their events go to a single correlator.
-pub const CORRELATIONS: usize = 4_096;
+pub const MAX_CORRELATIONS: usize = 4_096;
 
 /// A problem found in a rule file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub(super) struct LoadedRule {
     /// The rule, normalized for the engine.
     pub rule: SigmaRule,
     compiled: OnceLock<Option<CompiledRule>>,
-    pub template: Template,
+    pub template: HitTemplate,
     pub file: String,
     /// Whether the rule's hits are reported. A rule that only feeds correlations is silent,
     /// following Sigma's `generate`.
@@ -61,14 +61,14 @@ impl LoadedRule {
 #[derive(Debug)]
 pub(super) struct LoadedCorrelation {
     pub compiled: CompiledCorrelation,
-    pub template: Template,
+    pub template: HitTemplate,
     pub file: String,
     pub emits: bool,
 }
 
 /// The result of loading a set of files.
 #[derive(Default)]
-pub(super) struct Loaded {
+pub(super) struct LoadedRules {
     pub rules: Vec<LoadedRule>,
     /// In topological order.
     pub correlations: Vec<LoadedCorrelation>,
@@ -76,13 +76,13 @@ pub(super) struct Loaded {
 }
 
 /// Returns the key by which correlations refer to the rule at `index`.
-pub(super) fn rule_key(place: usize) -> String {
-    format!("r{place}")
+pub(super) fn rule_key(index: usize) -> String {
+    format!("r{index}")
 }
 
 /// Returns the key by which correlations refer to the correlation at `index`.
-pub(super) fn correlation_key(place: usize) -> String {
-    format!("c{place}")
+pub(super) fn correlation_key(index: usize) -> String {
+    format!("c{index}")
 }
 
 /// Returns the fields that a correlation reads from an event matched by `key`.
@@ -96,26 +96,27 @@ pub(super) fn fields_read<'c>(
 }
 
 #[derive(Default)]
-struct Parsed {
+struct ParsedRules {
     rules: Vec<LoadedRule>,
     filters: Vec<(FilterRule, String)>,
     correlations: Vec<(CorrelationRule, String)>,
     problems: Vec<LoadProblem>,
 }
 
-impl Parsed {
+impl ParsedRules {
     fn problem(&mut self, file: &str, reason: String) {
         self.problems.push(LoadProblem { file: file.to_owned(), reason, loaded: false });
     }
 
     /// Records a problem that does not prevent the rule from loading.
-    fn flaw(&mut self, file: &str, reason: String) {
+    fn warn(&mut self, file: &str, reason: String) {
         self.problems.push(LoadProblem { file: file.to_owned(), reason, loaded: true });
     }
 
-    fn file(&mut self, (file, yaml): File<'_>, shipped: bool, ids: &mut BTreeSet<String>) {
-        if yaml.len() > RULE_FILE_BYTES {
-            let reason = format!("{} bytes are over the limit of {RULE_FILE_BYTES}", yaml.len());
+    fn add_file(&mut self, (file, yaml): RuleFile<'_>, built_in: bool, ids: &mut BTreeSet<String>) {
+        if yaml.len() > MAX_RULE_FILE_BYTES {
+            let reason =
+                format!("{} bytes are over the limit of {MAX_RULE_FILE_BYTES}", yaml.len());
             return self.problem(file, reason);
         }
         for document in documents(yaml) {
@@ -129,23 +130,23 @@ impl Parsed {
             };
             let empty = collection.is_empty();
             for error in &collection.errors {
-                let reason = format!("{title}{}", plain(error));
-                if empty { self.problem(file, reason) } else { self.flaw(file, reason) }
+                let reason = format!("{title}{}", condense_error(error));
+                if empty { self.problem(file, reason) } else { self.warn(file, reason) }
             }
             for rule in collection.rules {
-                if self.rules.len() >= RULES {
-                    return self.problem(file, format!("over the limit of {RULES} rules"));
+                if self.rules.len() >= MAX_RULES {
+                    return self.problem(file, format!("over the limit of {MAX_RULES} rules"));
                 }
-                self.rule(file, rule, shipped, ids);
+                self.add_rule(file, rule, built_in, ids);
             }
             for correlation in collection.correlations {
-                if self.correlations.len() >= CORRELATIONS {
-                    return self.problem(file, format!("over {CORRELATIONS} correlations"));
+                if self.correlations.len() >= MAX_CORRELATIONS {
+                    return self.problem(file, format!("over {MAX_CORRELATIONS} correlations"));
                 }
                 self.correlations.push((correlation, file.to_owned()));
             }
             for mut filter in collection.filters {
-                match settle(&mut filter.detection) {
+                match normalize(&mut filter.detection) {
                     Ok(()) => self.filters.push((filter, file.to_owned())),
                     Err(e) => self.problem(file, format!("{}: {e}", filter.title)),
                 }
@@ -153,37 +154,44 @@ impl Parsed {
         }
     }
 
-    fn rule(&mut self, file: &str, mut rule: SigmaRule, shipped: bool, ids: &mut BTreeSet<String>) {
+    fn add_rule(
+        &mut self,
+        file: &str,
+        mut rule: SigmaRule,
+        built_in: bool,
+        ids: &mut BTreeSet<String>,
+    ) {
         let compile = |rule: &SigmaRule| compile_rule(rule).map_err(|e| e.to_string());
-        let settled = settle(&mut rule.detection).map_err(|e| e.to_string());
-        let compiled = match settled.and_then(|()| (!shipped).then(|| compile(&rule)).transpose()) {
-            Ok(compiled) => compiled.map_or_else(OnceLock::new, |it| OnceLock::from(Some(it))),
-            Err(wrong) => return self.problem(file, format!("{}: {wrong}", rule.title)),
-        };
+        let normalized = normalize(&mut rule.detection).map_err(|e| e.to_string());
+        let compiled =
+            match normalized.and_then(|()| (!built_in).then(|| compile(&rule)).transpose()) {
+                Ok(compiled) => compiled.map_or_else(OnceLock::new, |it| OnceLock::from(Some(it))),
+                Err(error) => return self.problem(file, format!("{}: {error}", rule.title)),
+            };
         if rule.id.as_ref().is_some_and(|id| !ids.insert(id.clone())) {
             return self.problem(file, format!("{}: its id was used before", rule.title));
         }
         if rule.detection.timeframe.is_some() {
-            let why = "a timeframe has no effect here; use a correlation";
-            self.flaw(file, format!("{}: {why}", rule.title));
+            let reason = "a timeframe has no effect here; use a correlation";
+            self.warn(file, format!("{}: {reason}", rule.title));
         }
-        let template = Template::new(rule.id.as_deref(), &rule.title, rule.level, &rule.tags)
-            .credited(rule.author.as_deref(), rule.license.as_deref());
+        let template = HitTemplate::new(rule.id.as_deref(), &rule.title, rule.level, &rule.tags)
+            .with_credits(rule.author.as_deref(), rule.license.as_deref());
         let file = file.to_owned();
         self.rules.push(LoadedRule { rule, compiled, template, file, emits: true, feeds: false });
     }
 
     /// Applies the filters. `indices` maps every rule ID, name and title to its rule.
-    fn filter(&mut self, places: &BTreeMap<String, usize>) {
+    fn apply_filters(&mut self, indices: &BTreeMap<String, usize>) {
         if self.filters.is_empty() {
             return;
         }
         let mut engine = Engine::new();
         engine.extend_compiled_rules(self.rules.iter().filter_map(|r| r.compiled().cloned()));
         for (mut filter, file) in std::mem::take(&mut self.filters) {
-            let unknown = self.resolve_filter(&mut filter, places);
+            let unknown = self.resolve_filter(&mut filter, indices);
             if !unknown.is_empty() {
-                self.flaw(&file, format!("{}: refers to unknown rules: {unknown:?}", filter.title));
+                self.warn(&file, format!("{}: refers to unknown rules: {unknown:?}", filter.title));
             }
             if let Err(e) = engine.apply_filter(&filter) {
                 self.problem(&file, format!("{}: {e}", filter.title));
@@ -200,12 +208,12 @@ impl Parsed {
     fn resolve_filter(
         &self,
         filter: &mut FilterRule,
-        places: &BTreeMap<String, usize>,
+        indices: &BTreeMap<String, usize>,
     ) -> Vec<String> {
         let FilterRuleTarget::Specific(names) = &mut filter.rules else { return Vec::new() };
-        let unknown = names.extract_if(.., |name| !places.contains_key(name)).collect();
+        let unknown = names.extract_if(.., |name| !indices.contains_key(name)).collect();
         for name in names {
-            let rule = &self.rules[places[name]].rule;
+            let rule = &self.rules[indices[name]].rule;
             name.clone_from(rule.id.as_ref().unwrap_or(&rule.title));
         }
         unknown
@@ -227,8 +235,8 @@ fn documents(yaml: &str) -> Vec<&str> {
         at += line.len();
     }
     found.push(&yaml[start..]);
-    let says = |line: &str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
-    found.retain(|document| document.lines().any(says));
+    let has_content = |line: &str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
+    found.retain(|document| document.lines().any(has_content));
     found
 }
 
@@ -241,7 +249,7 @@ fn title(document: &str) -> Option<&str> {
 
 /// Condenses a parser error to one line. The parser quotes an invalid condition after its line
 /// number, which is used to recognize the legacy aggregation syntax.
-fn plain(error: &str) -> String {
+fn condense_error(error: &str) -> String {
     let quoted = |line: &str| line.trim_start().starts_with(|c: char| c.is_ascii_digit());
     if error.lines().any(|line| quoted(line) && line.matches('|').count() > 1) {
         return "`| count() by` and the like are no longer Sigma; use a correlation".to_owned();
@@ -250,27 +258,27 @@ fn plain(error: &str) -> String {
 }
 
 /// A file's name and contents.
-pub(super) type File<'f> = (&'f str, &'f str);
+pub(super) type RuleFile<'f> = (&'f str, &'f str);
 
 /// Parses and compiles the files in order. Built-in files are known to compile.
 pub(super) fn load<'f>(
-    shipped: impl Iterator<Item = File<'f>>,
-    given: impl Iterator<Item = File<'f>>,
-) -> Loaded {
-    let mut parsed = Parsed::default();
+    built_in: impl Iterator<Item = RuleFile<'f>>,
+    custom: impl Iterator<Item = RuleFile<'f>>,
+) -> LoadedRules {
+    let mut parsed = ParsedRules::default();
     let mut ids = BTreeSet::new();
-    shipped.for_each(|file| parsed.file(file, true, &mut ids));
-    given.for_each(|file| parsed.file(file, false, &mut ids));
-    let mut places = BTreeMap::new();
-    for (place, LoadedRule { rule, .. }) in parsed.rules.iter().enumerate() {
+    built_in.for_each(|file| parsed.add_file(file, true, &mut ids));
+    custom.for_each(|file| parsed.add_file(file, false, &mut ids));
+    let mut indices = BTreeMap::new();
+    for (index, LoadedRule { rule, .. }) in parsed.rules.iter().enumerate() {
         for name in [&rule.id, &rule.name, &Some(rule.title.clone())].into_iter().flatten() {
-            places.entry(name.clone()).or_insert(place);
+            indices.entry(name.clone()).or_insert(index);
         }
     }
-    parsed.filter(&places);
-    let mut names = places.into_iter().map(|(name, place)| (name, rule_key(place))).collect();
+    parsed.apply_filters(&indices);
+    let mut names = indices.into_iter().map(|(name, index)| (name, rule_key(index))).collect();
     let (rules, problems) = (parsed.rules, parsed.problems);
-    let mut loaded = Loaded { rules, correlations: Vec::new(), problems };
+    let mut loaded = LoadedRules { rules, correlations: Vec::new(), problems };
     order_correlations(parsed.correlations, &mut names, &mut loaded);
     set_generation(&mut loaded);
     loaded
@@ -280,7 +288,7 @@ pub(super) fn load<'f>(
 fn order_correlations(
     mut pending: Vec<(CorrelationRule, String)>,
     names: &mut BTreeMap<String, String>,
-    loaded: &mut Loaded,
+    loaded: &mut LoadedRules,
 ) {
     loop {
         let before = pending.len();
@@ -291,7 +299,10 @@ fn order_correlations(
             }
             let own_names = [rule.id.clone(), rule.name.clone(), Some(rule.title.clone())];
             resolve(&mut rule, names);
-            match compile_correlation(&rule).map_err(|e| e.to_string()).and_then(counts) {
+            match compile_correlation(&rule)
+                .map_err(|e| e.to_string())
+                .and_then(validate_correlation)
+            {
                 Err(e) => {
                     let reason = format!("{}: {e}", rule.title);
                     loaded.problems.push(LoadProblem { file, reason, loaded: false });
@@ -302,8 +313,8 @@ fn order_correlations(
                         names.entry(name).or_insert_with(|| key.clone());
                     }
                     let id = rule.id.as_deref();
-                    let template = Template::new(id, &rule.title, rule.level, &rule.tags)
-                        .credited(rule.author.as_deref(), rule.license.as_deref());
+                    let template = HitTemplate::new(id, &rule.title, rule.level, &rule.tags)
+                        .with_credits(rule.author.as_deref(), rule.license.as_deref());
                     loaded.correlations.push(LoadedCorrelation {
                         compiled,
                         template,
@@ -325,7 +336,7 @@ fn order_correlations(
 }
 
 /// Rejects a correlation that can never fire.
-fn counts(correlation: CompiledCorrelation) -> Result<CompiledCorrelation, String> {
+fn validate_correlation(correlation: CompiledCorrelation) -> Result<CompiledCorrelation, String> {
     let events = matches!(
         correlation.correlation_type,
         CorrelationType::EventCount | CorrelationType::Temporal | CorrelationType::TemporalOrdered
@@ -371,21 +382,21 @@ fn resolve_expression(expr: &mut ConditionExpr, names: &BTreeMap<String, String>
 
 /// Silences the inputs of correlations, unless a correlation that refers to them sets `generate:
 /// true`.
-fn set_generation(loaded: &mut Loaded) {
+fn set_generation(loaded: &mut LoadedRules) {
     let mut generate: BTreeMap<String, bool> = BTreeMap::new();
     for correlation in &loaded.correlations {
         for key in &correlation.compiled.rule_refs {
             *generate.entry(key.clone()).or_default() |= correlation.compiled.generate;
         }
     }
-    for (place, rule) in loaded.rules.iter_mut().enumerate() {
-        if let Some(&shown) = generate.get(&rule_key(place)) {
+    for (index, rule) in loaded.rules.iter_mut().enumerate() {
+        if let Some(&shown) = generate.get(&rule_key(index)) {
             rule.feeds = true;
             rule.emits = shown;
         }
     }
-    for (place, correlation) in loaded.correlations.iter_mut().enumerate() {
-        if let Some(&shown) = generate.get(&correlation_key(place)) {
+    for (index, correlation) in loaded.correlations.iter_mut().enumerate() {
+        if let Some(&shown) = generate.get(&correlation_key(index)) {
             correlation.emits = shown;
         }
     }

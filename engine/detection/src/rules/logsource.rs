@@ -7,25 +7,26 @@
 //! cached.
 
 use super::taxonomy::{
-    ALIASES, CHANNELS, KEY_MADE, KEY_REMOVED, KINDS, LINUX_SYSMON, PRODUCTS, TOLD, class_categories,
+    ALIASES, CHANNELS, EVENT_ID_CATEGORIES, KEY_CREATED, KEY_DELETED, LINUX_FIELD_CATEGORIES,
+    LINUX_SYSMON, PRODUCTS, class_categories,
 };
+use domain::event::Value;
+use domain::{Event, EventClass};
 use std::sync::OnceLock;
-use threat::event::Value;
-use threat::{Event, EventClass};
 
 /// The product name under which a rule matches events from every product.
 pub const OWN_PRODUCT: &str = "watchfire";
 
 /// A rule's log source, in lowercase.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Source {
+pub(super) struct RuleSource {
     pub product: Option<String>,
     pub service: Option<String>,
     pub category: Option<String>,
 }
 
-impl Source {
-    pub fn of(logsource: &rsigma_parser::LogSource) -> Self {
+impl RuleSource {
+    pub fn from_sigma(logsource: &rsigma_parser::LogSource) -> Self {
         let lower = |s: &Option<String>| s.as_ref().map(|s| s.to_ascii_lowercase());
         Self {
             product: lower(&logsource.product),
@@ -35,16 +36,16 @@ impl Source {
     }
 
     /// Returns `true` if any supported log can have this log source.
-    fn is_read(&self) -> bool {
+    fn is_supported(&self) -> bool {
         let class = |c: &str| EventClass::ALL.into_iter().find(|class| class.name() == c);
         if self.product.as_deref() == Some(OWN_PRODUCT) {
             return self.category.as_deref().is_none_or(|c| c == "any" || class(c).is_some());
         }
         self.product.as_deref().is_none_or(|p| PRODUCTS.contains(&p))
             && self.category.as_deref().is_none_or(|category| {
-                let of_class = |class| class_categories(class).contains(&category);
-                EventClass::ALL.into_iter().any(of_class)
-                    || KINDS.iter().any(|&(service, _, categories)| {
+                let in_class = |class| class_categories(class).contains(&category);
+                EventClass::ALL.into_iter().any(in_class)
+                    || EVENT_ID_CATEGORIES.iter().any(|&(service, _, categories)| {
                         categories.contains(&category)
                             && self.product.as_deref().is_none_or(|p| p == product_of(service))
                     })
@@ -52,7 +53,7 @@ impl Source {
     }
 }
 
-impl std::fmt::Display for Source {
+impl std::fmt::Display for RuleSource {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let parts = [&self.product, &self.service, &self.category];
         let parts: Vec<&str> = parts.into_iter().flatten().map(String::as_str).collect();
@@ -92,7 +93,7 @@ impl Facets<'_> {
             }
     }
 
-    fn meets(&self, source: &Source) -> bool {
+    fn matches(&self, source: &RuleSource) -> bool {
         if source.product.as_deref() == Some(OWN_PRODUCT) {
             return source.service.is_none()
                 && source.category.as_deref().is_none_or(|c| c == "any" || c == self.class.name());
@@ -106,7 +107,7 @@ impl Facets<'_> {
 /// Maps each kind of event to the log sources that it matches.
 #[derive(Debug)]
 pub(super) struct Router {
-    sources: Vec<Source>,
+    sources: Vec<RuleSource>,
     /// Sorted. The index after the last stands for any other product.
     products: Vec<String>,
     /// Sorted. The index after the last stands for any other service.
@@ -118,10 +119,10 @@ pub(super) struct Router {
     /// Indexed by row of [`EVENT_ID_CATEGORIES`].
     kinds: Vec<OnceLock<Box<[u16]>>>,
     /// Routes for Linux records, indexed by row of [`LINUX_FIELD_CATEGORIES`], service and class.
-    told: Vec<OnceLock<Box<[u16]>>>,
+    linux_routes: Vec<OnceLock<Box<[u16]>>>,
 }
 
-fn place(sorted: &[String], name: &str) -> usize {
+fn index_of(sorted: &[String], name: &str) -> usize {
     sorted.binary_search_by(|s| s.as_str().cmp(name)).unwrap_or(sorted.len())
 }
 
@@ -133,7 +134,7 @@ fn sorted_unique(names: impl Iterator<Item = String>) -> Vec<String> {
 }
 
 impl Router {
-    pub fn new(sources: Vec<Source>) -> Self {
+    pub fn new(sources: Vec<RuleSource>) -> Self {
         let products = sorted_unique(
             sources
                 .iter()
@@ -151,20 +152,21 @@ impl Router {
         let mut channels: Vec<(String, usize)> = CHANNELS
             .iter()
             .flat_map(|&(channel, s)| [(channel, s), (s, s)])
-            .map(|(name, service)| (name.to_owned(), place(&services, service)))
+            .map(|(name, service)| (name.to_owned(), index_of(&services, service)))
             .collect();
         channels.sort_unstable();
         channels.dedup();
         let cells = (products.len() + 1) * (services.len() + 1) * EventClass::ALL.len();
         let empty = |n| std::iter::repeat_with(OnceLock::new).take(n).collect();
-        let told = empty(TOLD.len() * (services.len() + 1) * EventClass::ALL.len());
-        let (routes, kinds) = (empty(cells), empty(KINDS.len()));
-        Self { sources, products, services, channels, routes, kinds, told }
+        let linux_routes =
+            empty(LINUX_FIELD_CATEGORIES.len() * (services.len() + 1) * EventClass::ALL.len());
+        let (routes, kinds) = (empty(cells), empty(EVENT_ID_CATEGORIES.len()));
+        Self { sources, products, services, channels, routes, kinds, linux_routes }
     }
 
     /// Returns the log sources that no event can match, with their indices.
-    pub fn unread(&self) -> impl Iterator<Item = (usize, &Source)> {
-        self.sources.iter().enumerate().filter(|(_, source)| !source.is_read())
+    pub fn unsupported(&self) -> impl Iterator<Item = (usize, &RuleSource)> {
+        self.sources.iter().enumerate().filter(|(_, source)| !source.is_supported())
     }
 
     /// Returns the indices of the log sources that `event` matches, ascending.
@@ -172,19 +174,24 @@ impl Router {
         if event.origin.product == "windows" {
             return self.channel_route(event);
         }
-        let service = place(&self.services, &event.origin.service);
-        let tells = |(field, _): &(&str, _)| event.extra(field).is_some();
+        let service = index_of(&self.services, &event.origin.service);
+        let has_field = |(field, _): &(&str, _)| event.extra(field).is_some();
         if event.origin.product == "linux"
-            && let Some(line) = TOLD.iter().position(tells)
+            && let Some(row) = LINUX_FIELD_CATEGORIES.iter().position(has_field)
         {
             let class = event.class();
-            let at = (line * (self.services.len() + 1) + service) * EventClass::ALL.len();
-            return self.told[at + class as usize].get_or_init(|| {
+            let at = (row * (self.services.len() + 1) + service) * EventClass::ALL.len();
+            return self.linux_routes[at + class as usize].get_or_init(|| {
                 let service = self.services.get(service).map_or("", String::as_str);
-                self.met(&Facets { product: "linux", service, class, kind: TOLD[line].1 })
+                self.matching_sources(&Facets {
+                    product: "linux",
+                    service,
+                    class,
+                    kind: LINUX_FIELD_CATEGORIES[row].1,
+                })
             });
         }
-        self.cell(place(&self.products, &event.origin.product), service, event.class())
+        self.cell(index_of(&self.products, &event.origin.product), service, event.class())
     }
 
     /// Routes an event that has a channel and an event ID.
@@ -194,19 +201,19 @@ impl Router {
         let service = self
             .channels
             .binary_search_by(|(c, _)| c.bytes().cmp(name.bytes().map(|b| b.to_ascii_lowercase())))
-            .map_or_else(|_| place(&self.services, name), |i| self.channels[i].1);
+            .map_or_else(|_| index_of(&self.services, name), |i| self.channels[i].1);
         let service_name = self.services.get(service).map_or("", String::as_str);
         let product = product_of(service_name);
-        let line = event_id(event).and_then(|id| {
-            KINDS.iter().position(|(s, i, _)| i.contains(&id) && *s == service_name)
+        let row = event_id(event).and_then(|id| {
+            EVENT_ID_CATEGORIES.iter().position(|(s, i, _)| i.contains(&id) && *s == service_name)
         });
-        match line {
-            None => self.cell(place(&self.products, product), service, event.class()),
-            Some(line) => self.kinds[line].get_or_init(|| {
-                let kind = KINDS[line].2;
+        match row {
+            None => self.cell(index_of(&self.products, product), service, event.class()),
+            Some(row) => self.kinds[row].get_or_init(|| {
+                let kind = EVENT_ID_CATEGORIES[row].2;
                 let starts = kind.contains(&"process_creation");
                 let class = if starts { EventClass::Process } else { EventClass::Generic };
-                self.met(&Facets { product, service: service_name, class, kind })
+                self.matching_sources(&Facets { product, service: service_name, class, kind })
             }),
         }
     }
@@ -217,29 +224,32 @@ impl Router {
         self.routes[cell].get_or_init(|| {
             let product = self.products.get(product).map_or("", String::as_str);
             let service = self.services.get(service).map_or("", String::as_str);
-            self.met(&Facets { product, service, class, kind: &[] })
+            self.matching_sources(&Facets { product, service, class, kind: &[] })
         })
     }
 
-    fn met(&self, facets: &Facets<'_>) -> Box<[u16]> {
+    fn matching_sources(&self, facets: &Facets<'_>) -> Box<[u16]> {
         self.sources
             .iter()
             .enumerate()
-            .filter(|(_, source)| facets.meets(source))
+            .filter(|(_, source)| facets.matches(source))
             .filter_map(|(i, _)| u16::try_from(i).ok())
             .collect()
     }
 }
 
 /// Describes an event's Sigma log source: product, service and categories.
-pub(super) fn described(event: &Event) -> String {
-    let of_kinds = KINDS.iter().flat_map(|(_, _, categories)| *categories);
+pub(super) fn describe_source(event: &Event) -> String {
+    let of_kinds = EVENT_ID_CATEGORIES.iter().flat_map(|(_, _, categories)| *categories);
     let of_classes = EventClass::ALL.into_iter().flat_map(class_categories);
     let categories = sorted_unique(of_kinds.chain(of_classes).map(|&c| c.to_owned()));
-    let asks = |category: &String| Source { category: Some(category.clone()), ..Source::default() };
-    let met = Router::new(categories.iter().map(asks).collect());
+    let source_for = |category: &String| RuleSource {
+        category: Some(category.clone()),
+        ..RuleSource::default()
+    };
+    let met = Router::new(categories.iter().map(source_for).collect());
     let met: Vec<&str> =
-        met.route(event).iter().map(|&place| categories[usize::from(place)].as_str()).collect();
+        met.route(event).iter().map(|&index| categories[usize::from(index)].as_str()).collect();
     let name = format!("{}/{}", event.origin.product, event.origin.service);
     if met.is_empty() { name } else { format!("{name} ({})", met.join(", ")) }
 }
@@ -254,8 +264,8 @@ fn event_id(event: &Event) -> Option<i64> {
         return Some(id);
     }
     Some(match event.extra("EventType").and_then(Value::as_str) {
-        Some("CreateKey") => KEY_MADE,
-        Some("DeleteKey" | "DeleteValue") => KEY_REMOVED,
+        Some("CreateKey") => KEY_CREATED,
+        Some("DeleteKey" | "DeleteValue") => KEY_DELETED,
         _ => id,
     })
 }
@@ -263,12 +273,12 @@ fn event_id(event: &Event) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::event::{Authentication, Flow, Origin};
-    use threat::{Body, Timestamp};
+    use domain::event::{Authentication, Flow, Origin};
+    use domain::{Body, Timestamp};
 
-    fn source(product: &str, service: &str, category: &str) -> Source {
+    fn source(product: &str, service: &str, category: &str) -> RuleSource {
         let some = |s: &str| (!s.is_empty()).then(|| s.to_owned());
-        Source { product: some(product), service: some(service), category: some(category) }
+        RuleSource { product: some(product), service: some(service), category: some(category) }
     }
 
     fn event(product: &str, service: &str, body: Body) -> Event {
@@ -304,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn classes_and_own_product_cross_products() {
+    fn classes_and_own_product_match_any_product() {
         let router = Router::new(vec![
             source("zeek", "conn", ""),
             source("", "", "firewall"),
@@ -332,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_of_linux_are_of_the_services_that_sigma_names() {
+    fn linux_programs_map_to_sigma_services() {
         let (any, syslog) = (("linux", "", ""), ("linux", "syslog", ""));
         let (sshd, auth) = (("linux", "sshd", ""), ("linux", "auth", ""));
         let (cron, audit) = (("linux", "cron", ""), ("linux", "auditd", ""));
@@ -355,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn sysmon_is_told_apart_by_system_and_by_what_became_of_a_key() {
+    fn sysmon_routes_by_os_and_registry_event_type() {
         let created = ("linux", "", "process_creation");
         let e = windows("Linux-Sysmon/Operational", 1);
         let elsewhere = [("windows", "", ""), ("windows", "", "process_creation")];
@@ -376,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn what_powershell_runs_is_one_category() {
+    fn powershell_text_events_share_one_category() {
         let (text, script) = (("windows", "", "ps_text"), ("windows", "", "ps_script"));
         check(&windows("Microsoft-Windows-PowerShell/Operational", 4104), &[text, script], &[]);
         check(&windows("Microsoft-Windows-PowerShell/Operational", 4103), &[text], &[script]);
@@ -385,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn channels_have_the_names_of_today() {
+    fn channels_map_to_current_service_names() {
         let service = |s| ("windows", s, "");
         for (channel, name) in [
             ("Microsoft-Windows-AppxPackaging/Operational", "appxpackaging-om"),
@@ -396,8 +406,8 @@ mod tests {
         ] {
             check(&windows(channel, 1), &[service(name)], &[service("system")]);
         }
-        let threat = windows("Microsoft-Windows-Windows Defender/Operational", 1116);
-        check(&threat, &[("", "", "antivirus"), service("windefend")], &[]);
+        let detection = windows("Microsoft-Windows-Windows Defender/Operational", 1116);
+        check(&detection, &[("", "", "antivirus"), service("windefend")], &[]);
     }
 
     #[test]
@@ -408,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_log_is_of_is_known() {
+    fn unsupported_log_sources_are_detected() {
         let sources = [
             ("aws", "cloudtrail", "", false),
             ("windows", "", "file_access", false),
@@ -419,16 +429,16 @@ mod tests {
             ("linux", "anything", "", true),
             (OWN_PRODUCT, "", "flow", true),
         ];
-        for (product, service, category, read) in sources {
+        for (product, service, category, supported) in sources {
             let source = source(product, service, category);
-            assert_eq!(source.is_read(), read, "{source}");
+            assert_eq!(source.is_supported(), supported, "{source}");
         }
         assert_eq!(source("aws", "cloudtrail", "").to_string(), "aws/cloudtrail");
     }
 
     #[test]
-    fn every_kind_is_of_a_known_service() {
-        for (service, ..) in KINDS {
+    fn every_event_kind_has_known_service() {
+        for (service, ..) in EVENT_ID_CATEGORIES {
             assert!(CHANNELS.iter().any(|(_, s)| s == service), "{service}");
         }
     }

@@ -1,10 +1,10 @@
 //! Rule provenance stored with a finding: author, licence and rule set version.
 
+use domain::{RuleHit, Text};
 use std::collections::BTreeMap;
-use threat::{RuleHit, Text};
 
 /// Number of hex digits in a rule set version.
-const DIGITS: usize = 12;
+const VERSION_DIGITS: usize = 12;
 
 /// The version and attribution of a rule set.
 #[derive(Clone, Debug, Default)]
@@ -16,7 +16,7 @@ pub struct Provenance {
 
 impl Provenance {
     /// Appends the provenance fields to hits that will be stored.
-    pub fn sign(&self, hits: &mut [RuleHit]) {
+    pub fn annotate(&self, hits: &mut [RuleHit]) {
         for hit in hits {
             hit.fields.extend(self.credits.get(&hit.id).into_iter().flatten().cloned());
             hit.fields.push(("rule_set".into(), self.version.clone()));
@@ -27,12 +27,12 @@ impl Provenance {
 /// Computes a rule set's version from its files and its disabled rule IDs, in any order.
 pub(super) fn version<'t>(
     texts: impl Iterator<Item = &'t str>,
-    off: impl Iterator<Item = &'t str>,
+    disabled: impl Iterator<Item = &'t str>,
 ) -> Text {
     let mut parts: Vec<blake3::Hash> = texts.map(|text| blake3::hash(text.as_bytes())).collect();
-    parts.extend(off.map(|id| blake3::keyed_hash(&[0; 32], id.as_bytes())));
+    parts.extend(disabled.map(|id| blake3::keyed_hash(&[0; 32], id.as_bytes())));
     parts.sort_unstable_by_key(|hash| *hash.as_bytes());
     let mut all = blake3::Hasher::new();
     parts.iter().for_each(|hash| _ = all.update(hash.as_bytes()));
-    all.finalize().to_hex()[..DIGITS].into()
+    all.finalize().to_hex()[..VERSION_DIGITS].into()
 }

@@ -9,17 +9,17 @@ use std::collections::BTreeMap;
 /// Maximum number of batches that wait for an earlier one. Beyond this, the gap is abandoned and
 /// counted, so that a part lost with its shard cannot stall the pipeline. The value is twice the
 /// number of batches that the credits allow in flight at the maximum shard count.
-pub const RESEQUENCE_BATCHES: usize = 8_192;
+pub const MAX_PENDING_BATCHES: usize = 8_192;
 
 /// The reason why a part was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     /// The batch was already released or abandoned.
     #[error("batch {0} was released already")]
-    Released(u64),
+    AlreadyReleased(u64),
     /// The parts of a batch disagree on their total, or there are too many.
     #[error("batch {sequence} has {expected} parts, not {got}")]
-    Parts {
+    PartCount {
         sequence: u64,
         /// The total declared by the first part.
         expected: usize,
@@ -30,7 +30,7 @@ pub enum Error {
 
 /// A released batch with its items.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Released<T> {
+pub struct ReleasedBatch<T> {
     pub sequence: u64,
     /// `(row, item)` pairs, sorted by row.
     pub items: Vec<(u32, T)>,
@@ -39,7 +39,7 @@ pub struct Released<T> {
 }
 
 #[derive(Debug)]
-struct Waiting<T> {
+struct PendingBatch<T> {
     parts: usize,
     seen: usize,
     items: Vec<(u32, T)>,
@@ -49,14 +49,14 @@ struct Waiting<T> {
 #[derive(Debug)]
 pub struct Resequencer<T> {
     next: u64,
-    waiting: BTreeMap<u64, Waiting<T>>,
-    given_up: u64,
+    waiting: BTreeMap<u64, PendingBatch<T>>,
+    abandoned: u64,
 }
 
 impl<T> Resequencer<T> {
     /// Creates a buffer whose first batch has sequence number `first`.
     pub const fn new(first: u64) -> Self {
-        Self { next: first, waiting: BTreeMap::new(), given_up: 0 }
+        Self { next: first, waiting: BTreeMap::new(), abandoned: 0 }
     }
 
     /// Accepts one of the `parts` parts of a batch, and appends every batch that is now ready to
@@ -66,34 +66,34 @@ impl<T> Resequencer<T> {
         sequence: u64,
         parts: usize,
         items: impl IntoIterator<Item = (u32, T)>,
-        out: &mut Vec<Released<T>>,
+        out: &mut Vec<ReleasedBatch<T>>,
     ) -> Result<(), Error> {
         if sequence < self.next {
-            return Err(Error::Released(sequence));
+            return Err(Error::AlreadyReleased(sequence));
         }
-        let batch = self.waiting.entry(sequence).or_insert_with(|| Waiting {
+        let batch = self.waiting.entry(sequence).or_insert_with(|| PendingBatch {
             parts,
             seen: 0,
             items: Vec::new(),
         });
         if batch.parts != parts || batch.seen == parts {
             let got = parts.max(batch.seen + 1);
-            return Err(Error::Parts { sequence, expected: batch.parts, got });
+            return Err(Error::PartCount { sequence, expected: batch.parts, got });
         }
         batch.seen += 1;
         batch.items.extend(items);
         self.release(out);
-        while self.waiting.len() > RESEQUENCE_BATCHES {
-            self.give_up(out);
+        while self.waiting.len() > MAX_PENDING_BATCHES {
+            self.abandon_gap(out);
             self.release(out);
         }
         Ok(())
     }
 
     /// Releases all buffered batches, complete or not. Call this after all sources have ended.
-    pub fn flush(&mut self, out: &mut Vec<Released<T>>) {
+    pub fn flush(&mut self, out: &mut Vec<ReleasedBatch<T>>) {
         while !self.waiting.is_empty() {
-            self.give_up(out);
+            self.abandon_gap(out);
             self.release(out);
         }
     }
@@ -104,11 +104,11 @@ impl<T> Resequencer<T> {
     }
 
     /// Returns the number of batches abandoned so far, whether incomplete or missing entirely.
-    pub const fn given_up(&self) -> u64 {
-        self.given_up
+    pub const fn abandoned(&self) -> u64 {
+        self.abandoned
     }
 
-    fn release(&mut self, out: &mut Vec<Released<T>>) {
+    fn release(&mut self, out: &mut Vec<ReleasedBatch<T>>) {
         while let Some(entry) = self.waiting.first_entry() {
             let complete = entry.get().seen == entry.get().parts;
             if *entry.key() != self.next || !complete {
@@ -120,43 +120,43 @@ impl<T> Resequencer<T> {
     }
 
     /// Skips to the first buffered batch, and releases it if it is incomplete.
-    fn give_up(&mut self, out: &mut Vec<Released<T>>) {
+    fn abandon_gap(&mut self, out: &mut Vec<ReleasedBatch<T>>) {
         let Some(entry) = self.waiting.first_entry() else { return };
         let sequence = *entry.key();
-        self.given_up += sequence - self.next;
+        self.abandoned += sequence - self.next;
         self.next = sequence;
         if entry.get().seen < entry.get().parts {
-            self.given_up += 1;
+            self.abandoned += 1;
             self.next += 1;
             out.push(Self::released(sequence, entry.remove(), false));
         }
     }
 
-    fn released(sequence: u64, mut batch: Waiting<T>, complete: bool) -> Released<T> {
+    fn released(sequence: u64, mut batch: PendingBatch<T>, complete: bool) -> ReleasedBatch<T> {
         // The sort is stable, so items of the same row keep their order.
         batch.items.sort_by_key(|(row, _)| *row);
-        Released { sequence, items: batch.items, complete }
+        ReleasedBatch { sequence, items: batch.items, complete }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use domain::entropy::Rng;
     use proptest::prelude::*;
-    use threat::entropy::Rng;
 
     proptest! {
         /// The output must equal that of a single shard, for any shard count and arrival order.
         #[test]
-        fn arrival_order_and_shards_do_not_matter(seed: u64, shards in 1usize..6) {
+        fn output_is_independent_of_arrival_order_and_shards(seed: u64, shards in 1usize..6) {
             let mut rng = Rng::new(seed);
             let mut parts = Vec::new();
             for sequence in 0..20u64 {
-                let mut of_shard = vec![Vec::new(); shards];
+                let mut by_shard = vec![Vec::new(); shards];
                 for row in 0..5u32 {
-                    of_shard[rng.below(shards)].push((row, (sequence, row)));
+                    by_shard[rng.below(shards)].push((row, (sequence, row)));
                 }
-                parts.extend(of_shard.into_iter().map(|items| (sequence, items)));
+                parts.extend(by_shard.into_iter().map(|items| (sequence, items)));
             }
             for i in (1..parts.len()).rev() {
                 parts.swap(i, rng.below(i + 1));
@@ -169,34 +169,34 @@ mod tests {
             let got: Vec<_> = out.iter().flat_map(|r| r.items.iter().map(|i| i.1)).collect();
             let want: Vec<_> = (0..20).flat_map(|s| (0..5).map(move |r| (s, r))).collect();
             prop_assert_eq!(got, want);
-            prop_assert_eq!((buffer.waiting(), buffer.given_up()), (0, 0));
+            prop_assert_eq!((buffer.waiting(), buffer.abandoned()), (0, 0));
         }
     }
 
     #[test]
-    fn a_lost_part_holds_up_a_bounded_number_of_batches() {
+    fn lost_part_delays_bounded_number_of_batches() {
         let mut buffer = Resequencer::new(7);
         let mut out = Vec::new();
         buffer.push(8, 2, [(0, 'a')], &mut out).unwrap();
         for sequence in 9..10_000 {
             buffer.push(sequence, 1, [(0, 'b')], &mut out).unwrap();
-            assert!(buffer.waiting() <= RESEQUENCE_BATCHES);
+            assert!(buffer.waiting() <= MAX_PENDING_BATCHES);
         }
         // Batch 7 never arrived, and only half of batch 8 did.
-        assert_eq!(buffer.given_up(), 2);
+        assert_eq!(buffer.abandoned(), 2);
         assert!(!out[0].complete && out[0].sequence == 8);
         assert_eq!(out.len(), 10_000 - 8);
-        assert_eq!(buffer.push(8, 2, [(1, 'c')], &mut out), Err(Error::Released(8)));
+        assert_eq!(buffer.push(8, 2, [(1, 'c')], &mut out), Err(Error::AlreadyReleased(8)));
     }
 
     #[test]
-    fn disagreeing_parts_are_refused_and_flush_empties() {
+    fn inconsistent_parts_are_rejected_and_flush_drains() {
         let mut buffer = Resequencer::new(0);
         let mut out = Vec::new();
         buffer.push(3, 2, [(1, 1)], &mut out).unwrap();
-        assert!(matches!(buffer.push(3, 3, [(1, 1)], &mut out), Err(Error::Parts { .. })));
+        assert!(matches!(buffer.push(3, 3, [(1, 1)], &mut out), Err(Error::PartCount { .. })));
         assert!(out.is_empty());
         buffer.flush(&mut out);
-        assert_eq!((out.len(), buffer.waiting(), buffer.given_up()), (1, 0, 4));
+        assert_eq!((out.len(), buffer.waiting(), buffer.abandoned()), (1, 0, 4));
     }
 }

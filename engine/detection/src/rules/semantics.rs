@@ -55,11 +55,11 @@ const ENCODINGS: &[Modifier] = &[
 ];
 
 /// Rewrites the detections of a rule or filter so that the engine evaluates them correctly.
-pub(super) fn settle(detections: &mut Detections) -> Result<(), Error> {
-    detections.named.values_mut().try_for_each(detection)
+pub(super) fn normalize(detections: &mut Detections) -> Result<(), Error> {
+    detections.named.values_mut().try_for_each(normalize_detection)
 }
 
-fn detection(it: &mut Detection) -> Result<(), Error> {
+fn normalize_detection(it: &mut Detection) -> Result<(), Error> {
     match it {
         Detection::Keywords(values) => {
             // Keywords search the whole record, so numbers are matched as strings.
@@ -67,24 +67,28 @@ fn detection(it: &mut Detection) -> Result<(), Error> {
             if values.iter().any(has_wildcard) {
                 let field = FieldSpec::new(None, vec![Modifier::Contains]);
                 let mut keywords = DetectionItem { field, values: std::mem::take(values) };
-                item(&mut keywords)?;
+                normalize_item(&mut keywords)?;
                 *it = Detection::AllOf(vec![keywords]);
             }
             Ok(())
         }
         Detection::AllOf(items) => {
-            *items = std::mem::take(items).into_iter().flat_map(apart).collect();
-            items.iter_mut().try_for_each(item)
+            *items = std::mem::take(items).into_iter().flat_map(split_all_keywords).collect();
+            items.iter_mut().try_for_each(normalize_item)
         }
-        Detection::AnyOf(parts) | Detection::And(parts) => parts.iter_mut().try_for_each(detection),
-        Detection::ArrayMatch { body, .. } => detection(body),
-        Detection::Conditional { named, .. } => named.values_mut().try_for_each(detection),
+        Detection::AnyOf(parts) | Detection::And(parts) => {
+            parts.iter_mut().try_for_each(normalize_detection)
+        }
+        Detection::ArrayMatch { body, .. } => normalize_detection(body),
+        Detection::Conditional { named, .. } => {
+            named.values_mut().try_for_each(normalize_detection)
+        }
     }
 }
 
 /// Splits an `'|all':` keyword list into one item per keyword, since they may occur in different
 /// values.
-fn apart(keywords: DetectionItem) -> Vec<DetectionItem> {
+fn split_all_keywords(keywords: DetectionItem) -> Vec<DetectionItem> {
     if keywords.field.name.is_some() || !keywords.field.has_modifier(Modifier::All) {
         return vec![keywords];
     }
@@ -100,9 +104,9 @@ fn apart(keywords: DetectionItem) -> Vec<DetectionItem> {
     keywords.values.into_iter().map(one).collect()
 }
 
-fn item(it: &mut DetectionItem) -> Result<(), Error> {
+fn normalize_item(it: &mut DetectionItem) -> Result<(), Error> {
     let has = |modifier| it.field.has_modifier(modifier);
-    let any = |of: &[Modifier]| of.iter().any(|m| it.field.has_modifier(*m));
+    let any = |modifiers: &[Modifier]| modifiers.iter().any(|m| it.field.has_modifier(*m));
     let name = || it.field.name.clone().unwrap_or_else(|| "keywords".to_owned());
     if has(Modifier::Expand) {
         return Err(Error::Placeholders(name()));
@@ -121,13 +125,13 @@ fn item(it: &mut DetectionItem) -> Result<(), Error> {
             it.field.modifiers.push(Modifier::All);
         }
     } else if wildcards {
-        as_expressions(it);
+        wildcards_to_regex(it);
     }
     Ok(())
 }
 
 /// Rewrites wildcard strings as regular expressions in which `*` and `?` also match line breaks.
-fn as_expressions(it: &mut DetectionItem) {
+fn wildcards_to_regex(it: &mut DetectionItem) {
     let has = |modifier| it.field.has_modifier(modifier);
     let open_start = has(Modifier::Contains) || has(Modifier::EndsWith);
     let open_end = has(Modifier::Contains) || has(Modifier::StartsWith);
@@ -162,8 +166,8 @@ fn number_as_text(value: &mut SigmaValue) {
 #[cfg(test)]
 mod tests {
     use crate::rules::{EventView, RuleSet, WindowValues};
-    use threat::event::{Origin, Value};
-    use threat::{Body, Event, Timestamp};
+    use domain::event::{Origin, Value};
+    use domain::{Body, Event, Timestamp};
 
     fn load(detection: &str) -> (RuleSet, String) {
         let yaml = format!("title: Odd\nlogsource: {{product: x}}\ndetection:\n{detection}");
@@ -181,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn wildcards_keep_to_the_end_that_is_asked_for() {
+    fn wildcards_respect_anchors() {
         let command = |text| [("CommandLine", text)];
         for (selection, hit, miss) in [
             ("CommandLine|endswith: 'pass*.txt'", "notepad C:\\Passwords.txt", "pass.txt /a"),
@@ -199,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn keywords_are_parts_of_any_value() {
+    fn keywords_match_substrings_of_any_value() {
         let record = [("a", "New-Mailbox -ExternalUrl x"), ("b", "by root 4711")];
         assert!(matches("'|all': [' -externalurl ', 'root']", &record));
         assert!(!matches("'|all': [' -externalurl ', 'toor']", &record));
@@ -209,14 +213,14 @@ mod tests {
     }
 
     #[test]
-    fn what_differs_differs_from_each_value() {
+    fn neq_requires_all_values_to_differ() {
         assert!(matches("user|neq: [root, admin]", &[("user", "guest")]));
         assert!(!matches("user|neq: [root, admin]", &[("user", "root")]));
         assert!(!matches("user|neq: 'ad*'", &[("user", "admin")]));
     }
 
     #[test]
-    fn what_cannot_be_done_is_told() {
+    fn unsupported_features_are_reported() {
         for (selection, reason) in [
             ("Host|expand: '%Servers%'", "Odd: Host|expand: placeholders have no values here"),
             ("Host|re|neq: 'a.c'", "Odd: Host: |neq cannot be combined"),

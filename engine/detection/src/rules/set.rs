@@ -7,39 +7,39 @@
 use super::correlator::{CorrelationInput, FieldValue};
 use super::event_view::EventView;
 use super::field::Field;
-use super::gate::Gate;
-use super::hit::{Template, matched_fields};
-use super::index::{FEW_TEXTS, Index};
+use super::hit::{HitTemplate, matched_fields};
+use super::index::{MIN_INDEXED_PATTERNS, RuleIndex};
 use super::load::{
-    File, LoadProblem, Loaded, LoadedCorrelation, LoadedRule, correlation_key, fields_read, load,
-    rule_key,
+    LoadProblem, LoadedCorrelation, LoadedRule, LoadedRules, RuleFile, correlation_key,
+    fields_read, load, rule_key,
 };
-use super::logsource::{Router, Source};
+use super::logsource::{Router, RuleSource};
 use super::pack::PACK;
+use super::prefilter::Prefilter;
 use super::provenance::{Provenance, version};
 use super::taxonomy::LINUX_SYSMON;
 use super::window_fields::WindowField;
-use crate::features::company::Role;
+use crate::features::population::HostRole;
+use domain::{RuleHit, Severity, Text};
 use rsigma_eval::evaluate_rule;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, LazyLock, OnceLock};
-use threat::{RuleHit, Severity, Text};
 
 /// The built-in host rules, per operating system. There are hundreds, and loading them takes longer
 /// than analyzing a short network log, so they are loaded on the first host record.
-static HOSTS: [LazyLock<RuleSet>; 2] = [
-    LazyLock::new(|| RuleSet::of(shipped(Some("linux")), std::iter::empty()).0),
-    LazyLock::new(|| RuleSet::of(shipped(Some("windows")), std::iter::empty()).0),
+static HOST_RULES: [LazyLock<RuleSet>; 2] = [
+    LazyLock::new(|| RuleSet::build(built_in_files(Some("linux")), std::iter::empty()).0),
+    LazyLock::new(|| RuleSet::build(built_in_files(Some("windows")), std::iter::empty()).0),
 ];
 
 /// Returns the built-in host rule files for `system`, or all other built-in files for `None`.
-fn shipped(system: Option<&str>) -> impl Iterator<Item = (&'static str, &'static str)> {
-    let of = |name: &'static str| name.split_once('/').map(|(system, _)| system);
-    PACK.iter().copied().filter(move |(name, _)| of(name) == system)
+fn built_in_files(system: Option<&str>) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let system_of = |name: &'static str| name.split_once('/').map(|(system, _)| system);
+    PACK.iter().copied().filter(move |(name, _)| system_of(name) == system)
 }
 
 /// Returns the index in [`HOST_RULES`] for the host that wrote `event`.
-fn system(event: &threat::Event) -> Option<usize> {
+fn system_index(event: &domain::Event) -> Option<usize> {
     match event.origin.product.as_str() {
         "linux" => Some(0),
         "windows" => Some(usize::from(event.origin.service != LINUX_SYSMON)),
@@ -49,27 +49,27 @@ fn system(event: &threat::Event) -> Option<usize> {
 
 /// The rules of one log source.
 #[derive(Default)]
-struct Group {
+struct SourceGroup {
     /// Rule indices, ascending.
     rules: Vec<u32>,
     /// Built on first use, because most logs have few sources.
-    index: OnceLock<Index>,
+    index: OnceLock<RuleIndex>,
 }
 
 /// Returns the sorted names of all fields that correlations read, and for each rule the indices of
 /// those read from its events.
-fn fields_of(
+fn correlated_fields(
     rules: &[LoadedRule],
     correlations: &[LoadedCorrelation],
 ) -> (Vec<Box<str>>, Vec<Box<[u32]>>) {
     let mut reads: Vec<Vec<&str>> = vec![Vec::new(); rules.len()];
     let keys: Vec<String> = (0..rules.len()).map(rule_key).collect();
-    let places: BTreeMap<&str, usize> =
-        keys.iter().enumerate().map(|(place, key)| (key.as_str(), place)).collect();
+    let indices: BTreeMap<&str, usize> =
+        keys.iter().enumerate().map(|(position, key)| (key.as_str(), position)).collect();
     for correlation in correlations {
         for key in &correlation.compiled.rule_refs {
-            if let Some(&place) = places.get(key.as_str()) {
-                reads[place].extend(fields_read(&correlation.compiled, key));
+            if let Some(&position) = indices.get(key.as_str()) {
+                reads[position].extend(fields_read(&correlation.compiled, key));
             }
         }
     }
@@ -83,7 +83,7 @@ fn fields_of(
                 .iter()
                 .enumerate()
                 .filter(|(_, name)| read.contains(*name))
-                .map(|(place, _)| place as u32)
+                .map(|(position, _)| position as u32)
                 .collect()
         })
         .collect();
@@ -108,7 +108,7 @@ pub struct RuleInfo<'s> {
 
 /// The rule matches for one event.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Matched {
+pub struct RuleMatches {
     /// Hits of the rules that report directly, in rule order.
     pub hits: Vec<RuleHit>,
     /// The event's correlation input, if it matched a correlated rule.
@@ -123,7 +123,7 @@ pub struct RuleSet {
     /// Per rule, the indices in `names` of the fields that correlations read.
     reads: Vec<Box<[u32]>>,
     /// One group per log source.
-    groups: Vec<Group>,
+    groups: Vec<SourceGroup>,
     router: Router,
     pub(super) correlations: Arc<[LoadedCorrelation]>,
     /// Names of all fields that correlations read.
@@ -132,7 +132,7 @@ pub struct RuleSet {
     /// Whether the set includes [`HOST_RULES`].
     hosts: bool,
     version: Text,
-    indicators: Arc<indicators::Set>,
+    indicators: Arc<indicators::IndicatorSet>,
 }
 
 impl std::fmt::Debug for RuleSet {
@@ -150,36 +150,40 @@ impl RuleSet {
     /// are reported and skipped.
     pub fn load(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
         if pack && files.is_empty() {
-            let (set, problems) = Self::of(shipped(None), std::iter::empty());
+            let (set, problems) = Self::build(built_in_files(None), std::iter::empty());
             let version = version(PACK.iter().map(|(_, yaml)| *yaml), std::iter::empty());
             return (Self { hosts: true, version, ..set }, problems);
         }
-        Self::whole(pack, files)
+        Self::load_eager(pack, files)
     }
 
     /// Like [`Self::load`], but loads all rules eagerly, so that custom rules can refer to any
     /// built-in rule and any of them can be disabled.
-    pub fn whole(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
+    pub fn load_eager(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
         let pack = if pack { PACK } else { &[] };
-        let given = files.iter().map(|(name, yaml)| (name.as_str(), yaml.as_str()));
-        let texts = pack.iter().map(|(_, yaml)| *yaml).chain(given.clone().map(|(_, yaml)| yaml));
+        let custom = files.iter().map(|(name, yaml)| (name.as_str(), yaml.as_str()));
+        let texts = pack.iter().map(|(_, yaml)| *yaml).chain(custom.clone().map(|(_, yaml)| yaml));
         let version = version(texts, std::iter::empty());
-        let (set, problems) = Self::of(pack.iter().copied(), given);
+        let (set, problems) = Self::build(pack.iter().copied(), custom);
         (Self { version, ..set }, problems)
     }
 
-    fn of<'f>(
-        shipped: impl Iterator<Item = File<'f>>,
-        given: impl Iterator<Item = File<'f>>,
+    fn build<'f>(
+        built_in: impl Iterator<Item = RuleFile<'f>>,
+        custom: impl Iterator<Item = RuleFile<'f>>,
     ) -> (Self, Vec<LoadProblem>) {
-        let Loaded { rules, correlations, problems } = load(shipped, given);
+        let LoadedRules { rules, correlations, problems } = load(built_in, custom);
 
-        let (names, reads) = fields_of(&rules, &correlations);
+        let (names, reads) = correlated_fields(&rules, &correlations);
         let fields = names.iter().map(|name| Field::parse(name)).collect();
 
-        let mut by_source: BTreeMap<Source, Group> = BTreeMap::new();
-        for (place, loaded) in (0u32..).zip(&rules) {
-            by_source.entry(Source::of(&loaded.rule.logsource)).or_default().rules.push(place);
+        let mut by_source: BTreeMap<RuleSource, SourceGroup> = BTreeMap::new();
+        for (position, loaded) in (0u32..).zip(&rules) {
+            by_source
+                .entry(RuleSource::from_sigma(&loaded.rule.logsource))
+                .or_default()
+                .rules
+                .push(position);
         }
         let (sources, groups) = by_source.into_iter().unzip();
         let set = Self {
@@ -200,17 +204,18 @@ impl RuleSet {
     /// Disables the hits of the rules with the given IDs. Disabled rules still feed correlations.
     /// Lazily loaded rules are not affected; [`Self::load_eager`] has none.
     #[must_use]
-    pub fn without(mut self, off: &BTreeSet<String>) -> Self {
-        self.version = self.version_without(off);
-        let is_off = |template: &Template| off.contains(template.id.as_str());
+    pub fn without(mut self, disabled: &BTreeSet<String>) -> Self {
+        self.version = self.version_without(disabled);
+        let is_disabled = |template: &HitTemplate| disabled.contains(template.id.as_str());
         let rules = &mut self.rules;
-        rules.iter_mut().filter(|it| is_off(&it.template)).for_each(|it| it.emits = false);
+        rules.iter_mut().filter(|it| is_disabled(&it.template)).for_each(|it| it.emits = false);
         // The `Arc` is not shared until the set is in use.
         let correlations = Arc::get_mut(&mut self.correlations).into_iter().flatten();
-        correlations.filter(|it| is_off(&it.template)).for_each(|it| it.emits = false);
-        let idle = |place: &u32| !rules[*place as usize].emits && !rules[*place as usize].feeds;
+        correlations.filter(|it| is_disabled(&it.template)).for_each(|it| it.emits = false);
+        let idle =
+            |position: &u32| !rules[*position as usize].emits && !rules[*position as usize].feeds;
         for group in &mut self.groups {
-            group.rules.retain(|place| !idle(place));
+            group.rules.retain(|position| !idle(position));
             group.index = OnceLock::new();
         }
         self
@@ -223,31 +228,31 @@ impl RuleSet {
     }
 
     /// Returns the [`Self::version`] that the set would have with these rules disabled.
-    pub fn version_without(&self, off: &BTreeSet<String>) -> Text {
-        let off: Vec<&str> =
-            self.own_rules().map(|rule| rule.id).filter(|id| off.contains(*id)).collect();
-        if off.is_empty() {
+    pub fn version_without(&self, disabled: &BTreeSet<String>) -> Text {
+        let disabled: Vec<&str> =
+            self.own_rules().map(|rule| rule.id).filter(|id| disabled.contains(*id)).collect();
+        if disabled.is_empty() {
             return self.version.clone();
         }
-        version(std::iter::once(self.version.as_str()), off.into_iter())
+        version(std::iter::once(self.version.as_str()), disabled.into_iter())
     }
 
     /// Returns the provenance to store with findings. Built-in rules need no attribution.
     pub fn provenance(&self) -> Provenance {
-        let of_rules = self.rules.iter().map(|it| (&it.template, it.file.as_str()));
+        let plain_rules = self.rules.iter().map(|it| (&it.template, it.file.as_str()));
         let correlations = self.correlations.iter().map(|it| (&it.template, it.file.as_str()));
-        let is_given = |file: &str| !PACK.iter().any(|(name, _)| *name == file);
-        let given = of_rules.chain(correlations).filter(|(_, file)| is_given(file));
+        let is_custom = |file: &str| !PACK.iter().any(|(name, _)| *name == file);
+        let custom = plain_rules.chain(correlations).filter(|(_, file)| is_custom(file));
         Provenance {
             version: self.version.clone(),
-            credits: given.map(|(it, _)| (it.id.clone(), it.credits.clone())).collect(),
+            credits: custom.map(|(it, _)| (it.id.clone(), it.credits.clone())).collect(),
         }
     }
 
     /// Makes rules that only feed correlations report hits too, so that test cases can check each
     /// rule alone.
     #[must_use]
-    pub fn all_speak(mut self) -> Self {
+    pub fn with_all_hits(mut self) -> Self {
         self.rules.iter_mut().for_each(|rule| rule.emits = true);
         // The `Arc` is not shared until the set is in use.
         if let Some(correlations) = Arc::get_mut(&mut self.correlations) {
@@ -258,24 +263,24 @@ impl RuleSet {
 
     /// Attaches indicator lists, whose hits are reported alongside the rules' hits.
     #[must_use]
-    pub fn with_indicators(self, indicators: Arc<indicators::Set>) -> Self {
+    pub fn with_indicators(self, indicators: Arc<indicators::IndicatorSet>) -> Self {
         Self { indicators, ..self }
     }
 
     /// Returns the rules and correlations in load order.
     pub fn rules(&self) -> impl Iterator<Item = RuleInfo<'_>> {
-        let hosts = self.hosts.then(|| HOSTS.iter()).into_iter().flatten();
+        let hosts = self.hosts.then(|| HOST_RULES.iter()).into_iter().flatten();
         self.own_rules().chain(hosts.flat_map(|hosts| hosts.own_rules()))
     }
 
     /// Returns the built-in host rules for the operating system at index `system`.
-    pub(super) fn about(system: usize) -> &'static Self {
-        &HOSTS[system]
+    pub(super) fn host_rules(system: usize) -> &'static Self {
+        &HOST_RULES[system]
     }
 
     fn own_rules(&self) -> impl Iterator<Item = RuleInfo<'_>> {
         let info = |template, file, correlation| {
-            let Template { id, title, severity, technique, credits }: &Template = template;
+            let HitTemplate { id, title, severity, technique, credits }: &HitTemplate = template;
             let technique = technique.as_deref();
             RuleInfo { id, title, severity: *severity, technique, file, correlation, credits }
         };
@@ -285,13 +290,13 @@ impl RuleSet {
     }
 
     /// Returns the rules that the correlation with this ID refers to.
-    pub fn counted(&self, id: &str) -> impl Iterator<Item = RuleInfo<'_>> {
+    pub fn correlated_rules(&self, id: &str) -> impl Iterator<Item = RuleInfo<'_>> {
         let correlation = self.correlations.iter().find(|c| c.template.id == id);
         let keys = correlation.map_or(&[][..], |c| &c.compiled.rule_refs);
-        let is_counted = move |(place, _): &(usize, RuleInfo<'_>)| {
-            let key = match place.checked_sub(self.rules.len()) {
-                None => rule_key(*place),
-                Some(place) => correlation_key(place),
+        let is_counted = move |(position, _): &(usize, RuleInfo<'_>)| {
+            let key = match position.checked_sub(self.rules.len()) {
+                None => rule_key(*position),
+                Some(position) => correlation_key(position),
             };
             keys.contains(&key)
         };
@@ -300,18 +305,18 @@ impl RuleSet {
 
     /// Returns the log sources that no supported log can match, each with its number of rules.
     /// These rules never fire.
-    pub fn unread(&self) -> Vec<(String, usize)> {
-        let count = |(place, source): (usize, &Source)| {
-            (source.to_string(), self.groups[place].rules.len())
+    pub fn unsupported_sources(&self) -> Vec<(String, usize)> {
+        let count = |(position, source): (usize, &RuleSource)| {
+            (source.to_string(), self.groups[position].rules.len())
         };
-        self.router.unread().map(count).collect()
+        self.router.unsupported().map(count).collect()
     }
 
     /// Returns the number of rules that are routed to this kind of event.
-    pub fn routed(&self, event: &threat::Event) -> usize {
-        let hosts = system(event).filter(|_| self.hosts).map(Self::about);
+    pub fn routed_count(&self, event: &domain::Event) -> usize {
+        let hosts = system_index(event).filter(|_| self.hosts).map(Self::host_rules);
         let own = self.router.route(event).iter().map(|&g| self.groups[usize::from(g)].rules.len());
-        own.sum::<usize>() + hosts.map_or(0, |hosts| hosts.routed(event))
+        own.sum::<usize>() + hosts.map_or(0, |hosts| hosts.routed_count(event))
     }
 
     /// Returns the hits for one event, without correlations.
@@ -320,14 +325,14 @@ impl RuleSet {
     }
 
     /// Returns the hits and the correlation input for one event.
-    pub fn evaluate(&self, view: &EventView<'_>) -> Matched {
+    pub fn evaluate(&self, view: &EventView<'_>) -> RuleMatches {
         let mut matched = self.evaluate_own(view);
-        if let Some(system) = system(view.event()).filter(|_| self.hosts) {
-            let more = Self::about(system).evaluate_own(view);
+        if let Some(system) = system_index(view.event()).filter(|_| self.hosts) {
+            let more = Self::host_rules(system).evaluate_own(view);
             matched.hits.extend(more.hits);
             if let Some(more) = more.correlation {
-                let nothing = CorrelationInput { rules: Vec::new(), ..more.clone() };
-                let input = matched.correlation.get_or_insert(nothing);
+                let empty = CorrelationInput { rules: Vec::new(), ..more.clone() };
+                let input = matched.correlation.get_or_insert(empty);
                 input.hosts = Some((system, Box::new(more)));
             }
         }
@@ -337,48 +342,51 @@ impl RuleSet {
         matched
     }
 
-    fn evaluate_own(&self, view: &EventView<'_>) -> Matched {
+    fn evaluate_own(&self, view: &EventView<'_>) -> RuleMatches {
         let mut hits: Vec<(u32, RuleHit)> = Vec::new();
         let mut fed: Vec<u32> = Vec::new();
         for &group in self.router.route(view.event()) {
-            let Group { rules, index } = &self.groups[usize::from(group)];
-            let gate = |place: &u32| Gate::of(&self.rules[*place as usize].rule.detection);
-            let index =
-                index.get_or_init(|| Index::of(rules.iter().map(gate).collect(), FEW_TEXTS));
-            index.ask(view, &mut |at| {
-                let (place, rule) = (rules[at], &self.rules[rules[at] as usize]);
+            let SourceGroup { rules, index } = &self.groups[usize::from(group)];
+            let prefilter = |position: &u32| {
+                Prefilter::from_detections(&self.rules[*position as usize].rule.detection)
+            };
+            let index = index.get_or_init(|| {
+                RuleIndex::new(rules.iter().map(prefilter).collect(), MIN_INDEXED_PATTERNS)
+            });
+            index.for_each_candidate(view, &mut |at| {
+                let (position, rule) = (rules[at], &self.rules[rules[at] as usize]);
                 let Some(result) = rule.compiled().and_then(|it| evaluate_rule(it, view)) else {
                     return;
                 };
                 if rule.emits {
                     let mut fields = matched_fields(&result);
-                    let role = Role::of(view.window(WindowField::SrcRole)).name();
+                    let role = HostRole::from_value(view.window(WindowField::SrcRole)).name();
                     fields.splice(0..0, role.map(|role| ("src_role".into(), role.into())));
-                    hits.push((place, rule.template.hit(fields, false)));
+                    hits.push((position, rule.template.hit(fields, false)));
                 }
                 if rule.feeds {
-                    fed.push(place);
+                    fed.push(position);
                 }
             });
         }
-        hits.sort_by_key(|(place, _)| *place);
-        let correlation = (!fed.is_empty()).then(|| self.input(view, fed));
+        hits.sort_by_key(|(position, _)| *position);
+        let correlation = (!fed.is_empty()).then(|| self.correlation_input(view, fed));
         let hits = hits.into_iter().map(|(_, hit)| hit).collect();
-        Matched { hits, correlation, dropped_hits: 0 }
+        RuleMatches { hits, correlation, dropped_hits: 0 }
     }
 
-    fn input(&self, view: &EventView<'_>, mut rules: Vec<u32>) -> CorrelationInput {
+    fn correlation_input(&self, view: &EventView<'_>, mut rules: Vec<u32>) -> CorrelationInput {
         rules.sort_unstable();
-        let mut places: Vec<u32> =
+        let mut indices: Vec<u32> =
             rules.iter().flat_map(|&r| self.reads[r as usize].iter().copied()).collect();
-        places.sort_unstable();
-        places.dedup();
-        let fields = places
+        indices.sort_unstable();
+        indices.dedup();
+        let fields = indices
             .into_iter()
-            .filter_map(|place| {
-                let at = place as usize;
+            .filter_map(|position| {
+                let at = position as usize;
                 let value = view.value(self.fields[at], &self.names[at])?;
-                Some((place, FieldValue::of(&value)?))
+                Some((position, FieldValue::from_event_value(&value)?))
             })
             .collect();
         CorrelationInput { time: view.event().time, rules, fields, hosts: None }

@@ -4,7 +4,7 @@
 //! The tables follow the taxonomy appendix of the Sigma specification 2.1. Where that is silent,
 //! they follow the public processing pipelines for Sysmon and the Security log.
 
-use threat::EventClass;
+use domain::EventClass;
 
 /// The products of the supported log formats. Rules for other products never match.
 pub(super) const PRODUCTS: &[&str] =
@@ -15,15 +15,15 @@ pub(super) const LINUX_SYSMON: &str = "linux-sysmon";
 
 /// Pseudo event ID for Sysmon event 12 when its `EventType` is a key creation. Creation and
 /// deletion are separate categories, and a record without `EventType` belongs to both.
-pub(super) const KEY_MADE: i64 = -12;
+pub(super) const KEY_CREATED: i64 = -12;
 /// Pseudo event ID for a deletion; see [`KEY_CREATED`].
-pub(super) const KEY_REMOVED: i64 = -112;
+pub(super) const KEY_DELETED: i64 = -112;
 
 /// A Windows service, a set of its event IDs, and their Sigma categories.
-pub(super) type Kind = (&'static str, &'static [i64], &'static [&'static str]);
+pub(super) type EventIdCategories = (&'static str, &'static [i64], &'static [&'static str]);
 
 /// Sigma categories by service and event ID.
-pub(super) const KINDS: &[Kind] = &[
+pub(super) const EVENT_ID_CATEGORIES: &[EventIdCategories] = &[
     ("sysmon", &[1], &["process_creation"]),
     ("sysmon", &[2], &["file_change"]),
     ("sysmon", &[3], &["network_connection"]),
@@ -36,8 +36,8 @@ pub(super) const KINDS: &[Kind] = &[
     ("sysmon", &[10], &["process_access"]),
     ("sysmon", &[11], &["file_event"]),
     ("sysmon", &[12], &["registry_event", "registry_add", "registry_delete"]),
-    ("sysmon", &[KEY_MADE], &["registry_event", "registry_add"]),
-    ("sysmon", &[KEY_REMOVED], &["registry_event", "registry_delete"]),
+    ("sysmon", &[KEY_CREATED], &["registry_event", "registry_add"]),
+    ("sysmon", &[KEY_DELETED], &["registry_event", "registry_delete"]),
     ("sysmon", &[13], &["registry_event", "registry_set"]),
     ("sysmon", &[14], &["registry_event", "registry_rename"]),
     ("sysmon", &[15], &["create_stream_hash"]),
@@ -76,7 +76,7 @@ pub(super) const KINDS: &[Kind] = &[
 
 /// Categories of other Linux records (auditd, sudo and cron), keyed by a field that only such
 /// records have.
-pub(super) const TOLD: &[(&str, &[&str])] = &[
+pub(super) const LINUX_FIELD_CATEGORIES: &[(&str, &[&str])] = &[
     ("CommandLine", &["process_creation"]),
     ("TargetFilename", &["file_event"]),
     ("DestinationIp", &["network_connection"]),
@@ -211,7 +211,7 @@ pub(super) const fn class_categories(class: EventClass) -> &'static [&'static st
 /// Returns the aliases of a rule field. These cover the Security log's names for Sysmon fields,
 /// Windows Defender's names for `antivirus` fields, and the script text in other PowerShell logs,
 /// both native and as numbered by Winlogbeat.
-pub(super) fn renamed(field: &str) -> &'static [&'static str] {
+pub(super) fn field_aliases(field: &str) -> &'static [&'static str] {
     match field {
         "Image" => &["NewProcessName"],
         "ParentImage" => &["ParentProcessName"],

@@ -3,14 +3,14 @@
 //! `features` computes the risk. This module keeps each account's peak, so that a report can rank
 //! accounts, including those without a finding.
 
-use crate::features::account::{HOUR_BITS, TRAVEL_SPEED};
+use crate::features::account::{HOUR_BITS, MAX_TRAVEL_SPEED};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
+use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use threat::{Text, Timestamp};
 
 /// Maximum number of tracked accounts. The one with the lowest risk is evicted.
-pub const ACCOUNTS: usize = 4_096;
+pub const MAX_ACCOUNTS: usize = 4_096;
 
 /// The level of an account's risk, which is measured in nats. The steps correspond to odds of about
 /// 20, 400 (the threshold of the built-in rules) and 100,000 to one.
@@ -29,7 +29,7 @@ pub enum RiskLevel {
 
 impl RiskLevel {
     /// Returns the level of a risk in nats.
-    pub fn of(risk: f32) -> Self {
+    pub fn from_risk(risk: f32) -> Self {
         match risk {
             r if r >= 12.0 => Self::Critical,
             r if r >= 6.0 => Self::High,
@@ -74,21 +74,21 @@ pub struct AccountRisk {
 
 /// A bounded set of accounts at risk.
 #[derive(Clone, Debug, Default)]
-pub struct Accounts {
-    known: BTreeMap<Text, AccountRisk>,
+pub struct RiskyAccounts {
+    accounts: BTreeMap<Text, AccountRisk>,
 }
 
-impl Accounts {
+impl RiskyAccounts {
     /// Records a logon from its window values. Logons that add no risk are ignored.
     pub fn observe(&mut self, account: &Text, time: Timestamp, window: &WindowValues) {
         let risk = window.get(W::AuthAccountRisk);
         if risk <= 0.0 {
             return;
         }
-        if !self.known.contains_key(account) && !self.room(risk) {
+        if !self.accounts.contains_key(account) && !self.make_room(risk) {
             return;
         }
-        let known = self.known.entry(account.clone()).or_insert_with(|| AccountRisk {
+        let entry = self.accounts.entry(account.clone()).or_insert_with(|| AccountRisk {
             account: account.clone(),
             risk: 0.0,
             level: RiskLevel::Low,
@@ -100,35 +100,35 @@ impl Accounts {
             odd_hours: 0,
             journeys: 0,
         });
-        if risk > known.risk {
-            (known.risk, known.level, known.at) = (risk, RiskLevel::of(risk), time);
+        if risk > entry.risk {
+            (entry.risk, entry.level, entry.at) = (risk, RiskLevel::from_risk(risk), time);
         }
         let add = |count: &mut u32, holds: bool| *count = count.saturating_add(u32::from(holds));
-        add(&mut known.logons, true);
-        add(&mut known.new_hosts, window.get(W::AuthNewHostForUser) > 0.0);
-        add(&mut known.new_sources, window.get(W::AuthNewSourceForUser) > 0.0);
-        add(&mut known.odd_hours, window.get(W::AuthHourRarity) > HOUR_BITS);
-        add(&mut known.journeys, window.get(W::AuthTravelSpeed) > TRAVEL_SPEED);
+        add(&mut entry.logons, true);
+        add(&mut entry.new_hosts, window.get(W::AuthNewHostForUser) > 0.0);
+        add(&mut entry.new_sources, window.get(W::AuthNewSourceForUser) > 0.0);
+        add(&mut entry.odd_hours, window.get(W::AuthHourRarity) > HOUR_BITS);
+        add(&mut entry.journeys, window.get(W::AuthTravelSpeed) > MAX_TRAVEL_SPEED);
     }
 
     /// Returns `true` if there is room for an account with this risk, evicting a lower-risk account
     /// if necessary.
-    fn room(&mut self, risk: f32) -> bool {
-        if self.known.len() < ACCOUNTS {
+    fn make_room(&mut self, risk: f32) -> bool {
+        if self.accounts.len() < MAX_ACCOUNTS {
             return true;
         }
-        let least = self.known.values().min_by(|a, b| a.risk.total_cmp(&b.risk));
-        let Some(least) = least.filter(|l| l.risk < risk).map(|l| l.account.clone()) else {
+        let lowest = self.accounts.values().min_by(|a, b| a.risk.total_cmp(&b.risk));
+        let Some(lowest) = lowest.filter(|l| l.risk < risk).map(|l| l.account.clone()) else {
             return false;
         };
-        self.known.remove(&least);
+        self.accounts.remove(&lowest);
         true
     }
 
     /// Returns up to `n` accounts at [`RiskLevel::Medium`] or above, highest risk first.
     pub fn top(&self, n: usize) -> Vec<AccountRisk> {
         let mut all: Vec<&AccountRisk> =
-            self.known.values().filter(|a| a.level > RiskLevel::Low).collect();
+            self.accounts.values().filter(|a| a.level > RiskLevel::Low).collect();
         all.sort_by(|a, b| b.risk.total_cmp(&a.risk).then(a.account.cmp(&b.account)));
         all.into_iter().take(n).cloned().collect()
     }
@@ -146,8 +146,8 @@ mod tests {
     }
 
     #[test]
-    fn the_greatest_risk_is_kept_with_what_made_it() {
-        let mut accounts = Accounts::default();
+    fn peak_risk_is_stored_with_its_factors() {
+        let mut accounts = RiskyAccounts::default();
         let at = Timestamp::from_micros;
         for (t, risk, host) in [(1, 2.5, 1.0), (2, 6.5, 1.0), (3, 4.0, 0.0), (4, 0.0, 0.0)] {
             accounts.observe(&"ann".into(), at(t), &window(risk, host));
@@ -161,9 +161,9 @@ mod tests {
     }
 
     #[test]
-    fn the_least_risk_makes_room() {
-        let mut accounts = Accounts::default();
-        for i in 0..ACCOUNTS {
+    fn lowest_risk_is_evicted() {
+        let mut accounts = RiskyAccounts::default();
+        for i in 0..MAX_ACCOUNTS {
             let risk = 3.0 + i as f32 / 1_000.0;
             accounts.observe(
                 &format!("u{i}").as_str().into(),
@@ -174,7 +174,7 @@ mod tests {
         accounts.observe(&"low".into(), Timestamp::from_micros(0), &window(1.0, 0.0));
         accounts.observe(&"high".into(), Timestamp::from_micros(0), &window(20.0, 0.0));
         let all = accounts.top(usize::MAX);
-        assert_eq!((all.len(), all[0].account.as_str()), (ACCOUNTS, "high"));
+        assert_eq!((all.len(), all[0].account.as_str()), (MAX_ACCOUNTS, "high"));
         assert!(all.iter().all(|a| a.account.as_str() != "low" && a.account.as_str() != "u0"));
     }
 }

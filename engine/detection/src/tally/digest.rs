@@ -4,25 +4,25 @@
 //! little. The unused false positive budget is therefore spent on the top-ranked events at the end
 //! of the run. These events are not findings and trigger no storage, notification or response.
 
+use domain::{Body, EntityId, Event, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
-use threat::{Body, EntityId, Event, Text, Timestamp};
 
 /// Maximum number of tracked devices, enough for a new office. Events from further devices are only
 /// counted.
-const DEVICES: usize = 4_096;
+const MAX_DEVICES: usize = 4_096;
 
 /// Maximum number of events stored across all devices, more than anyone reads.
-const EVENTS: usize = 256;
+const MAX_EVENTS: usize = 256;
 
 /// Tails up to this value are never unusual, regardless of the budget. A third of benign events
 /// reach it.
-const ORDINARY: f32 = 0.5;
+const MIN_UNUSUAL_TAIL: f32 = 0.5;
 
 /// A high-scoring event that was not flagged.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Unusual {
+pub struct UnusualEvent {
     pub time: Timestamp,
     /// The ensemble's calibrated tail.
     pub score: f32,
@@ -40,7 +40,7 @@ pub struct NewDevice {
     /// Number of its events that the voters scored.
     pub events: u64,
     /// Most unusual first.
-    pub unusual: Vec<Unusual>,
+    pub unusual: Vec<UnusualEvent>,
 }
 
 impl NewDevice {
@@ -53,26 +53,26 @@ impl NewDevice {
 
 /// The unusual events of new devices, collected during a run.
 #[derive(Clone, Debug, Default)]
-pub struct Digest {
+pub struct NewDeviceDigest {
     /// Each device with its remaining false positive budget.
     devices: BTreeMap<EntityId, (NewDevice, f64)>,
     /// Highest score first. Ties go to the earlier event.
-    events: Vec<(EntityId, Unusual)>,
+    events: Vec<(EntityId, UnusualEvent)>,
     /// The admission threshold of the digest that this one was last [drained
     /// into](Self::drain_into).
     floor: f32,
     /// Number of events from devices that did not fit.
-    pub turned_away: u64,
+    pub dropped: u64,
 }
 
-impl Digest {
+impl NewDeviceDigest {
     /// Returns `true` if the event's entity is a local device. External hosts are always new, so
     /// they are excluded.
-    pub fn is_of_device(event: &Event) -> bool {
+    pub fn is_local_device(event: &Event) -> bool {
         let local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
         match &event.src {
             Some(src) => local || src.host.is_internal(),
-            None => event.is_of_host() && event.user.is_none() && event.dst.is_some(),
+            None => event.is_host_activity() && event.user.is_none() && event.dst.is_some(),
         }
     }
 
@@ -81,57 +81,58 @@ impl Digest {
     /// [`Self::insert`].
     pub fn count(&mut self, event: &Event, budget: f64, spent: bool, score: f32) -> bool {
         let entity = event.entity();
-        if self.devices.len() >= DEVICES && !self.devices.contains_key(&entity.id()) {
-            self.turned_away += 1;
+        if self.devices.len() >= MAX_DEVICES && !self.devices.contains_key(&entity.id()) {
+            self.dropped += 1;
             return false;
         }
         let new = || (NewDevice { device: entity.to_string(), ..NewDevice::default() }, 0.0);
-        let (device, left) = self.devices.entry(entity.id()).or_insert_with(new);
+        let (device, remaining) = self.devices.entry(entity.id()).or_insert_with(new);
         device.events += 1;
-        *left += budget - f64::from(u8::from(spent));
-        score > self.least().max(self.floor)
+        *remaining += budget - f64::from(u8::from(spent));
+        score > self.min_score().max(self.floor)
     }
 
-    fn least(&self) -> f32 {
-        self.events.get(EVENTS - 1).map_or(ORDINARY, |least| least.1.score)
+    fn min_score(&self) -> f32 {
+        self.events.get(MAX_EVENTS - 1).map_or(MIN_UNUSUAL_TAIL, |lowest| lowest.1.score)
     }
 
     /// Moves all contents into a digest that covers a longer period.
-    pub fn hand_on(&mut self, to: &mut Self) {
-        let Self { devices, events, turned_away, .. } = std::mem::take(self);
-        to.turned_away += turned_away;
-        for (id, (device, left)) in devices {
-            if let Some(known) = to.devices.get_mut(&id) {
-                (known.0.events, known.1) = (known.0.events + device.events, known.1 + left);
-            } else if to.devices.len() < DEVICES {
-                to.devices.insert(id, (device, left));
+    pub fn drain_into(&mut self, to: &mut Self) {
+        let Self { devices, events, dropped, .. } = std::mem::take(self);
+        to.dropped += dropped;
+        for (id, (device, remaining)) in devices {
+            if let Some(existing) = to.devices.get_mut(&id) {
+                (existing.0.events, existing.1) =
+                    (existing.0.events + device.events, existing.1 + remaining);
+            } else if to.devices.len() < MAX_DEVICES {
+                to.devices.insert(id, (device, remaining));
             } else {
-                to.turned_away += device.events;
+                to.dropped += device.events;
             }
         }
         to.events.extend(events.into_iter().filter(|(id, _)| to.devices.contains_key(id)));
         to.events.sort_by(|a, b| b.1.score.total_cmp(&a.1.score));
-        to.events.truncate(EVENTS);
-        self.floor = to.least();
+        to.events.truncate(MAX_EVENTS);
+        self.floor = to.min_score();
     }
 
     /// Stores a counted event, evicting the least unusual one if the digest is full.
-    pub fn keep(&mut self, event: &Event, score: f32, summary: String) {
-        let unusual = Unusual { time: event.time, score, summary, label: event.label.clone() };
-        let at = self.events.partition_point(|kept| kept.1.score >= score);
+    pub fn insert(&mut self, event: &Event, score: f32, summary: String) {
+        let unusual = UnusualEvent { time: event.time, score, summary, label: event.label.clone() };
+        let at = self.events.partition_point(|stored| stored.1.score >= score);
         self.events.insert(at, (event.entity_id(), unusual));
-        self.events.truncate(EVENTS);
+        self.events.truncate(MAX_EVENTS);
     }
 
     /// Returns the devices for which `new` still holds, most unusual first. Their total number of
     /// events is their remaining budget, rounded up.
-    pub fn told(&self, new: impl Fn(EntityId) -> bool) -> Vec<NewDevice> {
+    pub fn report(&self, new: impl Fn(EntityId) -> bool) -> Vec<NewDevice> {
         let mut devices = self.devices.clone();
         devices.retain(|id, _| new(*id));
-        let left: f64 = devices.values().map(|d| d.1).sum();
+        let remaining: f64 = devices.values().map(|d| d.1).sum();
         // Narrow to `f32` first, so that summation error does not round a whole number up.
-        let room = (left as f32).ceil() as usize;
-        for (id, unusual) in self.events.iter().filter(|e| new(e.0)).take(room) {
+        let quota = (remaining as f32).ceil() as usize;
+        for (id, unusual) in self.events.iter().filter(|e| new(e.0)).take(quota) {
             devices.entry(*id).and_modify(|d| d.0.unusual.push(unusual.clone()));
         }
         let mut all: Vec<NewDevice> = devices.into_values().map(|d| d.0).collect();
@@ -143,8 +144,8 @@ impl Digest {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::event::Origin;
-    use threat::{Endpoint, Host};
+    use domain::event::Origin;
+    use domain::{Endpoint, Host};
 
     fn event(from: &str) -> Event {
         let mut event = Event::new(Timestamp::default(), Origin::new("zeek", "x"), Body::Generic);
@@ -154,43 +155,44 @@ mod tests {
 
     /// Returns the reported scores for 1,000 events with rising scores, after `spent` of them used
     /// up budget.
-    fn told(budget: f64, spent: u16, step: f32) -> Vec<f32> {
-        let (mut digest, event) = (Digest::default(), event("10.0.0.1"));
-        let (mut part, mut parts) = (Digest::default(), Digest::default());
+    fn reported_scores(budget: f64, spent: u16, step: f32) -> Vec<f32> {
+        let (mut digest, event) = (NewDeviceDigest::default(), event("10.0.0.1"));
+        let (mut part, mut parts) = (NewDeviceDigest::default(), NewDeviceDigest::default());
         for n in 0..1_000 {
             for digest in [&mut digest, &mut part] {
                 if digest.count(&event, budget, n < spent, f32::from(n) * step) {
-                    digest.keep(&event, f32::from(n) * step, String::new());
+                    digest.insert(&event, f32::from(n) * step, String::new());
                 }
             }
             if n % 100 == 99 {
-                part.hand_on(&mut parts);
+                part.drain_into(&mut parts);
             }
         }
-        assert_eq!(parts.told(|_| true), digest.told(|_| true), "handed on piece by piece");
-        assert_eq!(digest.told(|_| false), [], "a later bundle learnt from it");
-        digest.told(|_| true)[0].unusual.iter().map(|u| u.score).collect()
+        assert_eq!(parts.report(|_| true), digest.report(|_| true), "handed on piece by piece");
+        assert_eq!(digest.report(|_| false), [], "a later bundle learnt from it");
+        digest.report(|_| true)[0].unusual.iter().map(|u| u.score).collect()
     }
 
     #[test]
-    fn the_most_unusual_events_fill_what_verdicts_left_of_the_budget() {
-        assert_eq!(told(0.003, 0, 1.0), [999.0, 998.0, 997.0]);
-        assert_eq!(told(0.003, 1, 1.0), [999.0, 998.0]);
-        assert_eq!(told(1e-5, 0, 1.0), [999.0]);
-        assert!(told(0.003, 5, 1.0).is_empty());
-        assert!(told(1.0, 0, 1e-4).is_empty(), "all are ordinary");
-        assert_eq!(told(1.0, 0, 1.0).len(), EVENTS);
+    fn top_events_fill_remaining_budget() {
+        assert_eq!(reported_scores(0.003, 0, 1.0), [999.0, 998.0, 997.0]);
+        assert_eq!(reported_scores(0.003, 1, 1.0), [999.0, 998.0]);
+        assert_eq!(reported_scores(1e-5, 0, 1.0), [999.0]);
+        assert!(reported_scores(0.003, 5, 1.0).is_empty());
+        assert!(reported_scores(1.0, 0, 1e-4).is_empty(), "all are ordinary");
+        assert_eq!(reported_scores(1.0, 0, 1.0).len(), MAX_EVENTS);
     }
 
     #[test]
-    fn devices_are_inside_and_bounded() {
+    fn devices_are_local_and_bounded() {
         assert!(
-            Digest::is_of_device(&event("10.0.0.1")) && !Digest::is_of_device(&event("8.8.8.8"))
+            NewDeviceDigest::is_local_device(&event("10.0.0.1"))
+                && !NewDeviceDigest::is_local_device(&event("8.8.8.8"))
         );
-        let mut digest = Digest::default();
-        for n in 0..DEVICES + 3 {
+        let mut digest = NewDeviceDigest::default();
+        for n in 0..MAX_DEVICES + 3 {
             digest.count(&event(&format!("h{n}")), 0.01, false, 1.0);
         }
-        assert_eq!((digest.told(|_| true).len(), digest.turned_away), (DEVICES, 3));
+        assert_eq!((digest.report(|_| true).len(), digest.dropped), (MAX_DEVICES, 3));
     }
 }

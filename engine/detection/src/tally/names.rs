@@ -1,27 +1,27 @@
 //! Maps addresses to the host names that hosts report in their own logs, so that network and host
 //! findings about one machine join the same incident.
 
+use domain::event::Value;
+use domain::{Event, Host, Text};
 use std::collections::BTreeMap;
-use threat::event::Value;
-use threat::{Event, Host, Text};
 
 /// Maximum number of addresses with a name. A larger site needs more than one run.
-const ADDRESSES: usize = 65_536;
+const MAX_ADDRESSES: usize = 65_536;
 
 /// The latest host name of each address.
 #[derive(Clone, Debug, Default)]
-pub struct Names {
+pub struct HostNames {
     by_address: BTreeMap<Host, Text>,
 }
 
 /// Returns a host's lowercase name without its domain, or `None` for an address.
-pub fn plain_name(host: &Host) -> Option<Text> {
+pub fn short_name(host: &Host) -> Option<Text> {
     let Host::Name(name) = host else { return None };
     Some(name.split('.').next().unwrap_or(name).to_ascii_lowercase().into())
 }
 
 /// Returns a host's name and address if the record has both.
-fn told(event: &Event) -> Option<(&str, &Host)> {
+fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
     let text = |name| event.extra(name).and_then(Value::as_str);
     let src = || event.src.as_ref().map(|src| &src.host);
     let dst = || event.dst.as_ref().map(|dst| &dst.host);
@@ -39,26 +39,26 @@ fn told(event: &Event) -> Option<(&str, &Host)> {
     }
 }
 
-impl Names {
+impl HostNames {
     pub(super) fn observe(&mut self, event: &Event) {
-        if let Some((name, address @ Host::Ip(_))) = told(event) {
-            self.tell(address, name);
+        if let Some((name, address @ Host::Ip(_))) = name_and_address(event) {
+            self.insert(address, name);
         }
     }
 
     /// Records the host name of an address.
-    pub fn tell(&mut self, address: &Host, name: &str) {
-        let name = plain_name(&Host::parse(name)).filter(|name| !matches!(name.as_str(), "" | "-"));
+    pub fn insert(&mut self, address: &Host, name: &str) {
+        let name = short_name(&Host::parse(name)).filter(|name| !matches!(name.as_str(), "" | "-"));
         let Some(name) = name.filter(|_| !address.is_loopback()) else { return };
-        if let Some(known) = self.by_address.get_mut(address) {
-            *known = name;
-        } else if self.by_address.len() < ADDRESSES {
+        if let Some(existing) = self.by_address.get_mut(address) {
+            *existing = name;
+        } else if self.by_address.len() < MAX_ADDRESSES {
             self.by_address.insert(address.clone(), name);
         }
     }
 
     /// Returns the host name of an address.
-    pub fn of(&self, address: &Host) -> Option<&Text> {
+    pub fn get(&self, address: &Host) -> Option<&Text> {
         self.by_address.get(address)
     }
 }

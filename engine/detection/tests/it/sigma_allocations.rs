@@ -1,14 +1,14 @@
 //! Tests that a network event that matches no built-in rule allocates nothing, and a host event
 //! allocates only twice.
 
-use crate::support::{event, flow, side};
+use crate::support::{endpoint, event, flow};
 use detection::rules::{EventView, RuleSet, WindowField, WindowValues};
+use domain::Body;
+use domain::event::{ConnState, Dns, Flow, Http, Protocol};
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
-use threat::Body;
-use threat::event::{ConnState, Dns, Flow, Http, Protocol};
 
-struct Counting;
+struct CountingAllocator;
 
 thread_local! {
     static COUNT: Cell<usize> = const { Cell::new(0) };
@@ -16,7 +16,7 @@ thread_local! {
 
 #[expect(unsafe_code, reason = "counting allocations takes an allocator")]
 // SAFETY: all calls are forwarded to the system allocator.
-unsafe impl GlobalAlloc for Counting {
+unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let _ = COUNT.try_with(|c| c.set(c.get() + 1));
         // SAFETY: the caller upholds the same contract.
@@ -30,16 +30,16 @@ unsafe impl GlobalAlloc for Counting {
 }
 
 #[global_allocator]
-static ALLOCATOR: Counting = Counting;
+static ALLOCATOR: CountingAllocator = CountingAllocator;
 
 #[test]
-fn benign_events_cost_no_allocation() {
+fn benign_network_events_do_not_allocate() {
     let (set, _) = RuleSet::load(true, &[]);
     let bytes = Flow { protocol: Protocol::Tcp, state: ConnState::SF, ..Flow::default() };
     let conn = flow(0, "192.168.1.9", "2001:db8::7", 443, bytes);
     let query = Dns { query: Some("a.very.long.name.example.org".into()), ..Dns::default() };
     let mut dns = event("zeek", "dns", 0, Body::Dns(Box::new(query)));
-    dns.src = side("192.168.1.9", 40_000);
+    dns.src = endpoint("192.168.1.9", 40_000);
     let agent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) Gecko/20100101 Firefox/128.0";
     let request = Http { user_agent: Some(agent.into()), ..Http::default() };
     let http = event("zeek", "http", 0, Body::Http(Box::new(request)));

@@ -1,14 +1,14 @@
 //! Tests of the eight Sigma correlation types: detection, independence from sharding, parity with
 //! rsigma, and bounded state.
 
-use crate::support::{event, flow, side};
+use crate::support::{endpoint, event, flow};
 use detection::rules::{
-    CorrelationInput, Correlator, EventView, Released, Resequencer, RuleSet, WindowValues,
+    CorrelationInput, Correlator, EventView, ReleasedBatch, Resequencer, RuleSet, WindowValues,
 };
+use domain::entropy::Rng;
+use domain::event::{AuthOutcome, Authentication, Flow};
+use domain::{Body, Event, RuleHit};
 use rsigma_eval::{CorrelationConfig, CorrelationEngine};
-use threat::entropy::Rng;
-use threat::event::{Authentication, Flow, Outcome};
-use threat::{Body, Event, RuleHit};
 
 const BASE: &str = r"
 title: Base flow
@@ -77,10 +77,10 @@ fn load(yaml: &str) -> RuleSet {
     set
 }
 
-fn logon(secs: i64, src: &str, outcome: Outcome) -> Event {
+fn logon(secs: i64, src: &str, outcome: AuthOutcome) -> Event {
     let auth = Authentication { outcome, attempts: 1, ..Authentication::default() };
     let mut e = event("linux", "sshd", secs, Body::Authentication(Box::new(auth)));
-    e.src = side(src, 50_000);
+    e.src = endpoint(src, 50_000);
     e.user = Some("root".into());
     e
 }
@@ -94,7 +94,8 @@ fn traffic(seed: u64, count: usize) -> Vec<Event> {
             secs += rng.below(9) as i64;
             let src = format!("203.0.113.{}", rng.below(4));
             if rng.chance(0.3) {
-                let outcome = if rng.chance(0.7) { Outcome::Failure } else { Outcome::Success };
+                let outcome =
+                    if rng.chance(0.7) { AuthOutcome::Failure } else { AuthOutcome::Success };
                 return logon(secs, &src, outcome);
             }
             let bytes = Some(rng.below(1_200) as u64);
@@ -106,8 +107,8 @@ fn traffic(seed: u64, count: usize) -> Vec<Event> {
 }
 
 fn input(set: &RuleSet, event: &Event) -> Option<CorrelationInput> {
-    let quiet = WindowValues::default();
-    set.evaluate(&EventView::new(event, &quiet, &[])).correlation
+    let window = WindowValues::default();
+    set.evaluate(&EventView::new(event, &window, &[])).correlation
 }
 
 fn in_order(set: &RuleSet, events: &[Event]) -> Vec<RuleHit> {
@@ -120,18 +121,18 @@ fn over_four_shards(set: &RuleSet, events: &[Event], seed: u64) -> Vec<RuleHit> 
     let mut rng = Rng::new(seed);
     let mut parts: Vec<(u64, Vec<(u32, CorrelationInput)>)> = Vec::new();
     for (sequence, batch) in events.chunks(16).enumerate() {
-        let mut of_shard = vec![Vec::new(); 4];
+        let mut by_shard = vec![Vec::new(); 4];
         for (row, event) in batch.iter().enumerate() {
             // Mix entity-based and random sharding, so that correlation groups span shards.
             let shard = if rng.chance(0.5) { event.entity().id().shard(4) } else { rng.below(4) };
-            of_shard[shard].extend(input(set, event).map(|i| (row as u32, i)));
+            by_shard[shard].extend(input(set, event).map(|i| (row as u32, i)));
         }
-        parts.extend(of_shard.into_iter().map(|items| (sequence as u64, items)));
+        parts.extend(by_shard.into_iter().map(|items| (sequence as u64, items)));
     }
     rng.shuffle(&mut parts);
     let (mut buffer, mut correlator) = (Resequencer::new(0), Correlator::new(set));
     let mut hits = Vec::new();
-    let mut released: Vec<Released<CorrelationInput>> = Vec::new();
+    let mut released: Vec<ReleasedBatch<CorrelationInput>> = Vec::new();
     for (sequence, items) in parts {
         buffer.push(sequence, 4, items, &mut released).unwrap();
         for batch in released.drain(..) {
@@ -143,7 +144,7 @@ fn over_four_shards(set: &RuleSet, events: &[Event], seed: u64) -> Vec<RuleHit> 
 }
 
 #[test]
-fn every_kind_fires_the_same_over_one_shard_and_four() {
+fn every_type_fires_identically_on_one_and_four_shards() {
     let set = load(&eight_kinds());
     let mut fired = std::collections::BTreeMap::new();
     for seed in 0..20 {
@@ -161,7 +162,7 @@ fn every_kind_fires_the_same_over_one_shard_and_four() {
 
 /// rsigma's correlation engine is the reference. It is exact as long as no limit is reached.
 #[test]
-fn answers_are_those_of_the_reference_engine() {
+fn results_match_reference_engine() {
     let yaml = eight_kinds();
     let set = load(&yaml);
     // The reference resolves the rules of a temporal correlation by ID, not by name.
@@ -170,13 +171,13 @@ fn answers_are_those_of_the_reference_engine() {
         .replace("BF", "00000000-0000-0000-0000-00000000000b")
         .replace("BS", "00000000-0000-0000-0000-00000000000c");
     let parsed = rsigma_parser::parse_sigma_yaml(&by_id).unwrap();
-    let quiet = WindowValues::default();
+    let window = WindowValues::default();
     for seed in 100..120 {
         let mut reference = CorrelationEngine::new(CorrelationConfig::default());
         reference.add_collection(&parsed).unwrap();
         let mut correlator = Correlator::new(&set);
         for event in traffic(seed, 300) {
-            let view = EventView::new(&event, &quiet, &[]);
+            let view = EventView::new(&event, &window, &[]);
             let is_flow = matches!(event.body, Body::Flow(_));
             let detections = reference.evaluate(&view);
             // The reference does not route by log source, but status and port separate the classes
@@ -204,7 +205,7 @@ fn answers_are_those_of_the_reference_engine() {
 }
 
 #[test]
-fn correlations_of_correlations_and_silent_rules() {
+fn nested_correlations_fire_and_inputs_stay_silent() {
     let chain = correlation("guessed", "event_count", "base_failure", "  condition: { gte: 3 }\n")
         + &correlation("twice", "event_count", "guessed", "  condition: { gte: 2 }\n");
     // A correlation may precede the rules that it refers to.
@@ -212,9 +213,9 @@ fn correlations_of_correlations_and_silent_rules() {
     let mut correlator = Correlator::new(&set);
     let mut titles = Vec::new();
     for i in 0..5 {
-        let event = logon(i, "203.0.113.1", Outcome::Failure);
-        let quiet = WindowValues::default();
-        let matched = set.evaluate(&EventView::new(&event, &quiet, &[]));
+        let event = logon(i, "203.0.113.1", AuthOutcome::Failure);
+        let window = WindowValues::default();
+        let matched = set.evaluate(&EventView::new(&event, &window, &[]));
         assert!(matched.hits.is_empty(), "a rule that only feeds correlations is silent");
         let hits = correlator.feed(&matched.correlation.unwrap());
         titles.push(hits.iter().map(|h| h.title.to_string()).collect::<Vec<_>>());
@@ -226,12 +227,12 @@ fn correlations_of_correlations_and_silent_rules() {
     );
     let shown = chain.replace("level: high", "generate: true\nlevel: high");
     let set = load(&(BASE.to_owned() + &shown.replace("\ngenerate", "\n  generate")));
-    let hits = in_order(&set, &[0, 1, 2].map(|i| logon(i, "203.0.113.1", Outcome::Failure)));
+    let hits = in_order(&set, &[0, 1, 2].map(|i| logon(i, "203.0.113.1", AuthOutcome::Failure)));
     assert_eq!(hits.len(), 1, "{hits:?}");
 }
 
 #[test]
-fn what_refers_to_nothing_or_itself_is_reported() {
+fn unknown_and_cyclic_references_are_reported() {
     let bad = correlation("lost", "event_count", "nothing", "  condition: { gte: 2 }\n")
         + &correlation("egg", "event_count", "hen", "  condition: { gte: 2 }\n")
         + &correlation("hen", "event_count", "egg", "  condition: { gte: 2 }\n");
@@ -243,12 +244,16 @@ fn what_refers_to_nothing_or_itself_is_reported() {
     ];
     let (set, problems) = RuleSet::load(false, &files);
     assert_eq!(set.rules().count(), 3);
-    let of = |file: &str| problems.iter().filter(|p| p.file == file).count();
-    assert_eq!([of("a.yml"), of("b.yml"), of("c.yml"), of("d.yml")], [3, 1, 3, 3], "{problems:#?}");
+    let problems_in = |file: &str| problems.iter().filter(|p| p.file == file).count();
+    assert_eq!(
+        [problems_in("a.yml"), problems_in("b.yml"), problems_in("c.yml"), problems_in("d.yml")],
+        [3, 1, 3, 3],
+        "{problems:#?}"
+    );
 }
 
 #[test]
-fn a_million_groups_and_a_flood_stay_bounded() {
+fn state_stays_bounded_under_flood() {
     let count = correlation("many", "event_count", "base_flow", "  condition: { gte: 5 }\n");
     let set = load(&(BASE.to_owned() + &count));
     let event = |i: u32, secs: i64| {
@@ -257,12 +262,12 @@ fn a_million_groups_and_a_flood_stay_bounded() {
         flow(secs, &src, "192.168.1.1", 22, bytes)
     };
     let mut correlator = Correlator::new(&set);
-    let mut most = 0;
+    let mut peak = 0;
     for i in 0..1_000_000 {
         correlator.feed(&input(&set, &event(i, 0)).unwrap());
-        most = most.max(correlator.counts().groups.max(correlator.counts().entries));
+        peak = peak.max(correlator.counts().groups.max(correlator.counts().entries));
     }
-    assert!(most <= 65_536, "{most}");
+    assert!(peak <= 65_536, "{peak}");
     assert!(correlator.counts().evicted_groups > 900_000);
 
     // One group of each type must stay within its entry limit, however long the flood.
@@ -290,7 +295,7 @@ fn five_a_minute() -> RuleSet {
 }
 
 #[test]
-fn a_backfill_is_correlated_apart_from_live_events() {
+fn backfill_is_correlated_separately_from_live_events() {
     let set = five_a_minute();
     let mut correlator = Correlator::new(&set);
     let mut feed = |secs| fires(&set, &mut correlator, secs, 1);
@@ -301,7 +306,7 @@ fn a_backfill_is_correlated_apart_from_live_events() {
 }
 
 #[test]
-fn a_flood_of_single_events_does_not_evict_an_attack_in_progress() {
+fn single_event_flood_does_not_evict_active_attack() {
     let set = five_a_minute();
     let mut correlator = Correlator::new(&set);
     assert!(!(0..4).any(|secs| fires(&set, &mut correlator, secs, 0)));

@@ -85,44 +85,45 @@ const ZEEK: &str = r#"
 "#;
 
 /// Collects each value in a record with its dotted name. Lists contribute every item.
-fn values(json: &Json, name: &str, out: &mut Vec<(String, Json)>) {
+fn flatten(json: &Json, name: &str, out: &mut Vec<(String, Json)>) {
     match json {
         Json::Object(members) => members.iter().for_each(|(member, value)| {
             let dot = if name.is_empty() { "" } else { "." };
-            values(value, &format!("{name}{dot}{member}"), out);
+            flatten(value, &format!("{name}{dot}{member}"), out);
         }),
-        Json::Array(items) => items.iter().for_each(|item| values(item, name, out)),
+        Json::Array(items) => items.iter().for_each(|item| flatten(item, name, out)),
         _ => out.push((name.to_owned(), json.clone())),
     }
 }
 
-fn says(found: &EventValue<'_>, wanted: &Json) -> bool {
-    match (found, wanted) {
-        (EventValue::Array(items), _) => items.iter().any(|item| says(item, wanted)),
+fn value_matches(found: &EventValue<'_>, expected: &Json) -> bool {
+    match (found, expected) {
+        (EventValue::Array(items), _) => items.iter().any(|item| value_matches(item, expected)),
         (found, Json::String(text)) => {
             found.as_str().is_some_and(|found| found.eq_ignore_ascii_case(text))
         }
-        (found, wanted) => found.as_str().as_deref() == Some(wanted.to_string().as_str()),
+        (found, expected) => found.as_str().as_deref() == Some(expected.to_string().as_str()),
     }
 }
 
 #[test]
-fn every_field_is_reached_by_its_own_name() {
-    let quiet = WindowValues::default();
+fn every_field_resolves_by_native_name() {
+    let window = WindowValues::default();
     for text in [SURICATA, ZEEK] {
         for record in serde_json::Deserializer::from_str(text).into_iter::<Json>() {
             let record = record.unwrap();
             let read = events(&record.to_string());
             assert_eq!(read.len(), 1, "{record}");
-            let view = EventView::new(&read[0], &quiet, &[]);
+            let view = EventView::new(&read[0], &window, &[]);
             let mut fields = Vec::new();
-            values(&record, "", &mut fields);
-            for (name, wanted) in fields {
+            flatten(&record, "", &mut fields);
+            for (name, expected) in fields {
                 let found = view.get_field(&name);
                 // Timestamp formats differ between sensors, and rules use only their components.
                 let is_time = matches!(&*name, "ts" | "timestamp");
-                let same = found.as_ref().is_some_and(|found| is_time || says(found, &wanted));
-                assert!(same, "{}: {name} is {found:?}, not {wanted}", read[0].origin.service);
+                let same =
+                    found.as_ref().is_some_and(|found| is_time || value_matches(found, &expected));
+                assert!(same, "{}: {name} is {found:?}, not {expected}", read[0].origin.service);
             }
         }
     }

@@ -19,7 +19,7 @@ fn load(yaml: &str) -> (Vec<String>, Vec<LoadProblem>) {
 const GOOD: &str = "  condition: selection\n";
 
 #[test]
-fn old_aggregations_are_told_with_what_replaces_them() {
+fn legacy_aggregation_is_reported_with_replacement() {
     for condition in [
         "selection | count(TargetUserName) by IpAddress > 5",
         "selection | near selection",
@@ -36,7 +36,7 @@ fn old_aggregations_are_told_with_what_replaces_them() {
 }
 
 #[test]
-fn one_document_costs_the_others_nothing() {
+fn broken_document_does_not_affect_others() {
     let broken = "title: 'Broken'\nlogsource: [\n";
     let yaml = format!("# a\n---\n{}---\n{broken}---\n{}---\n", rule("A", GOOD), rule("B", GOOD));
     let (titles, problems) = load(&yaml);
@@ -52,20 +52,21 @@ fn one_document_costs_the_others_nothing() {
 }
 
 #[test]
-fn what_has_no_effect_is_told_and_the_rule_is_used() {
+fn ignored_settings_are_reported_and_rule_loads() {
     let old = rule("Timed", "  timeframe: 5m\n  condition: selection\n");
     let misspelt = rule("Misspelt", GOOD).replace("level: high", "level: hihg");
     let filter = "title: Filter\nlogsource: {product: windows}\nfilter:\n  \
                   rules: [nobody, Timed]\n  selection: {User: a}\n  condition: not selection\n";
     let (titles, problems) = load(&format!("{old}---\n{misspelt}---\n{filter}"));
     assert_eq!(titles, ["Timed", "Misspelt"]);
-    let told: Vec<&str> = problems.iter().map(|p| p.reason.split(':').next().unwrap()).collect();
-    assert_eq!(told, ["Timed", "Misspelt", "Filter"], "{problems:?}");
+    let reported: Vec<&str> =
+        problems.iter().map(|p| p.reason.split(':').next().unwrap()).collect();
+    assert_eq!(reported, ["Timed", "Misspelt", "Filter"], "{problems:?}");
     assert!(problems.iter().all(|p| p.loaded), "{problems:?}");
 }
 
 #[test]
-fn correlations_that_count_nothing_are_told() {
+fn correlations_without_rules_or_field_are_reported() {
     let correlation = |title: &str, rest: &str| {
         format!("title: {title}\ncorrelation:\n  group-by: [User]\n  timespan: 1h\n{rest}")
     };
@@ -79,10 +80,10 @@ fn correlations_that_count_nothing_are_told() {
 }
 
 #[test]
-fn log_sources_that_nothing_is_read_of_are_known() {
+fn unsupported_log_sources_are_listed() {
     let cloud = rule("Cloud", GOOD).replace("windows", "aws").replace("security", "cloudtrail");
     let yaml = format!("{}---\n{cloud}", rule("A", GOOD));
     let (set, problems) = RuleSet::load(true, &[("a.yml".to_owned(), yaml)]);
     assert!(problems.is_empty(), "{problems:?}");
-    assert_eq!(set.unread(), [("aws/cloudtrail".to_owned(), 1)]);
+    assert_eq!(set.unsupported_sources(), [("aws/cloudtrail".to_owned(), 1)]);
 }

@@ -2,13 +2,13 @@
 //! events.
 
 use crate::support::flow;
-use crate::support::pack_cases::{Case, attacks, auth_case, ordinary, tcp};
+use crate::support::pack_cases::{Case, attacks, auth_case, benign_cases, tcp};
 use detection::rules::pack::PACK;
 use detection::rules::{Correlator, EventView, RuleInfo, RuleSet, WindowField, WindowValues};
+use domain::Event;
+use domain::event::{AuthOutcome, ConnState};
 use rsigma_parser::parse_sigma_yaml;
 use std::collections::BTreeSet;
-use threat::Event;
-use threat::event::{ConnState, Outcome};
 
 fn titles(set: &RuleSet, (event, window): &Case) -> Vec<String> {
     let view = EventView::new(event, window, &[]);
@@ -48,8 +48,8 @@ fn every_rule_is_complete() {
     }
     assert_eq!(set.rules().count(), count);
     for rule in set.rules() {
-        let told = rule.technique.map(threat::ThreatClass::of_technique);
-        assert_ne!(told, Some(None), "{}: a technique that tells of no class", rule.title);
+        let class = rule.technique.map(domain::FindingClass::from_technique);
+        assert_ne!(class, Some(None), "{}: a technique that tells of no class", rule.title);
     }
 }
 
@@ -59,8 +59,8 @@ fn every_stateless_rule_fires_on_its_attack() {
     let attacks = attacks();
     let base = ["Connection attempt without an answer", "ssh session of unknown outcome"];
     // Rules in subdirectories have their own case files.
-    let ours = |r: &RuleInfo<'_>| !r.correlation && !r.file.contains('/');
-    for rule in set.rules().filter(|r| ours(r) && !base.contains(&r.title)) {
+    let is_top_level = |r: &RuleInfo<'_>| !r.correlation && !r.file.contains('/');
+    for rule in set.rules().filter(|r| is_top_level(r) && !base.contains(&r.title)) {
         let case = attacks.get(rule.title).unwrap_or_else(|| panic!("no case: {}", rule.title));
         let fired = titles(&set, case);
         assert!(fired.iter().any(|t| t == rule.title), "{}: only {fired:?}", rule.title);
@@ -68,15 +68,15 @@ fn every_stateless_rule_fires_on_its_attack() {
 }
 
 #[test]
-fn nothing_fires_on_the_ordinary() {
+fn no_rule_fires_on_benign_events() {
     let (set, _) = RuleSet::load(true, &[]);
-    for case in ordinary() {
+    for case in benign_cases() {
         assert_eq!(titles(&set, &case), Vec::<String>::new(), "{:?}", case.0);
     }
 }
 
 #[test]
-fn what_is_usual_here_keeps_a_rule_quiet() {
+fn site_baseline_suppresses_rule() {
     use WindowField as W;
     let (set, _) = RuleSet::load(true, &[]);
     let attacks = attacks();
@@ -103,7 +103,7 @@ fn what_is_usual_here_keeps_a_rule_quiet() {
 }
 
 #[test]
-fn a_hit_says_what_its_source_is_to_the_others() {
+fn hit_includes_source_role() {
     let (set, _) = RuleSet::load(true, &[]);
     let (event, mut window) = attacks()["Many hosts tried in a minute"].clone();
     let role = |window: &WindowValues| {
@@ -120,10 +120,10 @@ fn a_hit_says_what_its_source_is_to_the_others() {
 fn correlated(events: impl Iterator<Item = Event>) -> BTreeSet<String> {
     let (set, _) = RuleSet::load(true, &[]);
     let mut correlator = Correlator::new(&set);
-    let quiet = WindowValues::default();
+    let window = WindowValues::default();
     let mut fired = BTreeSet::new();
     for event in events {
-        let matched = set.evaluate(&EventView::new(&event, &quiet, &[]));
+        let matched = set.evaluate(&EventView::new(&event, &window, &[]));
         let hits = matched.correlation.map(|input| correlator.feed(&input)).unwrap_or_default();
         fired.extend(hits.into_iter().map(|h| h.title.to_string()));
     }
@@ -144,11 +144,11 @@ fn slow_scans_and_session_floods_are_correlated() {
 
     let session = |i: i64, outcome| {
         let (mut e, _) = auth_case(outcome, &[]);
-        e.time = threat::Timestamp::from_micros(i * 25_000_000);
+        e.time = domain::Timestamp::from_micros(i * 25_000_000);
         e
     };
-    let flood = correlated((0..24).map(|i| session(i, Outcome::Unknown)));
+    let flood = correlated((0..24).map(|i| session(i, AuthOutcome::Unknown)));
     assert_eq!(flood, BTreeSet::from(["Flood of ssh sessions from one source".to_owned()]));
-    assert_eq!(correlated((0..24).map(|i| session(i, Outcome::Success))), BTreeSet::new());
-    assert_eq!(correlated((0..24).map(|i| session(4 * i, Outcome::Unknown))), BTreeSet::new());
+    assert_eq!(correlated((0..24).map(|i| session(i, AuthOutcome::Success))), BTreeSet::new());
+    assert_eq!(correlated((0..24).map(|i| session(4 * i, AuthOutcome::Unknown))), BTreeSet::new());
 }

@@ -39,15 +39,15 @@ fn public_positives_fire() {
     let (mut present, mut missed) = (0, Vec::new());
     for info in files_under(&root.join("regression"), "yml") {
         let text = fs::read_to_string(&info).expect("readable info");
-        let folder = info.parent().expect("a folder");
+        let dir = info.parent().expect("a folder");
         for id in rule_ids(&text).into_iter().filter(|id| known.contains(id)) {
             present += 1;
-            let fired = positives(folder).iter().any(|event| {
+            let fired = positives(dir).iter().any(|event| {
                 let view = EventView::new(event, &window, &[]);
                 set.matches(&view).iter().any(|hit| hit.id == id)
             });
             if !fired {
-                missed.push(format!("{id} {}", folder.display()));
+                missed.push(format!("{id} {}", dir.display()));
             }
         }
     }
@@ -56,8 +56,8 @@ fn public_positives_fire() {
     assert_eq!(present, 69);
 }
 
-fn positives(folder: &Path) -> Vec<threat::Event> {
-    files_under(folder, "json")
+fn positives(dir: &Path) -> Vec<domain::Event> {
+    files_under(dir, "json")
         .iter()
         .flat_map(|p| events(&fs::read_to_string(p).expect("readable positive")))
         .collect()

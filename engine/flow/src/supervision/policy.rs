@@ -1,8 +1,8 @@
 //! Supervision policies: strategy, restart intensity, backoff and per-child restart rules.
 
+use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
-use threat::entropy::Rng;
 
 /// The set of children to restart when one exits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,7 +18,7 @@ pub enum Strategy {
 
 /// The restart rate limit. More than `restarts` restarts within `window` cause an escalation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Intensity {
+pub struct RestartIntensity {
     pub restarts: u32,
     pub window: Duration,
 }
@@ -41,7 +41,7 @@ pub struct Backoff {
 
 impl Backoff {
     /// Returns the restart delay after `exits` consecutive exits, counting from 1.
-    pub fn pause(&self, exits: u32, rng: &mut Rng) -> Duration {
+    pub fn delay(&self, exits: u32, rng: &mut Rng) -> Duration {
         let growth = self.factor.max(1.0).powi(exits.saturating_sub(1).min(1_000) as i32);
         let full = (self.first.as_secs_f64() * growth).min(self.max.as_secs_f64());
         Duration::from_secs_f64(full * (1.0 - self.jitter.clamp(0.0, 1.0) * rng.unit()))
@@ -50,19 +50,19 @@ impl Backoff {
 
 /// The restart policy of a supervisor.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Policy {
+pub struct SupervisorPolicy {
     pub strategy: Strategy,
-    pub intensity: Intensity,
+    pub intensity: RestartIntensity,
     pub backoff: Backoff,
 }
 
-impl Policy {
+impl SupervisorPolicy {
     /// Returns the default policy for `strategy`: five restarts in ten seconds, a backoff from 20
     /// ms to 2 s, and healthy after 5 s. The first delay is within the 100 ms recovery target.
     pub const fn new(strategy: Strategy) -> Self {
         Self {
             strategy,
-            intensity: Intensity { restarts: 5, window: Duration::from_secs(10) },
+            intensity: RestartIntensity { restarts: 5, window: Duration::from_secs(10) },
             backoff: Backoff {
                 first: Duration::from_millis(20),
                 factor: 2.0,

@@ -1,19 +1,19 @@
 use super::*;
 use crate::windows::Threshold;
 use crate::{Grid, Kind};
-use threat::Timestamp;
+use domain::Timestamp;
 
-fn saw(hours: usize) -> Series {
+fn sawtooth(hours: usize) -> Series {
     let value = |h: usize| (h % 24) as f64 + 10.0 * (h / 168) as f64 + 1.0;
     Series::new(Grid::HOURLY, Timestamp::default(), (0..hours).map(value).collect()).unwrap()
 }
 
-const SETTINGS: fn() -> Settings = || Settings { horizon: 24, levels: vec![0.8] };
+const SETTINGS: fn() -> ForecastConfig = || ForecastConfig { horizon: 24, levels: vec![0.8] };
 
 #[test]
-fn floors_are_measured_as_by_hand() {
+fn baseline_metrics_match_manual_calculation() {
     // Days repeat within a week, so the seasonal naive forecast has no error.
-    let series = saw(168 * 3);
+    let series = sawtooth(168 * 3);
     let report = backtest(&series, &SETTINGS(), Origins { count: 1, every: 24 }, &[12]).unwrap();
     assert_eq!(report.windows, 1);
     let line = |name: &str| report.lines.iter().find(|l| l.name == name).unwrap();
@@ -29,24 +29,24 @@ fn floors_are_measured_as_by_hand() {
 }
 
 #[test]
-fn too_few_values_for_one_origin_are_said() {
-    let wrong = backtest(&saw(60), &SETTINGS(), Origins { count: 9, every: 1 }, &[24]);
-    assert_eq!(wrong, Err(Error::Short { found: 60, least: 72 }));
-    let right = backtest(&saw(80), &SETTINGS(), Origins { count: 9, every: 4 }, &[24, 99]);
+fn series_too_short_for_one_origin_returns_error() {
+    let wrong = backtest(&sawtooth(60), &SETTINGS(), Origins { count: 9, every: 1 }, &[24]);
+    assert_eq!(wrong, Err(Error::Short { found: 60, min: 72 }));
+    let right = backtest(&sawtooth(80), &SETTINGS(), Origins { count: 9, every: 4 }, &[24, 99]);
     assert_eq!(right.unwrap().windows, 3);
 }
 
 #[test]
 fn critical_windows_are_counted_over_all_origins() {
     // The last four steps of each day in the third week (41 to 44) exceed 40.
-    let rule = Rule { threshold: Threshold::Value(40.0), ..Rule::default() };
+    let rule = WindowRule { threshold: Threshold::Value(40.0), ..WindowRule::default() };
     let origins = Origins { count: 3, every: 24 };
-    let report = with_rule(&saw(168 * 3), &SETTINGS(), origins, &[24], &rule).unwrap();
-    let Scores { forecast, last_season } = report.critical;
+    let report = with_rule(&sawtooth(168 * 3), &SETTINGS(), origins, &[24], &rule).unwrap();
+    let WindowScores { forecast, last_season } = report.critical;
     assert_eq!((forecast.episodes, forecast.steps_critical), (3, 12));
     assert_eq!((forecast.episodes_found, forecast.steps_right), (3, 12));
     // The previous week was lower by ten and never exceeded the threshold.
-    assert_eq!((last_season.episodes, last_season.steps_said), (3, 0));
-    let usual = backtest(&saw(168 * 3), &SETTINGS(), origins, &[24]).unwrap();
+    assert_eq!((last_season.episodes, last_season.steps_predicted), (3, 0));
+    let usual = backtest(&sawtooth(168 * 3), &SETTINGS(), origins, &[24]).unwrap();
     assert_eq!((usual.lines, usual.critical.forecast.episodes), (report.lines, 0));
 }

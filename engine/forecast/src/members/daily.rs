@@ -2,17 +2,17 @@
 //! seasonal differencing, see Box and Jenkins, "Time series analysis", 1970, chapter 9.
 
 use super::lags;
-use crate::linear::{Design, Prior};
-use crate::member::{Member, Past};
+use crate::linear::{DesignMatrix, Prior};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
-use crate::stats::deviation;
+use crate::stats::std_dev;
 use serde::{Deserialize, Serialize};
 
 /// Ridge penalty, equivalent to 30 additional differences of 0.
 const RIDGE: f64 = 30.0;
 
 /// Number of consecutive recent lags.
-const NEAR: usize = 12;
+const RECENT_LAGS: usize = 12;
 
 /// Rounds of robust reweighting.
 const ROUNDS: usize = 2;
@@ -24,7 +24,8 @@ pub(crate) struct Daily {
     spread: f64,
     lags: Vec<usize>,
     coefficients: Vec<f64>,
-    most: f64,
+    #[serde(rename = "most")]
+    max_abs: f64,
 }
 
 impl Daily {
@@ -37,44 +38,44 @@ impl Member for Daily {
     const NAME: &'static str = "daily";
     const SUMMARY: &'static str = "autoregression of the differences from the day before";
 
-    fn needs(seasons: Seasons) -> usize {
+    fn min_len(seasons: Seasons) -> usize {
         4 * seasons.short
     }
 
-    fn fit(past: &Past<'_>) -> Option<Self> {
+    fn fit(past: &Observations<'_>) -> Option<Self> {
         let Seasons { short, long } = past.seasons;
-        let spread = deviation(&Self::differences(past.z, short, 1.0));
+        let spread = std_dev(&Self::differences(past.z, short, 1.0));
         if spread <= 0.0 {
             return None;
         }
         let x = Self::differences(past.z, short, spread);
         let days = [short - 1, short, short + 1, 2 * short, 3 * short, 4 * short, 5 * short];
-        let wanted = (1..=NEAR).chain(days).chain([long - short, long]);
-        let lags = lags(wanted, x.len());
+        let candidates = (1..=RECENT_LAGS).chain(days).chain([long - short, long]);
+        let lags = lags(candidates, x.len());
         let longest = *lags.last()?;
-        let mut design = Design::new(lags.len(), x.len() - longest);
+        let mut design = DesignMatrix::new(lags.len(), x.len() - longest);
         for at in longest..x.len() {
             design.push(lags.iter().map(|lag| x[at - lag]), x[at]);
         }
         let priors = vec![Prior { strength: RIDGE, mean: 0.0 }; lags.len()];
         let coefficients = design.solve_robustly(&priors, ROUNDS)?;
-        let most = x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
-        Some(Self { season: short, spread, lags, coefficients, most })
+        let max_abs = x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
+        Some(Self { season: short, spread, lags, coefficients, max_abs })
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let longest = self.lags.last().copied().unwrap_or(0);
-        let known = past.last(longest + self.season);
-        let mut z = known.to_vec();
-        let mut x = Self::differences(known, self.season, self.spread);
+        let recent = past.last(longest + self.season);
+        let mut z = recent.to_vec();
+        let mut x = Self::differences(recent, self.season, self.spread);
         for _ in 0..horizon {
             let now = x.len();
             let next: f64 =
                 self.lags.iter().zip(&self.coefficients).map(|(lag, c)| x[now - lag] * c).sum();
-            let next = next.clamp(-self.most, self.most);
+            let next = next.clamp(-self.max_abs, self.max_abs);
             x.push(next);
             z.push(z[z.len() - self.season] + self.spread * next);
         }
-        z.split_off(known.len())
+        z.split_off(recent.len())
     }
 }

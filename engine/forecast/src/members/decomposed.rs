@@ -3,8 +3,8 @@
 //! seasonal-trend decomposition procedure based on loess", 1990.
 
 use super::lags;
-use crate::linear::{Design, Prior};
-use crate::member::{Member, Past};
+use crate::linear::{DesignMatrix, Prior};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::{mean, median};
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 const RIDGE: f64 = 3.0;
 
 /// Forecasts of the remainder are clamped to this multiple of its largest past magnitude.
-const MOST: f64 = 1.2;
+const MAX_REMAINDER_RATIO: f64 = 1.2;
 
 /// The fitted shape and autoregression.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -22,7 +22,8 @@ pub(crate) struct Decomposed {
     shape: Vec<f64>,
     lags: Vec<usize>,
     coefficients: Vec<f64>,
-    most: f64,
+    #[serde(rename = "most")]
+    max_abs: f64,
 }
 
 /// Returns the index of the first average and the centred moving average over `season` steps. For
@@ -46,7 +47,7 @@ pub(crate) fn moving_average(z: &[f64], season: usize) -> (usize, Vec<f64>) {
 impl Decomposed {
     /// Returns the median deviation from the moving average at each position of the long season,
     /// centred on 0.
-    fn shape(past: &Past<'_>) -> Vec<f64> {
+    fn shape(past: &Observations<'_>) -> Vec<f64> {
         let long = past.seasons.long;
         let (first, averages) = moving_average(past.z, long);
         let mut steps = vec![Vec::new(); long];
@@ -60,10 +61,10 @@ impl Decomposed {
     }
 
     /// Returns the remainder from index `from` on, and the level that was subtracted.
-    fn rest(shape: &[f64], past: &Past<'_>, from: usize) -> (Vec<f64>, f64) {
+    fn remainder(shape: &[f64], past: &Observations<'_>, from: usize) -> (Vec<f64>, f64) {
         let level = median(past.last(past.seasons.long).iter().copied());
-        let of = |at: usize| past.z[at] - shape[past.long(at)] - level;
-        ((from..past.z.len()).map(of).collect(), level)
+        let remainder_at = |at: usize| past.z[at] - shape[past.long(at)] - level;
+        ((from..past.z.len()).map(remainder_at).collect(), level)
     }
 }
 
@@ -71,40 +72,40 @@ impl Member for Decomposed {
     const NAME: &'static str = "decomposed";
     const SUMMARY: &'static str = "median shape of the week and an autoregression of the rest";
 
-    fn needs(seasons: Seasons) -> usize {
+    fn min_len(seasons: Seasons) -> usize {
         2 * seasons.long + seasons.short
     }
 
-    fn fit(past: &Past<'_>) -> Option<Self> {
+    fn fit(past: &Observations<'_>) -> Option<Self> {
         let Seasons { short, long } = past.seasons;
         let shape = Self::shape(past);
-        let (x, _) = Self::rest(&shape, past, 0);
+        let (x, _) = Self::remainder(&shape, past, 0);
         let variance = x.iter().map(|x| x * x).sum::<f64>() / x.len() as f64;
         if variance <= 0.0 {
             return None;
         }
         let lags = lags([1, 2, short, short + 1, 2 * short, long], x.len());
         let longest = *lags.last()?;
-        let mut design = Design::new(lags.len(), x.len() - longest);
+        let mut design = DesignMatrix::new(lags.len(), x.len() - longest);
         for at in longest..x.len() {
             design.push(lags.iter().map(|lag| x[at - lag]), x[at]);
         }
         let priors = vec![Prior { strength: RIDGE * variance, mean: 0.0 }; lags.len()];
         let coefficients = design.solve(&priors, &[])?;
-        let most = MOST * x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
-        Some(Self { shape, lags, coefficients, most })
+        let max_abs = MAX_REMAINDER_RATIO * x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
+        Some(Self { shape, lags, coefficients, max_abs })
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let longest = self.lags.last().copied().unwrap_or(0);
         let from = past.z.len().saturating_sub(longest);
-        let (mut x, level) = Self::rest(&self.shape, past, from);
+        let (mut x, level) = Self::remainder(&self.shape, past, from);
         let known = x.len();
         for _ in 0..horizon {
             let now = x.len();
             let next: f64 =
                 self.lags.iter().zip(&self.coefficients).map(|(lag, c)| x[now - lag] * c).sum();
-            x.push(next.clamp(-self.most, self.most));
+            x.push(next.clamp(-self.max_abs, self.max_abs));
         }
         let added =
             |(step, x): (usize, &f64)| level + self.shape[past.long(past.z.len() + step)] + x;

@@ -1,7 +1,7 @@
 //! Baseline that predicts the last week's median for every step. It is hard to beat when arrivals
 //! are mostly noise.
 
-use crate::member::{Member, Past};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::median;
 use serde::{Deserialize, Serialize};
@@ -14,15 +14,15 @@ impl Member for Flat {
     const NAME: &'static str = "flat";
     const SUMMARY: &'static str = "the median of the last week; a floor";
 
-    fn needs(_: Seasons) -> usize {
+    fn min_len(_: Seasons) -> usize {
         1
     }
 
-    fn fit(_: &Past<'_>) -> Option<Self> {
+    fn fit(_: &Observations<'_>) -> Option<Self> {
         Some(Self)
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         vec![median(past.last(past.seasons.long).iter().copied()); horizon]
     }
 }

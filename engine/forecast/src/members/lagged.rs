@@ -6,10 +6,10 @@
 //! double seasonal exponential smoothing", JORS 2003.
 
 use super::{lags, range};
-use crate::linear::{Design, Prior};
-use crate::member::{Member, Past};
+use crate::linear::{DesignMatrix, Prior};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
-use crate::stats::{deviation, median};
+use crate::stats::{median, std_dev};
 use serde::{Deserialize, Serialize};
 use std::f64::consts::TAU;
 
@@ -23,7 +23,7 @@ const RIDGE_INTERCEPT: f64 = 1e-3;
 const HOURS: usize = 24;
 
 /// Number of Fourier harmonics of the long season.
-const WAVES: usize = 2;
+const HARMONICS: usize = 2;
 
 /// The fitted regression.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -39,13 +39,13 @@ pub(crate) struct Lagged {
 }
 
 impl Lagged {
-    fn hour(past: &Past<'_>, hours: usize, at: usize) -> usize {
+    fn hour(past: &Observations<'_>, hours: usize, at: usize) -> usize {
         past.short(at) * hours / past.seasons.short
     }
 
-    fn waves(past: &Past<'_>, at: usize) -> impl Iterator<Item = f64> {
+    fn harmonics(past: &Observations<'_>, at: usize) -> impl Iterator<Item = f64> {
         let turn = TAU * past.long(at) as f64 / past.seasons.long as f64;
-        (1..=WAVES).flat_map(move |k| {
+        (1..=HARMONICS).flat_map(move |k| {
             let angle = turn * k as f64;
             [angle.sin(), angle.cos()]
         })
@@ -79,57 +79,58 @@ impl Member for Lagged {
     const SUMMARY: &'static str =
         "regression on the last hours, days and week, shrunk to a seasonal prior";
 
-    fn needs(seasons: Seasons) -> usize {
+    fn min_len(seasons: Seasons) -> usize {
         4 * seasons.short
     }
 
-    fn fit(past: &Past<'_>) -> Option<Self> {
+    fn fit(past: &Observations<'_>) -> Option<Self> {
         let Seasons { short, long } = past.seasons;
-        let (centre, spread) = (median(past.z.iter().copied()), deviation(past.z));
+        let (centre, spread) = (median(past.z.iter().copied()), std_dev(past.z));
         if spread <= 0.0 {
             return None;
         }
         let x: Vec<f64> = past.z.iter().map(|z| (z - centre) / spread).collect();
-        let wanted = [1, 2, 3, short - 1, short, short + 1, 2 * short, 3 * short];
-        let wanted = wanted.into_iter().chain([long - short, long - 1, long, long + 1]);
-        let lags = lags(wanted, x.len());
+        let candidates = [1, 2, 3, short - 1, short, short + 1, 2 * short, 3 * short];
+        let candidates = candidates.into_iter().chain([long - short, long - 1, long, long + 1]);
+        let lags = lags(candidates, x.len());
         let longest = *lags.last()?;
         let hours = short.min(HOURS);
-        let columns = lags.len() + 2 * WAVES + 1 + hours;
-        let mut design = Design::new(columns, x.len() - longest);
+        let columns = lags.len() + 2 * HARMONICS + 1 + hours;
+        let mut design = DesignMatrix::new(columns, x.len() - longest);
         for at in longest..x.len() {
             let hour = Self::hour(past, hours, at);
             let before = lags.iter().map(|lag| x[at - lag]);
             let indicators = (0..hours).map(|h| f64::from(u8::from(h == hour)));
-            let row = before.chain(Self::waves(past, at)).chain([1.0]).chain(indicators);
+            let row = before.chain(Self::harmonics(past, at)).chain([1.0]).chain(indicators);
             design.push(row, x[at]);
         }
         let mut priors = vec![Prior { strength: RIDGE, mean: 0.0 }; columns];
         for (column, lag) in priors.iter_mut().zip(&lags) {
             column.mean = prior(*lag, past.seasons, &lags);
         }
-        priors[lags.len() + 2 * WAVES].strength = RIDGE_INTERCEPT;
+        priors[lags.len() + 2 * HARMONICS].strength = RIDGE_INTERCEPT;
         let coefficients = design.solve(&priors, &[])?;
         let (low, high) = range(&x);
         Some(Self { centre, spread, lags, hours, coefficients, low, high })
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let longest = self.lags.last().copied().unwrap_or(0);
-        let known = past.last(longest);
-        let mut x: Vec<f64> = known.iter().map(|z| (z - self.centre) / self.spread).collect();
+        let recent = past.last(longest);
+        let mut x: Vec<f64> = recent.iter().map(|z| (z - self.centre) / self.spread).collect();
         x.reserve(horizon);
-        let (of_lags, rest) = self.coefficients.split_at(self.lags.len());
-        let (of_waves, rest) = rest.split_at(2 * WAVES);
+        let (lag_weights, rest) = self.coefficients.split_at(self.lags.len());
+        let (harmonic_weights, rest) = rest.split_at(2 * HARMONICS);
         for step in 0..horizon {
             let at = past.z.len() + step;
             let now = x.len();
             let hour = Self::hour(past, self.hours, at);
-            let waves: f64 = Self::waves(past, at).zip(of_waves).map(|(w, c)| w * c).sum();
-            let before: f64 = self.lags.iter().zip(of_lags).map(|(l, c)| x[now - l] * c).sum();
+            let waves: f64 =
+                Self::harmonics(past, at).zip(harmonic_weights).map(|(w, c)| w * c).sum();
+            let before: f64 = self.lags.iter().zip(lag_weights).map(|(l, c)| x[now - l] * c).sum();
             let next = before + waves + rest[0] + rest[1 + hour];
             x.push(next.clamp(self.low, self.high));
         }
-        x[known.len()..].iter().map(|x| self.centre + self.spread * x).collect()
+        x[recent.len()..].iter().map(|x| self.centre + self.spread * x).collect()
     }
 }

@@ -5,7 +5,7 @@
 //! month hurts accuracy. The profile is shrunk by the fraction of its variance that is estimation
 //! error, following James and Stein, "Estimation with quadratic loss", 1961.
 
-use crate::member::{Member, Past};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::{MAD_TO_SD, absolute_deviation, mean, median, weighted_quantiles};
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,7 @@ pub(crate) struct Profile {
 }
 
 impl Profile {
-    fn level(&self, past: &Past<'_>) -> f64 {
+    fn level(&self, past: &Observations<'_>) -> f64 {
         let short = past.seasons.short;
         let recent = past.last(WEEKS * past.seasons.long);
         let from = past.z.len() - recent.len();
@@ -50,11 +50,11 @@ impl Member for Profile {
     const NAME: &'static str = "profile";
     const SUMMARY: &'static str = "recent level and the shrunk shape of the day, for counts";
 
-    fn needs(seasons: Seasons) -> usize {
+    fn min_len(seasons: Seasons) -> usize {
         2 * seasons.short
     }
 
-    fn fit(past: &Past<'_>) -> Option<Self> {
+    fn fit(past: &Observations<'_>) -> Option<Self> {
         let short = past.seasons.short;
         let recent = past.last(WEEKS * past.seasons.long);
         let days = recent.len() / short;
@@ -76,12 +76,12 @@ impl Member for Profile {
         };
         let noise = mean(&hours.iter().zip(&raw).map(error).collect::<Vec<f64>>());
         let signal = mean(&shape.iter().map(|s| s * s).collect::<Vec<f64>>());
-        let kept = if signal > 0.0 { (1.0 - SHRINKAGE * noise / signal).max(0.0) } else { 0.0 };
-        shape.iter_mut().for_each(|s| *s *= kept);
+        let retained = if signal > 0.0 { (1.0 - SHRINKAGE * noise / signal).max(0.0) } else { 0.0 };
+        shape.iter_mut().for_each(|s| *s *= retained);
         Some(Self { shape })
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let level = self.level(past);
         let end = past.z.len();
         (end..end + horizon).map(|at| level + self.shape[past.short(at)]).collect()

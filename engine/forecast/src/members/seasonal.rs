@@ -1,6 +1,6 @@
 //! Seasonal naive baseline: repeats the value from the same hour of the previous day.
 
-use crate::member::{Member, Past};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use serde::{Deserialize, Serialize};
 
@@ -12,15 +12,15 @@ impl Member for Seasonal {
     const NAME: &'static str = "seasonal";
     const SUMMARY: &'static str = "the day before, once more; a floor";
 
-    fn needs(seasons: Seasons) -> usize {
+    fn min_len(seasons: Seasons) -> usize {
         seasons.short
     }
 
-    fn fit(_: &Past<'_>) -> Option<Self> {
+    fn fit(_: &Observations<'_>) -> Option<Self> {
         Some(Self)
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let last = past.last(past.seasons.short);
         last.iter().copied().cycle().take(horizon).collect()
     }

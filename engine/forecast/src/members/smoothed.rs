@@ -6,7 +6,7 @@
 //! accurate than using the best one (Hyndman and Athanasopoulos, "Forecasting: principles and
 //! practice", 13.4).
 
-use crate::member::{Member, Past};
+use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::mean;
 use serde::{Deserialize, Serialize};
@@ -27,7 +27,7 @@ const SETS: usize = LEVEL.len() * SHORT.len() * LONG.len();
 const BEST: usize = 8;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct Set {
+struct Params {
     level: f64,
     short: f64,
     long: f64,
@@ -37,7 +37,7 @@ struct Set {
 /// The selected parameter sets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Smoothed {
-    sets: [Set; BEST],
+    sets: [Params; BEST],
 }
 
 /// The states of `N` parameter sets, laid out so that one pass over the values updates them all.
@@ -52,7 +52,7 @@ struct States<const N: usize> {
 
 impl<const N: usize> States<N> {
     /// Initializes the states from up to the first two long seasons.
-    fn start(past: &Past<'_>) -> Self {
+    fn start(past: &Observations<'_>) -> Self {
         let Seasons { short, long } = past.seasons;
         let first = &past.z[..past.z.len().min(2 * long)];
         let centre = mean(first);
@@ -109,11 +109,11 @@ impl Member for Smoothed {
     const NAME: &'static str = "smoothed";
     const SUMMARY: &'static str = "double seasonal exponential smoothing, mean of eight";
 
-    fn needs(seasons: Seasons) -> usize {
+    fn min_len(seasons: Seasons) -> usize {
         2 * seasons.long + seasons.short
     }
 
-    fn fit(past: &Past<'_>) -> Option<Self> {
+    fn fit(past: &Observations<'_>) -> Option<Self> {
         let long = past.seasons.long;
         let burn_in = if past.z.len() < 3 * long { long } else { 2 * long };
         let gains = grid();
@@ -130,24 +130,24 @@ impl Member for Smoothed {
                 }
             }
         }
-        let mut tried: Vec<(f64, Set)> = Vec::with_capacity(SETS * CARRY.len());
+        let mut candidates: Vec<(f64, Params)> = Vec::with_capacity(SETS * CARRY.len());
         for (carry, losses) in CARRY.iter().zip(&losses) {
-            let set = |i: usize| Set {
+            let set = |i: usize| Params {
                 level: gains[0][i],
                 short: gains[1][i],
                 long: gains[2][i],
                 carry: *carry,
             };
-            tried.extend((0..SETS).map(|i| (losses[i], set(i))));
+            candidates.extend((0..SETS).map(|i| (losses[i], set(i))));
         }
         // The sort is stable, so ties resolve deterministically in grid order.
-        tried.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let mut sets = [Set::default(); BEST];
-        sets.iter_mut().zip(&tried).for_each(|(set, (_, best))| *set = *best);
+        candidates.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let mut sets = [Params::default(); BEST];
+        sets.iter_mut().zip(&candidates).for_each(|(set, (_, best))| *set = *best);
         Some(Self { sets })
     }
 
-    fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64> {
+    fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let gains =
             [self.sets.map(|s| s.level), self.sets.map(|s| s.short), self.sets.map(|s| s.long)];
         let mut states = States::<BEST>::start(past);

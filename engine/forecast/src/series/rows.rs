@@ -1,15 +1,15 @@
 //! Builds a series from `(time, value)` rows. Irregularities are handled by policy and counted.
 
 use super::{Error, Grid, Series, check};
-use crate::limits::{ROWS, STEPS};
+use crate::limits::{MAX_ROWS, MAX_STEPS};
 use crate::stats::mean;
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use threat::Timestamp;
 
 /// The policy for steps without a row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Gaps {
+pub enum GapPolicy {
     /// Uses 0. Suitable for event counts from a source that was up.
     #[default]
     Zero,
@@ -21,7 +21,7 @@ pub enum Gaps {
 
 /// The policy for multiple rows in one step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Duplicates {
+pub enum DuplicatePolicy {
     /// Adds the values.
     #[default]
     Sum,
@@ -35,7 +35,7 @@ pub enum Duplicates {
 
 /// The policy for negative values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Negatives {
+pub enum NegativePolicy {
     /// Accepts the value.
     Keep,
     /// Replaces the value with 0.
@@ -47,7 +47,7 @@ pub enum Negatives {
 
 /// The policy for NaN values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum NotANumber {
+pub enum NanPolicy {
     /// Treats the step as unobserved regardless of the gap policy. See [`GapPolicy::Unknown`].
     Missing,
     /// Returns an error.
@@ -58,16 +58,16 @@ pub enum NotANumber {
 /// The policies for irregular rows. The default suits event counts. Infinite values are always
 /// rejected, and row order never matters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Treatment {
-    pub gaps: Gaps,
-    pub duplicates: Duplicates,
-    pub negatives: Negatives,
-    pub not_a_number: NotANumber,
+pub struct RowPolicy {
+    pub gaps: GapPolicy,
+    pub duplicates: DuplicatePolicy,
+    pub negatives: NegativePolicy,
+    pub not_a_number: NanPolicy,
 }
 
 /// The number of irregularities of each kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Treated {
+pub struct RowStats {
     /// Steps without a row, between the first and the last one.
     pub gaps: usize,
     /// Rows after the first in their step.
@@ -87,50 +87,51 @@ impl Series {
     pub fn from_rows(
         grid: Grid,
         rows: &[(Timestamp, f64)],
-        treatment: Treatment,
-    ) -> Result<(Self, Treated), Error> {
-        if rows.len() > ROWS {
-            return Err(Error::TooMany { what: "rows", found: rows.len(), most: ROWS });
+        policy: RowPolicy,
+    ) -> Result<(Self, RowStats), Error> {
+        if rows.len() > MAX_ROWS {
+            return Err(Error::TooMany { unit: "rows", found: rows.len(), max: MAX_ROWS });
         }
-        let mut treated = Treated::default();
-        let mut kept: Vec<(i64, f64, usize)> = Vec::with_capacity(rows.len());
+        let mut stats = RowStats::default();
+        let mut accepted: Vec<(i64, f64, usize)> = Vec::with_capacity(rows.len());
         let mut unobserved = BTreeSet::new();
         for (row, (time, value)) in rows.iter().enumerate() {
             let step = grid.step_of(*time);
-            match accept(row, *value, treatment, &mut treated)? {
-                Some(value) => kept.push((step, value, row)),
+            match accept(row, *value, policy, &mut stats)? {
+                Some(value) => accepted.push((step, value, row)),
                 None => {
                     unobserved.insert(step);
                 }
             }
         }
         // Sort by value within a step, so that the floating-point sum is independent of row order.
-        kept.sort_unstable_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2)));
-        let (Some(first), Some(last)) = (kept.first(), kept.last()) else {
+        accepted
+            .sort_unstable_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2)));
+        let (Some(first), Some(last)) = (accepted.first(), accepted.last()) else {
             return Err(Error::Empty);
         };
         let (first, steps) = (first.0, last.0.abs_diff(first.0).saturating_add(1));
-        if steps > STEPS as u64 {
+        if steps > MAX_STEPS as u64 {
             let found = usize::try_from(steps).unwrap_or(usize::MAX);
-            return Err(Error::TooMany { what: "steps", found, most: STEPS });
+            return Err(Error::TooMany { unit: "steps", found, max: MAX_STEPS });
         }
         let mut values = vec![None; steps as usize];
-        for same in kept.chunk_by(|a, b| a.0 == b.0) {
-            treated.duplicates += same.len() - 1;
-            let value = join(same, treatment.duplicates)?;
-            check(same[0].2, value)?;
-            values[same[0].0.abs_diff(first) as usize] = Some(value);
+        for group in accepted.chunk_by(|a, b| a.0 == b.0) {
+            stats.duplicates += group.len() - 1;
+            let value = join(group, policy.duplicates)?;
+            check(group[0].2, value)?;
+            values[group[0].0.abs_diff(first) as usize] = Some(value);
         }
-        treated.gaps = values.iter().filter(|v| v.is_none()).count();
-        if treatment.gaps == Gaps::Zero {
+        stats.gaps = values.iter().filter(|v| v.is_none()).count();
+        if policy.gaps == GapPolicy::Zero {
             for (step, value) in (first..).zip(&mut values) {
                 if !unobserved.contains(&step) {
                     value.get_or_insert(0.0);
                 }
             }
         }
-        let (values, filled) = fill(&values, grid.seasons().short);
-        Ok((Self { grid, first, values, filled }, treated))
+        let (values, filled) = impute(&values, grid.seasons().short);
+        Ok((Self { grid, first, values, filled }, stats))
     }
 }
 
@@ -138,37 +139,37 @@ impl Series {
 fn accept(
     row: usize,
     value: f64,
-    treatment: Treatment,
-    treated: &mut Treated,
+    policy: RowPolicy,
+    stats: &mut RowStats,
 ) -> Result<Option<f64>, Error> {
-    if value.is_nan() && treatment.not_a_number == NotANumber::Missing {
-        treated.not_a_number += 1;
+    if value.is_nan() && policy.not_a_number == NanPolicy::Missing {
+        stats.not_a_number += 1;
         return Ok(None);
     }
     check(row, value)?;
     if value >= 0.0 {
         return Ok(Some(value));
     }
-    match treatment.negatives {
-        Negatives::Keep => Ok(Some(value)),
-        Negatives::Zero => {
-            treated.negatives += 1;
+    match policy.negatives {
+        NegativePolicy::Keep => Ok(Some(value)),
+        NegativePolicy::Zero => {
+            stats.negatives += 1;
             Ok(Some(0.0))
         }
-        Negatives::Refuse => Err(Error::Row { row, value, problem: "is negative" }),
+        NegativePolicy::Refuse => Err(Error::Row { row, value, problem: "is negative" }),
     }
 }
 
 /// Merges the rows of one step, which must be sorted by value.
-fn join(same: &[(i64, f64, usize)], duplicates: Duplicates) -> Result<f64, Error> {
-    let sum: f64 = same.iter().map(|r| r.1).sum();
+fn join(group: &[(i64, f64, usize)], duplicates: DuplicatePolicy) -> Result<f64, Error> {
+    let sum: f64 = group.iter().map(|r| r.1).sum();
     match duplicates {
-        Duplicates::Sum => Ok(sum),
-        Duplicates::Mean => Ok(sum / same.len() as f64),
-        Duplicates::Largest => Ok(same[same.len() - 1].1),
-        Duplicates::Refuse if same.len() == 1 => Ok(sum),
-        Duplicates::Refuse => {
-            let later = same.iter().max_by_key(|r| r.2).unwrap_or(&same[0]);
+        DuplicatePolicy::Sum => Ok(sum),
+        DuplicatePolicy::Mean => Ok(sum / group.len() as f64),
+        DuplicatePolicy::Largest => Ok(group[group.len() - 1].1),
+        DuplicatePolicy::Refuse if group.len() == 1 => Ok(sum),
+        DuplicatePolicy::Refuse => {
+            let later = group.iter().max_by_key(|r| r.2).unwrap_or(&group[0]);
             let problem = "is of a step that already has a row";
             Err(Error::Row { row: later.2, value: later.1, problem })
         }
@@ -176,7 +177,7 @@ fn join(same: &[(i64, f64, usize)], duplicates: Duplicates) -> Result<f64, Error
 }
 
 /// Imputes missing values. Returns all values and the indices of the imputed ones.
-fn fill(values: &[Option<f64>], season: usize) -> (Vec<f64>, Vec<usize>) {
+fn impute(values: &[Option<f64>], season: usize) -> (Vec<f64>, Vec<usize>) {
     let nearest = nearest(values);
     let mut filled = Vec::new();
     let all = values.iter().enumerate().map(|(at, value)| {

@@ -1,12 +1,12 @@
 use super::*;
 use crate::{Grid, Series};
-use threat::Timestamp;
+use domain::Timestamp;
 
-fn spread(scale: Scale, range: (f64, f64), size: f64) -> Spread {
+fn spread(scale: Scale, range: (f64, f64), size: f64) -> Residuals {
     let signed = vec![-1.0, 0.0, 1.0, 2.0, 3.0];
     let absolute = sorted(signed.iter().map(|q: &f64| q.abs()));
     let paths = vec![signed.iter().copied().map(Some).collect()];
-    Spread { scale, range, sizes: vec![size], paths, signed, absolute }
+    Residuals { scale, range, sizes: vec![size], paths, signed, absolute }
 }
 
 fn near(a: f64, b: f64) {
@@ -14,7 +14,7 @@ fn near(a: f64, b: f64) {
 }
 
 #[test]
-fn a_bound_is_of_signs_sizes_and_a_normal_law() {
+fn bound_blends_signed_absolute_and_normal_quantiles() {
     // Signed quartiles of 0 and 2 and a median magnitude of 1 give −0.5 and 1.5. A normal
     // distribution with mean magnitude 1 has quartiles at ±0.8453. Each gets half weight, scaled by
     // 2 and centred on 10.
@@ -26,12 +26,12 @@ fn a_bound_is_of_signs_sizes_and_a_normal_law() {
     assert_eq!(spread.interval(9, 10.0, 0.5), (low, high));
     // The 100% interval is finite. With a typical error of 0, the interval is the point.
     assert!(spread.interval(0, 10.0, 1.0).1 < 30.0);
-    let sure = Spread { sizes: vec![0.0], ..spread };
+    let sure = Residuals { sizes: vec![0.0], ..spread };
     assert_eq!(sure.interval(0, 10.0, 1.0), (10.0, 10.0));
 }
 
 #[test]
-fn exceedance_counts_one_residual_more_for_both_sides() {
+fn exceedance_includes_pseudo_residual() {
     // The possible values are 8, 10, 12, 14 and 16. Two exceed 12, by 2 and 4.
     let spread = spread(Scale::Identity, (0.0, 100.0), 2.0);
     assert_eq!(spread.above(0, 10.0, 12.0), (2.5 / 6.0, 6.0 / 5.0));
@@ -39,7 +39,7 @@ fn exceedance_counts_one_residual_more_for_both_sides() {
 }
 
 #[test]
-fn any_of_several_steps_passes_as_often_as_errors_in_a_row_did() {
+fn joint_exceedance_uses_consecutive_residuals() {
     // The path is 8, 10, 12, 14, 16. Two of its four pairs have a first value above 11 or a second
     // above 13: (12, 14) and (14, 16). The single-step lower bound is higher.
     let spread = spread(Scale::Identity, (0.0, 100.0), 2.0);
@@ -54,7 +54,7 @@ fn any_of_several_steps_passes_as_often_as_errors_in_a_row_did() {
 }
 
 #[test]
-fn stretches_with_an_unobserved_step_do_not_count() {
+fn runs_with_unobserved_step_are_ignored() {
     let mut spread = spread(Scale::Identity, (0.0, 100.0), 2.0);
     spread.paths[0][1] = None;
     // The remaining runs are (12, 14) and (14, 16), both above 11.
@@ -62,8 +62,8 @@ fn stretches_with_an_unobserved_step_do_not_count() {
 }
 
 #[test]
-fn without_residuals_the_point_is_all() {
-    let none = Spread {
+fn no_residuals_yields_point_mass() {
+    let none = Residuals {
         signed: Vec::new(),
         paths: Vec::new(),
         ..spread(Scale::Identity, (0.0, 9.0), 1.0)
@@ -73,7 +73,7 @@ fn without_residuals_the_point_is_all() {
 }
 
 #[test]
-fn bounds_stay_within_a_twentieth_beyond_the_range() {
+fn bounds_are_clamped_to_range_plus_margin() {
     // With a typical log error of 10, an unclamped bound would be thousands of times the point.
     let spread = spread(Scale::Log, (1.0, 9.0), 10.0);
     let near = |a: f64, b: f64| assert!((a - b).abs() < 1e-9, "{a} {b}");
@@ -85,7 +85,7 @@ fn bounds_stay_within_a_twentieth_beyond_the_range() {
 }
 
 #[test]
-fn sizes_are_half_of_the_step_and_half_of_all() {
+fn typical_error_blends_step_and_overall() {
     // Per step: (1 + 3) / 2 and 3, smoothed to 2.5. Overall: 7 / 3.
     let rows = [vec![Some(1.0), Some(3.0)], vec![Some(-3.0), None]];
     let found = sizes(&rows.iter().collect::<Vec<_>>(), 2);
@@ -94,14 +94,14 @@ fn sizes_are_half_of_the_step_and_half_of_all() {
 }
 
 #[test]
-fn beyond_what_was_validated_errors_grow_with_the_root_of_steps() {
+fn errors_grow_with_sqrt_beyond_validated_horizon() {
     let values: Vec<f64> = (0..96).map(|v| f64::from(v) - 1.0).collect();
     let series = Series::new(Grid::HOURLY, Timestamp::default(), values.clone()).unwrap();
     let validation = Validation::new(&series, 12);
     // Every forecast is one too low.
     let below = |origin: &usize| (0..12).map(|h| values[origin + h] - 1.0).collect();
     let forecasts: Vec<Vec<f64>> = validation.plan.origins.iter().map(below).collect();
-    let spread = Spread::of(&validation, &forecasts, 48);
+    let spread = Residuals::from_validation(&validation, &forecasts, 48);
     assert_eq!(spread.sizes[..12], [1.0; 12]);
     assert_eq!(spread.sizes[47], 2.0);
     assert_eq!(spread.range, (-1.0, 94.0));

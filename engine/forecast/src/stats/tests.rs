@@ -1,15 +1,15 @@
 use super::*;
 
 #[test]
-fn of_nothing_all_are_zero() {
-    assert_eq!((mean(&[]), deviation(&[]), quantile(&[], 0.5), median([])), (0.0, 0.0, 0.0, 0.0));
+fn empty_input_returns_zero() {
+    assert_eq!((mean(&[]), std_dev(&[]), quantile(&[], 0.5), median([])), (0.0, 0.0, 0.0, 0.0));
     assert_eq!(weighted_quantiles(Vec::new(), &[0.5]), [0.0]);
 }
 
 #[test]
-fn means_and_deviations_are_those_of_a_population() {
+fn mean_and_std_dev_use_population_formulas() {
     let values = [2.0, 4.0, 4.0, 4.0, 5.0, 5.0, 7.0, 9.0];
-    assert_eq!((mean(&values), deviation(&values)), (5.0, 2.0));
+    assert_eq!((mean(&values), std_dev(&values)), (5.0, 2.0));
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn quantiles_are_linear_between_neighbours() {
 }
 
 #[test]
-fn absolute_deviations_leave_one_burst_out() {
+fn absolute_deviation_ignores_outlier() {
     assert_eq!(absolute_deviation(&[1.0, 2.0, 3.0, 4.0, 100.0], 3.0), 1.0);
 }
 
@@ -35,8 +35,9 @@ fn weights_move_quantiles() {
 }
 
 #[test]
-fn a_normal_value_is_above_its_mean_as_tables_say() {
-    let near = |tail: f64, z: f64| assert!((normal_above(tail) - z).abs() < 4.5e-4, "{tail}");
+fn normal_quantiles_match_tables() {
+    let near =
+        |tail: f64, z: f64| assert!((normal_upper_quantile(tail) - z).abs() < 4.5e-4, "{tail}");
     near(0.5, 0.0);
     near(0.158_655, 1.0);
     near(0.1, 1.281_552);
@@ -45,7 +46,7 @@ fn a_normal_value_is_above_its_mean_as_tables_say() {
     // Interval bounds must increase with the level, up to 100%.
     let mut last = -1.0;
     for step in 0..=10_000 {
-        let z = normal_above(0.5 * (1.0 - f64::from(step) / 10_000.0));
+        let z = normal_upper_quantile(0.5 * (1.0 - f64::from(step) / 10_000.0));
         assert!(z.is_finite() && z >= last, "{step}");
         last = z;
     }

@@ -5,7 +5,7 @@
 //! single window over the whole horizon has a precision and recall of 1. Per-step counts are
 //! therefore the deciding metric.
 
-use super::{Rule, merged, steps};
+use super::{WindowRule, merge_runs, steps};
 use crate::forecast::Forecast;
 use crate::series::Series;
 use crate::stats::median;
@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 /// Predicted and actual critical periods, counted over origins. An episode or window is counted
 /// once for each origin whose horizon contains it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tally {
+pub struct WindowTally {
     /// Predicted windows with at least one observed step.
     pub windows: usize,
     /// Predicted windows with a critical step inside them or within the rule's gap.
@@ -24,7 +24,8 @@ pub struct Tally {
     /// Episodes that overlap a predicted window.
     pub episodes_found: usize,
     /// Observed steps predicted to be critical.
-    pub steps_said: usize,
+    #[serde(rename = "steps_said")]
+    pub steps_predicted: usize,
     /// Steps that were critical.
     pub steps_critical: usize,
     /// Steps correctly predicted to be critical.
@@ -34,7 +35,7 @@ pub struct Tally {
 }
 
 /// Returns `part / all`, or `None` if `all` is 0.
-fn share(part: usize, all: usize) -> Option<f64> {
+fn ratio(part: usize, all: usize) -> Option<f64> {
     (all > 0).then(|| part as f64 / all as f64)
 }
 
@@ -44,16 +45,16 @@ fn harmonic(precision: Option<f64>, recall: Option<f64>) -> Option<f64> {
     Some(if p + r > 0.0 { 2.0 * p * r / (p + r) } else { 0.0 })
 }
 
-impl Tally {
+impl WindowTally {
     /// Counts one origin, given the predicted steps, the actual outcomes (`None` if unobserved) and
     /// the rule's gap.
-    pub fn of(said: &[bool], came: &[Option<bool>], gap: usize) -> Self {
-        let critical: Vec<bool> = came.iter().map(|c| *c == Some(true)).collect();
-        let observed = |step: &usize| came.get(*step).is_some_and(Option::is_some);
+    pub fn from_origin(predicted: &[bool], outcomes: &[Option<bool>], gap: usize) -> Self {
+        let critical: Vec<bool> = outcomes.iter().map(|c| *c == Some(true)).collect();
+        let observed = |step: &usize| outcomes.get(*step).is_some_and(Option::is_some);
         let any_critical = |first: usize, last: usize| {
             critical.iter().take(last + 1).skip(first).any(|critical| *critical)
         };
-        let windows = merged(said, gap);
+        let windows = merge_runs(predicted, gap);
         let mut tally = Self::default();
         for (first, last) in windows.iter().copied() {
             if (first..=last).any(|step| observed(&step)) {
@@ -62,7 +63,7 @@ impl Tally {
                 tally.windows_right += usize::from(right);
             }
         }
-        for (first, last) in merged(&critical, gap) {
+        for (first, last) in merge_runs(&critical, gap) {
             tally.episodes += 1;
             let covered = |step: &usize| windows.iter().any(|w| (w.0..=w.1).contains(step));
             if let Some(step) = (first..=last).find(covered) {
@@ -70,10 +71,10 @@ impl Tally {
                 tally.leads.push(step);
             }
         }
-        for step in (0..said.len()).filter(observed) {
-            tally.steps_said += usize::from(said[step]);
+        for step in (0..predicted.len()).filter(observed) {
+            tally.steps_predicted += usize::from(predicted[step]);
             tally.steps_critical += usize::from(critical[step]);
-            tally.steps_right += usize::from(said[step] && critical[step]);
+            tally.steps_right += usize::from(predicted[step] && critical[step]);
         }
         tally
     }
@@ -84,7 +85,7 @@ impl Tally {
         self.windows_right += other.windows_right;
         self.episodes += other.episodes;
         self.episodes_found += other.episodes_found;
-        self.steps_said += other.steps_said;
+        self.steps_predicted += other.steps_predicted;
         self.steps_critical += other.steps_critical;
         self.steps_right += other.steps_right;
         self.leads.extend(&other.leads);
@@ -92,12 +93,12 @@ impl Tally {
 
     /// Returns the fraction of predicted windows that were correct.
     pub fn precision(&self) -> Option<f64> {
-        share(self.windows_right, self.windows)
+        ratio(self.windows_right, self.windows)
     }
 
     /// Returns the fraction of episodes that were detected.
     pub fn recall(&self) -> Option<f64> {
-        share(self.episodes_found, self.episodes)
+        ratio(self.episodes_found, self.episodes)
     }
 
     /// Returns the window F1 score, which is 0 if there were episodes but no predictions.
@@ -107,18 +108,18 @@ impl Tally {
 
     /// Returns the fraction of predicted steps that were critical.
     pub fn step_precision(&self) -> Option<f64> {
-        share(self.steps_right, self.steps_said)
+        ratio(self.steps_right, self.steps_predicted)
     }
 
     /// Returns the fraction of critical steps that were predicted.
     pub fn step_recall(&self) -> Option<f64> {
-        share(self.steps_right, self.steps_critical)
+        ratio(self.steps_right, self.steps_critical)
     }
 
     /// Returns the per-step F1 score, which is 0 if there were critical steps but no predictions.
     pub fn step_f1(&self) -> Option<f64> {
-        let none_said = (self.steps_critical > 0).then_some(0.0);
-        harmonic(self.step_precision().or(none_said), self.step_recall())
+        let no_predictions = (self.steps_critical > 0).then_some(0.0);
+        harmonic(self.step_precision().or(no_predictions), self.step_recall())
     }
 
     /// Returns the median of [`WindowTally::leads`] in steps, or `None` if no episode was detected.
@@ -129,26 +130,31 @@ impl Tally {
 
 /// The tallies of a forecaster and of the naive baseline.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Scores {
-    pub forecast: Tally,
+pub struct WindowScores {
+    pub forecast: WindowTally,
     /// The baseline that repeats the previous long season.
-    pub last_season: Tally,
+    pub last_season: WindowTally,
 }
 
-impl Scores {
+impl WindowScores {
     /// Scores one origin, given the forecast that follows `history` and the actual values (`None`
     /// if unobserved).
-    pub fn of(forecast: &Forecast, known: &Series, actual: &[Option<f64>], rule: &Rule) -> Self {
-        let thresholds = rule.threshold.by_step(known, forecast.mean.len());
-        let came: Vec<Option<bool>> = thresholds
+    pub fn from_origin(
+        forecast: &Forecast,
+        history: &Series,
+        actual: &[Option<f64>],
+        rule: &WindowRule,
+    ) -> Self {
+        let thresholds = rule.threshold.by_step(history, forecast.mean.len());
+        let outcomes: Vec<Option<bool>> = thresholds
             .iter()
             .enumerate()
             .map(|(step, threshold)| Some(actual.get(step).copied().flatten()? > *threshold))
             .collect();
-        let tally = |said: &[bool]| Tally::of(said, &came, rule.gap);
+        let tally = |predicted: &[bool]| WindowTally::from_origin(predicted, &outcomes, rule.gap);
         Self {
-            forecast: tally(&steps(forecast, known, rule)),
-            last_season: tally(&last_season(known, &thresholds)),
+            forecast: tally(&steps(forecast, history, rule)),
+            last_season: tally(&last_season(history, &thresholds)),
         }
     }
 
@@ -161,12 +167,12 @@ impl Scores {
 
 /// Returns the baseline's prediction for each step after `history`: whether the value one long
 /// season earlier exceeded the threshold. Steps without such a value are not critical.
-pub fn last_season(known: &Series, thresholds: &[f64]) -> Vec<bool> {
-    let long = known.grid().seasons().long;
+pub fn last_season(history: &Series, thresholds: &[f64]) -> Vec<bool> {
+    let long = history.grid().seasons().long;
     let before = |step: usize| {
         // Beyond one season, repeat the last known season.
-        let at = (known.len() + step % long).checked_sub(long)?;
-        known.values().get(at).copied()
+        let at = (history.len() + step % long).checked_sub(long)?;
+        history.values().get(at).copied()
     };
     let passes = |(step, threshold): (usize, &f64)| before(step).is_some_and(|v| v > *threshold);
     thresholds.iter().enumerate().map(passes).collect()

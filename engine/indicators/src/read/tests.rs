@@ -1,72 +1,74 @@
 use super::*;
 
 /// Parses a feed and returns its format, the formatted indicators and the skip counts by reason.
-fn told(file: &str) -> (String, Vec<String>, Vec<(String, u64)>) {
-    let mut taken = Vec::new();
+fn parse_feed(file: &str) -> (String, Vec<String>, Vec<(String, u64)>) {
+    let mut accepted = Vec::new();
     let account = read(file.as_bytes(), &mut |indicator: Indicator| {
-        let Says { text, confidence, until, .. } = indicator.says;
+        let IndicatorMetadata { text, confidence, until, .. } = indicator.metadata;
         let confidence = confidence.map_or(String::new(), |c| format!(" {c}%"));
         let until = until.map_or(String::new(), |u| format!(" until {}", u.micros() / 1_000_000));
-        let told = format!("{} {text}{confidence}{until}", indicator.value);
-        taken.push(told.replace("  ", " ").trim().to_owned());
+        let line = format!("{} {text}{confidence}{until}", indicator.value);
+        accepted.push(line.replace("  ", " ").trim().to_owned());
     })
     .unwrap();
-    assert_eq!(account.total(), taken.len() as u64);
-    let left = account.left_out.into_iter().map(|(why, left)| (why, left.count)).collect();
-    (account.format, taken, left)
+    assert_eq!(account.total(), accepted.len() as u64);
+    let skipped =
+        account.skipped.into_iter().map(|(reason, skipped)| (reason, skipped.count)).collect();
+    (account.format, accepted, skipped)
 }
 
 #[test]
-fn plain_lists_have_one_a_line() {
-    let (format, taken, left) = told(
+fn plain_list_yields_one_indicator_per_line() {
+    let (format, accepted, skipped) = parse_feed(
         "\u{feff}# bad\n\n203.0.113.9  # a controller\n203.0.113[.]0/24 ; SB1\n\
          0.0.0.0 ads.example\nhxxp://b.example/x\nwhat is this\n10.0.0.1\n",
     );
     assert_eq!(format, "text");
     assert_eq!(
-        taken,
+        accepted,
         ["203.0.113.9 a controller", "203.0.113.0/24 SB1", "ads.example", "http://b.example/x"]
     );
-    let expected = [(why::UNREADABLE.to_owned(), 1), ("private or reserved addresses".into(), 1)];
-    assert_eq!(left, expected);
+    let expected =
+        [(reason::UNREADABLE.to_owned(), 1), ("private or reserved addresses".into(), 1)];
+    assert_eq!(skipped, expected);
 }
 
 #[test]
-fn tables_are_read_by_the_column_that_has_them() {
+fn table_indicator_column_is_detected() {
     // URLhaus style: the header is in a comment, and each row links to a detail page.
-    let (format, taken, _) = told(
+    let (format, accepted, _) = parse_feed(
         "# list of URLs\n# id,dateadded,url,url_status,threat,urlhaus_link\n\
          1,2026-01-01,\"http://b.example/x,y\",\"online\",\"mirai\",\"https://o.example/1/\"\n\
          2,2026-01-01,\"http://c.example/z\",\"online\",\"mirai\",\"https://o.example/2/\"\n",
     );
     assert_eq!(format, "table");
-    assert_eq!(taken, ["http://b.example/x,y mirai", "http://c.example/z mirai"]);
+    assert_eq!(accepted, ["http://b.example/x,y mirai", "http://c.example/z mirai"]);
 
-    let (_, taken, left) = told(
+    let (_, accepted, skipped) = parse_feed(
         "\"first_seen\", \"ioc_value\", \"ioc_type\", \"confidence_level\", \"valid_until\"\n\
          \"2026-01-01\", \"203.0.113.9:443\", \"ip:port\", \"75\", \"1970-01-02\"\n\
          \"2026-01-01\", \"?\", \"domain\", \"75\", \"\"\n",
     );
-    assert_eq!(taken, ["203.0.113.9 75% until 86400"]);
-    assert_eq!(left, [(why::UNREADABLE.to_owned(), 1)]);
+    assert_eq!(accepted, ["203.0.113.9 75% until 86400"]);
+    assert_eq!(skipped, [(reason::UNREADABLE.to_owned(), 1)]);
 
-    let (_, taken, left) = told(
+    let (_, accepted, skipped) = parse_feed(
         "uuid;type;value;comment;to_ids\n1;domain;a.example;first;1\n2;domain;b.example;second;0\n",
     );
-    assert_eq!(taken, ["a.example first"]);
-    assert_eq!(left, [(why::NOT_FOR_DETECTION.to_owned(), 1)]);
+    assert_eq!(accepted, ["a.example first"]);
+    assert_eq!(skipped, [(reason::NOT_FOR_DETECTION.to_owned(), 1)]);
 
     let md5 = "a".repeat(32);
     let sha256 = "b".repeat(64);
-    let (_, taken, _) = told(&format!(
+    let (_, accepted, _) = parse_feed(&format!(
         "first_seen,sha256_hash,md5_hash,file_name,signature\n\
          2026-01-01,{sha256},{md5},a.exe,Emotet\n"
     ));
-    assert_eq!(taken, [format!("{sha256} Emotet"), format!("{md5} Emotet")]);
+    assert_eq!(accepted, [format!("{sha256} Emotet"), format!("{md5} Emotet")]);
 }
 
 #[test]
-fn bundles_of_stix_are_read() {
+fn stix_bundle_is_parsed() {
     let indicator = |id: &str, pattern: &str, more: &str| {
         let about = r#""type":"indicator","pattern_type":"stix""#;
         format!(r#"{{{about},"id":"{id}","pattern":"{pattern}"{more}}}"#)
@@ -82,14 +84,14 @@ fn bundles_of_stix_are_read() {
         indicator("i3", "[mutex:name = 'x']", ""),
     ];
     let bundle = format!(r#"{{"type":"bundle","objects":[{}]}}"#, objects.join(","));
-    let (format, taken, left) = told(&bundle);
+    let (format, accepted, skipped) = parse_feed(&bundle);
     assert_eq!(format, "STIX");
-    assert_eq!(taken, ["203.0.113.9 C2 80% until 86400"]);
-    assert_eq!(left, [(why::PATTERN.to_owned(), 1), (why::WITHDRAWN.to_owned(), 1)]);
+    assert_eq!(accepted, ["203.0.113.9 C2 80% until 86400"]);
+    assert_eq!(skipped, [(reason::PATTERN.to_owned(), 1), (reason::WITHDRAWN.to_owned(), 1)]);
 }
 
 #[test]
-fn events_of_misp_are_read() {
+fn misp_event_is_parsed() {
     let event = r#"{"Event":{"info":"campaign","Attribute":[
         {"type":"ip-dst|port","value":"203.0.113.9|443","to_ids":true,"comment":"C2"},
         {"type":"ip-dst","value":"203.0.113.10","to_ids":false},
@@ -97,25 +99,28 @@ fn events_of_misp_are_read() {
       "Object":[{"name":"file","Attribute":[
         {"type":"filename|md5","to_ids":"1",
          "value":"a.exe|aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"}]}]}}"#;
-    let (format, taken, left) = told(event);
+    let (format, accepted, skipped) = parse_feed(event);
     assert_eq!(format, "MISP");
     let hash = format!("{} campaign", "a".repeat(32));
-    assert_eq!(taken, ["203.0.113.9 campaign: C2".to_owned(), hash]);
-    assert_eq!(left, [(why::NOT_FOR_DETECTION.to_owned(), 1), (why::OTHER_TYPE.to_owned(), 1)]);
-    let answers = [
+    assert_eq!(accepted, ["203.0.113.9 campaign: C2".to_owned(), hash]);
+    assert_eq!(
+        skipped,
+        [(reason::NOT_FOR_DETECTION.to_owned(), 1), (reason::OTHER_TYPE.to_owned(), 1)]
+    );
+    let responses = [
         format!(r#"{{"response":[{event}]}}"#),
         format!("[{event}]"),
         r#"{"response":{"Attribute":[{"type":"domain","value":"a.example"}]}}"#.to_owned(),
     ];
-    assert_eq!(answers.map(|answer| told(&answer).1.len()), [2, 2, 1]);
+    assert_eq!(responses.map(|response| parse_feed(&response).1.len()), [2, 2, 1]);
 }
 
 #[test]
-fn a_file_without_any_says_what_it_is() {
+fn feed_without_indicators_returns_error() {
     let fails = |file: &str| read(file.as_bytes(), &mut |_| {}).unwrap_err().to_string();
     assert!(fails("hello world\nagain").contains("line 1: hello"), "{}", fails("hello world"));
     assert!(fails("{\"a\": 1}").contains("neither a STIX bundle"));
     assert!(fails("{\"a\"").starts_with("not JSON"));
     // An empty list is valid.
-    assert_eq!(told("# nothing today\n").1, Vec::<String>::new());
+    assert_eq!(parse_feed("# nothing today\n").1, Vec::<String>::new());
 }

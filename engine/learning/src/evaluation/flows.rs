@@ -1,52 +1,52 @@
 //! Converts a flow capture to the same feature rows as `detect`, including history and windows.
 
-use super::judge::{Judge, Judged};
+use super::evaluator::{Evaluator, ScoredRow};
 use detection::block::Block;
 use detection::bundle::Bundle;
-use detection::features::{FeatureBatch, Featurizer, Limits, Surroundings};
+use detection::features::{CrossShardState, FeatureBatch, FeatureLimits, Featurizer};
+use domain::{EventBatch, EventClass};
 use std::sync::Arc;
-use threat::{EventBatch, EventClass};
 
 /// The feature extraction state of a single shard that sees the whole capture.
-struct Watcher {
-    surroundings: Surroundings,
+struct Extractor {
+    surroundings: CrossShardState,
     featurizer: Featurizer,
 }
 
-impl Watcher {
+impl Extractor {
     fn new() -> Self {
-        let featurizer = Featurizer::new(Limits::per_shard(1));
-        Self { surroundings: Surroundings::default(), featurizer }
+        let featurizer = Featurizer::new(FeatureLimits::per_shard(1));
+        Self { surroundings: CrossShardState::default(), featurizer }
     }
 
-    fn look(&mut self, batch: &Arc<EventBatch>, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
-        let around = self.surroundings.observe(batch);
+    fn extract(&mut self, batch: &Arc<EventBatch>, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
+        let context = self.surroundings.observe(batch);
         let rows = (0..batch.events.len() as u32).collect();
-        self.featurizer.extract(batch, rows, &around, bundle.cloned())
+        self.featurizer.extract(batch, rows, &context, bundle.cloned())
     }
 }
 
 /// Returns the flows of a capture as one unencoded block, in order, or `None` if there are no
 /// flows.
 pub fn block(batches: &[Arc<EventBatch>]) -> Option<Block> {
-    let mut watcher = Watcher::new();
-    let looked = batches.iter().flat_map(|b| watcher.look(b, None).blocks);
-    let flows = looked.filter(|(class, ..)| *class == EventClass::Flow);
+    let mut extractor = Extractor::new();
+    let blocks = batches.iter().flat_map(|b| extractor.extract(b, None).blocks);
+    let flows = blocks.filter(|(class, ..)| *class == EventClass::Flow);
     Block::concat(&flows.map(|(_, block, _)| block).collect::<Vec<_>>())
 }
 
 /// Scores every event of a capture, in order. Calls `progress` with the number scored so far.
-pub fn judge(
-    judge: &mut Judge,
+pub fn score(
+    evaluator: &mut Evaluator,
     batches: &[Arc<EventBatch>],
-    mut seen: impl FnMut(usize),
-) -> Vec<Judged> {
-    let mut watcher = Watcher::new();
-    let mut judged = Vec::new();
+    mut progress: impl FnMut(usize),
+) -> Vec<ScoredRow> {
+    let mut extractor = Extractor::new();
+    let mut scored = Vec::new();
     for batch in batches {
-        let features = watcher.look(batch, Some(judge.bundle()));
-        judged.extend(judge.batch(&features));
-        seen(judged.len());
+        let features = extractor.extract(batch, Some(evaluator.bundle()));
+        scored.extend(evaluator.score_batch(&features));
+        progress(scored.len());
     }
-    judged
+    scored
 }

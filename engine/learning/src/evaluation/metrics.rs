@@ -4,7 +4,7 @@
 //! Higher scores are more anomalous, and `true` marks an attack. Results depend only on the scores
 //! and the ground truth, not on row order.
 
-use threat::entropy::Rng;
+use domain::entropy::Rng;
 
 /// The false positive rate used by [`RankingMetrics::hits_at_one_percent`].
 pub const ONE_PERCENT: f64 = 0.01;
@@ -20,10 +20,7 @@ pub const CURVE_POINTS: usize = 512;
 pub enum Error {
     /// The scores and the ground truth differ in length.
     #[error("{scores} scores for {rows} rows")]
-    Length {
-        scores: usize,
-        rows: usize,
-    },
+    Length { scores: usize, rows: usize },
     /// The rows are all benign or all attacks.
     #[error("a ranking is measured on benign rows and attacks; the rows are all {0}")]
     OneSided(&'static str),
@@ -31,7 +28,7 @@ pub enum Error {
 
 /// A point on a ROC curve, which classifies rows at or above the threshold `score` as attacks.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Step {
+pub struct RocPoint {
     pub score: f32,
     /// False positive rate.
     pub false_rate: f64,
@@ -43,7 +40,7 @@ pub struct Step {
 
 /// Threshold-independent metrics of a ranking.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Summary {
+pub struct RankingMetrics {
     /// Area under the ROC curve: the probability that an attack outscores a benign row, with ties
     /// counting half.
     pub auc: f64,
@@ -54,22 +51,23 @@ pub struct Summary {
 }
 
 /// A row as `(score, is_attack, weight)`.
-type Weighed = (f32, bool, f64);
+type WeightedRow = (f32, bool, f64);
 
 /// Returns the ROC curve, highest threshold first.
 ///
 /// # Errors
 /// Returns an [`Error`] if the lengths differ or only one class is present.
-pub fn steps(scores: &[f32], attack: &[bool]) -> Result<Vec<Step>, Error> {
+pub fn roc_curve(scores: &[f32], attack: &[bool]) -> Result<Vec<RocPoint>, Error> {
     if scores.len() != attack.len() {
         return Err(Error::Length { scores: scores.len(), rows: attack.len() });
     }
-    let mut rows: Vec<Weighed> = scores.iter().zip(attack).map(|(&s, &a)| (s, a, 1.0)).collect();
+    let mut rows: Vec<WeightedRow> =
+        scores.iter().zip(attack).map(|(&s, &a)| (s, a, 1.0)).collect();
     rows.sort_by(|a, b| b.0.total_cmp(&a.0));
-    sorted_steps(&rows)
+    roc_curve_sorted(&rows)
 }
 
-fn sorted_steps(rows: &[Weighed]) -> Result<Vec<Step>, Error> {
+fn roc_curve_sorted(rows: &[WeightedRow]) -> Result<Vec<RocPoint>, Error> {
     let attacks: f64 = rows.iter().filter(|r| r.1).map(|r| r.2).sum();
     let benign: f64 = rows.iter().filter(|r| !r.1).map(|r| r.2).sum();
     if attacks == 0.0 || benign == 0.0 {
@@ -83,7 +81,7 @@ fn sorted_steps(rows: &[Weighed]) -> Result<Vec<Step>, Error> {
             *(if attack { &mut hits } else { &mut alarms }) += weight;
         }
         if hits + alarms > 0.0 {
-            steps.push(Step {
+            steps.push(RocPoint {
                 score: same[0].0,
                 false_rate: alarms / benign,
                 hit_rate: hits / attacks,
@@ -94,16 +92,16 @@ fn sorted_steps(rows: &[Weighed]) -> Result<Vec<Step>, Error> {
     Ok(steps)
 }
 
-impl Summary {
+impl RankingMetrics {
     /// Computes the metrics from scores and ground truth.
     ///
     /// # Errors
     /// Returns an [`Error`] if the lengths differ or only one class is present.
-    pub fn of(scores: &[f32], attack: &[bool]) -> Result<Self, Error> {
-        Ok(Self::of_steps(&steps(scores, attack)?))
+    pub fn from_scores(scores: &[f32], attack: &[bool]) -> Result<Self, Error> {
+        Ok(Self::from_curve(&roc_curve(scores, attack)?))
     }
 
-    fn of_steps(steps: &[Step]) -> Self {
+    fn from_curve(steps: &[RocPoint]) -> Self {
         let (mut auc, mut precision, mut hits) = (0.0, 0.0, 0.0f64);
         let (mut x, mut y) = (0.0, 0.0);
         for s in steps {
@@ -123,12 +121,16 @@ impl Summary {
 ///
 /// # Errors
 /// Returns an [`Error`] if the lengths differ or only one class is present.
-pub fn interval(scores: &[f32], attack: &[bool], seed: u64) -> Result<(Summary, Summary), Error> {
-    Summary::of(scores, attack)?;
+pub fn bootstrap_interval(
+    scores: &[f32],
+    attack: &[bool],
+    seed: u64,
+) -> Result<(RankingMetrics, RankingMetrics), Error> {
+    RankingMetrics::from_scores(scores, attack)?;
     let mut order: Vec<usize> = (0..scores.len()).collect();
     order.sort_by(|&a, &b| scores[b].total_cmp(&scores[a]).then(a.cmp(&b)));
     let mut rng = Rng::fork(seed, "metrics/bootstrap");
-    let mut drawn: Vec<Summary> = Vec::with_capacity(RESAMPLES);
+    let mut drawn: Vec<RankingMetrics> = Vec::with_capacity(RESAMPLES);
     let mut counts = vec![0.0; scores.len()];
     // A resample lacks one class with probability below 3/4 even in the worst case (one row of
     // each), so this many draws fall short only once in 10^12.
@@ -137,15 +139,16 @@ pub fn interval(scores: &[f32], attack: &[bool], seed: u64) -> Result<(Summary, 
         for _ in 0..scores.len() {
             counts[rng.below(scores.len())] += 1.0;
         }
-        let rows: Vec<Weighed> = order.iter().map(|&r| (scores[r], attack[r], counts[r])).collect();
-        if let Ok(steps) = sorted_steps(&rows) {
-            drawn.push(Summary::of_steps(&steps));
+        let rows: Vec<WeightedRow> =
+            order.iter().map(|&r| (scores[r], attack[r], counts[r])).collect();
+        if let Ok(steps) = roc_curve_sorted(&rows) {
+            drawn.push(RankingMetrics::from_curve(&steps));
         }
         if drawn.len() == RESAMPLES {
             break;
         }
     }
-    let ends = |value: fn(&Summary) -> f64| {
+    let ends = |value: fn(&RankingMetrics) -> f64| {
         let mut all: Vec<f64> = drawn.iter().map(value).collect();
         all.sort_by(f64::total_cmp);
         let at = |q: f64| all.get(((all.len() - 1) as f64 * q).round() as usize).copied();
@@ -153,7 +156,7 @@ pub fn interval(scores: &[f32], attack: &[bool], seed: u64) -> Result<(Summary, 
     };
     let (auc, precision) = (ends(|s| s.auc), ends(|s| s.precision));
     let hits = ends(|s| s.hits_at_one_percent);
-    let end = |auc, precision, hits| Summary { auc, precision, hits_at_one_percent: hits };
+    let end = |auc, precision, hits| RankingMetrics { auc, precision, hits_at_one_percent: hits };
     Ok((end(auc.0, precision.0, hits.0), end(auc.1, precision.1, hits.1)))
 }
 
@@ -170,7 +173,7 @@ pub struct Confusion {
 
 impl Confusion {
     /// Counts verdicts against the ground truth.
-    pub fn of(verdicts: impl IntoIterator<Item = bool>, attack: &[bool]) -> Self {
+    pub fn from_verdicts(verdicts: impl IntoIterator<Item = bool>, attack: &[bool]) -> Self {
         let mut c = Self::default();
         for (verdict, &attack) in verdicts.into_iter().zip(attack) {
             if attack {
@@ -209,18 +212,18 @@ impl Confusion {
 
 /// Downsamples a curve to about [`CURVE_POINTS`] visibly distinct points, always including the
 /// last.
-pub fn thinned(steps: &[Step]) -> Vec<Step> {
-    let far = 2.0 / CURVE_POINTS as f64;
-    let mut kept: Vec<Step> = Vec::new();
+pub fn downsample(steps: &[RocPoint]) -> Vec<RocPoint> {
+    let min_distance = 2.0 / CURVE_POINTS as f64;
+    let mut points: Vec<RocPoint> = Vec::new();
     for (i, &s) in steps.iter().enumerate() {
-        let moved = kept
-            .last()
-            .is_none_or(|k| (s.false_rate - k.false_rate) + (s.hit_rate - k.hit_rate) >= far);
+        let moved = points.last().is_none_or(|k| {
+            (s.false_rate - k.false_rate) + (s.hit_rate - k.hit_rate) >= min_distance
+        });
         if moved || i + 1 == steps.len() {
-            kept.push(s);
+            points.push(s);
         }
     }
-    kept
+    points
 }
 
 #[cfg(test)]
@@ -228,11 +231,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn measures_of_a_small_ranking_are_those_computed_by_hand() {
+    fn small_ranking_matches_manual_calculation() {
         // By score: attack, benign, attack + benign (tied), attack.
         let scores = [4.0, 3.0, 2.0, 2.0, 1.0];
         let attack = [true, false, true, false, true];
-        let s = Summary::of(&scores, &attack).unwrap();
+        let s = RankingMetrics::from_scores(&scores, &attack).unwrap();
         // Pairs: 4 beats both, 2 loses to 3 and ties with 2, and 1 loses to both. That is 2.5 of 6.
         assert!((s.auc - 2.5 / 6.0).abs() < 1e-12);
         // Recall rises by 1/3 at each of the precisions 1/1, 2/4 and 3/5.
@@ -241,32 +244,35 @@ mod tests {
     }
 
     #[test]
-    fn a_perfect_and_a_constant_ranking() {
+    fn perfect_and_constant_rankings_have_known_metrics() {
         let attack: Vec<bool> = (0..400).map(|i| i % 4 == 0).collect();
         let scores: Vec<f32> = attack.iter().map(|&a| f32::from(u8::from(a))).collect();
-        let perfect = Summary::of(&scores, &attack).unwrap();
+        let perfect = RankingMetrics::from_scores(&scores, &attack).unwrap();
         assert_eq!((perfect.auc, perfect.precision, perfect.hits_at_one_percent), (1.0, 1.0, 1.0));
-        let constant = Summary::of(&vec![0.5; 400], &attack).unwrap();
+        let constant = RankingMetrics::from_scores(&vec![0.5; 400], &attack).unwrap();
         assert_eq!((constant.auc, constant.hits_at_one_percent), (0.5, 0.0));
         assert!((constant.precision - 0.25).abs() < 1e-12);
     }
 
     #[test]
-    fn one_side_alone_is_refused() {
-        assert_eq!(Summary::of(&[1.0], &[true]), Err(Error::OneSided("attacks")));
-        assert_eq!(Summary::of(&[1.0], &[]), Err(Error::Length { scores: 1, rows: 0 }));
+    fn single_class_input_is_rejected() {
+        assert_eq!(RankingMetrics::from_scores(&[1.0], &[true]), Err(Error::OneSided("attacks")));
+        assert_eq!(
+            RankingMetrics::from_scores(&[1.0], &[]),
+            Err(Error::Length { scores: 1, rows: 0 })
+        );
     }
 
     #[test]
-    fn an_interval_holds_its_estimate_and_narrows_with_rows() {
+    fn bootstrap_interval_narrows_around_estimate() {
         let mut rng = Rng::new(1);
         let mut width = f64::INFINITY;
         for rows in [200, 20_000] {
             let attack: Vec<bool> = (0..rows).map(|i| i % 5 == 0).collect();
             let scores: Vec<f32> =
                 attack.iter().map(|&a| (rng.normal() + f64::from(u8::from(a))) as f32).collect();
-            let middle = Summary::of(&scores, &attack).unwrap();
-            let (low, high) = interval(&scores, &attack, 7).unwrap();
+            let middle = RankingMetrics::from_scores(&scores, &attack).unwrap();
+            let (low, high) = bootstrap_interval(&scores, &attack, 7).unwrap();
             assert!(low.auc < middle.auc && middle.auc < high.auc);
             assert!(high.auc - low.auc < width / 3.0);
             width = high.auc - low.auc;
@@ -274,10 +280,10 @@ mod tests {
     }
 
     #[test]
-    fn shares_have_wilsons_interval() {
+    fn wilson_interval_matches_reference() {
         let (low, high) = Confusion::wilson(10, 1_000);
         assert!((low - 0.005_44).abs() < 1e-4 && (high - 0.018_3).abs() < 1e-4, "{low} {high}");
-        let c = Confusion::of([true, true, false, false], &[true, false, true, false]);
+        let c = Confusion::from_verdicts([true, true, false, false], &[true, false, true, false]);
         assert_eq!((c.hit_rate(), c.false_rate()), (0.5, 0.5));
     }
 }

@@ -4,19 +4,19 @@
 //! Ground truth is used only by [`metrics`] and, for labelled training tables, by supervised
 //! training. Test data is never used for training or calibration. The CLI handles files and output.
 
+pub mod classifier;
+pub mod evaluator;
+pub mod faithfulness;
 pub mod flows;
-pub mod judge;
-pub mod measured;
 pub mod metrics;
-pub mod naming;
-pub mod reasons;
+pub mod report;
 pub mod sequences;
 pub mod table;
 pub mod units;
 pub mod users;
 
-pub use judge::{Judge, Judged};
-pub use measured::{Evaluation, Measured};
-pub use naming::Namer;
-pub use reasons::{Reasons, reasons};
-pub use table::{Chosen, Layout, Sheet, Use};
+pub use classifier::AttackClassifier;
+pub use evaluator::{Evaluator, ScoredRow};
+pub use faithfulness::{Faithfulness, measure_faithfulness};
+pub use report::{Evaluation, ScorerMetrics};
+pub use table::{ColumnHint, ColumnOverrides, Sheet, TableLayout};

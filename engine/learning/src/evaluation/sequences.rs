@@ -3,15 +3,15 @@
 //!
 //! No other detector reads tokens, so this one decides alone at its own calibrated threshold.
 
-use super::units::{self, Error, Judged};
+use super::units::{self, Error, ScoredUnits};
 use crate::training::hold_out;
 use detection::block::{Block, History, Token};
 use detection::calibration::Budget;
 use detection::schema::Schema;
+use domain::{DetectorKind, EntityId, Timestamp};
 use ndarray::Array2;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::{DetectorKind, EntityId, Timestamp};
 
 /// The event names of a session, in order.
 pub type Session = Vec<String>;
@@ -22,7 +22,7 @@ pub type Session = Vec<String>;
 struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
 impl<'a> Alphabet<'a> {
-    fn of(sessions: &'a [Session]) -> Result<Self, Error> {
+    fn new(sessions: &'a [Session]) -> Result<Self, Error> {
         let mut all: BTreeMap<&str, Token> =
             sessions.iter().flatten().map(|event| (event.as_str(), 0)).collect();
         if all.len() > usize::from(Token::MAX) - 2 {
@@ -78,7 +78,7 @@ fn rows<'a>(
     (block, unit)
 }
 
-fn greatest(scores: &[f32]) -> f32 {
+fn max_score(scores: &[f32]) -> f32 {
     scores.iter().copied().fold(f32::MIN, f32::max)
 }
 
@@ -88,41 +88,41 @@ fn greatest(scores: &[f32]) -> f32 {
 ///
 /// # Errors
 /// Returns an error if there is too little training data or too many distinct events.
-pub fn judge(
+pub fn evaluate(
     training: &[Session],
-    judged: &[Session],
+    test: &[Session],
     budget: &Budget,
     seed: u64,
-) -> Result<Judged, Error> {
-    let alphabet = Alphabet::of(training)?;
-    let learn = |learnt: &[usize]| -> Result<_, Error> {
-        let (block, _) = rows(learnt.iter().map(|&s| &training[s]), &alphabet);
+) -> Result<ScoredUnits, Error> {
+    let alphabet = Alphabet::new(training)?;
+    let learn = |train_indices: &[usize]| -> Result<_, Error> {
+        let (block, _) = rows(train_indices.iter().map(|&s| &training[s]), &alphabet);
         units::train(DetectorKind::Sequence, &block, seed)
     };
     let scores = |model, sessions: &[&Session]| -> Result<Vec<f32>, Error> {
         let (block, unit) = rows(sessions.iter().copied(), &alphabet);
-        units::score(model, &block, &unit, sessions.len(), 0.0, greatest)
+        units::score(model, &block, &unit, sessions.len(), 0.0, max_score)
     };
-    let (learnt, held) = hold_out(training.len());
-    let held: Vec<&Session> = held.iter().map(|&s| &training[s]).collect();
-    let first = learn(&learnt)?;
-    let mut calm = scores(&first, &held)?;
+    let (train_indices, holdout) = hold_out(training.len());
+    let holdout: Vec<&Session> = holdout.iter().map(|&s| &training[s]).collect();
+    let first = learn(&train_indices)?;
+    let mut benign_scores = scores(&first, &holdout)?;
     let all: Vec<usize> = (0..training.len()).collect();
     let model = learn(&all)?;
     // The final model is trained on slightly more sessions. If many sessions are alike, that small
     // difference could lift all of them over a threshold that lies among them.
-    for (calm, now) in calm.iter_mut().zip(scores(&model, &held)?) {
-        *calm = calm.max(now);
+    for (benign_scores, now) in benign_scores.iter_mut().zip(scores(&model, &holdout)?) {
+        *benign_scores = benign_scores.max(now);
     }
-    let found = scores(&model, &judged.iter().collect::<Vec<_>>())?;
-    units::decide(&calm, found, budget)
+    let found = scores(&model, &test.iter().collect::<Vec<_>>())?;
+    units::decide(&benign_scores, found, budget)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::evaluation::metrics::Summary;
-    use threat::entropy::Rng;
+    use crate::evaluation::metrics::RankingMetrics;
+    use domain::entropy::Rng;
 
     /// Generates sessions of the form open, one or more reads, close.
     fn sessions(count: usize, seed: u64) -> Vec<Session> {
@@ -136,25 +136,25 @@ mod tests {
     }
 
     #[test]
-    fn broken_sessions_stand_out_and_the_budget_holds() {
+    fn malformed_sessions_are_detected_within_budget() {
         let good = sessions(300, 2);
         let mut all = good.clone();
         // Add truncated sessions, reversed sessions and one with an unknown event.
         all.extend(sessions(20, 3).into_iter().map(|s| s[..s.len() - 1].to_vec()));
         all.extend(sessions(20, 4).into_iter().map(|s| s.into_iter().rev().collect()));
         all.push(vec!["open".into(), "format".into(), "close".into()]);
-        let run = || judge(&sessions(400, 1), &all, &Budget::Percent(1.0), 7).unwrap();
+        let run = || evaluate(&sessions(400, 1), &all, &Budget::Percent(1.0), 7).unwrap();
         let found = run();
         let positive: Vec<bool> = (0..all.len()).map(|i| i >= good.len()).collect();
-        let auc = Summary::of(&found.scores, &positive).unwrap().auc;
+        let auc = RankingMetrics::from_scores(&found.scores, &positive).unwrap().auc;
         assert!(auc > 0.99, "{auc}");
-        let false_ones = found.verdicts[..good.len()].iter().filter(|v| **v).count();
-        assert!(false_ones < 15, "{false_ones} of 300 good sessions");
+        let false_positives = found.verdicts[..good.len()].iter().filter(|v| **v).count();
+        assert!(false_positives < 15, "{false_positives} of 300 good sessions");
         assert_eq!(run(), found, "same sessions and seed");
     }
 
     #[test]
-    fn what_cannot_be_learnt_is_refused() {
-        assert!(judge(&sessions(3, 1), &sessions(3, 2), &Budget::Percent(1.0), 1).is_err());
+    fn too_few_training_sessions_return_error() {
+        assert!(evaluate(&sessions(3, 1), &sessions(3, 2), &Budget::Percent(1.0), 1).is_err());
     }
 }

@@ -6,15 +6,15 @@
 //! the column names. An empty cell is a missing value, and numbers use a decimal point.
 
 use detection::block::{Block, History};
-use detection::schema::{Category, Group, Numeric, Schema};
+use detection::schema::{CategoricalFeature, FeatureGroup, NumericFeature, Schema};
+use domain::entity::hash_bytes;
+use domain::{EntityId, Timestamp};
 use ndarray::Array2;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use threat::entity::hash_bytes;
-use threat::{EntityId, Timestamp};
 
 /// Maximum number of cells in a sheet: ten million rows of forty columns, or about 4 GB.
-pub const CELLS: usize = 400_000_000;
+pub const MAX_CELLS: usize = 400_000_000;
 
 /// Name of the column that identifies a row in its source. It is never a feature.
 pub const ROW: &str = "row";
@@ -25,24 +25,24 @@ const IDENTIFIER_SHARE: f64 = 0.5;
 
 /// A numeric column may have up to this fraction of non-numeric cells, because exporters and
 /// spreadsheets leave occasional words in them.
-const ODD_SHARE: f64 = 0.01;
+const MAX_NON_NUMERIC_SHARE: f64 = 0.01;
 
 /// The role suggested by a column's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Use {
+pub enum ColumnHint {
     /// A candidate feature, whose type is inferred from its cells.
-    Open,
+    Candidate,
     /// The event time in seconds.
     Time,
     /// The entity that the row is about.
     Entity,
     /// Not a feature, for the given reason.
-    Out(&'static str),
+    Excluded(&'static str),
 }
 
 /// User overrides for column selection.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Chosen<'a> {
+pub struct ColumnOverrides<'a> {
     /// Columns to exclude.
     pub ignored: &'a [String],
     /// Columns to use as features regardless of their names.
@@ -54,26 +54,22 @@ pub struct Chosen<'a> {
 pub enum Error {
     /// A row has a different number of cells than the header.
     #[error("line {line}: {found} cells, the header names {expected}")]
-    Cells {
-        line: u64,
-        found: usize,
-        expected: usize,
-    },
+    Cells { line: u64, found: usize, expected: usize },
     /// A column name is empty or duplicated.
     #[error("line 1: the header names the column {0:?} twice or not at all")]
     Header(String),
     /// A required column is missing.
-    #[error("no column {wanted:?}; the columns are {there}")]
+    #[error("no column {name:?}; the columns are {available}")]
     Column {
-        wanted: String,
+        name: String,
         /// The names of the existing columns.
-        there: String,
+        available: String,
     },
     /// No column is usable as a feature.
     #[error("no column is left that a model could read")]
     NoFeatures,
     /// The table exceeds [`MAX_CELLS`].
-    #[error("line {0}: over {CELLS} cells")]
+    #[error("line {0}: over {MAX_CELLS} cells")]
     TooLarge(u64),
 }
 
@@ -81,7 +77,7 @@ pub enum Error {
 #[derive(Clone, Debug, Default)]
 pub struct Sheet {
     names: Vec<String>,
-    uses: Vec<Use>,
+    hints: Vec<ColumnHint>,
     text: String,
     ends: Vec<usize>,
     lines: Vec<u64>,
@@ -92,13 +88,15 @@ impl Sheet {
     ///
     /// # Errors
     /// Returns [`Error::Header`] if a name is empty or duplicated.
-    pub fn new<'a>(columns: impl IntoIterator<Item = (&'a str, Use)>) -> Result<Self, Error> {
-        let (names, uses): (Vec<String>, Vec<Use>) =
-            columns.into_iter().map(|(name, of)| (name.trim().to_owned(), of)).unzip();
+    pub fn new<'a>(
+        columns: impl IntoIterator<Item = (&'a str, ColumnHint)>,
+    ) -> Result<Self, Error> {
+        let (names, hints): (Vec<String>, Vec<ColumnHint>) =
+            columns.into_iter().map(|(name, hint)| (name.trim().to_owned(), hint)).unzip();
         let mut seen = BTreeSet::new();
         match names.iter().find(|n| n.is_empty() || !seen.insert(n.as_str())) {
             Some(bad) => Err(Error::Header(bad.clone())),
-            None => Ok(Self { names, uses, ..Self::default() }),
+            None => Ok(Self { names, hints, ..Self::default() }),
         }
     }
 
@@ -115,7 +113,7 @@ impl Sheet {
         if found != expected {
             return Err(Error::Cells { line, found, expected });
         }
-        if self.ends.len() + found > CELLS {
+        if self.ends.len() + found > MAX_CELLS {
             return Err(Error::TooLarge(line));
         }
         for cell in cells {
@@ -154,13 +152,13 @@ impl Sheet {
     /// # Errors
     /// Returns [`Error::Column`] if it does not exist.
     pub fn column(&self, name: &str) -> Result<usize, Error> {
-        let missing = || Error::Column { wanted: name.to_owned(), there: self.names.join(", ") };
+        let missing = || Error::Column { name: name.to_owned(), available: self.names.join(", ") };
         self.names.iter().position(|n| n == name).ok_or_else(missing)
     }
 
     /// Returns the name of the first column with the given hint.
-    fn named(&self, wanted: Use) -> Option<String> {
-        self.uses.iter().position(|u| *u == wanted).map(|place| self.names[place].clone())
+    fn column_with_hint(&self, hint: ColumnHint) -> Option<String> {
+        self.hints.iter().position(|u| *u == hint).map(|index| self.names[index].clone())
     }
 }
 
@@ -170,7 +168,7 @@ fn number(cell: &str) -> Option<f32> {
 
 /// The inferred roles of a table's columns.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Layout {
+pub struct TableLayout {
     /// Numeric columns, then categorical ones.
     pub schema: Arc<Schema>,
     /// Name of the time column.
@@ -178,45 +176,50 @@ pub struct Layout {
     /// Name of the entity column.
     pub entity: Option<String>,
     /// Excluded columns, with the reason for each.
-    pub left_out: Vec<(String, &'static str)>,
+    pub excluded: Vec<(String, &'static str)>,
 }
 
 enum Role {
     Number,
-    Kind,
-    Out(&'static str),
+    Category,
+    Excluded(&'static str),
 }
 
-impl Layout {
+impl TableLayout {
     /// Infers the layout from a training table. The `label` column is never a feature.
     ///
     /// # Errors
     /// Returns [`Error::NoFeatures`] or [`Error::Column`].
-    pub fn of(sheet: &Sheet, label: &str, chosen: Chosen<'_>) -> Result<Self, Error> {
+    pub fn infer(
+        sheet: &Sheet,
+        label: &str,
+        overrides: ColumnOverrides<'_>,
+    ) -> Result<Self, Error> {
         sheet.column(label)?;
-        let mut named = chosen.ignored.iter().chain(chosen.features);
+        let mut named = overrides.ignored.iter().chain(overrides.features);
         named.try_for_each(|name| sheet.column(name).map(|_| ()))?;
-        let name = |place: usize| sheet.names[place].clone();
-        let (mut numeric, mut categories, mut left_out) = (Vec::new(), Vec::new(), Vec::new());
+        let name = |index: usize| sheet.names[index].clone();
+        let (mut numeric, mut categories, mut excluded) = (Vec::new(), Vec::new(), Vec::new());
         for column in 0..sheet.names.len() {
-            let group = Group::Core;
-            match role(sheet, column, label, chosen) {
-                Role::Number => numeric.push(Numeric {
+            let group = FeatureGroup::Core;
+            match role(sheet, column, label, overrides) {
+                Role::Number => numeric.push(NumericFeature {
                     name: name(column),
                     group,
                     unit: String::new(),
                     volume: true,
                 }),
-                Role::Kind => categories.push(Category { name: name(column), group }),
-                Role::Out(why) => left_out.push((name(column), why)),
+                Role::Category => categories.push(CategoricalFeature { name: name(column), group }),
+                Role::Excluded(reason) => excluded.push((name(column), reason)),
             }
         }
         if numeric.is_empty() && categories.is_empty() {
             return Err(Error::NoFeatures);
         }
         let schema = Schema { name: "table".into(), version: 1, numeric, categories, tokens: 0 };
-        let (time, entity) = (sheet.named(Use::Time), sheet.named(Use::Entity));
-        Ok(Self { schema: Arc::new(schema), time, entity, left_out })
+        let (time, entity) =
+            (sheet.column_with_hint(ColumnHint::Time), sheet.column_with_hint(ColumnHint::Entity));
+        Ok(Self { schema: Arc::new(schema), time, entity, excluded })
     }
 
     /// Converts a table to an unencoded block. Also returns the lines with a non-numeric value in a
@@ -225,20 +228,20 @@ impl Layout {
     /// # Errors
     /// Returns [`Error::Column`] if a column is missing.
     pub fn block(&self, sheet: &Sheet) -> Result<(Block, Vec<u64>), Error> {
-        let places = |names: Vec<&String>| -> Result<Vec<usize>, Error> {
+        let indices = |names: Vec<&String>| -> Result<Vec<usize>, Error> {
             names.into_iter().map(|n| sheet.column(n)).collect()
         };
-        let numeric = places(self.schema.numeric.iter().map(|n| &n.name).collect())?;
-        let kinds = places(self.schema.categories.iter().map(|c| &c.name).collect())?;
+        let numeric = indices(self.schema.numeric.iter().map(|n| &n.name).collect())?;
+        let kinds = indices(self.schema.categories.iter().map(|c| &c.name).collect())?;
         let time = self.time.as_ref().map(|n| sheet.column(n)).transpose()?;
         let entity = self.entity.as_ref().map(|n| sheet.column(n)).transpose()?;
         let rows = sheet.len();
-        let mut odd = Vec::new();
+        let mut invalid_lines = Vec::new();
         let raw = Array2::from_shape_fn((rows, numeric.len()), |(row, c)| {
             let cell = sheet.cell(row, numeric[c]);
             number(cell).unwrap_or_else(|| {
-                if !cell.is_empty() && odd.last() != Some(&sheet.line(row)) {
-                    odd.push(sheet.line(row));
+                if !cell.is_empty() && invalid_lines.last() != Some(&sheet.line(row)) {
+                    invalid_lines.push(sheet.line(row));
                 }
                 0.0
             })
@@ -247,41 +250,40 @@ impl Layout {
             let cell = sheet.cell(row, kinds[c]);
             if cell.is_empty() { 0 } else { hash_bytes(cell.as_bytes()) }
         });
-        let moment = |row: usize| {
-            let given = time.and_then(|c| sheet.cell(row, c).parse::<f64>().ok());
-            given
-                .and_then(Timestamp::from_secs_f64)
+        let time_at = |row: usize| {
+            let secs = time.and_then(|c| sheet.cell(row, c).parse::<f64>().ok());
+            secs.and_then(Timestamp::from_secs_f64)
                 .unwrap_or_else(|| Timestamp::from_micros(row as i64))
         };
-        let about =
+        let entity_at =
             |row: usize| EntityId(entity.map_or(0, |c| hash_bytes(sheet.cell(row, c).as_bytes())));
         let block = Block {
             schema: Arc::clone(&self.schema),
             raw,
             categories,
             encoded: Array2::zeros((rows, 0)),
-            entity: (0..rows).map(about).collect(),
+            entity: (0..rows).map(entity_at).collect(),
             token: vec![0; rows],
             history: vec![History::default(); rows],
-            time: (0..rows).map(moment).collect(),
+            time: (0..rows).map(time_at).collect(),
         };
-        Ok((block, odd))
+        Ok((block, invalid_lines))
     }
 }
 
-fn role(sheet: &Sheet, column: usize, label: &str, chosen: Chosen<'_>) -> Role {
+fn role(sheet: &Sheet, column: usize, label: &str, overrides: ColumnOverrides<'_>) -> Role {
     let name = &sheet.names[column];
     if name == label {
-        return Role::Out("the label");
+        return Role::Excluded("the label");
     }
-    if chosen.ignored.contains(name) {
-        return Role::Out("ignored as asked");
+    if overrides.ignored.contains(name) {
+        return Role::Excluded("ignored as asked");
     }
-    let asked = chosen.features.contains(name);
-    match sheet.uses[column] {
-        Use::Time if !asked => return Role::Out("the time"),
-        Use::Entity if !asked => return Role::Out("an entity"),
-        Use::Out(why) if !asked => return Role::Out(why),
+    let forced = overrides.features.contains(name);
+    match sheet.hints[column] {
+        ColumnHint::Time if !forced => return Role::Excluded("the time"),
+        ColumnHint::Entity if !forced => return Role::Excluded("an entity"),
+        ColumnHint::Excluded(reason) if !forced => return Role::Excluded(reason),
         _ => {}
     }
     let present = || (0..sheet.len()).map(|r| sheet.cell(r, column)).filter(|c| !c.is_empty());
@@ -290,14 +292,18 @@ fn role(sheet: &Sheet, column: usize, label: &str, chosen: Chosen<'_>) -> Role {
         (cells + 1, numbers + usize::from(cell.parse::<f64>().is_ok()))
     });
     if cells == 0 {
-        return Role::Out("always empty");
+        return Role::Excluded("always empty");
     }
-    if (cells - numbers) as f64 <= ODD_SHARE * cells as f64 {
+    if (cells - numbers) as f64 <= MAX_NON_NUMERIC_SHARE * cells as f64 {
         return Role::Number;
     }
     let distinct: BTreeSet<&str> = present().collect();
     let identifier = distinct.len() as f64 > IDENTIFIER_SHARE * sheet.len() as f64;
-    if identifier && sheet.len() > 2 && !asked { Role::Out("an identifier") } else { Role::Kind }
+    if identifier && sheet.len() > 2 && !forced {
+        Role::Excluded("an identifier")
+    } else {
+        Role::Category
+    }
 }
 
 #[cfg(test)]
@@ -305,13 +311,13 @@ mod tests {
     use super::*;
 
     fn sheet(names: &[&'static str], rows: &[&[&str]]) -> Sheet {
-        let of = |name: &&'static str| match *name {
-            "ts" => (*name, Use::Time),
-            "user" => (*name, Use::Entity),
-            ROW => (*name, Use::Out("an identifier")),
-            _ => (*name, Use::Open),
+        let with_hint = |name: &&'static str| match *name {
+            "ts" => (*name, ColumnHint::Time),
+            "user" => (*name, ColumnHint::Entity),
+            ROW => (*name, ColumnHint::Excluded("an identifier")),
+            _ => (*name, ColumnHint::Candidate),
         };
-        let mut sheet = Sheet::new(names.iter().map(of)).unwrap();
+        let mut sheet = Sheet::new(names.iter().map(with_hint)).unwrap();
         for (i, row) in rows.iter().enumerate() {
             sheet.push(i as u64 + 2, row.iter().copied()).unwrap();
         }
@@ -319,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_are_told_apart_by_their_content_and_names() {
+    fn column_roles_are_inferred_from_content_and_hints() {
         let s = sheet(
             &["row", "ts", "user", "bytes", "proto", "session", "empty", "attack", "label"],
             &[
@@ -330,13 +336,13 @@ mod tests {
             ],
         );
         let ignored = ["attack".to_owned()];
-        let chosen = Chosen { ignored: &ignored, ..Chosen::default() };
-        let layout = Layout::of(&s, "label", chosen).unwrap();
+        let overrides = ColumnOverrides { ignored: &ignored, ..ColumnOverrides::default() };
+        let layout = TableLayout::infer(&s, "label", overrides).unwrap();
         let columns: Vec<&str> = (0..2).map(|i| layout.schema.column(i)).collect();
         assert_eq!((layout.schema.width(), columns), (2, vec!["bytes", "proto"]));
         assert_eq!((layout.time.as_deref(), layout.entity.as_deref()), (Some("ts"), Some("user")));
-        assert_eq!(layout.left_out.len(), 7);
-        let (block, odd) = layout.block(&s).unwrap();
+        assert_eq!(layout.excluded.len(), 7);
+        let (block, invalid_lines) = layout.block(&s).unwrap();
         assert_eq!(block.raw.column(0).to_vec(), [12.0, 0.0, 300.0, 0.0]);
         assert_eq!(block.categories[(0, 0)], block.categories[(2, 0)]);
         assert_eq!(
@@ -344,11 +350,11 @@ mod tests {
             (true, false)
         );
         assert_eq!(block.time[1], Timestamp::from_micros(2_500_000));
-        assert!(odd.is_empty());
+        assert!(invalid_lines.is_empty());
     }
 
     #[test]
-    fn a_word_among_numbers_is_told_and_costs_no_column() {
+    fn stray_text_in_numeric_column_is_reported() {
         let mut s = sheet(&["bytes", "user", "label"], &[]);
         for line in 2..302u64 {
             let bytes = match line {
@@ -358,34 +364,37 @@ mod tests {
             };
             s.push(line, [bytes.as_str(), "ann", "benign"].into_iter()).unwrap();
         }
-        let layout = Layout::of(&s, "label", Chosen::default()).unwrap();
+        let layout = TableLayout::infer(&s, "label", ColumnOverrides::default()).unwrap();
         assert_eq!((layout.schema.numeric.len(), layout.schema.categories.len()), (1, 0));
         assert_eq!(layout.block(&s).unwrap().1, [7, 9]);
         let features = ["user".to_owned()];
-        let asked = Chosen { features: &features, ..Chosen::default() };
-        assert_eq!(Layout::of(&s, "label", asked).unwrap().schema.categories.len(), 1);
+        let forced = ColumnOverrides { features: &features, ..ColumnOverrides::default() };
+        assert_eq!(TableLayout::infer(&s, "label", forced).unwrap().schema.categories.len(), 1);
     }
 
     #[test]
-    fn another_tables_columns_are_found_by_name() {
+    fn test_table_columns_are_matched_by_name() {
         let train = sheet(&["a", "b", "label"], &[&["1", "x", "n"], &["2", "x", "n"]]);
-        let layout = Layout::of(&train, "label", Chosen::default()).unwrap();
+        let layout = TableLayout::infer(&train, "label", ColumnOverrides::default()).unwrap();
         let test = sheet(&["b", "extra", "a", "label"], &[&["x", "", "word", "n"]]);
-        let (block, odd) = layout.block(&test).unwrap();
-        assert_eq!((block.raw[(0, 0)], odd), (0.0, vec![2]));
+        let (block, invalid_lines) = layout.block(&test).unwrap();
+        assert_eq!((block.raw[(0, 0)], invalid_lines), (0.0, vec![2]));
         let error = layout.block(&sheet(&["a", "label"], &[])).unwrap_err();
         assert!(error.to_string().contains("no column \"b\"; the columns are a, label"), "{error}");
     }
 
     #[test]
-    fn what_is_no_table_is_refused_with_its_place() {
-        let twice = Sheet::new([("a", Use::Open), ("a", Use::Open)]);
+    fn malformed_table_error_names_location() {
+        let twice = Sheet::new([("a", ColumnHint::Candidate), ("a", ColumnHint::Candidate)]);
         assert_eq!(twice.unwrap_err(), Error::Header("a".into()));
         let mut s = sheet(&["a", "b"], &[]);
         let error = s.push(9, ["1"].into_iter()).unwrap_err();
         assert_eq!(error, Error::Cells { line: 9, found: 1, expected: 2 });
         let s = sheet(&["row", "label"], &[&["1", "n"]]);
-        assert_eq!(Layout::of(&s, "label", Chosen::default()).unwrap_err(), Error::NoFeatures);
-        assert!(Layout::of(&s, "class", Chosen::default()).is_err());
+        assert_eq!(
+            TableLayout::infer(&s, "label", ColumnOverrides::default()).unwrap_err(),
+            Error::NoFeatures
+        );
+        assert!(TableLayout::infer(&s, "class", ColumnOverrides::default()).is_err());
     }
 }

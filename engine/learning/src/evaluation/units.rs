@@ -5,10 +5,10 @@
 
 use detection::block::Block;
 use detection::calibration::{Budget, Calibrator};
-use detection::detector::{Model, RowScore, Train, TrainOptions};
+use detection::detector::{Model, RowScore, TrainOptions, Trainer};
 use detection::detectors::CATALOGUE;
+use domain::DetectorKind;
 use std::sync::Arc;
-use threat::DetectorKind;
 
 /// An error from scoring units.
 #[derive(Debug, thiserror::Error)]
@@ -29,7 +29,7 @@ pub enum Error {
 
 /// The scores and verdicts for a set of units.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Judged {
+pub struct ScoredUnits {
     /// The detector's score for each unit.
     pub scores: Vec<f32>,
     /// −log10 of the probability that a benign unit scores at least as high.
@@ -44,13 +44,13 @@ pub struct Judged {
 ///
 /// # Errors
 /// Returns an error if the holdout set is too small.
-pub fn decide(held: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Judged, Error> {
-    let calibrator = Calibrator::fit(held)?;
+pub fn decide(holdout: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<ScoredUnits, Error> {
+    let calibrator = Calibrator::fit(holdout)?;
     let threshold = calibrator.score_at(budget.threshold_tail(None));
-    Ok(Judged {
+    Ok(ScoredUnits {
         tails: scores.iter().map(|&s| calibrator.tail(s)).collect(),
         verdicts: scores.iter().map(|&s| s >= threshold).collect(),
-        held_out: held.len(),
+        held_out: holdout.len(),
         scores,
     })
 }
@@ -61,9 +61,9 @@ pub fn decide(held: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Judged,
 /// Returns an error if the detector does not exist or rejects the rows.
 pub fn train(kind: DetectorKind, block: &Block, seed: u64) -> Result<Arc<dyn Model>, Error> {
     match CATALOGUE.iter().find(|e| e.kind == kind).map(|e| e.train) {
-        Some(Train::Benign(train)) => Ok(train(block, &TrainOptions { seed })?),
+        Some(Trainer::Benign(train)) => Ok(train(block, &TrainOptions { seed })?),
         // No labels are available for a supervised detector.
-        Some(Train::Labelled(_)) | None => Err(Error::NoDetector(kind.name())),
+        Some(Trainer::Labelled(_)) | None => Err(Error::NoDetector(kind.name())),
     }
 }
 
@@ -96,16 +96,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_threshold_keeps_the_budget_on_what_was_held_out() {
-        let held: Vec<f32> = (0..2_000).map(|i| ((i * 7_919) % 2_000) as f32).collect();
-        let judged = decide(&held, held.clone(), &Budget::Percent(1.0)).unwrap();
-        let over = judged.verdicts.iter().filter(|v| **v).count();
+    fn threshold_meets_budget_on_holdout() {
+        let holdout: Vec<f32> = (0..2_000).map(|i| ((i * 7_919) % 2_000) as f32).collect();
+        let scored = decide(&holdout, holdout.clone(), &Budget::Percent(1.0)).unwrap();
+        let over = scored.verdicts.iter().filter(|v| **v).count();
         assert!((10..=30).contains(&over), "{over} of 2,000");
-        let least = |wanted| {
-            let rows = judged.tails.iter().zip(&judged.verdicts);
-            rows.filter(move |r| *r.1 == wanted).map(|r| *r.0)
+        let tails_with = |verdict| {
+            let rows = scored.tails.iter().zip(&scored.verdicts);
+            rows.filter(move |r| *r.1 == verdict).map(|r| *r.0)
         };
-        assert!(least(true).fold(f32::MAX, f32::min) >= least(false).fold(0.0, f32::max));
-        assert!(decide(&held[..10], held.clone(), &Budget::Percent(1.0)).is_err());
+        assert!(tails_with(true).fold(f32::MAX, f32::min) >= tails_with(false).fold(0.0, f32::max));
+        assert!(decide(&holdout[..10], holdout.clone(), &Budget::Percent(1.0)).is_err());
     }
 }

@@ -5,52 +5,52 @@
 //! No other detector has per-account history, so this one decides alone at its own calibrated
 //! threshold.
 
-use super::units::{self, Error, Judged};
+use super::units::{self, Error, ScoredUnits};
 use detection::block::{Block, History, Token};
 use detection::calibration::{Budget, Calibrator};
 use detection::detector::TrainOptions;
 use detection::detectors::users::Users;
-use detection::detectors::users::moving::Moving;
-use detection::schema::{ACCOUNT, Category, Group, Schema};
+use detection::detectors::users::adaptive::AdaptiveProfile;
+use detection::schema::{ACCOUNT, CategoricalFeature, FeatureGroup, Schema};
+use domain::Timestamp;
+use domain::entity::{Entity, hash_bytes};
 use ndarray::Array2;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
-use threat::Timestamp;
-use threat::entity::{Entity, hash_bytes};
 
 /// The first 1/N of an account's clean blocks trains the calibration model. As in production, each
 /// later block is scored using only the blocks before it.
-const FIRST_PART: usize = 5;
+const WARMUP_DIVISOR: usize = 5;
 
 /// A block is learned only if its tail is below this value, which excludes one clean block in
 /// twelve. It is independent of the budget, so that a stricter budget does not let impostors into a
 /// profile.
-const LEARNT_TAIL: f32 = 1.1;
+const MAX_LEARNED_TAIL: f32 = 1.1;
 
 /// Commands per sliding window. Windows overlap by half.
-const STRETCH: usize = 20;
+const WINDOW: usize = 20;
 
 /// A window is not learned if it reaches this tail among the worst windows of clean blocks. This
 /// stops the owner's surrounding commands from carrying an impostor's into the profile. A lower
 /// value would also exclude owners.
-const STRETCH_TAIL: f32 = 1.5;
+const MAX_WINDOW_TAIL: f32 = 1.5;
 
 /// An account's commands, split into consecutive blocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Account {
+pub struct AccountCommands {
     pub name: String,
     pub blocks: Vec<Vec<String>>,
     /// Number of leading blocks known to belong to the owner.
     pub clean: usize,
     /// Indices of the later blocks to score. The blocks in between also update the profile.
-    pub judged: BTreeSet<usize>,
+    pub test_blocks: BTreeSet<usize>,
 }
 
-impl Account {
+impl AccountCommands {
     /// Returns the number of blocks up to and including the last test block.
     fn end(&self) -> usize {
-        self.judged.last().map_or(0, |last| last + 1)
+        self.test_blocks.last().map_or(0, |last| last + 1)
     }
 
     fn clean(&self) -> Vec<usize> {
@@ -63,7 +63,7 @@ impl Account {
 struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
 impl<'a> Alphabet<'a> {
-    fn of(accounts: &'a [Account]) -> Result<Self, Error> {
+    fn new(accounts: &'a [AccountCommands]) -> Result<Self, Error> {
         let clean = accounts.iter().flat_map(|a| a.clean().into_iter().map(|b| &a.blocks[b]));
         let mut all: BTreeMap<&str, Token> =
             clean.flatten().map(|command| (command.as_str(), 0)).collect();
@@ -82,16 +82,19 @@ impl<'a> Alphabet<'a> {
 }
 
 /// Converts the selected blocks of each account to rows.
-fn rows(accounts: &[Account], wanted: &[Vec<usize>], alphabet: &Alphabet<'_>) -> Block {
+fn rows(accounts: &[AccountCommands], selected: &[Vec<usize>], alphabet: &Alphabet<'_>) -> Block {
     let schema = Schema {
         name: "commands".into(),
         version: 1,
         numeric: Vec::new(),
-        categories: vec![Category { name: ACCOUNT.into(), group: Group::Identity }],
+        categories: vec![CategoricalFeature {
+            name: ACCOUNT.into(),
+            group: FeatureGroup::Identity,
+        }],
         tokens: alphabet.0.len() as Token + 1,
     };
     let (mut entity, mut names, mut token, mut history) = (vec![], vec![], vec![], vec![]);
-    for (account, blocks) in accounts.iter().zip(wanted) {
+    for (account, blocks) in accounts.iter().zip(selected) {
         let id = Entity::User(account.name.as_str().into()).id();
         let mut past = History::default();
         for (i, &block) in blocks.iter().enumerate() {
@@ -127,55 +130,59 @@ fn rows(accounts: &[Account], wanted: &[Vec<usize>], alphabet: &Alphabet<'_>) ->
 ///
 /// # Errors
 /// Returns an error if there is too little training data or too many distinct commands.
-pub fn judge(accounts: &[Account], budget: &Budget, seed: u64) -> Result<Judged, Error> {
-    let alphabet = Alphabet::of(accounts)?;
+pub fn evaluate(
+    accounts: &[AccountCommands],
+    budget: &Budget,
+    seed: u64,
+) -> Result<ScoredUnits, Error> {
+    let alphabet = Alphabet::new(accounts)?;
     let train = |learnt: &[Vec<usize>]| {
         Users::train(&rows(accounts, learnt, &alphabet), &TrainOptions { seed })
     };
-    let clean: Vec<Vec<usize>> = accounts.iter().map(Account::clean).collect();
+    let clean: Vec<Vec<usize>> = accounts.iter().map(AccountCommands::clean).collect();
     let first: Vec<Vec<usize>> =
-        clean.iter().map(|b| b[..b.len().div_ceil(FIRST_PART)].to_vec()).collect();
+        clean.iter().map(|b| b[..b.len().div_ceil(WARMUP_DIVISOR)].to_vec()).collect();
     let (early, model) = (train(&first)?, train(&clean)?);
-    let mut held = Vec::new();
+    let mut holdout = Vec::new();
     for ((account, first), clean) in accounts.iter().zip(&first).zip(&clean) {
         let all = (f32::INFINITY, f32::INFINITY);
-        held.extend(follow(&early, account, first.len()..clean.len(), &alphabet, all));
+        holdout.extend(score_online(&early, account, first.len()..clean.len(), &alphabet, all));
     }
-    let (held, worst): (Vec<f32>, Vec<f32>) = held.into_iter().unzip();
+    let (holdout, worst): (Vec<f32>, Vec<f32>) = holdout.into_iter().unzip();
     let own = |scores, tail| Calibrator::fit(scores).map(|it| it.score_at(tail));
-    let own = (own(&held, LEARNT_TAIL)?, own(&worst, STRETCH_TAIL)?);
+    let own = (own(&holdout, MAX_LEARNED_TAIL)?, own(&worst, MAX_WINDOW_TAIL)?);
     let mut scores = Vec::new();
     for account in accounts {
         let later = account.clean..account.end();
-        let all = later.clone().zip(follow(&model, account, later, &alphabet, own));
-        scores.extend(all.filter(|(block, _)| account.judged.contains(block)).map(|b| b.1.0));
+        let all = later.clone().zip(score_online(&model, account, later, &alphabet, own));
+        scores.extend(all.filter(|(block, _)| account.test_blocks.contains(block)).map(|b| b.1.0));
     }
-    units::decide(&held, scores, budget)
+    units::decide(&holdout, scores, budget)
 }
 
 /// Scores an account's blocks in order, returning each block's score and its worst window score.
 /// Commands below both the block and the window limit in `limits` are learned.
-fn follow(
+fn score_online(
     model: &Users,
-    account: &Account,
+    account: &AccountCommands,
     blocks: Range<usize>,
     alphabet: &Alphabet<'_>,
-    own: (f32, f32),
+    limits: (f32, f32),
 ) -> Vec<(f32, f32)> {
-    let mut profile = Moving::new(model);
+    let mut profile = AdaptiveProfile::new(model);
     let scores = blocks.map(|block| {
         let block = rows(std::slice::from_ref(account), &[vec![block]], alphabet);
         let score = profile.score(&block).unwrap_or(0.0);
         let (mut worst, mut learnt) = (score, (0..block.len()).collect::<Vec<_>>());
-        for start in (0..block.len().saturating_sub(STRETCH / 2)).step_by(STRETCH / 2) {
-            let stretch: Vec<usize> = (start..block.len().min(start + STRETCH)).collect();
-            let score = profile.score(&block.select(&stretch)).unwrap_or(0.0);
+        for start in (0..block.len().saturating_sub(WINDOW / 2)).step_by(WINDOW / 2) {
+            let window: Vec<usize> = (start..block.len().min(start + WINDOW)).collect();
+            let score = profile.score(&block.select(&window)).unwrap_or(0.0);
             worst = worst.max(score);
-            if score >= own.1 {
-                learnt.retain(|row| !stretch.contains(row));
+            if score >= limits.1 {
+                learnt.retain(|row| !window.contains(row));
             }
         }
-        if score < own.0 {
+        if score < limits.0 {
             profile.learn(&block.select(&learnt));
         }
         (score, worst)
@@ -189,8 +196,8 @@ mod recorded_tests;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::evaluation::metrics::Summary;
-    use threat::entropy::Rng;
+    use crate::evaluation::metrics::RankingMetrics;
+    use domain::entropy::Rng;
 
     /// Generates command blocks that favour the four commands starting at `likes`.
     fn blocks(likes: usize, count: usize, rng: &mut Rng) -> Vec<Vec<String>> {
@@ -202,44 +209,49 @@ mod tests {
     }
 
     #[test]
-    fn a_profile_follows_its_owner_and_not_a_stranger_who_stays() {
+    fn profile_adapts_to_owner_but_not_to_impostor() {
         let mut rng = Rng::new(5);
         let mut account = |user: usize| {
             let mut all = blocks(user * 5, 40, &mut rng);
             all.extend(blocks(if user == 1 { 20 } else { user * 5 }, 100, &mut rng));
-            let judged = if user < 2 { (120..140).collect() } else { BTreeSet::new() };
-            Account { name: format!("u{user}"), blocks: all, clean: 40, judged }
+            let test_blocks = if user < 2 { (120..140).collect() } else { BTreeSet::new() };
+            AccountCommands { name: format!("u{user}"), blocks: all, clean: 40, test_blocks }
         };
-        let mut accounts: Vec<Account> = (0..6).map(&mut account).collect();
+        let mut accounts: Vec<AccountCommands> = (0..6).map(&mut account).collect();
         // The first user gradually switches to entirely new commands.
         for (n, block) in accounts[0].blocks[40..].iter_mut().enumerate() {
             block.iter_mut().take(n * 2 / 3).for_each(|command| command.push('+'));
         }
-        let said = judge(&accounts, &Budget::Percent(1.0), 3).unwrap();
-        assert_eq!(said.verdicts, [[false; 20], [true; 20]].concat());
+        let result = evaluate(&accounts, &Budget::Percent(1.0), 3).unwrap();
+        assert_eq!(result.verdicts, [[false; 20], [true; 20]].concat());
     }
 
     #[test]
-    fn another_ones_commands_stand_out_and_the_budget_holds() {
+    fn impostor_blocks_are_detected_within_budget() {
         let mut rng = Rng::new(5);
         let mut accounts = Vec::new();
         let mut positive = Vec::new();
         for user in 0..6 {
             let mut own = blocks(user * 5, 60, &mut rng);
-            let judged = if user < 3 { (40..60).collect() } else { BTreeSet::new() };
-            for b in &judged {
+            let test_blocks = if user < 3 { (40..60).collect() } else { BTreeSet::new() };
+            for b in &test_blocks {
                 let bad = b % 4 == 0;
                 if bad {
                     own[*b] = blocks((user + 3) * 5, 1, &mut rng).remove(0);
                 }
                 positive.push(bad);
             }
-            accounts.push(Account { name: format!("u{user}"), blocks: own, clean: 40, judged });
+            accounts.push(AccountCommands {
+                name: format!("u{user}"),
+                blocks: own,
+                clean: 40,
+                test_blocks,
+            });
         }
-        let run = || judge(&accounts, &Budget::Percent(1.0), 3).unwrap();
+        let run = || evaluate(&accounts, &Budget::Percent(1.0), 3).unwrap();
         let found = run();
         assert_eq!(found.scores.len(), positive.len());
-        let auc = Summary::of(&found.scores, &positive).unwrap().auc;
+        let auc = RankingMetrics::from_scores(&found.scores, &positive).unwrap().auc;
         assert!(auc > 0.99, "{auc}");
         let wrong = found.verdicts.iter().zip(&positive).filter(|(v, p)| **v && !**p).count();
         assert!(wrong <= 3, "{wrong} of 45 clean blocks");

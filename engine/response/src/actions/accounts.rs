@@ -5,9 +5,9 @@
 //! script runs on the machine, with the account and key passed as arguments and never interpolated.
 //! Locks do not expire, and open sessions are not terminated.
 
-use super::settle::{Matter, settle};
-use super::{Next, Place, Reply, Request};
-use crate::order::Key;
+use super::reconcile::{Reconciler, reconcile};
+use super::{ExecutionHost, IoReply, IoRequest, Progress};
+use crate::action_request::ActionKey;
 use serde::{Deserialize, Serialize};
 
 /// The script that runs on the machine: `SCRIPT look|lock|unlock DIR KEY ACCOUNT`.
@@ -18,90 +18,97 @@ const SCRIPT: &str = include_str!("accounts/accounts.sh");
 #[serde(default, deny_unknown_fields)]
 pub struct Accounts {
     /// The machine that holds the accounts.
-    pub place: Place,
+    pub place: ExecutionHost,
     /// Command prefix for running the shell as root, such as `["sudo", "-n"]`. May be empty.
     pub program: Vec<String>,
     /// Directory in which the machine records the lock owners.
-    pub folder: String,
+    #[serde(rename = "folder")]
+    pub dir: String,
 }
 
 impl Default for Accounts {
     fn default() -> Self {
-        let folder = "/var/lib/watchfire/locks".to_owned();
-        Self { place: Place::Here, program: Vec::new(), folder }
+        let dir = "/var/lib/watchfire/locks".to_owned();
+        Self { place: ExecutionHost::Here, program: Vec::new(), dir }
     }
 }
 
 /// The observed state of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Seen {
+struct LockState {
     /// The action request owns a lock on the account, which may not be applied yet.
     is_owner: bool,
     is_locked: bool,
 }
 
 impl Accounts {
-    pub fn lock(&self, key: &Key, account: &str, replies: &[Reply]) -> Next<()> {
-        let matter = Lock { accounts: self, key, account, wants: true };
-        settle(&matter, &self.place.heard(replies))
+    pub fn lock(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<()> {
+        let reconciler = Lock { accounts: self, key, account, should_lock: true };
+        reconcile(&reconciler, &self.place.classify_replies(replies))
     }
 
     /// Returns whether the action request still holds a lock on the account.
-    pub fn look(&self, key: &Key, account: &str, replies: &[Reply]) -> Next<bool> {
-        match self.place.heard(replies).last().map(read) {
-            None => Next::Ask(self.run("look", key, account, false)),
-            Some(Ok(seen)) => Next::Done(seen.is_owner && seen.is_locked),
-            Some(Err(why)) => Next::Unknown(why),
+    pub fn probe(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<bool> {
+        match self.place.classify_replies(replies).last().map(parse_state) {
+            None => Progress::Request(self.run("look", key, account, false)),
+            Some(Ok(observed)) => Progress::Done(observed.is_owner && observed.is_locked),
+            Some(Err(reason)) => Progress::Unknown(reason),
         }
     }
 
     /// Releases the lock of one action request. Releasing the last lock restores the account's
     /// original state.
-    pub fn unlock(&self, key: &Key, account: &str, replies: &[Reply]) -> Next<()> {
-        let matter = Lock { accounts: self, key, account, wants: false };
-        settle(&matter, &self.place.heard(replies))
+    pub fn unlock(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<()> {
+        let reconciler = Lock { accounts: self, key, account, should_lock: false };
+        reconcile(&reconciler, &self.place.classify_replies(replies))
     }
 
-    fn run(&self, verb: &str, key: &Key, account: &str, changes: bool) -> Request {
-        let words = ["sh", "-c", SCRIPT, "watchfire", verb, &self.folder, key.as_str(), account];
+    fn run(&self, verb: &str, key: &ActionKey, account: &str, changes: bool) -> IoRequest {
+        let words = ["sh", "-c", SCRIPT, "watchfire", verb, &self.dir, key.as_str(), account];
         let words = words.into_iter().map(String::from);
         self.place.run(self.program.iter().cloned().chain(words).collect(), String::new(), changes)
     }
 }
 
-fn read(reply: &Reply) -> Result<Seen, String> {
-    if let Some(why) = reply.refusal() {
-        return Err(why);
+fn parse_state(reply: &IoReply) -> Result<LockState, String> {
+    if let Some(reason) = reply.error() {
+        return Err(reason);
     }
     match reply.text().split_whitespace().collect::<Vec<_>>()[..] {
-        [owner, state] => Ok(Seen { is_owner: owner == "owner", is_locked: state == "locked" }),
+        [owner, state] => {
+            Ok(LockState { is_owner: owner == "owner", is_locked: state == "locked" })
+        }
         _ => Err("the machine did not say how the account is".to_owned()),
     }
 }
 
 struct Lock<'a> {
     accounts: &'a Accounts,
-    key: &'a Key,
+    key: &'a ActionKey,
     account: &'a str,
-    wants: bool,
+    should_lock: bool,
 }
 
-impl Matter<Seen, ()> for Lock<'_> {
-    fn look(&self) -> Request {
+impl Reconciler<LockState, ()> for Lock<'_> {
+    fn read_request(&self) -> IoRequest {
         self.accounts.run("look", self.key, self.account, false)
     }
 
-    fn read(&self, reply: &Reply) -> Result<Seen, String> {
-        read(reply)
+    fn read(&self, reply: &IoReply) -> Result<LockState, String> {
+        parse_state(reply)
     }
 
-    fn settled(&self, seen: &Seen) -> Option<()> {
-        let is_done = if self.wants { seen.is_owner && seen.is_locked } else { !seen.is_owner };
+    fn outcome(&self, observed: &LockState) -> Option<()> {
+        let is_done = if self.should_lock {
+            observed.is_owner && observed.is_locked
+        } else {
+            !observed.is_owner
+        };
         is_done.then_some(())
     }
 
-    fn change(&self, _: &Seen) -> Result<Request, String> {
-        let verb = if self.wants { "lock" } else { "unlock" };
+    fn change(&self, _: &LockState) -> Result<IoRequest, String> {
+        let verb = if self.should_lock { "lock" } else { "unlock" };
         Ok(self.accounts.run(verb, self.key, self.account, true))
     }
 }

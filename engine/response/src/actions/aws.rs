@@ -7,21 +7,21 @@
 
 mod acl;
 mod instance;
-mod mark;
 mod quarantine;
-mod talk;
+mod session;
+mod tags;
 
 pub(super) use instance::is_id;
 
-use super::{Next, Reply};
-use crate::order::Key;
-use crate::safety::Policy;
+use super::{IoReply, Progress};
+use crate::action_request::ActionKey;
+use crate::safety::SafetyPolicy;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
-use talk::Talk;
+use session::Ec2Session;
 
 /// The highest rule number that AWS permits in a network ACL.
-const LAST_RULE: u16 = 32_766;
+const MAX_RULE_NUMBER: u16 = 32_766;
 
 /// The resources in a VPC that are reserved for responses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,7 +60,7 @@ impl Default for Aws {
 
 /// A change to apply in a VPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Measure {
+pub(super) enum VpcChange {
     /// Makes `group` the only security group of an instance, identified by ID, name or address.
     Quarantine { host: String, group: String },
     /// Drops all traffic from and to `network` in the given ACL.
@@ -80,7 +80,7 @@ impl Aws {
             Err("has a `quarantine_group` that is no id such as sg-0123abcd")
         } else if !fits("acl-", &self.network_acl) {
             Err("has a `network_acl` that is no id such as acl-0123abcd")
-        } else if first == 0 || first > last || last > LAST_RULE {
+        } else if first == 0 || first > last || last > MAX_RULE_NUMBER {
             Err("has `rules` that are not a first and a last number from 1 to 32766")
         } else {
             Ok(())
@@ -89,26 +89,28 @@ impl Aws {
 
     /// Applies a change completely or not at all, and returns the ID of the instance or ACL. If
     /// `is_retry` is set, the change may already be partly applied.
-    pub(super) fn take(
+    pub(super) fn apply(
         &self,
-        key: &Key,
-        measure: &Measure,
-        (policy, begun): (&Policy, bool),
-        replies: &[Reply],
-    ) -> Next<String> {
-        let mut talk = Talk::new(self, key, replies);
-        let taken = talk::next(match measure {
-            Measure::Quarantine { host, group } => quarantine::put(&mut talk, host, group, policy),
-            Measure::Deny { network, acl } => acl::put(&mut talk, acl, *network, self.rules),
+        key: &ActionKey,
+        change: &VpcChange,
+        (policy, is_retry): (&SafetyPolicy, bool),
+        replies: &[IoReply],
+    ) -> Progress<String> {
+        let mut session = Ec2Session::new(self, key, replies);
+        let result = session::into_progress(match change {
+            VpcChange::Quarantine { host, group } => {
+                quarantine::apply(&mut session, host, group, policy)
+            }
+            VpcChange::Deny { network, acl } => acl::apply(&mut session, acl, *network, self.rules),
         });
-        match taken {
+        match result {
             // Failed action requests are never undone later, so roll back now.
-            Next::Failed(why) if begun || talk.has_changed() => {
-                match self.undo(key, measure, talk.rest()) {
-                    Next::Ask(request) => Next::Ask(request),
-                    Next::Done(()) => Next::Failed(why),
-                    Next::Failed(more) | Next::Unknown(more) => {
-                        Next::Unknown(format!("{why}; a part may be done: {more}"))
+            Progress::Failed(reason) if is_retry || session.has_changed() => {
+                match self.undo(key, change, session.remaining_replies()) {
+                    Progress::Request(request) => Progress::Request(request),
+                    Progress::Done(()) => Progress::Failed(reason),
+                    Progress::Failed(undo_error) | Progress::Unknown(undo_error) => {
+                        Progress::Unknown(format!("{reason}; a part may be done: {undo_error}"))
                     }
                 }
             }
@@ -117,22 +119,32 @@ impl Aws {
     }
 
     /// Returns whether the change of an action request is still in force.
-    pub(super) fn look(&self, key: &Key, measure: &Measure, replies: &[Reply]) -> Next<bool> {
-        let mut talk = Talk::new(self, key, replies);
-        let holds = match measure {
-            Measure::Quarantine { group, .. } => quarantine::holds(&mut talk, group),
-            Measure::Deny { network, .. } => acl::holds(&mut talk, *network),
+    pub(super) fn probe(
+        &self,
+        key: &ActionKey,
+        change: &VpcChange,
+        replies: &[IoReply],
+    ) -> Progress<bool> {
+        let mut session = Ec2Session::new(self, key, replies);
+        let is_active = match change {
+            VpcChange::Quarantine { group, .. } => quarantine::is_active(&mut session, group),
+            VpcChange::Deny { network, .. } => acl::is_active(&mut session, *network),
         };
-        talk::next(holds.map_err(talk::Stop::unsure))
+        session::into_progress(is_active.map_err(session::Interrupt::into_unknown))
     }
 
     /// Undoes the change of an action request on every resource that has its tag. The change is
     /// reverted when its last owner is undone.
-    pub(super) fn undo(&self, key: &Key, measure: &Measure, replies: &[Reply]) -> Next<()> {
-        let mut talk = Talk::new(self, key, replies);
-        talk::next(match measure {
-            Measure::Quarantine { .. } => quarantine::lift(&mut talk),
-            Measure::Deny { network, .. } => acl::lift(&mut talk, *network),
+    pub(super) fn undo(
+        &self,
+        key: &ActionKey,
+        change: &VpcChange,
+        replies: &[IoReply],
+    ) -> Progress<()> {
+        let mut session = Ec2Session::new(self, key, replies);
+        session::into_progress(match change {
+            VpcChange::Quarantine { .. } => quarantine::undo(&mut session),
+            VpcChange::Deny { network, .. } => acl::undo(&mut session, *network),
         })
     }
 }

@@ -3,21 +3,21 @@
 //! The scenario name contains the action key, which is used to find and delete the decisions.
 //! CrowdSec does not validate its input or deduplicate requests.
 
-use super::settle::{Matter, settle};
-use super::traffic::net;
-use super::{Next, Reply, Request};
+use super::reconcile::{Reconciler, reconcile};
+use super::traffic::format_net;
+use super::{IoReply, IoRequest, Progress};
+use crate::action_request::ActionKey;
 use crate::document::Secret;
-use crate::order::Key;
+use domain::Timestamp;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use threat::Timestamp;
 
 /// The origin recorded on CrowdSec decisions.
 const ORIGIN: &str = "watchfire";
 
 /// The user agent. CrowdSec reports a wrong password unless it has the form `name/version`.
-const AGENT: &str = concat!("watchfire/", env!("CARGO_PKG_VERSION"));
+const USER_AGENT: &str = concat!("watchfire/", env!("CARGO_PKG_VERSION"));
 
 /// A CrowdSec server with a machine account for Watchfire (`cscli machines add`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,67 +36,77 @@ struct Decisions(Vec<(String, u32)>);
 
 impl Crowdsec {
     /// Bans `network` for `seconds` from `now`. Returns the seconds remaining.
-    pub fn put(
+    pub fn apply(
         &self,
-        key: &Key,
+        key: &ActionKey,
         network: IpNet,
         (seconds, now): (u32, Timestamp),
-        replies: &[Reply],
-    ) -> Next<u32> {
-        self.logged_on(replies, |token, replies| {
-            let matter = Put { server: self, token, key, network, seconds, now };
-            settle(&matter, replies)
+        replies: &[IoReply],
+    ) -> Progress<u32> {
+        self.with_token(replies, |token, replies| {
+            let reconciler = Put { server: self, token, key, network, seconds, now };
+            reconcile(&reconciler, replies)
         })
     }
 
     /// Returns the seconds remaining on the action request's decision, or `None` if it is not
     /// active.
-    pub fn look(&self, key: &Key, replies: &[Reply]) -> Next<Option<u32>> {
-        self.logged_on(replies, |token, replies| match replies.first().map(Decisions::read) {
-            None => Next::Ask(self.find(token, &by_key(key))),
-            Some(Ok(found)) => Next::Done(found.0.first().map(|(_, seconds)| *seconds)),
-            Some(Err(why)) => Next::Unknown(why),
+    pub fn probe(&self, key: &ActionKey, replies: &[IoReply]) -> Progress<Option<u32>> {
+        self.with_token(replies, |token, replies| match replies.first().map(Decisions::read) {
+            None => Progress::Request(self.find(token, &by_key(key))),
+            Some(Ok(found)) => Progress::Done(found.0.first().map(|(_, seconds)| *seconds)),
+            Some(Err(reason)) => Progress::Unknown(reason),
         })
     }
 
     /// Deletes the decision of an action request.
-    pub fn undo(&self, key: &Key, replies: &[Reply]) -> Next<()> {
+    pub fn undo(&self, key: &ActionKey, replies: &[IoReply]) -> Progress<()> {
         let filter = by_key(key);
         self.remove(filter.clone(), filter, replies)
     }
 
     /// Deletes all of Watchfire's decisions about an address or network.
-    pub fn delete(&self, network: IpNet, replies: &[Reply]) -> Next<()> {
-        let value = format!("value={}&origin={ORIGIN}", escaped(&net(network)));
+    pub fn delete(&self, network: IpNet, replies: &[IoReply]) -> Progress<()> {
+        let value = format!("value={}&origin={ORIGIN}", escape(&format_net(network)));
         let scope = scope(network);
         // The two endpoints use different names for the same filter.
         self.remove(format!("{value}&scope={scope}"), format!("{value}&scopes={scope}"), replies)
     }
 
-    fn remove(&self, found: String, deleted: String, replies: &[Reply]) -> Next<()> {
-        self.logged_on(replies, |token, replies| {
-            let matter = Remove { server: self, token, found: &found, deleted: &deleted };
-            settle(&matter, replies)
+    fn remove(&self, found: String, deleted: String, replies: &[IoReply]) -> Progress<()> {
+        self.with_token(replies, |token, replies| {
+            let reconciler =
+                Remove { server: self, token, find_filter: &found, delete_filter: &deleted };
+            reconcile(&reconciler, replies)
         })
     }
 
     /// Logs in, then calls `then` with the token and the remaining replies.
-    fn logged_on<T>(
+    fn with_token<T>(
         &self,
-        replies: &[Reply],
-        then: impl FnOnce(&str, &[Reply]) -> Next<T>,
-    ) -> Next<T> {
+        replies: &[IoReply],
+        then: impl FnOnce(&str, &[IoReply]) -> Progress<T>,
+    ) -> Progress<T> {
         let Some((first, rest)) = replies.split_first() else {
-            let who = json!({ "machine_id": self.machine, "password": self.password.0 });
-            return Next::Ask(self.request("POST", "watchers/login", None, Some(&who), false));
+            let credentials = json!({ "machine_id": self.machine, "password": self.password.0 });
+            return Progress::Request(self.request(
+                "POST",
+                "watchers/login",
+                None,
+                Some(&credentials),
+                false,
+            ));
         };
-        if let Some(why) = first.refusal() {
-            return Next::Failed(format!("CrowdSec does not let {} in: {why}", self.machine));
+        if let Some(reason) = first.error() {
+            return Progress::Failed(format!(
+                "CrowdSec does not let {} in: {reason}",
+                self.machine
+            ));
         }
-        let answer: Value = serde_json::from_str(first.text()).unwrap_or_default();
-        match answer["token"].as_str() {
+        let body: Value = serde_json::from_str(first.text()).unwrap_or_default();
+        match body["token"].as_str() {
             Some(token) => then(token, rest),
-            None => Next::Failed("CrowdSec gave no token".to_owned()),
+            None => Progress::Failed("CrowdSec gave no token".to_owned()),
         }
     }
 
@@ -106,33 +116,33 @@ impl Crowdsec {
         path: &str,
         token: Option<&str>,
         body: Option<&Value>,
-        changes: bool,
-    ) -> Request {
-        let mut headers = vec![("user-agent".to_owned(), AGENT.to_owned())];
+        mutates: bool,
+    ) -> IoRequest {
+        let mut headers = vec![("user-agent".to_owned(), USER_AGENT.to_owned())];
         headers.extend(token.map(|token| ("authorization".to_owned(), format!("Bearer {token}"))));
         headers.extend(body.map(|_| ("content-type".to_owned(), "application/json".to_owned())));
-        Request::Http {
+        IoRequest::Http {
             method: method.to_owned(),
             url: format!("{}/v1/{path}", self.url.trim_end_matches('/')),
             headers,
             body: body.map(|body| body.to_string().into_bytes()).unwrap_or_default(),
-            changes,
+            mutates,
         }
     }
 
-    fn find(&self, token: &str, filter: &str) -> Request {
+    fn find(&self, token: &str, filter: &str) -> IoRequest {
         let path = format!("alerts?{filter}&has_active_decision=true");
         self.request("GET", &path, Some(token), None, false)
     }
 }
 
 /// Returns the scenario name for an action key.
-fn scenario(key: &Key) -> String {
+fn scenario(key: &ActionKey) -> String {
     format!("{ORIGIN}/{key}")
 }
 
-fn by_key(key: &Key) -> String {
-    format!("scenario={}", escaped(&scenario(key)))
+fn by_key(key: &ActionKey) -> String {
+    format!("scenario={}", escape(&scenario(key)))
 }
 
 /// Returns the CrowdSec scope for a single address or a range.
@@ -141,15 +151,15 @@ fn scope(network: IpNet) -> &'static str {
 }
 
 /// Percent-encodes an address or key for a query string.
-fn escaped(text: &str) -> String {
+fn escape(text: &str) -> String {
     text.replace('/', "%2F").replace(':', "%3A")
 }
 
 impl Decisions {
     /// Parses the active decisions from a list of alerts.
-    fn read(reply: &Reply) -> Result<Self, String> {
-        if let Some(why) = reply.refusal() {
-            return Err(why);
+    fn read(reply: &IoReply) -> Result<Self, String> {
+        if let Some(reason) = reply.error() {
+            return Err(reason);
         }
         let alerts: Option<Vec<Value>> = serde_json::from_str(reply.text())
             .map_err(|error| format!("the answer of CrowdSec is no list of alerts: {error}"))?;
@@ -157,7 +167,7 @@ impl Decisions {
         let decisions = alerts.iter().filter_map(|alert| alert["decisions"].as_array()).flatten();
         let own = decisions.filter(|decision| decision["origin"] == ORIGIN);
         let active = own.filter_map(|decision| {
-            let left = seconds(decision["duration"].as_str()?).filter(|left| *left > 0.0)?;
+            let left = parse_duration(decision["duration"].as_str()?).filter(|left| *left > 0.0)?;
             Some((decision["value"].as_str()?.to_owned(), left as u32))
         });
         Ok(Self(active.collect()))
@@ -165,7 +175,7 @@ impl Decisions {
 }
 
 /// Parses a Go duration such as `59m48.25s`, `-25.5ms` or `1h0m0s` into seconds.
-fn seconds(duration: &str) -> Option<f64> {
+fn parse_duration(duration: &str) -> Option<f64> {
     let (sign, mut rest) = match duration.strip_prefix('-') {
         Some(rest) => (-1.0, rest),
         None => (1.0, duration),
@@ -193,28 +203,29 @@ fn seconds(duration: &str) -> Option<f64> {
 struct Put<'a> {
     server: &'a Crowdsec,
     token: &'a str,
-    key: &'a Key,
+    key: &'a ActionKey,
     network: IpNet,
     seconds: u32,
     now: Timestamp,
 }
 
-impl Matter<Decisions, u32> for Put<'_> {
-    fn look(&self) -> Request {
+impl Reconciler<Decisions, u32> for Put<'_> {
+    fn read_request(&self) -> IoRequest {
         self.server.find(self.token, &by_key(self.key))
     }
 
-    fn read(&self, reply: &Reply) -> Result<Decisions, String> {
+    fn read(&self, reply: &IoReply) -> Result<Decisions, String> {
         Decisions::read(reply)
     }
 
-    fn settled(&self, seen: &Decisions) -> Option<u32> {
-        let value = net(self.network);
-        seen.0.iter().find(|(denied, _)| *denied == value).map(|(_, seconds)| *seconds)
+    fn outcome(&self, observed: &Decisions) -> Option<u32> {
+        let value = format_net(self.network);
+        observed.0.iter().find(|(denied, _)| *denied == value).map(|(_, seconds)| *seconds)
     }
 
-    fn change(&self, _: &Decisions) -> Result<Request, String> {
-        let (scenario, value, scope) = (scenario(self.key), net(self.network), scope(self.network));
+    fn change(&self, _: &Decisions) -> Result<IoRequest, String> {
+        let (scenario, value, scope) =
+            (scenario(self.key), format_net(self.network), scope(self.network));
         // A decision's duration counts from the end of its alert.
         let now = jiff::Timestamp::from_second(self.now.secs())
             .map_err(|_| "the time is out of range".to_owned())?
@@ -237,25 +248,25 @@ impl Matter<Decisions, u32> for Put<'_> {
 struct Remove<'a> {
     server: &'a Crowdsec,
     token: &'a str,
-    found: &'a str,
-    deleted: &'a str,
+    find_filter: &'a str,
+    delete_filter: &'a str,
 }
 
-impl Matter<Decisions, ()> for Remove<'_> {
-    fn look(&self) -> Request {
-        self.server.find(self.token, self.found)
+impl Reconciler<Decisions, ()> for Remove<'_> {
+    fn read_request(&self) -> IoRequest {
+        self.server.find(self.token, self.find_filter)
     }
 
-    fn read(&self, reply: &Reply) -> Result<Decisions, String> {
+    fn read(&self, reply: &IoReply) -> Result<Decisions, String> {
         Decisions::read(reply)
     }
 
-    fn settled(&self, seen: &Decisions) -> Option<()> {
-        seen.0.is_empty().then_some(())
+    fn outcome(&self, observed: &Decisions) -> Option<()> {
+        observed.0.is_empty().then_some(())
     }
 
-    fn change(&self, _: &Decisions) -> Result<Request, String> {
-        let path = format!("decisions?{}", self.deleted);
+    fn change(&self, _: &Decisions) -> Result<IoRequest, String> {
+        let path = format!("decisions?{}", self.delete_filter);
         Ok(self.server.request("DELETE", &path, Some(self.token), None, true))
     }
 }

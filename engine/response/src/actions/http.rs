@@ -4,26 +4,26 @@
 //! can undo its effects. A request that may already have been sent is repeated only if its method
 //! is idempotent.
 
-use super::{Next, Reply, Request, redact_urls};
+use super::{IoReply, IoRequest, Progress, redact_urls};
+use crate::action_request::ActionKey;
 use crate::document::{Http, Target};
-use crate::order::Key;
-use crate::safety::is_name;
+use crate::safety::is_host_name;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use std::fmt;
 use std::net::Ipv6Addr;
 
 /// Methods without side effects.
-const SAFE: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
+const SAFE_METHODS: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
 
 /// Mutating methods that are idempotent.
-const REPEATABLE: [&str; 2] = ["PUT", "DELETE"];
+const IDEMPOTENT_METHODS: [&str; 2] = ["PUT", "DELETE"];
 
 /// Ports that imply plain HTTP, as in other playbook engines.
 const PLAIN_PORTS: [u16; 2] = [80, 8080];
 
 /// An HTTP request that is ready to send.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Call {
+pub struct HttpCall {
     /// Uppercase method name.
     pub method: String,
     /// Absolute URL.
@@ -33,27 +33,32 @@ pub struct Call {
 }
 
 /// Omits anything that may be secret.
-impl fmt::Display for Call {
+impl fmt::Display for HttpCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.method, redact_urls(&self.url))
     }
 }
 
-impl Call {
+impl HttpCall {
     /// Builds the request for a command and the agent or target `server`. Mutating requests carry
     /// the action key as an idempotency key. JSON bodies get `json_type` as their content type
     /// unless the playbook sets one.
     ///
     /// # Errors
     /// Returns a message if the request is invalid.
-    pub fn new(http: &Http, server: &Target, key: &Key, json: &str) -> Result<Self, String> {
+    pub fn new(
+        http: &Http,
+        server: &Target,
+        key: &ActionKey,
+        json_type: &str,
+    ) -> Result<Self, String> {
         let (method, path) = http
-            .request()
+            .request_line()
             .ok_or("the command is not the first line of a request, such as GET /path HTTP/1.1")?;
         let body = match (&http.content, &http.content_b64) {
             (Some(text), _) => text.clone().into_bytes(),
-            (None, Some(coded)) => {
-                STANDARD.decode(coded).map_err(|_| "the content is not base64".to_owned())?
+            (None, Some(encoded)) => {
+                STANDARD.decode(encoded).map_err(|_| "the content is not base64".to_owned())?
             }
             (None, None) => Vec::new(),
         };
@@ -63,40 +68,40 @@ impl Call {
             call.headers.extend(values.iter().map(|value| (name.clone(), value.clone())));
         }
         if let Some((name, value)) = authorization(server)? {
-            call.add(name, value);
+            call.set_default_header(name, value);
         }
         if matches!(call.body.first(), Some(b'{' | b'[')) {
-            call.add("content-type", json.to_owned());
+            call.set_default_header("content-type", json_type.to_owned());
         }
-        if call.changes() {
-            call.add("idempotency-key", key.to_string());
+        if call.is_mutating() {
+            call.set_default_header("idempotency-key", key.to_string());
         }
-        let is_broken = |text: &str| text.contains(char::is_control);
-        if call.headers.iter().any(|(name, value)| is_broken(name) || is_broken(value)) {
+        let has_control = |text: &str| text.contains(char::is_control);
+        if call.headers.iter().any(|(name, value)| has_control(name) || has_control(value)) {
             return Err("a header has a line end or another control character".to_owned());
         }
         Ok(call)
     }
 
     /// Adds a header unless the playbook has set it.
-    fn add(&mut self, name: &str, value: String) {
+    fn set_default_header(&mut self, name: &str, value: String) {
         if !self.headers.iter().any(|(other, _)| other.eq_ignore_ascii_case(name)) {
             self.headers.push((name.to_owned(), value));
         }
     }
 
     /// Returns whether the method may have side effects.
-    pub fn changes(&self) -> bool {
-        !SAFE.contains(&self.method.as_str())
+    pub fn is_mutating(&self) -> bool {
+        !SAFE_METHODS.contains(&self.method.as_str())
     }
 
-    fn request(&self) -> Request {
-        Request::Http {
+    fn request(&self) -> IoRequest {
+        IoRequest::Http {
             method: self.method.clone(),
             url: self.url.clone(),
             headers: self.headers.clone(),
             body: self.body.clone(),
-            changes: self.changes(),
+            mutates: self.is_mutating(),
         }
     }
 
@@ -110,22 +115,23 @@ impl Call {
 
     /// Sends the request and returns the response body. If `is_retry` is set, it may have been sent
     /// before.
-    pub fn send(&self, begun: bool, replies: &[Reply]) -> Next<String> {
-        let is_repeatable = !self.changes() || REPEATABLE.contains(&self.method.as_str());
+    pub fn send(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
+        let is_idempotent =
+            !self.is_mutating() || IDEMPOTENT_METHODS.contains(&self.method.as_str());
         match replies.first() {
-            None if begun && !is_repeatable => {
-                Next::Unknown("it may have been sent before, and cannot be asked about".to_owned())
-            }
-            None => Next::Ask(self.request()),
-            Some(reply) => match (reply, reply.refusal().map(|why| self.redact(&why))) {
-                (_, None) => Next::Done(reply.text().to_owned()),
+            None if is_retry && !is_idempotent => Progress::Unknown(
+                "it may have been sent before, and cannot be asked about".to_owned(),
+            ),
+            None => Progress::Request(self.request()),
+            Some(reply) => match (reply, reply.error().map(|reason| self.redact(&reason))) {
+                (_, None) => Progress::Done(reply.text().to_owned()),
                 // After a gateway error or timeout, the upstream outcome is also unknown.
-                (Reply::Lost(_) | Reply::Answer { status: 502 | 504, .. }, Some(why))
-                    if self.changes() =>
+                (IoReply::Lost(_) | IoReply::Http { status: 502 | 504, .. }, Some(reason))
+                    if self.is_mutating() =>
                 {
-                    Next::Unknown(why)
+                    Progress::Unknown(reason)
                 }
-                (_, Some(why)) => Next::Failed(why),
+                (_, Some(reason)) => Progress::Failed(reason),
             },
         }
     }
@@ -137,7 +143,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
         Some(url) => url.to_owned(),
         None => match origin(server)? {
             Some(origin) => origin,
-            None if path.contains("://") => return checked(path.to_owned()),
+            None if path.contains("://") => return validate_url(path.to_owned()),
             None => return Err("neither agent nor target has an address".to_owned()),
         },
     };
@@ -153,7 +159,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
             .ok_or_else(|| redact_urls(&format!("{path} is not at {origin}")));
     }
     let prefix = prefix.trim_end_matches('/');
-    checked(match path {
+    validate_url(match path {
         // Some playbooks put the path only in the target's address, and others repeat it in the
         // command.
         "/" => base,
@@ -162,10 +168,10 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
     })
 }
 
-fn checked(url: String) -> Result<String, String> {
+fn validate_url(url: String) -> Result<String, String> {
     let is_http = url.starts_with("https://") || url.starts_with("http://");
-    let is_whole = !url.contains(|c: char| c.is_whitespace() || c.is_control());
-    if is_http && is_whole {
+    let is_clean = !url.contains(|c: char| c.is_whitespace() || c.is_control());
+    if is_http && is_clean {
         Ok(url)
     } else {
         Err("the URL must start with http:// or https:// and contain no spaces".to_owned())
@@ -191,7 +197,7 @@ pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     let Some(host) = kinds.into_iter().find_map(|kind| server.addresses(kind).next()) else {
         return Ok(None);
     };
-    match host.parse::<std::net::IpAddr>().is_ok() || is_name(host) {
+    match host.parse::<std::net::IpAddr>().is_ok() || is_host_name(host) {
         true => Ok(Some(host.to_owned())),
         false => Err(format!("{host:?} is neither a name nor an address")),
     }
@@ -205,13 +211,13 @@ pub(super) fn port(server: &Target) -> Result<Option<u16>, String> {
 
 /// Returns the `Authorization` header for the server's credentials.
 fn authorization(server: &Target) -> Result<Option<(&'static str, String)>, String> {
-    let Some(known) = &server.authentication else { return Ok(None) };
-    let value = match (&known.token, &known.username, &known.password) {
+    let Some(auth) = &server.authentication else { return Ok(None) };
+    let value = match (&auth.token, &auth.username, &auth.password) {
         (Some(token), ..) => format!("Bearer {}", token.0),
         (None, Some(name), Some(password)) => {
             format!("Basic {}", STANDARD.encode(format!("{name}:{}", password.0)))
         }
-        _ => return Err(format!("{} has neither a token nor a password", known.kind)),
+        _ => return Err(format!("{} has neither a token nor a password", auth.kind)),
     };
     Ok(Some(("authorization", value)))
 }

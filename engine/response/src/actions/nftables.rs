@@ -10,10 +10,10 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use super::settle::{Matter, settle};
-use super::traffic::Ruling;
-use super::{Next, Place, Reply, Request};
-use crate::order::Key;
+use super::reconcile::{Reconciler, reconcile};
+use super::traffic::FirewallRule;
+use super::{ExecutionHost, IoReply, IoRequest, Progress};
+use crate::action_request::ActionKey;
 use batch::Change;
 use serde::{Deserialize, Serialize};
 use table::Table;
@@ -23,111 +23,130 @@ use table::Table;
 #[serde(default, deny_unknown_fields)]
 pub struct Nftables {
     /// The machine that runs the firewall.
-    pub place: Place,
+    pub place: ExecutionHost,
     /// The program and its leading arguments, such as `["sudo", "-n", "nft"]`.
     pub program: Vec<String>,
 }
 
 impl Default for Nftables {
     fn default() -> Self {
-        Self { place: Place::Here, program: vec!["nft".into()] }
+        Self { place: ExecutionHost::Here, program: vec!["nft".into()] }
     }
 }
 
 impl Nftables {
     /// Enforces a rule for `seconds`. Returns the seconds remaining.
-    pub fn put(&self, key: &Key, ruling: &Ruling, seconds: u32, replies: &[Reply]) -> Next<u32> {
-        settle(&Put { firewall: self, key, ruling, seconds }, &self.place.heard(replies))
+    pub fn apply(
+        &self,
+        key: &ActionKey,
+        rule: &FirewallRule,
+        seconds: u32,
+        replies: &[IoReply],
+    ) -> Progress<u32> {
+        reconcile(
+            &Put { firewall: self, key, rule, seconds },
+            &self.place.classify_replies(replies),
+        )
     }
 
     /// Returns the seconds remaining on the action request's rule, or `None` if it is not in force.
-    pub fn look(&self, key: &Key, ruling: &Ruling, replies: &[Reply]) -> Next<Option<u32>> {
-        match self.place.heard(replies).last().map(Table::read) {
-            None => Next::Ask(self.list()),
-            Some(Ok(table)) => Next::Done(table.in_force(key, ruling)),
-            Some(Err(why)) => Next::Unknown(why),
+    pub fn probe(
+        &self,
+        key: &ActionKey,
+        rule: &FirewallRule,
+        replies: &[IoReply],
+    ) -> Progress<Option<u32>> {
+        match self.place.classify_replies(replies).last().map(Table::read) {
+            None => Progress::Request(self.list()),
+            Some(Ok(table)) => Progress::Done(table.in_force(key, rule)),
+            Some(Err(reason)) => Progress::Unknown(reason),
         }
     }
 
     /// Removes the rule for `key`, or for all owners if `key` is `None`. Other owners' rules stay
     /// in force.
-    pub fn remove(&self, key: Option<&Key>, ruling: &Ruling, replies: &[Reply]) -> Next<()> {
-        settle(&Remove { firewall: self, key, ruling }, &self.place.heard(replies))
+    pub fn remove(
+        &self,
+        key: Option<&ActionKey>,
+        rule: &FirewallRule,
+        replies: &[IoReply],
+    ) -> Progress<()> {
+        reconcile(&Remove { firewall: self, key, rule }, &self.place.classify_replies(replies))
     }
 
-    fn run(&self, arguments: &[&str], input: String, changes: bool) -> Request {
+    fn run(&self, arguments: &[&str], input: String, mutates: bool) -> IoRequest {
         let arguments = arguments.iter().map(|argument| (*argument).to_owned());
-        self.place.run(self.program.iter().cloned().chain(arguments).collect(), input, changes)
+        self.place.run(self.program.iter().cloned().chain(arguments).collect(), input, mutates)
     }
 
-    fn list(&self) -> Request {
+    fn list(&self) -> IoRequest {
         self.run(&["-j", "list", "table", "inet", table::NAME], String::new(), false)
     }
 
-    fn change(&self, seen: &Table, change: &Change<'_>) -> Request {
-        self.run(&["-j", "-f", "-"], batch::text(seen, change), true)
+    fn change(&self, observed: &Table, change: &Change<'_>) -> IoRequest {
+        self.run(&["-j", "-f", "-"], batch::transaction(observed, change), true)
     }
 }
 
 struct Put<'a> {
     firewall: &'a Nftables,
-    key: &'a Key,
-    ruling: &'a Ruling,
+    key: &'a ActionKey,
+    rule: &'a FirewallRule,
     seconds: u32,
 }
 
-impl Matter<Table, u32> for Put<'_> {
-    fn look(&self) -> Request {
+impl Reconciler<Table, u32> for Put<'_> {
+    fn read_request(&self) -> IoRequest {
         self.firewall.list()
     }
 
-    fn read(&self, reply: &Reply) -> Result<Table, String> {
+    fn read(&self, reply: &IoReply) -> Result<Table, String> {
         Table::read(reply)
     }
 
-    fn settled(&self, seen: &Table) -> Option<u32> {
-        seen.in_force(self.key, self.ruling)
+    fn outcome(&self, observed: &Table) -> Option<u32> {
+        observed.in_force(self.key, self.rule)
     }
 
-    fn change(&self, seen: &Table) -> Result<Request, String> {
+    fn change(&self, observed: &Table) -> Result<IoRequest, String> {
         let change = Change {
-            ruling: self.ruling,
-            removed: seen.owners_of(self.ruling, Some(self.key)),
+            rule: self.rule,
+            removed: observed.owners_of(self.rule, Some(self.key)),
             added: Some((self.key, self.seconds)),
         };
-        Ok(self.firewall.change(seen, &change))
+        Ok(self.firewall.change(observed, &change))
     }
 
-    fn moved(&self, before: &Table, after: &Table) -> bool {
-        before.turn != after.turn
+    fn has_conflict(&self, before: &Table, after: &Table) -> bool {
+        before.generation != after.generation
     }
 }
 
 struct Remove<'a> {
     firewall: &'a Nftables,
-    key: Option<&'a Key>,
-    ruling: &'a Ruling,
+    key: Option<&'a ActionKey>,
+    rule: &'a FirewallRule,
 }
 
-impl Matter<Table, ()> for Remove<'_> {
-    fn look(&self) -> Request {
+impl Reconciler<Table, ()> for Remove<'_> {
+    fn read_request(&self) -> IoRequest {
         self.firewall.list()
     }
 
-    fn read(&self, reply: &Reply) -> Result<Table, String> {
+    fn read(&self, reply: &IoReply) -> Result<Table, String> {
         Table::read(reply)
     }
 
-    fn settled(&self, seen: &Table) -> Option<()> {
-        seen.owners_of(self.ruling, self.key).is_empty().then_some(())
+    fn outcome(&self, observed: &Table) -> Option<()> {
+        observed.owners_of(self.rule, self.key).is_empty().then_some(())
     }
 
-    fn change(&self, seen: &Table) -> Result<Request, String> {
-        let removed = seen.owners_of(self.ruling, self.key);
-        Ok(self.firewall.change(seen, &Change { ruling: self.ruling, removed, added: None }))
+    fn change(&self, observed: &Table) -> Result<IoRequest, String> {
+        let removed = observed.owners_of(self.rule, self.key);
+        Ok(self.firewall.change(observed, &Change { rule: self.rule, removed, added: None }))
     }
 
-    fn moved(&self, before: &Table, after: &Table) -> bool {
-        before.turn != after.turn
+    fn has_conflict(&self, before: &Table, after: &Table) -> bool {
+        before.generation != after.generation
     }
 }

@@ -1,33 +1,33 @@
 //! OpenC2 commands: parses them for the built-in actuators and sends them to external ones.
 
 use super::aws;
-use super::http::Call;
+use super::http::HttpCall;
 use super::traffic::{Connection, Protocol, Traffic};
-use super::{Next, Reply, Trace};
-use crate::safety::Touch;
+use super::{IoReply, Progress, UndoToken};
+use crate::safety::AffectedResource;
+use domain::Timestamp;
 use ipnet::IpNet;
 use serde_json::{Value, json};
 use std::net::IpAddr;
-use threat::Timestamp;
 
 /// Actuator profiles that number their rules: packet filtering and its earlier name.
-const NUMBERING: [&str; 2] = ["pf", "slpf"];
+const NUMBERED_PROFILES: [&str; 2] = ["pf", "slpf"];
 
 /// Extension target for an account, which OpenC2 does not define.
 const ACCOUNT: &str = "x-watchfire:account";
 
 /// A parsed OpenC2 command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Meaning {
-    pub action: Action,
-    pub subject: Subject,
+pub struct OpenC2Command {
+    pub action: OpenC2Action,
+    pub subject: OpenC2Target,
     /// Duration in seconds, if specified. 0 means already expired, which can still be undone.
     pub seconds: Option<u32>,
 }
 
 /// The action of an OpenC2 command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub enum OpenC2Action {
     /// Blocks or locks the subject.
     Deny,
     /// Permits the subject.
@@ -37,18 +37,18 @@ pub enum Action {
     /// Isolates the subject.
     Contain,
     /// Retrieves information.
-    Ask,
+    Query,
     /// An action that no built-in actuator supports.
     Other,
 }
 
 /// The target of an OpenC2 command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Subject {
+pub enum OpenC2Target {
     Traffic(Traffic),
     Account(String),
     /// A host, a domain or a URL.
-    Place(Touch),
+    Resource(AffectedResource),
     /// An EC2 instance.
     Instance {
         /// The instance ID, such as `i-0123456789abcdef0`.
@@ -65,23 +65,23 @@ fn command(message: &Value) -> &Value {
     message.pointer("/body/openc2/request").unwrap_or(message)
 }
 
-impl Meaning {
+impl OpenC2Command {
     /// Parses the body of a request.
     ///
     /// # Errors
     /// Returns a message if the body is not a valid command or has an invalid target.
-    pub fn read(content: &str, now: Timestamp) -> Result<Self, String> {
+    pub fn parse(content: &str, now: Timestamp) -> Result<Self, String> {
         let message: Value = serde_json::from_str(content)
             .map_err(|error| format!("the command of OpenC2 is no JSON: {error}"))?;
         let command = command(&message);
         let action =
             match command["action"].as_str().ok_or("the command of OpenC2 has no action")? {
-                "deny" => Action::Deny,
-                "allow" => Action::Allow,
-                "delete" => Action::Delete,
-                "contain" => Action::Contain,
-                "query" | "scan" | "locate" | "investigate" => Action::Ask,
-                _ => Action::Other,
+                "deny" => OpenC2Action::Deny,
+                "allow" => OpenC2Action::Allow,
+                "delete" => OpenC2Action::Delete,
+                "contain" => OpenC2Action::Contain,
+                "query" | "scan" | "locate" | "investigate" => OpenC2Action::Query,
+                _ => OpenC2Action::Other,
             };
         let targets = command["target"].as_object();
         let Some((kind, target)) =
@@ -93,33 +93,35 @@ impl Meaning {
     }
 }
 
-fn subject(kind: &str, target: &Value) -> Result<Subject, String> {
-    let wrong = || format!("{target} is no {kind}");
-    let text = || target.as_str().ok_or_else(wrong);
+fn subject(kind: &str, target: &Value) -> Result<OpenC2Target, String> {
+    let invalid = || format!("{target} is no {kind}");
+    let text = || target.as_str().ok_or_else(invalid);
     Ok(match kind {
         "ipv4_net" | "ipv6_net" => {
-            let network = network(text()?).ok_or_else(wrong)?;
+            let network = network(text()?).ok_or_else(invalid)?;
             if matches!(network, IpNet::V4(_)) != (kind == "ipv4_net") {
-                return Err(wrong());
+                return Err(invalid());
             }
-            Subject::Traffic(Traffic::Network(network))
+            OpenC2Target::Traffic(Traffic::Network(network))
         }
         "ipv4_connection" => {
-            Subject::Traffic(Traffic::Connection(connection(target).ok_or_else(wrong)?))
+            OpenC2Target::Traffic(Traffic::Connection(connection(target).ok_or_else(invalid)?))
         }
-        ACCOUNT => Subject::Account(text()?.to_owned()),
-        "domain_name" => Subject::Place(Touch::Host(text()?.into())),
-        "uri" => Subject::Place(Touch::Url(text()?.into())),
+        ACCOUNT => OpenC2Target::Account(text()?.to_owned()),
+        "domain_name" => OpenC2Target::Resource(AffectedResource::Host(text()?.into())),
+        "uri" => OpenC2Target::Resource(AffectedResource::Url(text()?.into())),
         "device" => {
             let name = target["hostname"].as_str().or(target["idn_hostname"].as_str());
             match target["device_id"].as_str().filter(|id| aws::is_id("i-", id)) {
-                Some(id) => Subject::Instance { id: id.to_owned(), name: name.map(String::from) },
-                None => {
-                    name.map_or(Subject::Other, |name| Subject::Place(Touch::Host(name.into())))
+                Some(id) => {
+                    OpenC2Target::Instance { id: id.to_owned(), name: name.map(String::from) }
                 }
+                None => name.map_or(OpenC2Target::Other, |name| {
+                    OpenC2Target::Resource(AffectedResource::Host(name.into()))
+                }),
             }
         }
-        _ => Subject::Other,
+        _ => OpenC2Target::Other,
     })
 }
 
@@ -176,35 +178,38 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
 
 /// The result of a command sent to an external actuator.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Done {
-    pub trace: Trace,
+pub struct OpenC2Outcome {
+    pub undo_token: UndoToken,
     /// The full response body.
     pub output: String,
 }
 
 /// Sends a command to an external actuator.
-pub fn send(call: &Call, begun: bool, replies: &[Reply]) -> Next<Done> {
-    let output = match call.send(begun, replies) {
-        Next::Done(output) => output,
-        Next::Ask(request) => return Next::Ask(request),
-        Next::Failed(why) => return Next::Failed(why),
-        Next::Unknown(why) => return Next::Unknown(why),
+pub fn send(call: &HttpCall, is_retry: bool, replies: &[IoReply]) -> Progress<OpenC2Outcome> {
+    let output = match call.send(is_retry, replies) {
+        Progress::Done(output) => output,
+        Progress::Request(request) => return Progress::Request(request),
+        Progress::Failed(reason) => return Progress::Failed(reason),
+        Progress::Unknown(reason) => return Progress::Unknown(reason),
     };
     let response = response(&output);
     // The HTTP status covers only the transport. The OpenC2 status covers the command.
     match response["status"].as_u64() {
         Some(200..=299) | None => {}
-        Some(102) => return Next::Unknown("the actuator is still at it".to_owned()),
+        Some(102) => return Progress::Unknown("the actuator is still at it".to_owned()),
         Some(status) => {
             let text = response["status_text"].as_str().unwrap_or_default();
-            return Next::Failed(format!("status {status} of OpenC2: {}", super::short(text)));
+            return Progress::Failed(format!(
+                "status {status} of OpenC2: {}",
+                super::one_line(text)
+            ));
         }
     }
     let number = |profile: &&str| response["results"][*profile]["rule_number"].as_u64();
-    let rule = NUMBERING.iter().find_map(|profile| {
-        number(profile).map(|number| Trace::Rule { profile: (*profile).to_owned(), number })
+    let rule = NUMBERED_PROFILES.iter().find_map(|profile| {
+        number(profile).map(|number| UndoToken::Rule { profile: (*profile).to_owned(), number })
     });
-    Next::Done(Done { trace: rule.unwrap_or(Trace::Final), output })
+    Progress::Done(OpenC2Outcome { undo_token: rule.unwrap_or(UndoToken::Irreversible), output })
 }
 
 /// Parses a response, unwrapping the message envelope used by later versions.
@@ -217,16 +222,16 @@ fn response(text: &str) -> Value {
 }
 
 /// Deletes a rule that a command created.
-pub fn undo(call: &Call, profile: &str, number: u64, replies: &[Reply]) -> Next<()> {
+pub fn undo(call: &HttpCall, profile: &str, number: u64, replies: &[IoReply]) -> Progress<()> {
     // Only an OpenC2 404 shows that the rule is gone. An HTTP 404 could also be a wrong URL.
     if replies.first().is_some_and(|reply| response(reply.text())["status"] == 404) {
-        return Next::Done(());
+        return Progress::Done(());
     }
-    send(&deletion(call, profile, number), false, replies).map(|_| ())
+    send(&delete_call(call, profile, number), false, replies).map(|_| ())
 }
 
 /// Builds the delete request for a rule, in the same format as the original call.
-fn deletion(call: &Call, profile: &str, number: u64) -> Call {
+fn delete_call(call: &HttpCall, profile: &str, number: u64) -> HttpCall {
     let mut message: Value = serde_json::from_slice(&call.body).unwrap_or_default();
     let mut request = json!({
         "action": "delete",
@@ -235,8 +240,8 @@ fn deletion(call: &Call, profile: &str, number: u64) -> Call {
     });
     // Only the actuator that created the rule knows it.
     for part in ["actuator", "profile"] {
-        if let Some(said) = command(&message).get(part) {
-            request[part] = said.clone();
+        if let Some(value) = command(&message).get(part) {
+            request[part] = value.clone();
         }
     }
     if let Some(Value::String(id)) = message.pointer_mut("/headers/request_id") {
@@ -246,7 +251,7 @@ fn deletion(call: &Call, profile: &str, number: u64) -> Call {
         Some(wrapped) => *wrapped = request,
         None => message = request,
     }
-    let mut call = Call { body: message.to_string().into_bytes(), ..call.clone() };
+    let mut call = HttpCall { body: message.to_string().into_bytes(), ..call.clone() };
     // This is a different request, so it must not reuse the idempotency key.
     call.headers.retain(|(name, _)| !name.eq_ignore_ascii_case("idempotency-key"));
     call

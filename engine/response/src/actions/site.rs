@@ -3,18 +3,18 @@
 use super::accounts::Accounts;
 use super::aws::Aws;
 use super::crowdsec::Crowdsec;
+use super::host::ExecutionHost;
 use super::nftables::Nftables;
-use super::place::Place;
-use crate::safety::{self, Entry, Policy};
+use crate::safety::{self, ProtectedEntry, SafetyPolicy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// A site's actuators and safety policy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Site {
+pub struct SiteConfig {
     /// Limits that apply to every response.
-    pub safety: Policy,
+    pub safety: SafetyPolicy,
     /// Built-in actuators, keyed by the agent names used in playbooks.
     pub actuators: BTreeMap<String, Actuator>,
     /// Actuator names for each `security-category` agent, such as `firewall`. All listed actuators
@@ -29,10 +29,10 @@ pub struct Site {
     pub bash: bool,
 }
 
-impl Default for Site {
+impl Default for SiteConfig {
     fn default() -> Self {
         Self {
-            safety: Policy::default(),
+            safety: SafetyPolicy::default(),
             actuators: BTreeMap::new(),
             categories: BTreeMap::new(),
             minutes: 60,
@@ -42,13 +42,13 @@ impl Default for Site {
     }
 }
 
-impl Site {
+impl SiteConfig {
     /// Returns the safety policy, extended to protect the actuators' hosts and login accounts.
-    pub fn policy(&self) -> Policy {
+    pub fn policy(&self) -> SafetyPolicy {
         let mut policy = self.safety.clone();
         for actuator in self.actuators.values() {
             policy.actuators.extend(actuator.host().and_then(|host| host.parse().ok()));
-            if let Some(Place::Ssh(login)) = actuator.place() {
+            if let Some(ExecutionHost::Ssh(login)) = actuator.execution_host() {
                 policy.accounts.extend(login.user.as_deref().map(Into::into));
             }
         }
@@ -66,19 +66,19 @@ impl Site {
             }
         }
         for (name, actuator) in &self.actuators {
-            let program = match actuator {
+            let lacks_program = match actuator {
                 Actuator::Nftables(nftables) => nftables.program.is_empty(),
                 Actuator::Aws(aws) => aws.program.is_empty(),
                 Actuator::Accounts(_) | Actuator::Crowdsec(_) => false,
             };
-            if program {
+            if lacks_program {
                 return Err(format!("{name} has no program"));
             }
             if let Actuator::Aws(aws) = actuator {
-                aws.check().map_err(|why| format!("{name} {why}"))?;
+                aws.check().map_err(|reason| format!("{name} {reason}"))?;
             }
             let host = actuator.host();
-            if host.is_some_and(|host| host.parse::<Entry>().is_err()) {
+            if host.is_some_and(|host| host.parse::<ProtectedEntry>().is_err()) {
                 return Err(format!("{name} is at {host:?}, which is neither name nor address"));
             }
         }
@@ -102,7 +102,7 @@ pub enum Actuator {
 
 impl Actuator {
     /// Returns the machine that runs the actuator's programs, if it has any.
-    const fn place(&self) -> Option<&Place> {
+    const fn execution_host(&self) -> Option<&ExecutionHost> {
         match self {
             Self::Nftables(nftables) => Some(&nftables.place),
             Self::Accounts(accounts) => Some(&accounts.place),
@@ -112,11 +112,11 @@ impl Actuator {
 
     /// Returns the actuator's host if it is remote.
     fn host(&self) -> Option<&str> {
-        match (self, self.place()) {
+        match (self, self.execution_host()) {
             (Self::Crowdsec(crowdsec), _) => Some(safety::host(&crowdsec.url).unwrap_or_default()),
             (Self::Aws(aws), _) => Some(safety::host(aws.endpoint.as_ref()?).unwrap_or_default()),
-            (_, Some(Place::Ssh(login))) => Some(&login.host),
-            (_, Some(Place::Here) | None) => None,
+            (_, Some(ExecutionHost::Ssh(login))) => Some(&login.host),
+            (_, Some(ExecutionHost::Here) | None) => None,
         }
     }
 }

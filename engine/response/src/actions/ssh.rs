@@ -4,69 +4,71 @@
 //! it is never run twice. Variables are quoted when the action request is created.
 
 use super::http::{host, port};
-use super::{Login, Next, Place, Reply, Request};
+use super::{ExecutionHost, IoReply, IoRequest, Progress, SshLogin};
 use crate::document::Target;
 use std::fmt;
 
 /// A shell command and the machine to run it on.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Line {
-    pub place: Place,
+pub struct ShellCommand {
+    pub host: ExecutionHost,
     pub text: String,
 }
 
-impl fmt::Display for Line {
+impl fmt::Display for ShellCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.place {
-            Place::Here => f.write_str(&super::redact_urls(&self.text)),
-            Place::Ssh(login) => write!(f, "{login}: {}", super::redact_urls(&self.text)),
+        match &self.host {
+            ExecutionHost::Here => f.write_str(&super::redact_urls(&self.text)),
+            ExecutionHost::Ssh(login) => write!(f, "{login}: {}", super::redact_urls(&self.text)),
         }
     }
 }
 
-impl Login {
+impl SshLogin {
     /// Builds the login for the machine that an agent or target describes.
     ///
     /// # Errors
     /// Returns a message if the address is missing or invalid, or if the credentials include a
     /// password or token.
-    pub fn to(server: &Target) -> Result<Self, String> {
+    pub fn from_target(server: &Target) -> Result<Self, String> {
         let host = host(server)?.ok_or("neither agent nor target has an address")?;
-        let known = server.authentication.as_ref();
-        let user = known.and_then(|known| known.username.clone());
-        if known.is_some_and(|known| known.password.is_some() || known.token.is_some()) {
+        let auth = server.authentication.as_ref();
+        let user = auth.and_then(|auth| auth.username.clone());
+        if auth.is_some_and(|auth| auth.password.is_some() || auth.token.is_some()) {
             return Err("machines are logged on to by keys, not by passwords".to_owned());
         }
         Ok(Self { host, port: port(server)?, user, identity: None })
     }
 }
 
-impl Line {
+impl ShellCommand {
     /// Runs the command and returns its output. If `is_retry` is set, it may have run before.
-    pub fn run(&self, begun: bool, replies: &[Reply]) -> Next<String> {
-        let heard = self.place.heard(replies);
-        let Some(reply) = heard.first() else {
-            return match begun {
-                true => Next::Unknown("it may have run before, and cannot be asked about".into()),
-                false => Next::Ask(self.request()),
+    pub fn run(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
+        let classified = self.host.classify_replies(replies);
+        let Some(reply) = classified.first() else {
+            return match is_retry {
+                true => {
+                    Progress::Unknown("it may have run before, and cannot be asked about".into())
+                }
+                false => Progress::Request(self.request()),
             };
         };
-        match (reply, reply.refusal()) {
-            (_, None) => Next::Done(reply.text().to_owned()),
-            (Reply::Lost(_), Some(why)) => Next::Unknown(why),
-            (_, Some(why)) => Next::Failed(why),
+        match (reply, reply.error()) {
+            (_, None) => Progress::Done(reply.text().to_owned()),
+            (IoReply::Lost(_), Some(reason)) => Progress::Unknown(reason),
+            (_, Some(reason)) => Progress::Failed(reason),
         }
     }
 
-    fn request(&self) -> Request {
-        let (input, changes) = (String::new(), true);
-        match &self.place {
-            Place::Here => {
+    fn request(&self) -> IoRequest {
+        let (input, mutates) = (String::new(), true);
+        match &self.host {
+            ExecutionHost::Here => {
                 let argv = ["bash", "-c", &self.text].map(String::from).into();
-                Request::Program { argv, input, changes }
+                IoRequest::Program { argv, input, mutates }
             }
-            Place::Ssh(login) => {
-                Request::Ssh { login: login.clone(), line: self.text.clone(), input, changes }
+            ExecutionHost::Ssh(login) => {
+                IoRequest::Ssh { login: login.clone(), line: self.text.clone(), input, mutates }
             }
         }
     }

@@ -1,60 +1,60 @@
 //! One actuator's share of an action request.
 
 use super::accounts::Accounts;
-use super::aws::{Aws, Measure};
+use super::aws::{Aws, VpcChange};
 use super::crowdsec::Crowdsec;
-use super::http::Call;
+use super::http::HttpCall;
 use super::nftables::Nftables;
-use super::openc2::{self, Action, Meaning, Subject};
-use super::ssh::Line;
-use super::traffic::{Ruling, Verdict, net};
-use super::{Effect, Next, Reply, Trace};
-use crate::order::{Key, Order};
-use crate::safety::{Policy, Refusal, Touch};
+use super::openc2::{self, OpenC2Action, OpenC2Command, OpenC2Target};
+use super::ssh::ShellCommand;
+use super::traffic::{FirewallRule, FirewallVerdict, format_net};
+use super::{AppliedEffect, IoReply, Progress, UndoToken};
+use crate::action_request::{ActionKey, ActionRequest};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
+use domain::Timestamp;
 use ipnet::IpNet;
-use threat::Timestamp;
 
 /// One actuator's share of an action request. It is rebuilt from the request whenever it is needed.
 #[derive(Clone, PartialEq)]
-pub struct Task {
-    key: Key,
+pub struct ActuatorTask {
+    key: ActionKey,
     actuator: String,
-    deed: Deed,
+    operation: Operation,
 }
 
 #[derive(Clone, PartialEq)]
-pub(super) enum Deed {
+pub(super) enum Operation {
     /// Enforces an nftables rule for the given seconds.
-    Rule(Nftables, Ruling, u32),
+    AddRule(Nftables, FirewallRule, u32),
     /// Removes an nftables rule for all owners.
-    Release(Nftables, Ruling),
+    RemoveRule(Nftables, FirewallRule),
     /// Bans a network in CrowdSec for the given seconds.
-    Decide(Crowdsec, IpNet, u32),
+    Ban(Crowdsec, IpNet, u32),
     /// Removes all of Watchfire's CrowdSec bans on a network.
-    Pardon(Crowdsec, IpNet),
+    Unban(Crowdsec, IpNet),
     /// Locks an account.
     Lock(Accounts, String),
     /// Applies a VPC change until it is undone.
-    Aws(Aws, Measure),
+    Aws(Aws, VpcChange),
     /// Sends an HTTP request.
-    Call(Call),
+    Http(HttpCall),
     /// Sends an OpenC2 command.
-    OpenC2(Call, Meaning),
+    OpenC2(HttpCall, OpenC2Command),
     /// Runs a shell command.
-    Line(Line),
+    Shell(ShellCommand),
 }
 
-impl Task {
-    pub(super) fn new(order: &Order, actuator: &str, deed: Deed) -> Self {
-        Self { key: order.key.clone(), actuator: actuator.to_owned(), deed }
+impl ActuatorTask {
+    pub(super) fn new(request: &ActionRequest, actuator: &str, operation: Operation) -> Self {
+        Self { key: request.key.clone(), actuator: actuator.to_owned(), operation }
     }
 
-    pub(super) const fn deed(&self) -> &Deed {
-        &self.deed
+    pub(super) const fn operation(&self) -> &Operation {
+        &self.operation
     }
 
     /// Returns the key of the action request.
-    pub const fn key(&self) -> &Key {
+    pub const fn key(&self) -> &ActionKey {
         &self.key
     }
 
@@ -68,125 +68,158 @@ impl Task {
     ///
     /// # Errors
     /// Returns a [`PolicyViolation`] if the policy forbids the task.
-    pub fn check(&self, policy: &Policy) -> Result<(), Refusal> {
-        let check_host = |name: &String| policy.check(&Touch::Host(name.as_str().into()));
-        match &self.deed {
-            Deed::Rule(_, ruling, _) => ruling.traffic.check(policy, ruling.verdict),
-            Deed::Aws(_, Measure::Quarantine { host, .. }) => check_host(host),
-            Deed::Decide(_, network, _) | Deed::Aws(_, Measure::Deny { network, .. }) => {
-                policy.check(&Touch::Network(*network))
+    pub fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        let check_host =
+            |name: &String| policy.check(&AffectedResource::Host(name.as_str().into()));
+        match &self.operation {
+            Operation::AddRule(_, rule, _) => rule.traffic.check(policy, rule.verdict),
+            Operation::Aws(_, VpcChange::Quarantine { host, .. }) => check_host(host),
+            Operation::Ban(_, network, _) | Operation::Aws(_, VpcChange::Deny { network, .. }) => {
+                policy.check(&AffectedResource::Network(*network))
             }
-            Deed::Lock(_, account) => policy.check(&Touch::Account(account.as_str().into())),
-            Deed::OpenC2(_, meaning) => match (meaning.action, &meaning.subject) {
-                (Action::Delete | Action::Ask, _) | (_, Subject::Other) => Ok(()),
-                (Action::Allow, Subject::Traffic(traffic)) => traffic.check(policy, Verdict::Allow),
-                (Action::Allow, _) => Ok(()),
-                (_, Subject::Traffic(traffic)) => traffic.check(policy, Verdict::Deny),
-                (_, Subject::Account(name)) => policy.check(&Touch::Account(name.as_str().into())),
-                (_, Subject::Instance { id, name }) => {
+            Operation::Lock(_, account) => {
+                policy.check(&AffectedResource::Account(account.as_str().into()))
+            }
+            Operation::OpenC2(_, command) => match (command.action, &command.subject) {
+                (OpenC2Action::Delete | OpenC2Action::Query, _) | (_, OpenC2Target::Other) => {
+                    Ok(())
+                }
+                (OpenC2Action::Allow, OpenC2Target::Traffic(traffic)) => {
+                    traffic.check(policy, FirewallVerdict::Allow)
+                }
+                (OpenC2Action::Allow, _) => Ok(()),
+                (_, OpenC2Target::Traffic(traffic)) => traffic.check(policy, FirewallVerdict::Deny),
+                (_, OpenC2Target::Account(name)) => {
+                    policy.check(&AffectedResource::Account(name.as_str().into()))
+                }
+                (_, OpenC2Target::Instance { id, name }) => {
                     name.iter().chain([id]).try_for_each(check_host)
                 }
-                (_, Subject::Place(touch)) => policy.check(touch),
+                (_, OpenC2Target::Resource(touch)) => policy.check(touch),
             },
-            Deed::Release(..) | Deed::Pardon(..) | Deed::Call(_) | Deed::Line(_) => Ok(()),
+            Operation::RemoveRule(..)
+            | Operation::Unban(..)
+            | Operation::Http(_)
+            | Operation::Shell(_) => Ok(()),
         }
     }
 
     /// Applies the task and returns its effect once it is verified. If `is_retry` is set, a
     /// mutating request may already have been sent.
-    pub fn act(
+    pub fn apply(
         &self,
-        policy: &Policy,
-        begun: bool,
+        policy: &SafetyPolicy,
+        is_retry: bool,
         now: Timestamp,
-        replies: &[Reply],
-    ) -> Next<Effect> {
-        if let Err(refusal) = self.check(policy) {
-            return Next::Failed(refusal.to_string());
+        replies: &[IoReply],
+    ) -> Progress<AppliedEffect> {
+        if let Err(violation) = self.check(policy) {
+            return Progress::Failed(violation.to_string());
         }
-        if let Deed::Rule(_, _, 0) | Deed::Decide(_, _, 0) = self.deed {
-            return Next::Failed("it was to end before it begins".to_owned());
+        if let Operation::AddRule(_, _, 0) | Operation::Ban(_, _, 0) = self.operation {
+            return Progress::Failed("it was to end before it begins".to_owned());
         }
-        let lapses = |seconds: u32| Some(now.plus_secs(f64::from(seconds)));
+        let expiry = |seconds: u32| Some(now.plus_secs(f64::from(seconds)));
         let (key, name) = (&self.key, &self.actuator);
-        match &self.deed {
-            Deed::Rule(nftables, ruling, seconds) => {
-                nftables.put(key, ruling, *seconds, replies).map(|left| Effect {
-                    lapses: lapses(left),
-                    ..self.effect(format!("{name}: {ruling}"), Trace::Keyed)
+        match &self.operation {
+            Operation::AddRule(nftables, rule, seconds) => {
+                nftables.apply(key, rule, *seconds, replies).map(|left| AppliedEffect {
+                    expires: expiry(left),
+                    ..self.effect(format!("{name}: {rule}"), UndoToken::Keyed)
                 })
             }
-            Deed::Release(nftables, ruling) => nftables
-                .remove(None, ruling, replies)
-                .map(|()| self.effect(format!("{name}: no longer {ruling}"), Trace::Final)),
-            Deed::Decide(crowdsec, network, seconds) => {
-                crowdsec.put(key, *network, (*seconds, now), replies).map(|left| Effect {
-                    lapses: lapses(left),
-                    ..self.effect(format!("{name}: deny {}", net(*network)), Trace::Keyed)
+            Operation::RemoveRule(nftables, rule) => {
+                nftables.remove(None, rule, replies).map(|()| {
+                    self.effect(format!("{name}: no longer {rule}"), UndoToken::Irreversible)
                 })
             }
-            Deed::Pardon(crowdsec, network) => crowdsec.delete(*network, replies).map(|()| {
-                self.effect(format!("{name}: no longer deny {}", net(*network)), Trace::Final)
+            Operation::Ban(crowdsec, network, seconds) => {
+                crowdsec.apply(key, *network, (*seconds, now), replies).map(|left| AppliedEffect {
+                    expires: expiry(left),
+                    ..self
+                        .effect(format!("{name}: deny {}", format_net(*network)), UndoToken::Keyed)
+                })
+            }
+            Operation::Unban(crowdsec, network) => crowdsec.delete(*network, replies).map(|()| {
+                self.effect(
+                    format!("{name}: no longer deny {}", format_net(*network)),
+                    UndoToken::Irreversible,
+                )
             }),
-            Deed::Lock(accounts, account) => accounts
-                .lock(key, account, replies)
-                .map(|()| self.effect(format!("{name}: account {account:?} locked"), Trace::Keyed)),
-            Deed::Aws(aws, measure) => aws.take(key, measure, (policy, begun), replies).map(|id| {
-                let says = match measure {
-                    Measure::Quarantine { .. } => format!("{name}: {id} in quarantine"),
-                    Measure::Deny { network, .. } => format!("{name}: deny {}", net(*network)),
-                };
-                Effect { output: id, ..self.effect(says, Trace::Keyed) }
+            Operation::Lock(accounts, account) => accounts.lock(key, account, replies).map(|()| {
+                self.effect(format!("{name}: account {account:?} locked"), UndoToken::Keyed)
             }),
-            Deed::Call(call) => call
-                .send(begun, replies)
-                .map(|output| Effect { output, ..self.effect(call.to_string(), Trace::Final) }),
-            Deed::OpenC2(call, meaning) => openc2::send(call, begun, replies).map(|done| Effect {
-                lapses: meaning.seconds.and_then(lapses),
-                output: done.output,
-                ..self.effect(call.to_string(), done.trace)
+            Operation::Aws(aws, change) => {
+                aws.apply(key, change, (policy, is_retry), replies).map(|id| {
+                    let description = match change {
+                        VpcChange::Quarantine { .. } => format!("{name}: {id} in quarantine"),
+                        VpcChange::Deny { network, .. } => {
+                            format!("{name}: deny {}", format_net(*network))
+                        }
+                    };
+                    AppliedEffect { output: id, ..self.effect(description, UndoToken::Keyed) }
+                })
+            }
+            Operation::Http(call) => call.send(is_retry, replies).map(|output| AppliedEffect {
+                output,
+                ..self.effect(call.to_string(), UndoToken::Irreversible)
             }),
-            Deed::Line(line) => line
-                .run(begun, replies)
-                .map(|output| Effect { output, ..self.effect(line.to_string(), Trace::Final) }),
+            Operation::OpenC2(call, command) => {
+                openc2::send(call, is_retry, replies).map(|outcome| AppliedEffect {
+                    expires: command.seconds.and_then(expiry),
+                    output: outcome.output,
+                    ..self.effect(call.to_string(), outcome.undo_token)
+                })
+            }
+            Operation::Shell(line) => line.run(is_retry, replies).map(|output| AppliedEffect {
+                output,
+                ..self.effect(line.to_string(), UndoToken::Irreversible)
+            }),
         }
     }
 
-    fn effect(&self, says: String, trace: Trace) -> Effect {
+    fn effect(&self, description: String, undo_token: UndoToken) -> AppliedEffect {
         let (key, actuator) = (self.key.clone(), self.actuator.as_str().into());
-        Effect { key, actuator, says, lapses: None, trace, output: String::new() }
+        AppliedEffect {
+            key,
+            actuator,
+            description,
+            expires: None,
+            undo_token,
+            output: String::new(),
+        }
     }
 
     /// Returns whether the effect is still in force.
-    pub fn look(&self, replies: &[Reply]) -> Next<bool> {
-        match &self.deed {
-            Deed::Rule(nftables, ruling, _) => {
-                nftables.look(&self.key, ruling, replies).map(|left| left.is_some())
+    pub fn probe(&self, replies: &[IoReply]) -> Progress<bool> {
+        match &self.operation {
+            Operation::AddRule(nftables, rule, _) => {
+                nftables.probe(&self.key, rule, replies).map(|left| left.is_some())
             }
-            Deed::Decide(crowdsec, ..) => {
-                crowdsec.look(&self.key, replies).map(|left| left.is_some())
+            Operation::Ban(crowdsec, ..) => {
+                crowdsec.probe(&self.key, replies).map(|left| left.is_some())
             }
-            Deed::Lock(accounts, account) => accounts.look(&self.key, account, replies),
-            Deed::Aws(aws, measure) => aws.look(&self.key, measure, replies),
-            _ => Next::Unknown(format!("{} cannot be asked about it", self.actuator)),
+            Operation::Lock(accounts, account) => accounts.probe(&self.key, account, replies),
+            Operation::Aws(aws, change) => aws.probe(&self.key, change, replies),
+            _ => Progress::Unknown(format!("{} cannot be asked about it", self.actuator)),
         }
     }
 
     /// Undoes this task's effect without affecting other owners. `effect` is `None` if the original
     /// outcome is unknown.
-    pub fn undo(&self, effect: Option<&Effect>, replies: &[Reply]) -> Next<()> {
-        match (&self.deed, effect.map(|effect| &effect.trace)) {
-            (Deed::Rule(nftables, ruling, _), _) => {
-                nftables.remove(Some(&self.key), ruling, replies)
+    pub fn undo(&self, effect: Option<&AppliedEffect>, replies: &[IoReply]) -> Progress<()> {
+        match (&self.operation, effect.map(|effect| &effect.undo_token)) {
+            (Operation::AddRule(nftables, rule, _), _) => {
+                nftables.remove(Some(&self.key), rule, replies)
             }
-            (Deed::Decide(crowdsec, ..), _) => crowdsec.undo(&self.key, replies),
-            (Deed::Lock(accounts, account), _) => accounts.unlock(&self.key, account, replies),
-            (Deed::Aws(aws, measure), _) => aws.undo(&self.key, measure, replies),
-            (Deed::Call(call), _) if !call.changes() => Next::Done(()),
-            (Deed::OpenC2(call, _), Some(Trace::Rule { profile, number })) => {
+            (Operation::Ban(crowdsec, ..), _) => crowdsec.undo(&self.key, replies),
+            (Operation::Lock(accounts, account), _) => accounts.unlock(&self.key, account, replies),
+            (Operation::Aws(aws, change), _) => aws.undo(&self.key, change, replies),
+            (Operation::Http(call), _) if !call.is_mutating() => Progress::Done(()),
+            (Operation::OpenC2(call, _), Some(UndoToken::Rule { profile, number })) => {
                 openc2::undo(call, profile, *number, replies)
             }
-            _ => Next::Failed(format!("what {} did cannot be undone", self.actuator)),
+            _ => Progress::Failed(format!("what {} did cannot be undone", self.actuator)),
         }
     }
 }

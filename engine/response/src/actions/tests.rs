@@ -1,56 +1,56 @@
 //! Shared helpers for actuator tests, including a network namespace for tests that run real
 //! programs.
 
-use super::{Next, Reply, Request};
-use crate::order::Key;
+use super::{IoReply, IoRequest, Progress};
+use crate::action_request::ActionKey;
 use std::io::Write;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 
 /// Number of requests after which an operation is assumed to loop forever.
-const ENDLESS: usize = 50;
+const MAX_REQUESTS: usize = 50;
 
 /// Drives an operation to completion.
-pub fn converse<T>(
-    next: impl Fn(&[Reply]) -> Next<T>,
-    mut perform: impl FnMut(&Request) -> Reply,
-) -> Next<T> {
+pub fn run_to_end<T>(
+    next: impl Fn(&[IoReply]) -> Progress<T>,
+    mut perform: impl FnMut(&IoRequest) -> IoReply,
+) -> Progress<T> {
     let mut replies = Vec::new();
-    while replies.len() < ENDLESS {
+    while replies.len() < MAX_REQUESTS {
         match next(&replies) {
-            Next::Ask(request) => replies.push(perform(&request)),
+            Progress::Request(request) => replies.push(perform(&request)),
             end => return end,
         }
     }
-    panic!("no end after {ENDLESS} requests")
+    panic!("no end after {MAX_REQUESTS} requests")
 }
 
 /// Returns an action key derived from `word`.
-pub fn key(word: &str) -> Key {
-    Key::of(&[word])
+pub fn key(word: &str) -> ActionKey {
+    ActionKey::from_parts(&[word])
 }
 
 /// Returns the reply of a successful program.
-pub fn wrote(output: &str) -> Reply {
-    Reply::Exit { code: 0, output: output.into(), errors: String::new() }
+pub fn succeeded(output: &str) -> IoReply {
+    IoReply::Exit { code: 0, output: output.into(), errors: String::new() }
 }
 
 /// Returns the reply of a failed program.
-pub fn failed(errors: &str) -> Reply {
-    Reply::Exit { code: 1, output: String::new(), errors: errors.into() }
+pub fn failed(errors: &str) -> IoReply {
+    IoReply::Exit { code: 1, output: String::new(), errors: errors.into() }
 }
 
-pub fn run(argv: &[String], input: &str) -> Reply {
+pub fn run(argv: &[String], input: &str) -> IoReply {
     let mut command = Command::new(&argv[0]);
     command.args(&argv[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = match command.spawn() {
         Ok(child) => child,
-        Err(error) => return Reply::Unsent(error.to_string()),
+        Err(error) => return IoReply::Unsent(error.to_string()),
     };
     // The program may exit without reading its input.
     let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
     let output = child.wait_with_output().unwrap();
-    Reply::Exit {
+    IoReply::Exit {
         code: output.status.code().unwrap_or(-1),
         output: String::from_utf8_lossy(&output.stdout).into(),
         errors: String::from_utf8_lossy(&output.stderr).into(),
@@ -58,13 +58,13 @@ pub fn run(argv: &[String], input: &str) -> Reply {
 }
 
 /// A temporary directory that is removed on drop.
-pub struct Folder(String);
+pub struct TempDir(String);
 
-impl Folder {
+impl TempDir {
     pub fn new() -> Self {
-        let made = run(&["mktemp".into(), "-d".into()], "");
-        assert_eq!(made.refusal(), None);
-        Self(made.text().trim().to_owned())
+        let created = run(&["mktemp".into(), "-d".into()], "");
+        assert_eq!(created.error(), None);
+        Self(created.text().trim().to_owned())
     }
 
     pub fn root(&self) -> &str {
@@ -77,7 +77,7 @@ impl Folder {
     }
 }
 
-impl Drop for Folder {
+impl Drop for TempDir {
     fn drop(&mut self) {
         run(&["rm".into(), "-r".into(), self.0.clone()], "");
     }
@@ -95,13 +95,13 @@ impl Namespace {
         let name = format!("response-{}-{number}", std::process::id());
         let namespace = Self(name.clone());
         let words = |words: &[&str]| words.iter().map(|w| (*w).to_owned()).collect::<Vec<_>>();
-        let made = run(&words(&["ip", "netns", "add", &name]), "");
+        let created = run(&words(&["ip", "netns", "add", &name]), "");
         let found = run(&words(&["sh", "-c", "command -v \"$0\"", program]), "");
-        let why = made.refusal().or_else(|| found.refusal());
-        if let Some(why) = &why {
-            eprintln!("skipped: {program} cannot be run in a network namespace: {why}");
+        let error = created.error().or_else(|| found.error());
+        if let Some(error) = &error {
+            eprintln!("skipped: {program} cannot be run in a network namespace: {error}");
         }
-        why.is_none().then_some(namespace)
+        error.is_none().then_some(namespace)
     }
 
     /// Prefixes `argv` so that it runs in the namespace.
@@ -110,8 +110,8 @@ impl Namespace {
     }
 
     /// Performs a program request.
-    pub fn perform(&self, request: &Request) -> Reply {
-        let Request::Program { argv, input, .. } = request else { panic!("{request} is none") };
+    pub fn perform(&self, request: &IoRequest) -> IoReply {
+        let IoRequest::Program { argv, input, .. } = request else { panic!("{request} is none") };
         // Never run anything outside the namespace.
         assert_eq!(argv[..4], self.argv(&[]));
         run(argv, input)

@@ -1,6 +1,6 @@
 //! Firewall rules and the traffic that they match.
 
-use crate::safety::{Policy, Refusal, Touch};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use ipnet::{IpNet, Ipv4Net};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -8,7 +8,7 @@ use std::fmt;
 /// The firewall action for matching traffic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum FirewallVerdict {
     /// Accepts the traffic, overriding denials in the same actuator. Other firewalls still apply.
     Allow,
     /// Drops the traffic, including that of established connections.
@@ -17,17 +17,17 @@ pub enum Verdict {
 
 /// A firewall rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ruling {
-    pub verdict: Verdict,
+pub struct FirewallRule {
+    pub verdict: FirewallVerdict,
     pub traffic: Traffic,
 }
 
 /// Formats as `deny 203.0.113.7`. This text also identifies the rule in the firewall.
-impl fmt::Display for Ruling {
+impl fmt::Display for FirewallRule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let verdict = match self.verdict {
-            Verdict::Allow => "allow",
-            Verdict::Deny => "deny",
+            FirewallVerdict::Allow => "allow",
+            FirewallVerdict::Deny => "deny",
         };
         write!(f, "{verdict} {}", self.traffic)
     }
@@ -81,11 +81,11 @@ impl Protocol {
 impl fmt::Display for Traffic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Network(network) => f.write_str(&net(*network)),
+            Self::Network(network) => f.write_str(&format_net(*network)),
             Self::Connection(connection) => {
                 let any = || "*".to_owned();
                 let end = |address: Option<Ipv4Net>, port: Option<u16>| {
-                    let address = address.map_or_else(any, |a| net(a.into()));
+                    let address = address.map_or_else(any, |a| format_net(a.into()));
                     format!("{address}:{}", port.map_or_else(any, |port| port.to_string()))
                 };
                 let protocol = connection.protocol.map_or("any", Protocol::name);
@@ -98,7 +98,7 @@ impl fmt::Display for Traffic {
 }
 
 /// Formats a network, omitting the prefix length for a single address.
-pub(super) fn net(network: IpNet) -> String {
+pub(super) fn format_net(network: IpNet) -> String {
     match network.prefix_len() == network.max_prefix_len() {
         true => network.addr().to_string(),
         false => network.to_string(),
@@ -112,10 +112,14 @@ impl Traffic {
     ///
     /// # Errors
     /// Returns a [`PolicyViolation`] if the policy forbids the rule.
-    pub fn check(&self, policy: &Policy, verdict: Verdict) -> Result<(), Refusal> {
+    pub fn check(
+        &self,
+        policy: &SafetyPolicy,
+        verdict: FirewallVerdict,
+    ) -> Result<(), PolicyViolation> {
         let check = |network: IpNet| match verdict {
-            Verdict::Deny => policy.check(&Touch::Network(network)),
-            Verdict::Allow => policy.check_size(network),
+            FirewallVerdict::Deny => policy.check(&AffectedResource::Network(network)),
+            FirewallVerdict::Allow => policy.check_size(network),
         };
         let connection = match self {
             Self::Network(network) => return check(*network),
@@ -125,8 +129,8 @@ impl Traffic {
         let end = |end: Option<Ipv4Net>| check(end.unwrap_or_default().into());
         match (end(connection.source), end(connection.destination)) {
             (Ok(()), _) | (_, Ok(())) => Ok(()),
-            (_, Err(why)) if connection.source.is_none() => Err(why),
-            (Err(why), _) => Err(why),
+            (_, Err(violation)) if connection.source.is_none() => Err(violation),
+            (Err(violation), _) => Err(violation),
         }
     }
 }

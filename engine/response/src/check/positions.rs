@@ -1,32 +1,32 @@
 //! Maps JSON pointers to source positions, which the JSON parser does not provide.
 
-use super::{Found, Problem};
+use super::{Problem, RawProblem};
 use std::collections::BTreeMap;
 
 /// The byte offset of every value in a JSON text, keyed by JSON pointer.
 pub struct Positions<'a> {
     text: &'a str,
     starts: BTreeMap<String, usize>,
-    twice: Vec<String>,
+    duplicates: Vec<String>,
 }
 
 impl<'a> Positions<'a> {
     /// Indexes `text`. The positions are meaningful only for valid JSON.
-    pub fn of(text: &'a str) -> Self {
-        let mut positions = Self { text, starts: BTreeMap::new(), twice: Vec::new() };
-        positions.value(0, &mut String::new());
+    pub fn new(text: &'a str) -> Self {
+        let mut positions = Self { text, starts: BTreeMap::new(), duplicates: Vec::new() };
+        positions.index_value(0, &mut String::new());
         positions
     }
 
     /// Returns the pointers of duplicate object keys.
-    pub fn twice(&self) -> &[String] {
-        &self.twice
+    pub fn duplicates(&self) -> &[String] {
+        &self.duplicates
     }
 
     /// Resolves a problem's line and column. A missing value is reported at its nearest existing
     /// parent.
-    pub fn place(&self, found: Found) -> Problem {
-        let mut at = found.pointer.as_str();
+    pub fn locate(&self, problem: RawProblem) -> Problem {
+        let mut at = problem.pointer.as_str();
         let start = loop {
             match (self.starts.get(at), at.rfind('/')) {
                 (Some(start), _) => break *start,
@@ -37,11 +37,11 @@ impl<'a> Positions<'a> {
         let before = &self.text[..start];
         let line = before.rfind('\n').map_or(0, |end| end + 1);
         Problem {
-            grade: found.grade,
-            pointer: found.pointer,
+            level: problem.level,
+            pointer: problem.pointer,
             line: before.matches('\n').count() + 1,
             column: before[line..].chars().count() + 1,
-            text: found.text,
+            text: problem.text,
         }
     }
 
@@ -49,7 +49,7 @@ impl<'a> Positions<'a> {
         self.text.as_bytes().get(at).copied().unwrap_or_default()
     }
 
-    fn blank(&self, mut at: usize) -> usize {
+    fn skip_whitespace(&self, mut at: usize) -> usize {
         while self.byte(at).is_ascii_whitespace() {
             at += 1;
         }
@@ -57,7 +57,7 @@ impl<'a> Positions<'a> {
     }
 
     /// Returns the end of the string that starts at `at`.
-    fn string(&self, mut at: usize) -> usize {
+    fn skip_string(&self, mut at: usize) -> usize {
         at += 1;
         while !matches!(self.byte(at), b'"' | 0) {
             at += if self.byte(at) == b'\\' { 2 } else { 1 };
@@ -65,44 +65,44 @@ impl<'a> Positions<'a> {
         (at + 1).min(self.text.len())
     }
 
-    fn note(&mut self, pointer: &str, start: usize) {
+    fn record(&mut self, pointer: &str, start: usize) {
         if self.starts.insert(pointer.to_owned(), start).is_some() {
-            self.twice.push(pointer.to_owned());
+            self.duplicates.push(pointer.to_owned());
         }
     }
 
     /// Indexes the value at `at` and returns its end. The recursion is bounded by the JSON parser's
     /// depth limit.
-    fn value(&mut self, at: usize, pointer: &mut String) -> usize {
-        let at = self.blank(at);
+    fn index_value(&mut self, at: usize, pointer: &mut String) -> usize {
+        let at = self.skip_whitespace(at);
         let (close, object) = match self.byte(at) {
             b'{' => (b'}', true),
             b'[' => (b']', false),
-            b'"' => return self.string(at),
+            b'"' => return self.skip_string(at),
             _ => {
                 let ends = |b: &u8| b",]}".contains(b) || b.is_ascii_whitespace();
                 let rest = &self.text.as_bytes()[at.min(self.text.len())..];
                 return at + rest.iter().position(ends).unwrap_or(rest.len());
             }
         };
-        let (mut at, length, mut index) = (self.blank(at + 1), pointer.len(), 0);
+        let (mut at, length, mut index) = (self.skip_whitespace(at + 1), pointer.len(), 0);
         while self.byte(at) != close && self.byte(at) != 0 {
             let start = at;
             if object {
-                let end = self.string(at);
+                let end = self.skip_string(at);
                 let name: String = serde_json::from_str(&self.text[at..end]).unwrap_or_default();
                 pointer.push_str(&super::pointer(&[&name]));
-                at = self.blank(end) + 1;
+                at = self.skip_whitespace(end) + 1;
             } else {
                 pointer.push_str(&format!("/{index}"));
                 index += 1;
             }
-            self.note(pointer, start);
-            at = self.value(at, pointer);
+            self.record(pointer, start);
+            at = self.index_value(at, pointer);
             pointer.truncate(length);
-            at = self.blank(at);
+            at = self.skip_whitespace(at);
             if self.byte(at) == b',' {
-                at = self.blank(at + 1);
+                at = self.skip_whitespace(at + 1);
             }
         }
         at + 1

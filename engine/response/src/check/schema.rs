@@ -1,6 +1,6 @@
 //! Validates against the CACAO 2.0 schema and rewrites its errors as readable messages.
 
-use super::{Findings, Grade, PROBLEMS, pointer};
+use super::{Diagnostics, MAX_PROBLEMS, ProblemLevel, pointer};
 use jsonschema::error::{TypeKind, ValidationErrorKind as Wrong};
 use jsonschema::{Draft, JsonType, ValidationError, Validator};
 use serde_json::Value;
@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 const SCHEMA: &str = include_str!("../../schemas/cacao-2.0.json");
 
 /// Maximum edit distance at which a name is treated as a typo of a known one.
-const SLIP: usize = 3;
+const MAX_TYPO_DISTANCE: usize = 3;
 
 struct Schema {
     validator: Validator,
@@ -39,46 +39,50 @@ fn collect(schema: &Value, names: &mut BTreeSet<String>) {
 }
 
 /// Reports schema violations.
-pub fn check(value: &Value, grade: Grade, findings: &mut Findings) {
+pub fn check(value: &Value, level: ProblemLevel, diagnostics: &mut Diagnostics) {
     let Some(schema) = &*CACAO else {
-        findings.add(Grade::Error, String::new(), "the schema of playbooks cannot be read");
+        diagnostics.add(
+            ProblemLevel::Error,
+            String::new(),
+            "the schema of playbooks cannot be read",
+        );
         return;
     };
-    for error in schema.validator.iter_errors(value).take(PROBLEMS) {
-        let place = error.instance_path().to_string();
+    for error in schema.validator.iter_errors(value).take(MAX_PROBLEMS) {
+        let path = error.instance_path().to_string();
         match error.kind() {
             Wrong::AdditionalProperties { unexpected } => {
                 for name in unexpected {
-                    let at = format!("{place}{}", pointer(&[name]));
-                    findings.add(grade, at, unknown(schema, &place, name));
+                    let at = format!("{path}{}", pointer(&[name]));
+                    diagnostics.add(level, at, describe_unknown(schema, &path, name));
                 }
             }
             kind => {
                 // These violations can prevent deserialization, so they are not just a matter of
                 // style.
-                let kept = matches!(
+                let is_fatal = matches!(
                     kind,
                     Wrong::Required { .. } | Wrong::Type { .. } | Wrong::Maximum { .. }
                 );
-                if kept {
-                    findings.hard.push(findings.all.len());
+                if is_fatal {
+                    diagnostics.fatal.push(diagnostics.all.len());
                 }
-                findings.add(grade, place, told(&error));
+                diagnostics.add(level, path, describe(&error));
             }
         }
     }
 }
 
 /// Returns the message for an unexpected property.
-fn unknown(schema: &Schema, place: &str, name: &str) -> String {
-    let holder = place.rsplit('/').next().unwrap_or_default();
-    match holder {
+fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
+    let parent = path.rsplit('/').next().unwrap_or_default();
+    match parent {
         "playbook_variables" | "step_variables" => {
             format!("{name} is no name of a variable: write it as __name__")
         }
         "workflow" => format!("{name} is no id of a step: write its type, -- and a UUID"),
-        _ if holder.ends_with("_definitions") || holder.ends_with("_extensions") => {
-            let kinds = match holder {
+        _ if parent.ends_with("_definitions") || parent.ends_with("_extensions") => {
+            let kinds = match parent {
                 "agent_definitions" | "target_definitions" => "ssh, http-api or linux",
                 "authentication_info_definitions" => "user-auth, http-basic or oauth2",
                 "data_marking_definitions" => "marking-tlp",
@@ -89,8 +93,9 @@ fn unknown(schema: &Schema, place: &str, name: &str) -> String {
         _ => {
             let distance = |known: &&String| strsim::damerau_levenshtein(known, name);
             let near = schema.names.iter().min_by_key(distance);
-            match near.filter(|known| distance(known) <= SLIP.min(name.len() / 2) && *known != name)
-            {
+            match near.filter(|known| {
+                distance(known) <= MAX_TYPO_DISTANCE.min(name.len() / 2) && *known != name
+            }) {
                 Some(known) => format!("{name} is unknown: did you mean {known}?"),
                 None => {
                     format!("{name} does not belong here: remove it, or move it to an extension")
@@ -101,7 +106,7 @@ fn unknown(schema: &Schema, place: &str, name: &str) -> String {
 }
 
 /// Formats a schema error for users.
-fn told(error: &ValidationError<'_>) -> String {
+fn describe(error: &ValidationError<'_>) -> String {
     match error.kind() {
         Wrong::Required { property } => {
             format!("{} is missing: add it", property.as_str().unwrap_or_default())
@@ -121,7 +126,7 @@ fn told(error: &ValidationError<'_>) -> String {
         Wrong::MinItems { limit } => format!("this list is too short: it needs {limit} or more"),
         Wrong::MinProperties { .. } => "this is empty: fill it or remove it".to_owned(),
         Wrong::Type { kind: TypeKind::Single(kind) } => {
-            let wanted = match kind {
+            let expected = match kind {
                 JsonType::Integer => "a whole number without quotes",
                 JsonType::Number => "a number without quotes",
                 JsonType::String => "text in quotes",
@@ -130,7 +135,7 @@ fn told(error: &ValidationError<'_>) -> String {
                 JsonType::Object => "an object in { }",
                 JsonType::Null => "null",
             };
-            format!("{wanted} belongs here")
+            format!("{expected} belongs here")
         }
         Wrong::Minimum { limit } => {
             format!("{} is too small: use {limit} or more", error.instance())

@@ -38,20 +38,20 @@ fn playbook() -> Value {
 }
 
 /// Applies `change` to the valid playbook and returns its problems as level, pointer and message.
-fn problems(change: impl Fn(&mut Value)) -> Vec<(Grade, String, String)> {
+fn problems(change: impl Fn(&mut Value)) -> Vec<(ProblemLevel, String, String)> {
     let mut playbook = playbook();
     change(&mut playbook);
     let report = check(&serde_json::to_string_pretty(&playbook).unwrap());
-    report.problems.into_iter().map(|p| (p.grade, p.pointer, p.text)).collect()
+    report.problems.into_iter().map(|p| (p.level, p.pointer, p.text)).collect()
 }
 
 #[test]
-fn a_right_playbook_has_no_problems() {
+fn valid_playbook_has_no_problems() {
     assert_eq!(problems(|_| {}), []);
 }
 
 #[test]
-fn each_mistake_is_told_where_it_is_and_what_to_do() {
+fn each_mistake_reports_location_and_fix() {
     let action = format!("/workflow/{}", id("action", 1));
     let cases: Vec<(&str, Value, String, &str)> = vec![
         ("", json!({}), "/nmae".into(), "did you mean name?"),
@@ -74,29 +74,32 @@ fn each_mistake_is_told_where_it_is_and_what_to_do() {
         ("{while}/condition", json!("__address__ = '1'"), "".into(), "would not end"),
     ];
     let while_step = format!("/workflow/{}", id("while-condition", 1));
-    for (place, new, expected, words) in cases {
-        let place = place.replace("{action}", &action).replace("{while}", &while_step);
+    for (path, new, expected, message) in cases {
+        let path = path.replace("{action}", &action).replace("{while}", &while_step);
         let found = problems(|playbook| {
-            if place.is_empty() {
+            if path.is_empty() {
                 playbook["nmae"] = new.clone();
                 return;
             }
-            let (holder, name) = place.rsplit_once('/').unwrap();
-            playbook.pointer_mut(holder).unwrap()[name] = new.clone();
+            let (parent, name) = path.rsplit_once('/').unwrap();
+            playbook.pointer_mut(parent).unwrap()[name] = new.clone();
         });
-        if words.is_empty() {
-            assert_eq!(found, [], "{place}");
+        if message.is_empty() {
+            assert_eq!(found, [], "{path}");
             continue;
         }
-        let told = |(_, pointer, text): &&(Grade, String, String)| {
-            text.contains(words) && pointer.starts_with(&expected)
+        let is_expected = |(_, pointer, text): &&(ProblemLevel, String, String)| {
+            text.contains(message) && pointer.starts_with(&expected)
         };
-        assert!(found.iter().any(|f| told(&f) && f.0 == Grade::Error), "{place}: {found:?}");
+        assert!(
+            found.iter().any(|f| is_expected(&f) && f.0 == ProblemLevel::Error),
+            "{path}: {found:?}"
+        );
     }
 }
 
 #[test]
-fn steps_out_of_reach_and_missing_properties_are_told() {
+fn missing_property_is_reported() {
     let found = problems(|playbook| {
         playbook["workflow"][id("end", 7)] = json!({ "type": "end" });
         playbook.as_object_mut().unwrap().remove("name");
@@ -106,7 +109,7 @@ fn steps_out_of_reach_and_missing_properties_are_told() {
 }
 
 #[test]
-fn a_problem_has_its_line_and_column() {
+fn problem_has_line_and_column() {
     let text = serde_json::to_string_pretty(&playbook()).unwrap();
     let wrong = text.replace("\"dname\"", "\"é\": 1, \"dnam\"");
     let problem = check(&wrong).problems.remove(0);
@@ -116,41 +119,41 @@ fn a_problem_has_its_line_and_column() {
 }
 
 #[test]
-fn what_cannot_be_read_is_an_error_in_any_dialect() {
+fn unparsable_value_is_error_even_on_import() {
     let mut playbook = playbook();
     playbook["impact"] = json!("high");
     playbook["color"] = json!("red");
     let report = import(&playbook.to_string());
-    let found: Vec<_> = report.problems.iter().map(|p| (p.grade, p.pointer.as_str())).collect();
-    assert_eq!(found, [(Grade::Warning, "/color"), (Grade::Error, "/impact")]);
+    let found: Vec<_> = report.problems.iter().map(|p| (p.level, p.pointer.as_str())).collect();
+    assert_eq!(found, [(ProblemLevel::Warning, "/color"), (ProblemLevel::Error, "/impact")]);
     assert!(report.accepted().is_none());
 }
 
 #[test]
-fn what_is_here_twice_is_told() {
+fn duplicate_key_is_reported() {
     let text = playbook().to_string().replacen('{', "{\"name\": \"a\",", 1);
     let problem = check(&text).problems.remove(0);
-    assert_eq!((problem.grade, problem.pointer.as_str()), (Grade::Error, "/name"));
+    assert_eq!((problem.level, problem.pointer.as_str()), (ProblemLevel::Error, "/name"));
 }
 
 #[test]
-fn what_is_no_playbook_is_refused_in_words() {
+fn non_playbook_input_is_rejected() {
     for text in ["", "{", "[]", "{}", "1", "\"a\\\"b", "{\"type\":\"playbook\"}"] {
         let report = check(text);
         assert!(!report.problems.is_empty() && report.accepted().is_none(), "{text}");
     }
-    let large = format!("\"{}\"", "a".repeat(PLAYBOOK_BYTES));
+    let large = format!("\"{}\"", "a".repeat(MAX_PLAYBOOK_BYTES));
     assert!(check(&large).problems[0].text.contains("split it"));
 }
 
 #[test]
-fn what_cannot_run_is_kept_and_told() {
+fn unrunnable_playbook_is_accepted_with_problem() {
     let report = check(&playbook().to_string().replace(
         r#"{"command":"GET /__address__:value HTTP/1.1","type":"http-api"}"#,
         r#"{"command":"pwd","type":"powershell"}"#,
     ));
     assert_eq!(report.problems.len(), 1, "{:?}", report.problems);
-    assert_eq!(report.problems[0].grade, Grade::Unrunnable);
+    assert_eq!(report.problems[0].level, ProblemLevel::Unrunnable);
     assert!(report.problems[0].text.contains("uses powershell, which cannot be run"));
     assert!(report.accepted().is_some());
 }

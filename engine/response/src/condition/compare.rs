@@ -8,18 +8,18 @@ use std::net::IpAddr;
 
 /// Maximum size of a compiled regular expression. Matching takes at most one step per state and
 /// input byte, so a few hundred states take about a second on the longest value.
-const EXPRESSION_BYTES: usize = 32 << 10;
+const MAX_REGEX_BYTES: usize = 32 << 10;
 
 /// An operand after variable substitution.
 #[derive(Debug)]
-pub struct Given {
+pub struct ResolvedOperand {
     pub text: String,
     /// The variable's type if the operand is a single variable, and otherwise empty.
     pub kind: String,
     pub quoted: bool,
 }
 
-impl Given {
+impl ResolvedOperand {
     fn is_number(&self) -> bool {
         let typed = ["integer", "long", "float"].contains(&&*self.kind);
         typed || (self.kind.is_empty() && !self.quoted)
@@ -27,44 +27,46 @@ impl Given {
 }
 
 /// Applies `operator` to `left` and `right`. `None` stands for an unset variable.
-pub fn holds(
-    left: Option<&Given>,
+pub fn evaluate(
+    left: Option<&ResolvedOperand>,
     operator: Operator,
-    right: &[Option<Given>],
+    right: &[Option<ResolvedOperand>],
 ) -> Result<bool, Error> {
     let first = right.first().and_then(Option::as_ref);
     let (Some(left), Some(first)) = (left, first) else {
-        return Ok(operator == Operator::Unequal && (left.is_some() != first.is_some()));
+        return Ok(operator == Operator::NotEqual && (left.is_some() != first.is_some()));
     };
     let order = || order(left, first);
     Ok(match operator {
         Operator::Equal => equal(left, first),
-        Operator::Unequal => !equal(left, first),
+        Operator::NotEqual => !equal(left, first),
         Operator::Less => order() == Ordering::Less,
-        Operator::AtMost => order() != Ordering::Greater,
-        Operator::More => order() == Ordering::Greater,
-        Operator::AtLeast => order() != Ordering::Less,
-        Operator::In if right.len() == 1 => listed(left, first),
+        Operator::LessOrEqual => order() != Ordering::Greater,
+        Operator::Greater => order() == Ordering::Greater,
+        Operator::GreaterOrEqual => order() != Ordering::Less,
+        Operator::In if right.len() == 1 => is_in_list(left, first),
         Operator::In => right.iter().flatten().any(|one| equal(left, one)),
         Operator::Like => like(&first.text)?.is_match(left.text.as_bytes()),
-        Operator::Matches => expression(&first.text, &first.text)?.is_match(left.text.as_bytes()),
+        Operator::Matches => {
+            compile_regex(&first.text, &first.text)?.is_match(left.text.as_bytes())
+        }
         Operator::Subset => network(&first.text)?.contains(&network(&left.text)?),
         Operator::Superset => network(&left.text)?.contains(&network(&first.text)?),
     })
 }
 
 /// Compares both values as numbers. Integers are compared exactly.
-fn numbers(a: &str, b: &str) -> Option<Ordering> {
+fn compare_numbers(a: &str, b: &str) -> Option<Ordering> {
     if let (Ok(a), Ok(b)) = (a.parse::<i128>(), b.parse::<i128>()) {
         return Some(a.cmp(&b));
     }
     a.parse::<f64>().ok()?.partial_cmp(&b.parse().ok()?)
 }
 
-fn equal(a: &Given, b: &Given) -> bool {
+fn equal(a: &ResolvedOperand, b: &ResolvedOperand) -> bool {
     // Two strings are not compared numerically, because version 1.10 is not 1.1.
     if (a.is_number() || b.is_number())
-        && let Some(order) = numbers(&a.text, &b.text)
+        && let Some(order) = compare_numbers(&a.text, &b.text)
     {
         return order == Ordering::Equal;
     }
@@ -78,9 +80,9 @@ fn equal(a: &Given, b: &Given) -> bool {
     a.text == b.text
 }
 
-fn order(a: &Given, b: &Given) -> Ordering {
+fn order(a: &ResolvedOperand, b: &ResolvedOperand) -> Ordering {
     let time = |text: &str| text.parse::<jiff::Timestamp>().ok();
-    if let Some(order) = numbers(&a.text, &b.text) {
+    if let Some(order) = compare_numbers(&a.text, &b.text) {
         return order;
     }
     match (time(&a.text), time(&b.text)) {
@@ -90,9 +92,10 @@ fn order(a: &Given, b: &Given) -> Ordering {
 }
 
 /// Returns whether `value` is in `list`, which is a JSON array or a comma-separated string.
-fn listed(value: &Given, list: &Given) -> bool {
-    let same =
-        |text: String| equal(value, &Given { text, kind: list.kind.clone(), quoted: list.quoted });
+fn is_in_list(value: &ResolvedOperand, list: &ResolvedOperand) -> bool {
+    let same = |text: String| {
+        equal(value, &ResolvedOperand { text, kind: list.kind.clone(), quoted: list.quoted })
+    };
     match serde_json::from_str::<Vec<serde_json::Value>>(&list.text) {
         Ok(all) => all.into_iter().any(|one| match one {
             serde_json::Value::String(text) => same(text),
@@ -104,9 +107,9 @@ fn listed(value: &Given, list: &Given) -> bool {
 
 /// Compiles a regular expression. Classes such as `\w` are ASCII-only as in PCRE, because the
 /// Unicode ones are a thousand times larger.
-fn expression(written: &str, compiled: &str) -> Result<Regex, Error> {
+fn compile_regex(written: &str, compiled: &str) -> Result<Regex, Error> {
     let mut builder = RegexBuilder::new(compiled);
-    let built = builder.unicode(false).size_limit(EXPRESSION_BYTES).build();
+    let built = builder.unicode(false).size_limit(MAX_REGEX_BYTES).build();
     built.map_err(|_| Error::Expression(written.to_owned()))
 }
 
@@ -121,7 +124,7 @@ fn like(pattern: &str) -> Result<Regex, Error> {
         }
     }
     whole.push('$');
-    expression(pattern, &whole)
+    compile_regex(pattern, &whole)
 }
 
 fn network(text: &str) -> Result<IpNet, Error> {

@@ -1,33 +1,33 @@
 //! The condition parser. `OR` has the lowest precedence, then `AND`, then `NOT`.
 
-use super::{CONDITION_BYTES, DEPTH, Error, Expression, Operand, Operator};
+use super::{Error, Expression, MAX_CONDITION_BYTES, MAX_DEPTH, Operand, Operator};
 
 /// A word, a quoted string or a symbol.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Token {
     Word(String),
     Quoted(String),
-    Sign(&'static str),
+    Symbol(&'static str),
 }
 
 /// Symbols, with each listed before its prefixes.
-const SIGNS: [&str; 13] = ["==", "!=", "<=", ">=", "=", "<", ">", "(", ")", "[", "]", ",", "!"];
+const SYMBOLS: [&str; 13] = ["==", "!=", "<=", ">=", "=", "<", ">", "(", ")", "[", "]", ",", "!"];
 
 /// Parses a condition into an expression tree.
 pub fn condition(text: &str) -> Result<Expression, Error> {
-    if text.len() > CONDITION_BYTES {
-        return Err(Error::Long);
+    if text.len() > MAX_CONDITION_BYTES {
+        return Err(Error::TooLong);
     }
-    let mut parser = Parser { tokens: tokens(text)?, at: 0, end: text.chars().count() + 1 };
-    let whole = parser.any(0)?;
+    let mut parser = Parser { tokens: tokenize(text)?, at: 0, end: text.chars().count() + 1 };
+    let expression = parser.disjunction(0)?;
     match parser.tokens.get(parser.at) {
-        None => Ok(whole),
+        None => Ok(expression),
         Some(_) => Err(parser.expected("AND, OR or the end belongs here")),
     }
 }
 
 /// Splits `text` into tokens, each with its one-based character position.
-fn tokens(text: &str) -> Result<Vec<(usize, Token)>, Error> {
+fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, Error> {
     let mut tokens = Vec::new();
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
@@ -39,9 +39,9 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, Error> {
                 .ok_or(Error::Syntax { at, expected: "this quote is never closed" })?;
             tokens.push((at, Token::Quoted(quoted)));
             rest = after;
-        } else if let Some(sign) = SIGNS.iter().find(|sign| rest.starts_with(**sign)) {
-            tokens.push((at, Token::Sign(sign)));
-            rest = &rest[sign.len()..];
+        } else if let Some(symbol) = SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
+            tokens.push((at, Token::Symbol(symbol)));
+            rest = &rest[symbol.len()..];
         } else {
             let ends = |c: char| c.is_whitespace() || "=!<>()[],'\"".contains(c);
             let (word, after) = rest.split_at(rest.find(ends).unwrap_or(rest.len()));
@@ -87,81 +87,82 @@ impl Parser {
     }
 
     /// Consumes the next token if it is the given keyword or symbol.
-    fn take(&mut self, wanted: &str) -> bool {
+    fn eat(&mut self, token: &str) -> bool {
         let found = match self.tokens.get(self.at) {
-            Some((_, Token::Word(word))) => word.eq_ignore_ascii_case(wanted),
-            Some((_, Token::Sign(sign))) => *sign == wanted,
+            Some((_, Token::Word(word))) => word.eq_ignore_ascii_case(token),
+            Some((_, Token::Symbol(symbol))) => *symbol == token,
             _ => false,
         };
         self.at += usize::from(found);
         found
     }
 
-    fn any(&mut self, depth: usize) -> Result<Expression, Error> {
-        let mut parts = vec![self.all(depth)?];
-        while self.take("OR") {
-            parts.push(self.all(depth)?);
+    fn disjunction(&mut self, depth: usize) -> Result<Expression, Error> {
+        let mut parts = vec![self.conjunction(depth)?];
+        while self.eat("OR") {
+            parts.push(self.conjunction(depth)?);
         }
         Ok(if parts.len() == 1 { parts.remove(0) } else { Expression::Any(parts) })
     }
 
-    fn all(&mut self, depth: usize) -> Result<Expression, Error> {
-        let mut parts = vec![self.one(depth)?];
-        while self.take("AND") {
-            parts.push(self.one(depth)?);
+    fn conjunction(&mut self, depth: usize) -> Result<Expression, Error> {
+        let mut parts = vec![self.unary(depth)?];
+        while self.eat("AND") {
+            parts.push(self.unary(depth)?);
         }
         Ok(if parts.len() == 1 { parts.remove(0) } else { Expression::All(parts) })
     }
 
-    fn one(&mut self, depth: usize) -> Result<Expression, Error> {
-        if depth > DEPTH {
-            return Err(Error::Deep);
+    fn unary(&mut self, depth: usize) -> Result<Expression, Error> {
+        if depth > MAX_DEPTH {
+            return Err(Error::TooDeep);
         }
-        if self.take("NOT") || self.take("!") {
-            return Ok(Expression::Not(Box::new(self.one(depth + 1)?)));
+        if self.eat("NOT") || self.eat("!") {
+            return Ok(Expression::Not(Box::new(self.unary(depth + 1)?)));
         }
         for (open, close, missing) in [
             ("(", ")", "a closing parenthesis is missing"),
             ("[", "]", "a closing bracket is missing"),
         ] {
-            if self.take(open) {
-                let inner = self.any(depth + 1)?;
-                return if self.take(close) { Ok(inner) } else { Err(self.expected(missing)) };
+            if self.eat(open) {
+                let inner = self.disjunction(depth + 1)?;
+                return if self.eat(close) { Ok(inner) } else { Err(self.expected(missing)) };
             }
         }
-        if self.take("EXISTS") {
+        if self.eat("EXISTS") {
             return Ok(Expression::Exists(self.operand()?));
         }
         let left = self.operand()?;
-        let not = self.take("NOT");
+        let not = self.eat("NOT");
         let Some(operator) = self.operator() else {
             let missing = "an operator such as = or LIKE belongs here";
-            return if not { Err(self.expected(missing)) } else { Ok(Expression::Holds(left)) };
+            return if not { Err(self.expected(missing)) } else { Ok(Expression::Truthy(left)) };
         };
         let right = if operator == Operator::In { self.set()? } else { vec![self.operand()?] };
-        let whole = Expression::Compare(left, operator, right);
-        Ok(if not { Expression::Not(Box::new(whole)) } else { whole })
+        let expression = Expression::Compare(left, operator, right);
+        Ok(if not { Expression::Not(Box::new(expression)) } else { expression })
     }
 
     fn operator(&mut self) -> Option<Operator> {
         use Operator::{
-            AtLeast, AtMost, Equal, In, Less, Like, Matches, More, Subset, Superset, Unequal,
+            Equal, Greater, GreaterOrEqual, In, Less, LessOrEqual, Like, Matches, NotEqual, Subset,
+            Superset,
         };
         let all = [
             ("=", Equal),
             ("==", Equal),
-            ("!=", Unequal),
+            ("!=", NotEqual),
             ("<", Less),
-            ("<=", AtMost),
-            (">", More),
-            (">=", AtLeast),
+            ("<=", LessOrEqual),
+            (">", Greater),
+            (">=", GreaterOrEqual),
             ("IN", In),
             ("LIKE", Like),
             ("MATCHES", Matches),
             ("ISSUBSET", Subset),
             ("ISSUPERSET", Superset),
         ];
-        all.into_iter().find(|(name, _)| self.take(name)).map(|(_, operator)| operator)
+        all.into_iter().find(|(name, _)| self.eat(name)).map(|(_, operator)| operator)
     }
 
     fn operand(&mut self) -> Result<Operand, Error> {
@@ -181,19 +182,15 @@ impl Parser {
 
     /// Parses a bracketed list of operands, or a single operand that holds a list.
     fn set(&mut self) -> Result<Vec<Operand>, Error> {
-        let close = match (self.take("("), self.take("[")) {
+        let close = match (self.eat("("), self.eat("[")) {
             (true, _) => ")",
             (_, true) => "]",
             _ => return Ok(vec![self.operand()?]),
         };
         let mut all = vec![self.operand()?];
-        while self.take(",") {
+        while self.eat(",") {
             all.push(self.operand()?);
         }
-        if self.take(close) {
-            Ok(all)
-        } else {
-            Err(self.expected("a comma or the end of the list"))
-        }
+        if self.eat(close) { Ok(all) } else { Err(self.expected("a comma or the end of the list")) }
     }
 }

@@ -26,13 +26,13 @@ fn variables() -> Variables {
     all.into_iter().map(|(name, kind, value)| (name.into(), variable(kind, value))).collect()
 }
 
-fn holds(text: &str) -> Result<bool, Error> {
-    Condition::parse(text)?.holds(&Seen(vec![&variables()]))
+fn evaluate(text: &str) -> Result<bool, Error> {
+    Condition::parse(text)?.evaluate(&VariableScope(vec![&variables()]))
 }
 
 #[test]
-fn strict_patterns_and_loose_conditions_hold_alike() {
-    let true_ones = [
+fn strict_and_loose_syntax_evaluate_alike() {
+    let true_cases = [
         "[__status__:value = 'open']",
         "__status__:value == open",
         "\"__status__:value\" = \"open\"",
@@ -59,10 +59,10 @@ fn strict_patterns_and_loose_conditions_hold_alike() {
         "__unknown__:value != 'done'",
         "false = true OR (true = true AND (a = b OR a = a))",
     ];
-    for text in true_ones {
-        assert_eq!(holds(text), Ok(true), "{text}");
+    for text in true_cases {
+        assert_eq!(evaluate(text), Ok(true), "{text}");
     }
-    let false_ones = [
+    let false_cases = [
         "__status__:value = 'open' AND __score__:value > 90",
         "__unknown__:value = ''",
         "__unknown__:value < 5",
@@ -71,13 +71,13 @@ fn strict_patterns_and_loose_conditions_hold_alike() {
         "__hostile__:value = 'x'",
         "a = a AND b = c OR c = d",
     ];
-    for text in false_ones {
-        assert_eq!(holds(text), Ok(false), "{text}");
+    for text in false_cases {
+        assert_eq!(evaluate(text), Ok(false), "{text}");
     }
 }
 
 #[test]
-fn what_cannot_be_read_says_where_and_why() {
+fn syntax_error_has_position_and_expectation() {
     let wrong = [
         ("", 1, "a variable or a value belongs here"),
         ("a = ", 5, "a variable or a value belongs here"),
@@ -88,29 +88,29 @@ fn what_cannot_be_read_says_where_and_why() {
         ("a IN (b c", 9, "a comma or the end of the list"),
     ];
     for (text, at, expected) in wrong {
-        assert_eq!(holds(text), Err(Error::Syntax { at, expected }), "{text}");
+        assert_eq!(evaluate(text), Err(Error::Syntax { at, expected }), "{text}");
     }
-    assert!(matches!(holds("__absent__:value = 1"), Err(Error::Value(_))));
-    assert!(matches!(holds("a ISSUBSET b"), Err(Error::Network(_))));
+    assert!(matches!(evaluate("__absent__:value = 1"), Err(Error::Value(_))));
+    assert!(matches!(evaluate("a ISSUBSET b"), Err(Error::Network(_))));
 }
 
 #[test]
-fn no_condition_is_too_much() {
-    assert_eq!(holds(&"(".repeat(CONDITION_BYTES)), Err(Error::Deep));
-    assert_eq!(holds(&"NOT ".repeat(100)), Err(Error::Deep));
-    assert_eq!(holds(&"a".repeat(CONDITION_BYTES + 1)), Err(Error::Long));
+fn size_depth_and_regex_cost_are_bounded() {
+    assert_eq!(evaluate(&"(".repeat(MAX_CONDITION_BYTES)), Err(Error::TooDeep));
+    assert_eq!(evaluate(&"NOT ".repeat(100)), Err(Error::TooDeep));
+    assert_eq!(evaluate(&"a".repeat(MAX_CONDITION_BYTES + 1)), Err(Error::TooLong));
     for text in ["a MATCHES '(a{99}){99}'", r"a MATCHES '(a)\1'", "a MATCHES '('"] {
-        assert!(matches!(holds(text), Err(Error::Expression(_))), "{text}");
+        assert!(matches!(evaluate(text), Err(Error::Expression(_))), "{text}");
     }
     // This pattern takes exponential time in a backtracking matcher.
     let long = "a".repeat(3_000);
-    assert_eq!(holds(&format!("'{long}!' MATCHES '^(a+)+(a|aa)+$'")), Ok(false));
+    assert_eq!(evaluate(&format!("'{long}!' MATCHES '^(a+)+(a|aa)+$'")), Ok(false));
     let stars = "%a".repeat(10);
-    assert_eq!(holds(&format!("'{long}!' LIKE '{stars}'")), Ok(false));
+    assert_eq!(evaluate(&format!("'{long}!' LIKE '{stars}'")), Ok(false));
 }
 
 #[test]
-fn a_condition_tells_what_it_looks_at() {
+fn variables_lists_all_references() {
     let condition = Condition::parse("[__a__:value = 'x'] AND __b__ IN ('__c__:value')").unwrap();
     assert_eq!(condition.variables(), ["__a__", "__b__", "__c__"]);
 }
@@ -123,9 +123,9 @@ proptest! {
     })]
 
     #[test]
-    fn any_text_is_read_or_refused(
+    fn arbitrary_input_never_panics(
         text in r#"(__status__:value|NOT|AND|OR|IN|LIKE|[=<>!()\[\],'" a\\é]){0,12}"#
     ) {
-        let _ = holds(&text);
+        let _ = evaluate(&text);
     }
 }

@@ -9,23 +9,23 @@ use std::collections::BTreeMap;
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum Command {
     /// A task for a person.
-    Manual(Line),
+    Manual(TextCommand),
     /// A request to an HTTP API.
     HttpApi(Http),
     /// An OpenC2 command in the body of an HTTP request.
     #[serde(alias = "openc2")]
     Openc2Http(Http),
     /// A shell command for a remote machine.
-    Ssh(Line),
+    Ssh(TextCommand),
     /// A shell command for the local machine.
-    Bash(Line),
+    Bash(TextCommand),
     /// An unsupported command, which can be loaded and displayed but not run.
     #[serde(untagged)]
     Other(Other),
 }
 
 /// The type names that do not map to [`Command::Other`].
-const KNOWN: [&str; 6] = ["manual", "http-api", "openc2-http", "openc2", "ssh", "bash"];
+const SUPPORTED_TYPES: [&str; 6] = ["manual", "http-api", "openc2-http", "openc2", "ssh", "bash"];
 
 impl Command {
     /// Returns the command's `type` property.
@@ -43,7 +43,7 @@ impl Command {
 
 /// A command that consists of text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Line {
+pub struct TextCommand {
     /// The command text. Always set in an action request.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub command: String,
@@ -81,14 +81,14 @@ pub struct Http {
 impl Http {
     /// Parses the request line into method and path. Tolerates `GET get HTTP1.1`, which some
     /// playbooks use for `GET /get`.
-    pub fn request(&self) -> Option<(&str, String)> {
+    pub fn request_line(&self) -> Option<(&str, String)> {
         let mut words = self.command.split_ascii_whitespace();
         let (method, path) = (words.next()?, words.next()?);
         let version = words.next().is_none_or(|w| w.starts_with("HTTP"));
-        let fits =
+        let is_valid =
             version && words.next().is_none() && method.chars().all(|c| c.is_ascii_uppercase());
         let slash = if path.starts_with('/') || path.contains("://") { "" } else { "/" };
-        fits.then(|| (method, format!("{slash}{path}")))
+        is_valid.then(|| (method, format!("{slash}{path}")))
     }
 }
 
@@ -96,7 +96,7 @@ impl Http {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Other {
     /// The command type, such as `powershell`.
-    #[serde(rename = "type", deserialize_with = "unknown")]
+    #[serde(rename = "type", deserialize_with = "unsupported_type")]
     pub kind: String,
     /// All other properties, unchanged.
     #[serde(flatten)]
@@ -104,9 +104,9 @@ pub struct Other {
 }
 
 /// Rejects supported type names, so that a malformed command is not parsed as an unsupported one.
-fn unknown<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+fn unsupported_type<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     let kind = String::deserialize(deserializer)?;
-    if KNOWN.contains(&kind.as_str()) {
+    if SUPPORTED_TYPES.contains(&kind.as_str()) {
         let reason =
             format!("a command of type {kind} lacks a property, or one is of a wrong type");
         return Err(serde::de::Error::custom(reason));

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Step {
     #[serde(flatten)]
-    pub kind: Kind,
+    pub kind: StepKind,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub name: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -45,7 +45,7 @@ pub struct Step {
 /// The eight CACAO step types.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
-pub enum Kind {
+pub enum StepKind {
     /// Starts a playbook.
     Start,
     /// Ends a playbook or a branch.
@@ -109,7 +109,7 @@ pub enum Kind {
 }
 
 /// An edge from one step to another.
-pub struct Way<'a> {
+pub struct StepEdge<'a> {
     /// Path of the property that defines the edge, relative to the step.
     pub property: Vec<&'a str>,
     /// The destination step.
@@ -120,28 +120,29 @@ pub struct Way<'a> {
 
 impl Step {
     /// Returns all outgoing edges.
-    pub fn ways(&self) -> Vec<Way<'_>> {
+    pub fn edges(&self) -> Vec<StepEdge<'_>> {
         let next = [
             ("on_completion", &self.on_completion),
             ("on_success", &self.on_success),
             ("on_failure", &self.on_failure),
         ];
         let next = next.into_iter().filter_map(|(name, to)| {
-            to.as_ref().map(|to| Way { property: vec![name], to, branch: false })
+            to.as_ref().map(|to| StepEdge { property: vec![name], to, branch: false })
         });
-        let branch = |name, to| Way { property: vec![name], to, branch: true };
-        let branches: Vec<Way<'_>> = match &self.kind {
-            Kind::Parallel { next_steps } => {
+        let branch = |name, to| StepEdge { property: vec![name], to, branch: true };
+        let branches: Vec<StepEdge<'_>> = match &self.kind {
+            StepKind::Parallel { next_steps } => {
                 next_steps.iter().map(|to| branch("next_steps", to)).collect()
             }
-            Kind::IfCondition { on_true, on_false, .. } => {
+            StepKind::IfCondition { on_true, on_false, .. } => {
                 let other = on_false.iter().map(|to| branch("on_false", to));
                 std::iter::once(branch("on_true", on_true)).chain(other).collect()
             }
-            Kind::WhileCondition { on_true, .. } => vec![branch("on_true", on_true)],
-            Kind::SwitchCondition { cases, .. } => {
-                let way = |(case, to)| Way { property: vec!["cases", case], to, branch: true };
-                cases.iter().map(|(case, to)| way((case.as_str(), to))).collect()
+            StepKind::WhileCondition { on_true, .. } => vec![branch("on_true", on_true)],
+            StepKind::SwitchCondition { cases, .. } => {
+                let edge =
+                    |(case, to)| StepEdge { property: vec!["cases", case], to, branch: true };
+                cases.iter().map(|(case, to)| edge((case.as_str(), to))).collect()
             }
             _ => Vec::new(),
         };

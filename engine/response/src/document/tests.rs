@@ -28,10 +28,10 @@ fn playbook() -> Value {
 }
 
 #[test]
-fn a_playbook_that_is_read_and_written_says_the_same() {
+fn playbook_round_trips() {
     let read: Playbook = serde_json::from_value(playbook()).unwrap();
     assert_eq!(serde_json::to_value(&read).unwrap(), playbook());
-    let Kind::Action { commands, .. } = &read.workflow["action--1"].kind else { panic!() };
+    let StepKind::Action { commands, .. } = &read.workflow["action--1"].kind else { panic!() };
     assert_eq!(
         commands.iter().map(Command::kind).collect::<Vec<_>>(),
         ["openc2-http", "powershell"]
@@ -39,7 +39,7 @@ fn a_playbook_that_is_read_and_written_says_the_same() {
 }
 
 #[test]
-fn a_damaged_command_is_not_taken_for_another_type() {
+fn malformed_command_is_not_parsed_as_other() {
     let read = |value: Value| serde_json::from_value::<Command>(value);
     assert!(read(json!({ "type": "http-api" })).is_err());
     assert!(read(json!({ "command": "ls" })).is_err());
@@ -48,10 +48,10 @@ fn a_damaged_command_is_not_taken_for_another_type() {
 }
 
 #[test]
-fn first_lines_of_requests_are_read_as_they_are_written() {
+fn request_line_is_parsed_leniently() {
     let request = |command: &str| {
         let http = Http { command: command.into(), ..Http::default() };
-        http.request().map(|(method, path)| format!("{method} {path}"))
+        http.request_line().map(|(method, path)| format!("{method} {path}"))
     };
     assert_eq!(request("GET get HTTP1.1").unwrap(), "GET /get");
     assert_eq!(request("POST /a?b=1 HTTP/1.1").unwrap(), "POST /a?b=1");
@@ -61,7 +61,7 @@ fn first_lines_of_requests_are_read_as_they_are_written() {
 }
 
 #[test]
-fn passwords_are_not_told_to_logs() {
+fn password_is_redacted_in_debug_output() {
     let authentication =
         Authentication { password: Some(Secret("hidden".into())), ..Default::default() };
     assert!(!format!("{authentication:?}").contains("hidden"));

@@ -1,15 +1,15 @@
 //! Validates and starts a run.
 
-use super::{Effect, Run, Scope, State};
+use super::{Run, RunEffect, RunState, Scope};
 use crate::check::unrunnable;
-use crate::document::{Id, Kind, Playbook, Variables};
-use crate::values::{self, fits};
+use crate::document::{Id, Playbook, StepKind, Variables};
+use crate::values::{self, validate};
+use domain::{Text, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use threat::{Text, Timestamp};
 
 /// Maximum depth of nested playbook calls, more than any readable playbook needs.
-const CALLS: usize = 8;
+const MAX_CALL_DEPTH: usize = 8;
 
 /// An error that prevents a playbook from starting.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -27,18 +27,18 @@ pub enum Error {
     #[error("playbook {0} is called and has no active version: publish and activate it")]
     Missing(Id),
     /// Playbook calls are recursive or nested too deeply.
-    #[error("playbook {0} is called within itself, or more than {CALLS} deep")]
-    Deep(Id),
+    #[error("playbook {0} is called within itself, or more than {MAX_CALL_DEPTH} deep")]
+    TooDeep(Id),
     /// A required value is missing or invalid.
     #[error(transparent)]
     Value(#[from] values::Error),
     /// A value was supplied for a variable that is not external.
     #[error("variable {0} takes no value from outside: declare it as external")]
-    Inner(String),
+    NotExternal(String),
 }
 
 /// The parameters for starting a run.
-pub struct Start<'a> {
+pub struct RunParams<'a> {
     /// Unique, permanent run ID. Action keys are derived from it.
     pub id: Text,
     pub playbook: Playbook,
@@ -56,57 +56,64 @@ pub fn reference(id: &str, version: Option<&str>) -> String {
 }
 
 /// Checks that every external variable has a value.
-pub fn complete(variables: &Variables) -> Result<(), values::Error> {
+pub fn check_externals(variables: &Variables) -> Result<(), values::Error> {
     let missing = variables.iter().find(|(_, v)| v.external && v.value.is_none());
-    missing.map_or(Ok(()), |(name, _)| Err(values::Error::Empty(name.clone())))
+    missing.map_or(Ok(()), |(name, _)| Err(values::Error::Unset(name.clone())))
 }
 
 impl Run {
     /// Starts a run and returns it with its first effects.
-    pub fn start(now: Timestamp, start: Start<'_>) -> Result<(Self, Vec<Effect>), Error> {
+    pub fn start(now: Timestamp, start: RunParams<'_>) -> Result<(Self, Vec<RunEffect>), Error> {
         let mut variables = start.playbook.playbook_variables.clone();
         for (name, value) in start.values {
-            let known = variables.get_mut(&name);
-            let variable = known.ok_or_else(|| values::Error::Undeclared(name.clone()))?;
+            let declared = variables.get_mut(&name);
+            let variable = declared.ok_or_else(|| values::Error::Undeclared(name.clone()))?;
             if !variable.external {
-                return Err(Error::Inner(name));
+                return Err(Error::NotExternal(name));
             }
-            fits(&name, &variable.kind, &value)?;
+            validate(&name, &variable.kind, &value)?;
             variable.value = Some(value);
         }
-        complete(&variables)?;
+        check_externals(&variables)?;
         let mut playbooks = BTreeMap::new();
         let playbook = reference(&start.playbook.id, None);
-        gather(now, playbook.clone(), start.playbook, start.lookup, &mut vec![], &mut playbooks)?;
+        collect_playbooks(
+            now,
+            playbook.clone(),
+            start.playbook,
+            start.lookup,
+            &mut vec![],
+            &mut playbooks,
+        )?;
         let mut run = Self {
             id: start.id,
             playbooks,
             scopes: vec![Scope { playbook, variables, excepted: false }],
             tasks: Vec::new(),
-            orders: Vec::new(),
+            actions: Vec::new(),
             approve: start.approve,
-            state: State::Going,
+            state: RunState::Running,
             wake: None,
         };
         let mut effects = Vec::new();
-        let first = run.beginning(0, None);
-        run.settle(now, vec![first], None, &mut effects);
+        let first = run.start_transition(0, None);
+        run.advance(now, vec![first], None, &mut effects);
         Ok((run, effects))
     }
 }
 
 /// Validates a playbook and adds it to `all`, along with those that it calls. `callers` is the call
 /// stack.
-fn gather(
+fn collect_playbooks(
     now: Timestamp,
     name: String,
     playbook: Playbook,
     lookup: &dyn Fn(&str, Option<&str>) -> Option<Playbook>,
-    around: &mut Vec<Id>,
+    callers: &mut Vec<Id>,
     all: &mut BTreeMap<String, Arc<Playbook>>,
 ) -> Result<(), Error> {
-    if around.contains(&playbook.id) || around.len() >= CALLS {
-        return Err(Error::Deep(playbook.id));
+    if callers.contains(&playbook.id) || callers.len() >= MAX_CALL_DEPTH {
+        return Err(Error::TooDeep(playbook.id));
     }
     if playbook.revoked {
         return Err(Error::Revoked(playbook.name));
@@ -119,29 +126,30 @@ fn gather(
     if !reasons.is_empty() {
         return Err(Error::Unrunnable(reasons.into_iter().map(|(_, reason)| reason).collect()));
     }
-    around.push(playbook.id.clone());
+    callers.push(playbook.id.clone());
     for step in playbook.workflow.values() {
-        let Kind::PlaybookAction { playbook_id, playbook_version, in_args, .. } = &step.kind else {
+        let StepKind::PlaybookAction { playbook_id, playbook_version, in_args, .. } = &step.kind
+        else {
             continue;
         };
         let version = playbook_version.as_deref();
         let name = reference(playbook_id, version);
-        if around.contains(playbook_id) {
-            return Err(Error::Deep(playbook_id.clone()));
+        if callers.contains(playbook_id) {
+            return Err(Error::TooDeep(playbook_id.clone()));
         }
         if !all.contains_key(&name) {
             let found = lookup(playbook_id, version);
             let found = found.ok_or_else(|| Error::Missing(playbook_id.clone()))?;
-            gather(now, name.clone(), found, lookup, around, all)?;
+            collect_playbooks(now, name.clone(), found, lookup, callers, all)?;
         }
-        let wants = all.get(&name).map(|called| called.playbook_variables.iter());
-        let mut wants =
-            wants.into_iter().flatten().filter(|(_, v)| v.external && v.value.is_none());
-        if let Some((missing, _)) = wants.find(|(name, _)| !in_args.contains(name)) {
-            return Err(Error::Value(values::Error::Empty(missing.clone())));
+        let required = all.get(&name).map(|called| called.playbook_variables.iter());
+        let mut required =
+            required.into_iter().flatten().filter(|(_, v)| v.external && v.value.is_none());
+        if let Some((missing, _)) = required.find(|(name, _)| !in_args.contains(name)) {
+            return Err(Error::Value(values::Error::Unset(missing.clone())));
         }
     }
-    around.pop();
+    callers.pop();
     all.insert(name, Arc::new(playbook));
     Ok(())
 }

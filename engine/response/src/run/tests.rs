@@ -41,89 +41,95 @@ fn variable(kind: &str, value: &str) -> Value {
     json!({ "type": kind, "value": value })
 }
 
-fn begin(playbook: Playbook) -> Result<(Run, Vec<Effect>), Error> {
+fn begin(playbook: Playbook) -> Result<(Run, Vec<RunEffect>), Error> {
     let none = |_: &str, _: Option<&str>| None;
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    Run::start(NOW, Start { id: "run-1".into(), playbook, values, approve, lookup: &none })
+    Run::start(NOW, RunParams { id: "run-1".into(), playbook, values, approve, lookup: &none })
 }
 
-fn run(steps: Value, variables: Value) -> (Run, Vec<Effect>) {
+fn run(steps: Value, variables: Value) -> (Run, Vec<RunEffect>) {
     begin(playbook(steps, variables)).unwrap()
 }
 
 /// Summarizes effects by their command text.
-fn told(effects: &[Effect]) -> Vec<String> {
+fn summarize(effects: &[RunEffect]) -> Vec<String> {
     let line = |command: &Command| match command {
         Command::Manual(line) | Command::Ssh(line) => line.command.clone(),
         other => panic!("{other:?}"),
     };
-    let short = |effect: &Effect| match effect {
-        Effect::Do(order) => Some(line(&order.command)),
-        Effect::Undo(undo) => Some(format!("undo {}", line(&undo.order.command))),
-        Effect::Ask(question) => Some(match &question.asked {
-            Asked::Approval { plan, .. } => format!("may I {}", line(&plan[0].command)),
-            Asked::Manual { order, .. } => format!("please {}", line(&order.command)),
-            Asked::Outcome { order, .. } => format!("what of {}", line(&order.command)),
-            Asked::Undo { command, .. } => format!("please {}", line(command)),
+    let short = |effect: &RunEffect| match effect {
+        RunEffect::Execute(request) => Some(line(&request.command)),
+        RunEffect::Undo(undo) => Some(format!("undo {}", line(&undo.action.command))),
+        RunEffect::Ask(question) => Some(match &question.prompt {
+            Prompt::Approval { plan, .. } => format!("may I {}", line(&plan[0].command)),
+            Prompt::Manual { action: request, .. } => format!("please {}", line(&request.command)),
+            Prompt::Outcome { action: request, .. } => {
+                format!("what of {}", line(&request.command))
+            }
+            Prompt::Undo { command, .. } => format!("please {}", line(command)),
         }),
-        Effect::Ended(Outcome::Succeeded) => Some("succeeded".into()),
-        Effect::Ended(Outcome::Failed { reason }) => Some(format!("failed: {reason}")),
-        Effect::Ended(Outcome::Stopped { left, .. }) => {
+        RunEffect::Ended(RunOutcome::Succeeded) => Some("succeeded".into()),
+        RunEffect::Ended(RunOutcome::Failed { reason }) => Some(format!("failed: {reason}")),
+        RunEffect::Ended(RunOutcome::Stopped { left, .. }) => {
             Some(format!("stopped, {} left", left.len()))
         }
-        Effect::WakeAt(_) => None,
+        RunEffect::WakeAt(_) => None,
     };
     effects.iter().filter_map(short).collect()
 }
 
 /// Returns the key of the last action with the command `line`.
-fn key(run: &Run, line: &str) -> Key {
-    let is = |given: &&Given| match &given.order.command {
+fn key(run: &Run, line: &str) -> ActionKey {
+    let is = |issued: &&IssuedAction| match &issued.action.command {
         Command::Manual(l) | Command::Ssh(l) => l.command == line,
         _ => false,
     };
-    run.orders().iter().rev().find(is).unwrap().order.key.clone()
+    run.actions().iter().rev().find(is).unwrap().action.key.clone()
 }
 
 fn done(run: &mut Run, line: &str, output: &str) -> Vec<String> {
     let key = key(run, line);
-    told(&run.step(NOW, Input::Done { key, output: output.into() }))
+    summarize(&run.step(NOW, RunInput::Done { key, output: output.into() }))
 }
 
 fn failed(run: &mut Run, line: &str) -> Vec<String> {
     let key = key(run, line);
-    told(&run.step(NOW, Input::Failed { key, reason: "no".into() }))
+    summarize(&run.step(NOW, RunInput::Failed { key, reason: "no".into() }))
 }
 
-fn answer(run: &mut Run, key: &Key, by: &str, answer: Answer) -> Vec<String> {
-    told(&run.step(NOW, Input::Answered { key: key.clone(), by: by.into(), answer }))
+fn answer(run: &mut Run, key: &ActionKey, by: &str, answer: UserAnswer) -> Vec<String> {
+    summarize(&run.step(NOW, RunInput::Answered { key: key.clone(), by: by.into(), answer }))
 }
 
-fn status(run: &Run, step: &str) -> Status {
-    run.steps().into_iter().rfind(|shown| shown.step == step).unwrap().status
+fn status(run: &Run, step: &str) -> StepStatus {
+    run.steps().into_iter().rfind(|view| view.step == step).unwrap().status
 }
 
 #[test]
-fn an_action_gives_its_commands_for_each_target_in_turn() {
+fn action_step_runs_each_command_on_each_target() {
     let commands =
         [json!({ "type": "ssh", "command": "x" }), json!({ "type": "ssh", "command": "y" })];
     let step = with(action("", "end"), json!({ "commands": commands, "targets": ["t", "u"] }));
     let (mut run, first) = run(json!({ "start": start("act"), "act": step }), json!({}));
-    assert_eq!(told(&first), ["x"]);
-    assert_eq!(first.last(), Some(&Effect::WakeAt(at(ACTION_SECS))));
-    assert_eq!((status(&run, "act"), status(&run, "end")), (Status::Running, Status::Waiting));
+    assert_eq!(summarize(&first), ["x"]);
+    assert_eq!(first.last(), Some(&RunEffect::WakeAt(at(ACTION_TIMEOUT_SECS))));
+    assert_eq!(
+        (status(&run, "act"), status(&run, "end")),
+        (StepStatus::Running, StepStatus::Waiting)
+    );
     for (line, next) in [("x", "x"), ("x", "y"), ("y", "y"), ("y", "succeeded")] {
         assert_eq!(done(&mut run, line, ""), [next]);
     }
-    let keys: BTreeSet<&Key> = run.orders().iter().map(|given| &given.order.key).collect();
+    let keys: BTreeSet<&ActionKey> =
+        run.actions().iter().map(|issued| &issued.action.key).collect();
     assert_eq!(keys.len(), 4);
-    assert_eq!((status(&run, "act"), status(&run, "end")), (Status::Done, Status::Done));
+    assert_eq!((status(&run, "act"), status(&run, "end")), (StepStatus::Done, StepStatus::Done));
     // A duplicate result is ignored.
     assert_eq!(done(&mut run, "y", ""), [""; 0]);
 }
 
 #[test]
-fn a_failure_leads_where_the_playbook_says() {
+fn failure_follows_on_failure_or_on_completion() {
     let steps = |more: Value| {
         let act = with(action("x", "end"), more);
         json!({ "start": start("act"), "act": act, "other": action("y", "end") })
@@ -131,7 +137,7 @@ fn a_failure_leads_where_the_playbook_says() {
     let on = |more| {
         let (mut run, _) = run(steps(more), json!({}));
         let next = failed(&mut run, "x");
-        assert_eq!(status(&run, "act"), Status::Failed);
+        assert_eq!(status(&run, "act"), StepStatus::Failed);
         (run, next)
     };
     let (mut handled, next) =
@@ -143,11 +149,11 @@ fn a_failure_leads_where_the_playbook_says() {
     assert_eq!(done(&mut passed_over, "y", ""), ["failed: act: no"]);
     let (run, next) = on(json!({ "on_completion": null, "on_success": "end" }));
     assert_eq!(next, ["failed: act: no"]);
-    assert_eq!(status(&run, "other"), Status::Skipped);
+    assert_eq!(status(&run, "other"), StepStatus::Skipped);
 }
 
 #[test]
-fn what_nobody_handles_leads_to_the_exception_once() {
+fn unhandled_failure_runs_exception_step_once() {
     let steps = json!({
         "start": start("act"), "act": with(action("x", ""), json!({ "on_completion": null })),
         "exception": with(action("tell", ""), json!({ "on_completion": null })),
@@ -158,14 +164,14 @@ fn what_nobody_handles_leads_to_the_exception_once() {
 }
 
 #[test]
-fn parallel_branches_are_all_waited_for() {
+fn parallel_step_waits_for_all_branches() {
     let steps = json!({
         "start": start("both"), "x": action("x", "end"), "y": action("y", "end"),
         "both": { "type": "parallel", "next_steps": ["x", "y"], "on_completion": "z" },
         "z": action("z", "end"),
     });
     let (mut run, first) = run(steps, json!({}));
-    assert_eq!(told(&first), ["x", "y"]);
+    assert_eq!(summarize(&first), ["x", "y"]);
     assert_eq!(failed(&mut run, "y"), [""; 0]);
     assert_eq!(done(&mut run, "x", ""), ["z"]);
     assert_eq!(done(&mut run, "z", ""), ["failed: both: y: no"]);
@@ -182,14 +188,14 @@ fn conditions_and_switches_choose_a_branch() {
     });
     for (n, first, second) in [("3", "y", "x"), ("7", "x", "y")] {
         let (mut run, effects) = run(steps.clone(), json!({ "__n__": variable("integer", n) }));
-        assert_eq!(told(&effects), [first]);
+        assert_eq!(summarize(&effects), [first]);
         assert_eq!(done(&mut run, first, ""), [second]);
         assert_eq!(done(&mut run, second, ""), ["succeeded"]);
     }
 }
 
 #[test]
-fn a_loop_ends_when_its_condition_does_or_after_its_rounds() {
+fn loop_ends_on_false_condition_or_iteration_limit() {
     let ask = with(action("ask __n__:value", "end"), json!({ "out_args": ["__n__"] }));
     let steps = json!({
         "start": start("while"), "ask": ask,
@@ -199,33 +205,34 @@ fn a_loop_ends_when_its_condition_does_or_after_its_rounds() {
     let variables = json!({ "__n__": variable("integer", "0") });
     let (mut run, first) = run(steps, variables);
     let mut other = run.clone();
-    assert_eq!(told(&first), ["ask 0"]);
+    assert_eq!(summarize(&first), ["ask 0"]);
     assert_eq!(done(&mut run, "ask 0", ""), ["ask 0"]);
     assert_eq!(done(&mut run, "ask 0", "1"), ["ask 1"]);
     assert_eq!(done(&mut run, "ask 1", r#"{"n": 2}"#), ["succeeded"]);
     assert_eq!(run.variables()["__n__"].value.as_deref(), Some("2"));
-    for _ in 1..ROUNDS {
+    for _ in 1..MAX_ITERATIONS {
         assert_eq!(done(&mut other, "ask 0", "0"), ["ask 0"]);
     }
     assert!(done(&mut other, "ask 0", "0")[0].contains("still holds after 100 rounds"));
-    let keys: BTreeSet<&Key> = other.orders().iter().map(|given| &given.order.key).collect();
-    assert_eq!(keys.len(), ROUNDS as usize);
+    let keys: BTreeSet<&ActionKey> =
+        other.actions().iter().map(|issued| &issued.action.key).collect();
+    assert_eq!(keys.len(), MAX_ITERATIONS as usize);
 }
 
 #[test]
-fn loops_within_loops_are_bounded_together() {
+fn nested_loops_hit_step_limit() {
     let inner = |on_true: &str| {
         json!({ "type": "while-condition", "condition": "a = a", "on_true": on_true,
                 "on_failure": "end", "on_success": "end" })
     };
     let steps = json!({ "start": start("outer"), "outer": inner("inner"), "inner": inner("end") });
     let (run, first) = run(steps, json!({}));
-    assert!(told(&first)[0].contains("more than 2000 steps"), "{first:?}");
-    assert_eq!(run.tasks.len(), STEPS);
+    assert!(summarize(&first)[0].contains("more than 2000 steps"), "{first:?}");
+    assert_eq!(run.tasks.len(), MAX_STEPS);
 }
 
 #[test]
-fn another_playbook_is_called_with_values_and_gives_some_back() {
+fn called_playbook_receives_and_returns_variables() {
     let call = json!({ "type": "playbook-action", "playbook_id": "playbook--2",
                        "in_args": ["__who__"], "out_args": ["__id__"], "on_completion": "tell" });
     let steps =
@@ -234,43 +241,46 @@ fn another_playbook_is_called_with_values_and_gives_some_back() {
         json!({ "__who__": variable("string", "ann"), "__id__": { "type": "integer" } });
     let inner = with(action("lock __who__:value", "end"), json!({ "out_args": ["__id__"] }));
     let external = json!({ "type": "string", "external": true });
-    let who = json!({ "__who__": external, "__id__": { "type": "integer" } });
-    let mut called = playbook(json!({ "start": start("lock"), "lock": inner }), who);
+    let called_variables = json!({ "__who__": external, "__id__": { "type": "integer" } });
+    let mut called = playbook(json!({ "start": start("lock"), "lock": inner }), called_variables);
     called.id = "playbook--2".into();
     let outer = playbook(steps, variables);
     assert_eq!(begin(outer.clone()).unwrap_err(), Error::Missing("playbook--2".into()));
     let lookup = |id: &str, _: Option<&str>| (id == "playbook--2").then(|| called.clone());
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    let start = Start { id: "r".into(), playbook: outer.clone(), values, approve, lookup: &lookup };
+    let start =
+        RunParams { id: "r".into(), playbook: outer.clone(), values, approve, lookup: &lookup };
     let (mut run, first) = Run::start(NOW, start).unwrap();
-    assert_eq!(told(&first), ["lock ann"]);
+    assert_eq!(summarize(&first), ["lock ann"]);
     assert_eq!(done(&mut run, "lock ann", "7"), ["tell 7"]);
     assert_eq!(done(&mut run, "tell 7", ""), ["succeeded"]);
     let circle = |_: &str, _: Option<&str>| Some(outer.clone());
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    let start = Start { id: "r".into(), playbook: outer.clone(), values, approve, lookup: &circle };
-    assert!(matches!(Run::start(NOW, start), Err(Error::Deep(_))));
+    let start =
+        RunParams { id: "r".into(), playbook: outer.clone(), values, approve, lookup: &circle };
+    assert!(matches!(Run::start(NOW, start), Err(Error::TooDeep(_))));
 }
 
 #[test]
-fn a_person_acts_and_says_what_came_of_it() {
+fn manual_step_validates_user_values() {
     let manual = with(
         action("", "end"),
         json!({ "commands": [{ "type": "manual", "command": "count" }], "out_args": ["__n__"] }),
     );
     let steps = json!({ "start": start("ask"), "ask": manual });
     let (mut run, first) = run(steps, json!({ "__n__": { "type": "integer" } }));
-    assert_eq!(told(&first), ["please count"]);
-    assert_eq!(status(&run, "ask"), Status::Waiting);
+    assert_eq!(summarize(&first), ["please count"]);
+    assert_eq!(status(&run, "ask"), StepStatus::Waiting);
     let key = key(&run, "count");
-    let say = |text: &str| Answer::Done { values: BTreeMap::from([("__n__".into(), text.into())]) };
+    let with_value =
+        |text: &str| UserAnswer::Done { values: BTreeMap::from([("__n__".into(), text.into())]) };
     // An invalid value repeats the question.
-    assert_eq!(answer(&mut run, &key, "ann", say("many")), ["please count"]);
-    assert_eq!(answer(&mut run, &key, "ann", say("3")), ["succeeded"]);
+    assert_eq!(answer(&mut run, &key, "ann", with_value("many")), ["please count"]);
+    assert_eq!(answer(&mut run, &key, "ann", with_value("3")), ["succeeded"]);
 }
 
 #[test]
-fn approvals_come_in_any_order_once_for_each_person_and_for_what_was_asked() {
+fn approvals_count_once_per_user_and_plan() {
     let approval = json!({ EXTENSION: { "approval": { "people": 2, "minutes": 5 } } });
     let step = with(action("x __n__:value", "end"), json!({ "step_extensions": approval }));
     let other = with(action("y", "end"), json!({ "out_args": ["__n__"] }));
@@ -279,52 +289,58 @@ fn approvals_come_in_any_order_once_for_each_person_and_for_what_was_asked() {
         "both": { "type": "parallel", "next_steps": ["x", "y"], "on_completion": "end" },
     });
     let (mut run, first) = run(steps, json!({ "__n__": variable("integer", "1") }));
-    assert_eq!(told(&first), ["may I x 1", "y"]);
-    let asked = |effects: &[Effect]| {
+    assert_eq!(summarize(&first), ["may I x 1", "y"]);
+    let question_key = |effects: &[RunEffect]| {
         effects.iter().find_map(|effect| match effect {
-            Effect::Ask(question) => Some(question.key.clone()),
+            RunEffect::Ask(question) => Some(question.key.clone()),
             _ => None,
         })
     };
-    let old = asked(&first).unwrap();
-    assert_eq!(answer(&mut run, &old, "ann", Answer::Agreed), [""; 0]);
-    assert_eq!(answer(&mut run, &old, "ann", Answer::Agreed), [""; 0]);
+    let old = question_key(&first).unwrap();
+    assert_eq!(answer(&mut run, &old, "ann", UserAnswer::Agreed), [""; 0]);
+    assert_eq!(answer(&mut run, &old, "ann", UserAnswer::Agreed), [""; 0]);
     // The plan changes, which invalidates the earlier approvals.
-    let input = Input::Done { key: key(&run, "y"), output: "2".into() };
+    let input = RunInput::Done { key: key(&run, "y"), output: "2".into() };
     let effects = run.step(NOW, input);
-    assert_eq!(told(&effects), ["may I x 2"]);
-    assert_eq!(answer(&mut run, &old, "bob", Answer::Agreed), [""; 0]);
-    let new = asked(&effects).unwrap();
+    assert_eq!(summarize(&effects), ["may I x 2"]);
+    assert_eq!(answer(&mut run, &old, "bob", UserAnswer::Agreed), [""; 0]);
+    let new = question_key(&effects).unwrap();
     let mut late = run.clone();
-    assert_eq!(answer(&mut run, &new, "bob", Answer::Agreed), [""; 0]);
-    assert_eq!(answer(&mut run, &new, "ann", Answer::Agreed), ["x 2"]);
-    assert_eq!(answer(&mut run, &new, "cid", Answer::Refused { reason: "late".into() }), [""; 0]);
+    assert_eq!(answer(&mut run, &new, "bob", UserAnswer::Agreed), [""; 0]);
+    assert_eq!(answer(&mut run, &new, "ann", UserAnswer::Agreed), ["x 2"]);
     assert_eq!(
-        told(&late.step(at(301.0), Input::Woken)),
+        answer(&mut run, &new, "cid", UserAnswer::Refused { reason: "late".into() }),
+        [""; 0]
+    );
+    assert_eq!(
+        summarize(&late.step(at(301.0), RunInput::Woken)),
         ["failed: both: x: nobody agreed in time"]
     );
 }
 
 #[test]
-fn delays_and_timeouts_are_kept() {
+fn delay_and_timeout_are_enforced() {
     let x = with(action("x", "end"), json!({ "delay": 2000, "timeout": 3000 }));
     let (mut run, first) = run(json!({ "start": start("x"), "x": x }), json!({}));
-    assert_eq!(first, [Effect::WakeAt(at(2.0))]);
-    assert_eq!(run.step(at(1.0), Input::Woken), []);
-    let effects = run.step(at(2.0), Input::Woken);
+    assert_eq!(first, [RunEffect::WakeAt(at(2.0))]);
+    assert_eq!(run.step(at(1.0), RunInput::Woken), []);
+    let effects = run.step(at(2.0), RunInput::Woken);
     assert_eq!(
-        (told(&effects), effects.last()),
-        (vec!["x".into()], Some(&Effect::WakeAt(at(5.0))))
+        (summarize(&effects), effects.last()),
+        (vec!["x".into()], Some(&RunEffect::WakeAt(at(5.0))))
     );
-    assert_eq!(told(&run.step(at(5.0), Input::Woken)), ["failed: x: no answer came in time"]);
-    assert_eq!(status(&run, "x"), Status::Unknown);
+    assert_eq!(
+        summarize(&run.step(at(5.0), RunInput::Woken)),
+        ["failed: x: no answer came in time"]
+    );
+    assert_eq!(status(&run, "x"), StepStatus::Unknown);
     // A late result is recorded but does not resume the run.
     assert_eq!(done(&mut run, "x", ""), [""; 0]);
-    assert_eq!(run.orders()[0].standing, Standing::Done);
+    assert_eq!(run.actions()[0].status, ActionStatus::Done);
 }
 
 #[test]
-fn what_is_around_a_step_takes_it_along() {
+fn parent_timeout_abandons_children() {
     let steps = json!({
         "start": start("both"), "x": action("x", "end"), "y": action("y", "end"),
         "both": { "type": "parallel", "next_steps": ["x", "y"], "timeout": 1000,
@@ -332,35 +348,35 @@ fn what_is_around_a_step_takes_it_along() {
         "z": action("z", "end"),
     });
     let (mut run, _) = run(steps, json!({}));
-    assert_eq!(told(&run.step(at(1.0), Input::Woken)), ["z"]);
+    assert_eq!(summarize(&run.step(at(1.0), RunInput::Woken)), ["z"]);
     assert_eq!(done(&mut run, "x", ""), [""; 0]);
     assert_eq!(done(&mut run, "z", ""), ["succeeded"]);
 }
 
 #[test]
-fn an_unknown_outcome_waits_for_a_person() {
+fn unknown_outcome_waits_for_user() {
     let (run, _) = run(json!({ "start": start("x"), "x": action("x", "end") }), json!({}));
     let key = key(&run, "x");
     let unknown = || {
         let mut run = run.clone();
-        let input = Input::Unknown { key: key.clone(), reason: "the line was cut".into() };
-        assert_eq!(told(&run.step(NOW, input)), ["what of x"]);
-        assert_eq!(status(&run, "x"), Status::Unknown);
-        assert_eq!(told(&run.step(at(ACTION_SECS), Input::Woken)), [""; 0]);
-        assert_eq!(told(&run.step(NOW, Input::Restarted)), ["what of x"]);
+        let input = RunInput::Unknown { key: key.clone(), reason: "the line was cut".into() };
+        assert_eq!(summarize(&run.step(NOW, input)), ["what of x"]);
+        assert_eq!(status(&run, "x"), StepStatus::Unknown);
+        assert_eq!(summarize(&run.step(at(ACTION_TIMEOUT_SECS), RunInput::Woken)), [""; 0]);
+        assert_eq!(summarize(&run.step(NOW, RunInput::Restarted)), ["what of x"]);
         run
     };
-    let nothing = Answer::Done { values: BTreeMap::new() };
+    let nothing = UserAnswer::Done { values: BTreeMap::new() };
     assert_eq!(answer(&mut unknown(), &key, "ann", nothing), ["succeeded"]);
-    let no = Answer::NotDone { reason: "it is not there".into() };
+    let no = UserAnswer::NotDone { reason: "it is not there".into() };
     assert_eq!(answer(&mut unknown(), &key, "ann", no), ["failed: x: ann: it is not there"]);
     let mut again = unknown();
-    assert_eq!(answer(&mut again, &key, "ann", Answer::Again), ["x"]);
-    assert_eq!((again.orders().len(), done(&mut again, "x", "")), (1, vec!["succeeded".into()]));
+    assert_eq!(answer(&mut again, &key, "ann", UserAnswer::Again), ["x"]);
+    assert_eq!((again.actions().len(), done(&mut again, "x", "")), (1, vec!["succeeded".into()]));
 }
 
 #[test]
-fn a_stop_undoes_the_last_effect_first() {
+fn stop_undoes_effects_in_reverse_order() {
     let undo = json!({ EXTENSION: { "undo": { "type": "ssh", "command": "free __id__:value" } } });
     let x = with(action("x", "y"), json!({ "out_args": ["__id__"], "step_extensions": undo }));
     let y = with(action("y", "z"), json!({ "out_args": ["__id__"] }));
@@ -368,42 +384,45 @@ fn a_stop_undoes_the_last_effect_first() {
     let (mut run, _) = run(steps, json!({ "__id__": { "type": "string" } }));
     done(&mut run, "x", "7");
     done(&mut run, "y", "8");
-    let stop = || Input::Stopped { by: "ann".into() };
+    let stop = || RunInput::Stopped { by: "ann".into() };
     let effects = run.step(NOW, stop());
     // An in-flight action is awaited for a limited time.
-    assert_eq!(effects, [Effect::WakeAt(at(60.0))]);
-    let mut impatient = run.clone();
-    assert_eq!(told(&impatient.step(at(60.0), Input::Woken)), ["undo z"]);
+    assert_eq!(effects, [RunEffect::WakeAt(at(60.0))]);
+    let mut timed_out = run.clone();
+    assert_eq!(summarize(&timed_out.step(at(60.0), RunInput::Woken)), ["undo z"]);
     assert_eq!(failed(&mut run, "z"), ["undo y"]);
-    assert_eq!(told(&run.step(NOW, Input::Restarted)), ["undo y"]);
+    assert_eq!(summarize(&run.step(NOW, RunInput::Restarted)), ["undo y"]);
     let reason = "gone".to_owned();
-    let input = Input::Stays { key: key(&run, "y"), reason };
+    let input = RunInput::UndoFailed { key: key(&run, "y"), reason };
     let effects = run.step(NOW, input);
-    let Effect::Undo(undo) = &effects[0] else { panic!("{effects:?}") };
+    let RunEffect::Undo(undo) = &effects[0] else { panic!("{effects:?}") };
     // The undo uses the value from the time of the action.
     assert!(matches!(&undo.command, Some(Command::Ssh(line)) if line.command == "free 7"));
-    let undone = Input::Undone { key: key(&run, "x") };
-    assert_eq!(told(&run.step(NOW, undone)), ["stopped, 1 left"]);
-    let seen = ["x", "y", "z", "end"].map(|step| status(&run, step));
-    assert_eq!(seen, [Status::Undone, Status::Failed, Status::Skipped, Status::Skipped]);
+    let undone = RunInput::Undone { key: key(&run, "x") };
+    assert_eq!(summarize(&run.step(NOW, undone)), ["stopped, 1 left"]);
+    let statuses = ["x", "y", "z", "end"].map(|step| status(&run, step));
+    assert_eq!(
+        statuses,
+        [StepStatus::Undone, StepStatus::Failed, StepStatus::Skipped, StepStatus::Skipped]
+    );
     // A second stop retries the remaining undo.
-    assert_eq!(told(&run.step(NOW, stop())), ["undo y"]);
-    let undone = Input::Undone { key: key(&run, "y") };
-    assert_eq!(told(&run.step(NOW, undone)), ["stopped, 0 left"]);
+    assert_eq!(summarize(&run.step(NOW, stop())), ["undo y"]);
+    let undone = RunInput::Undone { key: key(&run, "y") };
+    assert_eq!(summarize(&run.step(NOW, undone)), ["stopped, 0 left"]);
     assert_eq!(run.step(NOW, stop()), []);
 }
 
 #[test]
-fn a_run_that_has_ended_can_be_undone() {
+fn finished_run_can_be_undone() {
     let (mut run, _) = run(json!({ "start": start("x"), "x": action("x", "end") }), json!({}));
     assert_eq!(done(&mut run, "x", ""), ["succeeded"]);
-    assert_eq!(told(&run.step(at(9.0), Input::Stopped { by: "ann".into() })), ["undo x"]);
-    let undone = Input::Undone { key: key(&run, "x") };
-    assert_eq!(told(&run.step(at(9.0), undone)), ["stopped, 0 left"]);
+    assert_eq!(summarize(&run.step(at(9.0), RunInput::Stopped { by: "ann".into() })), ["undo x"]);
+    let undone = RunInput::Undone { key: key(&run, "x") };
+    assert_eq!(summarize(&run.step(at(9.0), undone)), ["stopped, 0 left"]);
 }
 
 #[test]
-fn what_must_not_begin_says_why() {
+fn invalid_playbook_fails_to_start() {
     let steps = json!({ "start": start("end") });
     let right =
         || playbook(steps.clone(), json!({ "__a__": { "type": "integer", "external": true } }));

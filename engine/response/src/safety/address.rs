@@ -4,7 +4,7 @@ use ipnet::{IpNet, Ipv4Net, Ipv6Net};
 use std::net::{IpAddr, Ipv4Addr};
 
 /// Networks that no response may affect, with their descriptions.
-const NEVER: [(&str, &str); 13] = [
+const RESERVED: [(&str, &str); 13] = [
     ("0.0.0.0/8", "unspecified"),
     ("127.0.0.0/8", "loopback"),
     ("169.254.0.0/16", "link-local, where clouds serve their machines"),
@@ -22,37 +22,39 @@ const NEVER: [(&str, &str); 13] = [
 
 /// IPv6 prefixes that are directly followed by an IPv4 address, with their lengths: IPv4-mapped
 /// (RFC 4291), NAT64 (RFC 6052) and 6to4 (RFC 3056).
-const STANDS_FOR_V4: [(&str, u8); 3] =
+const V4_EMBEDDING_PREFIXES: [(&str, u8); 3] =
     [("::ffff:0:0/96", 96), ("64:ff9b::/96", 96), ("2002::/16", 16)];
 
 /// Returns whether two networks share an address.
-pub(super) fn meet(a: IpNet, b: IpNet) -> bool {
+pub(super) fn overlaps(a: IpNet, b: IpNet) -> bool {
     a.contains(&b) || b.contains(&a)
 }
 
 /// Returns `network` and the IPv4 network embedded in it, if any.
-pub(super) fn meanings(network: IpNet) -> impl Iterator<Item = IpNet> {
+pub(super) fn aliases(network: IpNet) -> impl Iterator<Item = IpNet> {
     let translated = match network {
-        IpNet::V6(v6) => translated(v6),
+        IpNet::V6(v6) => embedded_v4(v6),
         IpNet::V4(_) => None,
     };
     [Some(network.trunc()), translated].into_iter().flatten()
 }
 
-fn translated(network: Ipv6Net) -> Option<IpNet> {
-    let begins = |(text, _): &&(&str, u8)| {
-        text.parse().is_ok_and(|prefix: IpNet| meet(prefix, IpNet::V6(network)))
+fn embedded_v4(network: Ipv6Net) -> Option<IpNet> {
+    let has_prefix = |(text, _): &&(&str, u8)| {
+        text.parse().is_ok_and(|prefix: IpNet| overlaps(prefix, IpNet::V6(network)))
     };
-    let (_, bits) = STANDS_FOR_V4.iter().find(begins)?;
+    let (_, bits) = V4_EMBEDDING_PREFIXES.iter().find(has_prefix)?;
     let after = network.trunc().addr().to_bits() << bits >> (u128::BITS - u32::BITS);
     let prefix = network.prefix_len().saturating_sub(*bits).min(32);
     Some(Ipv4Net::new_assert(Ipv4Addr::from_bits(after as u32), prefix).trunc().into())
 }
 
 /// Returns the reserved network that overlaps `network`, with its description.
-pub(super) fn never(network: IpNet) -> Option<(IpNet, &'static str)> {
-    let all = NEVER.iter().filter_map(|(text, what)| Some((text.parse::<IpNet>().ok()?, *what)));
-    all.into_iter().find(|(never, _)| meet(*never, network))
+pub(super) fn find_reserved(network: IpNet) -> Option<(IpNet, &'static str)> {
+    let all = RESERVED
+        .iter()
+        .filter_map(|(text, description)| Some((text.parse::<IpNet>().ok()?, *description)));
+    all.into_iter().find(|(reserved, _)| overlaps(*reserved, network))
 }
 
 /// Converts an address to a host network, unwrapping IPv4-mapped addresses.
@@ -65,16 +67,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_network_of_the_tables_is_one() {
-        let texts = NEVER.iter().map(|(text, _)| text);
-        for text in texts.chain(STANDS_FOR_V4.iter().map(|(text, _)| text)) {
+    fn table_entries_are_canonical_networks() {
+        let texts = RESERVED.iter().map(|(text, _)| text);
+        for text in texts.chain(V4_EMBEDDING_PREFIXES.iter().map(|(text, _)| text)) {
             let network: IpNet = text.parse().unwrap();
             assert_eq!(network, network.trunc());
         }
     }
 
     #[test]
-    fn an_ipv4_address_is_found_in_an_ipv6_one() {
+    fn embedded_ipv4_network_is_extracted() {
         for (text, expected) in [
             ("::ffff:192.0.2.7/128", "192.0.2.7/32"),
             ("64:ff9b::192.0.2.7/128", "192.0.2.7/32"),
@@ -83,9 +85,9 @@ mod tests {
             ("2002:c000:207::/48", "192.0.2.7/32"),
             ("2002:c000:207:1::/64", "192.0.2.7/32"),
         ] {
-            let all: Vec<IpNet> = meanings(text.parse().unwrap()).collect();
+            let all: Vec<IpNet> = aliases(text.parse().unwrap()).collect();
             assert_eq!(all[1], expected.parse::<IpNet>().unwrap(), "{text}");
         }
-        assert_eq!(meanings("2001:db8::/64".parse().unwrap()).count(), 1);
+        assert_eq!(aliases("2001:db8::/64".parse().unwrap()).count(), 1);
     }
 }

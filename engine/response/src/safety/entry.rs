@@ -1,17 +1,17 @@
 //! Entries of the safety policy's protected lists.
 
 use super::address;
+use domain::Text;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
-use threat::Text;
 
 /// A protected address, network or host name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
-pub enum Entry {
+pub enum ProtectedEntry {
     /// A network or a single address.
     Network(IpNet),
     /// A host name. `dc1` also matches `dc1.corp.example`, because logs use both forms.
@@ -21,46 +21,46 @@ pub enum Entry {
 /// The error for text that is not a valid entry.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is neither an address, nor a network, nor the name of a host")]
-pub struct NoEntry(String);
+pub struct InvalidEntry(String);
 
-impl FromStr for Entry {
-    type Err = NoEntry;
+impl FromStr for ProtectedEntry {
+    type Err = InvalidEntry;
 
-    fn from_str(text: &str) -> Result<Self, NoEntry> {
+    fn from_str(text: &str) -> Result<Self, InvalidEntry> {
         let text = text.trim();
         if let Ok(address) = text.parse::<IpAddr>() {
             Ok(address.into())
         } else if let Ok(network) = text.parse::<IpNet>() {
             Ok(Self::Network(network.trunc()))
-        } else if is_name(text) {
+        } else if is_host_name(text) {
             Ok(Self::Host(text.into()))
         } else {
-            Err(NoEntry(text.to_owned()))
+            Err(InvalidEntry(text.to_owned()))
         }
     }
 }
 
-impl From<IpAddr> for Entry {
+impl From<IpAddr> for ProtectedEntry {
     fn from(address: IpAddr) -> Self {
         Self::Network(address::network_of(address))
     }
 }
 
-impl TryFrom<String> for Entry {
-    type Error = NoEntry;
+impl TryFrom<String> for ProtectedEntry {
+    type Error = InvalidEntry;
 
-    fn try_from(text: String) -> Result<Self, NoEntry> {
+    fn try_from(text: String) -> Result<Self, InvalidEntry> {
         text.parse()
     }
 }
 
-impl From<Entry> for String {
-    fn from(entry: Entry) -> Self {
+impl From<ProtectedEntry> for String {
+    fn from(entry: ProtectedEntry) -> Self {
         entry.to_string()
     }
 }
 
-impl fmt::Display for Entry {
+impl fmt::Display for ProtectedEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Network(network) if network.prefix_len() == network.max_prefix_len() => {
@@ -72,7 +72,7 @@ impl fmt::Display for Entry {
     }
 }
 
-impl Entry {
+impl ProtectedEntry {
     /// Returns the host name, if the entry is one.
     pub fn name(&self) -> Option<&str> {
         match self {
@@ -82,16 +82,16 @@ impl Entry {
     }
 
     /// Returns whether the entry matches a host name or address.
-    pub fn is(&self, name: &str) -> bool {
+    pub fn matches(&self, name: &str) -> bool {
         match name.parse::<IpAddr>() {
-            Ok(address) => self.meets(address.into()),
+            Ok(address) => self.overlaps(address.into()),
             Err(_) => self.is_host(name),
         }
     }
 
     /// Returns whether the entry shares an address with `network`.
-    pub(super) fn meets(&self, network: IpNet) -> bool {
-        matches!(self, Self::Network(own) if address::meet(*own, network))
+    pub(super) fn overlaps(&self, network: IpNet) -> bool {
+        matches!(self, Self::Network(own) if address::overlaps(*own, network))
     }
 
     /// Returns whether the entry is the host called `name`.
@@ -102,7 +102,7 @@ impl Entry {
 
 /// Returns whether `text` is a valid host name. The last label must not be numeric, because some
 /// resolvers parse `127.1` and `0x7f000001` as addresses.
-pub(crate) fn is_name(text: &str) -> bool {
+pub(crate) fn is_host_name(text: &str) -> bool {
     let labels = text.trim_end_matches('.').split('.');
     let last = labels.clone().next_back().unwrap_or_default();
     let is_number = last.bytes().all(|b| b.is_ascii_digit())

@@ -1,16 +1,16 @@
 use super::*;
-use threat::Timestamp;
-use threat::entropy::Rng;
+use domain::Timestamp;
+use domain::entropy::Rng;
 
-fn address(text: &str) -> Touch {
-    Touch::Address(text.parse().unwrap())
+fn address(text: &str) -> AffectedResource {
+    AffectedResource::Address(text.parse().unwrap())
 }
 
-fn network(text: &str) -> Touch {
-    Touch::Network(text.parse().unwrap())
+fn network(text: &str) -> AffectedResource {
+    AffectedResource::Network(text.parse().unwrap())
 }
 
-fn site() -> Policy {
+fn site() -> SafetyPolicy {
     let text = r#"{
         "operators": ["198.51.100.0/28", "2001:db8:1::/64"],
         "nodes": ["10.0.0.1", "10.0.0.2"],
@@ -25,39 +25,39 @@ fn site() -> Policy {
 }
 
 #[test]
-fn who_runs_the_site_and_what_it_needs_is_refused_with_the_entry() {
-    for (touch, list, entry) in [
+fn protected_resource_is_rejected_with_matching_entry() {
+    for (resource, list, entry) in [
         (address("198.51.100.3"), "operators", "198.51.100.0/28"),
         (address("2001:db8:1::7"), "operators", "2001:db8:1::/64"),
         (address("10.0.0.2"), "nodes", "10.0.0.2"),
         (address("::ffff:10.0.0.2"), "nodes", "10.0.0.2"),
         (address("64:ff9b::10.0.0.2"), "nodes", "10.0.0.2"),
         (address("192.168.1.1"), "gateways", "192.168.1.1"),
-        (Touch::Host("GW.corp.example.".into()), "gateways", "gw.corp.example"),
-        (Touch::Host("gw".into()), "gateways", "gw.corp.example"),
+        (AffectedResource::Host("GW.corp.example.".into()), "gateways", "gw.corp.example"),
+        (AffectedResource::Host("gw".into()), "gateways", "gw.corp.example"),
         (address("203.0.113.9"), "proxies", "203.0.113.9"),
-        (Touch::Url("http://a@203.0.113.9:80/x".into()), "proxies", "203.0.113.9"),
+        (AffectedResource::Url("http://a@203.0.113.9:80/x".into()), "proxies", "203.0.113.9"),
         (address("9.9.9.9"), "resolvers", "9.9.9.9"),
-        (Touch::Host("dc1.corp.example".into()), "others", "dc1"),
-        (Touch::Account("CORP\\DC1$".into()), "others", "dc1"),
-        (Touch::Account("svc-backup@corp.example".into()), "accounts", "svc-backup"),
-        (Touch::Account("Deploy".into()), "accounts", "CORP\\deploy"),
+        (AffectedResource::Host("dc1.corp.example".into()), "others", "dc1"),
+        (AffectedResource::Account("CORP\\DC1$".into()), "others", "dc1"),
+        (AffectedResource::Account("svc-backup@corp.example".into()), "accounts", "svc-backup"),
+        (AffectedResource::Account("Deploy".into()), "accounts", "CORP\\deploy"),
     ] {
-        let refusal = site().check(&touch).unwrap_err();
-        let Refusal::Protected { list: l, entry: e, .. } = &refusal else {
-            panic!("{touch}: {refusal}")
+        let violation = site().check(&resource).unwrap_err();
+        let PolicyViolation::Protected { list: l, entry: e, .. } = &violation else {
+            panic!("{resource}: {violation}")
         };
-        assert_eq!((l.as_str(), e.as_str()), (list, entry), "{touch}");
+        assert_eq!((l.as_str(), e.as_str()), (list, entry), "{resource}");
     }
-    let words = site().check(&address("198.51.100.3")).unwrap_err().to_string();
+    let message = site().check(&address("198.51.100.3")).unwrap_err().to_string();
     assert_eq!(
-        words,
+        message,
         "198.51.100.3 is protected: `operators` of the safety policy has 198.51.100.0/28"
     );
 }
 
 #[test]
-fn what_nobody_may_block_is_refused_without_any_list() {
+fn reserved_address_is_rejected_by_default() {
     for text in [
         "0.0.0.0",
         "127.0.0.1",
@@ -73,48 +73,51 @@ fn what_nobody_may_block_is_refused_without_any_list() {
         "64:ff9b::127.0.0.1",
         "2002:7f00:1::1",
     ] {
-        let refusal = Policy::default().check(&address(text));
-        assert!(matches!(refusal, Err(Refusal::Never { .. })), "{text}: {refusal:?}");
+        let violation = SafetyPolicy::default().check(&address(text));
+        assert!(matches!(violation, Err(PolicyViolation::Never { .. })), "{text}: {violation:?}");
     }
     for name in ["localhost", "127.0.0.1", "[::1]"] {
-        let refusal = Policy::default().check(&Touch::Host(name.into()));
-        assert!(matches!(refusal, Err(Refusal::Never { .. })), "{name}: {refusal:?}");
+        let violation = SafetyPolicy::default().check(&AffectedResource::Host(name.into()));
+        assert!(matches!(violation, Err(PolicyViolation::Never { .. })), "{name}: {violation:?}");
     }
 }
 
 #[test]
-fn attackers_are_touched() {
+fn unprotected_resource_is_allowed() {
     let site = site();
-    for touch in [
+    for resource in [
         address("203.0.113.7"),
         address("10.0.0.3"),
         address("2001:db8:2::7"),
         network("203.0.113.7/32"),
         network("2001:db8:2::/64"),
-        Touch::Account("anna".into()),
-        Touch::Account("$(touch x)".into()),
-        Touch::Host("laptop-7.corp.example".into()),
-        Touch::Url("https://bad.example/gw.corp.example".into()),
+        AffectedResource::Account("anna".into()),
+        AffectedResource::Account("$(touch x)".into()),
+        AffectedResource::Host("laptop-7.corp.example".into()),
+        AffectedResource::Url("https://bad.example/gw.corp.example".into()),
     ] {
-        assert_eq!(site.check(&touch), Ok(()), "{touch}");
+        assert_eq!(site.check(&resource), Ok(()), "{resource}");
     }
 }
 
 #[test]
-fn networks_are_limited_in_size() {
+fn oversized_network_is_rejected() {
     for text in ["10.0.0.0/8", "0.0.0.0/0", "203.0.113.0/31", "2001:db8:2::/63", "64:ff9b::/96"] {
-        let refusal = site().check(&network(text));
-        assert!(matches!(refusal, Err(Refusal::TooLarge { .. })), "{text}: {refusal:?}");
+        let violation = site().check(&network(text));
+        assert!(
+            matches!(violation, Err(PolicyViolation::TooLarge { .. })),
+            "{text}: {violation:?}"
+        );
     }
-    let wider = Policy { ipv4_prefix: 24, ..site() };
+    let wider = SafetyPolicy { ipv4_prefix: 24, ..site() };
     assert_eq!(wider.check(&network("203.0.114.0/24")), Ok(()));
     // A network that contains a protected address is rejected for that reason.
-    let refusal = wider.check(&network("203.0.113.0/24")).unwrap_err().to_string();
-    assert!(refusal.ends_with("`proxies` of the safety policy has 203.0.113.9"), "{refusal}");
+    let violation = wider.check(&network("203.0.113.0/24")).unwrap_err().to_string();
+    assert!(violation.ends_with("`proxies` of the safety policy has 203.0.113.9"), "{violation}");
 }
 
 #[test]
-fn accounts_that_every_system_needs_are_locked_where_allowed_alone() {
+fn system_account_is_rejected_unless_lockable() {
     for name in [
         "root",
         " Administrator ",
@@ -123,36 +126,37 @@ fn accounts_that_every_system_needs_are_locked_where_allowed_alone() {
         "NT AUTHORITY\\SYSTEM",
         "S-1-5-21-1-2-3-500",
     ] {
-        let refusal = site().check(&Touch::Account(name.into()));
-        assert!(matches!(refusal, Err(Refusal::Never { .. })), "{name}: {refusal:?}");
+        let violation = site().check(&AffectedResource::Account(name.into()));
+        assert!(matches!(violation, Err(PolicyViolation::Never { .. })), "{name}: {violation:?}");
     }
-    assert_eq!(site().check(&Touch::Account("admin".into())), Ok(()));
-    assert!(Policy::default().check(&Touch::Account("admin".into())).is_err());
+    assert_eq!(site().check(&AffectedResource::Account("admin".into())), Ok(()));
+    assert!(SafetyPolicy::default().check(&AffectedResource::Account("admin".into())).is_err());
 }
 
 #[test]
-fn what_cannot_be_told_is_refused() {
-    for touch in [
-        Touch::Host("127.1".into()),
-        Touch::Host("0x7f000001".into()),
-        Touch::Host("2130706433".into()),
-        Touch::Host("a b".into()),
-        Touch::Host("".into()),
-        Touch::Url("https:///x".into()),
-        Touch::Account(" ".into()),
-        Touch::Account("CORP\\".into()),
+fn ambiguous_resource_is_rejected() {
+    for resource in [
+        AffectedResource::Host("127.1".into()),
+        AffectedResource::Host("0x7f000001".into()),
+        AffectedResource::Host("2130706433".into()),
+        AffectedResource::Host("a b".into()),
+        AffectedResource::Host("".into()),
+        AffectedResource::Url("https:///x".into()),
+        AffectedResource::Account(" ".into()),
+        AffectedResource::Account("CORP\\".into()),
     ] {
-        assert!(matches!(site().check(&touch), Err(Refusal::Unclear(_))), "{touch}");
+        assert!(matches!(site().check(&resource), Err(PolicyViolation::Unclear(_))), "{resource}");
     }
 }
 
 #[test]
-fn ten_thousand_alerts_stop_at_the_budget() {
-    let policy = Policy { effects_per_hour: 50, effects_per_playbook: 30, ..Policy::default() };
-    let mut budget = Budget::default();
+fn budget_caps_alert_flood() {
+    let policy =
+        SafetyPolicy { effects_per_hour: 50, effects_per_playbook: 30, ..SafetyPolicy::default() };
+    let mut budget = EffectBudget::default();
     let start = Timestamp::from_micros(0);
     let mut take = |i: u32, playbook: &str, key: &str| {
-        budget.take(&policy, playbook, key, start.plus_secs(f64::from(i) * 0.1)).is_ok()
+        budget.try_charge(&policy, playbook, key, start.plus_secs(f64::from(i) * 0.1)).is_ok()
     };
     let count = |done: Vec<bool>| done.into_iter().filter(|done| *done).count();
     assert_eq!(count((0..10_000).map(|i| take(i, "a", &format!("a{i}"))).collect()), 30);
@@ -163,15 +167,16 @@ fn ten_thousand_alerts_stop_at_the_budget() {
 }
 
 #[test]
-fn no_hour_has_more_effects_than_the_policy_allows() {
+fn budget_holds_in_every_sliding_hour() {
     let mut rng = Rng::new(3);
-    let policy = Policy { effects_per_hour: 9, effects_per_playbook: 5, ..Policy::default() };
-    let (mut budget, mut now, mut taken) = (Budget::default(), 0.0, Vec::new());
+    let policy =
+        SafetyPolicy { effects_per_hour: 9, effects_per_playbook: 5, ..SafetyPolicy::default() };
+    let (mut budget, mut now, mut taken) = (EffectBudget::default(), 0.0, Vec::new());
     for key in 0..2_000 {
         now += rng.exponential(200.0);
         let playbook = ["a", "b", "c"][rng.below(3)];
         let at = Timestamp::from_secs_f64(now).unwrap();
-        if budget.take(&policy, playbook, &key.to_string(), at).is_ok() {
+        if budget.try_charge(&policy, playbook, &key.to_string(), at).is_ok() {
             taken.push((now, playbook));
         }
     }
@@ -183,10 +188,11 @@ fn no_hour_has_more_effects_than_the_policy_allows() {
 }
 
 #[test]
-fn a_policy_with_a_misspelt_field_or_entry_is_no_policy() {
+fn unknown_field_or_invalid_entry_fails_to_parse() {
     for text in [r#"{"operator": []}"#, r#"{"nodes": ["10.0.0.1/33"]}"#, r#"{"nodes": ["1.2"]}"#] {
-        assert!(serde_json::from_str::<Policy>(text).is_err(), "{text}");
+        assert!(serde_json::from_str::<SafetyPolicy>(text).is_err(), "{text}");
     }
-    let again: Policy = serde_json::from_str(&serde_json::to_string(&site()).unwrap()).unwrap();
+    let again: SafetyPolicy =
+        serde_json::from_str(&serde_json::to_string(&site()).unwrap()).unwrap();
     assert_eq!(again, site());
 }

@@ -1,6 +1,6 @@
 //! Escapes values in POSIX shell commands according to the surrounding quotes.
 
-use super::form::Form;
+use super::escape::Escaper;
 use crate::document::Variable;
 
 /// Programs that interpret their arguments as code, where this shell's quoting gives no protection.
@@ -21,19 +21,19 @@ pub struct Shell {
     /// The previous character.
     last: char,
     /// The reason that quoting is unreliable from here on, if there is one.
-    deep: Option<&'static str>,
+    unsafe_reason: Option<&'static str>,
 }
 
 impl Shell {
     /// Creates the state for the start of `command`.
-    pub fn new(whole: &str) -> Self {
-        let mut words = whole.split(|c: char| !c.is_ascii_alphanumeric());
-        let inner = words.any(|word| INTERPRETERS.contains(&word));
-        let deep = "it is handed to another interpreter, in which quotes do not hold";
-        Self { deep: inner.then_some(deep), ..Self::default() }
+    pub fn new(command: &str) -> Self {
+        let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
+        let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
+        let unsafe_reason = "it is handed to another interpreter, in which quotes do not hold";
+        Self { unsafe_reason: has_interpreter.then_some(unsafe_reason), ..Self::default() }
     }
 
-    fn read(&mut self, c: char) {
+    fn advance(&mut self, c: char) {
         let before = std::mem::replace(&mut self.last, c);
         let escaped = std::mem::take(&mut self.escaped);
         let blank =
@@ -43,16 +43,18 @@ impl Shell {
             (Some('\''), _) => {}
             _ if escaped => {}
             (_, '\\') => self.escaped = true,
-            (_, '`') => self.deep = Some("it stands after a command substitution"),
+            (_, '`') => self.unsafe_reason = Some("it stands after a command substitution"),
             (_, '(') if before == '$' => {
-                self.deep = Some("it stands after a command substitution");
+                self.unsafe_reason = Some("it stands after a command substitution");
             }
             (Some(_), '"') => self.quote = None,
             (Some(_), _) => {}
-            (None, '\'') if before == '$' => self.deep = Some("it stands after $'…'"),
+            (None, '\'') if before == '$' => self.unsafe_reason = Some("it stands after $'…'"),
             (None, '\'' | '"') => self.quote = Some(c),
-            (None, '#') if !self.in_word => self.deep = Some("it stands after a comment"),
-            (None, '<') if before == '<' => self.deep = Some("it stands after a here-document"),
+            (None, '#') if !self.in_word => self.unsafe_reason = Some("it stands after a comment"),
+            (None, '<') if before == '<' => {
+                self.unsafe_reason = Some("it stands after a here-document")
+            }
             (None, _) => {}
         }
         if blank && (self.in_word || ";&|(\n".contains(c)) {
@@ -69,19 +71,21 @@ fn is_plain(value: &str) -> bool {
     !value.is_empty() && value.bytes().all(plain)
 }
 
-impl Form for Shell {
-    fn text(&mut self, text: &str) {
-        text.chars().for_each(|c| self.read(c));
+impl Escaper for Shell {
+    fn observe(&mut self, text: &str) {
+        text.chars().for_each(|c| self.advance(c));
     }
 
-    fn value(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
+    fn escape(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
         let number = matches!(variable.kind.as_str(), "integer" | "long" | "float");
         // Where quoting is unreliable, a new word can also start inside quotes.
-        let begins = !self.in_word || (self.deep.is_some() && self.last.is_whitespace());
-        if value.starts_with('-') && begins && !number {
+        let starts_word =
+            !self.in_word || (self.unsafe_reason.is_some() && self.last.is_whitespace());
+        if value.starts_with('-') && starts_word && !number {
             return Err("it begins with a hyphen and would be taken for an option");
         }
-        if !self.in_arguments || (self.deep.is_some() && "'\"`(;&|\n".contains(self.last)) {
+        if !self.in_arguments || (self.unsafe_reason.is_some() && "'\"`(;&|\n".contains(self.last))
+        {
             return Err("it would name the program that runs");
         }
         if self.last == '$' && self.quote != Some('\'') {
@@ -94,7 +98,7 @@ impl Form for Shell {
         if is_plain(value) && !self.escaped {
             return Ok(value.to_owned());
         }
-        match (self.deep, self.quote) {
+        match (self.unsafe_reason, self.quote) {
             (Some(reason), _) => Err(reason),
             _ if self.escaped => Err("it stands after a backslash"),
             (None, None) => Ok(format!("'{}'", value.replace('\'', r"'\''"))),

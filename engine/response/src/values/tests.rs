@@ -1,5 +1,5 @@
 use super::*;
-use crate::document::{Authentication, Command, Http, Line, Target};
+use crate::document::{Authentication, Command, Http, Target, TextCommand};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 
@@ -18,22 +18,22 @@ fn variables(value: &str) -> Variables {
     ])
 }
 
-fn filled(text: &str, value: &str) -> Result<String, Error> {
-    let line = Line { command: text.into(), ..Line::default() };
-    match command(&Command::Ssh(line), &Seen(vec![&variables(value)]))? {
+fn shell_command(text: &str, value: &str) -> Result<String, Error> {
+    let line = TextCommand { command: text.into(), ..TextCommand::default() };
+    match command(&Command::Ssh(line), &VariableScope(vec![&variables(value)]))? {
         Command::Ssh(line) => Ok(line.command),
         other => panic!("{other:?}"),
     }
 }
 
-fn requested(command_line: &str, content: &str, value: &str) -> Result<Http, Error> {
+fn http_command(command_line: &str, content: &str, value: &str) -> Result<Http, Error> {
     let http = Http {
         command: command_line.into(),
         content: Some(content.into()),
         headers: BTreeMap::from([("X-User".into(), vec!["__user__:value".into()])]),
         ..Http::default()
     };
-    match command(&Command::HttpApi(http), &Seen(vec![&variables(value)]))? {
+    match command(&Command::HttpApi(http), &VariableScope(vec![&variables(value)]))? {
         Command::HttpApi(http) => Ok(http),
         other => panic!("{other:?}"),
     }
@@ -66,9 +66,9 @@ fn words(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn values_are_found_where_their_names_are() {
-    use Piece::{Text, Value};
-    let cases: [(&str, &[Piece<'_>]); 6] = [
+fn template_is_split_at_variable_references() {
+    use Segment::{Text, Value};
+    let cases: [(&str, &[Segment<'_>]); 6] = [
         ("a __ip__:value b", &[Text("a "), Value("__ip__"), Text(" b")]),
         ("__a__:value__b__:value", &[Value("__a__"), Value("__b__")]),
         ("x__a-b__:value", &[Text("x"), Value("__a-b__")]),
@@ -77,12 +77,12 @@ fn values_are_found_where_their_names_are() {
         ("", &[]),
     ];
     for (text, expected) in cases {
-        assert_eq!(pieces(text), expected, "{text}");
+        assert_eq!(segments(text), expected, "{text}");
     }
 }
 
 #[test]
-fn each_type_knows_its_values() {
+fn each_type_validates_its_values() {
     let cases = [
         ("bool", "true", "yes"),
         ("dictionary", r#"{"a":1}"#, "[1]"),
@@ -99,21 +99,27 @@ fn each_type_knows_its_values() {
         ("uuid", "300270f9-0e64-42c8-93cc-0927edbe3ae7", "300270f9"),
     ];
     for (kind, good, bad) in cases {
-        assert_eq!(fits("__x__", kind, good), Ok(()), "{kind}");
-        assert_eq!(fits("__x__", kind, bad), Err(Error::Misfit("__x__".into(), kind.into())));
+        assert_eq!(validate("__x__", kind, good), Ok(()), "{kind}");
+        assert_eq!(
+            validate("__x__", kind, bad),
+            Err(Error::TypeMismatch("__x__".into(), kind.into()))
+        );
     }
-    assert_eq!(fits("__x__", "sha256-hash", &"a".repeat(64)), Ok(()));
-    assert!(matches!(fits("__x__", "text", ""), Err(Error::Kind(..))));
-    assert!(matches!(fits("__x__", "string", &"a".repeat(VALUE_BYTES + 1)), Err(Error::Long(_))));
+    assert_eq!(validate("__x__", "sha256-hash", &"a".repeat(64)), Ok(()));
+    assert!(matches!(validate("__x__", "text", ""), Err(Error::UnknownType(..))));
+    assert!(matches!(
+        validate("__x__", "string", &"a".repeat(MAX_VALUE_BYTES + 1)),
+        Err(Error::TooLong(_))
+    ));
 }
 
 #[test]
-fn an_account_that_looks_like_a_command_stays_an_account() {
+fn shell_injection_is_quoted_or_rejected() {
     let hostile = "$(touch x)";
-    assert_eq!(filled("id __user__:value", hostile).unwrap(), "id '$(touch x)'");
-    assert_eq!(filled("id \"__user__:value\"", hostile).unwrap(), r#"id "\$(touch x)""#);
-    assert_eq!(filled("id 'a __user__:value'", "it's").unwrap(), r"id 'a it'\''s'");
-    let unsafe_ones = [
+    assert_eq!(shell_command("id __user__:value", hostile).unwrap(), "id '$(touch x)'");
+    assert_eq!(shell_command("id \"__user__:value\"", hostile).unwrap(), r#"id "\$(touch x)""#);
+    assert_eq!(shell_command("id 'a __user__:value'", "it's").unwrap(), r"id 'a it'\''s'");
+    let unsafe_cases = [
         ("sh -c 'id __user__:value'", hostile),
         ("echo $(id __user__:value)", hostile),
         ("echo `id __user__:value`", hostile),
@@ -129,44 +135,50 @@ fn an_account_that_looks_like_a_command_stays_an_account() {
         ("sh -c 'rm __user__:value'", "-rf"),
         ("echo $__user__:value", "SECRET"),
     ];
-    for (text, value) in unsafe_ones {
-        assert!(matches!(filled(text, value), Err(Error::Unsafe(..))), "{text}");
+    for (text, value) in unsafe_cases {
+        assert!(matches!(shell_command(text, value), Err(Error::Unsafe(..))), "{text}");
     }
-    assert_eq!(filled("sh -c 'id __user__:value'", "ann").unwrap(), "sh -c 'id ann'");
+    assert_eq!(shell_command("sh -c 'id __user__:value'", "ann").unwrap(), "sh -c 'id ann'");
 }
 
 #[test]
-fn what_the_author_wrote_as_a_constant_is_a_command() {
-    assert_eq!(filled("__command__:value __user__:value", "a b").unwrap(), "ls -la 'a b'");
+fn playbook_constant_is_inserted_verbatim() {
+    assert_eq!(shell_command("__command__:value __user__:value", "a b").unwrap(), "ls -la 'a b'");
 }
 
 #[test]
-fn a_value_cannot_leave_its_place_in_a_request() {
+fn value_cannot_inject_into_http_request() {
     let json = r#"{"user": "__user__:value", "n": __count__:value, "also": __user__:value}"#;
-    let request = requested("GET /users/__user__:value HTTP/1.1", json, "a/../\"b").unwrap();
+    let request = http_command("GET /users/__user__:value HTTP/1.1", json, "a/../\"b").unwrap();
     assert_eq!(request.command, "GET /users/a%2F..%2F%22b HTTP/1.1");
     let content: serde_json::Value = serde_json::from_str(&request.content.unwrap()).unwrap();
     let expected = serde_json::json!({ "user": "a/../\"b", "n": 7, "also": "a/../\"b" });
     assert_eq!(content, expected);
-    assert!(matches!(requested("GET / HTTP/1.1", "", "a\r\nX-Admin: 1"), Err(Error::Unsafe(..))));
-    assert!(matches!(requested("GET /__user__:value", "", ".."), Err(Error::Unsafe(..))));
-    let xml = requested("POST / HTTP/1.1", "<u>__user__:value</u>", "</u><admin/>").unwrap();
+    assert!(matches!(
+        http_command("GET / HTTP/1.1", "", "a\r\nX-Admin: 1"),
+        Err(Error::Unsafe(..))
+    ));
+    assert!(matches!(http_command("GET /__user__:value", "", ".."), Err(Error::Unsafe(..))));
+    let xml = http_command("POST / HTTP/1.1", "<u>__user__:value</u>", "</u><admin/>").unwrap();
     assert_eq!(xml.content.unwrap(), "<u>&lt;/u&gt;&lt;admin/&gt;</u>");
 }
 
 #[test]
-fn base64_is_read_before_variables_are_filled_in() {
-    let line = Line { command_b64: Some("aWQgX191c2VyX186dmFsdWU=".into()), ..Line::default() };
-    let seen = variables("ann");
-    let Ok(Command::Bash(line)) = command(&Command::Bash(line), &Seen(vec![&seen])) else {
+fn base64_is_decoded_before_substitution() {
+    let line = TextCommand {
+        command_b64: Some("aWQgX191c2VyX186dmFsdWU=".into()),
+        ..TextCommand::default()
+    };
+    let vars = variables("ann");
+    let Ok(Command::Bash(line)) = command(&Command::Bash(line), &VariableScope(vec![&vars])) else {
         panic!()
     };
     assert_eq!((line.command.as_str(), line.command_b64), ("id ann", None));
 }
 
 #[test]
-fn targets_have_their_addresses_and_what_is_needed_to_log_on() {
-    let known: Authentication =
+fn target_gets_addresses_and_credentials() {
+    let credentials: Authentication =
         serde_json::from_str(r#"{"type":"user-auth","username":"__user__:value","password":"p"}"#)
             .unwrap();
     let host: Target = serde_json::from_str(
@@ -174,9 +186,9 @@ fn targets_have_their_addresses_and_what_is_needed_to_log_on() {
             "address":{"dname":["__user__:value"],"url":["http://a.example/__user__:value"]}}"#,
     )
     .unwrap();
-    let known = BTreeMap::from([("user-auth--1".to_owned(), known)]);
-    let seen = variables("b@c");
-    let host = target(&host, &known, &Seen(vec![&seen])).unwrap();
+    let credentials = BTreeMap::from([("user-auth--1".to_owned(), credentials)]);
+    let vars = variables("b@c");
+    let host = target(&host, &credentials, &VariableScope(vec![&vars])).unwrap();
     assert_eq!(host.addresses("dname").collect::<Vec<_>>(), ["b@c"]);
     assert_eq!(host.addresses("url").collect::<Vec<_>>(), ["http://a.example/b%40c"]);
     assert_eq!(host.authentication.unwrap().username.unwrap(), "b@c");
@@ -190,9 +202,9 @@ proptest! {
     })]
 
     #[test]
-    fn a_value_is_one_word_of_a_shell(value in "[ -~\n]{0,12}") {
+    fn any_value_stays_one_shell_word(value in "[ -~\n]{0,12}") {
         for text in ["id x__user__:value", "id \"x__user__:value\"", "id 'x__user__:value'"] {
-            let line = filled(text, &value).unwrap();
+            let line = shell_command(text, &value).unwrap();
             prop_assert_eq!(words(&line), ["id".to_owned(), format!("x{value}")], "{}", line);
         }
     }

@@ -9,8 +9,8 @@
 )]
 
 mod driver;
-mod laws;
-mod made_up;
+mod generator;
+mod properties;
 mod soarca;
 
 /// Returns a proptest configuration with a fixed seed.

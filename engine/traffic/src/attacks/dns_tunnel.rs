@@ -1,26 +1,30 @@
 //! DNS tunnelling through the organization's resolver. Long names under one domain carry data out,
 //! and the answers carry commands in. The tunnel alternates between bursts and idle polling.
 
-use super::{Plan, Planned, host, own_domain};
+use super::{AttackContext, Behaviours, attacker_domain, host};
 use crate::Behaviour;
 use crate::campaign::TunnelRecord;
 use crate::client::Client;
-use crate::draw::{between, geometric, lognormal, one_of};
+use crate::distributions::{between, geometric, lognormal, one_of};
 use crate::label::Label;
 use crate::names;
-use crate::net::Net;
+use crate::net::Network;
 use crate::record::{QType, RCode};
-use threat::{Text, Timestamp};
+use domain::{Text, Timestamp};
 
-pub(super) fn plan(plan: &mut Plan<'_>, record: TunnelRecord, label: &mut Label) -> Planned {
+pub(super) fn plan(
+    plan: &mut AttackContext<'_>,
+    record: TunnelRecord,
+    label: &mut Label,
+) -> Behaviours {
     let (victim, _) = plan.victim();
     label.actors.push(host(victim.addr));
     let tunnel = Tunnel {
-        client: plan.on(&victim),
+        client: plan.client_on(&victim),
         end: plan.end,
         intensity: plan.intensity,
         record,
-        domain: own_domain(plan),
+        domain: attacker_domain(plan),
         burst: 40,
         sequence: plan.rng.below(4_096),
     };
@@ -40,13 +44,14 @@ struct Tunnel {
 
 impl Tunnel {
     /// Builds a query name of under 253 characters: a counter and a payload in one to three labels.
-    fn name(&mut self, loaded: bool) -> Text {
+    fn name(&mut self, in_burst: bool) -> Text {
         let rng = &mut self.client.rng;
         self.sequence = (self.sequence + 1) % 65_536;
         let mut name = format!("{:04x}", self.sequence);
-        let labels = if loaded { between(rng, 2, 3) } else { 1 };
+        let labels = if in_burst { between(rng, 2, 3) } else { 1 };
         for i in 0..labels {
-            let length = if loaded { between(rng, 48, 62) } else { between(rng, 18, 30) } as usize;
+            let length =
+                if in_burst { between(rng, 48, 62) } else { between(rng, 18, 30) } as usize;
             name.push_str(&names::base32(rng, if i == 0 { length - 4 } else { length }));
             name.push('.');
         }
@@ -54,9 +59,9 @@ impl Tunnel {
         name.into()
     }
 
-    fn answer(&mut self, qtype: QType, loaded: bool) -> Text {
+    fn answer(&mut self, qtype: QType, in_burst: bool) -> Text {
         let rng = &mut self.client.rng;
-        let length = if loaded { between(rng, 60, 180) } else { between(rng, 12, 24) } as usize;
+        let length = if in_burst { between(rng, 60, 180) } else { between(rng, 12, 24) } as usize;
         let data = names::base32(rng, length.min(60));
         match qtype {
             QType::Cname => format!("{data}.{}", self.domain).into(),
@@ -67,11 +72,11 @@ impl Tunnel {
 }
 
 impl Behaviour for Tunnel {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if now >= self.end {
             return None;
         }
-        let loaded = self.burst > 0;
+        let in_burst = self.burst > 0;
         let qtype = match self.record {
             TunnelRecord::Txt => QType::Txt,
             TunnelRecord::Null => QType::Null,
@@ -80,13 +85,13 @@ impl Behaviour for Tunnel {
                 one_of(&mut self.client.rng, &[QType::Txt, QType::Null, QType::Cname])
             }
         };
-        let (name, answer) = (self.name(loaded), self.answer(qtype, loaded));
+        let (name, answer) = (self.name(in_burst), self.answer(qtype, in_burst));
         let server = net.world.resolver();
         let c = &mut self.client;
         let rtt = Some(c.rtt(server) + lognormal(&mut c.rng, 0.06, 0.3));
         c.dns(net, now, server, (name, qtype), (RCode::NoError, vec![answer], 1.0), rtt);
         let rng = &mut c.rng;
-        let gap = if loaded {
+        let gap = if in_burst {
             self.burst -= 1;
             lognormal(rng, 0.25, 0.5)
         } else {

@@ -2,21 +2,21 @@
 //! servers that the owner never uses, and then uploads them.
 
 use super::exfiltration::Upload;
-use super::{Plan, Planned, host, own_domain, unusual_server};
+use super::{AttackContext, Behaviours, attacker_domain, host, is_restricted_server};
 use crate::Behaviour;
 use crate::calendar::hour_of_day;
 use crate::client::Client;
-use crate::conn::Shape;
-use crate::draw::{between, lognormal};
+use crate::conn::FlowShape;
+use crate::distributions::{between, lognormal};
 use crate::label::Label;
-use crate::login::{Login, software};
-use crate::net::Net;
+use crate::login::{Login, client_banner};
+use crate::net::Network;
 use crate::scenario::Scenario;
 use crate::world::{Machine, Role};
-use threat::entity::Entity;
-use threat::entropy::Rng;
-use threat::event::ConnState;
-use threat::{Text, Timestamp};
+use domain::entity::Entity;
+use domain::entropy::Rng;
+use domain::event::ConnState;
+use domain::{Text, Timestamp};
 
 /// The evening and morning hours between which no employee works.
 const NIGHT: (f64, f64) = (21.5, 5.5);
@@ -25,7 +25,7 @@ const COPIES: f64 = 14.0;
 
 /// Picks a time in the first half of the scenario's night hours, or returns `fallback` if it has
 /// none.
-pub(super) fn unusual_hour(scenario: &Scenario, otherwise: Timestamp, rng: &mut Rng) -> Timestamp {
+pub(super) fn unusual_hour(scenario: &Scenario, fallback: Timestamp, rng: &mut Rng) -> Timestamp {
     let steps = (scenario.duration / 1_800.0) as usize;
     let nights: Vec<Timestamp> = (0..steps)
         .map(|i| scenario.start.plus_secs(1_800.0 * i as f64))
@@ -33,38 +33,38 @@ pub(super) fn unusual_hour(scenario: &Scenario, otherwise: Timestamp, rng: &mut 
         .collect();
     // Start early enough that the campaign fits into the scenario.
     let night = nights.get(rng.below((nights.len() / 2).max(1)));
-    night.map_or(otherwise, |t| t.plus_secs(rng.range(0.0, 1_500.0)))
+    night.map_or(fallback, |t| t.plus_secs(rng.range(0.0, 1_500.0)))
 }
 
-pub(super) fn plan(plan: &mut Plan<'_>, label: &mut Label) -> Planned {
+pub(super) fn plan(plan: &mut AttackContext<'_>, label: &mut Label) -> Behaviours {
     let world = plan.world;
     // Prefer an off-duty user without administrator rights.
     let at = plan.start;
-    let fits = |i: &usize| !world.people[*i].admin && !world.people[*i].rhythm.active(at);
+    let fits = |i: &usize| !world.people[*i].admin && !world.people[*i].schedule.is_active(at);
     let off: Vec<usize> = (0..world.people.len()).filter(fits).collect();
     let person = off.get(plan.rng.below(off.len())).copied().unwrap_or(0);
-    let who = &world.people[person];
-    let desk = world.machines[who.desk].clone();
-    label.actors.push(Entity::User(who.name.clone()));
+    let user = &world.people[person];
+    let desk = world.machines[user.desk].clone();
+    label.actors.push(Entity::User(user.name.clone()));
     label.actors.push(host(desk.addr));
     let mut servers: Vec<Machine> =
-        world.machines.iter().filter(|m| unusual_server(m)).cloned().collect();
+        world.machines.iter().filter(|m| is_restricted_server(m)).cloned().collect();
     plan.rng.shuffle(&mut servers);
     servers.truncate(4);
-    servers.extend(world.of_role(Role::Files).cloned());
-    let client = plan.on(&desk);
-    let to = plan.world.fresh(&mut plan.rng);
-    let name = Text::from(format!("drop.{}", own_domain(plan)));
+    servers.extend(world.with_role(Role::Files).cloned());
+    let client = plan.client_on(&desk);
+    let to = plan.world.unused_address(&mut plan.rng);
+    let name = Text::from(format!("drop.{}", attacker_domain(plan)));
     let bytes = 1.5e8 * plan.intensity;
-    let upload = Upload::new(plan.on(&desk), plan.end, (4, bytes, 30.0), to, name);
-    let room = plan.end.since(plan.start) / 220.0;
+    let upload = Upload::new(plan.client_on(&desk), plan.end, (4, bytes, 30.0), to, name);
+    let max_copies = plan.end.since(plan.start) / 220.0;
     let insider = Insider {
         client,
         end: plan.end,
         servers,
-        copies: (COPIES * plan.intensity.min(4.0)).min(room).max(3.0) as u32,
+        copies: (COPIES * plan.intensity.min(4.0)).min(max_copies).max(3.0) as u32,
         bytes: 6e7 * plan.intensity,
-        account: (who.name.clone(), who.uid),
+        account: (user.name.clone(), user.uid),
         upload,
     };
     vec![(plan.start, Box::new(insider))]
@@ -82,7 +82,7 @@ struct Insider {
 }
 
 impl Behaviour for Insider {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if now >= self.end {
             return None;
         }
@@ -93,21 +93,22 @@ impl Behaviour for Insider {
         let server = self.servers[self.client.rng.below(self.servers.len())].clone();
         let rng = &mut self.client.rng;
         let bytes = lognormal(rng, self.bytes, 0.6) as u64;
-        let shape = Shape { turns: between(rng, 30, 90), ..Shape::new(bytes / 400, bytes, 0.0) };
+        let shape =
+            FlowShape { turns: between(rng, 30, 90), ..FlowShape::new(bytes / 400, bytes, 0.0) };
         let done = if server.linux {
             // The user rarely logs in here, and sometimes tries another server's password first.
-            let wrong = rng.below(3) as u32 / 2;
+            let failures = rng.below(3) as u32 / 2;
             let login = Login {
                 user: self.account.0.clone(),
                 uid: self.account.1,
                 key: None,
                 invalid: false,
-                wrong,
+                failures,
                 succeeds: true,
                 expired: false,
                 pause: 5.0,
                 shape,
-                software: software(&self.client),
+                software: client_banner(&self.client),
                 sudo: 0,
             };
             login.run(net, &mut self.client, now, &server)

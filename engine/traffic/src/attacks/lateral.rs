@@ -1,25 +1,25 @@
 //! Lateral movement. Within an hour, a compromised workstation uses stolen administrator
 //! credentials to reach many machines over SMB, RDP, WinRM and SSH.
 
-use super::{Plan, Planned, host};
+use super::{AttackContext, Behaviours, host};
 use crate::Behaviour;
 use crate::client::Client;
-use crate::conn::Shape;
-use crate::draw::{between, lognormal, pareto};
+use crate::conn::FlowShape;
+use crate::distributions::{between, lognormal, pareto};
 use crate::label::Label;
 use crate::login::{Login, OPENSSH};
-use crate::net::Net;
+use crate::net::Network;
 use crate::world::Machine;
-use threat::entity::Entity;
-use threat::event::ConnState;
-use threat::{Text, Timestamp};
+use domain::entity::Entity;
+use domain::event::ConnState;
+use domain::{Text, Timestamp};
 
 /// Number of machines reached at intensity 1.
 const REACHED: f64 = 22.0;
 /// Duration of the movement, in seconds.
 const SPAN: f64 = 3_000.0;
 
-pub(super) fn plan(plan: &mut Plan<'_>, label: &mut Label) -> Planned {
+pub(super) fn plan(plan: &mut AttackContext<'_>, label: &mut Label) -> Behaviours {
     let (victim, _) = plan.victim();
     label.actors.push(host(victim.addr));
     let admins: Vec<usize> =
@@ -31,8 +31,8 @@ pub(super) fn plan(plan: &mut Plan<'_>, label: &mut Label) -> Planned {
     plan.rng.shuffle(&mut targets);
     targets.truncate(((REACHED * plan.intensity) as usize).max(5));
     let span = SPAN.min(plan.end.since(plan.start) * 0.95);
-    let spread = Spread {
-        client: plan.on(&victim),
+    let spread = LateralMovement {
+        client: plan.client_on(&victim),
         end: plan.end,
         gap: span / targets.len() as f64,
         targets,
@@ -41,7 +41,7 @@ pub(super) fn plan(plan: &mut Plan<'_>, label: &mut Label) -> Planned {
     vec![(plan.start, Box::new(spread))]
 }
 
-struct Spread {
+struct LateralMovement {
     client: Client,
     end: Timestamp,
     gap: f64,
@@ -50,8 +50,8 @@ struct Spread {
     account: (Text, u32),
 }
 
-impl Spread {
-    fn ssh(&mut self, net: &mut Net, now: Timestamp, target: &Machine) {
+impl LateralMovement {
+    fn ssh(&mut self, net: &mut Network, now: Timestamp, target: &Machine) {
         let rng = &mut self.client.rng;
         let minutes = lognormal(rng, 2.0, 0.6);
         let login = Login {
@@ -59,7 +59,7 @@ impl Spread {
             uid: self.account.1,
             key: None,
             invalid: false,
-            wrong: rng.below(2) as u32,
+            failures: rng.below(2) as u32,
             succeeds: rng.chance(0.75),
             expired: false,
             pause: 1.0,
@@ -71,29 +71,29 @@ impl Spread {
     }
 
     /// Copies a tool to the administrative share and starts it as a service.
-    fn share(&mut self, net: &mut Net, now: Timestamp, target: &Machine) {
+    fn smb(&mut self, net: &mut Network, now: Timestamp, target: &Machine) {
         let c = &mut self.client;
         let tool = pareto(&mut c.rng, 3e5, 1.3, 2e7) as u64;
-        let shape = Shape { turns: 40, idle: 2.0, ..Shape::new(tool, 22_000, 0.0) };
+        let shape = FlowShape { turns: 40, idle: 2.0, ..FlowShape::new(tool, 22_000, 0.0) };
         let to = (target.addr, 445);
         let (_, end) = c.tcp(net, now, to, Some("gssapi,ntlm,smb"), ConnState::SF, shape);
-        let calls = Shape { turns: 14, idle: 1.5, ..Shape::new(5_200, 3_900, 0.0) };
+        let calls = FlowShape { turns: 14, idle: 1.5, ..FlowShape::new(5_200, 3_900, 0.0) };
         let to = (target.addr, 135);
         c.tcp(net, end.plus_secs(0.1), to, Some("dce_rpc,gssapi,ntlm"), ConnState::RSTO, calls);
     }
 
-    fn desktop(&mut self, net: &mut Net, now: Timestamp, target: &Machine) {
+    fn rdp(&mut self, net: &mut Network, now: Timestamp, target: &Machine) {
         let c = &mut self.client;
         let seconds = lognormal(&mut c.rng, 240.0, 0.6);
         let turns = (seconds * 2.0) as u64;
         let (up, down) = ((seconds * 900.0) as u64, (seconds * 8_000.0) as u64);
-        let shape = Shape { turns, idle: seconds, ..Shape::new(up, down, 0.0) };
+        let shape = FlowShape { turns, idle: seconds, ..FlowShape::new(up, down, 0.0) };
         c.tcp(net, now, (target.addr, 3_389), Some("rdp,ssl"), ConnState::SF, shape);
     }
 }
 
-impl Behaviour for Spread {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+impl Behaviour for LateralMovement {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if now >= self.end {
             return None;
         }
@@ -106,15 +106,15 @@ impl Behaviour for Spread {
                 self.client.attempt(net, before, (target.addr, port), ConnState::REJ);
             }
         }
-        let begin = now.plus_secs(between(&mut self.client.rng, 1, 6) as f64);
+        let start = now.plus_secs(between(&mut self.client.rng, 1, 6) as f64);
         if open.contains(&22) {
-            self.ssh(net, begin, &target);
+            self.ssh(net, start, &target);
         } else if open.contains(&3_389) && self.client.rng.chance(0.4) {
-            self.desktop(net, begin, &target);
+            self.rdp(net, start, &target);
         } else if open.contains(&445) {
-            self.share(net, begin, &target);
+            self.smb(net, start, &target);
         } else {
-            self.client.attempt(net, begin, (target.addr, 445), ConnState::S0);
+            self.client.attempt(net, start, (target.addr, 445), ConnState::S0);
         }
         let pause = lognormal(&mut self.client.rng, self.gap * 0.85, 0.5).min(self.gap * 3.0);
         Some(now.plus_secs(pause))

@@ -17,10 +17,10 @@ use super::label::Label;
 use super::record::CampaignId;
 use super::scenario::Scenario;
 use super::world::{Machine, Role, World};
+use domain::Timestamp;
+use domain::entity::{Entity, Host};
+use domain::entropy::Rng;
 use std::net::IpAddr;
-use threat::Timestamp;
-use threat::entity::{Entity, Host};
-use threat::entropy::Rng;
 
 /// A planned campaign.
 pub(super) struct Attack {
@@ -29,7 +29,7 @@ pub(super) struct Attack {
 }
 
 /// The inputs for planning an attack.
-struct Plan<'a> {
+struct AttackContext<'a> {
     world: &'a World,
     rng: Rng,
     id: CampaignId,
@@ -38,7 +38,7 @@ struct Plan<'a> {
     intensity: f64,
 }
 
-impl Plan<'_> {
+impl AttackContext<'_> {
     /// Creates an attacker's client with its own random stream.
     fn client(&mut self, addr: IpAddr, linux: bool) -> Client {
         Client::new(Rng::new(self.rng.next_u64()), addr, linux).for_campaign(self.id)
@@ -51,7 +51,7 @@ impl Plan<'_> {
     }
 
     /// Creates an attacker's client on `machine`.
-    fn on(&mut self, machine: &Machine) -> Client {
+    fn client_on(&mut self, machine: &Machine) -> Client {
         self.client(machine.addr, machine.linux)
     }
 }
@@ -63,21 +63,21 @@ fn host(addr: IpAddr) -> Entity {
 /// Plans the campaign with this index in the scenario.
 pub(super) fn plan(
     scenario: &Scenario,
-    place: usize,
+    index: usize,
     campaign: &Campaign,
     world: &World,
 ) -> Attack {
-    let mut rng = Rng::fork(scenario.seed ^ ((place as u64) << 32), campaign.kind.name());
+    let mut rng = Rng::fork(scenario.seed ^ ((index as u64) << 32), campaign.kind.name());
     let drawn = scenario.duration * rng.range(0.1, 0.55);
     let mut start = scenario.start.plus_secs(campaign.start.unwrap_or(drawn));
     if campaign.start.is_none() && campaign.kind == CampaignKind::Insider {
         start = insider::unusual_hour(scenario, start, &mut rng);
     }
     let end = campaign.duration.map_or(scenario.end(), |d| start.plus_secs(d).min(scenario.end()));
-    let id = CampaignId(place as u16);
+    let id = CampaignId(index as u16);
     let intensity = campaign.intensity;
-    let mut plan = Plan { world, rng, id, start, end, intensity };
-    let mut label = Label::new(place, campaign.kind);
+    let mut plan = AttackContext { world, rng, id, start, end, intensity };
+    let mut label = Label::new(index, campaign.kind);
     let behaviours = match campaign.kind {
         CampaignKind::Scan(shape) => scan::plan(&mut plan, shape, &mut label),
         CampaignKind::BruteForce { sources, success } => {
@@ -97,10 +97,10 @@ pub(super) fn plan(
     Attack { label, behaviours }
 }
 
-type Planned = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
+type Behaviours = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
 
 /// Generates a domain that the attacker registered for this campaign.
-fn own_domain(plan: &mut Plan<'_>) -> String {
+fn attacker_domain(plan: &mut AttackContext<'_>) -> String {
     loop {
         let rank = 8 + plan.rng.below(1_000);
         let domain = super::names::domain(&mut plan.rng, rank);
@@ -111,6 +111,6 @@ fn own_domain(plan: &mut Plan<'_>) -> String {
 }
 
 /// Returns whether `machine` is a server that ordinary users do not access.
-fn unusual_server(machine: &Machine) -> bool {
+fn is_restricted_server(machine: &Machine) -> bool {
     matches!(machine.role, Role::Database | Role::Backup | Role::App | Role::Build | Role::Monitor)
 }

@@ -1,31 +1,35 @@
 //! Port scans: vertical (many ports of one machine), horizontal (one port across subnets) and slow.
 
-use super::{Plan, Planned, host};
+use super::{AttackContext, Behaviours, host};
 use crate::Behaviour;
 use crate::campaign::ScanShape;
 use crate::client::Client;
 use crate::conn::half_open;
-use crate::draw::one_of;
+use crate::distributions::one_of;
 use crate::label::Label;
-use crate::net::Net;
+use crate::net::Network;
 use crate::world::Machine;
+use domain::Timestamp;
+use domain::event::{ConnState, Protocol};
 use std::net::IpAddr;
-use threat::Timestamp;
-use threat::event::{ConnState, Protocol};
 
 /// The ports that scanners try first, in order of likelihood.
-const COMMON: [u16; 24] = [
+const COMMON_PORTS: [u16; 24] = [
     80, 23, 443, 21, 22, 25, 3389, 110, 445, 139, 143, 53, 135, 3306, 8080, 1723, 111, 995, 993,
     5900, 1025, 587, 8888, 5432,
 ];
 /// Ports commonly swept across a subnet.
-const SWEPT: [u16; 6] = [445, 22, 3389, 80, 5985, 1433];
+const SWEEP_PORTS: [u16; 6] = [445, 22, 3389, 80, 5985, 1433];
 
-pub(super) fn plan(plan: &mut Plan<'_>, shape: ScanShape, label: &mut Label) -> Planned {
+pub(super) fn plan(
+    plan: &mut AttackContext<'_>,
+    shape: ScanShape,
+    label: &mut Label,
+) -> Behaviours {
     let (victim, _) = plan.victim();
     // A vertical scan may come from outside. Sweeps always come from inside.
     let outside = shape == ScanShape::Vertical && plan.rng.chance(0.4);
-    let addr = if outside { plan.world.fresh(&mut plan.rng) } else { victim.addr };
+    let addr = if outside { plan.world.unused_address(&mut plan.rng) } else { victim.addr };
     label.actors.push(host(addr));
     let (probes, gap) = match shape {
         ScanShape::Vertical => (vertical(plan), 0.06),
@@ -34,24 +38,24 @@ pub(super) fn plan(plan: &mut Plan<'_>, shape: ScanShape, label: &mut Label) -> 
     };
     let client = plan.client(addr, true);
     let (end, gap) = (plan.end, gap / plan.intensity);
-    let scan = Scan { client, end, gap, probes, at: 0, filtered: outside };
+    let scan = Scan { client, end, gap, probes, position: 0, filtered: outside };
     vec![(plan.start, Box::new(scan))]
 }
 
 /// Returns probes for about a thousand ports of one server: the common ports first, each group
 /// shuffled.
-fn vertical(plan: &mut Plan<'_>) -> Vec<(IpAddr, u16)> {
-    let target = plan.world.any(&mut plan.rng, Machine::is_server).addr;
-    let mut rest: Vec<u16> = (1..=1_024u16).filter(|p| !COMMON.contains(p)).collect();
+fn vertical(plan: &mut AttackContext<'_>) -> Vec<(IpAddr, u16)> {
+    let target = plan.world.random_machine(&mut plan.rng, Machine::is_server).addr;
+    let mut rest: Vec<u16> = (1..=1_024u16).filter(|p| !COMMON_PORTS.contains(p)).collect();
     plan.rng.shuffle(&mut rest);
-    let mut ports = COMMON;
+    let mut ports = COMMON_PORTS;
     plan.rng.shuffle(&mut ports);
     ports.into_iter().chain(rest).map(|port| (target, port)).collect()
 }
 
 /// Returns probes for one port on every address of two subnets, in address order.
-fn horizontal(plan: &mut Plan<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
-    let first = one_of(&mut plan.rng, &SWEPT);
+fn horizontal(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
+    let first = one_of(&mut plan.rng, &SWEEP_PORTS);
     let mut probes = Vec::new();
     for subnet in [0u8, 32] {
         for i in 1..=254u8 {
@@ -65,10 +69,10 @@ fn horizontal(plan: &mut Plan<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
 }
 
 /// Returns probes for a few ports of the known machines, in random order.
-fn slow(plan: &mut Plan<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
+fn slow(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
     let mut probes: Vec<(IpAddr, u16)> = Vec::new();
     for machine in plan.world.machines.iter().filter(|m| m.addr != own).take(1_000) {
-        probes.extend(SWEPT.iter().map(|&port| (machine.addr, port)));
+        probes.extend(SWEEP_PORTS.iter().map(|&port| (machine.addr, port)));
     }
     plan.rng.shuffle(&mut probes);
     probes
@@ -79,18 +83,18 @@ struct Scan {
     end: Timestamp,
     gap: f64,
     probes: Vec<(IpAddr, u16)>,
-    at: usize,
+    position: usize,
     /// Whether a firewall drops probes to closed ports.
     filtered: bool,
 }
 
 impl Behaviour for Scan {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
-        let &to = self.probes.get(self.at)?;
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        let &to = self.probes.get(self.position)?;
         if now >= self.end {
             return None;
         }
-        self.at += 1;
+        self.position += 1;
         let c = &mut self.client;
         match net.world.by_addr(to.0).map(|m| m.open_ports().contains(&to.1)) {
             Some(true) => {

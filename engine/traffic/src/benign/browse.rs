@@ -2,15 +2,15 @@
 //! personal taste, embedded resources, and heavy-tailed videos and downloads.
 
 use crate::Behaviour;
-use crate::client::{Client, Request, Through, Tls};
-use crate::conn::Shape;
-use crate::draw::{between, geometric, lognormal, pareto};
+use crate::client::{Client, HttpRequest, ProxyTunnel, TlsParams};
+use crate::conn::FlowShape;
+use crate::distributions::{between, geometric, lognormal, pareto};
 use crate::names;
-use crate::net::Net;
+use crate::net::Network;
 use crate::world::Role;
+use domain::Timestamp;
+use domain::event::ConnState;
 use std::net::IpAddr;
-use threat::Timestamp;
-use threat::event::ConnState;
 
 /// Mean seconds between one user's sessions at scale 1.
 const SESSION_GAP: f64 = 420.0;
@@ -33,7 +33,7 @@ pub(super) struct Browser {
 
 impl Browser {
     pub(super) fn new(mut client: Client, person: usize, scale: f64) -> Self {
-        client.haste = scale.max(1.0);
+        client.speedup = scale.max(1.0);
         Self { client, behind: None, person, scale, pages: 0, site: 0 }
     }
 
@@ -43,19 +43,19 @@ impl Browser {
     }
 
     /// Picks a site by global popularity or by the user's own taste.
-    fn pick_site(&mut self, net: &Net) -> usize {
-        let rank = net.world.popularity.draw(&mut self.client.rng);
+    fn pick_site(&mut self, net: &Network) -> usize {
+        let rank = net.world.popularity.sample(&mut self.client.rng);
         if self.client.rng.chance(0.6) {
             return rank;
         }
         (rank + net.world.people[self.person].taste) % (net.world.sites.len() * 3 / 4)
     }
 
-    fn page(&mut self, net: &mut Net, at: Timestamp) {
+    fn page(&mut self, net: &mut Network, at: Timestamp) {
         if self.pages == 0 || self.client.rng.chance(0.3) {
             self.site = self.pick_site(net);
         }
-        let parts = net.world.sites[self.site].parts.clone();
+        let parts = net.world.sites[self.site].embedded.clone();
         let loaded = self.fetch(net, at, self.site);
         let mut then = loaded.plus_secs(self.client.rng.range(0.02, 0.12));
         for part in parts {
@@ -67,7 +67,14 @@ impl Browser {
     }
 
     /// Makes plain HTTP requests.
-    fn plain(&mut self, net: &mut Net, at: Timestamp, site: usize, to: (IpAddr, u16), bytes: u64) {
+    fn fetch_http(
+        &mut self,
+        net: &mut Network,
+        at: Timestamp,
+        site: usize,
+        to: (IpAddr, u16),
+        bytes: u64,
+    ) {
         let agent = self.client.agent();
         let rng = &mut self.client.rng;
         let uri = names::path(rng);
@@ -80,18 +87,18 @@ impl Browser {
         let repeats = if status == 200 { rng.below(4) as u32 } else { 0 };
         let host = &net.world.sites[site].name.clone();
         let mime = "text/html";
-        let request = Request { host, uri, agent, up: 0, down, status, mime, repeats };
+        let request = HttpRequest { host, uri, agent, up: 0, down, status, mime, repeats };
         self.client.http(net, at, to, request);
     }
 
     /// Fetches from a site. Returns the time at which its address was resolved.
-    fn fetch(&mut self, net: &mut Net, at: Timestamp, site: usize) -> Timestamp {
-        if self.client.reuses(at, site, KEEP_ALIVE) {
+    fn fetch(&mut self, net: &mut Network, at: Timestamp, site: usize) -> Timestamp {
+        if self.client.reuse_connection(at, site, KEEP_ALIVE) {
             return at;
         }
-        let known = self.client.resolve(net, at, site);
+        let resolved = self.client.resolve(net, at, site);
         let rng = &mut self.client.rng;
-        let begin = known.plus_secs(rng.range(0.001, 0.006));
+        let start = resolved.plus_secs(rng.range(0.001, 0.006));
         let s = &net.world.sites[site];
         let turns = geometric(rng, 4.0) as u64;
         // Most responses are small. A few are videos or downloads.
@@ -103,38 +110,38 @@ impl Browser {
         if rng.chance(0.008) {
             // One of the site's servers is down.
             let port = if s.https { 443 } else { 80 };
-            self.client.attempt(net, begin, (addr, port), ConnState::S0);
-            return known;
+            self.client.attempt(net, start, (addr, port), ConnState::S0);
+            return resolved;
         }
         let idle = rng.exponential(KEEP_ALIVE * 0.4).min(KEEP_ALIVE);
         if let Some(desk) = &mut self.behind {
             let (name, port) = (s.name.clone(), if s.https { 443 } else { 80 });
-            let proxy = net.world.the(Role::Proxy).addr;
-            desk.tunnel(net, at, proxy, Through { site: (&name, port), up, down, idle });
+            let proxy = net.world.first_with_role(Role::Proxy).addr;
+            desk.tunnel(net, at, proxy, ProxyTunnel { site: (&name, port), up, down, idle });
         }
         let s = &net.world.sites[site];
         if !s.https {
-            self.plain(net, begin, site, (addr, 80), down);
+            self.fetch_http(net, start, site, (addr, 80), down);
         } else if s.quic && rng.chance(0.7) {
             let packets = |bytes: u64| (bytes.div_ceil(1_200) + 3, bytes + 2_600);
             let time = idle + down as f64 / lognormal(rng, 3e6, 0.6);
             let (sent, answered) = (packets(up), packets(down));
-            self.client.udp(net, begin, (None, (addr, 443)), Some("quic"), (sent, answered), time);
+            self.client.udp(net, start, (None, (addr, 443)), Some("quic"), (sent, answered), time);
         } else {
-            let mut tls = Tls::of(&s.name, up, down);
+            let mut tls = TlsParams::new(&s.name, up, down);
             tls.tls13 = s.tls13;
             tls.resumed = rng.chance(0.3);
-            tls.shape = Shape { turns, idle, ..tls.shape };
-            self.client.tls(net, begin, (addr, 443), tls);
+            tls.shape = FlowShape { turns, idle, ..tls.shape };
+            self.client.tls(net, start, (addr, 443), tls);
         }
-        known
+        resolved
     }
 }
 
 impl Behaviour for Browser {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
-        let rhythm = &net.world.people[self.person].rhythm;
-        if self.pages == 0 && !rhythm.active(now) {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        let rhythm = &net.world.people[self.person].schedule;
+        if self.pages == 0 && !rhythm.is_active(now) {
             let back = rhythm.next_active(now);
             return Some(back.plus_secs(self.client.rng.exponential(600.0)));
         }

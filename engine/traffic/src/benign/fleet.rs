@@ -2,30 +2,30 @@
 //! workstation.
 
 use crate::Behaviour;
-use crate::calendar::{at, day, hour_of_day, weekend};
-use crate::client::{Client, Tls};
-use crate::conn::Shape;
-use crate::draw::{between, lognormal, pareto};
+use crate::calendar::{at, day, hour_of_day, is_weekend};
+use crate::client::{Client, TlsParams};
+use crate::conn::FlowShape;
+use crate::distributions::{between, lognormal, pareto};
 use crate::login::Login;
-use crate::net::Net;
+use crate::net::Network;
 use crate::world::{Machine, Role};
+use domain::entropy::Rng;
+use domain::event::ConnState;
+use domain::{Text, Timestamp};
 use std::net::IpAddr;
-use threat::entropy::Rng;
-use threat::event::ConnState;
-use threat::{Text, Timestamp};
 
 /// Seconds between the agent's check-ins.
-const CALL: f64 = 300.0;
+const CHECK_IN_INTERVAL: f64 = 300.0;
 
 /// Pings every machine in turn, once per round.
-pub(super) struct Pulse {
+pub(super) struct PingSweep {
     client: Client,
     /// Seconds per round.
     round: f64,
     turn: usize,
 }
 
-impl Pulse {
+impl PingSweep {
     pub(super) fn new(client: Client, round: f64) -> Self {
         Self { client, round, turn: 0 }
     }
@@ -34,13 +34,13 @@ impl Pulse {
 /// Returns whether a workstation is on. Two in three are off at night.
 fn is_on(desk: IpAddr, now: Timestamp) -> bool {
     let night = !(7.0..19.0).contains(&hour_of_day(now));
-    !night || threat::Host::Ip(desk).hash64().is_multiple_of(3)
+    !night || domain::Host::Ip(desk).hash64().is_multiple_of(3)
 }
 
-impl Behaviour for Pulse {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+impl Behaviour for PingSweep {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let machines = &net.world.machines;
-        let (machine, beat) =
+        let (machine, interval) =
             (&machines[self.turn % machines.len()], self.round / machines.len() as f64);
         self.turn += 1;
         let (to, rarely_off) = (machine.addr, machine.role != Role::Desk);
@@ -48,7 +48,7 @@ impl Behaviour for Pulse {
         if to != self.client.addr {
             self.client.ping(net, now, to, 1, u64::from(on));
         }
-        Some(now.plus_secs(beat * self.client.rng.range(0.98, 1.02)))
+        Some(now.plus_secs(interval * self.client.rng.range(0.98, 1.02)))
     }
 }
 
@@ -60,7 +60,7 @@ pub(super) struct Agent {
 
 impl Agent {
     /// Index of the vendor's site, the same for all machines.
-    const MAKER: usize = 17;
+    const VENDOR_SITE: usize = 17;
 
     pub(super) fn new(client: Client) -> Self {
         Self { client }
@@ -68,37 +68,37 @@ impl Agent {
 }
 
 impl Behaviour for Agent {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if !is_on(self.client.addr, now) {
-            return Some(now.plus_secs(CALL));
+            return Some(now.plus_secs(CHECK_IN_INTERVAL));
         }
-        let begin = self.client.resolve(net, now, Self::MAKER);
-        let site = &net.world.sites[Self::MAKER];
+        let start = self.client.resolve(net, now, Self::VENDOR_SITE);
+        let site = &net.world.sites[Self::VENDOR_SITE];
         let addr = site.addrs[0];
         let rng = &mut self.client.rng;
-        let mut tls = Tls::of(&site.name, between(rng, 610, 640), between(rng, 200, 220));
+        let mut tls = TlsParams::new(&site.name, between(rng, 610, 640), between(rng, 200, 220));
         tls.software = 5;
-        self.client.tls(net, begin, (addr, 443), tls);
+        self.client.tls(net, start, (addr, 443), tls);
         if self.client.rng.chance(0.1) {
-            let updates = (net.world.the(Role::Deploy).addr, 8_530);
-            let shape = Shape::new(1_900, between(&mut self.client.rng, 5_000, 20_000), 0.0);
+            let updates = (net.world.first_with_role(Role::Deploy).addr, 8_530);
+            let shape = FlowShape::new(1_900, between(&mut self.client.rng, 5_000, 20_000), 0.0);
             self.client.tcp(net, now, updates, Some("http"), ConnState::SF, shape);
         }
-        Some(now.plus_secs(CALL * self.client.rng.range(0.97, 1.03)))
+        Some(now.plus_secs(CHECK_IN_INTERVAL * self.client.rng.range(0.97, 1.03)))
     }
 }
 
 /// A daily job in which one server visits all machines of certain roles in turn.
-pub(super) struct Round {
+pub(super) struct DailyJob {
     client: Client,
-    kind: RoundKind,
+    kind: JobKind,
     /// Machines not yet visited in this round.
-    left: Vec<Machine>,
+    remaining: Vec<Machine>,
 }
 
 /// The kind of daily job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RoundKind {
+pub(super) enum JobKind {
     /// Workstations and servers are updated over lunch.
     Update,
     /// Workstations, file servers and domain controllers are backed up at night, followed by an
@@ -106,7 +106,7 @@ pub(super) enum RoundKind {
     Backup,
 }
 
-impl RoundKind {
+impl JobKind {
     /// Returns the start hour and the duration in hours.
     const fn hours(self) -> (f64, f64) {
         match self {
@@ -115,7 +115,7 @@ impl RoundKind {
         }
     }
 
-    const fn reaches(self, machine: &Machine) -> bool {
+    const fn applies_to(self, machine: &Machine) -> bool {
         match self {
             Self::Update => matches!(machine.role, Role::Desk) || machine.is_server(),
             Self::Backup => matches!(machine.role, Role::Desk | Role::Files | Role::Directory),
@@ -123,16 +123,16 @@ impl RoundKind {
     }
 }
 
-impl Round {
-    pub(super) fn new(client: Client, kind: RoundKind) -> Self {
-        Self { client, kind, left: Vec::new() }
+impl DailyJob {
+    pub(super) fn new(client: Client, kind: JobKind) -> Self {
+        Self { client, kind, remaining: Vec::new() }
     }
 
-    fn update(&mut self, net: &mut Net, now: Timestamp, machine: &Machine) {
+    fn update(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
         let c = &mut self.client;
-        let shape = Shape { turns: 20, idle: 8.0, ..Shape::new(26_000, 9_000, 0.0) };
+        let shape = FlowShape { turns: 20, idle: 8.0, ..FlowShape::new(26_000, 9_000, 0.0) };
         if machine.linux {
-            let login = Login::keyed(&Text::const_new("deploy"), 35, 0x5eed_0000_cafe, shape);
+            let login = Login::with_key(&Text::const_new("deploy"), 35, 0x5eed_0000_cafe, shape);
             login.run(net, c, now, machine);
         } else {
             c.tcp(net, now, (machine.addr, 5_985), Some("http"), ConnState::SF, shape);
@@ -141,50 +141,50 @@ impl Round {
         let own = Rng::new(c.rng.next_u64());
         let mut fetching = Client::new(own, machine.addr, machine.linux);
         let packages = pareto(&mut c.rng, 8e6, 1.2, 1e9) as u64;
-        let shape = Shape { turns: 12, ..Shape::new(4_000, packages, 0.0) };
+        let shape = FlowShape { turns: 12, ..FlowShape::new(4_000, packages, 0.0) };
         let to = (c.addr, 8_530);
         fetching.tcp(net, now.plus_secs(3.0), to, Some("http"), ConnState::SF, shape);
     }
 
-    fn back_up(&mut self, net: &mut Net, now: Timestamp, machine: &Machine) {
+    fn back_up(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
         let c = &mut self.client;
         let changed = pareto(&mut c.rng, 1e7, 1.1, 2e10) as u64;
-        let shape = Shape { turns: 200, ..Shape::new(changed / 500, changed, 0.0) };
+        let shape = FlowShape { turns: 200, ..FlowShape::new(changed / 500, changed, 0.0) };
         c.tcp(net, now, (machine.addr, 445), Some("gssapi,smb,krb"), ConnState::SF, shape);
     }
 
     /// Uploads a backup to the same external site every night.
-    fn leave_the_house(&mut self, net: &mut Net, now: Timestamp) {
+    fn upload_offsite(&mut self, net: &mut Network, now: Timestamp) {
         const STORE: usize = 21;
-        let begin = self.client.resolve(net, now, STORE);
+        let start = self.client.resolve(net, now, STORE);
         let (to, name) = (net.world.sites[STORE].addrs[0], net.world.sites[STORE].name.clone());
         let bytes = lognormal(&mut self.client.rng, 4e9, 0.3) as u64;
-        let mut tls = Tls::of(&name, bytes, 90_000);
+        let mut tls = TlsParams::new(&name, bytes, 90_000);
         tls.shape.turns = 80;
-        self.client.tls(net, begin, (to, 443), tls);
+        self.client.tls(net, start, (to, 443), tls);
     }
 }
 
-impl Behaviour for Round {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+impl Behaviour for DailyJob {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let (hour, lasts) = self.kind.hours();
-        let Some(machine) = self.left.pop() else {
+        let Some(machine) = self.remaining.pop() else {
             let due = (hour_of_day(now) - hour).abs() < 0.01;
-            if due && !(self.kind == RoundKind::Update && weekend(day(now))) {
+            if due && !(self.kind == JobKind::Update && is_weekend(day(now))) {
                 let own = self.client.addr;
-                let reached = |m: &&Machine| m.addr != own && self.kind.reaches(m);
-                self.left = net.world.machines.iter().filter(reached).cloned().collect();
+                let reached = |m: &&Machine| m.addr != own && self.kind.applies_to(m);
+                self.remaining = net.world.machines.iter().filter(reached).cloned().collect();
                 return Some(now.plus_secs(60.0));
             }
             let today = at(day(now), hour);
             return Some(if today > now { today } else { at(day(now) + 1, hour) });
         };
         match self.kind {
-            RoundKind::Update => self.update(net, now, &machine),
-            RoundKind::Backup => self.back_up(net, now, &machine),
+            JobKind::Update => self.update(net, now, &machine),
+            JobKind::Backup => self.back_up(net, now, &machine),
         }
-        if self.left.is_empty() && self.kind == RoundKind::Backup {
-            self.leave_the_house(net, now.plus_secs(60.0));
+        if self.remaining.is_empty() && self.kind == JobKind::Backup {
+            self.upload_offsite(net, now.plus_secs(60.0));
         }
         let all = net.world.machines.len() as f64;
         Some(now.plus_secs(lasts * 3_600.0 / all * self.client.rng.range(0.6, 1.4)))
@@ -193,23 +193,23 @@ impl Behaviour for Round {
 
 /// A periodic health check: from a load balancer to its backend, from an external monitor to the
 /// website, or from the monitoring server to a SaaS service.
-pub(super) struct Health {
+pub(super) struct HealthCheck {
     client: Client,
     to: (IpAddr, u16),
-    every: f64,
+    interval: f64,
 }
 
-impl Health {
-    pub(super) fn new(client: Client, to: (IpAddr, u16), every: f64) -> Self {
-        Self { client, to, every }
+impl HealthCheck {
+    pub(super) fn new(client: Client, to: (IpAddr, u16), interval: f64) -> Self {
+        Self { client, to, interval }
     }
 }
 
-impl Behaviour for Health {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
-        let shape = Shape::new(95, between(&mut self.client.rng, 180, 184), 0.0);
+impl Behaviour for HealthCheck {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        let shape = FlowShape::new(95, between(&mut self.client.rng, 180, 184), 0.0);
         let service = (self.to.1 == 80).then_some("http");
         self.client.tcp(net, now, self.to, service, ConnState::SF, shape);
-        Some(now.plus_secs(self.every * self.client.rng.range(0.99, 1.01)))
+        Some(now.plus_secs(self.interval * self.client.rng.range(0.99, 1.01)))
     }
 }

@@ -2,16 +2,16 @@
 //! updates, and antivirus lookups that resemble DNS tunnelling.
 
 use crate::Behaviour;
-use crate::client::{Client, Request, Tls};
-use crate::conn::Shape;
-use crate::draw::{between, lognormal, one_of, pareto};
+use crate::client::{Client, HttpRequest, TlsParams};
+use crate::conn::FlowShape;
+use crate::distributions::{between, lognormal, one_of, pareto};
 use crate::names;
-use crate::net::Net;
+use crate::net::Network;
 use crate::record::{QType, RCode};
 use crate::world::Role;
+use domain::event::{ConnState, Protocol};
+use domain::{Text, Timestamp};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
-use threat::event::{ConnState, Protocol};
-use threat::{Text, Timestamp};
 
 const MDNS: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(224, 0, 0, 251)), 5353);
 const LLMNR: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(224, 0, 0, 252)), 5355);
@@ -33,7 +33,7 @@ impl TimeSync {
 }
 
 impl Behaviour for TimeSync {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let server = net.world.resolver();
         let c = &mut self.client;
         let to = if server == c.addr { net.world.sites[0].addrs[0] } else { server };
@@ -66,7 +66,7 @@ impl Chatter {
         Self { client, role, gap, vendor }
     }
 
-    fn announce(&mut self, net: &mut Net, at: Timestamp) {
+    fn announce(&mut self, net: &mut Network, at: Timestamp) {
         let c = &mut self.client;
         let n = between(&mut c.rng, 1, 4);
         match c.rng.below(5) {
@@ -96,7 +96,7 @@ impl Chatter {
         }
     }
 
-    fn lease(&mut self, net: &mut Net, at: Timestamp) {
+    fn lease(&mut self, net: &mut Network, at: Timestamp) {
         let server = net.world.resolver();
         let took = self.client.rng.range(0.001, 0.02);
         let ports = (Some(68), (server, 67));
@@ -104,33 +104,41 @@ impl Chatter {
     }
 
     /// Makes an OCSP request over plain HTTP.
-    fn certificate(&mut self, net: &mut Net, at: Timestamp) {
+    fn certificate(&mut self, net: &mut Network, at: Timestamp) {
         let site = self.client.rng.below(12);
-        let begin = self.client.resolve(net, at, site);
+        let start = self.client.resolve(net, at, site);
         let (addr, host) = (net.world.sites[site].addrs[0], net.world.sites[site].name.clone());
         let uri = format!("/{}", names::base32(&mut self.client.rng, 76));
         let agent = if self.client.linux { "curl/7.88.1" } else { "Microsoft-CryptoAPI/10.0" };
         let mime = "application/ocsp-response";
-        let request =
-            Request { host: &host, uri, agent, up: 0, down: 471, status: 200, mime, repeats: 0 };
-        self.client.http(net, begin, (addr, 80), request);
+        let request = HttpRequest {
+            host: &host,
+            uri,
+            agent,
+            up: 0,
+            down: 471,
+            status: 200,
+            mime,
+            repeats: 0,
+        };
+        self.client.http(net, start, (addr, 80), request);
     }
 
-    fn telemetry(&mut self, net: &mut Net, at: Timestamp) {
-        let begin = self.client.resolve(net, at, self.vendor);
+    fn telemetry(&mut self, net: &mut Network, at: Timestamp) {
+        let start = self.client.resolve(net, at, self.vendor);
         let site = &net.world.sites[self.vendor];
         let addr = site.addrs[0];
         let rng = &mut self.client.rng;
         let (up, down) = (lognormal(rng, 2_500.0, 0.7) as u64, between(rng, 300, 1_500));
-        let mut tls = Tls::of(&site.name, up, down);
+        let mut tls = TlsParams::new(&site.name, up, down);
         tls.tls13 = false;
         tls.software = 3;
         tls.resumed = rng.chance(0.5);
-        self.client.tls(net, begin, (addr, 443), tls);
+        self.client.tls(net, start, (addr, 443), tls);
     }
 
-    fn update(&mut self, net: &mut Net, at: Timestamp) {
-        let begin = self.client.resolve(net, at, self.vendor);
+    fn update(&mut self, net: &mut Network, at: Timestamp) {
+        let start = self.client.resolve(net, at, self.vendor);
         let site = &net.world.sites[self.vendor];
         let (addr, host) = (site.addrs[0], site.name.clone());
         let down = pareto(&mut self.client.rng, 2e5, 0.9, 9e8) as u64;
@@ -141,12 +149,12 @@ impl Chatter {
             ("Microsoft-Delivery-Optimization/10.1", "application/vnd.ms-cab-compressed")
         };
         let request =
-            Request { host: &host, uri, agent, up: 0, down, status: 200, mime, repeats: 0 };
-        self.client.http(net, begin, (addr, 80), request);
+            HttpRequest { host: &host, uri, agent, up: 0, down, status: 200, mime, repeats: 0 };
+        self.client.http(net, start, (addr, 80), request);
     }
 
     /// Looks up a file hash with the antivirus vendor over DNS.
-    fn reputation(&mut self, net: &mut Net, at: Timestamp) {
+    fn reputation(&mut self, net: &mut Network, at: Timestamp) {
         let server = net.world.resolver();
         let c = &mut self.client;
         let name = Text::from(format!("{}.avqs.sentrysoft.example", names::hex(&mut c.rng, 40)));
@@ -157,9 +165,9 @@ impl Chatter {
 
     /// Emits a failed or partial connection: a machine that is off, a service that moved, or a
     /// capture that started late.
-    fn miss(&mut self, net: &mut Net, at: Timestamp) {
+    fn failed_connection(&mut self, net: &mut Network, at: Timestamp) {
         let c = &mut self.client;
-        let to = net.world.any(&mut c.rng, |_| true).addr;
+        let to = net.world.random_machine(&mut c.rng, |_| true).addr;
         let port = one_of(&mut c.rng, &[80, 443, 445, 631, 8_080, 9_100]);
         use ConnState::{OTH, REJ, RSTOS0, S0, SH};
         let state = one_of(&mut c.rng, &[S0, S0, S0, REJ, REJ, OTH, OTH, RSTOS0, SH]);
@@ -167,22 +175,22 @@ impl Chatter {
     }
 
     /// Emits a device's long-lived connection to its vendor's cloud.
-    fn cloud(&mut self, net: &mut Net, at: Timestamp) {
-        let begin = self.client.resolve(net, at, self.vendor);
+    fn cloud(&mut self, net: &mut Network, at: Timestamp) {
+        let start = self.client.resolve(net, at, self.vendor);
         let site = &net.world.sites[self.vendor];
         let addr = site.addrs[0];
         let rng = &mut self.client.rng;
         let idle = rng.range(300.0, 1_800.0);
-        let beats = (idle / 30.0) as u64;
-        let mut tls = Tls::of(&site.name, beats * 31, beats * 31);
+        let keepalives = (idle / 30.0) as u64;
+        let mut tls = TlsParams::new(&site.name, keepalives * 31, keepalives * 31);
         tls.software = 4;
-        tls.shape = Shape { turns: beats, idle, ..tls.shape };
-        self.client.tls(net, begin, (addr, 8_883), tls);
+        tls.shape = FlowShape { turns: keepalives, idle, ..tls.shape };
+        self.client.tls(net, start, (addr, 8_883), tls);
     }
 }
 
 impl Behaviour for Chatter {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let desk = self.role == Role::Desk;
         match self.client.rng.below(100) {
             0..46 => self.announce(net, now),
@@ -192,7 +200,7 @@ impl Behaviour for Chatter {
             66..84 => self.telemetry(net, now),
             84..90 => self.update(net, now),
             90..97 if desk => self.reputation(net, now),
-            97..99 => self.miss(net, now),
+            97..99 => self.failed_connection(net, now),
             _ => {
                 let gateway = net.world.resolver();
                 self.client.ping(net, now, gateway, 4, 4);

@@ -12,9 +12,9 @@ mod servers;
 use super::Behaviour;
 use super::client::Client;
 use super::scenario::Scenario;
-use super::world::{Role, World, outside};
-use threat::Timestamp;
-use threat::entropy::Rng;
+use super::world::{Role, World, external_address};
+use domain::Timestamp;
+use domain::entropy::Rng;
 
 /// Flows per second of one working user at scale 1, including browsing and office traffic. It was
 /// measured over the working hours of many seeds, and a test checks the resulting total rate.
@@ -29,14 +29,14 @@ const SERVICE_FLOWS: f64 = 0.8;
 /// above it.
 const SCALE: (f64, f64) = (0.02, 2_000.0);
 /// Period of the monitoring ping sweep in seconds, unless that exceeds its share of the traffic.
-const PULSE: f64 = 60.0;
+const PING_SWEEP_PERIOD: f64 = 60.0;
 /// Maximum share of all traffic for the ping sweep.
-const PULSE_SHARE: f64 = 0.3;
+const MAX_PING_SWEEP_SHARE: f64 = 0.3;
 
 type Planned = (Timestamp, Box<dyn Behaviour + Send>);
 
 /// Collects the behaviours and their seed-derived first wake times.
-struct Plan<'a> {
+struct Planner<'a> {
     scenario: &'a Scenario,
     world: &'a World,
     planned: Vec<Planned>,
@@ -44,24 +44,25 @@ struct Plan<'a> {
 
 /// Returns all benign behaviours with their first wake times.
 pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
-    let mut plan = Plan { scenario, world, planned: Vec::new() };
+    let mut plan = Planner { scenario, world, planned: Vec::new() };
     let hosts = scenario.hosts as f64;
-    let least = SERVICE_FLOWS + MACHINE_FLOWS * hosts;
-    let pulse = PULSE.max(hosts / (PULSE_SHARE * scenario.rate.max(least)));
+    let baseline = SERVICE_FLOWS + MACHINE_FLOWS * hosts;
+    let sweep_period =
+        PING_SWEEP_PERIOD.max(hosts / (MAX_PING_SWEEP_SHARE * scenario.rate.max(baseline)));
     let guests = scenario.hosts / 4;
-    let machines = least + hosts / pulse;
+    let machines = baseline + hosts / sweep_period;
     let people = PERSON_FLOWS * scenario.users as f64 + GUEST_FLOWS * guests as f64;
-    let wanted = (scenario.rate - machines) / people;
+    let raw_scale = (scenario.rate - machines) / people;
     // Less active users have colder browser caches, and so make relatively more flows.
-    let scale = (wanted - 0.3 * wanted.min(1.0)).clamp(SCALE.0, SCALE.1);
+    let scale = (raw_scale - 0.3 * raw_scale.min(1.0)).clamp(SCALE.0, SCALE.1);
     plan.people(scale);
     plan.guests(guests, scale);
     plan.machines();
-    plan.services(pulse);
+    plan.services(sweep_period);
     plan.planned
 }
 
-impl Plan<'_> {
+impl Planner<'_> {
     fn add(&mut self, rng: &mut Rng, spread: f64, behaviour: impl Behaviour + Send + 'static) {
         let first = self.scenario.start.plus_secs(rng.range(0.0, spread));
         self.planned.push((first, Box::new(behaviour)));
@@ -79,7 +80,7 @@ impl Plan<'_> {
             let mut browser = browse::Browser::new(client("browse"), i, scale);
             // One in four users browses through the proxy.
             if i % 4 == 3 {
-                let proxy = world.the(Role::Proxy);
+                let proxy = world.first_with_role(Role::Proxy);
                 let proxy = Client::new(self.rng(i, "browse"), proxy.addr, proxy.linux);
                 browser = browse::Browser::new(proxy, i, scale).behind(client("proxied"));
             }
@@ -92,7 +93,7 @@ impl Plan<'_> {
                 self.add(&mut rng, 900.0, developer);
             }
             if person.admin {
-                let host = world.the(Role::Admin);
+                let host = world.first_with_role(Role::Admin);
                 let own = Client::new(self.rng(i, "admin"), host.addr, true);
                 self.add(&mut rng, 600.0, admin::Administrator::new(own, i));
             }
@@ -102,7 +103,7 @@ impl Plan<'_> {
     /// Adds guests, which the sensor sees behind one NAT address.
     fn guests(&mut self, guests: usize, scale: f64) {
         let (world, people) = (self.world, self.world.people.len());
-        let gateway = world.the(Role::Gateway);
+        let gateway = world.first_with_role(Role::Gateway);
         for i in 0..guests {
             let mut rng = self.rng(i, "guest");
             let client = Client::new(Rng::new(rng.next_u64()), gateway.addr, rng.chance(0.3));
@@ -129,32 +130,48 @@ impl Plan<'_> {
     }
 
     /// Adds the organization-wide services.
-    fn services(&mut self, pulse: f64) {
-        use fleet::{Health, Pulse, Round, RoundKind};
+    fn services(&mut self, sweep_period: f64) {
+        use fleet::{DailyJob, HealthCheck, JobKind, PingSweep};
         let (scenario, world) = (self.scenario, self.world);
         let mut rng = Rng::fork(scenario.seed, "services");
-        let of = |role: Role, name: &str| {
-            let machine = world.the(role);
+        let client_on = |role: Role, name: &str| {
+            let machine = world.first_with_role(role);
             Client::new(Rng::fork(scenario.seed, name), machine.addr, machine.linux)
         };
-        self.add(&mut rng, 60.0, servers::Monitor::new(of(Role::Monitor, "monitor")));
-        self.add(&mut rng, 1.0, Pulse::new(of(Role::Monitor, "pulse"), pulse));
+        self.add(&mut rng, 60.0, servers::Monitor::new(client_on(Role::Monitor, "monitor")));
+        self.add(&mut rng, 1.0, PingSweep::new(client_on(Role::Monitor, "pulse"), sweep_period));
         let busy = (scenario.rate / Scenario::default().rate).clamp(0.25, 40.0);
-        self.add(&mut rng, 120.0, servers::MailRelay::new(of(Role::Mail, "relay"), busy));
-        self.add(&mut rng, 1.0, Round::new(of(Role::Deploy, "updates"), RoundKind::Update));
-        self.add(&mut rng, 1.0, Round::new(of(Role::Backup, "copies"), RoundKind::Backup));
-        let database = (world.the(Role::Database).addr, 5_432);
-        self.add(&mut rng, 20.0, Health::new(of(Role::App, "balancer"), database, 20.0));
+        self.add(&mut rng, 120.0, servers::MailRelay::new(client_on(Role::Mail, "relay"), busy));
+        self.add(&mut rng, 1.0, DailyJob::new(client_on(Role::Deploy, "updates"), JobKind::Update));
+        self.add(&mut rng, 1.0, DailyJob::new(client_on(Role::Backup, "copies"), JobKind::Backup));
+        let database = (world.first_with_role(Role::Database).addr, 5_432);
+        self.add(
+            &mut rng,
+            20.0,
+            HealthCheck::new(client_on(Role::App, "balancer"), database, 20.0),
+        );
         let rented = (world.sites[40].addrs[0], 443);
-        self.add(&mut rng, 60.0, Health::new(of(Role::Monitor, "rented"), rented, 60.0));
-        let website = (world.the(Role::Web).addr, 80);
+        self.add(
+            &mut rng,
+            60.0,
+            HealthCheck::new(client_on(Role::Monitor, "rented"), rented, 60.0),
+        );
+        let website = (world.first_with_role(Role::Web).addr, 80);
         for watcher in 0..3 {
             let mut own = self.rng(watcher, "watcher");
-            let from = outside(&mut own);
-            self.add(&mut rng, 180.0, Health::new(Client::new(own, from, true), website, 180.0));
+            let from = external_address(&mut own);
+            self.add(
+                &mut rng,
+                180.0,
+                HealthCheck::new(Client::new(own, from, true), website, 180.0),
+            );
         }
         if scenario.scanner {
-            self.add(&mut rng, 600.0, servers::HoleScanner::new(of(Role::Scanner, "holes")));
+            self.add(
+                &mut rng,
+                600.0,
+                servers::VulnerabilityScanner::new(client_on(Role::Scanner, "holes")),
+            );
         }
     }
 }

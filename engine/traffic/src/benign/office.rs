@@ -2,15 +2,15 @@
 //! printing.
 
 use crate::Behaviour;
-use crate::client::{Client, Request, Tls};
-use crate::conn::{Shape, usual_end};
-use crate::draw::{between, lognormal, pareto};
+use crate::client::{Client, HttpRequest, TlsParams};
+use crate::conn::{FlowShape, typical_end_state};
+use crate::distributions::{between, lognormal, pareto};
 use crate::names::CORP;
-use crate::net::Net;
+use crate::net::Network;
 use crate::record::{QType, RCode};
 use crate::world::Role;
-use threat::event::ConnState;
-use threat::{Text, Timestamp};
+use domain::event::ConnState;
+use domain::{Text, Timestamp};
 
 /// Mean seconds between one user's actions at scale 1.
 const GAP: f64 = 75.0;
@@ -28,36 +28,39 @@ impl Office {
     }
 
     /// Emits a domain logon: DC discovery, Kerberos tickets, LDAP and group policies.
-    fn log_on(&mut self, net: &mut Net, at: Timestamp) {
+    fn log_on(&mut self, net: &mut Network, at: Timestamp) {
         let c = &mut self.client;
         let (dc, dc_name) = {
-            let m = net.world.the(Role::Directory);
+            let m = net.world.first_with_role(Role::Directory);
             (m.addr, Text::from(format!("{}.{CORP}", m.name)))
         };
         let find = Text::from(format!("_ldap._tcp.dc._msdcs.{CORP}"));
         let rtt = Some(c.rtt(dc));
         let found = (RCode::NoError, vec![dc_name], 600.0);
         let t = c.dns(net, at, dc, (find, QType::Srv), found, rtt);
-        let ticket = |c: &mut Client, net: &mut Net, t: Timestamp| {
-            let shape =
-                Shape::new(between(&mut c.rng, 220, 1_700), between(&mut c.rng, 240, 1_800), 0.0);
+        let ticket = |c: &mut Client, net: &mut Network, t: Timestamp| {
+            let shape = FlowShape::new(
+                between(&mut c.rng, 220, 1_700),
+                between(&mut c.rng, 240, 1_800),
+                0.0,
+            );
             c.tcp(net, t, (dc, 88), Some("krb_tcp"), ConnState::SF, shape).1
         };
         let t = ticket(c, net, t.plus_secs(0.004));
         let t = ticket(c, net, t.plus_secs(0.002));
-        let shape = Shape { turns: 5, ..Shape::new(2_100, 6_900, 0.0) };
+        let shape = FlowShape { turns: 5, ..FlowShape::new(2_100, 6_900, 0.0) };
         let (_, t) = c.tcp(net, t, (dc, 389), Some("ldap_tcp"), ConnState::SF, shape);
-        let policies = Shape { turns: 24, idle: 11.0, ..Shape::new(9_800, 61_000, 0.0) };
+        let policies = FlowShape { turns: 24, idle: 11.0, ..FlowShape::new(9_800, 61_000, 0.0) };
         let t = t.plus_secs(0.01);
         c.tcp(net, t, (dc, 445), Some("gssapi,smb,krb"), ConnState::SF, policies);
     }
 
-    fn files(&mut self, net: &mut Net, at: Timestamp) {
-        let servers: Vec<_> = net.world.of_role(Role::Files).map(|m| m.addr).collect();
+    fn files(&mut self, net: &mut Network, at: Timestamp) {
+        let servers: Vec<_> = net.world.with_role(Role::Files).map(|m| m.addr).collect();
         let c = &mut self.client;
         // Each user has a home file server, and sometimes uses the other one.
-        let usual = self.person % servers.len();
-        let at_server = if c.rng.chance(0.9) { usual } else { c.rng.below(servers.len()) };
+        let home = self.person % servers.len();
+        let at_server = if c.rng.chance(0.9) { home } else { c.rng.below(servers.len()) };
         let read = pareto(&mut c.rng, 8_000.0, 1.05, 8e8) as u64;
         let written = if c.rng.chance(0.35) {
             pareto(&mut c.rng, 6_000.0, 1.1, 2e8) as u64
@@ -66,34 +69,34 @@ impl Office {
         };
         let turns = between(&mut c.rng, 8, 60);
         let idle = lognormal(&mut c.rng, 25.0, 1.0).min(900.0);
-        let shape = Shape { turns, idle, ..Shape::new(written, read, 0.0) };
-        let state = usual_end(&mut c.rng);
+        let shape = FlowShape { turns, idle, ..FlowShape::new(written, read, 0.0) };
+        let state = typical_end_state(&mut c.rng);
         c.tcp(net, at, (servers[at_server], 445), Some("gssapi,smb,krb"), state, shape);
     }
 
-    fn mail(&mut self, net: &mut Net, at: Timestamp) {
-        let mail = net.world.the(Role::Mail);
+    fn mail(&mut self, net: &mut Network, at: Timestamp) {
+        let mail = net.world.first_with_role(Role::Mail);
         let (addr, name) = (mail.addr, Text::from(format!("{}.{CORP}", mail.name)));
         let c = &mut self.client;
         let sends = c.rng.chance(0.12);
         let size = pareto(&mut c.rng, 3_000.0, 1.15, 2.4e7) as u64;
         let (up, down) =
             if sends { (size, 700) } else { (450, if c.rng.chance(0.4) { size } else { 900 }) };
-        let mut tls = Tls::of(&name, up, down);
+        let mut tls = TlsParams::new(&name, up, down);
         tls.software = 2;
         tls.resumed = c.rng.chance(0.7);
         tls.shape.turns = between(&mut c.rng, 4, 12);
         c.tls(net, at, (addr, if sends { 465 } else { 993 }), tls);
     }
 
-    fn intranet(&mut self, net: &mut Net, at: Timestamp) {
-        let web = net.world.the(Role::Web).addr;
+    fn intranet(&mut self, net: &mut Network, at: Timestamp) {
+        let web = net.world.first_with_role(Role::Web).addr;
         let c = &mut self.client;
         let host = Text::from(format!("intranet.{CORP}"));
         let uri = format!("/wiki/page/{}", between(&mut c.rng, 1, 800));
         let down = lognormal(&mut c.rng, 14_000.0, 0.9) as u64;
         let agent = c.agent();
-        let request = Request {
+        let request = HttpRequest {
             host: &host,
             uri,
             agent,
@@ -106,20 +109,21 @@ impl Office {
         c.http(net, at, (web, 80), request);
     }
 
-    fn print(&mut self, net: &mut Net, at: Timestamp) {
+    fn print(&mut self, net: &mut Network, at: Timestamp) {
         let c = &mut self.client;
-        let printers: Vec<_> = net.world.of_role(Role::Printer).map(|m| m.addr).collect();
+        let printers: Vec<_> = net.world.with_role(Role::Printer).map(|m| m.addr).collect();
         let Some(&printer) = printers.get(self.person % printers.len().max(1)) else { return };
         let job = pareto(&mut c.rng, 60_000.0, 1.1, 6e7) as u64;
-        let shape = Shape { idle: 3.0, ..Shape::new(job, between(&mut c.rng, 0, 200), 0.0) };
+        let shape =
+            FlowShape { idle: 3.0, ..FlowShape::new(job, between(&mut c.rng, 0, 200), 0.0) };
         c.tcp(net, at, (printer, 9_100), None, ConnState::SF, shape);
     }
 }
 
 impl Behaviour for Office {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
-        let rhythm = &net.world.people[self.person].rhythm;
-        if !rhythm.active(now) {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        let rhythm = &net.world.people[self.person].schedule;
+        if !rhythm.is_active(now) {
             let back = rhythm.next_active(now);
             return Some(back.plus_secs(self.client.rng.exponential(120.0)));
         }

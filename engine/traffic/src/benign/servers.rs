@@ -2,17 +2,17 @@
 //! vulnerability scanner.
 
 use crate::Behaviour;
-use crate::calendar::{at, day, daylight, hour_of_day};
-use crate::client::{Client, Request};
-use crate::conn::{Shape, half_open};
-use crate::draw::{between, lognormal, pareto};
+use crate::calendar::{activity_level, at, day, hour_of_day};
+use crate::client::{Client, HttpRequest};
+use crate::conn::{FlowShape, half_open};
+use crate::distributions::{between, lognormal, pareto};
 use crate::login::Login;
 use crate::names;
-use crate::net::Net;
+use crate::net::Network;
 use crate::record::{AuthEvent, QType, RCode};
-use crate::world::{Machine, Role, outside};
-use threat::event::{ConnState, Protocol};
-use threat::{Text, Timestamp};
+use crate::world::{Machine, Role, external_address};
+use domain::event::{ConnState, Protocol};
+use domain::{Text, Timestamp};
 
 /// Seconds per monitoring round.
 const ROUND: f64 = 60.0;
@@ -30,7 +30,7 @@ impl Monitor {
 }
 
 impl Behaviour for Monitor {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let own = self.client.addr;
         // In a large organization, this server monitors only the first sixty.
         let watched: Vec<Machine> = net
@@ -47,7 +47,7 @@ impl Behaviour for Monitor {
         if machine.open_ports().contains(&9_100) {
             let host = Text::from(format!("{}.{}", machine.name, names::CORP));
             let down = between(&mut c.rng, 41_000, 44_500);
-            let request = Request {
+            let request = HttpRequest {
                 host: &host,
                 uri: "/metrics".into(),
                 agent: "Prometheus/2.53.0",
@@ -65,8 +65,8 @@ impl Behaviour for Monitor {
             let to = (machine.addr, 161);
             c.udp(net, now, (None, to), Some("snmp"), ((3, 129), (3, 141)), rtt);
         }
-        let beat = ROUND / watched.len() as f64;
-        Some(now.plus_secs(beat * self.client.rng.range(0.99, 1.01)))
+        let interval = ROUND / watched.len() as f64;
+        Some(now.plus_secs(interval * self.client.rng.range(0.99, 1.01)))
     }
 }
 
@@ -83,14 +83,14 @@ impl Cron {
 }
 
 impl Behaviour for Cron {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let pid = between(&mut self.client.rng, 1_200, 65_000) as u32;
-        let who = (&self.machine.name, pid);
+        let origin = (&self.machine.name, pid);
         let root = Text::const_new("root");
         let opened = AuthEvent::Opened { program: "cron", uid: 0 };
-        net.auth(now, None, who, &root, opened);
+        net.auth(now, None, origin, &root, opened);
         let done = now.plus_secs(self.client.rng.range(0.02, 2.0));
-        net.auth(done, None, who, &root, AuthEvent::Ended { program: "cron" });
+        net.auth(done, None, origin, &root, AuthEvent::Ended { program: "cron" });
         // Run every ten minutes.
         let tens = (now.micros().div_euclid(600_000_000) + 1) * 600_000_000;
         let next = Timestamp::from_micros(tens).plus_secs(1.0 + self.client.rng.range(0.0, 0.3));
@@ -114,17 +114,17 @@ impl Backup {
 }
 
 impl Behaviour for Backup {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
-        let backup = net.world.the(Role::Backup).clone();
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        let backup = net.world.first_with_role(Role::Backup).clone();
         if backup.addr == self.machine.addr {
             return None;
         }
         if (hour_of_day(now) - self.slot).abs() < 0.02 {
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 4e8, 1.1, 6e10) as u64;
-            let shape = Shape { turns: 40, ..Shape::new(bytes, bytes / 900, 0.0) };
-            let key = u128::from(threat::Host::Ip(self.machine.addr).hash64()) << 33;
-            let login = Login::keyed(&Text::const_new("backup"), 34, key, shape);
+            let shape = FlowShape { turns: 40, ..FlowShape::new(bytes, bytes / 900, 0.0) };
+            let key = u128::from(domain::Host::Ip(self.machine.addr).hash64()) << 33;
+            let login = Login::with_key(&Text::const_new("backup"), 34, key, shape);
             login.run(net, &mut self.client, now, &backup);
         }
         let today = at(day(now), self.slot);
@@ -146,7 +146,7 @@ impl MailRelay {
     }
 
     /// Looks up a sender domain that does not exist, as happens for one in five senders.
-    fn made_up(&mut self, net: &mut Net, now: Timestamp) {
+    fn check_forged_sender(&mut self, net: &mut Network, now: Timestamp) {
         let rank = between(&mut self.client.rng, 900, 90_000) as usize;
         let domain = Text::from(names::domain(&mut self.client.rng, rank));
         let server = net.world.resolver();
@@ -157,7 +157,7 @@ impl MailRelay {
         }
     }
 
-    fn check_sender(&mut self, net: &mut Net, now: Timestamp, domain: &Text) {
+    fn check_sender(&mut self, net: &mut Network, now: Timestamp, domain: &Text) {
         let server = net.world.resolver();
         let c = &mut self.client;
         let rtt = Some(c.rtt(server) + lognormal(&mut c.rng, 0.04, 0.5));
@@ -165,7 +165,7 @@ impl MailRelay {
             format!("TXT 45 v=spf1 ip4:203.0.113.0/24 include:_spf.{domain} -all").into();
         let key: Text =
             format!("TXT 216 v=DKIM1; k=rsa; p={}", names::base32(&mut c.rng, 180)).into();
-        let questions = [
+        let queries = [
             (domain.clone(), QType::Txt, (RCode::NoError, vec![spf], 3_600.0)),
             (
                 format!("s1._domainkey.{domain}").into(),
@@ -179,28 +179,28 @@ impl MailRelay {
             ),
         ];
         let mut t = now;
-        for (name, qtype, answer) in questions {
+        for (name, qtype, answer) in queries {
             t = c.dns(net, t, server, (name, qtype), answer, rtt).plus_secs(0.002);
         }
     }
 }
 
 impl Behaviour for MailRelay {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let own = self.client.addr;
-        let site = net.world.popularity.draw(&mut self.client.rng);
+        let site = net.world.popularity.sample(&mut self.client.rng);
         let domain = net.world.sites[site].name.clone();
         let c = &mut self.client;
         let size = pareto(&mut c.rng, 4_000.0, 1.1, 2.5e7) as u64;
-        let shape = Shape { turns: 9, greets: true, ..Shape::new(size, 620, 0.0) };
+        let shape = FlowShape { turns: 9, server_first: true, ..FlowShape::new(size, 620, 0.0) };
         if c.rng.chance(0.6) {
             let mut sender = c.clone();
-            sender.addr = outside(&mut c.rng);
+            sender.addr = external_address(&mut c.rng);
             sender.linux = true;
-            sender.rng = threat::entropy::Rng::new(c.rng.next_u64());
+            sender.rng = domain::entropy::Rng::new(c.rng.next_u64());
             sender.tcp(net, now, (own, 25), Some("smtp"), ConnState::SF, shape);
             if self.client.rng.chance(0.2) {
-                self.made_up(net, now.plus_secs(0.15));
+                self.check_forged_sender(net, now.plus_secs(0.15));
             } else {
                 self.check_sender(net, now.plus_secs(0.15), &domain);
             }
@@ -210,40 +210,40 @@ impl Behaviour for MailRelay {
             let mx = (RCode::NoError, vec![Text::from(format!("mx1.{domain}"))], 300.0);
             let rtt = Some(c.rtt(server) + 0.02);
             let t = c.dns(net, now, server, (domain, QType::Mx), mx, rtt);
-            let begin = t.plus_secs(0.01);
+            let start = t.plus_secs(0.01);
             if c.rng.chance(0.05) {
-                c.attempt(net, begin, (to, 25), ConnState::S0);
+                c.attempt(net, start, (to, 25), ConnState::S0);
             } else {
-                c.tcp(net, begin, (to, 25), Some("smtp"), ConnState::SF, shape);
+                c.tcp(net, start, (to, 25), Some("smtp"), ConnState::SF, shape);
             }
         }
-        let gap = self.client.rng.exponential(90.0 / (daylight(now) * self.busy));
+        let gap = self.client.rng.exponential(90.0 / (activity_level(now) * self.busy));
         Some(now.plus_secs(gap.min(3_600.0)))
     }
 }
 
 /// The organization's own vulnerability scanner, an optional source of benign scans.
-pub(super) struct HoleScanner {
+pub(super) struct VulnerabilityScanner {
     client: Client,
     probe: usize,
 }
 
-impl HoleScanner {
+impl VulnerabilityScanner {
     pub(super) fn new(client: Client) -> Self {
         Self { client, probe: 0 }
     }
 }
 
-impl HoleScanner {
+impl VulnerabilityScanner {
     /// Tests an open port for known web vulnerabilities or default passwords.
-    fn try_out(&mut self, net: &mut Net, at: Timestamp, machine: &Machine, port: u16) {
+    fn test_service(&mut self, net: &mut Network, at: Timestamp, machine: &Machine, port: u16) {
         if port == 22 {
-            let none = Shape::new(0, 0, 0.0);
-            let keyed = Login::keyed(&Text::const_new("admin"), 0, 0, none);
-            let guess = Login { key: None, invalid: true, wrong: 2, succeeds: false, ..keyed };
+            let none = FlowShape::new(0, 0, 0.0);
+            let keyed = Login::with_key(&Text::const_new("admin"), 0, 0, none);
+            let guess = Login { key: None, invalid: true, failures: 2, succeeds: false, ..keyed };
             guess.run(net, &mut self.client, at, machine);
         } else if matches!(port, 80 | 8_080) {
-            let request = Request {
+            let request = HttpRequest {
                 host: &machine.name,
                 uri: "/.git/config".into(),
                 agent: "holes/4.2 (+https://scanner.corp.example)",
@@ -258,8 +258,8 @@ impl HoleScanner {
     }
 }
 
-impl Behaviour for HoleScanner {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+impl Behaviour for VulnerabilityScanner {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         const PORTS: [u16; 12] = [21, 22, 23, 25, 80, 135, 139, 443, 445, 3_306, 3_389, 8_080];
         let machines = net.world.machines.len();
         let machine = net.world.machines[self.probe / PORTS.len() % machines].clone();
@@ -274,7 +274,7 @@ impl Behaviour for HoleScanner {
             let id = self.client.connect((machine.addr, port), Protocol::Tcp);
             let rtt = self.client.rtt(machine.addr);
             self.client.emit_conn(net, now, half_open(id, rtt));
-            self.try_out(net, now.plus_secs(0.05), &machine, port);
+            self.test_service(net, now.plus_secs(0.05), &machine, port);
         } else {
             self.client.attempt(net, now, (machine.addr, port), ConnState::REJ);
         }

@@ -1,17 +1,17 @@
 //! Linux story steps as auditd records. The simulated audit rules watch program executions, account
 //! and startup files, and connections made by interpreters.
 
-use super::stage::{Account, Process, Stage, hash};
+use super::runner::{Account, Process, StoryRunner, hash};
 use crate::names;
-use crate::record::{AuditEvent, Body};
+use crate::record::{AuditEvent, RecordBody};
+use domain::entropy::mix64;
 use std::fmt::Write as _;
-use threat::entropy::mix64;
 
 /// The unset login UID or session ID of a daemon.
 const UNSET: u32 = u32::MAX;
 
 /// Returns the command line and account of a long-running process.
-pub(super) fn standing(name: &str) -> (&str, &str) {
+pub(super) fn resident_process(name: &str) -> (&str, &str) {
     match name {
         "cron" => ("/usr/sbin/cron -f -P", "root"),
         "sshd" => ("/usr/sbin/sshd -D", "root"),
@@ -29,7 +29,7 @@ pub(super) fn standing(name: &str) -> (&str, &str) {
 }
 
 /// System accounts created by packages.
-const SERVICES: [(&str, u32); 9] = [
+const SYSTEM_ACCOUNTS: [(&str, u32); 9] = [
     ("root", 0),
     ("www-data", 33),
     ("backup", 34),
@@ -42,14 +42,14 @@ const SERVICES: [(&str, u32); 9] = [
 ];
 
 /// Returns the UID of a system account.
-pub(super) fn number(name: &str) -> u32 {
-    SERVICES.iter().find(|(n, _)| *n == name).map_or(900 + (hash(name) % 90) as u32, |s| s.1)
+pub(super) fn system_uid(name: &str) -> u32 {
+    SYSTEM_ACCOUNTS.iter().find(|(n, _)| *n == name).map_or(900 + (hash(name) % 90) as u32, |s| s.1)
 }
 
 /// Returns the name that auditd logs for a UID.
-fn name_of(stage: &Stage<'_>, uid: u32) -> String {
-    let service = SERVICES.iter().find(|(_, n)| *n == uid).map(|(name, _)| *name);
-    let person = || stage.net.world.people.iter().find(|p| p.uid == uid).map(|p| p.name.as_str());
+fn user_name(runner: &StoryRunner<'_>, uid: u32) -> String {
+    let service = SYSTEM_ACCOUNTS.iter().find(|(_, n)| *n == uid).map(|(name, _)| *name);
+    let person = || runner.net.world.people.iter().find(|p| p.uid == uid).map(|p| p.name.as_str());
     let none = if uid == UNSET { "unset" } else { "unknown" };
     service.or_else(person).unwrap_or(none).to_owned()
 }
@@ -87,8 +87,8 @@ pub(super) fn image(command: &str) -> String {
     if let Some(local) = first.strip_prefix("./") {
         return format!("/srv/app/{local}");
     }
-    let folder = if SBIN.contains(&first) { "sbin" } else { "bin" };
-    format!("/usr/{folder}/{}", if first == "sh" { "dash" } else { first })
+    let dir = if SBIN.contains(&first) { "sbin" } else { "bin" };
+    format!("/usr/{dir}/{}", if first == "sh" { "dash" } else { first })
 }
 
 /// Splits a command line at spaces, respecting quotes.
@@ -108,7 +108,7 @@ fn arguments(command: &str) -> Vec<String> {
 
 /// Encodes a value as auditd does: quoted, or in hex if it contains spaces, quotes, control
 /// characters or non-ASCII bytes.
-fn told(text: &str) -> String {
+fn encode(text: &str) -> String {
     if text.bytes().any(|b| b <= b' ' || b == b'"' || b > b'~') {
         text.bytes().fold(String::with_capacity(text.len() * 2), |mut hex, b| {
             // Writing to a `String` cannot fail.
@@ -130,13 +130,13 @@ impl Account {
 }
 
 /// Returns a process's `comm`.
-fn short(by: &Process) -> String {
-    let first = by.command.split(' ').next().unwrap_or_default().trim_end_matches(':');
+fn comm(process: &Process) -> String {
+    let first = process.command.split(' ').next().unwrap_or_default().trim_end_matches(':');
     first.rsplit('/').next().unwrap_or(first).chars().take(15).collect()
 }
 
 /// Returns the resolved names that auditd's enriched format appends for the IDs in `text`.
-fn enriched(stage: &Stage<'_>, text: &str) -> String {
+fn enriched(runner: &StoryRunner<'_>, text: &str) -> String {
     let number = |field: &str| {
         let value = text.split(' ').find_map(|part| part.strip_prefix(field))?;
         value.parse().ok()
@@ -144,7 +144,7 @@ fn enriched(stage: &Stage<'_>, text: &str) -> String {
     let mut names = String::new();
     for field in ["auid=", "uid=", "gid=", "euid=", "suid=", "fsuid=", "egid=", "sgid=", "fsgid="] {
         if let Some(uid) = number(field) {
-            let name = name_of(stage, uid);
+            let name = user_name(runner, uid);
             let field = field.to_ascii_uppercase();
             // Writing to a `String` cannot fail.
             let _ = write!(names, "{}{field}\"{name}\"", if names.is_empty() { "" } else { " " });
@@ -153,7 +153,7 @@ fn enriched(stage: &Stage<'_>, text: &str) -> String {
     names
 }
 
-fn write(stage: &mut Stage<'_>, mut lines: Vec<(&'static str, String)>) {
+fn write(runner: &mut StoryRunner<'_>, mut lines: Vec<(&'static str, String)>) {
     for (kind, text) in &mut lines {
         let more = match *kind {
             "EXECVE" | "CWD" | "PROCTITLE" => continue,
@@ -161,29 +161,29 @@ fn write(stage: &mut Stage<'_>, mut lines: Vec<(&'static str, String)>) {
             "SOCKADDR" => "SADDR={ saddr_fam=inet }".to_owned(),
             "SYSCALL" => {
                 let call = CALLS.iter().find(|c| text.contains(c.0)).map_or("execve", |c| c.1);
-                format!("ARCH=x86_64 SYSCALL={call} {}", enriched(stage, text))
+                format!("ARCH=x86_64 SYSCALL={call} {}", enriched(runner, text))
             }
-            _ => enriched(stage, text),
+            _ => enriched(runner, text),
         };
         text.push('\u{1d}');
         text.push_str(&more);
     }
-    let event = AuditEvent { host: stage.host.name.clone(), lines };
-    stage.emit(stage.at, Body::Audit(Box::new(event)));
+    let event = AuditEvent { host: runner.host.name.clone(), lines };
+    runner.emit(runner.at, RecordBody::Audit(Box::new(event)));
 }
 
 /// Formats a `SYSCALL` record.
-fn call(
-    stage: &mut Stage<'_>,
-    by: &Process,
+fn syscall(
+    runner: &mut StoryRunner<'_>,
+    process: &Process,
     (number, exit, items): (u32, u32, u32),
     key: &str,
 ) -> String {
-    let who = &by.account;
-    let ((auid, ses), uid) = (who.login(), who.number);
+    let account = &process.account;
+    let ((auid, ses), uid) = (account.login(), account.number);
     // Only human users have a terminal.
     let tty = if ses == UNSET || auid < 1_000 { "(none)" } else { "pts0" };
-    let a: Vec<String> = (0..4).map(|_| names::hex(stage.rng, 12)).collect();
+    let a: Vec<String> = (0..4).map(|_| names::hex(runner.rng, 12)).collect();
     format!(
         "arch=c000003e syscall={number} success=yes exit={exit} a0={} a1={} a2={} a3={} \
          items={items} ppid={} pid={} auid={auid} uid={uid} gid={uid} euid={uid} suid={uid} \
@@ -193,11 +193,11 @@ fn call(
         a[1],
         a[2],
         a[3],
-        by.parent,
-        by.pid,
-        told(&short(by)),
-        told(&by.image),
-        if key.is_empty() { "(null)".to_owned() } else { told(key) },
+        process.parent,
+        process.pid,
+        encode(&comm(process)),
+        encode(&process.image),
+        if key.is_empty() { "(null)".to_owned() } else { encode(key) },
     )
 }
 
@@ -206,37 +206,37 @@ fn path(item: u32, name: &str, kind: &str, mode: &str) -> (&'static str, String)
     let text = format!(
         "item={item} name={} inode={inode} dev=fd:01 mode={mode} ouid=0 ogid=0 rdev=00:00 \
          nametype={kind} cap_fp=0 cap_fi=0 cap_fe=0 cap_fver=0 cap_frootid=0",
-        told(name)
+        encode(name)
     );
     ("PATH", text)
 }
 
 /// Returns an account's working directory.
-fn home(who: &Account) -> String {
-    match who.number {
-        0 if who.logon == 0 => "/".to_owned(),
+fn home(account: &Account) -> String {
+    match account.number {
+        0 if account.logon == 0 => "/".to_owned(),
         0 => "/root".to_owned(),
         33 => "/var/www/html".to_owned(),
-        n if n < 1_000 => format!("/var/lib/{}", who.name),
-        _ => format!("/home/{}", who.name),
+        n if n < 1_000 => format!("/var/lib/{}", account.name),
+        _ => format!("/home/{}", account.name),
     }
 }
 
 /// Emits a program execution and returns the new process.
 pub(super) fn start(
-    stage: &mut Stage<'_>,
-    above: &Process,
+    runner: &mut StoryRunner<'_>,
+    parent: &Process,
     account: Account,
     command: String,
 ) -> Process {
-    let (pid, since, image) = (stage.pid(), stage.at, image(&command));
-    let process = Process { pid, since, image, command, account, parent: above.pid };
+    let (pid, since, image) = (runner.pid(), runner.at, image(&command));
+    let process = Process { pid, since, image, command, account, parent: parent.pid };
     let arguments = arguments(&process.command);
-    let call = call(stage, &process, (59, 0, 3), "exec");
-    let mut told_arguments = format!("argc={}", arguments.len());
+    let call = syscall(runner, &process, (59, 0, 3), "exec");
+    let mut encoded_arguments = format!("argc={}", arguments.len());
     for (i, argument) in arguments.iter().enumerate() {
         // Writing to a `String` cannot fail.
-        let _ = write!(told_arguments, " a{i}={}", told(argument));
+        let _ = write!(encoded_arguments, " a{i}={}", encode(argument));
     }
     let called = match arguments.first() {
         Some(first) if first.starts_with('/') => first.clone(),
@@ -245,28 +245,28 @@ pub(super) fn start(
     let title: String = arguments.join("\0").chars().take(128).collect();
     let lines = vec![
         ("SYSCALL", call),
-        ("EXECVE", told_arguments),
-        ("CWD", format!("cwd={}", told(&home(&process.account)))),
+        ("EXECVE", encoded_arguments),
+        ("CWD", format!("cwd={}", encode(&home(&process.account)))),
         path(0, &called, "NORMAL", "0100755"),
         path(1, &called, "NORMAL", if called == process.image { "0100755" } else { "0120777" }),
         path(2, "/lib64/ld-linux-x86-64.so.2", "NORMAL", "0100755"),
-        ("PROCTITLE", format!("proctitle={}", told(&title))),
+        ("PROCTITLE", format!("proctitle={}", encode(&title))),
     ];
-    write(stage, lines);
+    write(runner, lines);
     process
 }
 
 /// Emits the records of a step other than a program execution.
-pub(super) fn act(
-    stage: &mut Stage<'_>,
-    above: &Process,
-    who: Option<Account>,
+pub(super) fn run_step(
+    runner: &mut StoryRunner<'_>,
+    parent: &Process,
+    account: Option<Account>,
     verb: &str,
     text: &str,
 ) {
     match verb {
-        "file" => file(stage, above, text),
-        "net" => connection(stage, above, text),
+        "file" => file(runner, parent, text),
+        "net" => connection(runner, parent, text),
         "unit" => {
             let (name, kind) = text.split_once(' ').unwrap_or((text, "SERVICE_START"));
             let kind = if kind == "stop" { "SERVICE_STOP" } else { "SERVICE_START" };
@@ -275,41 +275,42 @@ pub(super) fn act(
                  comm=\"systemd\" exe=\"/usr/lib/systemd/systemd\" hostname=? addr=? terminal=? \
                  res=success'"
             );
-            write(stage, vec![(kind, message)]);
+            write(runner, vec![(kind, message)]);
         }
-        "logon" => logon(stage, who, text),
+        "logon" => logon(runner, account, text),
         "logoff" => {
-            if let Some(who) = stage.guest.clone() {
-                session(stage, above, &who, &["USER_END", "CRED_DISP"], "/usr/sbin/sshd");
+            if let Some(account) = runner.last_logon.clone() {
+                session(runner, parent, &account, &["USER_END", "CRED_DISP"], "/usr/sbin/sshd");
             }
         }
         "session" => {
-            let who = who.unwrap_or_else(|| above.account.clone());
+            let account = account.unwrap_or_else(|| parent.account.clone());
             let kinds = ["USER_ACCT", "CRED_ACQ", "USER_START"];
-            session(stage, above, &who, &kinds, &above.image.clone());
+            session(runner, parent, &account, &kinds, &parent.image.clone());
         }
         "refused" => {
-            let who = who.unwrap_or_else(|| stage.account("user", None));
-            let message = pam(stage, above, &who, ("authentication", "failed"), "/usr/sbin/sshd");
-            write(stage, vec![("USER_AUTH", message)]);
+            let account = account.unwrap_or_else(|| runner.account("user", None));
+            let message =
+                pam(runner, parent, &account, ("authentication", "failed"), "/usr/sbin/sshd");
+            write(runner, vec![("USER_AUTH", message)]);
         }
         "sudo" => {
-            let (uid, (auid, ses)) = (above.account.number, above.account.login());
+            let (uid, (auid, ses)) = (parent.account.number, parent.account.login());
             let message = format!(
                 "pid={} uid={uid} auid={auid} ses={ses} subj=unconfined msg='cwd={} cmd={} \
                  exe=\"/usr/bin/sudo\" terminal=pts/0 res=success'",
-                above.pid,
-                told(&home(&above.account)),
-                told(text),
+                parent.pid,
+                encode(&home(&parent.account)),
+                encode(text),
             );
-            write(stage, vec![("USER_CMD", message)]);
+            write(runner, vec![("USER_CMD", message)]);
         }
         "log" => {
             let (kind, text) = text.split_once(' ').unwrap_or((text, ""));
-            if let Some(kind) = KINDS.iter().find(|k| **k == kind) {
-                let (uid, (auid, ses)) = (above.account.number, above.account.login());
-                let first = format!("pid={} uid={uid} auid={auid} ses={ses}", above.pid);
-                write(stage, vec![(kind, format!("{first} subj=unconfined {text}"))]);
+            if let Some(kind) = RAW_RECORD_TYPES.iter().find(|k| **k == kind) {
+                let (uid, (auid, ses)) = (parent.account.number, parent.account.login());
+                let first = format!("pid={} uid={uid} auid={auid} ses={ses}", parent.pid);
+                write(runner, vec![(kind, format!("{first} subj=unconfined {text}"))]);
             }
         }
         _ => {}
@@ -317,7 +318,7 @@ pub(super) fn act(
 }
 
 /// Record types that a story can emit verbatim.
-const KINDS: [&str; 9] = [
+const RAW_RECORD_TYPES: [&str; 9] = [
     "ADD_USER",
     "ADD_GROUP",
     "DEL_USER",
@@ -330,49 +331,49 @@ const KINDS: [&str; 9] = [
 ];
 
 /// Emits a write to a watched file. `text` has the form `path key`.
-fn file(stage: &mut Stage<'_>, by: &Process, text: &str) {
+fn file(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let (name, key) = text.rsplit_once(' ').unwrap_or((text, ""));
-    let call = call(stage, by, (257, 3, 2), key);
-    let folder = name.rsplit_once('/').map_or("/", |(folder, _)| folder);
-    let title = told(&arguments(&by.command).join("\0"));
+    let call = syscall(runner, process, (257, 3, 2), key);
+    let dir = name.rsplit_once('/').map_or("/", |(dir, _)| dir);
+    let title = encode(&arguments(&process.command).join("\0"));
     let lines = vec![
         ("SYSCALL", call),
-        ("CWD", format!("cwd={}", told(&home(&by.account)))),
-        path(0, &format!("{folder}/"), "PARENT", "040755"),
+        ("CWD", format!("cwd={}", encode(&home(&process.account)))),
+        path(0, &format!("{dir}/"), "PARENT", "040755"),
         path(1, name, "CREATE", "0100644"),
         ("PROCTITLE", format!("proctitle={title}")),
     ];
-    write(stage, lines);
+    write(runner, lines);
 }
 
 /// Emits an outgoing connection. `text` has the form `address:port`.
-fn connection(stage: &mut Stage<'_>, by: &Process, text: &str) {
+fn connection(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let (name, port) = text.rsplit_once(':').unwrap_or((text, "443"));
     let port: u16 = port.parse().unwrap_or(443);
-    let std::net::IpAddr::V4(to) = super::deeds::address(stage, name) else { return };
-    let call = call(stage, by, (42, 0, 0), "network");
+    let std::net::IpAddr::V4(to) = super::activity::address(runner, name) else { return };
+    let call = syscall(runner, process, (42, 0, 0), "network");
     let octets: String = to.octets().iter().map(|b| format!("{b:02X}")).collect();
-    let title = told(&arguments(&by.command).join("\0"));
+    let title = encode(&arguments(&process.command).join("\0"));
     let lines = vec![
         ("SYSCALL", call),
         ("SOCKADDR", format!("saddr=0200{port:04X}{octets}0000000000000000")),
         ("PROCTITLE", format!("proctitle={title}")),
     ];
-    write(stage, lines);
+    write(runner, lines);
 }
 
 /// Formats a PAM record.
 fn pam(
-    stage: &Stage<'_>,
-    by: &Process,
-    who: &Account,
+    runner: &StoryRunner<'_>,
+    process: &Process,
+    account: &Account,
     (operation, outcome): (&str, &str),
     program: &str,
 ) -> String {
     let ssh = program.ends_with("sshd");
-    let from = stage.from.as_ref().map(|m| m.addr.to_string()).filter(|_| ssh);
+    let from = runner.from.as_ref().map(|m| m.addr.to_string()).filter(|_| ssh);
     let from = from.as_deref().unwrap_or("?");
-    let (auid, ses) = who.login();
+    let (auid, ses) = account.login();
     let terminal = match program.rsplit('/').next() {
         Some("sshd") => "ssh",
         Some("cron") => "cron",
@@ -382,16 +383,16 @@ fn pam(
         "pid={} uid=0 auid={auid} ses={ses} subj=unconfined msg='op=PAM:{operation} \
          grantors=pam_permit acct={} exe={} hostname={from} addr={from} terminal={terminal} \
          res={outcome}'",
-        by.pid,
-        told(&who.name),
-        told(program),
+        process.pid,
+        encode(&account.name),
+        encode(program),
     )
 }
 
 fn session(
-    stage: &mut Stage<'_>,
-    by: &Process,
-    who: &Account,
+    runner: &mut StoryRunner<'_>,
+    process: &Process,
+    account: &Account,
     kinds: &[&'static str],
     program: &str,
 ) {
@@ -402,31 +403,32 @@ fn session(
             "USER_END" => "session_close",
             _ => "setcred",
         };
-        let message = pam(stage, by, who, (operation, "success"), program);
-        write(stage, vec![(kind, message)]);
-        stage.at = stage.at.plus_secs(0.002);
+        let message = pam(runner, process, account, (operation, "success"), program);
+        write(runner, vec![(kind, message)]);
+        runner.at = runner.at.plus_secs(0.002);
     }
 }
 
 /// Emits an SSH login, by key unless `text` is `password`.
-fn logon(stage: &mut Stage<'_>, who: Option<Account>, text: &str) {
-    let mut who = who.unwrap_or_else(|| stage.account("user", None));
-    who.logon = 1 + mix64(stage.key() ^ stage.at.micros() as u64) % 9_000;
-    who.login = who.number;
-    let mut daemon = stage.standing("sshd", None);
-    daemon.pid = stage.pid();
+fn logon(runner: &mut StoryRunner<'_>, account: Option<Account>, text: &str) {
+    let mut account = account.unwrap_or_else(|| runner.account("user", None));
+    account.logon = 1 + mix64(runner.key() ^ runner.at.micros() as u64) % 9_000;
+    account.login = account.number;
+    let mut daemon = runner.resident_process("sshd", None);
+    daemon.pid = runner.pid();
     if text == "password" {
-        let message = pam(stage, &daemon, &who, ("authentication", "success"), "/usr/sbin/sshd");
-        write(stage, vec![("USER_AUTH", message)]);
+        let message =
+            pam(runner, &daemon, &account, ("authentication", "success"), "/usr/sbin/sshd");
+        write(runner, vec![("USER_AUTH", message)]);
     }
-    session(stage, &daemon, &who, &["USER_ACCT", "CRED_ACQ"], "/usr/sbin/sshd");
-    let (auid, ses) = who.login();
+    session(runner, &daemon, &account, &["USER_ACCT", "CRED_ACQ"], "/usr/sbin/sshd");
+    let (auid, ses) = account.login();
     let login = format!(
         "pid={} uid=0 subj=unconfined old-auid={UNSET} auid={auid} tty=(none) old-ses={UNSET} \
          ses={ses} res=1",
         daemon.pid
     );
-    write(stage, vec![("LOGIN", login)]);
-    session(stage, &daemon, &who, &["USER_START"], "/usr/sbin/sshd");
-    stage.guest = Some(who);
+    write(runner, vec![("LOGIN", login)]);
+    session(runner, &daemon, &account, &["USER_START"], "/usr/sbin/sshd");
+    runner.last_logon = Some(account);
 }

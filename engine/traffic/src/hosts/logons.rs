@@ -1,60 +1,64 @@
 //! Windows logons, and the corresponding events on the domain controllers.
 
-use super::stage::{Account, Level, Process, Stage, full_name};
-use super::windows::{Data, workstation};
-use super::words::DOMAIN;
-use crate::draw::between;
-use crate::record::{Body, WindowsEvent};
+use super::placeholders::DOMAIN;
+use super::runner::{Account, IntegrityLevel, Process, StoryRunner, fqdn};
+use super::windows::{EventData, workstation};
+use crate::distributions::between;
+use crate::record::{RecordBody, WindowsEvent};
 use crate::world::Role;
 
 /// Emits the records of an account-related step.
-pub(super) fn act(
-    stage: &mut Stage<'_>,
-    above: &Process,
-    who: Option<Account>,
+pub(super) fn run_step(
+    runner: &mut StoryRunner<'_>,
+    parent: &Process,
+    account: Option<Account>,
     verb: &str,
     text: &str,
 ) {
     let (kind, more) = text.split_once(' ').unwrap_or((text, ""));
     match verb {
         "logon" => {
-            let mut who = who.unwrap_or_else(|| stage.account("guest", None));
+            let mut account = account.unwrap_or_else(|| runner.account("guest", None));
             if kind != "2" && kind != "5" {
                 // Each logon gets a new ID, except that interactive and service logons keep the
                 // account's own.
-                who.logon = between(stage.rng, 0x10_0000, 0xffff_ffff);
+                account.logon = between(runner.rng, 0x10_0000, 0xffff_ffff);
             }
-            logon(stage, &who, kind, more);
-            stage.guest = Some(who);
+            logon(runner, &account, kind, more);
+            runner.last_logon = Some(account);
         }
         "logoff" => {
-            if let Some(who) = stage.guest.clone() {
-                let mut data = target(stage, &who);
+            if let Some(account) = runner.last_logon.clone() {
+                let mut data = target(runner, &account);
                 data.push(("LogonType", kind.to_owned()));
-                stage.log("security", 4634, data);
+                runner.log("security", 4634, data);
             }
         }
-        "refused" => refused(stage, &who.unwrap_or_else(|| above.account.clone()), kind, more),
-        "ticket" => {
-            let who = who.unwrap_or_else(|| above.account.clone());
-            ticket(stage, &who, kind, if more.is_empty() { "0x12" } else { more });
+        "refused" => {
+            failed_logon(runner, &account.unwrap_or_else(|| parent.account.clone()), kind, more)
         }
-        "check" => checked(stage, &who.unwrap_or_else(|| above.account.clone()), kind),
+        "ticket" => {
+            let account = account.unwrap_or_else(|| parent.account.clone());
+            ticket(runner, &account, kind, if more.is_empty() { "0x12" } else { more });
+        }
+        "check" => {
+            ntlm_validation(runner, &account.unwrap_or_else(|| parent.account.clone()), kind)
+        }
         _ => {}
     }
 }
 
-fn target(stage: &Stage<'_>, who: &Account) -> Data {
+fn target(runner: &StoryRunner<'_>, account: &Account) -> EventData {
     vec![
-        ("TargetUserSid", stage.sid(who)),
-        ("TargetUserName", who.name.to_string()),
-        ("TargetDomainName", who.domain.to_string()),
-        ("TargetLogonId", format!("{:#x}", who.logon)),
+        ("TargetUserSid", runner.sid(account)),
+        ("TargetUserName", account.name.to_string()),
+        ("TargetDomainName", account.domain.to_string()),
+        ("TargetLogonId", format!("{:#x}", account.logon)),
     ]
 }
 
 /// Returns the authentication package, logon process and process name for a logon type.
-fn ways(kind: &str, package: &str) -> (&'static str, &'static str, &'static str) {
+fn logon_details(kind: &str, package: &str) -> (&'static str, &'static str, &'static str) {
     match (kind, package) {
         ("3", "NTLM") => ("NTLM", "NtLmSsp ", "-"),
         ("3", _) => ("Kerberos", "Kerberos", "-"),
@@ -64,18 +68,18 @@ fn ways(kind: &str, package: &str) -> (&'static str, &'static str, &'static str)
     }
 }
 
-fn logon(stage: &mut Stage<'_>, who: &Account, kind: &str, package: &str) {
-    let (package, process, program) = ways(kind, package);
-    let from = stage.from.clone().filter(|_| matches!(kind, "3" | "10"));
+fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &str) {
+    let (package, process, program) = logon_details(kind, package);
+    let from = runner.from.clone().filter(|_| matches!(kind, "3" | "10"));
     let (addr, port, name) = match &from {
         Some(m) => {
-            let port = between(stage.rng, 49_700, 65_500).to_string();
+            let port = between(runner.rng, 49_700, 65_500).to_string();
             (m.addr.to_string(), port, workstation(m))
         }
         None if kind == "3" || kind == "5" => ("-".into(), "-".into(), "-".into()),
-        None => ("127.0.0.1".into(), "0".into(), workstation(&stage.host)),
+        None => ("127.0.0.1".into(), "0".into(), workstation(&runner.host)),
     };
-    let system = stage.account("system", None);
+    let system = runner.account("system", None);
     let mut data = if kind == "3" {
         vec![
             ("SubjectUserSid", "S-1-0-0".to_owned()),
@@ -84,16 +88,16 @@ fn logon(stage: &mut Stage<'_>, who: &Account, kind: &str, package: &str) {
             ("SubjectLogonId", "0x0".to_owned()),
         ]
     } else {
-        stage.subject(&system)
+        runner.subject(&system)
     };
-    data.extend(target(stage, who));
-    let elevated = who.level >= Level::High;
+    data.extend(target(runner, account));
+    let elevated = account.level >= IntegrityLevel::High;
     data.extend([
         ("LogonType", kind.to_owned()),
         ("LogonProcessName", process.to_owned()),
         ("AuthenticationPackageName", package.to_owned()),
         ("WorkstationName", if package == "Kerberos" { "-".into() } else { name }),
-        ("LogonGuid", format!("{{{}}}", stage.fill("{{guid}}"))),
+        ("LogonGuid", format!("{{{}}}", runner.expand("{{guid}}"))),
         ("TransmittedServices", "-".to_owned()),
         ("LmPackageName", if package == "NTLM" { "NTLM V2" } else { "-" }.to_owned()),
         ("KeyLength", if package == "NTLM" { "128" } else { "0" }.to_owned()),
@@ -104,34 +108,36 @@ fn logon(stage: &mut Stage<'_>, who: &Account, kind: &str, package: &str) {
         ("ImpersonationLevel", "%%1833".to_owned()),
         ("ElevatedToken", if elevated { "%%1842" } else { "%%1843" }.to_owned()),
     ]);
-    stage.log("security", 4624, data);
+    runner.log("security", 4624, data);
     if elevated {
-        let mut data = stage.subject(who);
-        let rights = "SeSecurityPrivilege\r\n\t\t\tSeBackupPrivilege\r\n\t\t\tSeRestorePrivilege\
+        let mut data = runner.subject(account);
+        let privileges = "SeSecurityPrivilege\r\n\t\t\tSeBackupPrivilege\r\n\t\t\tSeRestorePrivilege\
             \r\n\t\t\tSeTakeOwnershipPrivilege\r\n\t\t\tSeDebugPrivilege\r\n\t\t\t\
             SeSystemEnvironmentPrivilege\r\n\t\t\tSeLoadDriverPrivilege\r\n\t\t\t\
             SeImpersonatePrivilege";
-        data.push(("PrivilegeList", rights.to_owned()));
-        stage.log("security", 4672, data);
+        data.push(("PrivilegeList", privileges.to_owned()));
+        runner.log("security", 4672, data);
     }
     match (package, kind) {
-        ("NTLM", _) => checked(stage, who, "0x0"),
-        (_, "2" | "10" | "7") => ticket(stage, who, "krbtgt", "0x12"),
-        ("Kerberos", _) => ticket(stage, who, &format!("{}$", workstation(&stage.host)), "0x12"),
+        ("NTLM", _) => ntlm_validation(runner, account, "0x0"),
+        (_, "2" | "10" | "7") => ticket(runner, account, "krbtgt", "0x12"),
+        ("Kerberos", _) => {
+            ticket(runner, account, &format!("{}$", workstation(&runner.host)), "0x12")
+        }
         _ => {}
     }
 }
 
 /// Emits a failed logon (4625). `status` is the NTSTATUS sub-status, by default a wrong password.
-fn refused(stage: &mut Stage<'_>, who: &Account, kind: &str, status: &str) {
-    let (package, process, program) = ways(kind, "NTLM");
-    let from = stage.from.clone();
-    let system = stage.account("system", None);
-    let mut data = stage.subject(&system);
+fn failed_logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, status: &str) {
+    let (package, process, program) = logon_details(kind, "NTLM");
+    let from = runner.from.clone();
+    let system = runner.account("system", None);
+    let mut data = runner.subject(&system);
     let status = if status.is_empty() { "0xc000006a" } else { status };
     data.extend([
         ("TargetUserSid", "S-1-0-0".to_owned()),
-        ("TargetUserName", who.name.to_string()),
+        ("TargetUserName", account.name.to_string()),
         ("TargetDomainName", DOMAIN.to_owned()),
         ("Status", "0xc000006d".to_owned()),
         ("FailureReason", "%%2313".to_owned()),
@@ -139,7 +145,7 @@ fn refused(stage: &mut Stage<'_>, who: &Account, kind: &str, status: &str) {
         ("LogonType", kind.to_owned()),
         ("LogonProcessName", process.to_owned()),
         ("AuthenticationPackageName", package.to_owned()),
-        ("WorkstationName", workstation(from.as_ref().unwrap_or(&stage.host))),
+        ("WorkstationName", workstation(from.as_ref().unwrap_or(&runner.host))),
         ("TransmittedServices", "-".to_owned()),
         ("LmPackageName", "-".to_owned()),
         ("KeyLength", "0".to_owned()),
@@ -148,29 +154,33 @@ fn refused(stage: &mut Stage<'_>, who: &Account, kind: &str, status: &str) {
         ("IpAddress", from.as_ref().map_or("127.0.0.1".into(), |m| m.addr.to_string())),
         ("IpPort", "0".to_owned()),
     ]);
-    stage.log("security", 4625, data);
-    if kind == "3" { checked(stage, who, status) } else { no_ticket(stage, who) }
+    runner.log("security", 4625, data);
+    if kind == "3" {
+        ntlm_validation(runner, account, status)
+    } else {
+        preauth_failure(runner, account)
+    }
 }
 
 /// Emits a domain controller's NTLM credential validation (4776).
-fn checked(stage: &mut Stage<'_>, who: &Account, status: &str) {
-    let name = workstation(stage.from.as_ref().unwrap_or(&stage.host));
+fn ntlm_validation(runner: &mut StoryRunner<'_>, account: &Account, status: &str) {
+    let name = workstation(runner.from.as_ref().unwrap_or(&runner.host));
     let data = vec![
         ("PackageName", "MICROSOFT_AUTHENTICATION_PACKAGE_V1_0".to_owned()),
-        ("TargetUserName", who.name.to_string()),
+        ("TargetUserName", account.name.to_string()),
         ("Workstation", name),
         ("Status", status.to_owned()),
     ];
-    at_directory(stage, 4776, data);
+    emit_on_dc(runner, 4776, data);
 }
 
 /// Emits a domain controller's Kerberos pre-authentication failure (4771).
-fn no_ticket(stage: &mut Stage<'_>, who: &Account) {
-    let from = stage.from.as_ref().unwrap_or(&stage.host).addr;
-    let port = between(stage.rng, 49_700, 65_500).to_string();
+fn preauth_failure(runner: &mut StoryRunner<'_>, account: &Account) {
+    let from = runner.from.as_ref().unwrap_or(&runner.host).addr;
+    let port = between(runner.rng, 49_700, 65_500).to_string();
     let data = vec![
-        ("TargetUserName", who.name.to_string()),
-        ("TargetSid", stage.sid(who)),
+        ("TargetUserName", account.name.to_string()),
+        ("TargetSid", runner.sid(account)),
         ("ServiceName", format!("krbtgt/{DOMAIN}")),
         ("TicketOptions", "0x40810010".to_owned()),
         ("Status", "0x18".to_owned()),
@@ -178,42 +188,42 @@ fn no_ticket(stage: &mut Stage<'_>, who: &Account) {
         ("IpAddress", format!("::ffff:{from}")),
         ("IpPort", port),
     ];
-    at_directory(stage, 4771, data);
+    emit_on_dc(runner, 4771, data);
 }
 
 /// Emits a domain controller's TGT (4768) or service ticket (4769) request.
-fn ticket(stage: &mut Stage<'_>, who: &Account, service: &str, cipher: &str) {
-    let asked = stage.from.as_ref().unwrap_or(&stage.host).addr;
-    let (first, realm) = (service == "krbtgt", crate::names::CORP.to_ascii_uppercase());
-    let port = between(stage.rng, 49_700, 65_500).to_string();
-    let mut data = if first {
+fn ticket(runner: &mut StoryRunner<'_>, account: &Account, service: &str, cipher: &str) {
+    let client = runner.from.as_ref().unwrap_or(&runner.host).addr;
+    let (is_tgt, realm) = (service == "krbtgt", crate::names::CORP.to_ascii_uppercase());
+    let port = between(runner.rng, 49_700, 65_500).to_string();
+    let mut data = if is_tgt {
         vec![
-            ("TargetUserName", who.name.to_string()),
+            ("TargetUserName", account.name.to_string()),
             ("TargetDomainName", DOMAIN.to_owned()),
-            ("TargetSid", stage.sid(who)),
+            ("TargetSid", runner.sid(account)),
         ]
     } else {
-        vec![("TargetUserName", format!("{}@{realm}", who.name)), ("TargetDomainName", realm)]
+        vec![("TargetUserName", format!("{}@{realm}", account.name)), ("TargetDomainName", realm)]
     };
-    let options = if first { "0x40810010" } else { "0x40810000" };
+    let options = if is_tgt { "0x40810010" } else { "0x40810000" };
     data.extend([
         ("ServiceName", service.to_owned()),
         ("TicketOptions", options.to_owned()),
         ("Status", "0x0".to_owned()),
         ("TicketEncryptionType", cipher.to_owned()),
-        ("IpAddress", format!("::ffff:{asked}")),
+        ("IpAddress", format!("::ffff:{client}")),
         ("IpPort", port),
     ]);
-    if first {
+    if is_tgt {
         data.push(("PreAuthType", "2".to_owned()));
     }
-    at_directory(stage, if first { 4768 } else { 4769 }, data);
+    emit_on_dc(runner, if is_tgt { 4768 } else { 4769 }, data);
 }
 
-fn at_directory(stage: &mut Stage<'_>, id: u16, data: Data) {
-    let servers: Vec<_> = stage.net.world.of_role(Role::Directory).map(full_name).collect();
-    let Some(computer) = stage.rng.pick(&servers).cloned() else { return };
+fn emit_on_dc(runner: &mut StoryRunner<'_>, id: u16, data: EventData) {
+    let servers: Vec<_> = runner.net.world.with_role(Role::Directory).map(fqdn).collect();
+    let Some(computer) = runner.rng.pick(&servers).cloned() else { return };
     let (channel, provider) = ("Security", "Microsoft-Windows-Security-Auditing");
     let event = WindowsEvent { computer, channel, provider, id, data };
-    stage.emit(stage.at, Body::Windows(Box::new(event)));
+    runner.emit(runner.at, RecordBody::Windows(Box::new(event)));
 }

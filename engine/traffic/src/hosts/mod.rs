@@ -4,37 +4,37 @@
 //! executes on a machine. `windows` and `linux` turn each step into log records. This module
 //! schedules the stories.
 
-mod deeds;
+mod activity;
 mod linux;
 mod logons;
+mod placeholders;
 mod programs;
-mod stage;
+mod runner;
 mod story;
 #[cfg(test)]
 mod tests;
 mod windows;
-mod words;
 
 use super::Behaviour;
-use super::calendar::{at, day, hour_of_day, weekend};
-use super::net::Net;
+use super::calendar::{at, day, hour_of_day, is_weekend};
+use super::net::Network;
 use super::record::CampaignId;
 use super::scenario::Scenario;
 use super::world::{Machine, Person, Role, World};
-pub(super) use stage::full_name;
-use stage::{Stage, hash};
+use domain::Timestamp;
+use domain::entropy::{Rng, mix64};
+pub(super) use runner::fqdn;
+use runner::{StoryRunner, hash};
 use std::collections::BTreeMap;
-use story::{Story, When};
-use threat::Timestamp;
-use threat::entropy::{Rng, mix64};
+use story::{Story, StorySchedule};
 
 /// Office hours, used for machines that have no assigned user.
-const OFFICE: std::ops::Range<f64> = 8.5..17.5;
+const OFFICE_HOURS: std::ops::Range<f64> = 8.5..17.5;
 
 type Planned = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
 
 /// Runs one story repeatedly on one machine.
-struct Teller {
+struct RecurringStory {
     story: &'static Story,
     seed: u64,
     rng: Rng,
@@ -43,16 +43,16 @@ struct Teller {
 }
 
 /// Returns a number in `[0, 1)` that depends only on the seed, `name` and `salt`.
-fn share(seed: u64, name: &str, of: u64) -> f64 {
-    Rng::new(mix64(seed ^ hash(name)) ^ mix64(of)).unit()
+fn stable_unit(seed: u64, name: &str, salt: u64) -> f64 {
+    Rng::new(mix64(seed ^ hash(name)) ^ mix64(salt)).unit()
 }
 
 /// Returns whether all of a story's selectors match this machine and user.
-fn fits(about: &[&str], machine: &Machine, person: Option<&Person>) -> bool {
+fn matches_selectors(selectors: &[&str], machine: &Machine, person: Option<&Person>) -> bool {
     let writes = !matches!(machine.role, Role::Printer | Role::Camera);
     writes
-        && machine.linux == about.contains(&"linux")
-        && about.iter().all(|word| match *word {
+        && machine.linux == selectors.contains(&"linux")
+        && selectors.iter().all(|word| match *word {
             "linux" | "windows" => true,
             "desk" => machine.role == Role::Desk,
             "server" => machine.is_server(),
@@ -73,7 +73,7 @@ fn fits(about: &[&str], machine: &Machine, person: Option<&Person>) -> bool {
 }
 
 /// Returns all benign stories with their first run times.
-pub(super) fn ordinary(scenario: &Scenario, world: &World) -> Planned {
+pub(super) fn benign(scenario: &Scenario, world: &World) -> Planned {
     let seed = scenario.seed;
     let mut owners = BTreeMap::new();
     for (i, person) in world.people.iter().enumerate() {
@@ -81,93 +81,96 @@ pub(super) fn ordinary(scenario: &Scenario, world: &World) -> Planned {
     }
     let mut planned: Planned = Vec::new();
     for story in story::all() {
-        if story.when == When::Campaign || share(seed, story.name, 0) >= story.common {
+        if story.schedule == StorySchedule::Campaign
+            || stable_unit(seed, story.name, 0) >= story.common
+        {
             continue;
         }
         for (host, machine) in world.machines.iter().enumerate() {
             let person = owners.get(&host).copied();
-            let own = share(seed, story.name, 1 + host as u64);
-            if own >= story.share || !fits(&story.about, machine, person.map(|p| &world.people[p]))
+            let own = stable_unit(seed, story.name, 1 + host as u64);
+            if own >= story.share
+                || !matches_selectors(&story.selectors, machine, person.map(|p| &world.people[p]))
             {
                 continue;
             }
             let rng = Rng::fork(seed ^ ((host as u64) << 20), story.name);
-            let mut teller = Teller { story, seed, rng, host, person };
-            let first = teller.first(scenario.start, world);
-            planned.push((first, Box::new(teller)));
+            let mut recurring = RecurringStory { story, seed, rng, host, person };
+            let first = recurring.first(scenario.start, world);
+            planned.push((first, Box::new(recurring)));
         }
     }
     planned
 }
 
-impl Teller {
+impl RecurringStory {
     fn first(&mut self, start: Timestamp, world: &World) -> Timestamp {
-        match self.story.when {
-            When::Every(gap) => start.plus_secs(self.rng.range(0.0, gap)),
+        match self.story.schedule {
+            StorySchedule::Every(gap) => start.plus_secs(self.rng.range(0.0, gap)),
             _ => self.next(start, world),
         }
     }
 
     fn next(&mut self, now: Timestamp, world: &World) -> Timestamp {
         let later = |days: i64, hour: f64| at(day(now) + days, hour);
-        match self.story.when {
-            When::Work(times) => {
+        match self.story.schedule {
+            StorySchedule::Work(times) => {
                 let gap = self.rng.exponential(8.0 * 3_600.0 / times);
                 let then = now.plus_secs(gap);
                 let Some(person) = self.person.map(|p| &world.people[p]) else { return then };
-                if person.rhythm.active(then) {
+                if person.schedule.is_active(then) {
                     return then;
                 }
-                let back = person.rhythm.next_active(then);
+                let back = person.schedule.next_active(then);
                 back.plus_secs(120.0 + self.rng.exponential(4.0 * 3_600.0 / times))
             }
-            When::Day(times) => {
+            StorySchedule::Day(times) => {
                 let then = now.plus_secs(self.rng.exponential(9.0 * 3_600.0 / times));
-                if !weekend(day(then)) && OFFICE.contains(&hour_of_day(then)) {
+                if !is_weekend(day(then)) && OFFICE_HOURS.contains(&hour_of_day(then)) {
                     return then;
                 }
                 // Sample the earliest of that many runs on the next working day.
                 let first = 1.0 - (1.0 - self.rng.unit()).powf(1.0 / times.max(1.0));
-                let hour = OFFICE.start + first * (OFFICE.end - OFFICE.start);
-                let days = (0..4).filter(|d| !weekend(day(then) + d));
+                let hour = OFFICE_HOURS.start + first * (OFFICE_HOURS.end - OFFICE_HOURS.start);
+                let days = (0..4).filter(|d| !is_weekend(day(then) + d));
                 days.map(|d| at(day(then) + d, hour)).find(|t| *t > then).unwrap_or(then)
             }
-            When::Any(times) => now.plus_secs(self.rng.exponential(86_400.0 / times)),
-            When::Every(gap) => now.plus_secs(gap * self.rng.range(0.97, 1.03)),
-            When::Daily(hour) => {
+            StorySchedule::Any(times) => now.plus_secs(self.rng.exponential(86_400.0 / times)),
+            StorySchedule::Every(gap) => now.plus_secs(gap * self.rng.range(0.97, 1.03)),
+            StorySchedule::Daily(hour) => {
                 let days = i64::from(hour_of_day(now) >= hour);
                 later(days, hour + self.rng.range(0.0, 0.5))
             }
-            When::Boot | When::Logon => {
-                let lead = if self.story.when == When::Boot { -90.0 } else { 5.0 };
-                let starts = (0..15).filter_map(|d| self.starts(day(now) + d, world));
+            StorySchedule::Boot | StorySchedule::Logon => {
+                let lead = if self.story.schedule == StorySchedule::Boot { -90.0 } else { 5.0 };
+                let starts = (0..15).filter_map(|d| self.boot_time(day(now) + d, world));
                 let mut starts = starts.map(|t| t.plus_secs(lead));
                 starts.find(|t| *t > now).unwrap_or_else(|| later(15, 8.0))
             }
-            When::Wave(share) => (0..60)
+            StorySchedule::Wave(share) => (0..60)
                 .filter_map(|d| self.wave(day(now) + d, share))
                 .find(|t| *t > now)
                 .unwrap_or_else(|| later(60, 8.0)),
-            When::Campaign => later(10_000, 0.0),
+            StorySchedule::Campaign => later(10_000, 0.0),
         }
     }
 
     /// Returns the time at which the machine boots on `day`, if it does.
-    fn starts(&self, day: i64, world: &World) -> Option<Timestamp> {
+    fn boot_time(&self, day: i64, world: &World) -> Option<Timestamp> {
         match self.person {
-            Some(person) => Some(at(day, world.people[person].rhythm.hours(day)?.0)),
+            Some(person) => Some(at(day, world.people[person].schedule.hours(day)?.0)),
             // Servers occasionally reboot at night after updates.
-            None => (share(self.seed ^ day as u64, "restart", self.host as u64) < 0.03)
+            None => (stable_unit(self.seed ^ day as u64, "restart", self.host as u64) < 0.03)
                 .then(|| at(day, 3.0 + self.host as f64 % 7.0 / 10.0)),
         }
     }
 
     /// Returns the time at which a fleet-wide wave on `day` reaches this machine, if there is one.
-    fn wave(&self, day: i64, often: f64) -> Option<Timestamp> {
-        let mut of_all = Rng::fork(self.seed ^ mix64(day as u64), self.story.name);
-        let comes = !weekend(day) && of_all.chance(often);
-        let hour = of_all.range(9.0, 16.0);
-        let own = share(self.seed ^ day as u64, self.story.name, self.host as u64);
+    fn wave(&self, day: i64, probability: f64) -> Option<Timestamp> {
+        let mut shared_rng = Rng::fork(self.seed ^ mix64(day as u64), self.story.name);
+        let comes = !is_weekend(day) && shared_rng.chance(probability);
+        let hour = shared_rng.range(9.0, 16.0);
+        let own = stable_unit(self.seed ^ day as u64, self.story.name, self.host as u64);
         comes.then(|| at(day, hour + own))
     }
 
@@ -178,20 +181,24 @@ impl Teller {
         if mix64(self.seed ^ (self.host as u64) << 8).is_multiple_of(3) {
             return true;
         }
-        let hours = world.people[person].rhythm.hours(day(now));
+        let hours = world.people[person].schedule.hours(day(now));
         let hour = hour_of_day(now);
         hours.is_some_and(|(from, to)| hour > from - 0.05 && hour < to + 0.2)
     }
 }
 
-impl Behaviour for Teller {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+impl Behaviour for RecurringStory {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if self.is_on(now, &net.world) {
-            let mut of_all = Rng::fork(self.seed ^ mix64(day(now) as u64), self.story.name);
-            let release =
-                format!("{}.{}.{}", 1 + of_all.below(20), of_all.below(12), of_all.below(900));
-            let names = BTreeMap::from([("release".to_owned(), release)]);
-            let mut stage = Stage {
+            let mut shared_rng = Rng::fork(self.seed ^ mix64(day(now) as u64), self.story.name);
+            let release = format!(
+                "{}.{}.{}",
+                1 + shared_rng.below(20),
+                shared_rng.below(12),
+                shared_rng.below(900)
+            );
+            let variables = BTreeMap::from([("release".to_owned(), release)]);
+            let mut runner = StoryRunner {
                 host: net.world.machines[self.host].clone(),
                 net,
                 rng: &mut self.rng,
@@ -200,18 +207,18 @@ impl Behaviour for Teller {
                 at: now,
                 end: Timestamp::from_micros(i64::MAX),
                 campaign: None,
-                names,
-                guest: None,
+                variables,
+                last_logon: None,
                 from: None,
             };
-            stage.play(&self.story.lines, None);
+            runner.run(&self.story.lines, None);
         }
         Some(self.next(now, &net.world))
     }
 }
 
 /// A story that a campaign runs once.
-pub(super) struct Told {
+pub(super) struct AttackStory {
     pub story: &'static str,
     pub seed: u64,
     pub rng: Rng,
@@ -220,13 +227,13 @@ pub(super) struct Told {
     pub campaign: CampaignId,
     pub end: Timestamp,
     /// The attacker's server name.
-    pub evil: String,
+    pub c2_host: String,
 }
 
-impl Behaviour for Told {
-    fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
+impl Behaviour for AttackStory {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let story = story::all().iter().find(|s| s.name == self.story)?;
-        let mut stage = Stage {
+        let mut runner = StoryRunner {
             net,
             rng: &mut self.rng,
             seed: self.seed,
@@ -235,11 +242,11 @@ impl Behaviour for Told {
             at: now,
             end: self.end,
             campaign: Some(self.campaign),
-            names: BTreeMap::from([("evil".to_owned(), self.evil.clone())]),
-            guest: None,
+            variables: BTreeMap::from([("evil".to_owned(), self.c2_host.clone())]),
+            last_logon: None,
             from: None,
         };
-        stage.play(&story.lines, None);
+        runner.run(&story.lines, None);
         None
     }
 }

@@ -1,7 +1,7 @@
 //! Metadata of Windows programs: install paths and version resources.
 
 /// Install directories of programs that are invoked without a path. The default is `System32`.
-const HOMES: [(&str, &str); 21] = [
+const INSTALL_DIRS: [(&str, &str); 21] = [
     ("powershell.exe", r"C:\Windows\System32\WindowsPowerShell\v1.0\"),
     ("powershell_ise.exe", r"C:\Windows\System32\WindowsPowerShell\v1.0\"),
     ("wmic.exe", r"C:\Windows\System32\wbem\"),
@@ -44,18 +44,18 @@ pub(super) fn image(command: &str) -> String {
     }
     if program.contains('\\') {
         // Command lines use any case, but records use the case on disk.
-        let folder = program.get(..19).filter(|f| f.eq_ignore_ascii_case(r"C:\Windows\System32"));
-        if folder.is_some() {
+        let dir = program.get(..19).filter(|f| f.eq_ignore_ascii_case(r"C:\Windows\System32"));
+        if dir.is_some() {
             program.replace_range(..19, r"C:\Windows\System32");
         }
         let at = program.rfind('\\').map_or(0, |at| at + 1);
-        if let Some(known) = described(&program[at..]) {
+        if let Some(known) = program_info(&program[at..]) {
             program.replace_range(at.., known.0);
         }
         return program;
     }
-    let home = HOMES.iter().find(|(name, _)| program.eq_ignore_ascii_case(name));
-    let file = described(&program).map_or(program.as_str(), |known| known.0);
+    let home = INSTALL_DIRS.iter().find(|(name, _)| program.eq_ignore_ascii_case(name));
+    let file = program_info(&program).map_or(program.as_str(), |known| known.0);
     format!("{}{file}", home.map_or(r"C:\Windows\System32\", |h| h.1))
 }
 
@@ -71,10 +71,10 @@ fn unquoted(command: &str) -> &str {
     end.map_or(first, |at| &command[..at + 4])
 }
 
-type Described = (&'static str, &'static str, &'static str);
+type ProgramInfo = (&'static str, &'static str, &'static str);
 
 /// File name, original file name and description of well-known programs.
-const KNOWN: [Described; 62] = [
+const PROGRAMS: [ProgramInfo; 62] = [
     ("cmd.exe", "Cmd.Exe", "Windows Command Processor"),
     ("powershell.exe", "PowerShell.EXE", "Windows PowerShell"),
     ("pwsh.exe", "pwsh.dll", "pwsh"),
@@ -139,24 +139,24 @@ const KNOWN: [Described; 62] = [
     ("POWERPNT.EXE", "POWERPNT.EXE", "Microsoft PowerPoint"),
 ];
 
-fn described(file: &str) -> Option<Described> {
-    KNOWN.into_iter().find(|(name, ..)| name.eq_ignore_ascii_case(file))
+fn program_info(file: &str) -> Option<ProgramInfo> {
+    PROGRAMS.into_iter().find(|(name, ..)| name.eq_ignore_ascii_case(file))
 }
 
 /// Returns an image's file version, description, product, company and original file name.
-pub(super) fn resource(image: &str) -> [String; 5] {
+pub(super) fn version_resource(image: &str) -> [String; 5] {
     let file = image.rsplit('\\').next().unwrap_or(image);
-    let known = described(file);
+    let known = program_info(file);
     let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
-    let folder = image.strip_prefix(r"C:\Program Files (x86)\");
-    let folder = folder.or_else(|| image.strip_prefix(r"C:\Program Files\"));
-    let company = folder.and_then(|f| f.split('\\').next());
-    let version = super::stage::hash(image);
+    let dir = image.strip_prefix(r"C:\Program Files (x86)\");
+    let dir = dir.or_else(|| image.strip_prefix(r"C:\Program Files\"));
+    let company = dir.and_then(|f| f.split('\\').next());
+    let version = super::runner::hash(image);
     let (major, minor) = (version % 30 + 1, version >> 8 & 15);
     match (known, company) {
-        (Some((_, original, words)), None) => [
+        (Some((_, original, description)), None) => [
             "10.0.22621.4391 (WinBuild.160101.0800)",
-            words,
+            description,
             "Microsoft® Windows® Operating System",
             "Microsoft Corporation",
             original,
@@ -171,11 +171,11 @@ pub(super) fn resource(image: &str) -> [String; 5] {
         ]
         .map(str::to_owned),
         (known, company) => {
-            let words = known.map_or(stem, |k| k.2).to_owned();
+            let description = known.map_or(stem, |k| k.2).to_owned();
             let company = company.unwrap_or("-");
             let version = format!("{major}.{minor}.{}.0", version >> 16 & 4_095);
             let original = known.map_or(file, |k| k.1).to_owned();
-            [version, words, company.to_owned(), company.to_owned(), original]
+            [version, description, company.to_owned(), company.to_owned(), original]
         }
     }
 }
@@ -185,7 +185,7 @@ mod tests {
     use super::image;
 
     #[test]
-    fn the_image_is_found_in_its_command_line() {
+    fn extracts_image_from_command_line() {
         for (command, want) in [
             ("cmd /c dir", r"C:\Windows\System32\cmd.exe"),
             (r#""C:\A b\c.exe" -x"#, r"C:\A b\c.exe"),

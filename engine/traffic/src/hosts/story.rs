@@ -16,7 +16,7 @@ use std::sync::OnceLock;
 
 /// The schedule of a story.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum When {
+pub(super) enum StorySchedule {
     /// This many times per working day of each user.
     Work(f64),
     /// This many times during office hours, for machines without their own user.
@@ -42,37 +42,37 @@ pub(super) enum When {
 pub(super) struct Story {
     pub name: &'static str,
     /// Selectors for machines and users. All of them must match.
-    pub about: Vec<&'static str>,
-    pub when: When,
+    pub selectors: Vec<&'static str>,
+    pub schedule: StorySchedule,
     /// Fraction of matching machines or users that have this story.
     pub share: f64,
     /// Fraction of organizations that have this story.
     pub common: f64,
-    pub lines: Vec<Line>,
+    pub lines: Vec<StoryLine>,
 }
 
 /// The kind of a story line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Deed {
+pub(super) enum StepKind {
     /// Starts a program. The text is its command line.
     Start,
     /// Selects an already running process. The text is its name.
-    Standing,
+    Resident,
     /// Any other action, identified by its verb.
-    Act(&'static str),
+    Action(&'static str),
 }
 
 /// A story line and the lines nested under it.
 #[derive(Clone, Debug)]
-pub(super) struct Line {
-    pub deed: Deed,
+pub(super) struct StoryLine {
+    pub kind: StepKind,
     pub text: &'static str,
     /// Minimum and maximum number of repetitions.
     pub times: (u64, u64),
     pub chance: f64,
     /// The account or integrity level of a started program.
     pub level: Option<&'static str>,
-    pub inner: Vec<Line>,
+    pub children: Vec<StoryLine>,
 }
 
 const FILES: [&str; 6] = [
@@ -92,39 +92,39 @@ pub(super) fn all() -> &'static [Story] {
 }
 
 /// Parses stories, and appends invalid lines to `errors`.
-fn parse(text: &'static str, wrong: &mut Vec<String>) -> Vec<Story> {
+fn parse(text: &'static str, errors: &mut Vec<String>) -> Vec<Story> {
     let mut stories: Vec<Story> = Vec::new();
-    let mut told: Vec<(usize, Line)> = Vec::new();
+    let mut pending: Vec<(usize, StoryLine)> = Vec::new();
     for line in text.lines() {
         let body = line.trim();
         if body.is_empty() || body.starts_with("# ") {
             continue;
         }
         if let Some(head) = line.strip_prefix('[') {
-            close(&mut stories, &mut told);
-            match header(head) {
+            finish_story(&mut stories, &mut pending);
+            match parse_header(head) {
                 Some(story) => stories.push(story),
-                None => wrong.push(line.to_owned()),
+                None => errors.push(line.to_owned()),
             }
             continue;
         }
-        match read(body) {
-            Some(read) => {
+        match parse_line(body) {
+            Some(parsed) => {
                 let depth = (line.len() - line.trim_start().len()) / 2;
-                if depth > told.last().map_or(0, |(above, _)| above + 1) {
-                    wrong.push(format!("too deep: {line}"));
+                if depth > pending.last().map_or(0, |(above, _)| above + 1) {
+                    errors.push(format!("too deep: {line}"));
                 }
-                told.push((depth, read));
+                pending.push((depth, parsed));
             }
-            None => wrong.push(line.to_owned()),
+            None => errors.push(line.to_owned()),
         }
     }
-    close(&mut stories, &mut told);
+    finish_story(&mut stories, &mut pending);
     stories
 }
 
-fn close(stories: &mut [Story], told: &mut Vec<(usize, Line)>) {
-    let mut lines = std::mem::take(told).into_iter().peekable();
+fn finish_story(stories: &mut [Story], pending: &mut Vec<(usize, StoryLine)>) {
+    let mut lines = std::mem::take(pending).into_iter().peekable();
     if let Some(story) = stories.last_mut() {
         story.lines = nest(&mut lines, 0);
     }
@@ -132,23 +132,23 @@ fn close(stories: &mut [Story], told: &mut Vec<(usize, Line)>) {
 
 /// Builds the tree of the lines at `depth` and below.
 fn nest(
-    lines: &mut std::iter::Peekable<std::vec::IntoIter<(usize, Line)>>,
+    lines: &mut std::iter::Peekable<std::vec::IntoIter<(usize, StoryLine)>>,
     depth: usize,
-) -> Vec<Line> {
+) -> Vec<StoryLine> {
     let mut all = Vec::new();
     while let Some((_, mut line)) = lines.next_if(|(d, _)| *d >= depth) {
-        line.inner = nest(lines, depth + 1);
+        line.children = nest(lines, depth + 1);
         all.push(line);
     }
     all
 }
 
-fn header(text: &'static str) -> Option<Story> {
+fn parse_header(text: &'static str) -> Option<Story> {
     let (name, rest) = text.split_once(']')?;
     let mut story = Story {
         name,
-        about: Vec::new(),
-        when: When::Campaign,
+        selectors: Vec::new(),
+        schedule: StorySchedule::Campaign,
         share: 1.0,
         common: 1.0,
         lines: Vec::new(),
@@ -156,20 +156,20 @@ fn header(text: &'static str) -> Option<Story> {
     for word in rest.split_whitespace() {
         let Some((key, value)) = word.split_once('=') else {
             match word {
-                "boot" => story.when = When::Boot,
-                "logon" => story.when = When::Logon,
-                _ => story.about.push(word),
+                "boot" => story.schedule = StorySchedule::Boot,
+                "logon" => story.schedule = StorySchedule::Logon,
+                _ => story.selectors.push(word),
             }
             continue;
         };
         let number: f64 = value.parse().ok()?;
         match key {
-            "work" => story.when = When::Work(number),
-            "day" => story.when = When::Day(number),
-            "any" => story.when = When::Any(number),
-            "minutes" => story.when = When::Every(60.0 * number),
-            "daily" => story.when = When::Daily(number),
-            "wave" => story.when = When::Wave(number),
+            "work" => story.schedule = StorySchedule::Work(number),
+            "day" => story.schedule = StorySchedule::Day(number),
+            "any" => story.schedule = StorySchedule::Any(number),
+            "minutes" => story.schedule = StorySchedule::Every(60.0 * number),
+            "daily" => story.schedule = StorySchedule::Daily(number),
+            "wave" => story.schedule = StorySchedule::Wave(number),
             "share" => story.share = number,
             "common" => story.common = number,
             _ => return None,
@@ -178,14 +178,14 @@ fn header(text: &'static str) -> Option<Story> {
     Some(story)
 }
 
-fn read(mut text: &'static str) -> Option<Line> {
+fn parse_line(mut text: &'static str) -> Option<StoryLine> {
     let (mut times, mut chance, mut level) = ((1, 1), 1.0, None);
     loop {
-        let blanks = text.match_indices(' ').map(|(at, _)| at);
+        let spaces = text.match_indices(' ').map(|(at, _)| at);
         // A placeholder in a prefix may contain spaces.
         let outside =
             |at: &usize| text[..*at].matches("{{").count() == text[..*at].matches("}}").count();
-        let end = blanks.take(16).find(outside).unwrap_or(text.len());
+        let end = spaces.take(16).find(outside).unwrap_or(text.len());
         let (word, rest) = (&text[..end], text[end..].trim_start());
         match word.split_at_checked(1)? {
             ("*", range) => {
@@ -195,12 +195,12 @@ fn read(mut text: &'static str) -> Option<Line> {
             ("?", share) => chance = share.parse().ok()?,
             ("!", under) => level = Some(under),
             (first, verb) => {
-                let (deed, text) = match first {
-                    "@" => (Deed::Act(verb), rest),
-                    "=" => (Deed::Standing, &text[1..]),
-                    _ => (Deed::Start, text),
+                let (kind, text) = match first {
+                    "@" => (StepKind::Action(verb), rest),
+                    "=" => (StepKind::Resident, &text[1..]),
+                    _ => (StepKind::Start, text),
                 };
-                return Some(Line { deed, text, times, chance, level, inner: Vec::new() });
+                return Some(StoryLine { kind, text, times, chance, level, children: Vec::new() });
             }
         }
         text = rest;
@@ -212,27 +212,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_line_is_read() {
-        let mut wrong = Vec::new();
-        let stories: Vec<Story> = FILES.iter().flat_map(|text| parse(text, &mut wrong)).collect();
-        assert!(wrong.is_empty(), "{wrong:#?}");
+    fn all_builtin_stories_parse() {
+        let mut errors = Vec::new();
+        let stories: Vec<Story> = FILES.iter().flat_map(|text| parse(text, &mut errors)).collect();
+        assert!(errors.is_empty(), "{errors:#?}");
         assert!(stories.len() > 50);
         for story in stories {
-            assert!(!story.lines.is_empty() && !story.about.is_empty(), "{}", story.name);
+            assert!(!story.lines.is_empty() && !story.selectors.is_empty(), "{}", story.name);
         }
     }
 
     #[test]
-    fn depth_and_marks_are_kept() {
+    fn parses_nesting_and_prefixes() {
         let text = "[a] desk work=2 share=0.5\n=explorer\n  ?0.5 *2-3 !high cmd.exe /c dir\n    \
                     @file x\n@wait 3\n";
-        let mut wrong = Vec::new();
-        let story = parse(text, &mut wrong).remove(0);
-        assert_eq!((story.when, story.share, story.about), (When::Work(2.0), 0.5, vec!["desk"]));
+        let mut errors = Vec::new();
+        let story = parse(text, &mut errors).remove(0);
+        assert_eq!(
+            (story.schedule, story.share, story.selectors),
+            (StorySchedule::Work(2.0), 0.5, vec!["desk"])
+        );
         assert_eq!(story.lines.len(), 2);
-        let start = &story.lines[0].inner[0];
-        assert_eq!((start.deed, start.text), (Deed::Start, "cmd.exe /c dir"));
+        let start = &story.lines[0].children[0];
+        assert_eq!((start.kind, start.text), (StepKind::Start, "cmd.exe /c dir"));
         assert_eq!((start.times, start.level), ((2, 3), Some("high")));
-        assert_eq!(start.inner[0].deed, Deed::Act("file"));
+        assert_eq!(start.children[0].kind, StepKind::Action("file"));
     }
 }

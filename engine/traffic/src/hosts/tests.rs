@@ -1,7 +1,7 @@
 use crate::writers::Format;
-use crate::{Body, Record, Scenario, Traffic};
+use crate::{RecordBody, Scenario, Traffic, TrafficRecord};
+use domain::Timestamp;
 use std::collections::{BTreeMap, BTreeSet};
-use threat::Timestamp;
 
 /// Returns a scenario that covers the first hours of a working day, when machines boot and users
 /// arrive.
@@ -20,12 +20,12 @@ fn morning(seed: u64, campaigns: &[&str]) -> Scenario {
     }
 }
 
-fn of_hosts(scenario: &Scenario) -> Vec<Record> {
-    let own = |r: &Record| matches!(r.body, Body::Windows(_) | Body::Audit(_));
+fn host_records(scenario: &Scenario) -> Vec<TrafficRecord> {
+    let own = |r: &TrafficRecord| matches!(r.body, RecordBody::Windows(_) | RecordBody::Audit(_));
     Traffic::new(scenario).unwrap().filter(own).collect()
 }
 
-fn written(scenario: &Scenario, format: Format) -> String {
+fn render(scenario: &Scenario, format: Format) -> String {
     let mut traffic = Traffic::new(scenario).unwrap();
     let (_, mut writer) = format.streams(false).remove(0);
     let mut out = Vec::new();
@@ -36,12 +36,12 @@ fn written(scenario: &Scenario, format: Format) -> String {
 }
 
 #[test]
-fn a_seed_is_a_day_and_attacks_move_nothing_of_it() {
-    let quiet = of_hosts(&morning(3, &[]));
-    assert_eq!(quiet, of_hosts(&morning(3, &[])));
-    assert_ne!(quiet, of_hosts(&morning(4, &[])));
+fn host_logs_are_deterministic_and_unaffected_by_attacks() {
+    let quiet = host_records(&morning(3, &[]));
+    assert_eq!(quiet, host_records(&morning(3, &[])));
+    assert_ne!(quiet, host_records(&morning(4, &[])));
     assert!(quiet.is_sorted_by_key(|r| r.time));
-    let mut attacked = of_hosts(&morning(3, &["intrusion:start=2h", "web-shell:start=1h"]));
+    let mut attacked = host_records(&morning(3, &["intrusion:start=2h", "web-shell:start=1h"]));
     let before = attacked.len();
     attacked.retain(|r| r.campaign.is_none());
     assert!(attacked.len() + 40 < before);
@@ -51,7 +51,7 @@ fn a_seed_is_a_day_and_attacks_move_nothing_of_it() {
 #[test]
 fn every_windows_record_is_complete() {
     let (mut kinds, mut hosts) = (BTreeSet::new(), BTreeMap::<String, u32>::new());
-    for line in written(&morning(5, &[]), Format::Windows).lines() {
+    for line in render(&morning(5, &[]), Format::Windows).lines() {
         let record: serde_json::Value = serde_json::from_str(line).unwrap();
         assert!(!line.contains("{{"), "a gap was not filled: {line}");
         kinds.insert(record["EventID"].as_u64().unwrap());
@@ -68,8 +68,8 @@ fn every_windows_record_is_complete() {
 }
 
 #[test]
-fn lines_of_one_audit_event_stand_together() {
-    let log = written(&morning(6, &[]), Format::Auditd);
+fn audit_event_lines_are_contiguous() {
+    let log = render(&morning(6, &[]), Format::Auditd);
     let mut seen = BTreeSet::new();
     let mut last = "";
     for line in log.lines() {
@@ -87,15 +87,15 @@ fn lines_of_one_audit_event_stand_together() {
 }
 
 #[test]
-fn people_work_when_they_are_there() {
+fn user_activity_occurs_only_in_working_hours() {
     let night = Timestamp::from_micros(Scenario::default().start.micros() - 7 * 3_600_000_000);
     let mut scenario = morning(7, &[]);
     (scenario.start, scenario.duration) = (night, 12.0 * 3_600.0);
-    let office = |r: &Record| match &r.body {
-        Body::Windows(w) => w.data.iter().any(|(_, v)| v.ends_with("WINWORD.EXE")),
+    let office = |r: &TrafficRecord| match &r.body {
+        RecordBody::Windows(w) => w.data.iter().any(|(_, v)| v.ends_with("WINWORD.EXE")),
         _ => false,
     };
-    let records = of_hosts(&scenario);
+    let records = host_records(&scenario);
     let early = night.plus_secs(4.0 * 3_600.0);
     let count =
         |from, to| records.iter().filter(|r| r.time >= from && r.time < to && office(r)).count();

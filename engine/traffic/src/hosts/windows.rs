@@ -1,18 +1,18 @@
 //! Windows process events. Machines have Sysmon, process auditing or both, because most
 //! organizations are partway through a migration.
 
+use super::placeholders::DOMAIN;
 use super::programs;
 pub(super) use super::programs::image;
-use super::stage::{Account, Level, Process, Stage, full_name, hash};
-use super::words::DOMAIN;
-use crate::draw::lognormal;
+use super::runner::{Account, IntegrityLevel, Process, StoryRunner, fqdn, hash};
+use crate::distributions::lognormal;
 use crate::names;
-use crate::record::{Body, WindowsEvent};
+use crate::record::{RecordBody, WindowsEvent};
 use crate::world::Machine;
-use threat::Timestamp;
-use threat::entropy::{Rng, mix64};
+use domain::Timestamp;
+use domain::entropy::{Rng, mix64};
 
-pub(super) type Data = Vec<(&'static str, String)>;
+pub(super) type EventData = Vec<(&'static str, String)>;
 
 /// The story keyword, channel name and default provider of each event log.
 const CHANNELS: [(&str, &str, &str); 9] = [
@@ -32,7 +32,7 @@ const CHANNELS: [(&str, &str, &str); 9] = [
 ];
 
 /// Returns the command line and account of a long-running process.
-pub(super) fn standing(name: &str) -> (&str, &str) {
+pub(super) fn resident_process(name: &str) -> (&str, &str) {
     match name {
         "explorer" => (r"C:\Windows\Explorer.EXE", "user"),
         "winlogon" => ("winlogon.exe", "system"),
@@ -58,9 +58,9 @@ pub(super) fn standing(name: &str) -> (&str, &str) {
 }
 
 /// Returns whether Sysmon and the Security log, respectively, record processes on this machine.
-fn told_by(stage: &Stage<'_>) -> (bool, bool) {
-    let kind = mix64(stage.seed ^ hash(&stage.host.name)) % 6;
-    (kind < 5, kind > 3 || stage.host.is_server())
+fn process_logging(runner: &StoryRunner<'_>) -> (bool, bool) {
+    let kind = mix64(runner.seed ^ hash(&runner.host.name)) % 6;
+    (kind < 5, kind > 3 || runner.host.is_server())
 }
 
 impl Account {
@@ -73,16 +73,16 @@ impl Account {
         }
     }
 
-    pub fn full(&self) -> String {
+    pub fn qualified_name(&self) -> String {
         format!("{}\\{}", self.domain, self.name)
     }
 
     const fn integrity(&self) -> (&'static str, &'static str) {
         match self.level {
-            Level::Low => ("Low", "S-1-16-4096"),
-            Level::Medium => ("Medium", "S-1-16-8192"),
-            Level::High => ("High", "S-1-16-12288"),
-            Level::System => ("System", "S-1-16-16384"),
+            IntegrityLevel::Low => ("Low", "S-1-16-4096"),
+            IntegrityLevel::Medium => ("Medium", "S-1-16-8192"),
+            IntegrityLevel::High => ("High", "S-1-16-12288"),
+            IntegrityLevel::System => ("System", "S-1-16-16384"),
         }
     }
 }
@@ -94,7 +94,7 @@ pub(super) fn utc(t: Timestamp) -> String {
     String::from_utf8_lossy(&line[..23]).replace('T', " ")
 }
 
-impl Stage<'_> {
+impl StoryRunner<'_> {
     /// Returns an account's SID.
     pub fn sid(&self, account: &Account) -> String {
         account.sid(self.seed)
@@ -108,115 +108,127 @@ impl Stage<'_> {
         format!("{{{machine:08x}-{low:04x}-{high:04x}-{:04x}-{token:012x}}}", process.pid & 0xffff)
     }
 
-    pub fn log(&mut self, channel: &str, id: u16, data: Data) {
-        let known = CHANNELS.iter().find(|(word, ..)| *word == channel).unwrap_or(&CHANNELS[2]);
-        let computer = self.full_name();
-        let event = WindowsEvent { computer, channel: known.1, provider: known.2, id, data };
-        self.emit(self.at, Body::Windows(Box::new(event)));
+    pub fn log(&mut self, channel: &str, id: u16, data: EventData) {
+        let entry = CHANNELS.iter().find(|(word, ..)| *word == channel).unwrap_or(&CHANNELS[2]);
+        let computer = self.fqdn();
+        let event = WindowsEvent { computer, channel: entry.1, provider: entry.2, id, data };
+        self.emit(self.at, RecordBody::Windows(Box::new(event)));
     }
 
     /// Emits a Sysmon event if the machine runs Sysmon.
-    pub fn sysmon(&mut self, id: u16, data: Data) {
-        if told_by(self).0 {
+    pub fn sysmon(&mut self, id: u16, data: EventData) {
+        if process_logging(self).0 {
             let first = [("RuleName", "-".to_owned()), ("UtcTime", utc(self.at))];
             self.log("sysmon", id, first.into_iter().chain(data).collect());
         }
     }
 
     /// Returns the `Subject*` fields of a Security event.
-    pub fn subject(&self, who: &Account) -> Data {
-        let (name, domain) = if who.domain == DOMAIN || who.number != 18 {
-            (who.name.to_string(), who.domain.to_string())
+    pub fn subject(&self, account: &Account) -> EventData {
+        let (name, domain) = if account.domain == DOMAIN || account.number != 18 {
+            (account.name.to_string(), account.domain.to_string())
         } else {
             (format!("{}$", self.host.name.to_ascii_uppercase()), DOMAIN.to_owned())
         };
         vec![
-            ("SubjectUserSid", self.sid(who)),
+            ("SubjectUserSid", self.sid(account)),
             ("SubjectUserName", name),
             ("SubjectDomainName", domain),
-            ("SubjectLogonId", format!("{:#x}", who.logon)),
+            ("SubjectLogonId", format!("{:#x}", account.logon)),
         ]
     }
 }
 
 /// Emits a process creation and returns the new process.
 pub(super) fn start(
-    stage: &mut Stage<'_>,
-    above: &Process,
+    runner: &mut StoryRunner<'_>,
+    parent: &Process,
     account: Account,
     command: String,
 ) -> Process {
-    let pid = stage.pid();
-    let (since, image) = (stage.at, image(&command));
-    let process = Process { pid, since, image, command, account, parent: above.pid };
-    let (sysmon, audit) = told_by(stage);
+    let pid = runner.pid();
+    let (since, image) = (runner.at, image(&command));
+    let process = Process { pid, since, image, command, account, parent: parent.pid };
+    let (sysmon, audit) = process_logging(runner);
     if sysmon {
-        let data = created(stage, above, &process);
-        stage.sysmon(1, data);
+        let data = sysmon_creation_fields(runner, parent, &process);
+        runner.sysmon(1, data);
     }
     if audit {
-        let data = audited(stage, above, &process);
-        stage.log("security", 4688, data);
+        let data = audit_creation_fields(runner, parent, &process);
+        runner.log("security", 4688, data);
     }
     if sysmon {
         // Applications keep running, while system tools exit quickly.
         let tool = process.image.starts_with(r"C:\Windows\System32");
-        let now = stage.at;
-        let life = if tool { 1.5 } else { 900.0 };
-        stage.at = now.plus_secs(lognormal(stage.rng, life, 1.0) + 2.0);
-        let mut data = acting(stage, &process);
-        data.push(("User", process.account.full()));
-        stage.sysmon(5, data);
-        stage.at = now;
+        let now = runner.at;
+        let lifetime = if tool { 1.5 } else { 900.0 };
+        runner.at = now.plus_secs(lognormal(runner.rng, lifetime, 1.0) + 2.0);
+        let mut data = process_fields(runner, &process);
+        data.push(("User", process.account.qualified_name()));
+        runner.sysmon(5, data);
+        runner.at = now;
     }
     process
 }
 
-fn created(stage: &Stage<'_>, above: &Process, process: &Process) -> Data {
-    let who = &process.account;
-    let [version, words, product, company, original] = programs::resource(&process.image);
+fn sysmon_creation_fields(
+    runner: &StoryRunner<'_>,
+    parent: &Process,
+    process: &Process,
+) -> EventData {
+    let account = &process.account;
+    let [version, description, product, company, original] =
+        programs::version_resource(&process.image);
     let digest = |kind: &str, n| {
         let mut rng = Rng::fork(hash(&process.image), kind);
         names::hex(&mut rng, n).to_ascii_uppercase()
     };
-    let home = match who.level {
-        Level::System | Level::High => r"C:\Windows\system32\".to_owned(),
-        _ => format!(r"C:\Users\{}\", who.name),
+    let home = match account.level {
+        IntegrityLevel::System | IntegrityLevel::High => r"C:\Windows\system32\".to_owned(),
+        _ => format!(r"C:\Users\{}\", account.name),
     };
-    let session = if who.domain == DOMAIN { "1" } else { "0" };
+    let session = if account.domain == DOMAIN { "1" } else { "0" };
     vec![
-        ("ProcessGuid", stage.guid(process)),
+        ("ProcessGuid", runner.guid(process)),
         ("ProcessId", process.pid.to_string()),
         ("Image", process.image.clone()),
         ("FileVersion", version),
-        ("Description", words),
+        ("Description", description),
         ("Product", product),
         ("Company", company),
         ("OriginalFileName", original),
         ("CommandLine", process.command.clone()),
         ("CurrentDirectory", home),
-        ("User", who.full()),
-        ("LogonGuid", format!("{{{:08x}-0000-0000-0000-{:012x}}}", stage.key() as u32, who.logon)),
-        ("LogonId", format!("{:#x}", who.logon)),
+        ("User", account.qualified_name()),
+        (
+            "LogonGuid",
+            format!("{{{:08x}-0000-0000-0000-{:012x}}}", runner.key() as u32, account.logon),
+        ),
+        ("LogonId", format!("{:#x}", account.logon)),
         ("TerminalSessionId", session.to_owned()),
-        ("IntegrityLevel", who.integrity().0.to_owned()),
+        ("IntegrityLevel", account.integrity().0.to_owned()),
         ("Hashes", format!("SHA256={},IMPHASH={}", digest("sha256", 64), digest("imphash", 32))),
-        ("ParentProcessGuid", stage.guid(above)),
-        ("ParentProcessId", above.pid.to_string()),
-        ("ParentImage", above.image.clone()),
-        ("ParentCommandLine", above.command.clone()),
-        ("ParentUser", above.account.full()),
+        ("ParentProcessGuid", runner.guid(parent)),
+        ("ParentProcessId", parent.pid.to_string()),
+        ("ParentImage", parent.image.clone()),
+        ("ParentCommandLine", parent.command.clone()),
+        ("ParentUser", parent.account.qualified_name()),
     ]
 }
 
-fn audited(stage: &Stage<'_>, above: &Process, process: &Process) -> Data {
-    let (who, by) = (&process.account, &above.account);
-    let other = who.name != by.name;
-    let mut data = stage.subject(by);
+fn audit_creation_fields(
+    runner: &StoryRunner<'_>,
+    parent: &Process,
+    process: &Process,
+) -> EventData {
+    let (account, creator) = (&process.account, &parent.account);
+    let other = account.name != creator.name;
+    let mut data = runner.subject(creator);
     // The token elevation type: full, limited or default.
-    let token = match who.level {
-        Level::High => "%%1937",
-        Level::Medium if who.name.starts_with("adm-") => "%%1938",
+    let token = match account.level {
+        IntegrityLevel::High => "%%1937",
+        IntegrityLevel::Medium if account.name.starts_with("adm-") => "%%1938",
         _ => "%%1936",
     };
     let target = |value: &str, none: &str| if other { value.to_owned() } else { none.to_owned() };
@@ -224,22 +236,22 @@ fn audited(stage: &Stage<'_>, above: &Process, process: &Process) -> Data {
         ("NewProcessId", format!("{:#x}", process.pid)),
         ("NewProcessName", process.image.clone()),
         ("TokenElevationType", token.to_owned()),
-        ("ProcessId", format!("{:#x}", above.pid)),
+        ("ProcessId", format!("{:#x}", parent.pid)),
         ("CommandLine", process.command.clone()),
-        ("TargetUserSid", target(&stage.sid(who), "S-1-0-0")),
-        ("TargetUserName", target(&who.name, "-")),
-        ("TargetDomainName", target(&who.domain, "-")),
-        ("TargetLogonId", target(&format!("{:#x}", who.logon), "0x0")),
-        ("ParentProcessName", above.image.clone()),
-        ("MandatoryLabel", who.integrity().1.to_owned()),
+        ("TargetUserSid", target(&runner.sid(account), "S-1-0-0")),
+        ("TargetUserName", target(&account.name, "-")),
+        ("TargetDomainName", target(&account.domain, "-")),
+        ("TargetLogonId", target(&format!("{:#x}", account.logon), "0x0")),
+        ("ParentProcessName", parent.image.clone()),
+        ("MandatoryLabel", account.integrity().1.to_owned()),
     ]);
     data
 }
 
 /// Returns the fields that identify a process in a Sysmon event.
-pub(super) fn acting(stage: &Stage<'_>, process: &Process) -> Data {
+pub(super) fn process_fields(runner: &StoryRunner<'_>, process: &Process) -> EventData {
     vec![
-        ("ProcessGuid", stage.guid(process)),
+        ("ProcessGuid", runner.guid(process)),
         ("ProcessId", process.pid.to_string()),
         ("Image", process.image.clone()),
     ]
@@ -247,6 +259,6 @@ pub(super) fn acting(stage: &Stage<'_>, process: &Process) -> Data {
 
 /// Returns a machine's NetBIOS name, as used in logon events.
 pub(super) fn workstation(machine: &Machine) -> String {
-    let full = full_name(machine);
+    let full = fqdn(machine);
     full.split('.').next().unwrap_or_default().to_ascii_uppercase()
 }

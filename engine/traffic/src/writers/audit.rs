@@ -3,28 +3,28 @@
 
 use super::line::{int, micros};
 use super::{Label, Writer};
-use crate::record::{Body, Record};
+use crate::record::{RecordBody, TrafficRecord};
+use domain::Text;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use threat::Text;
 
 /// Writes the audit logs of all machines into one stream, as a log host would.
 #[derive(Clone, Debug, Default)]
 pub struct Audit {
     line: Vec<u8>,
     /// The last event serial number of each machine.
-    numbers: BTreeMap<Text, u64>,
+    serials: BTreeMap<Text, u64>,
 }
 
 impl Writer for Audit {
     fn write(
         &mut self,
         out: &mut dyn Write,
-        record: &Record,
+        record: &TrafficRecord,
         _labels: &[Label],
     ) -> io::Result<u64> {
-        let Body::Audit(event) = &record.body else { return Ok(0) };
-        let number = self.numbers.entry(event.host.clone()).or_insert(200);
+        let RecordBody::Audit(event) = &record.body else { return Ok(0) };
+        let number = self.serials.entry(event.host.clone()).or_insert(200);
         *number += 1;
         for (kind, text) in &event.lines {
             let line = &mut self.line;

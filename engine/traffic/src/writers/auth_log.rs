@@ -3,15 +3,15 @@
 
 use super::line::{hex, int, ip, iso, padded};
 use super::{Label, Writer};
-use crate::calendar::Civil;
-use crate::record::{Auth, AuthEvent, Body, Record};
+use crate::calendar::CivilTime;
+use crate::record::{Auth, AuthEvent, RecordBody, TrafficRecord};
+use domain::Timestamp;
 use std::io::{self, Write};
 use std::net::IpAddr;
-use threat::Timestamp;
 
 /// The syslog format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rfc {
+pub enum SyslogFormat {
     /// `Mar  2 09:00:00 host sshd[123]: ...`
     Rfc3164,
     /// `<86>1 2026-03-02T09:00:00.000000Z host sshd 123 - - ...`
@@ -21,12 +21,12 @@ pub enum Rfc {
 /// Writes authentication lines of all servers into one stream, as a log host would.
 #[derive(Clone, Debug)]
 pub struct AuthLog {
-    rfc: Rfc,
+    rfc: SyslogFormat,
     line: Vec<u8>,
 }
 
 impl AuthLog {
-    pub fn new(rfc: Rfc) -> Self {
+    pub fn new(rfc: SyslogFormat) -> Self {
         Self { rfc, line: Vec::with_capacity(256) }
     }
 }
@@ -35,12 +35,12 @@ impl Writer for AuthLog {
     fn write(
         &mut self,
         out: &mut dyn Write,
-        record: &Record,
+        record: &TrafficRecord,
         _labels: &[Label],
     ) -> io::Result<u64> {
-        let Body::Auth(auth) = &record.body else { return Ok(0) };
+        let RecordBody::Auth(auth) = &record.body else { return Ok(0) };
         self.line.clear();
-        frame(&mut self.line, self.rfc, record.time, auth);
+        header(&mut self.line, self.rfc, record.time, auth);
         message(&mut self.line, auth);
         self.line.push(b'\n');
         out.write_all(&self.line).map(|()| 1)
@@ -61,13 +61,13 @@ const fn program(event: &AuthEvent) -> &'static str {
     }
 }
 
-fn frame(line: &mut Vec<u8>, rfc: Rfc, t: Timestamp, auth: &Auth) {
+fn header(line: &mut Vec<u8>, rfc: SyslogFormat, t: Timestamp, auth: &Auth) {
     const MONTHS: [&[u8]; 12] = [
         b"Jan ", b"Feb ", b"Mar ", b"Apr ", b"May ", b"Jun ", b"Jul ", b"Aug ", b"Sep ", b"Oct ",
         b"Nov ", b"Dec ",
     ];
     let program = program(&auth.event).as_bytes();
-    if rfc == Rfc::Rfc5424 {
+    if rfc == SyslogFormat::Rfc5424 {
         // Facility 10 (authpriv) with severity 6 (info), or 5 (notice) for PAM failures and sudo.
         let failed = matches!(auth.event, AuthEvent::PamFailure { .. } | AuthEvent::Sudo { .. });
         line.extend_from_slice(if failed { b"<85>1 " } else { b"<86>1 " });
@@ -81,7 +81,7 @@ fn frame(line: &mut Vec<u8>, rfc: Rfc, t: Timestamp, auth: &Auth) {
         line.extend_from_slice(b" - - ");
         return;
     }
-    let c = Civil::of(t);
+    let c = CivilTime::from_timestamp(t);
     line.extend_from_slice(MONTHS[(c.month as usize + 11) % 12]);
     if c.day < 10 {
         line.push(b' ');
@@ -178,6 +178,6 @@ fn fingerprint(line: &mut Vec<u8>, key: u128) {
     hex(&mut digits, key, 16, None);
     for i in 0..43 {
         let two = (u64::from(digits[i % 32]) << 8) | u64::from(digits[(i * 7 + 3) % 32]);
-        line.push(DIGITS[(threat::entropy::mix64(two + (i as u64 / 32)) & 63) as usize]);
+        line.push(DIGITS[(domain::entropy::mix64(two + (i as u64 / 32)) & 63) as usize]);
     }
 }

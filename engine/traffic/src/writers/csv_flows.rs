@@ -3,10 +3,10 @@
 
 use super::line::{base62, int, ip, micros, seconds};
 use super::{Label, Writer, campaign};
-use crate::record::{Body, Record};
+use crate::record::{RecordBody, TrafficRecord};
 use crate::world::is_local;
+use domain::Timestamp;
 use std::io::{self, Write};
-use threat::Timestamp;
 
 const HEADER: &str = "ts,uid,id.orig_h,id.orig_p,id.resp_h,id.resp_p,proto,service,duration,\
     orig_bytes,resp_bytes,conn_state,local_orig,local_resp,missed_bytes,history,orig_pkts,\
@@ -30,8 +30,13 @@ impl Writer for CsvFlows {
         writeln!(out, "{HEADER}")
     }
 
-    fn write(&mut self, out: &mut dyn Write, record: &Record, labels: &[Label]) -> io::Result<u64> {
-        let Body::Conn(c) = &record.body else { return Ok(0) };
+    fn write(
+        &mut self,
+        out: &mut dyn Write,
+        record: &TrafficRecord,
+        labels: &[Label],
+    ) -> io::Result<u64> {
+        let RecordBody::Conn(c) = &record.body else { return Ok(0) };
         let line = &mut self.line;
         line.clear();
         micros(line, record.time.micros());

@@ -3,12 +3,12 @@
 //! alerts.
 
 use super::line::{iso, json};
-use super::zeek_json::{Object, list};
+use super::zeek_json::{JsonObject, list};
 use super::{Label, Writer, campaign};
-use crate::record::{Body, Conn, ConnId, Dns, Http, Record, Ssh, Ssl};
+use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord};
+use domain::Timestamp;
+use domain::event::{ConnState, Protocol};
 use std::io::{self, Write};
-use threat::Timestamp;
-use threat::event::{ConnState, Protocol};
 
 /// Writes EVE lines.
 #[derive(Clone, Debug)]
@@ -26,12 +26,12 @@ impl Eve {
     fn put(
         &mut self,
         out: &mut dyn Write,
-        (record, labels): (&Record, &[Label]),
+        (record, labels): (&TrafficRecord, &[Label]),
         kind: &str,
         id: &ConnId,
-        fill: impl FnOnce(&mut Object),
+        fill: impl FnOnce(&mut JsonObject),
     ) -> io::Result<u64> {
-        let mut o = Object::new(std::mem::take(&mut self.line));
+        let mut o = JsonObject::new(std::mem::take(&mut self.line));
         stamp(o.key("timestamp"), record.time);
         // Suricata's flow IDs have 53 bits, so that JavaScript can represent them.
         o.int("flow_id", id.uid.high >> 11);
@@ -75,26 +75,33 @@ fn stamp(line: &mut Vec<u8>, t: Timestamp) {
 }
 
 impl Writer for Eve {
-    fn write(&mut self, out: &mut dyn Write, record: &Record, labels: &[Label]) -> io::Result<u64> {
-        let who = (record, labels);
+    fn write(
+        &mut self,
+        out: &mut dyn Write,
+        record: &TrafficRecord,
+        labels: &[Label],
+    ) -> io::Result<u64> {
+        let context = (record, labels);
         match &record.body {
-            Body::Conn(c) => self.put(out, who, "flow", &c.id, |o| flow(o, record.time, c)),
-            Body::Dns(d) => {
-                let mut lines = self.put(out, who, "dns", &d.id, |o| query(o, d))?;
+            RecordBody::Conn(c) => {
+                self.put(out, context, "flow", &c.id, |o| flow(o, record.time, c))
+            }
+            RecordBody::Dns(d) => {
+                let mut lines = self.put(out, context, "dns", &d.id, |o| query(o, d))?;
                 if d.rcode.is_some() {
-                    lines += self.put(out, who, "dns", &d.id, |o| answer(o, d))?;
+                    lines += self.put(out, context, "dns", &d.id, |o| answer(o, d))?;
                 }
                 Ok(lines)
             }
-            Body::Http(h) => self.put(out, who, "http", &h.id, |o| http(o, h)),
-            Body::Ssl(s) => self.put(out, who, "tls", &s.id, |o| tls(o, s)),
-            Body::Ssh(s) => self.put(out, who, "ssh", &s.id, |o| ssh(o, s)),
-            Body::Auth(_) | Body::Windows(_) | Body::Audit(_) => Ok(0),
+            RecordBody::Http(h) => self.put(out, context, "http", &h.id, |o| http(o, h)),
+            RecordBody::Ssl(s) => self.put(out, context, "tls", &s.id, |o| tls(o, s)),
+            RecordBody::Ssh(s) => self.put(out, context, "ssh", &s.id, |o| ssh(o, s)),
+            RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => Ok(0),
         }
     }
 }
 
-fn flow(o: &mut Object, t: Timestamp, c: &Conn) {
+fn flow(o: &mut JsonObject, t: Timestamp, c: &Conn) {
     let app = match c.service {
         Some("ssl") => Some("tls"),
         Some(s) if s.contains("smb") => Some("smb"),
@@ -136,7 +143,7 @@ fn flow(o: &mut Object, t: Timestamp, c: &Conn) {
     o.close();
 }
 
-fn query(o: &mut Object, d: &Dns) {
+fn query(o: &mut JsonObject, d: &Dns) {
     o.nest("dns");
     o.str("type", "query");
     o.int("id", d.trans_id.into());
@@ -146,7 +153,7 @@ fn query(o: &mut Object, d: &Dns) {
     o.close();
 }
 
-fn answer(o: &mut Object, d: &Dns) {
+fn answer(o: &mut JsonObject, d: &Dns) {
     o.nest("dns");
     o.int("version", 2);
     o.str("type", "answer");
@@ -160,7 +167,7 @@ fn answer(o: &mut Object, d: &Dns) {
     o.opt("rcode", d.rcode.map(|r| r.name()));
     if !d.answers.is_empty() {
         list(o.key("answers"), &d.answers, |line, a| {
-            let mut one = Object::new(Vec::with_capacity(128));
+            let mut one = JsonObject::new(Vec::with_capacity(128));
             one.str("rrname", &d.query);
             let is_address = a.parse::<std::net::IpAddr>().is_ok();
             one.str(
@@ -176,7 +183,7 @@ fn answer(o: &mut Object, d: &Dns) {
     o.close();
 }
 
-fn http(o: &mut Object, h: &Http) {
+fn http(o: &mut JsonObject, h: &Http) {
     o.int("tx_id", u64::from(h.depth) - 1);
     o.nest("http");
     o.str("hostname", &h.host);
@@ -191,7 +198,7 @@ fn http(o: &mut Object, h: &Http) {
     o.close();
 }
 
-fn tls(o: &mut Object, s: &Ssl) {
+fn tls(o: &mut JsonObject, s: &Ssl) {
     o.nest("tls");
     if s.resumed {
         o.bool("session_resumed", true);
@@ -201,8 +208,11 @@ fn tls(o: &mut Object, s: &Ssl) {
         let mut subject = String::from("CN=");
         subject.push_str(name);
         o.str("subject", &subject);
-        let known = s.validation == Some("ok");
-        o.str("issuerdn", if known { "C=ZZ, O=Example Trust, CN=Example CA 3" } else { &subject });
+        let trusted = s.validation == Some("ok");
+        o.str(
+            "issuerdn",
+            if trusted { "C=ZZ, O=Example Trust, CN=Example CA 3" } else { &subject },
+        );
     }
     o.opt("sni", s.server_name.as_deref());
     o.str("version", if s.version == "TLSv13" { "TLS 1.3" } else { "TLS 1.2" });
@@ -215,7 +225,7 @@ fn tls(o: &mut Object, s: &Ssl) {
     o.close();
 }
 
-fn ssh(o: &mut Object, s: &Ssh) {
+fn ssh(o: &mut JsonObject, s: &Ssh) {
     o.nest("ssh");
     for (side, software) in [("client", s.client), ("server", s.server)] {
         o.nest(side);

@@ -2,8 +2,8 @@
 
 use super::line::iso;
 use crate::label::Label;
+use domain::Timestamp;
 use std::io::{self, Write};
-use threat::Timestamp;
 
 /// Writes the columns `campaign,kind,technique,actors,targets,first,last,records`. Times are UTC,
 /// and empty for a campaign without records.

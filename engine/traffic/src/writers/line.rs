@@ -1,11 +1,11 @@
 //! Appends integers, times, addresses, IDs and JSON strings to a line buffer. The digits are
 //! written directly, because `fmt` would dominate the generator's run time.
 
-use crate::calendar::Civil;
+use crate::calendar::CivilTime;
 use crate::record::Uid;
+use domain::Timestamp;
 use std::io::Write;
 use std::net::IpAddr;
-use threat::Timestamp;
 
 /// Appends an integer.
 pub(super) fn int(line: &mut Vec<u8>, n: u64) {
@@ -86,13 +86,13 @@ pub(crate) fn base62(line: &mut Vec<u8>, letter: u8, uid: Uid) {
 }
 
 /// Appends the low `bytes` bytes of `n` in hex, with an optional separator.
-pub(super) fn hex(line: &mut Vec<u8>, n: u128, bytes: usize, between: Option<u8>) {
+pub(super) fn hex(line: &mut Vec<u8>, n: u128, bytes: usize, separator: Option<u8>) {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
     for i in (0..bytes).rev() {
         let byte = (n >> (8 * i)) as u8;
         line.push(DIGITS[usize::from(byte >> 4)]);
         line.push(DIGITS[usize::from(byte & 15)]);
-        if let (Some(b), true) = (between, i > 0) {
+        if let (Some(b), true) = (separator, i > 0) {
             line.push(b);
         }
     }
@@ -113,7 +113,7 @@ pub(super) fn json(line: &mut Vec<u8>, s: &str) {
 
 /// Appends a time as `2026-03-02T09:00:00.000000`, without a zone.
 pub(crate) fn iso(line: &mut Vec<u8>, t: Timestamp) {
-    let c = Civil::of(t);
+    let c = CivilTime::from_timestamp(t);
     let parts = [
         (c.year as u64, 4, b'-'),
         (c.month.into(), 2, b'-'),
@@ -142,7 +142,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn values_read_back(n: u64, t in 0i64..4_000_000_000_000_000, s: String, a: [u8; 4]) {
+        fn values_round_trip(n: u64, t in 0i64..4_000_000_000_000_000, s: String, a: [u8; 4]) {
             prop_assert_eq!(line(|l| int(l, n)), n.to_string());
             prop_assert_eq!(line(|l| padded(l, n % 10_000, 6)), format!("{:06}", n % 10_000));
             prop_assert_eq!(
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_and_dates_look_right() {
+    fn formats_ids_and_dates() {
         let uid = Uid { high: u64::MAX, low: u32::MAX };
         assert_eq!(line(|l| base62(l, b'C', uid)).len(), 18);
         assert_eq!(line(|l| hex(l, 0xab01, 2, Some(b':'))), "ab:01");

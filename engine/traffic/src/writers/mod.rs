@@ -15,9 +15,9 @@ pub mod zeek_json;
 pub mod zeek_tsv;
 
 use super::label::Label;
-use super::record::{Body, Record};
+use super::record::{RecordBody, TrafficRecord};
+use domain::Timestamp;
 use std::io::{self, Write};
-use threat::Timestamp;
 
 /// Writes the records of one log.
 pub trait Writer {
@@ -34,7 +34,12 @@ pub trait Writer {
     ///
     /// # Errors
     /// Fails if writing to `out` fails.
-    fn write(&mut self, out: &mut dyn Write, record: &Record, labels: &[Label]) -> io::Result<u64>;
+    fn write(
+        &mut self,
+        out: &mut dyn Write,
+        record: &TrafficRecord,
+        labels: &[Label],
+    ) -> io::Result<u64>;
 
     /// Writes the log's footer.
     ///
@@ -48,7 +53,7 @@ pub trait Writer {
 
 /// A Zeek log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Log {
+pub enum ZeekLog {
     Conn,
     Dns,
     Http,
@@ -56,7 +61,7 @@ pub enum Log {
     Ssh,
 }
 
-impl Log {
+impl ZeekLog {
     pub const ALL: [Self; 5] = [Self::Conn, Self::Dns, Self::Http, Self::Ssl, Self::Ssh];
 
     /// Returns the log's `#path`.
@@ -70,14 +75,14 @@ impl Log {
         }
     }
 
-    const fn takes(self, body: &Body) -> bool {
+    const fn accepts(self, body: &RecordBody) -> bool {
         matches!(
             (self, body),
-            (Self::Conn, Body::Conn(_))
-                | (Self::Dns, Body::Dns(_))
-                | (Self::Http, Body::Http(_))
-                | (Self::Ssl, Body::Ssl(_))
-                | (Self::Ssh, Body::Ssh(_))
+            (Self::Conn, RecordBody::Conn(_))
+                | (Self::Dns, RecordBody::Dns(_))
+                | (Self::Http, RecordBody::Http(_))
+                | (Self::Ssl, RecordBody::Ssl(_))
+                | (Self::Ssh, RecordBody::Ssh(_))
         )
     }
 }
@@ -117,7 +122,7 @@ impl Format {
     ];
 
     /// Returns whether this is a host log format.
-    pub const fn is_of_hosts(self) -> bool {
+    pub const fn is_host_log(self) -> bool {
         matches!(self, Self::Windows | Self::Auditd)
     }
 
@@ -129,10 +134,10 @@ impl Format {
     /// Returns the default file names and their writers. `labelled` adds a label to each record if
     /// the format allows it. CSV is always labelled, and syslog never.
     pub fn streams(self, labelled: bool) -> Vec<(String, Box<dyn Writer>)> {
-        let zeek = |make: fn(Log, bool) -> Box<dyn Writer>, ending: &str| {
-            Log::ALL
+        let zeek = |make: fn(ZeekLog, bool) -> Box<dyn Writer>, extension: &str| {
+            ZeekLog::ALL
                 .into_iter()
-                .map(|log| (format!("{}.{ending}", log.name()), make(log, labelled)))
+                .map(|log| (format!("{}.{extension}", log.name()), make(log, labelled)))
                 .collect()
         };
         match self {
@@ -140,10 +145,13 @@ impl Format {
             Self::ZeekJson => zeek(|l, on| Box::new(zeek_json::ZeekJson::new(l, on)), "json"),
             Self::Eve => vec![("eve.json".into(), Box::new(eve::Eve::new(labelled)))],
             Self::AuthLog => {
-                vec![("auth.log".into(), Box::new(auth_log::AuthLog::new(auth_log::Rfc::Rfc3164)))]
+                vec![(
+                    "auth.log".into(),
+                    Box::new(auth_log::AuthLog::new(auth_log::SyslogFormat::Rfc3164)),
+                )]
             }
             Self::AuthLog5424 => {
-                let writer = auth_log::AuthLog::new(auth_log::Rfc::Rfc5424);
+                let writer = auth_log::AuthLog::new(auth_log::SyslogFormat::Rfc5424);
                 vec![("auth-5424.log".into(), Box::new(writer))]
             }
             Self::CsvFlows => vec![("flows.csv".into(), Box::new(csv_flows::CsvFlows::new()))],
@@ -154,13 +162,13 @@ impl Format {
 }
 
 /// Returns the ID of the record's campaign, if any.
-fn campaign<'a>(record: &Record, labels: &'a [Label]) -> Option<&'a str> {
+fn campaign<'a>(record: &TrafficRecord, labels: &'a [Label]) -> Option<&'a str> {
     let label = labels.get(usize::from(record.campaign?.0))?;
     Some(label.id.as_str())
 }
 
 /// Returns the reason phrase of an HTTP status.
-const fn status_words(status: u16) -> &'static str {
+const fn reason_phrase(status: u16) -> &'static str {
     match status {
         200 => "OK",
         301 => "Moved Permanently",

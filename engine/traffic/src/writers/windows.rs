@@ -3,10 +3,10 @@
 
 use super::line::{int, iso, json};
 use super::{Label, Writer};
-use crate::record::{Body, Record};
+use crate::record::{RecordBody, TrafficRecord};
+use domain::Text;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use threat::Text;
 
 /// Writes the event logs of all machines into one stream, as a collector does.
 #[derive(Clone, Debug, Default)]
@@ -20,10 +20,10 @@ impl Writer for Windows {
     fn write(
         &mut self,
         out: &mut dyn Write,
-        record: &Record,
+        record: &TrafficRecord,
         _labels: &[Label],
     ) -> io::Result<u64> {
-        let Body::Windows(event) = &record.body else { return Ok(0) };
+        let RecordBody::Windows(event) = &record.body else { return Ok(0) };
         let line = &mut self.line;
         line.clear();
         line.extend_from_slice(b"{\"EventTime\":\"");

@@ -2,11 +2,11 @@
 //! unset fields omitted.
 
 use super::line::{base62, hex, int, ip, json, micros, seconds};
-use super::{Label, Log, Writer, campaign, status_words};
-use crate::record::{Body, Conn, ConnId, Dns, Http, Record, Ssh, Ssl};
+use super::{Label, Writer, ZeekLog, campaign, reason_phrase};
+use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord};
 use crate::world::is_local;
+use domain::Timestamp;
 use std::io::{self, Write};
-use threat::Timestamp;
 
 /// The algorithms of every generated SSH session, as negotiated between recent versions.
 pub(super) const SSH_ALGORITHMS: [(&str, &str); 5] = [
@@ -39,31 +39,36 @@ pub(super) fn direction(id: &ConnId) -> Option<&'static str> {
 /// Writes one Zeek log as JSON lines.
 #[derive(Clone, Debug)]
 pub struct ZeekJson {
-    log: Log,
+    log: ZeekLog,
     labelled: bool,
     line: Vec<u8>,
 }
 
 impl ZeekJson {
     /// Creates a writer for `log`. `labelled` adds the keys `label` and `detailedlabel`.
-    pub fn new(log: Log, labelled: bool) -> Self {
+    pub fn new(log: ZeekLog, labelled: bool) -> Self {
         Self { log, labelled, line: Vec::with_capacity(1_024) }
     }
 }
 
 impl Writer for ZeekJson {
-    fn write(&mut self, out: &mut dyn Write, record: &Record, labels: &[Label]) -> io::Result<u64> {
-        if !self.log.takes(&record.body) {
+    fn write(
+        &mut self,
+        out: &mut dyn Write,
+        record: &TrafficRecord,
+        labels: &[Label],
+    ) -> io::Result<u64> {
+        if !self.log.accepts(&record.body) {
             return Ok(0);
         }
-        let mut object = Object::new(std::mem::take(&mut self.line));
+        let mut object = JsonObject::new(std::mem::take(&mut self.line));
         match &record.body {
-            Body::Conn(c) => conn(&mut object, record.time, c),
-            Body::Dns(d) => dns(&mut object, record.time, d),
-            Body::Http(h) => http(&mut object, record.time, h),
-            Body::Ssl(s) => ssl(&mut object, record.time, s),
-            Body::Ssh(s) => ssh(&mut object, record.time, s),
-            Body::Auth(_) | Body::Windows(_) | Body::Audit(_) => return Ok(0),
+            RecordBody::Conn(c) => conn(&mut object, record.time, c),
+            RecordBody::Dns(d) => dns(&mut object, record.time, d),
+            RecordBody::Http(h) => http(&mut object, record.time, h),
+            RecordBody::Ssl(s) => ssl(&mut object, record.time, s),
+            RecordBody::Ssh(s) => ssh(&mut object, record.time, s),
+            RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => return Ok(0),
         }
         if self.labelled {
             let name = campaign(record, labels);
@@ -78,12 +83,12 @@ impl Writer for ZeekJson {
 }
 
 /// A JSON object under construction.
-pub(super) struct Object {
+pub(super) struct JsonObject {
     pub line: Vec<u8>,
     open: bool,
 }
 
-impl Object {
+impl JsonObject {
     pub(super) fn new(mut line: Vec<u8>) -> Self {
         line.clear();
         line.push(b'{');
@@ -139,10 +144,10 @@ impl Object {
         line.push(b'"');
     }
 
-    pub(super) fn hex(&mut self, key: &str, n: u128, between: Option<u8>) {
+    pub(super) fn hex(&mut self, key: &str, n: u128, separator: Option<u8>) {
         let line = self.key(key);
         line.push(b'"');
-        hex(line, n, 16, between);
+        hex(line, n, 16, separator);
         line.push(b'"');
     }
 
@@ -162,7 +167,7 @@ impl Object {
     }
 }
 
-fn head(o: &mut Object, t: Timestamp, id: &ConnId) {
+fn head(o: &mut JsonObject, t: Timestamp, id: &ConnId) {
     micros(o.key("ts"), t.micros());
     let line = o.key("uid");
     line.push(b'"');
@@ -174,7 +179,7 @@ fn head(o: &mut Object, t: Timestamp, id: &ConnId) {
     o.int("id.resp_p", id.resp_port.into());
 }
 
-fn conn(o: &mut Object, t: Timestamp, c: &Conn) {
+fn conn(o: &mut JsonObject, t: Timestamp, c: &Conn) {
     head(o, t, &c.id);
     o.str("proto", c.id.protocol.name());
     o.opt("service", c.service);
@@ -194,7 +199,7 @@ fn conn(o: &mut Object, t: Timestamp, c: &Conn) {
     o.int("resp_ip_bytes", c.resp_ip_bytes);
 }
 
-fn dns(o: &mut Object, t: Timestamp, d: &Dns) {
+fn dns(o: &mut JsonObject, t: Timestamp, d: &Dns) {
     head(o, t, &d.id);
     o.str("proto", d.id.protocol.name());
     o.int("trans_id", d.trans_id.into());
@@ -234,7 +239,7 @@ pub(super) fn list<T>(line: &mut Vec<u8>, items: &[T], mut write: impl FnMut(&mu
     line.push(b']');
 }
 
-fn http(o: &mut Object, t: Timestamp, h: &Http) {
+fn http(o: &mut JsonObject, t: Timestamp, h: &Http) {
     head(o, t, &h.id);
     o.int("trans_depth", h.depth.into());
     o.str("method", h.method);
@@ -246,14 +251,14 @@ fn http(o: &mut Object, t: Timestamp, h: &Http) {
     o.int("request_body_len", h.request_bytes);
     o.int("response_body_len", h.response_bytes);
     o.int("status_code", h.status.into());
-    o.str("status_msg", status_words(h.status));
+    o.str("status_msg", reason_phrase(h.status));
     o.key("tags").extend_from_slice(b"[]");
     if let Some(mime) = h.mime {
         list(o.key("resp_mime_types"), &[mime], |line, m| json(line, m));
     }
 }
 
-fn ssl(o: &mut Object, t: Timestamp, s: &Ssl) {
+fn ssl(o: &mut JsonObject, t: Timestamp, s: &Ssl) {
     head(o, t, &s.id);
     o.str("version", s.version);
     o.str("cipher", s.cipher);
@@ -268,7 +273,7 @@ fn ssl(o: &mut Object, t: Timestamp, s: &Ssl) {
     o.hex("ja3s", s.ja3s, None);
 }
 
-fn ssh(o: &mut Object, t: Timestamp, s: &Ssh) {
+fn ssh(o: &mut JsonObject, t: Timestamp, s: &Ssh) {
     head(o, t, &s.id);
     o.int("version", 2);
     if let Some(ok) = s.success {

@@ -2,32 +2,32 @@
 //! values, with `-` for unset and `(empty)` for empty.
 
 use super::line::{base62, hex, int, ip, micros, seconds};
-use super::{Label, Log, Writer, campaign, status_words};
-use crate::calendar::Civil;
-use crate::record::{Body, Conn, ConnId, Dns, Http, Record, Ssh, Ssl, Uid};
+use super::{Label, Writer, ZeekLog, campaign, reason_phrase};
+use crate::calendar::CivilTime;
+use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, Uid};
 use crate::world::is_local;
+use domain::Timestamp;
 use std::io::{self, Write};
-use threat::Timestamp;
 
 const ID: &str = "ts uid id.orig_h id.orig_p id.resp_h id.resp_p";
 const ID_TYPES: &str = "time string addr port addr port";
 
 /// Returns the field names and types that follow the connection ID.
-const fn columns(log: Log) -> (&'static str, &'static str) {
+const fn columns(log: ZeekLog) -> (&'static str, &'static str) {
     match log {
-        Log::Conn => (
+        ZeekLog::Conn => (
             "proto service duration orig_bytes resp_bytes conn_state local_orig local_resp \
              missed_bytes history orig_pkts orig_ip_bytes resp_pkts resp_ip_bytes tunnel_parents",
             "enum string interval count count string bool bool count string count count count \
              count set[string]",
         ),
-        Log::Dns => (
+        ZeekLog::Dns => (
             "proto trans_id rtt query qclass qclass_name qtype qtype_name rcode rcode_name AA TC \
              RD RA Z answers TTLs rejected",
             "enum count interval string count string count string count string bool bool bool \
              bool count vector[string] vector[interval] bool",
         ),
-        Log::Http => (
+        ZeekLog::Http => (
             "trans_depth method host uri referrer version user_agent origin request_body_len \
              response_body_len status_code status_msg info_code info_msg tags username password \
              proxied orig_fuids orig_filenames orig_mime_types resp_fuids resp_filenames \
@@ -36,14 +36,14 @@ const fn columns(log: Log) -> (&'static str, &'static str) {
              count string set[enum] string string set[string] vector[string] vector[string] \
              vector[string] vector[string] vector[string] vector[string]",
         ),
-        Log::Ssl => (
+        ZeekLog::Ssl => (
             "version cipher curve server_name resumed last_alert next_protocol established \
              ssl_history cert_chain_fps client_cert_chain_fps sni_matches_cert validation_status \
              ja3 ja3s",
             "string string string string bool string string bool string vector[string] \
              vector[string] bool string string string",
         ),
-        Log::Ssh => (
+        ZeekLog::Ssh => (
             "version auth_success auth_attempts direction client server cipher_alg mac_alg \
              compression_alg kex_alg host_key_alg host_key",
             "count bool count enum string string string string string string string string",
@@ -54,20 +54,20 @@ const fn columns(log: Log) -> (&'static str, &'static str) {
 /// Writes one Zeek log as TSV.
 #[derive(Clone, Debug)]
 pub struct ZeekTsv {
-    log: Log,
+    log: ZeekLog,
     labelled: bool,
     line: Vec<u8>,
 }
 
 impl ZeekTsv {
     /// Creates a writer for `log`. `labelled` adds the columns `label` and `detailedlabel`.
-    pub fn new(log: Log, labelled: bool) -> Self {
+    pub fn new(log: ZeekLog, labelled: bool) -> Self {
         Self { log, labelled, line: Vec::with_capacity(512) }
     }
 }
 
 fn stamp(t: Timestamp) -> String {
-    let c = Civil::of(t);
+    let c = CivilTime::from_timestamp(t);
     let (y, mo, d, h, mi, s) = (c.year, c.month, c.day, c.hour, c.minute, c.second);
     format!("{y:04}-{mo:02}-{d:02}-{h:02}-{mi:02}-{s:02}")
 }
@@ -89,19 +89,24 @@ impl Writer for ZeekTsv {
         writeln!(out, "{}", row("#types", ID_TYPES, types, extra[1]))
     }
 
-    fn write(&mut self, out: &mut dyn Write, record: &Record, labels: &[Label]) -> io::Result<u64> {
-        if !self.log.takes(&record.body) {
+    fn write(
+        &mut self,
+        out: &mut dyn Write,
+        record: &TrafficRecord,
+        labels: &[Label],
+    ) -> io::Result<u64> {
+        if !self.log.accepts(&record.body) {
             return Ok(0);
         }
         let mut row = Row { line: std::mem::take(&mut self.line) };
         row.line.clear();
         match &record.body {
-            Body::Conn(c) => row.conn(record.time, c),
-            Body::Dns(d) => row.dns(record.time, d),
-            Body::Http(h) => row.http(record.time, h),
-            Body::Ssl(s) => row.ssl(record.time, s),
-            Body::Ssh(s) => row.ssh(record.time, s),
-            Body::Auth(_) | Body::Windows(_) | Body::Audit(_) => return Ok(0),
+            RecordBody::Conn(c) => row.conn(record.time, c),
+            RecordBody::Dns(d) => row.dns(record.time, d),
+            RecordBody::Http(h) => row.http(record.time, h),
+            RecordBody::Ssl(s) => row.ssl(record.time, s),
+            RecordBody::Ssh(s) => row.ssh(record.time, s),
+            RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => return Ok(0),
         }
         if self.labelled {
             let name = campaign(record, labels);
@@ -177,7 +182,7 @@ impl Row {
 
     /// Appends untrusted text, escaping separators, control characters and the unset marker as Zeek
     /// does.
-    fn free(&mut self, s: &str) {
+    fn escaped(&mut self, s: &str) {
         self.tab();
         match s {
             "" => self.line.extend_from_slice(b"(empty)"),
@@ -218,7 +223,7 @@ impl Row {
         self.str(d.id.protocol.name());
         self.int(d.trans_id.into());
         self.interval(d.rtt);
-        self.free(&d.query);
+        self.escaped(&d.query);
         self.int(1);
         self.str("C_INTERNET");
         self.int(d.qtype.number().into());
@@ -262,19 +267,19 @@ impl Row {
         self.head(t, &h.id);
         self.int(h.depth.into());
         self.str(h.method);
-        self.free(&h.host);
-        self.free(&h.uri);
+        self.escaped(&h.host);
+        self.escaped(&h.uri);
         match &h.referrer {
-            Some(r) => self.free(r),
+            Some(r) => self.escaped(r),
             None => self.str("-"),
         }
         self.str("1.1");
-        self.free(h.user_agent);
+        self.escaped(h.user_agent);
         self.str("-");
         self.int(h.request_bytes);
         self.int(h.response_bytes);
         self.int(h.status.into());
-        self.str(status_words(h.status));
+        self.str(reason_phrase(h.status));
         self.str("-\t-\t(empty)\t-\t-\t-");
         self.file(h.request_bytes, h.id.uid, 0x51, None);
         self.file(h.response_bytes, h.id.uid, 0xa3, h.mime);
@@ -286,7 +291,7 @@ impl Row {
             return self.str("-\t-\t-");
         }
         self.tab();
-        let high = threat::entropy::mix64(uid.high ^ salt);
+        let high = domain::entropy::mix64(uid.high ^ salt);
         base62(&mut self.line, b'F', Uid { high, low: (high >> 7) as u32 ^ uid.low });
         self.str("-");
         self.opt(mime);
@@ -298,7 +303,7 @@ impl Row {
         self.str(s.cipher);
         self.str(s.curve);
         match &s.server_name {
-            Some(name) => self.free(name),
+            Some(name) => self.escaped(name),
             None => self.str("-"),
         }
         self.bool(s.resumed);
@@ -308,10 +313,10 @@ impl Row {
         self.str(super::zeek_json::ssl_history(s));
         if s.validation.is_some() {
             self.tab();
-            let server = threat::Host::Ip(s.id.resp).hash64();
+            let server = domain::Host::Ip(s.id.resp).hash64();
             for half in [1, 0x1_0001] {
-                let print = u128::from(server).wrapping_mul(0x9e37_79b9_7f4a_7c15 * half);
-                hex(&mut self.line, print, 16, None);
+                let fingerprint = u128::from(server).wrapping_mul(0x9e37_79b9_7f4a_7c15 * half);
+                hex(&mut self.line, fingerprint, 16, None);
             }
             self.str("(empty)\tT");
         } else {
@@ -330,8 +335,8 @@ impl Row {
         self.opt(s.success.map(|ok| if ok { "T" } else { "F" }));
         self.int(s.attempts.into());
         self.opt(super::zeek_json::direction(&s.id));
-        self.free(s.client);
-        self.free(s.server);
+        self.escaped(s.client);
+        self.escaped(s.server);
         for (_, value) in super::zeek_json::SSH_ALGORITHMS {
             self.str(value);
         }

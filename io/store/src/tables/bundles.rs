@@ -1,12 +1,12 @@
 //! `bundles`: version → blob hash, metadata and creation time.
 
 use super::blobs;
-use crate::error::check;
-use crate::limits::METADATA_BYTES;
+use crate::error::check_limit;
+use crate::limits::MAX_METADATA_BYTES;
 use crate::{Result, record};
+use domain::Timestamp;
 use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
-use threat::Timestamp;
 
 pub(crate) const TABLE: TableDefinition<u64, &[u8]> = TableDefinition::new("bundles");
 /// The record format version.
@@ -14,7 +14,7 @@ pub const VERSION: u8 = 1;
 
 /// The catalog entry of a stored model bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Bundle {
+pub struct BundleEntry {
     /// Increases with every bundle.
     pub version: u64,
     /// The BLAKE3 hash of the bundle's bytes.
@@ -24,8 +24,8 @@ pub struct Bundle {
     pub created: Timestamp,
 }
 
-pub(crate) fn write(txn: &WriteTransaction, bundle: &Bundle) -> Result<()> {
-    check("the metadata of a bundle", bundle.metadata.len(), METADATA_BYTES)?;
+pub(crate) fn write(txn: &WriteTransaction, bundle: &BundleEntry) -> Result<()> {
+    check_limit("the metadata of a bundle", bundle.metadata.len(), MAX_METADATA_BYTES)?;
     let sealed = record::seal(VERSION, &bundle.version.to_le_bytes(), bundle)?;
     txn.open_table(TABLE)?.insert(bundle.version, sealed.as_slice())?;
     Ok(())
@@ -48,11 +48,11 @@ pub(crate) fn remove(txn: &WriteTransaction, version: u64) -> Result<bool> {
     Ok(true)
 }
 
-fn decode(version: u64, stored: &[u8]) -> Result<Bundle> {
+fn decode(version: u64, stored: &[u8]) -> Result<BundleEntry> {
     record::open("bundles", VERSION, &version.to_le_bytes(), stored)
 }
 
-pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<Bundle>> {
+pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<BundleEntry>> {
     let mut bundles = Vec::new();
     for entry in txn.open_table(TABLE)?.iter()? {
         let (key, stored) = entry?;
@@ -61,12 +61,12 @@ pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<Bundle>> {
     Ok(bundles)
 }
 
-pub(crate) fn get(txn: &ReadTransaction, version: u64) -> Result<Option<Bundle>> {
+pub(crate) fn get(txn: &ReadTransaction, version: u64) -> Result<Option<BundleEntry>> {
     let table = txn.open_table(TABLE)?;
     table.get(version)?.map(|stored| decode(version, stored.value())).transpose()
 }
 
-pub(crate) fn latest(txn: &ReadTransaction) -> Result<Option<Bundle>> {
+pub(crate) fn latest(txn: &ReadTransaction) -> Result<Option<BundleEntry>> {
     let table = txn.open_table(TABLE)?;
     table.last()?.map(|(key, stored)| decode(key.value(), stored.value())).transpose()
 }

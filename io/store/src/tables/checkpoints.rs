@@ -1,7 +1,7 @@
 //! `checkpoints`: name → opaque bytes, such as a source's position or a shard's state.
 
-use crate::error::check;
-use crate::limits::{CHECKPOINT_BYTES, KEY_BYTES};
+use crate::error::check_limit;
+use crate::limits::{MAX_CHECKPOINT_BYTES, MAX_KEY_BYTES};
 use crate::{Result, record};
 use redb::{ReadTransaction, TableDefinition, WriteTransaction};
 
@@ -19,8 +19,8 @@ pub(crate) fn write(
         table.remove(name.as_str())?;
     }
     for (name, bytes) in put {
-        check("the name of a checkpoint", name.len(), KEY_BYTES)?;
-        check("a checkpoint", bytes.len(), CHECKPOINT_BYTES)?;
+        check_limit("the name of a checkpoint", name.len(), MAX_KEY_BYTES)?;
+        check_limit("a checkpoint", bytes.len(), MAX_CHECKPOINT_BYTES)?;
         let sealed = record::seal_bytes(VERSION, name.as_bytes(), bytes);
         table.insert(name.as_str(), sealed.as_slice())?;
     }

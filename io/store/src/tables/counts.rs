@@ -3,12 +3,12 @@
 //! The entry with the higher offset wins, so reading a segment again counts nothing twice. A
 //! finding's count is the sum over its segments.
 
-use crate::error::check;
-use crate::limits::KEY_BYTES;
+use crate::error::check_limit;
+use crate::limits::MAX_KEY_BYTES;
 use crate::{Result, record};
+use domain::FindingId;
 use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
-use threat::ThreatId;
 
 pub(crate) const TABLE: TableDefinition<(u128, &str), &[u8]> = TableDefinition::new("counts");
 /// The record format version.
@@ -16,8 +16,9 @@ pub const VERSION: u8 = 1;
 
 /// The number of verdicts from one source segment that were folded into one finding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Count {
-    pub threat: ThreatId,
+pub struct SegmentCount {
+    #[serde(rename = "threat")]
+    pub finding: FindingId,
     /// A file, or one of the files of a rotated log.
     pub segment: String,
     /// The byte offset up to which `count` covers the segment.
@@ -26,25 +27,25 @@ pub struct Count {
     pub count: u64,
 }
 
-fn key_bytes(threat: ThreatId, segment: &str) -> Vec<u8> {
-    let mut key = threat.0.to_le_bytes().to_vec();
+fn key_bytes(finding: FindingId, segment: &str) -> Vec<u8> {
+    let mut key = finding.0.to_le_bytes().to_vec();
     key.extend_from_slice(segment.as_bytes());
     key
 }
 
 /// Writes the counts whose offset exceeds the stored one, and returns the number skipped.
-pub(crate) fn write(txn: &WriteTransaction, counts: &[Count]) -> Result<u64> {
+pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u64> {
     let mut stale = 0;
     let mut table = txn.open_table(TABLE)?;
     for c in counts {
-        check("the name of a segment", c.segment.len(), KEY_BYTES)?;
-        let at = (c.threat.0, c.segment.as_str());
-        let key = key_bytes(c.threat, &c.segment);
-        let known: Option<(u64, u64)> = match table.get(at)? {
+        check_limit("the name of a segment", c.segment.len(), MAX_KEY_BYTES)?;
+        let at = (c.finding.0, c.segment.as_str());
+        let key = key_bytes(c.finding, &c.segment);
+        let existing: Option<(u64, u64)> = match table.get(at)? {
             Some(stored) => Some(record::open("counts", VERSION, &key, stored.value())?),
             None => None,
         };
-        if known.is_some_and(|(offset, _)| offset >= c.offset) {
+        if existing.is_some_and(|(offset, _)| offset >= c.offset) {
             stale += 1;
             continue;
         }
@@ -55,9 +56,9 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[Count]) -> Result<u64> {
 }
 
 /// Deletes the counts of the given findings.
-pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()> {
+pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
-    for id in threats {
+    for id in findings {
         let segments: Vec<String> = table
             .range((id.0, "")..)?
             .map_while(|e| match e {
@@ -74,17 +75,17 @@ pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()>
 }
 
 /// Returns a finding's counts, ordered by segment.
-pub(crate) fn of(txn: &ReadTransaction, threat: ThreatId) -> Result<Vec<Count>> {
+pub(crate) fn get(txn: &ReadTransaction, finding: FindingId) -> Result<Vec<SegmentCount>> {
     let mut counts = Vec::new();
-    for entry in txn.open_table(TABLE)?.range((threat.0, "")..)? {
+    for entry in txn.open_table(TABLE)?.range((finding.0, "")..)? {
         let (key, stored) = entry?;
         let (id, segment) = key.value();
-        if id != threat.0 {
+        if id != finding.0 {
             break;
         }
         let (offset, count) =
-            record::open("counts", VERSION, &key_bytes(threat, segment), stored.value())?;
-        counts.push(Count { threat, segment: segment.to_owned(), offset, count });
+            record::open("counts", VERSION, &key_bytes(finding, segment), stored.value())?;
+        counts.push(SegmentCount { finding, segment: segment.to_owned(), offset, count });
     }
     Ok(counts)
 }

@@ -1,8 +1,8 @@
 //! `entities`: (workload, kind, key) → one entry of detection's entity state, with its checkpoint
 //! stamp. The newest version of each entry wins, regardless of arrival order.
 
-use crate::error::check;
-use crate::limits::ENTITY_BYTES;
+use crate::error::check_limit;
+use crate::limits::MAX_ENTITY_BYTES;
 use crate::{Error, Result, record};
 use redb::{ReadTransaction, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
@@ -61,32 +61,32 @@ pub(crate) fn write(
     }
     let mut value = Vec::new();
     for state in put {
-        check("the state of an entity", state.bytes.len(), ENTITY_BYTES)?;
+        check_limit("the state of an entity", state.bytes.len(), MAX_ENTITY_BYTES)?;
         value.clear();
         for number in [state.epoch, state.sequence, state.owner] {
             value.extend(number.to_le_bytes());
         }
         value.extend(&state.bytes);
         let sealed = record::seal_bytes(VERSION, &key_bytes(state.key()), &value);
-        let before = match table.insert(state.key(), sealed.as_slice())? {
-            Some(old) if opened(state.key(), old.value())?.stamp() > state.stamp() => {
+        let newer_existing = match table.insert(state.key(), sealed.as_slice())? {
+            Some(old) if decode(state.key(), old.value())?.stamp() > state.stamp() => {
                 Some(old.value().to_vec())
             }
             _ => None,
         };
-        if let Some(newer) = before {
+        if let Some(newer) = newer_existing {
             table.insert(state.key(), newer.as_slice())?;
         }
     }
     Ok(())
 }
 
-fn opened(key: Key, stored: &[u8]) -> Result<EntityState> {
+fn decode(key: Key, stored: &[u8]) -> Result<EntityState> {
     let mut rest = record::open_bytes("entities", VERSION, &key_bytes(key), stored)?;
     let mut number = || {
-        let short = || Error::Corrupt { what: "a record of entities is too short".into() };
-        let (number, behind) = rest.split_first_chunk().ok_or_else(short)?;
-        rest = behind;
+        let short = || Error::Corrupt { detail: "a record of entities is too short".into() };
+        let (number, remainder) = rest.split_first_chunk().ok_or_else(short)?;
+        rest = remainder;
         Ok::<u64, Error>(u64::from_le_bytes(*number))
     };
     let (epoch, sequence, owner) = (number()?, number()?, number()?);
@@ -95,7 +95,7 @@ fn opened(key: Key, stored: &[u8]) -> Result<EntityState> {
 }
 
 /// Calls `f` for each entry of a workload, ordered by kind and key.
-pub(crate) fn each(
+pub(crate) fn for_each(
     txn: &ReadTransaction,
     workload: u32,
     mut f: impl FnMut(EntityState),
@@ -103,14 +103,14 @@ pub(crate) fn each(
     let range = (workload, 0, 0)..=(workload, u8::MAX, u64::MAX);
     for entry in txn.open_table(TABLE)?.range(range)? {
         let (key, stored) = entry?;
-        f(opened(key.value(), stored.value())?);
+        f(decode(key.value(), stored.value())?);
     }
     Ok(())
 }
 
 /// Returns a page of about `bytes` bytes of a workload's entries following `after`, and whether it
 /// is the last page.
-pub(crate) fn some(
+pub(crate) fn page(
     txn: &ReadTransaction,
     workload: u32,
     after: Option<(u8, u64)>,
@@ -120,18 +120,18 @@ pub(crate) fn some(
     let from =
         after.map_or(Included((workload, 0, 0)), |(kind, key)| Excluded((workload, kind, key)));
     let to = Included((workload, u8::MAX, u64::MAX));
-    let (mut states, mut taken) = (Vec::new(), 0);
+    let (mut states, mut size) = (Vec::new(), 0);
     // redb rejects an empty range.
     if from == Excluded((workload, u8::MAX, u64::MAX)) {
         return Ok((states, true));
     }
     for entry in txn.open_table(TABLE)?.range::<Key>((from, to))? {
-        if taken >= bytes {
+        if size >= bytes {
             return Ok((states, false));
         }
         let (key, stored) = entry?;
-        let state = opened(key.value(), stored.value())?;
-        taken += size_of::<EntityState>() + state.bytes.len();
+        let state = decode(key.value(), stored.value())?;
+        size += size_of::<EntityState>() + state.bytes.len();
         states.push(state);
     }
     Ok((states, true))

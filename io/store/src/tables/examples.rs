@@ -1,17 +1,17 @@
 //! `examples`: (finding, index) → an example verdict with its explanation and model input.
 
-use crate::error::check;
+use crate::error::check_limit;
 use crate::{Result, record};
+use domain::evidence::ExampleCoverage;
+use domain::limits::MAX_FINDING_EXAMPLES;
+use domain::{Example, FindingId};
 use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
-use threat::evidence::Coverage;
-use threat::limits::THREAT_EXAMPLES;
-use threat::{Example, ThreatId};
 
 pub(crate) const TABLE: TableDefinition<(u128, u32), &[u8]> = TableDefinition::new("examples");
 /// The record format version.
 pub const VERSION: u8 = 1;
 
-fn key_bytes(id: ThreatId, n: u32) -> [u8; 20] {
+fn key_bytes(id: FindingId, n: u32) -> [u8; 20] {
     let mut key = [0; 20];
     key[..16].copy_from_slice(&id.0.to_le_bytes());
     key[16..].copy_from_slice(&n.to_le_bytes());
@@ -22,11 +22,11 @@ fn key_bytes(id: ThreatId, n: u32) -> [u8; 20] {
 ///
 /// Indices restart when a finding is resumed, so a replaced example moves to the end if it was the
 /// best evidence for a rule.
-pub(crate) fn write(txn: &WriteTransaction, examples: &[(ThreatId, u32, Example)]) -> Result<()> {
+pub(crate) fn write(txn: &WriteTransaction, examples: &[(FindingId, u32, Example)]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     let mut replaced = Vec::new();
     for (id, n, example) in examples {
-        check("the number of an example", *n as usize, THREAT_EXAMPLES - 1)?;
+        check_limit("the number of an example", *n as usize, MAX_FINDING_EXAMPLES - 1)?;
         let key = key_bytes(*id, *n);
         let sealed = record::seal(VERSION, &key, example)?;
         if let Some(old) = table.insert((id.0, *n), sealed.as_slice())? {
@@ -34,12 +34,12 @@ pub(crate) fn write(txn: &WriteTransaction, examples: &[(ThreatId, u32, Example)
         }
     }
     for (id, old) in replaced {
-        let (mut coverage, mut next) = (Coverage::default(), 0);
-        for (n, example) in numbered(&table, id)? {
+        let (mut coverage, mut next) = (ExampleCoverage::default(), 0);
+        for (n, example) in indexed(&table, id)? {
             coverage.add(&example.verdict);
             next = n + 1;
         }
-        if coverage.lacks(&old.verdict) && (next as usize) < THREAT_EXAMPLES {
+        if coverage.lacks(&old.verdict) && (next as usize) < MAX_FINDING_EXAMPLES {
             let sealed = record::seal(VERSION, &key_bytes(id, next), &old)?;
             table.insert((id.0, next), sealed.as_slice())?;
         }
@@ -47,21 +47,21 @@ pub(crate) fn write(txn: &WriteTransaction, examples: &[(ThreatId, u32, Example)
     Ok(())
 }
 
-pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()> {
+pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
-    for id in threats {
+    for id in findings {
         table.retain_in((id.0, 0)..=(id.0, u32::MAX), |_, _| false)?;
     }
     Ok(())
 }
 
-pub(crate) fn of(txn: &ReadTransaction, id: ThreatId) -> Result<Vec<Example>> {
-    Ok(numbered(&txn.open_table(TABLE)?, id)?.into_iter().map(|(_, example)| example).collect())
+pub(crate) fn get(txn: &ReadTransaction, id: FindingId) -> Result<Vec<Example>> {
+    Ok(indexed(&txn.open_table(TABLE)?, id)?.into_iter().map(|(_, example)| example).collect())
 }
 
-fn numbered(
+fn indexed(
     table: &impl ReadableTable<(u128, u32), &'static [u8]>,
-    id: ThreatId,
+    id: FindingId,
 ) -> Result<Vec<(u32, Example)>> {
     let mut examples = Vec::new();
     for entry in table.range((id.0, 0)..=(id.0, u32::MAX))? {

@@ -1,12 +1,12 @@
 //! `labels`: finding → an analyst's classification, with the examples to train on.
 
-use crate::error::check;
-use crate::limits::LABELS;
+use crate::error::check_limit;
+use crate::limits::MAX_LABELS;
 use crate::{Result, record};
+use domain::{FindingId, Label};
 use redb::{
     ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction,
 };
-use threat::{Label, ThreatId};
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("labels");
 /// The record format version.
@@ -18,11 +18,11 @@ pub(crate) fn write(txn: &WriteTransaction, label: &Label) -> Result<()> {
     let id = label.finding.0;
     let sealed = record::seal(VERSION, &id.to_le_bytes(), label)?;
     table.insert(id, sealed.as_slice())?;
-    check("labels", table.len()? as usize, LABELS)
+    check_limit("labels", table.len()? as usize, MAX_LABELS)
 }
 
 /// Deletes a finding's label and returns whether it existed.
-pub(crate) fn remove(txn: &WriteTransaction, finding: ThreatId) -> Result<bool> {
+pub(crate) fn remove(txn: &WriteTransaction, finding: FindingId) -> Result<bool> {
     Ok(txn.open_table(TABLE)?.remove(finding.0)?.is_some())
 }
 

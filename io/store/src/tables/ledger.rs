@@ -5,8 +5,8 @@
 //! number of events, the number flagged, and a hash of all verdicts. Old entries are folded into
 //! one sum per source, so the totals stay exact while the file stays small.
 
-use crate::error::check;
-use crate::limits::{KEY_BYTES, LEDGER_FOLD, LEDGER_KEPT};
+use crate::error::check_limit;
+use crate::limits::{LEDGER_FOLD_ENTRIES, MAX_KEY_BYTES, MAX_LEDGER_ENTRIES};
 use crate::{Error, Result, record};
 use redb::{ReadTransaction, ReadableTable, Table, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
@@ -28,7 +28,8 @@ pub struct LedgerEntry {
     /// The number of events, each of which has a verdict.
     pub events: u64,
     /// The number of flagged verdicts.
-    pub threats: u64,
+    #[serde(rename = "threats")]
+    pub flagged: u64,
     /// The BLAKE3 hash of the encoded verdicts. For a folded entry, the hash of the two hashes that
     /// were combined.
     pub verdicts: [u8; 32],
@@ -50,8 +51,8 @@ impl Ledger {
     }
 
     /// Returns the total number of flagged verdicts.
-    pub fn threats(&self) -> u64 {
-        self.folded.iter().chain(&self.entries).map(|e| e.threats).sum()
+    pub fn flagged(&self) -> u64 {
+        self.folded.iter().chain(&self.entries).map(|e| e.flagged).sum()
     }
 
     /// Returns the end of the source's accounted range.
@@ -62,9 +63,10 @@ impl Ledger {
 
 /// The totals of one source.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Head {
+pub(crate) struct LedgerHead {
     /// The number of individual entries.
-    kept: u64,
+    #[serde(rename = "kept")]
+    entry_count: u64,
     /// The end of the accounted range.
     end: u64,
     /// The sum of the folded entries.
@@ -80,7 +82,7 @@ fn key_bytes(source: &str, end: u64) -> Vec<u8> {
 fn head(
     table: &impl ReadableTable<&'static str, &'static [u8]>,
     source: &str,
-) -> Result<Option<Head>> {
+) -> Result<Option<LedgerHead>> {
     let Some(stored) = table.get(source)? else { return Ok(None) };
     record::open("ledger_heads", VERSION, source.as_bytes(), stored.value()).map(Some)
 }
@@ -91,7 +93,7 @@ pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u
     let mut table = txn.open_table(TABLE)?;
     let mut heads = txn.open_table(HEADS)?;
     for e in entries {
-        check("the name of a source", e.source.len(), KEY_BYTES)?;
+        check_limit("the name of a source", e.source.len(), MAX_KEY_BYTES)?;
         let mut h = head(&heads, &e.source)?.unwrap_or_default();
         if e.end <= h.end {
             stale += 1;
@@ -103,9 +105,9 @@ pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u
         }
         let sealed = record::seal(VERSION, &key_bytes(&e.source, e.end), e)?;
         table.insert((e.source.as_str(), e.end), sealed.as_slice())?;
-        h.kept += 1;
+        h.entry_count += 1;
         h.end = e.end;
-        if h.kept > LEDGER_KEPT + LEDGER_FOLD {
+        if h.entry_count > MAX_LEDGER_ENTRIES + LEDGER_FOLD_ENTRIES {
             fold(&mut table, &e.source, &mut h)?;
         }
         let sealed = record::seal(VERSION, e.source.as_bytes(), &h)?;
@@ -115,16 +117,16 @@ pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u
 }
 
 /// Folds the oldest entries of a source into its sum.
-fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut Head) -> Result<()> {
+fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut LedgerHead) -> Result<()> {
     let mut oldest = Vec::new();
-    for entry in table.range((source, 0)..=(source, u64::MAX))?.take(LEDGER_FOLD as usize) {
+    for entry in table.range((source, 0)..=(source, u64::MAX))?.take(LEDGER_FOLD_ENTRIES as usize) {
         let (key, stored) = entry?;
         let key = key_bytes(source, key.value().1);
         oldest.push(record::open::<LedgerEntry>("ledger", VERSION, &key, stored.value())?);
     }
     for e in oldest {
         table.remove((source, e.end))?;
-        head.kept -= 1;
+        head.entry_count -= 1;
         head.folded = Some(match head.folded.take() {
             None => e,
             Some(sum) => LedgerEntry {
@@ -132,7 +134,7 @@ fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut Head) ->
                 start: sum.start,
                 end: e.end,
                 events: sum.events + e.events,
-                threats: sum.threats + e.threats,
+                flagged: sum.flagged + e.flagged,
                 verdicts: *blake3::hash(&[sum.verdicts, e.verdicts].concat()).as_bytes(),
             },
         });
@@ -145,7 +147,7 @@ pub(crate) fn end(txn: &ReadTransaction, source: &str) -> Result<u64> {
     Ok(head(&txn.open_table(HEADS)?, source)?.map_or(0, |h| h.end))
 }
 
-pub(crate) fn of(txn: &ReadTransaction, source: &str) -> Result<Ledger> {
+pub(crate) fn get(txn: &ReadTransaction, source: &str) -> Result<Ledger> {
     let folded = head(&txn.open_table(HEADS)?, source)?.and_then(|h| h.folded);
     let mut entries = Vec::new();
     for entry in txn.open_table(TABLE)?.range((source, 0)..=(source, u64::MAX))? {

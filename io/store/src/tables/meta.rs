@@ -27,9 +27,9 @@ pub(crate) fn put(table: &mut redb::Table<&str, &[u8]>, name: &str, value: u64) 
 }
 
 /// Returns a value that must exist.
-pub(crate) fn need(
+pub(crate) fn require(
     table: &impl ReadableTable<&'static str, &'static [u8]>,
     name: &str,
 ) -> Result<u64> {
-    get(table, name)?.ok_or_else(|| Error::Corrupt { what: format!("meta has no {name}") })
+    get(table, name)?.ok_or_else(|| Error::Corrupt { detail: format!("meta has no {name}") })
 }

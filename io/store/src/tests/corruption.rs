@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::sim::SimDisk;
-use crate::{Error, Query, Store, tables};
+use crate::{Error, FindingQuery, Store, tables};
 use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
 
 /// Flips a bit in the middle of every record of a table, bypassing the store.
@@ -32,27 +32,27 @@ where
 }
 
 #[test]
-fn a_flipped_bit_in_a_value_is_found_on_read() {
+fn bit_flip_in_value_is_detected_on_read() {
     let disk = SimDisk::new(3);
     let s = Store::with_backend(disk.backend()).unwrap();
     let c = one_of_each();
-    let id = c.threats[0].id;
+    let id = c.findings[0].id;
     s.commit(&c).unwrap();
     let hash = s.put_blob(b"weights of a model").unwrap();
     drop(s);
-    damage(&disk, tables::threats::TABLE);
+    damage(&disk, tables::findings::TABLE);
     damage(&disk, tables::examples::TABLE);
     damage(&disk, tables::blobs::TABLE);
     damage(&disk, tables::entities::TABLE);
     let s = Store::with_backend(disk.backend()).unwrap();
     let v = s.view().unwrap();
     for error in [
-        v.threat(id).unwrap_err(),
-        v.threats(&Query::default()).unwrap_err(),
-        v.each_threat(|_| ()).unwrap_err(),
+        v.finding(id).unwrap_err(),
+        v.findings(&FindingQuery::default()).unwrap_err(),
+        v.for_each_finding(|_| ()).unwrap_err(),
         v.examples(id).unwrap_err(),
         v.blob(hash).unwrap_err(),
-        v.each_entity(7, |_| ()).unwrap_err(),
+        v.for_each_entity(7, |_| ()).unwrap_err(),
     ] {
         assert!(matches!(error, Error::Corrupt { .. }) && error.is_fatal(), "{error}");
     }
@@ -62,7 +62,7 @@ fn a_flipped_bit_in_a_value_is_found_on_read() {
 }
 
 #[test]
-fn a_flipped_bit_under_a_running_store_is_found_on_read() {
+fn bit_flip_at_runtime_is_detected_on_read() {
     let disk = SimDisk::new(4);
     let s = Store::with_backend(disk.backend()).unwrap();
     let secret = b"a checkpoint that stands out".repeat(8);
@@ -74,11 +74,11 @@ fn a_flipped_bit_under_a_running_store_is_found_on_read() {
     s.commit(&put("mine", &secret)).unwrap();
     drop(s);
     // Disable the cache, which would hide the corruption.
-    let places = disk.find(&secret);
-    assert!(!places.is_empty());
+    let offsets = disk.find(&secret);
+    assert!(!offsets.is_empty());
     let db = Database::builder().set_cache_size(0).create_with_backend(disk.backend()).unwrap();
-    for place in places {
-        disk.flip(place + 5, 3);
+    for offset in offsets {
+        disk.flip(offset + 5, 3);
     }
     let read = db.begin_read().unwrap();
     let error = tables::checkpoints::get(&read, "mine").unwrap_err();
@@ -86,7 +86,7 @@ fn a_flipped_bit_under_a_running_store_is_found_on_read() {
 }
 
 #[test]
-fn a_flipped_bit_in_a_closed_file_is_found_at_open() {
+fn bit_flip_in_closed_file_is_detected_on_open() {
     let disk = SimDisk::new(5);
     let s = Store::with_backend(disk.backend()).unwrap();
     let bytes = b"a checkpoint that stands out".repeat(8);
@@ -97,8 +97,8 @@ fn a_flipped_bit_in_a_closed_file_is_found_at_open() {
     })
     .unwrap();
     drop(s);
-    for place in disk.find(&bytes) {
-        disk.flip(place + 9, 0);
+    for offset in disk.find(&bytes) {
+        disk.flip(offset + 9, 0);
     }
     let error = Store::with_backend(disk.backend()).unwrap_err();
     assert!(matches!(error, Error::Corrupt { .. }), "{error}");
@@ -106,21 +106,22 @@ fn a_flipped_bit_in_a_closed_file_is_found_at_open() {
 }
 
 #[test]
-fn a_disk_that_rots_is_refused_or_has_all() {
-    let (mut refused, mut whole) = (0, 0);
+fn bit_rot_is_detected_or_harmless() {
+    let (mut refused, mut intact) = (0, 0);
     for seed in 0..150 {
         let disk = SimDisk::new(seed);
         let s = Store::with_backend(disk.backend()).unwrap();
         let c = one_of_each();
         s.commit(&c).unwrap();
-        let before = s.view().unwrap().threats(&Query::default()).unwrap();
+        let before = s.view().unwrap().findings(&FindingQuery::default()).unwrap();
         drop(s);
         disk.rot(1);
-        let read = || Store::with_backend(disk.backend())?.view()?.threats(&Query::default());
+        let read =
+            || Store::with_backend(disk.backend())?.view()?.findings(&FindingQuery::default());
         match read() {
             Ok(after) => {
                 assert_eq!(format!("{after:?}"), format!("{before:?}"), "seed {seed}");
-                whole += 1;
+                intact += 1;
             }
             Err(error) => {
                 assert!(matches!(error, Error::Corrupt { .. }), "seed {seed}: {error}");
@@ -128,5 +129,5 @@ fn a_disk_that_rots_is_refused_or_has_all() {
             }
         }
     }
-    assert!(refused > 10 && whole > 10, "{refused} refused, {whole} whole");
+    assert!(refused > 10 && intact > 10, "{refused} refused, {intact} whole");
 }

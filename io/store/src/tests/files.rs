@@ -6,29 +6,29 @@ use std::io::BufRead;
 use std::process::{Command, Stdio};
 
 #[test]
-fn a_state_is_created_with_its_folder_and_opened_again() {
+fn store_creates_directory_and_reopens() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("deep/er/state.redb");
     let s = Store::open(&path).unwrap();
     s.commit(&one_of_each()).unwrap();
     s.close().unwrap();
     let s = Store::open(&path).unwrap();
-    assert_eq!(s.view().unwrap().threat_count().unwrap(), 1);
+    assert_eq!(s.view().unwrap().finding_count().unwrap(), 1);
     assert_eq!(s.incarnation(), 2);
     assert!(!path.with_extension("redb.new").exists());
 }
 
 #[test]
-fn a_creation_that_was_cut_off_is_done_again() {
+fn interrupted_creation_is_retried() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.redb");
     // A power cut during creation leaves a temporary file with a zero magic number.
     std::fs::write(dir.path().join("state.redb.new"), vec![0; 4096]).unwrap();
-    assert_eq!(Store::open(&path).unwrap().view().unwrap().threat_count().unwrap(), 0);
+    assert_eq!(Store::open(&path).unwrap().view().unwrap().finding_count().unwrap(), 0);
 }
 
 #[test]
-fn what_is_no_state_is_not_touched() {
+fn foreign_file_is_left_untouched() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.redb");
     std::fs::write(&path, b"someone's notes, not a database").unwrap();
@@ -37,7 +37,7 @@ fn what_is_no_state_is_not_touched() {
 }
 
 #[test]
-fn a_second_opener_is_told_what_to_do() {
+fn second_open_reports_lock_holder() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.redb");
     let first = Store::open(&path).unwrap();
@@ -62,12 +62,12 @@ fn kill_nine_writer() {
     let mut n = position(&s);
     loop {
         n += 1;
-        let t = threat(1, n);
+        let t = finding(1, n);
         s.commit(&Commit {
             checkpoints: vec![("a".into(), n.to_le_bytes().to_vec())],
             counts: vec![count(t.id, "a", n, n)],
             ledger: vec![entry("a", n - 1, n, 1)],
-            threats: vec![t],
+            findings: vec![t],
             durable: true,
             ..Commit::default()
         })
@@ -113,8 +113,8 @@ fn kill_nine_keeps_position_and_counts_together() {
         let s = Store::open(&path).unwrap();
         let (v, at) = (s.view().unwrap(), position(&s));
         assert!(at == last || at == last + 1, "acknowledged {last}, found {at}");
-        let id = threat(1, 0).id;
-        assert_eq!(v.threat(id).unwrap().unwrap().count, at);
+        let id = finding(1, 0).id;
+        assert_eq!(v.finding(id).unwrap().unwrap().count, at);
         assert_eq!(v.counts(id).unwrap()[0].count, at);
         assert_eq!(v.ledger("a").unwrap().events(), at);
         seen = at;
@@ -158,13 +158,13 @@ fn commit_latency() {
         for spread in [64, 4_096] {
             let source = format!("{name} {spread}");
             time(&format!("64 of {spread} threats and a checkpoint, {name}"), |i| {
-                let changed = (0..64).map(|n| threat((i as u32 * 64 + n) % spread, i + 1));
-                let threats: Vec<_> = changed.collect();
+                let changed = (0..64).map(|n| finding((i as u32 * 64 + n) % spread, i + 1));
+                let findings: Vec<_> = changed.collect();
                 let c = Commit {
                     checkpoints: vec![("source/a".into(), vec![0; 200])],
                     ledger: vec![entry(&source, i, i + 1, 256)],
-                    counts: threats.iter().map(|t| count(t.id, &source, i + 1, i)).collect(),
-                    threats,
+                    counts: findings.iter().map(|t| count(t.id, &source, i + 1, i)).collect(),
+                    findings,
                     durable,
                     ..Commit::default()
                 };

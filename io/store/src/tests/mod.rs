@@ -6,21 +6,21 @@ mod power_cuts;
 mod reads;
 mod records;
 
-use crate::{Commit, Count, EntityState, LedgerEntry};
-use threat::entity::Entity;
-use threat::event::Position;
-use threat::verdict::{Absence, Abstention};
-use threat::{
-    Ballot, Contribution, DetectorKind, EventClass, Example, Host, RuleHit, Severity, Threat,
-    ThreatClass, ThreatId, Timestamp, Verdict, VerdictSource, Vote,
+use crate::{Commit, EntityState, LedgerEntry, SegmentCount};
+use domain::entity::Entity;
+use domain::event::Position;
+use domain::verdict::{Absence, Abstention};
+use domain::{
+    Ballot, Contribution, DetectorKind, EventClass, Example, Finding, FindingClass, FindingId,
+    Host, RuleHit, Severity, Timestamp, Verdict, VerdictSource, Vote,
 };
 
 /// Returns a finding for host `n` with `count` verdicts.
-fn threat(n: u32, count: u64) -> Threat {
+fn finding(n: u32, count: u64) -> Finding {
     let entity = Entity::Host(Host::Ip(std::net::Ipv4Addr::from_bits(0x0a00_0000 + n).into()));
-    let class = ThreatClass::ALL[n as usize % ThreatClass::ALL.len()];
-    let mut t = Threat {
-        id: ThreatId::of(&entity, class, 462_350),
+    let class = FindingClass::ALL[n as usize % FindingClass::ALL.len()];
+    let mut t = Finding {
+        id: FindingId::new(&entity, class, 462_350),
         entity,
         class,
         technique: class.technique().map(Into::into),
@@ -51,12 +51,12 @@ fn example() -> Example {
         summary: "10.0.0.1 to 192.168.1.4:445".into(),
         verdict: Verdict {
             event: 3,
-            threat: true,
+            flagged: true,
             score: 4.5,
             severity: Severity::High,
             source: VerdictSource::Ml,
             votes: [
-                vote(DetectorKind::Forest, Ballot::Voted { score: 0.7, tail: 4.5, threat: true }),
+                vote(DetectorKind::Forest, Ballot::Voted { score: 0.7, tail: 4.5, flagged: true }),
                 vote(DetectorKind::Sequence, Ballot::Abstained(Abstention::NoModel)),
                 vote(DetectorKind::Bayes, Ballot::Missing(Absence::Late)),
             ],
@@ -79,7 +79,7 @@ fn example() -> Example {
             baseline: Some([1.0, 2.0, 9.0]),
             frequency: None,
         }],
-        replay: threat::Replay {
+        replay: domain::Replay {
             numeric: vec![0.5; 4],
             categories: vec![1, 2],
             token: 3,
@@ -90,11 +90,11 @@ fn example() -> Example {
 
 fn entry(source: &str, start: u64, end: u64, events: u64) -> LedgerEntry {
     let verdicts = *blake3::hash(&end.to_le_bytes()).as_bytes();
-    LedgerEntry { source: source.into(), start, end, events, threats: 1, verdicts }
+    LedgerEntry { source: source.into(), start, end, events, flagged: 1, verdicts }
 }
 
-fn count(threat: ThreatId, segment: &str, offset: u64, count: u64) -> Count {
-    Count { threat, segment: segment.into(), offset, count }
+fn count(id: FindingId, segment: &str, offset: u64, count: u64) -> SegmentCount {
+    SegmentCount { finding: id, segment: segment.into(), offset, count }
 }
 
 fn entity(workload: u32, key: u64, sequence: u64) -> EntityState {
@@ -104,14 +104,14 @@ fn entity(workload: u32, key: u64, sequence: u64) -> EntityState {
 
 /// Returns a commit with one entry of each kind.
 fn one_of_each() -> Commit {
-    let t = threat(4, 3);
+    let t = finding(4, 3);
     Commit {
         checkpoints: vec![("source/a".into(), b"position 10".to_vec())],
         ledger: vec![entry("run1/a", 0, 10, 2)],
         counts: vec![count(t.id, "a@0", 10, 3)],
         entities: vec![entity(7, 3, 1)],
         examples: vec![(t.id, 0, example()), (t.id, 2, example())],
-        threats: vec![t],
+        findings: vec![t],
         durable: true,
         ..Commit::default()
     }

@@ -3,23 +3,23 @@
 
 use super::*;
 use crate::sim::SimDisk;
-use crate::{Query, Store};
-use threat::entropy::Rng;
+use crate::{FindingQuery, Store};
+use domain::entropy::Rng;
 
 const SOURCE: &str = "source/a";
 /// The number of findings that events are spread over.
-const THREATS: u32 = 6;
+const FINDINGS: u32 = 6;
 
 /// The writer's model of the states that may be on disk.
 struct Model {
     /// The offset after the last acknowledged durable commit.
-    safe: u64,
+    durable: u64,
     /// The offset after the last attempted commit.
-    tried: u64,
+    attempted: u64,
     /// The offsets of all commits from `durable` to `attempted`.
     ends: Vec<u64>,
     /// The number of verdicts per finding at the current offset.
-    counts: [u64; THREATS as usize],
+    counts: [u64; FINDINGS as usize],
 }
 
 /// Reads the store back, checks its consistency, and returns its offset. `Err` describes the
@@ -29,52 +29,52 @@ fn audit(s: &Store, model: &mut Model) -> Result<u64, String> {
     let text = |e: crate::Error| e.to_string();
     let stored = v.checkpoint(SOURCE).map_err(text)?;
     let offset = stored.map_or(0, |b| u64::from_le_bytes(b.try_into().unwrap()));
-    if offset < model.safe {
-        return Err(format!("acknowledged {} and found {offset}", model.safe));
+    if offset < model.durable {
+        return Err(format!("acknowledged {} and found {offset}", model.durable));
     }
     if !model.ends.contains(&offset) {
         return Err(format!("offset {offset} was never committed"));
     }
-    let (mut total, mut counts) = (0, [0; THREATS as usize]);
-    for n in 0..THREATS {
-        let id = threat(n, 0).id;
-        let whole = v.threat(id).map_err(text)?.map_or(0, |t| t.count);
-        let parts: u64 = v.counts(id).map_err(text)?.iter().map(|c| c.count).sum();
-        if whole != parts {
-            return Err(format!("threat {n} has {whole}, its segments {parts}"));
+    let (mut total, mut counts) = (0, [0; FINDINGS as usize]);
+    for n in 0..FINDINGS {
+        let id = finding(n, 0).id;
+        let count_total = v.finding(id).map_err(text)?.map_or(0, |t| t.count);
+        let segment_sum: u64 = v.counts(id).map_err(text)?.iter().map(|c| c.count).sum();
+        if count_total != segment_sum {
+            return Err(format!("threat {n} has {count_total}, its segments {segment_sum}"));
         }
-        counts[n as usize] = whole;
-        total += whole;
+        counts[n as usize] = count_total;
+        total += count_total;
     }
     let ledger = v.ledger(SOURCE).map_err(text)?;
     if total != offset || ledger.events() != offset || ledger.end() != offset {
         return Err(format!("offset {offset}, counted {total}, ledger {}", ledger.events()));
     }
-    let listed = v.threats(&Query::default()).map_err(text)?.len();
+    let listed = v.findings(&FindingQuery::default()).map_err(text)?.len();
     if listed != counts.iter().filter(|&&c| c > 0).count() {
         return Err(format!("{listed} threats are in the index"));
     }
-    (model.counts, model.tried, model.ends) = (counts, offset, vec![offset]);
+    (model.counts, model.attempted, model.ends) = (counts, offset, vec![offset]);
     Ok(offset)
 }
 
 /// Generates a commit of random events, each flagged for one finding.
 fn batch(rng: &mut Rng, model: &mut Model) -> Commit {
-    let (start, mut touched) = (model.tried, std::collections::BTreeSet::new());
+    let (start, mut touched) = (model.attempted, std::collections::BTreeSet::new());
     for _ in 0..=rng.below(40) {
-        let n = rng.below(THREATS as usize);
+        let n = rng.below(FINDINGS as usize);
         model.counts[n] += 1;
-        model.tried += 1;
+        model.attempted += 1;
         touched.insert(n as u32);
     }
-    model.ends.push(model.tried);
-    let threats: Vec<_> = touched.iter().map(|&n| threat(n, model.counts[n as usize])).collect();
+    model.ends.push(model.attempted);
+    let findings: Vec<_> = touched.iter().map(|&n| finding(n, model.counts[n as usize])).collect();
     Commit {
-        checkpoints: vec![(SOURCE.into(), model.tried.to_le_bytes().to_vec())],
-        ledger: vec![entry(SOURCE, start, model.tried, model.tried - start)],
-        counts: threats.iter().map(|t| count(t.id, "a@0", model.tried, t.count)).collect(),
-        examples: threats.iter().take(1).map(|t| (t.id, 0, example())).collect(),
-        threats,
+        checkpoints: vec![(SOURCE.into(), model.attempted.to_le_bytes().to_vec())],
+        ledger: vec![entry(SOURCE, start, model.attempted, model.attempted - start)],
+        counts: findings.iter().map(|t| count(t.id, "a@0", model.attempted, t.count)).collect(),
+        examples: findings.iter().take(1).map(|t| (t.id, 0, example())).collect(),
+        findings,
         durable: rng.chance(0.6),
         ..Commit::default()
     }
@@ -94,7 +94,8 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
     let mut rng = Rng::fork(seed, "workload");
     drop(Store::with_backend(disk.backend()).map_err(|e| e.to_string())?);
     disk.ignore_sync(ignore_sync);
-    let mut model = Model { safe: 0, tried: 0, ends: vec![0], counts: [0; THREATS as usize] };
+    let mut model =
+        Model { durable: 0, attempted: 0, ends: vec![0], counts: [0; FINDINGS as usize] };
     let mut in_open = 0;
     for cycle in 0..=cycles {
         let last = cycle == cycles;
@@ -105,7 +106,7 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
         match Store::with_backend(disk.backend()) {
             Ok(s) => {
                 // Opening ends with a durable commit, so the recovered state is durable.
-                model.safe = audit(&s, &mut model).map_err(|e| format!("cycle {cycle}: {e}"))?;
+                model.durable = audit(&s, &mut model).map_err(|e| format!("cycle {cycle}: {e}"))?;
                 for step in 0..40 {
                     if last {
                         break;
@@ -115,7 +116,7 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
                     }
                     let c = batch(&mut rng, &mut model);
                     match s.commit(&c) {
-                        Ok(_) if c.durable => model.safe = model.tried,
+                        Ok(_) if c.durable => model.durable = model.attempted,
                         Ok(_) => {}
                         Err(e) if e.is_fatal() => {
                             assert!(s.commit(&c).unwrap_err().is_fatal(), "never again");
@@ -125,7 +126,7 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
                     }
                 }
             }
-            Err(e) if last || disk.powered() => return Err(format!("cycle {cycle}: open: {e}")),
+            Err(e) if last || disk.is_powered() => return Err(format!("cycle {cycle}: open: {e}")),
             Err(_) => in_open += 1,
         }
         match fault {
@@ -150,18 +151,19 @@ fn acknowledged_commits_survive_and_position_and_counts_agree() {
 }
 
 #[test]
-fn a_full_disk_loses_nothing_and_works_again_when_there_is_room() {
+fn store_recovers_from_full_disk_without_loss() {
     for seed in 0..20 {
         let disk = SimDisk::new(seed);
         let s = Store::with_backend(disk.backend()).unwrap();
-        let mut model = Model { safe: 0, tried: 0, ends: vec![0], counts: [0; THREATS as usize] };
+        let mut model =
+            Model { durable: 0, attempted: 0, ends: vec![0], counts: [0; FINDINGS as usize] };
         let mut rng = Rng::fork(seed, "full");
         for _ in 0..rng.below(20) {
             let c = batch(&mut rng, &mut model);
             s.commit(&c).unwrap();
-            model.safe = if c.durable { model.tried } else { model.safe };
+            model.durable = if c.durable { model.attempted } else { model.durable };
         }
-        disk.fill(true);
+        disk.set_full(true);
         let mut refused = 0;
         while refused < 2 {
             let error = s.commit(&batch(&mut rng, &mut model));
@@ -169,7 +171,7 @@ fn a_full_disk_loses_nothing_and_works_again_when_there_is_room() {
         }
         drop(s);
         assert!(Store::with_backend(disk.backend()).is_err(), "it cannot even say that it is open");
-        disk.fill(false);
+        disk.set_full(false);
         let s = Store::with_backend(disk.backend()).unwrap();
         audit(&s, &mut model).unwrap_or_else(|e| panic!("seed {seed}: {e}"));
         s.commit(&batch(&mut rng, &mut model)).unwrap();
@@ -177,13 +179,13 @@ fn a_full_disk_loses_nothing_and_works_again_when_there_is_room() {
 }
 
 #[test]
-fn a_disk_that_ignores_sync_is_noticed() {
+fn audit_detects_disk_that_ignores_sync() {
     let caught = (0..40).filter(|&seed| run(seed, CYCLES, true).is_err()).count();
     assert!(caught >= 20, "only {caught} of 40 runs noticed that nothing was synced");
 }
 
 #[test]
-fn the_same_seed_is_the_same_run() {
+fn simulation_is_deterministic() {
     let trace = |seed| {
         let disk = SimDisk::new(seed);
         let s = Store::with_backend(disk.backend()).unwrap();

@@ -4,11 +4,11 @@
 use super::*;
 use crate::record::seal;
 use crate::sim::SimDisk;
-use crate::tables::{bundles, counts, examples, exceptions, labels, ledger, threats};
-use crate::{Bundle, Store};
-use threat::Classification::{self, FalsePositive, TruePositive};
-use threat::Label;
-use threat::exception::{Exception, Hidden};
+use crate::tables::{bundles, counts, examples, exceptions, findings, labels, ledger};
+use crate::{BundleEntry, Store};
+use domain::Classification::{self, FalsePositive, TruePositive};
+use domain::Label;
+use domain::exception::{Exception, SuppressionCounts};
 
 const GOLDEN: &str = include_str!("../../tests/golden/records.txt");
 
@@ -16,10 +16,10 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|b| format!("{b:02x}")).collect()
 }
 
-fn label(of: &Threat, classification: Classification) -> Label {
+fn label(finding: &Finding, classification: Classification) -> Label {
     Label {
-        finding: of.id,
-        class: of.class,
+        finding: finding.id,
+        class: finding.class,
         classification,
         given: Timestamp::from_micros(7),
         examples: vec![example()],
@@ -36,12 +36,12 @@ fn exception(reason: &str) -> Exception {
     }
 }
 
-const fn hidden(last: i64) -> Hidden {
-    Hidden { verdicts: 2, partly: 1, last: Timestamp::from_micros(last) }
+const fn suppressed(last: i64) -> SuppressionCounts {
+    SuppressionCounts { verdicts: 2, partly: 1, last: Timestamp::from_micros(last) }
 }
 
 #[test]
-fn exceptions_are_kept_changed_and_removed_with_what_they_hid() {
+fn exceptions_are_replaced_and_removed_with_their_counts() {
     let disk = SimDisk::new(4);
     let store = Store::with_backend(disk.backend()).unwrap();
     let view = || store.view().unwrap();
@@ -50,51 +50,57 @@ fn exceptions_are_kept_changed_and_removed_with_what_they_hid() {
     assert_eq!(view().exceptions().unwrap(), [exception("still known")]);
     let id = exception("").id();
     for last in [5, 3] {
-        store.commit(&Commit { hidden: [(id, hidden(last))].into(), ..Commit::default() }).unwrap();
+        store
+            .commit(&Commit { suppressed: [(id, suppressed(last))].into(), ..Commit::default() })
+            .unwrap();
     }
-    let sum = Hidden { verdicts: 4, partly: 2, last: Timestamp::from_micros(5) };
-    assert_eq!(view().hidden().unwrap(), [(id, sum)].into());
+    let sum = SuppressionCounts { verdicts: 4, partly: 2, last: Timestamp::from_micros(5) };
+    assert_eq!(view().suppressed().unwrap(), [(id, sum)].into());
     assert!(store.remove_exception(id).unwrap());
     assert!(!store.remove_exception(id).unwrap());
-    assert!(view().exceptions().unwrap().is_empty() && view().hidden().unwrap().is_empty());
+    assert!(view().exceptions().unwrap().is_empty() && view().suppressed().unwrap().is_empty());
 }
 
 #[test]
-fn records_have_not_changed_under_their_version() {
-    let bundle =
-        Bundle { version: 4, hash: [7; 32], metadata: "{}".into(), created: Timestamp::default() };
+fn record_encodings_match_golden_file() {
+    let bundle = BundleEntry {
+        version: 4,
+        hash: [7; 32],
+        metadata: "{}".into(),
+        created: Timestamp::default(),
+    };
     let records = [
-        ("threat", seal(threats::VERSION, b"k", &threat(4, 3)).unwrap()),
+        ("threat", seal(findings::VERSION, b"k", &finding(4, 3)).unwrap()),
         ("example", seal(examples::VERSION, b"k", &example()).unwrap()),
         ("count", seal(counts::VERSION, b"k", &(10u64, 3u64)).unwrap()),
         ("ledger", seal(ledger::VERSION, b"k", &entry("run1/a", 0, 10, 2)).unwrap()),
         ("bundle", seal(bundles::VERSION, b"k", &bundle).unwrap()),
-        ("label", seal(labels::VERSION, b"k", &label(&threat(4, 3), FalsePositive)).unwrap()),
+        ("label", seal(labels::VERSION, b"k", &label(&finding(4, 3), FalsePositive)).unwrap()),
         ("exception", seal(exceptions::VERSION, b"k", &exception("known")).unwrap()),
-        ("hidden", seal(exceptions::HIDDEN_VERSION, b"k", &hidden(3)).unwrap()),
+        ("hidden", seal(exceptions::SUPPRESSED_VERSION, b"k", &suppressed(3)).unwrap()),
     ];
-    let now: String = records.iter().map(|(n, b)| format!("{n} {}\n", hex(b))).collect();
+    let actual: String = records.iter().map(|(n, b)| format!("{n} {}\n", hex(b))).collect();
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/records.txt");
-        std::fs::write(path, &now).unwrap();
+        std::fs::write(path, &actual).unwrap();
     } else {
-        assert_eq!(now, GOLDEN, "raise the record's version, add a migration, UPDATE_GOLDEN=1");
+        assert_eq!(actual, GOLDEN, "raise the record's version, add a migration, UPDATE_GOLDEN=1");
     }
 }
 
 #[test]
-fn labels_are_kept_changed_and_taken_back_and_outlive_their_finding() {
+fn labels_are_replaceable_and_outlive_their_finding() {
     let disk = SimDisk::new(3);
     let store = Store::with_backend(disk.backend()).unwrap();
-    let threats = [threat(1, 5), threat(2, 5)];
-    store.commit(&Commit { threats: threats.to_vec(), ..Commit::default() }).unwrap();
+    let findings = [finding(1, 5), finding(2, 5)];
+    store.commit(&Commit { findings: findings.to_vec(), ..Commit::default() }).unwrap();
     let labels = || store.view().unwrap().labels().unwrap();
-    let [first, second] = &threats;
+    let [first, second] = &findings;
     store.put_label(&label(first, TruePositive)).unwrap();
     store.put_label(&label(second, FalsePositive)).unwrap();
     store.put_label(&label(first, FalsePositive)).unwrap();
     assert_eq!(labels().len(), 2);
-    store.commit(&Commit { forget_threats: vec![first.id], ..Commit::default() }).unwrap();
+    store.commit(&Commit { remove_findings: vec![first.id], ..Commit::default() }).unwrap();
     assert!(store.remove_label(second.id).unwrap());
     assert!(!store.remove_label(second.id).unwrap());
     assert_eq!(labels(), [label(first, FalsePositive)]);

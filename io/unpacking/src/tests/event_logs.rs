@@ -1,7 +1,7 @@
 //! Tests with synthetic Windows event logs, and with real ones if they are available.
 
 use super::packers::{gzip, zip};
-use super::{Held, Outcome, read_to_end, refused, text, unpack};
+use super::{Outcome, ZipMethod, read_to_end, rejection, text, unpack};
 use crate::Source;
 use flate2::Crc;
 use std::io::Cursor;
@@ -10,22 +10,22 @@ use std::path::{Path, PathBuf};
 const CHUNK: usize = 64 << 10;
 
 /// A builder for one chunk.
-struct Chunk {
+struct ChunkBuilder {
     bytes: Vec<u8>,
     first: u64,
     next: u64,
     template: Option<u32>,
 }
 
-impl Chunk {
+impl ChunkBuilder {
     fn new(first: u64) -> Self {
         Self { bytes: vec![0; 512], first, next: first, template: None }
     }
 
     /// Writes a name inline, with a reference that points just past itself.
     fn name(&mut self, name: &str) {
-        let place = self.bytes.len() as u32 + 4;
-        self.bytes.extend(place.to_le_bytes());
+        let offset = self.bytes.len() as u32 + 4;
+        self.bytes.extend(offset.to_le_bytes());
         self.bytes.extend([0; 6]);
         self.text(name);
         self.bytes.extend([0; 2]);
@@ -52,10 +52,10 @@ impl Chunk {
 
     /// `<Event><System><EventID/></System><EventData><Data Name="User"/></EventData></Event>`
     fn template(&mut self) {
-        let place = self.bytes.len() as u32;
-        self.template = Some(place);
+        let offset = self.bytes.len() as u32;
+        self.template = Some(offset);
         self.bytes.extend([0; 24]);
-        let begin = self.bytes.len();
+        let start = self.bytes.len();
         self.bytes.extend([0x0f, 1, 1, 0]);
         self.open("Event", None);
         self.open("System", None);
@@ -64,23 +64,23 @@ impl Chunk {
         self.open("EventData", None);
         self.open("Data", Some(("Name", "User")));
         self.bytes.extend([0x0d, 1, 0, 0x01, 0x04, 0x04, 0x04, 0x00]);
-        let size = (self.bytes.len() - begin) as u32;
-        self.bytes[begin - 4..begin].copy_from_slice(&size.to_le_bytes());
+        let size = (self.bytes.len() - start) as u32;
+        self.bytes[start - 4..start].copy_from_slice(&size.to_le_bytes());
     }
 
     fn record(self, user: &str) -> Self {
-        self.record_of(|chunk| chunk.logon(user))
+        self.record_with(|chunk| chunk.logon(user))
     }
 
-    fn record_of(mut self, content: impl FnOnce(&mut Self)) -> Self {
-        let begin = self.bytes.len();
+    fn record_with(mut self, content: impl FnOnce(&mut Self)) -> Self {
+        let start = self.bytes.len();
         self.bytes.extend(b"**\0\0\0\0\0\0");
         self.bytes.extend(self.next.to_le_bytes());
         self.bytes.extend([0; 8]);
         content(&mut self);
-        let size = (self.bytes.len() + 4 - begin) as u32;
+        let size = (self.bytes.len() + 4 - start) as u32;
         self.bytes.extend(size.to_le_bytes());
-        self.bytes[begin + 4..begin + 8].copy_from_slice(&size.to_le_bytes());
+        self.bytes[start + 4..start + 8].copy_from_slice(&size.to_le_bytes());
         self.next += 1;
         self
     }
@@ -143,24 +143,24 @@ fn file(bytes: Vec<u8>) -> Outcome {
 }
 
 #[test]
-fn records_are_lines_in_their_order_wherever_the_log_begins() {
-    let newest = Chunk::new(30).record("carol").record("\u{e4}\"\n").finish();
-    let oldest = Chunk::new(10).record("alice").record("bob").finish();
+fn wrapped_log_yields_records_oldest_first() {
+    let newest = ChunkBuilder::new(30).record("carol").record("\u{e4}\"\n").finish();
+    let oldest = ChunkBuilder::new(10).record("alice").record("bob").finish();
     let bytes = log(&[newest, oldest, vec![0; CHUNK]], false);
     let lines = ["alice", "bob", "carol", "\u{e4}\\\"\\n"].map(line).concat();
     assert_eq!(String::from_utf8(file(bytes.clone()).text).unwrap(), lines);
-    for packed in [bytes.clone(), gzip(&bytes), zip(&[("a.evtx", &bytes, Held::Deflated)])] {
+    for packed in [bytes.clone(), gzip(&bytes), zip(&[("a.evtx", &bytes, ZipMethod::Deflated)])] {
         assert_eq!(String::from_utf8(text(packed)).unwrap(), lines);
     }
 }
 
 #[test]
-fn damaged_chunks_are_passed_over_and_counted() {
-    let chunk = |first, user| Chunk::new(first).record(user).record(user).finish();
-    let whole = log(&[chunk(1, "alice"), chunk(3, "bob"), chunk(5, "carol")], false);
+fn corrupt_chunks_are_skipped_and_counted() {
+    let chunk = |first, user| ChunkBuilder::new(first).record(user).record(user).finish();
+    let intact = log(&[chunk(1, "alice"), chunk(3, "bob"), chunk(5, "carol")], false);
     let rest = ["alice", "alice", "carol", "carol"].map(line).concat();
     for at in (4096 + CHUNK..4096 + CHUNK + 850).step_by(7) {
-        let mut bytes = whole.clone();
+        let mut bytes = intact.clone();
         bytes[at] ^= 0x55;
         let read = file(bytes);
         if (120..124).contains(&(at - 4096 - CHUNK)) {
@@ -169,20 +169,21 @@ fn damaged_chunks_are_passed_over_and_counted() {
         assert_eq!(String::from_utf8(read.text).unwrap(), rest, "at {at}");
         assert!(read.problems[0].starts_with("damaged chunks"), "{:?}", read.problems);
     }
-    for cut in (130..whole.len()).step_by(997) {
-        let read = file(whole[..cut].to_vec());
+    for cut in (130..intact.len()).step_by(997) {
+        let read = file(intact[..cut].to_vec());
         // Losing only the unused space after the records is not an error.
-        let (begun, lines) =
+        let (started_chunks, lines) =
             ((cut.max(4096) - 4096).div_ceil(CHUNK), read.text.split(|b| *b == b'\n'));
-        let told = read.error.is_some() || !read.problems.is_empty();
-        assert!(told || lines.count() == 2 * begun + 1, "cut at {cut}");
+        let reported = read.error.is_some() || !read.problems.is_empty();
+        assert!(reported || lines.count() == 2 * started_chunks + 1, "cut at {cut}");
     }
 }
 
 #[test]
-fn the_last_records_of_a_log_that_was_copied_while_in_use_are_read() {
+fn dirty_log_yields_records_beyond_header() {
     // The chunk header covers only the first record.
-    let (old, new) = (Chunk::new(1).record("alice"), Chunk::new(1).record("alice").record("bob"));
+    let (old, new) =
+        (ChunkBuilder::new(1).record("alice"), ChunkBuilder::new(1).record("alice").record("bob"));
     let (old, mut new) = (old.finish(), new.finish());
     new[..512].copy_from_slice(&old[..512]);
     let both = [line("alice"), line("bob")].concat();
@@ -191,11 +192,11 @@ fn the_last_records_of_a_log_that_was_copied_while_in_use_are_read() {
 }
 
 #[test]
-fn records_that_say_anything_do_no_harm() {
-    let whole = log(&[Chunk::new(1).record("alice").record("bob").finish()], true);
+fn corrupt_records_never_panic() {
+    let intact = log(&[ChunkBuilder::new(1).record("alice").record("bob").finish()], true);
     for at in 4096 + 512..4096 + 1_300 {
         for byte in [0x00, 0x0c, 0x0d, 0x21, 0x41, 0xff] {
-            let mut bytes = whole.clone();
+            let mut bytes = intact.clone();
             bytes[at] = byte;
             file(bytes);
         }
@@ -203,12 +204,12 @@ fn records_that_say_anything_do_no_harm() {
 }
 
 #[test]
-fn a_template_that_holds_itself_ends() {
-    let chunk = Chunk::new(1).record_of(|chunk| {
-        let instance = |place: u32| [&[0x0c, 1, 0, 0, 0, 0], &place.to_le_bytes()[..]].concat();
-        let place = chunk.bytes.len() as u32 + 10;
-        let itself = [instance(place), vec![0; 4]].concat().repeat(8);
-        chunk.bytes.extend(instance(place));
+fn recursive_template_terminates() {
+    let chunk = ChunkBuilder::new(1).record_with(|chunk| {
+        let instance = |offset: u32| [&[0x0c, 1, 0, 0, 0, 0], &offset.to_le_bytes()[..]].concat();
+        let offset = chunk.bytes.len() as u32 + 10;
+        let itself = [instance(offset), vec![0; 4]].concat().repeat(8);
+        chunk.bytes.extend(instance(offset));
         chunk.bytes.extend([0; 20]);
         chunk.bytes.extend((itself.len() as u32).to_le_bytes());
         chunk.bytes.extend(itself);
@@ -219,10 +220,10 @@ fn a_template_that_holds_itself_ends() {
 }
 
 /// Returns the paths of event logs from real attacks.
-fn real() -> Vec<PathBuf> {
+fn real_logs() -> Vec<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/evtx-mitre");
-    let folders = std::fs::read_dir(&root).into_iter().flatten().flatten();
-    let files = folders.filter_map(|folder| std::fs::read_dir(folder.path()).ok()).flatten();
+    let dirs = std::fs::read_dir(&root).into_iter().flatten().flatten();
+    let files = dirs.filter_map(|dir| std::fs::read_dir(dir.path()).ok()).flatten();
     let mut files: Vec<_> = files.flatten().map(|file| file.path()).collect();
     files.retain(|file| file.extension().is_some_and(|e| e == "evtx"));
     files.sort();
@@ -230,8 +231,8 @@ fn real() -> Vec<PathBuf> {
 }
 
 #[test]
-fn real_logs_are_read_whole() {
-    let files = real();
+fn real_logs_are_read_without_problems() {
+    let files = real_logs();
     if files.is_empty() {
         println!("skipped: no event logs beside this folder");
     }
@@ -243,11 +244,11 @@ fn real_logs_are_read_whole() {
 }
 
 #[test]
-fn a_log_that_is_cut_within_its_packing_gives_what_is_there() {
-    let bytes = log(&[Chunk::new(1).record("alice").finish()], false);
+fn truncated_gzip_yields_available_records() {
+    let bytes = log(&[ChunkBuilder::new(1).record("alice").finish()], false);
     let packed = gzip(&bytes);
     let read = unpack(packed[..packed.len() - 6].to_vec()).unwrap();
     assert_eq!(String::from_utf8(read.text).unwrap(), line("alice"));
     assert!(read.error.is_some());
-    assert!(refused(gzip(&packed)).contains("twice"));
+    assert!(rejection(gzip(&packed)).contains("twice"));
 }

@@ -1,6 +1,6 @@
 //! Tests with the output format of `journalctl -o export`.
 
-use super::{Slow, text, unpack};
+use super::{SlowPipe, text, unpack};
 use crate::{Source, Unpacked};
 use serde_json::{Value, json};
 use std::io::Read;
@@ -24,7 +24,7 @@ fn entries(text: &[u8]) -> Vec<Value> {
 }
 
 #[test]
-fn an_entry_is_a_line_of_json_with_all_its_fields() {
+fn entry_becomes_json_line_with_all_fields() {
     let expected = |n: u8| {
         json!({
             "__CURSOR": format!("s=a;i={n}"), "__REALTIME_TIMESTAMP": format!("17972388{n}"),
@@ -36,21 +36,21 @@ fn an_entry_is_a_line_of_json_with_all_its_fields() {
 }
 
 #[test]
-fn a_cut_export_gives_its_whole_entries_and_tells() {
+fn truncated_export_yields_complete_entries_and_error() {
     let export = [entry(1), entry(2)].concat();
-    let whole = entries(&text(export.clone()));
+    let complete = entries(&text(export.clone()));
     for cut in 16..export.len() {
         let read = unpack(export[..cut].to_vec()).unwrap();
         let found = entries(&read.text);
         // Truncation at a line boundary is undetectable.
         let between = export[cut - 1] == b'\n';
         assert!(read.error.is_some() || between, "cut at {cut}");
-        assert!(between || whole.starts_with(&found), "cut at {cut}: {found:?}");
+        assert!(between || complete.starts_with(&found), "cut at {cut}: {found:?}");
     }
 }
 
 #[test]
-fn what_a_program_left_in_memory_is_passed_over() {
+fn core_dump_field_is_skipped() {
     let dump = binary("COREDUMP", &vec![0; 3 << 20]);
     let read = unpack([b"__CURSOR=1\n", &dump[..], b"MESSAGE=crashed\n\n"].concat()).unwrap();
     assert_eq!(entries(&read.text), [json!({"__CURSOR": "1", "MESSAGE": "crashed"})]);
@@ -60,8 +60,8 @@ fn what_a_program_left_in_memory_is_passed_over() {
 }
 
 #[test]
-fn an_entry_is_given_before_the_next_one_comes() {
-    let mut source = Unpacked::new(Source::Stream(Box::new(Slow(Some(entry(1)))))).unwrap();
+fn entry_is_returned_without_waiting_for_next() {
+    let mut source = Unpacked::new(Source::Stream(Box::new(SlowPipe(Some(entry(1)))))).unwrap();
     let mut out = vec![0; 1_000];
     let n = source.read(&mut out).unwrap();
     assert_eq!(entries(&out[..n]).len(), 1);

@@ -4,8 +4,8 @@ mod event_logs;
 mod journal;
 mod packers;
 
-use crate::{Damage, Error, Packing, Source, Unpacked};
-use packers::{Held, bzip2, gzip, lines, tar, utf16, xz, zip, zstd};
+use crate::{CorruptInput, Error, Packing, Source, Unpacked};
+use packers::{ZipMethod, bzip2, gzip, lines, tar, utf16, xz, zip, zstd};
 use proptest::prelude::*;
 use std::io::{self, Cursor, Read};
 
@@ -17,9 +17,9 @@ struct Outcome {
     problems: Vec<String>,
 }
 
-fn read_to_end(source: Source, at_once: usize) -> Result<Outcome, Error> {
+fn read_to_end(source: Source, buffer_size: usize) -> Result<Outcome, Error> {
     let mut source = Unpacked::new(source)?;
-    let (mut text, mut chunk) = (Vec::new(), vec![0; at_once]);
+    let (mut text, mut chunk) = (Vec::new(), vec![0; buffer_size]);
     let error = loop {
         match source.read(&mut chunk) {
             Ok(0) => break None,
@@ -32,12 +32,12 @@ fn read_to_end(source: Source, at_once: usize) -> Result<Outcome, Error> {
 }
 
 /// A reader that returns at most a fixed number of bytes per call.
-struct Dripping(Cursor<Vec<u8>>, usize);
+struct ChunkedReader(Cursor<Vec<u8>>, usize);
 
-impl Read for Dripping {
+impl Read for ChunkedReader {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let most = buf.len().min(self.1);
-        self.0.read(&mut buf[..most])
+        let limit = buf.len().min(self.1);
+        self.0.read(&mut buf[..limit])
     }
 }
 
@@ -51,7 +51,7 @@ fn text(bytes: Vec<u8>) -> Vec<u8> {
     read.text
 }
 
-fn refused(bytes: Vec<u8>) -> String {
+fn rejection(bytes: Vec<u8>) -> String {
     unpack(bytes).unwrap_err().to_string()
 }
 
@@ -59,24 +59,31 @@ fn refused(bytes: Vec<u8>) -> String {
 fn packed(text: &[u8]) -> Vec<(&'static str, Vec<u8>)> {
     let (a, b) = text.split_at(text.iter().position(|b| *b == b'\n').map_or(0, |n| n + 1));
     let twice = |pack: fn(&[u8]) -> Vec<u8>| [pack(a), pack(b)].concat();
-    let held = |held| zip(&[("logs/", b"", Held::Stored), ("a", a, held), ("b", b, held)]);
+    let method =
+        |method| zip(&[("logs/", b"", ZipMethod::Stored), ("a", a, method), ("b", b, method)]);
     vec![
         ("plain", text.to_vec()),
         ("gzip", twice(gzip)),
         ("bzip2", twice(bzip2)),
         ("zstd", twice(zstd)),
         ("xz", [xz(a), vec![0; 8], xz(b)].concat()),
-        ("stored zip", held(Held::Stored)),
-        ("zip", held(Held::Deflated)),
-        ("streamed zip", held(Held::Streamed)),
+        ("stored zip", method(ZipMethod::Stored)),
+        ("zip", method(ZipMethod::Deflated)),
+        ("streamed zip", method(ZipMethod::Streamed)),
         ("tar", tar(&[("logs/", b""), ("a", a), ("b", b)])),
         ("UTF-16LE", utf16(text, true, true)),
         ("UTF-16BE", utf16(text, false, true)),
         ("UTF-16LE without a mark", utf16(text, true, false)),
         ("UTF-16BE without a mark", utf16(text, false, false)),
         ("tar.gz", gzip(&tar(&[("a", a), ("b", b)]))),
-        ("packed within a zip", zip(&[("a.xz", &xz(a), Held::Stored), ("b", b, Held::Deflated)])),
-        ("a zip within a zip", zip(&[("a.zip", &held(Held::Streamed), Held::Deflated)])),
+        (
+            "packed within a zip",
+            zip(&[("a.xz", &xz(a), ZipMethod::Stored), ("b", b, ZipMethod::Deflated)]),
+        ),
+        (
+            "a zip within a zip",
+            zip(&[("a.zip", &method(ZipMethod::Streamed), ZipMethod::Deflated)]),
+        ),
         ("UTF-16 in zstd", zstd(&utf16(text, true, true))),
     ]
 }
@@ -85,29 +92,29 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
     #[test]
-    fn the_text_is_the_same_whatever_the_packing_and_the_chunks(
+    fn text_is_independent_of_format_and_chunking(
         lines in prop::collection::vec("[ -~]{10,60}[äß語🦀]{0,3}", 1..60),
-        given in 1_usize..3_000,
-        taken in 1_usize..3_000,
+        input_chunk in 1_usize..3_000,
+        output_chunk in 1_usize..3_000,
     ) {
         let text = lines.join("\n") + "\n";
         for (name, bytes) in packed(text.as_bytes()) {
-            let source = Dripping(Cursor::new(bytes), given.max(12));
-            let read = read_to_end(Source::Stream(Box::new(source)), taken).unwrap();
+            let source = ChunkedReader(Cursor::new(bytes), input_chunk.max(12));
+            let read = read_to_end(Source::Stream(Box::new(source)), output_chunk).unwrap();
             prop_assert!(read.error.is_none() && read.problems.is_empty(), "{name}: {read:?}");
             prop_assert_eq!(String::from_utf8_lossy(&read.text), text.as_str(), "{}", name);
         }
     }
 
     #[test]
-    fn any_bytes_do_no_harm(
-        which in 0_usize..17,
+    fn corrupt_input_never_panics(
+        format_index in 0_usize..17,
         at in any::<prop::sample::Index>(),
-        by in prop::collection::vec(any::<u8>(), 1..9),
+        replacement in prop::collection::vec(any::<u8>(), 1..9),
     ) {
-        let (_, mut bytes) = packed(&lines(40)).swap_remove(which);
+        let (_, mut bytes) = packed(&lines(40)).swap_remove(format_index);
         let at = at.index(bytes.len());
-        for (old, new) in bytes[at..].iter_mut().zip(by) {
+        for (old, new) in bytes[at..].iter_mut().zip(replacement) {
             *old = new;
         }
         let _ = unpack(bytes);
@@ -115,7 +122,7 @@ proptest! {
 }
 
 #[test]
-fn a_cut_source_gives_what_is_good_and_tells_that_it_is_cut() {
+fn truncated_source_yields_prefix_and_reports_it() {
     let text = lines(50);
     let first = lines(1);
     for (name, bytes) in packed(&text) {
@@ -130,17 +137,17 @@ fn a_cut_source_gives_what_is_good_and_tells_that_it_is_cut() {
             // With nested formats, a short prefix of the inner container can pass for text.
             let twice =
                 ["tar.gz", " in "].iter().any(|n| name.contains(n)) || name.contains("within");
-            let beginning = twice && good.len() < 512 && read.error.is_some();
-            assert!(text.starts_with(good) || beginning, "{name} cut at {cut}: {read:?}");
-            let told = read.error.is_some() || !read.problems.is_empty();
-            let whole = read.text == text || read.text == first;
-            assert!(told || is_text || whole, "{name} cut at {cut}: {read:?}");
+            let is_prefix = twice && good.len() < 512 && read.error.is_some();
+            assert!(text.starts_with(good) || is_prefix, "{name} cut at {cut}: {read:?}");
+            let reported = read.error.is_some() || !read.problems.is_empty();
+            let is_complete = read.text == text || read.text == first;
+            assert!(reported || is_text || is_complete, "{name} cut at {cut}: {read:?}");
         }
     }
 }
 
 #[test]
-fn most_of_a_cut_source_is_given() {
+fn truncated_stream_yields_most_of_its_text() {
     let text = lines(60_000);
     for (pack, packing) in [
         (gzip as fn(&[u8]) -> Vec<u8>, Packing::Gzip),
@@ -151,13 +158,13 @@ fn most_of_a_cut_source_is_given() {
         let packed = pack(&text);
         let read = unpack(packed[..packed.len() * 2 / 3].to_vec()).unwrap();
         assert!(text.starts_with(&read.text) && read.text.len() > text.len() / 3, "{packing:?}");
-        let damage = Damage::of(&read.error.unwrap()).unwrap();
-        assert_eq!(damage, Damage { packing, what: "cut off" });
+        let damage = CorruptInput::from_io_error(&read.error.unwrap()).unwrap();
+        assert_eq!(damage, CorruptInput { packing, detail: "cut off" });
     }
 }
 
 #[test]
-fn damage_that_changes_the_text_is_told() {
+fn corruption_that_changes_text_is_reported() {
     let text = lines(300);
     for (name, bytes) in packed(&text) {
         if matches!(name, "plain" | "tar") || name.starts_with("UTF-16") && !name.contains("zstd") {
@@ -168,14 +175,14 @@ fn damage_that_changes_the_text_is_told() {
             let mut bytes = bytes.clone();
             bytes[at] ^= 0x10;
             let Ok(read) = unpack(bytes) else { continue };
-            let told = read.error.is_some() || !read.problems.is_empty();
-            assert!(told || read.text == text, "{name} damaged at {at}");
+            let reported = read.error.is_some() || !read.problems.is_empty();
+            assert!(reported || read.text == text, "{name} damaged at {at}");
         }
     }
 }
 
 #[test]
-fn xz_as_its_own_tool_packs() {
+fn output_of_real_xz_is_decoded() {
     let packed = include_bytes!("lines.xz");
     assert_eq!(text(packed.to_vec()), lines(2_000));
     for cut in (16..packed.len()).step_by(97) {
@@ -185,17 +192,17 @@ fn xz_as_its_own_tool_packs() {
 }
 
 #[test]
-fn what_is_no_text_in_an_archive_is_passed_over_and_told() {
+fn non_text_members_are_skipped_and_reported() {
     let capture = b"\xd4\xc3\xb2\xa1\x02\0\x04\0";
     let program = b"\x7fELF\x02\x01\x01\0\0\0\0";
     let files = [
-        ("logs/", &b""[..], Held::Stored),
-        ("logs/a.log", b"one\ntwo", Held::Deflated),
-        ("logs/a.pcap", capture, Held::Streamed),
-        ("logs/secret.log", b"hidden", Held::Encrypted),
-        ("__MACOSX/._a.log", program, Held::Stored),
-        ("empty.log", b"", Held::Streamed),
-        ("b.log", b"three\n", Held::Stored),
+        ("logs/", &b""[..], ZipMethod::Stored),
+        ("logs/a.log", b"one\ntwo", ZipMethod::Deflated),
+        ("logs/a.pcap", capture, ZipMethod::Streamed),
+        ("logs/secret.log", b"hidden", ZipMethod::Encrypted),
+        ("__MACOSX/._a.log", program, ZipMethod::Stored),
+        ("empty.log", b"", ZipMethod::Streamed),
+        ("b.log", b"three\n", ZipMethod::Stored),
     ];
     let read = unpack(zip(&files)).unwrap();
     assert_eq!(read.text, b"one\ntwo\nthree\n", "a line ends with its file");
@@ -205,28 +212,29 @@ fn what_is_no_text_in_an_archive_is_passed_over_and_told() {
     let read = unpack(tar(&[("a.log", b"one"), ("a.bin", program), ("b.log", b"two")])).unwrap();
     assert_eq!((&read.text[..], read.problems.len()), (&b"one\ntwo"[..], 1));
     // A corrupt member does not affect the others.
-    let mut archive = zip(&[("a", b"one\n", Held::Stored), ("b", b"two\n", Held::Stored)]);
+    let mut archive =
+        zip(&[("a", b"one\n", ZipMethod::Stored), ("b", b"two\n", ZipMethod::Stored)]);
     archive[31] ^= 1;
     let read = unpack(archive).unwrap();
     assert!(read.text.ends_with(b"two\n") && read.problems[0].starts_with("a: "), "{read:?}");
-    let many: Vec<(&str, &[u8], Held)> = vec![("x", program, Held::Stored); 1_000];
+    let many: Vec<(&str, &[u8], ZipMethod)> = vec![("x", program, ZipMethod::Stored); 1_000];
     assert!(unpack(zip(&many)).unwrap().problems.len() < 20);
 }
 
 #[test]
-fn archives_nest_twice_and_documents_are_none() {
-    let pack = |bytes: &[u8]| zip(&[("a.zip", bytes, Held::Deflated)]);
-    let twice = pack(&zip(&[("a.log", b"text\n", Held::Stored)]));
+fn deep_nesting_and_office_documents_are_rejected() {
+    let pack = |bytes: &[u8]| zip(&[("a.zip", bytes, ZipMethod::Deflated)]);
+    let twice = pack(&zip(&[("a.log", b"text\n", ZipMethod::Stored)]));
     assert_eq!(text(twice.clone()), b"text\n");
     let read = unpack(pack(&twice)).unwrap();
     assert!(read.text.is_empty() && read.problems[0].contains("within two others"), "{read:?}");
-    assert!(refused(gzip(&gzip(b"text"))).contains("twice"));
-    let sheet = zip(&[("[Content_Types].xml", b"<Types/>", Held::Deflated)]);
-    assert!(refused(sheet).contains("CSV"));
+    assert!(rejection(gzip(&gzip(b"text"))).contains("twice"));
+    let sheet = zip(&[("[Content_Types].xml", b"<Types/>", ZipMethod::Deflated)]);
+    assert!(rejection(sheet).contains("CSV"));
 }
 
 #[test]
-fn lines_that_end_as_on_old_macs_end() {
+fn cr_line_endings_become_lf() {
     let (old, new) = (b"ts,uid\r1,a\r2,b\r", b"ts,uid\n1,a\n2,b\n");
     assert_eq!(text(old.to_vec()), new);
     assert_eq!(text(utf16(old, true, true)), new);
@@ -237,14 +245,14 @@ fn lines_that_end_as_on_old_macs_end() {
 }
 
 #[test]
-fn zero_bytes_are_left_out_and_counted() {
+fn zero_bytes_are_skipped_and_counted() {
     let zeros = |n: usize| vec![0; n];
     let lines = &b"Jan  1 00:00:01 gate sshd[1]: hello\nJan  1 00:00:02 gate sshd[1]: hello\n"[..];
     for n in [1, 511, 512, 513, 200_000] {
-        for begin in [zeros(n), b"a line before\n".to_vec()] {
-            let read = unpack([&begin, &zeros(n)[..], lines].concat()).unwrap();
+        for prefix in [zeros(n), b"a line before\n".to_vec()] {
+            let read = unpack([&prefix, &zeros(n)[..], lines].concat()).unwrap();
             assert!(read.text.ends_with(lines), "{n}");
-            let all = if begin[0] == 0 { 2 * n } else { n };
+            let all = if prefix[0] == 0 { 2 * n } else { n };
             assert!(read.problems[0].ends_with(&format!(": {all}")), "{read:?}");
         }
     }
@@ -257,7 +265,7 @@ fn zero_bytes_are_left_out_and_counted() {
 }
 
 #[test]
-fn what_is_not_read_says_what_to_do() {
+fn unsupported_formats_are_rejected_with_advice() {
     let mut logins = zeros_between(&[b"\x41\x5e\x67\x68pts/0", b"192.0.2.7"]);
     logins.resize(2_000, 0);
     for (bytes, word) in [
@@ -273,8 +281,8 @@ fn what_is_not_read_says_what_to_do() {
         (gzip(b"\xd4\xc3\xb2\xa1\x02\0\x04\0"), "zeek -r"),
         ([vec![0; 32 << 10], b"\x01CD001\x01\0".to_vec()].concat(), "binary"),
     ] {
-        let told = refused(bytes);
-        assert!(told.contains(word), "{told}");
+        let reported = rejection(bytes);
+        assert!(reported.contains(word), "{reported}");
     }
     // Text that merely starts like a magic number is still text.
     assert_eq!(text(b"BZhello from a log".to_vec()), b"BZhello from a log");
@@ -286,9 +294,9 @@ fn zeros_between(words: &[&[u8]]) -> Vec<u8> {
 }
 
 /// A pipe that returns one line and would then block forever.
-struct Slow(Option<Vec<u8>>);
+struct SlowPipe(Option<Vec<u8>>);
 
-impl Read for Slow {
+impl Read for SlowPipe {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let bytes = self.0.take().expect("a line must not wait for the next one");
         buf[..bytes.len()].copy_from_slice(&bytes);
@@ -297,10 +305,10 @@ impl Read for Slow {
 }
 
 #[test]
-fn a_slow_pipe_gives_a_line_at_once() {
+fn slow_pipe_yields_line_without_blocking() {
     let line = b"one whole line\n";
     for bytes in [line.to_vec(), utf16(line, true, true), [&[0; 9], &line[..]].concat()] {
-        let mut source = Unpacked::new(Source::Stream(Box::new(Slow(Some(bytes))))).unwrap();
+        let mut source = Unpacked::new(Source::Stream(Box::new(SlowPipe(Some(bytes))))).unwrap();
         let mut out = [0; 100];
         let n = source.read(&mut out).unwrap();
         assert_eq!(&out[..n], line);
@@ -308,9 +316,9 @@ fn a_slow_pipe_gives_a_line_at_once() {
 }
 
 /// A reader that fails after its data.
-struct Failing(Cursor<Vec<u8>>);
+struct FailingDisk(Cursor<Vec<u8>>);
 
-impl Read for Failing {
+impl Read for FailingDisk {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         match self.0.read(buf)? {
             0 => Err(io::Error::other("the disk fails")),
@@ -320,13 +328,13 @@ impl Read for Failing {
 }
 
 #[test]
-fn an_error_of_the_host_stays_what_it_is() {
+fn io_errors_pass_through_unchanged() {
     for (name, mut bytes) in packed(&lines(2_000)) {
         bytes.truncate(bytes.len() / 2);
-        let source = Source::Stream(Box::new(Failing(Cursor::new(bytes))));
+        let source = Source::Stream(Box::new(FailingDisk(Cursor::new(bytes))));
         let read = read_to_end(source, 1 << 16).unwrap();
         assert_eq!(read.error.unwrap().to_string(), "the disk fails", "{name}");
     }
-    let nothing = Failing(Cursor::new(Vec::new()));
+    let nothing = FailingDisk(Cursor::new(Vec::new()));
     assert!(matches!(Unpacked::new(Source::Stream(Box::new(nothing))), Err(Error::Io(_))));
 }

@@ -33,7 +33,7 @@ fn crc(bytes: &[u8]) -> u32 {
 }
 
 /// Appends the CRC-32.
-fn summed(bytes: &[u8]) -> Vec<u8> {
+fn with_crc(bytes: &[u8]) -> Vec<u8> {
     [bytes, &crc(bytes).to_le_bytes()].concat()
 }
 
@@ -48,7 +48,7 @@ fn varint(mut n: usize) -> Vec<u8> {
     bytes
 }
 
-fn filled_up(mut bytes: Vec<u8>) -> Vec<u8> {
+fn pad_to_four(mut bytes: Vec<u8>) -> Vec<u8> {
     bytes.resize(bytes.len().next_multiple_of(4), 0);
     bytes
 }
@@ -56,7 +56,7 @@ fn filled_up(mut bytes: Vec<u8>) -> Vec<u8> {
 /// Builds an XZ container with valid checksums and uncompressed content.
 pub fn xz(bytes: &[u8]) -> Vec<u8> {
     let flags = [0, 1]; // CRC-32
-    let header = summed(&[2, 0, 0x21, 1, 0x16, 0, 0, 0]);
+    let header = with_crc(&[2, 0, 0x21, 1, 0x16, 0, 0, 0]);
     let mut block = Vec::new();
     for (n, chunk) in bytes.chunks(1 << 16).enumerate() {
         block.push(if n == 0 { 1 } else { 2 });
@@ -66,18 +66,18 @@ pub fn xz(bytes: &[u8]) -> Vec<u8> {
     block.push(0);
     let unpadded = header.len() + block.len() + 4;
     let index = [vec![0, 1], varint(unpadded), varint(bytes.len())].concat();
-    let index = summed(&filled_up(index));
+    let index = with_crc(&pad_to_four(index));
     let size = (index.len() as u32 / 4 - 1).to_le_bytes();
     let footer = [&size[..], &flags].concat();
-    let head = [b"\xfd7zXZ\0", &summed(&flags)[..]].concat();
+    let head = [b"\xfd7zXZ\0", &with_crc(&flags)[..]].concat();
     let sum = crc(bytes).to_le_bytes().to_vec();
     let tail = [&crc(&footer).to_le_bytes()[..], &footer, b"YZ"].concat();
-    [head, header, filled_up(block), sum, index, tail].concat()
+    [head, header, pad_to_four(block), sum, index, tail].concat()
 }
 
 /// The way a file is stored in a zip archive.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Held {
+pub enum ZipMethod {
     Stored,
     Deflated,
     /// Deflated with a trailing data descriptor, as when written to a pipe.
@@ -85,31 +85,33 @@ pub enum Held {
     Encrypted,
 }
 
-pub fn zip(files: &[(&str, &[u8], Held)]) -> Vec<u8> {
+pub fn zip(files: &[(&str, &[u8], ZipMethod)]) -> Vec<u8> {
     let (mut out, mut directory) = (Vec::new(), Vec::new());
-    for (name, bytes, held) in files {
+    for (name, bytes, storage) in files {
         let (mut flags, mut method, mut packed) = (0_u16, 0_u16, bytes.to_vec());
-        if matches!(held, Held::Deflated | Held::Streamed) {
+        if matches!(storage, ZipMethod::Deflated | ZipMethod::Streamed) {
             let mut e = DeflateEncoder::new(Vec::new(), Compression::default());
             e.write_all(bytes).unwrap();
             (method, packed) = (8, e.finish().unwrap());
         }
         let sizes = [crc(bytes), packed.len() as u32, bytes.len() as u32].map(u32::to_le_bytes);
-        let mut told = sizes.concat();
-        let mut behind = Vec::new();
-        if *held == Held::Streamed {
+        let mut declared = sizes.concat();
+        let mut descriptor = Vec::new();
+        if *storage == ZipMethod::Streamed {
             flags = 8;
-            behind = [b"PK\x07\x08", &told[..]].concat();
-            told.fill(0);
+            descriptor = [b"PK\x07\x08", &declared[..]].concat();
+            declared.fill(0);
         }
-        flags |= u16::from(*held == Held::Encrypted);
-        let common = |told: &[u8]| {
+        flags |= u16::from(*storage == ZipMethod::Encrypted);
+        let common = |declared: &[u8]| {
             let length = (name.len() as u16).to_le_bytes();
             let kind = [[20, 0], flags.to_le_bytes(), method.to_le_bytes()].concat();
-            [&kind, &[0; 4][..], told, &length, &[0, 0]].concat()
+            [&kind, &[0; 4][..], declared, &length, &[0, 0]].concat()
         };
         let at = (out.len() as u32).to_le_bytes();
-        out.extend([b"PK\x03\x04", &common(&told)[..], name.as_bytes(), &packed, &behind].concat());
+        out.extend(
+            [b"PK\x03\x04", &common(&declared)[..], name.as_bytes(), &packed, &descriptor].concat(),
+        );
         let rest = [&[0; 10][..], &at, name.as_bytes()].concat();
         directory.extend([b"PK\x01\x02\x14\0", &common(&sizes.concat())[..], &rest].concat());
     }
@@ -140,8 +142,8 @@ pub fn tar(files: &[(&str, &[u8])]) -> Vec<u8> {
 }
 
 /// Encodes UTF-16 in either byte order, with or without a BOM.
-pub fn utf16(text: &[u8], low_first: bool, mark: bool) -> Vec<u8> {
+pub fn utf16(text: &[u8], little_endian: bool, bom: bool) -> Vec<u8> {
     let text = std::str::from_utf8(text).unwrap();
-    let units = mark.then_some(0xfeff).into_iter().chain(text.encode_utf16());
-    units.flat_map(|u| if low_first { u.to_le_bytes() } else { u.to_be_bytes() }).collect()
+    let units = bom.then_some(0xfeff).into_iter().chain(text.encode_utf16());
+    units.flat_map(|u| if little_endian { u.to_le_bytes() } else { u.to_be_bytes() }).collect()
 }

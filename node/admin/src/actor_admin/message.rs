@@ -1,9 +1,9 @@
 //! The messages of the actor administration protocol.
 
 use cluster::rpc::{Error, Message};
-use flow::tree::Status;
+use domain::codec;
+use flow::tree::LifecycleStatus;
 use serde::{Deserialize, Serialize};
-use threat::codec;
 use utoipa::ToSchema;
 
 /// The wire format version.
@@ -11,14 +11,16 @@ const VERSION: u8 = 1;
 
 /// A request to a node's actor administration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum StewardRequest {
+pub enum ActorAdminRequest {
     /// Lists the receiving node's actors.
-    Here {
+    #[serde(rename = "Here")]
+    ListLocal {
         /// Whether to include each actor's state.
         states: bool,
     },
     /// Lists the actors of all nodes. The receiver queries its peers.
-    Everywhere {
+    #[serde(rename = "Everywhere")]
+    ListCluster {
         /// Limits the listing to the named node.
         node: Option<String>,
         /// Whether to include each actor's state.
@@ -27,16 +29,15 @@ pub enum StewardRequest {
     /// Returns the receiving node's health warnings.
     Health,
     /// Sends a command to one of the receiving node's actors.
-    Act {
-        path: String,
-        act: Act,
-    },
+    #[serde(rename = "Act")]
+    Command { path: String, act: ActorCommand },
 }
 
 /// A command for an actor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Act {
+#[schema(as = Act)]
+pub enum ActorCommand {
     /// Stops delivering messages to the actor. They queue up and none is lost.
     Suspend,
     /// Resumes delivery, starting with the queued messages.
@@ -51,7 +52,7 @@ pub enum Act {
 
 /// A response from a node's actor administration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum StewardResponse {
+pub enum ActorAdminResponse {
     /// The actors, grouped by node.
     Actors(Vec<NodeActors>),
     /// The request was refused for this reason.
@@ -85,13 +86,13 @@ pub struct NodeActors {
 pub struct ActorView {
     /// The names from the root to the actor, joined by `/`.
     pub path: String,
-    pub status: Status,
+    pub status: LifecycleStatus,
     /// The number of restarts.
     pub restarts: u64,
     /// The most recent failures, newest first.
     pub failures: Vec<FailureView>,
     /// Queue statistics, if the actor takes messages or work from a queue.
-    pub mailbox: Option<Mailbox>,
+    pub mailbox: Option<MailboxStats>,
     /// The state that the actor reports, as JSON, if requested.
     pub state: Option<String>,
     /// The age of `state`.
@@ -109,11 +110,12 @@ pub struct FailureView {
 
 /// Statistics of an actor's mailbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Mailbox {
+pub struct MailboxStats {
     /// The number of messages queued or being handled.
     pub depth: u64,
     /// The highest depth so far.
-    pub most: u64,
+    #[serde(rename = "most")]
+    pub max_depth: u64,
     /// The total number of messages handled.
     pub handled: u64,
     /// The number of messages lost when the actor failed.
@@ -132,7 +134,7 @@ pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {
     codec::encode(VERSION, message)
 }
 
-impl Message for StewardRequest {
+impl Message for ActorAdminRequest {
     fn encode(&self) -> Result<Vec<u8>, Error> {
         encode(self).map_err(Error::malformed)
     }
@@ -142,7 +144,7 @@ impl Message for StewardRequest {
     }
 }
 
-impl Message for StewardResponse {
+impl Message for ActorAdminResponse {
     fn encode(&self) -> Result<Vec<u8>, Error> {
         encode(self).map_err(Error::malformed)
     }

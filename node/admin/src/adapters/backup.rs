@@ -2,7 +2,7 @@
 
 use crate::adapters::cluster_files::{self, Error, node_config};
 use crate::config::NodeConfig;
-use host::files::{self, folder, read, write};
+use host::files::{self, create_private_dir, read, write};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::{self, File, TryLockError};
@@ -11,17 +11,17 @@ use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Component, Path, PathBuf};
 
 /// The manifest's file name.
-const ABOUT: &str = "backup.json";
+const MANIFEST_FILE: &str = "backup.json";
 
 /// The backup's subdirectory for the node's files.
-const DATA: &str = "data";
+const DATA_DIR: &str = "data";
 
 /// The backup format version.
 const FORMAT: u32 = 1;
 
 /// The manifest of a backup.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct About {
+pub struct BackupManifest {
     format: u32,
     pub cluster: String,
     pub node: String,
@@ -34,26 +34,26 @@ fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
     move |error| files::Error::Io { path: path.clone(), error }.into()
 }
 
-fn content(path: &Path, reason: String) -> Error {
+fn content_error(path: &Path, reason: String) -> Error {
     files::Error::Content { path: path.to_owned(), reason }.into()
 }
 
 /// Lists all files under `dir` recursively, as relative paths.
-fn files(folder: &Path) -> Result<Vec<PathBuf>, Error> {
-    let (mut found, mut folders) = (Vec::new(), vec![PathBuf::new()]);
-    while let Some(inner) = folders.pop() {
-        let at = folder.join(&inner);
+fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
+    let (mut found, mut pending) = (Vec::new(), vec![PathBuf::new()]);
+    while let Some(inner) = pending.pop() {
+        let at = dir.join(&inner);
         for entry in fs::read_dir(&at).map_err(io_error(&at))? {
             let entry = entry.map_err(io_error(&at))?;
             let path = inner.join(entry.file_name());
             let kind = entry.file_type().map_err(io_error(&at))?;
             if kind.is_dir() {
-                folders.push(path);
+                pending.push(path);
             } else if kind.is_file() {
                 found.push(path);
             } else {
-                return Err(content(
-                    &folder.join(path),
+                return Err(content_error(
+                    &dir.join(path),
                     "it is no file: nobody would save it".into(),
                 ));
             }
@@ -64,7 +64,7 @@ fn files(folder: &Path) -> Result<Vec<PathBuf>, Error> {
 }
 
 /// Takes the same database locks as a running node.
-fn locked(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
+fn lock_databases(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
     let databases = files.iter().filter(|f| f.extension().is_some_and(|e| e == "redb"));
     let lock = |file: &PathBuf| {
         let path = data.join(file);
@@ -72,7 +72,7 @@ fn locked(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
         match file.try_lock() {
             Ok(()) => Ok(file),
             Err(TryLockError::Error(error)) => Err(io_error(&path)(error)),
-            Err(TryLockError::WouldBlock) => Err(content(
+            Err(TryLockError::WouldBlock) => Err(content_error(
                 data,
                 "the node is running. Stop it first: its files change while they are copied, and \
                  the other nodes go on"
@@ -85,12 +85,12 @@ fn locked(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
 
 /// Copies a file and fsyncs it.
 fn copy(from: &Path, to: &Path) -> Result<(), Error> {
-    folder(to.parent().unwrap_or(to))?;
+    create_private_dir(to.parent().unwrap_or(to))?;
     fs::copy(from, to).map_err(io_error(to))?;
     File::open(to).and_then(|file| file.sync_all()).map_err(io_error(to))
 }
 
-fn hashed(path: &Path) -> Result<String, Error> {
+fn hash_file(path: &Path) -> Result<String, Error> {
     let file = File::open(path).map_err(io_error(path))?;
     let mut hasher = blake3::Hasher::new();
     hasher.update_reader(file).map_err(io_error(path))?;
@@ -99,14 +99,14 @@ fn hashed(path: &Path) -> Result<String, Error> {
 
 /// Transfers files restored by root to the owner of the parent directory, which is the service
 /// user.
-fn give(data: &Path) -> Result<(), Error> {
-    let above = data.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let owner = fs::metadata(above).map_err(io_error(above))?;
-    let is_roots = fs::metadata(data).is_ok_and(|data| data.uid() == 0);
-    if !is_roots || owner.uid() == 0 {
+fn chown_to_parent_owner(data: &Path) -> Result<(), Error> {
+    let parent = data.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let owner = fs::metadata(parent).map_err(io_error(parent))?;
+    let is_owned_by_root = fs::metadata(data).is_ok_and(|data| data.uid() == 0);
+    if !is_owned_by_root || owner.uid() == 0 {
         return Ok(());
     }
-    for file in files(data)? {
+    for file in list_files(data)? {
         let below = file.ancestors().map(|part| data.join(part));
         for path in below {
             chown(&path, Some(owner.uid()), Some(owner.gid())).map_err(io_error(&path))?;
@@ -115,8 +115,8 @@ fn give(data: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-fn is_empty(folder: &Path) -> bool {
-    fs::read_dir(folder).map_or(true, |mut entries| entries.next().is_none())
+fn is_empty(dir: &Path) -> bool {
+    fs::read_dir(dir).map_or(true, |mut entries| entries.next().is_none())
 }
 
 /// Copies a stopped node's data directory to a new directory.
@@ -124,88 +124,96 @@ fn is_empty(folder: &Path) -> bool {
 /// # Errors
 /// Fails if the node is running, `to` is not empty or copying fails. [`restore`] rejects a partial
 /// backup.
-pub fn create(config: &Path, to: &Path) -> Result<About, Error> {
+pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
     if !is_empty(to) {
-        return Err(content(to, "there is something in it: name a new folder".into()));
+        return Err(content_error(to, "there is something in it: name a new folder".into()));
     }
-    if cluster_files::who(&config)?.is_none() {
-        return Err(content(&config.data, "the node was never started: nothing to save".into()));
+    if cluster_files::load_identity(&config)?.is_none() {
+        return Err(content_error(
+            &config.data,
+            "the node was never started: nothing to save".into(),
+        ));
     }
-    let all = files(&config.data)?;
-    let _locked = locked(&config.data, &all)?;
+    let all = list_files(&config.data)?;
+    let _locked = lock_databases(&config.data, &all)?;
     let hash = |file: PathBuf| {
-        let saved = to.join(DATA).join(&file);
+        let saved = to.join(DATA_DIR).join(&file);
         copy(&config.data.join(&file), &saved)?;
-        Ok((file, hashed(&saved)?))
+        Ok((file, hash_file(&saved)?))
     };
     let files = all.into_iter().map(hash).collect::<Result<_, Error>>()?;
-    let about = About { format: FORMAT, cluster: config.cluster, node: config.name, files };
-    let path = to.join(ABOUT);
-    let bytes = serde_json::to_vec_pretty(&about).map_err(|e| content(&path, e.to_string()))?;
+    let manifest =
+        BackupManifest { format: FORMAT, cluster: config.cluster, node: config.name, files };
+    let path = to.join(MANIFEST_FILE);
+    let bytes =
+        serde_json::to_vec_pretty(&manifest).map_err(|e| content_error(&path, e.to_string()))?;
     // Write the manifest last: it marks the backup as complete.
     write(&path, &bytes, true)?;
-    Ok(about)
+    Ok(manifest)
 }
 
 /// Restores a backup into the node's data directory, which must be empty.
 ///
 /// # Errors
 /// Fails if the backup belongs to another node or is corrupt.
-pub fn restore(config: &Path, from: &Path) -> Result<About, Error> {
+pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
-    let path = from.join(ABOUT);
-    let about: About =
-        serde_json::from_str(&read(&path)?).map_err(|e| content(&path, e.to_string()))?;
-    if about.format != FORMAT {
-        let hint = if about.format > FORMAT { "; a newer release wrote the backup" } else { "" };
-        let reason = format!("format {}: this version reads {FORMAT}{hint}", about.format);
-        return Err(content(&path, reason));
+    let path = from.join(MANIFEST_FILE);
+    let manifest: BackupManifest =
+        serde_json::from_str(&read(&path)?).map_err(|e| content_error(&path, e.to_string()))?;
+    if manifest.format != FORMAT {
+        let hint = if manifest.format > FORMAT { "; a newer release wrote the backup" } else { "" };
+        let reason = format!("format {}: this version reads {FORMAT}{hint}", manifest.format);
+        return Err(content_error(&path, reason));
     }
-    if (&about.cluster, &about.node) != (&config.cluster, &config.name) {
-        return Err(content(
+    if (&manifest.cluster, &manifest.node) != (&config.cluster, &config.name) {
+        return Err(content_error(
             &path,
             format!(
                 "the backup is of node {} of cluster {}, the configuration of {} of {}",
-                about.node, about.cluster, config.name, config.cluster
+                manifest.node, manifest.cluster, config.name, config.cluster
             ),
         ));
     }
     if !is_empty(&config.data) {
         let reason = "there is something in it: move it away, and keep it until all is well";
-        return Err(content(&config.data, reason.into()));
+        return Err(content_error(&config.data, reason.into()));
     }
-    let data = from.join(DATA);
-    for (file, hash) in &about.files {
+    let data = from.join(DATA_DIR);
+    for (file, hash) in &manifest.files {
         let source = data.join(file);
         if !file.components().all(|part| matches!(part, Component::Normal(_))) {
-            return Err(content(&path, format!("{} is no file of a node", file.display())));
+            return Err(content_error(&path, format!("{} is no file of a node", file.display())));
         }
-        if hashed(&source)? != *hash {
-            return Err(content(&source, "it is not as it was when the backup was made".into()));
+        if hash_file(&source)? != *hash {
+            return Err(content_error(
+                &source,
+                "it is not as it was when the backup was made".into(),
+            ));
         }
     }
     let saved = NodeConfig { data: data.clone(), ..config.clone() };
-    let Some((who, _)) = cluster_files::who(&saved)? else {
-        return Err(content(&path, "it says nothing of who the node is".into()));
+    let Some((identity, _)) = cluster_files::load_identity(&saved)? else {
+        return Err(content_error(&path, "it says nothing of who the node is".into()));
     };
-    for file in about.files.keys() {
+    for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;
     }
-    cluster_files::is(&config, &who, true)?;
-    give(&config.data)?;
-    Ok(about)
+    cluster_files::store_identity(&config, &identity, true)?;
+    chown_to_parent_owner(&config.data)?;
+    Ok(manifest)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::cluster_files::{Who, is, who};
+    use super::super::cluster_files::{NodeIdentity, load_identity, store_identity};
     use super::*;
 
     #[test]
-    fn a_backup_is_whole_or_refused_and_known_for_a_copy() {
-        let folder = tempfile::tempdir().unwrap();
-        let at = |name: &str| folder.path().join(name);
+    fn restore_verifies_backup_and_marks_it_as_copy() {
+        let dir = tempfile::tempdir().unwrap();
+        let at = |name: &str| dir.path().join(name);
         let text = crate::config::tests::template("eu", "eu-1").text();
         fs::write(at("eu-1.toml"), &text).unwrap();
         fs::write(at("us-1.toml"), text.replace("eu-1", "us-1")).unwrap();
@@ -215,29 +223,30 @@ mod tests {
         for file in ["raft.redb", "state.redb", "more/a"] {
             fs::write(config.data.join(file), file).unwrap();
         }
-        let me = Who { cluster: "demo".into(), name: "eu-1".into(), id: 2, incarnation: 3 };
-        is(&config, &me, false).unwrap();
+        let identity =
+            NodeIdentity { cluster: "demo".into(), name: "eu-1".into(), id: 2, incarnation: 3 };
+        store_identity(&config, &identity, false).unwrap();
 
         let running = File::open(config.data.join("raft.redb")).unwrap();
         running.lock().unwrap();
-        let told = create(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(told.contains("running"), "{told}");
+        let message = create(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(message.contains("running"), "{message}");
         drop(running);
         assert_eq!(create(&at("eu-1.toml"), &at("one")).unwrap().files.len(), 4);
         assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "there is one already");
 
-        let told = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(told.contains("move it away"), "{told}");
+        let message = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(message.contains("move it away"), "{message}");
         fs::remove_dir_all(&config.data).unwrap();
-        let told = restore(&at("us-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(told.contains("of node eu-1"), "{told}");
+        let message = restore(&at("us-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(message.contains("of node eu-1"), "{message}");
         fs::write(at("one/data/more/a"), "b").unwrap();
-        let told = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(told.contains("not as it was"), "{told}");
+        let message = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(message.contains("not as it was"), "{message}");
         assert!(!config.data.exists());
         fs::write(at("one/data/more/a"), "more/a").unwrap();
         restore(&at("eu-1.toml"), &at("one")).unwrap();
         assert_eq!(fs::read(config.data.join("more/a")).unwrap(), b"more/a");
-        assert_eq!(who(&config).unwrap(), Some((me, true)));
+        assert_eq!(load_identity(&config).unwrap(), Some((identity, true)));
     }
 }

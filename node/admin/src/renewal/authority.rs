@@ -1,11 +1,14 @@
 //! The certificate authority's side of renewal.
 
-use super::{Error, FORMAT, Request, Response};
-use crate::Cluster;
+use super::{Error, FORMAT_VERSION, RenewalRequest, RenewalResponse};
+use crate::ClusterClient;
 use cluster::BoxFuture;
-use cluster::fabric::authority::{issue, sign};
-use cluster::fabric::{Answer, Caller, Credentials, Fabric, Gate, Identity, accepted};
-use cluster::tcp::{Door, Tcp};
+use cluster::tcp::{PeerListener, TcpConnector};
+use cluster::transport::authority::{issue, sign};
+use cluster::transport::{
+    Caller, Credentials, Identity, RequestHandler, Transport, TransportServer, verify_certificate,
+};
+use domain::codec;
 use host::clock::now;
 use host::entropy::random;
 use host::files::read;
@@ -13,53 +16,52 @@ use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use threat::codec;
 use tokio::time::{sleep, timeout};
 
 /// The time allowed for the membership check. It is shorter than the idle timeout of the node's
 /// connection.
-const MEMBERS_TIME: Duration = Duration::from_secs(4);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The operator name that the authority uses. `ca issue` refuses to issue it.
-const NAME: &str = "ca";
+const OPERATOR_NAME: &str = "ca";
 
 /// The lifetime of the authority's own transport certificate, whose key never leaves this process.
-const LIFE: Duration = Duration::from_secs(24 * 3_600);
+const OWN_CERTIFICATE_LIFETIME: Duration = Duration::from_secs(24 * 3_600);
 
 /// The interval at which it reissues that certificate, since `ca rotate` may have replaced the CA.
-const AGAIN: Duration = Duration::from_secs(60);
+const REISSUE_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The server that renews the certificates of a cluster's nodes.
-pub struct Authority {
+pub struct RenewalServer {
     /// The directory with the CA certificate and key.
-    pub folder: PathBuf,
+    pub dir: PathBuf,
     /// The cluster's name.
     pub cluster: String,
     /// The seed nodes used to verify membership.
     pub nodes: Vec<String>,
     /// The lifetime of renewed certificates.
-    pub life: Duration,
+    pub lifetime: Duration,
 }
 
-impl Authority {
+impl RenewalServer {
     /// Starts listening. The returned future serves nodes for as long as it is polled.
     ///
     /// # Errors
     /// Fails if the CA certificate and key cannot be loaded or do not match.
-    pub fn open(self, door: Door) -> Result<BoxFuture<'static, Infallible>, Error> {
-        let Self { folder, cluster: name, nodes, life } = self;
-        let own = credentials(&folder, &name)?;
-        let fabric = Arc::new(Fabric::new(own, Arc::new(Tcp), None, random()));
-        let cluster = Cluster::of(Arc::clone(&fabric), nodes);
-        let renewer = Renewer { folder: folder.clone(), cluster, life };
-        let gate = Gate::open(&fabric, Box::new(door), Arc::new(renewer));
+    pub fn open(self, listener: PeerListener) -> Result<BoxFuture<'static, Infallible>, Error> {
+        let Self { dir, cluster: name, nodes, lifetime } = self;
+        let own = credentials(&dir, &name)?;
+        let transport = Arc::new(Transport::new(own, Arc::new(TcpConnector), None, random()));
+        let cluster = ClusterClient::new(Arc::clone(&transport), nodes);
+        let handler = RenewalHandler { dir: dir.clone(), cluster, lifetime };
+        let gate = TransportServer::start(&transport, Box::new(listener), Arc::new(handler));
         Ok(Box::pin(async move {
             let _gate = gate;
             loop {
-                sleep(AGAIN).await;
-                match credentials(&folder, &name) {
-                    Ok(own) => fabric.rotate(own),
-                    Err(error) => tracing::warn!("{}: {error}", folder.display()),
+                sleep(REISSUE_INTERVAL).await;
+                match credentials(&dir, &name) {
+                    Ok(own) => transport.rotate(own),
+                    Err(error) => tracing::warn!("{}: {error}", dir.display()),
                 }
             }
         }))
@@ -67,45 +69,51 @@ impl Authority {
 }
 
 /// Issues the credentials that the authority presents to nodes.
-fn credentials(folder: &Path, cluster: &str) -> Result<Credentials, Error> {
-    let (authorities, key) = (read(&folder.join("ca.pem"))?, read(&folder.join("ca.key"))?);
-    let own = issue(&key, &Identity::operator(cluster, NAME)?, now(), LIFE)?;
+fn credentials(dir: &Path, cluster: &str) -> Result<Credentials, Error> {
+    let (authorities, key) = (read(&dir.join("ca.pem"))?, read(&dir.join("ca.key"))?);
+    let own =
+        issue(&key, &Identity::operator(cluster, OPERATOR_NAME)?, now(), OWN_CERTIFICATE_LIFETIME)?;
     // Check that the key belongs to the CA certificate.
-    accepted(&authorities, &own.certificate, now())?;
-    Ok(Credentials::of_pem(&authorities, &own.certificate, &own.key)?)
+    verify_certificate(&authorities, &own.certificate, now())?;
+    Ok(Credentials::from_pem(&authorities, &own.certificate, &own.key)?)
 }
 
-struct Renewer {
-    folder: PathBuf,
-    cluster: Cluster,
-    life: Duration,
+struct RenewalHandler {
+    dir: PathBuf,
+    cluster: ClusterClient,
+    lifetime: Duration,
 }
 
-impl Renewer {
-    async fn renewed(&self, caller: &Caller, request: &[u8]) -> Result<String, String> {
-        let Request { public_key } = codec::decode(FORMAT, request).map_err(|e| e.to_string())?;
-        let known = timeout(MEMBERS_TIME, self.cluster.knows(caller)).await;
-        known.map_err(|_| "the cluster does not answer in time")?.map_err(|e| e.to_string())?;
-        let key = read(&self.folder.join("ca.key")).map_err(|e| e.to_string())?;
-        sign(&key, &caller.identity, &public_key, (now(), self.life)).map_err(|e| e.to_string())
+impl RenewalHandler {
+    async fn renew(&self, caller: &Caller, request: &[u8]) -> Result<String, String> {
+        let RenewalRequest { public_key } =
+            codec::decode(FORMAT_VERSION, request).map_err(|e| e.to_string())?;
+        let verified = timeout(MEMBERSHIP_TIMEOUT, self.cluster.verify_member(caller)).await;
+        verified.map_err(|_| "the cluster does not answer in time")?.map_err(|e| e.to_string())?;
+        let key = read(&self.dir.join("ca.key")).map_err(|e| e.to_string())?;
+        sign(&key, &caller.identity, &public_key, (now(), self.lifetime)).map_err(|e| e.to_string())
     }
 }
 
-impl Answer for Renewer {
-    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+impl RequestHandler for RenewalHandler {
+    fn handle_request<'a>(
+        &'a self,
+        caller: &'a Caller,
+        request: Vec<u8>,
+    ) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
-            let (name, renewed) = (&caller.identity, self.renewed(caller, &request).await);
+            let (name, renewed) = (&caller.identity, self.renew(caller, &request).await);
             let response = match renewed {
                 Ok(certificate) => {
                     tracing::info!(target: "audit", "audit: {name} has a new certificate");
-                    Response::Renewed(certificate)
+                    RenewalResponse::Renewed(certificate)
                 }
                 Err(reason) => {
                     tracing::warn!("{name} gets no new certificate: {reason}");
-                    Response::Refused(reason)
+                    RenewalResponse::Refused(reason)
                 }
             };
-            codec::encode(FORMAT, &response).unwrap_or_default()
+            codec::encode(FORMAT_VERSION, &response).unwrap_or_default()
         })
     }
 }

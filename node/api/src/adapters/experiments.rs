@@ -4,10 +4,14 @@
 //! simulator's crates, and a run can be stopped at any time, yields CPU and memory to detection,
 //! and cannot crash the node.
 
-use crate::chaos::{Error, Far, KEPT, KEPT_BYTES, Known, Run, SHARE, Wanted};
+use crate::chaos::{
+    Error, ExperimentInfo, ExperimentRequest, ExperimentRun, MAX_RETAINED_BYTES, MAX_RETAINED_RUNS,
+    RunProgress, THREAD_DIVISOR,
+};
 use actors::ports::Clock as _;
+use domain::lock;
 use host::SystemClock;
-use host::files::{Error as FileError, folder, write};
+use host::files::{Error as FileError, create_private_dir, write};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,29 +19,28 @@ use std::process::Stdio;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use text::time;
-use threat::lock;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, ChildStderr, ChildStdout, Command};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 
 /// The grace period for finishing running seeds and writing reports after a stop request.
-const ENDING: Duration = Duration::from_secs(60);
+const STOP_GRACE: Duration = Duration::from_secs(60);
 
 /// The timeout of a replay, which runs one seed at most twice.
-const REPLAYING: Duration = Duration::from_secs(600);
+const REPLAY_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// The captured output of a child process: enough for a full replay or an error message.
-const SAID_BYTES: usize = 64 << 10;
+const MAX_OUTPUT_BYTES: usize = 64 << 10;
 
 /// The number of final events that a replay prints.
-const LAST: &str = "40";
+const REPLAY_EVENTS: &str = "40";
 
 /// The metadata file in a run's directory.
 const INDEX: &str = "run.json";
 
 /// The active run or replay.
-struct Busy {
+struct ActiveRun {
     number: u32,
     /// The seed being replayed, or `None` for the run itself.
     seed: Option<u64>,
@@ -46,101 +49,105 @@ struct Busy {
 }
 
 #[derive(Default)]
-struct All {
-    runs: BTreeMap<u32, Run>,
-    busy: Option<Busy>,
+struct RunTable {
+    runs: BTreeMap<u32, ExperimentRun>,
+    active: Option<ActiveRun>,
 }
 
 /// Starts and tracks a node's experiments.
-pub struct Experiments {
+pub struct ExperimentRunner {
     /// The built-in experiments.
-    pub known: Vec<Known>,
-    folder: PathBuf,
-    all: Mutex<All>,
+    pub catalog: Vec<ExperimentInfo>,
+    dir: PathBuf,
+    table: Mutex<RunTable>,
 }
 
 /// The outcome of a child process.
-struct Ended {
+struct ProcessOutcome {
     /// The reason it was stopped early.
     cut: Option<String>,
     /// The captured standard error.
     error: String,
 }
 
-fn host(error: impl std::fmt::Display) -> Error {
+fn host_error(error: impl std::fmt::Display) -> Error {
     Error::Host(error.to_string())
 }
 
-impl Experiments {
+impl ExperimentRunner {
     /// Loads the earlier runs from the node's data directory.
-    pub fn open(data: &Path, known: Vec<Known>) -> Self {
-        let folder = data.join("experiments");
+    pub fn open(data: &Path, catalog: Vec<ExperimentInfo>) -> Self {
+        let dir = data.join("experiments");
         let mut runs = BTreeMap::new();
-        for entry in fs::read_dir(&folder).into_iter().flatten().flatten() {
+        for entry in fs::read_dir(&dir).into_iter().flatten().flatten() {
             let text = fs::read(entry.path().join(INDEX)).unwrap_or_default();
-            if let Ok(mut run) = serde_json::from_slice::<Run>(&text) {
+            if let Ok(mut run) = serde_json::from_slice::<ExperimentRun>(&text) {
                 if run.running {
-                    (run.running, run.cut) = (false, Some("the node ended".into()));
+                    (run.running, run.abort_reason) = (false, Some("the node ended".into()));
                 }
                 runs.insert(run.number, run);
             }
         }
-        Self { known, folder, all: Mutex::new(All { runs, busy: None }) }
+        Self { catalog, dir, table: Mutex::new(RunTable { runs, active: None }) }
     }
 
     /// Returns the number of threads for a run.
     pub fn threads() -> usize {
         let all = std::thread::available_parallelism().map_or(1, usize::from);
-        (all / SHARE).max(1)
+        (all / THREAD_DIVISOR).max(1)
     }
 
     /// Returns the retained runs, newest first.
-    pub fn runs(&self) -> Vec<Run> {
-        lock(&self.all).runs.values().rev().cloned().collect()
+    pub fn runs(&self) -> Vec<ExperimentRun> {
+        lock(&self.table).runs.values().rev().cloned().collect()
     }
 
     /// Returns the active run's number and the seed being replayed, if any.
-    pub fn busy(&self) -> Option<(u32, Option<u64>)> {
-        lock(&self.all).busy.as_ref().map(|busy| (busy.number, busy.seed))
+    pub fn active_run(&self) -> Option<(u32, Option<u64>)> {
+        lock(&self.table).active.as_ref().map(|active| (active.number, active.seed))
     }
 
     /// Starts an experiment.
     ///
     /// # Errors
     /// Fails if the request is invalid, a run is active or the process cannot be spawned.
-    pub fn start(self: &Arc<Self>, asked: Wanted, by: &str) -> Result<Run, Error> {
-        let (world, seeds) = asked.check(&self.known)?;
-        let minutes = Duration::from_secs(60 * u64::from(asked.minutes));
-        let (number, stop) = self.take(None)?;
-        let run = Run {
+    pub fn start(
+        self: &Arc<Self>,
+        request: ExperimentRequest,
+        by: &str,
+    ) -> Result<ExperimentRun, Error> {
+        let (world, seeds) = request.validate(&self.catalog)?;
+        let minutes = Duration::from_secs(60 * u64::from(request.minutes));
+        let (number, stop) = self.reserve(None)?;
+        let run = ExperimentRun {
             number,
-            asked: Wanted { world: Some(world), ..asked },
+            request: ExperimentRequest { world: Some(world), ..request },
             by: by.to_owned(),
-            began: time(SystemClock::start().wall()),
+            started_at: time(SystemClock::start().wall()),
             running: true,
-            cut: None,
-            far: Far::default(),
+            abort_reason: None,
+            progress: RunProgress::default(),
         };
-        let (threads, out) = (Self::threads().to_string(), self.of(number));
-        let child = self.keep(&run).map_err(host).and_then(|()| {
-            let what = ["run", &run.asked.experiment, "--world", world.name(), "--seeds", &seeds];
-            spawn(&[&what[..], &["--threads", &threads, "--out"]].concat(), &out)
+        let (threads, out) = (Self::threads().to_string(), self.run_dir(number));
+        let child = self.save(&run).map_err(host_error).and_then(|()| {
+            let args = ["run", &run.request.experiment, "--world", world.name(), "--seeds", &seeds];
+            spawn(&[&args[..], &["--threads", &threads, "--out"]].concat(), &out)
         });
         let child = child.inspect_err(|_| {
             // Discard a run that never started.
             let _left = fs::remove_dir_all(&out);
-            lock(&self.all).busy = None;
+            lock(&self.table).active = None;
         })?;
-        lock(&self.all).runs.insert(number, run.clone());
+        lock(&self.table).runs.insert(number, run.clone());
         let all = Arc::clone(self);
         tokio::spawn(async move {
-            let hear = |line: &str| {
-                if let Some(far) = Far::read(line) {
-                    all.change(number, |run| run.far = far);
+            let on_line = |line: &str| {
+                if let Some(far) = RunProgress::parse(line) {
+                    all.update(number, |run| run.progress = far);
                 }
             };
-            let ended = follow(child, minutes, stop, hear).await;
-            all.end(number, ended);
+            let outcome = supervise(child, minutes, stop, on_line).await;
+            all.finish(number, outcome);
         });
         Ok(run)
     }
@@ -151,25 +158,25 @@ impl Experiments {
     /// Fails if the report does not exist, a run is active or the process cannot be spawned.
     pub fn replay(self: &Arc<Self>, number: u32, seed: u64) -> Result<(), Error> {
         let (run, _) = self.report(number, seed, "json")?;
-        let (number, stop) = self.take(Some((number, seed)))?;
-        let child = spawn(&["replay", "--last", LAST], &self.path(&run, seed, "json"));
-        let child = child.inspect_err(|_| lock(&self.all).busy = None)?;
+        let (number, stop) = self.reserve(Some((number, seed)))?;
+        let child = spawn(&["replay", "--last", REPLAY_EVENTS], &self.path(&run, seed, "json"));
+        let child = child.inspect_err(|_| lock(&self.table).active = None)?;
         let all = Arc::clone(self);
         tokio::spawn(async move {
-            let mut said = String::new();
-            let hear = |line: &str| {
-                if said.len() + line.len() < SAID_BYTES {
-                    said += line;
-                    said.push('\n');
+            let mut output = String::new();
+            let on_line = |line: &str| {
+                if output.len() + line.len() < MAX_OUTPUT_BYTES {
+                    output += line;
+                    output.push('\n');
                 }
             };
-            let ended = follow(child, REPLAYING, stop, hear).await;
-            said += &ended.cut.unwrap_or(ended.error);
-            all.change(number, |run| {
-                let report = run.far.reports.iter_mut().find(|report| report.seed == seed);
-                report.into_iter().for_each(|report| report.replay = Some(said.clone()));
+            let outcome = supervise(child, REPLAY_TIMEOUT, stop, on_line).await;
+            output += &outcome.cut.unwrap_or(outcome.error);
+            all.update(number, |run| {
+                let report = run.progress.reports.iter_mut().find(|report| report.seed == seed);
+                report.into_iter().for_each(|report| report.replay = Some(output.clone()));
             });
-            all.free(number);
+            all.release(number);
         });
         Ok(())
     }
@@ -179,10 +186,11 @@ impl Experiments {
     /// # Errors
     /// Returns [`Error::Unknown`] if the run is not active.
     pub fn stop(&self, number: u32, by: &str) -> Result<(), Error> {
-        let mut all = lock(&self.all);
-        let busy = all.busy.as_mut().filter(|busy| busy.number == number);
-        let busy = busy.ok_or_else(|| Error::Unknown(format!("run {number} is not under way")))?;
-        if let Some(stop) = busy.stop.take() {
+        let mut all = lock(&self.table);
+        let active = all.active.as_mut().filter(|active| active.number == number);
+        let active =
+            active.ok_or_else(|| Error::Unknown(format!("run {number} is not under way")))?;
+        if let Some(stop) = active.stop.take() {
             // The process may have just exited.
             let _ended = stop.send(format!("stopped by {by}"));
         }
@@ -193,74 +201,85 @@ impl Experiments {
     ///
     /// # Errors
     /// Fails if the report does not exist or cannot be read.
-    pub fn report(&self, number: u32, seed: u64, kind: &str) -> Result<(Run, Vec<u8>), Error> {
-        let run = lock(&self.all).runs.get(&number).cloned();
-        let run = run.filter(|run| run.far.reports.iter().any(|report| report.seed == seed));
+    pub fn report(
+        &self,
+        number: u32,
+        seed: u64,
+        kind: &str,
+    ) -> Result<(ExperimentRun, Vec<u8>), Error> {
+        let run = lock(&self.table).runs.get(&number).cloned();
+        let run = run.filter(|run| run.progress.reports.iter().any(|report| report.seed == seed));
         let unknown =
             || Error::Unknown(format!("there is no report of seed {seed} in run {number}"));
         let run = run.ok_or_else(unknown)?;
-        let file = fs::read(self.path(&run, seed, kind)).map_err(host)?;
+        let file = fs::read(self.path(&run, seed, kind)).map_err(host_error)?;
         Ok((run, file))
     }
 
-    fn of(&self, number: u32) -> PathBuf {
-        self.folder.join(number.to_string())
+    fn run_dir(&self, number: u32) -> PathBuf {
+        self.dir.join(number.to_string())
     }
 
-    fn path(&self, run: &Run, seed: u64, kind: &str) -> PathBuf {
-        self.of(run.number).join(format!("{}-{seed}.{kind}", run.asked.experiment))
+    fn path(&self, run: &ExperimentRun, seed: u64, kind: &str) -> PathBuf {
+        self.run_dir(run.number).join(format!("{}-{seed}.{kind}", run.request.experiment))
     }
 
     /// Reserves the single execution slot, for a new run or a replay.
-    fn take(&self, again: Option<(u32, u64)>) -> Result<(u32, oneshot::Receiver<String>), Error> {
-        let mut all = lock(&self.all);
-        if let Some(busy) = &all.busy {
-            return Err(Error::Busy(busy.number));
+    fn reserve(
+        &self,
+        replay: Option<(u32, u64)>,
+    ) -> Result<(u32, oneshot::Receiver<String>), Error> {
+        let mut all = lock(&self.table);
+        if let Some(active) = &all.active {
+            return Err(Error::Busy(active.number));
         }
         let next = all.runs.last_key_value().map_or(1, |(last, _)| last + 1);
-        let (number, seed) = again.map_or((next, None), |(number, seed)| (number, Some(seed)));
+        let (number, seed) = replay.map_or((next, None), |(number, seed)| (number, Some(seed)));
         let (stop, stopped) = oneshot::channel();
-        all.busy = Some(Busy { number, seed, stop: Some(stop) });
+        all.active = Some(ActiveRun { number, seed, stop: Some(stop) });
         Ok((number, stopped))
     }
 
-    fn change(&self, number: u32, change: impl FnOnce(&mut Run)) {
-        if let Some(run) = lock(&self.all).runs.get_mut(&number) {
+    fn update(&self, number: u32, change: impl FnOnce(&mut ExperimentRun)) {
+        if let Some(run) = lock(&self.table).runs.get_mut(&number) {
             change(run);
         }
     }
 
     /// Records the outcome of a run and prunes old runs.
-    fn end(&self, number: u32, Ended { cut, error }: Ended) {
-        self.change(number, |run| {
+    fn finish(&self, number: u32, ProcessOutcome { cut, error }: ProcessOutcome) {
+        self.update(number, |run| {
             run.running = false;
-            let is_whole = run.far.verdict.is_some();
-            run.cut = cut.or_else(|| (!is_whole).then(|| format!("it failed: {error}")));
-            if run.cut.is_some() && run.far.verdict.as_deref() == Some("pass") {
+            let is_complete = run.progress.verdict.is_some();
+            run.abort_reason =
+                cut.or_else(|| (!is_complete).then(|| format!("it failed: {error}")));
+            if run.abort_reason.is_some() && run.progress.verdict.as_deref() == Some("pass") {
                 // The seeds that did not run might have failed.
-                run.far.verdict = Some("inconclusive".into());
+                run.progress.verdict = Some("inconclusive".into());
             }
         });
-        self.free(number);
-        let mut all = lock(&self.all);
-        while all.runs.len() > 1 && (all.runs.len() > KEPT || bytes(&self.folder) > KEPT_BYTES) {
+        self.release(number);
+        let mut all = lock(&self.table);
+        while all.runs.len() > 1
+            && (all.runs.len() > MAX_RETAINED_RUNS || disk_usage(&self.dir) > MAX_RETAINED_BYTES)
+        {
             let Some((oldest, _)) = all.runs.pop_first() else { return };
-            let _left = fs::remove_dir_all(self.of(oldest));
+            let _left = fs::remove_dir_all(self.run_dir(oldest));
         }
     }
 
     /// Persists the run and releases the execution slot.
-    fn free(&self, number: u32) {
-        let mut all = lock(&self.all);
-        all.busy = None;
-        if let Some(Err(error)) = all.runs.get(&number).map(|run| self.keep(run)) {
+    fn release(&self, number: u32) {
+        let mut all = lock(&self.table);
+        all.active = None;
+        if let Some(Err(error)) = all.runs.get(&number).map(|run| self.save(run)) {
             tracing::warn!("run {number} of an experiment is not kept: {error}");
         }
     }
 
-    fn keep(&self, run: &Run) -> Result<(), FileError> {
-        let at = self.of(run.number);
-        folder(&at)?;
+    fn save(&self, run: &ExperimentRun) -> Result<(), FileError> {
+        let at = self.run_dir(run.number);
+        create_private_dir(&at)?;
         write(&at.join(INDEX), &serde_json::to_vec(run).unwrap_or_default(), true)
     }
 }
@@ -269,66 +288,67 @@ impl Experiments {
 fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
     // An upgrade may have replaced the executable on disk.
     let own = Path::new("/proc/self/exe");
-    let own = if own.exists() { own.into() } else { std::env::current_exe().map_err(host)? };
+    let own =
+        if own.exists() { own.into() } else { std::env::current_exe().map_err(host_error)? };
     let mut command = Command::new(own);
     command.arg0("watchfire").arg("simulate").args(arguments).arg(path).arg("--beside");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    command.kill_on_drop(true).spawn().map_err(host)
+    command.kill_on_drop(true).spawn().map_err(host_error)
 }
 
 /// Returns the disk usage of all runs.
-fn bytes(folder: &Path) -> u64 {
-    let runs = fs::read_dir(folder).into_iter().flatten().flatten();
+fn disk_usage(dir: &Path) -> u64 {
+    let runs = fs::read_dir(dir).into_iter().flatten().flatten();
     let files = runs.flat_map(|run| fs::read_dir(run.path()).into_iter().flatten().flatten());
     files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
 }
 
 /// Passes a child's output lines to `on_line` until it exits, is stopped or exceeds `limit`.
-async fn follow(
+async fn supervise(
     mut child: Child,
-    most: Duration,
+    limit: Duration,
     mut stopped: oneshot::Receiver<String>,
-    mut hear: impl FnMut(&str),
-) -> Ended {
+    mut on_line: impl FnMut(&str),
+) -> ProcessOutcome {
     let (out, error) = (child.stdout.take(), child.stderr.take());
-    let error = tokio::spawn(first_words(error));
+    let error = tokio::spawn(read_stderr(error));
     let mut lines = out.map(|out: ChildStdout| BufReader::new(out).lines());
-    let (mut cut, mut until) = (None, Instant::now() + most);
+    let (mut cut, mut deadline) = (None, Instant::now() + limit);
     while let Some(lines) = &mut lines {
-        let why = tokio::select! {
+        let reason = tokio::select! {
             line = lines.next_line() => match line {
                 Ok(Some(line)) => {
-                    hear(&line);
+                    on_line(&line);
                     continue;
                 }
                 _ => break,
             },
             by = &mut stopped, if cut.is_none() => by.unwrap_or_default(),
-            () = sleep_until(until) => format!("stopped after {} minutes", most.as_secs() / 60),
+            () = sleep_until(deadline) => format!("stopped after {} minutes", limit.as_secs() / 60),
         };
         if cut.is_some() {
             // The grace period has expired.
             let _ended = child.start_kill();
             break;
         }
-        (cut, until) = (Some(why), Instant::now() + ENDING);
+        (cut, deadline) = (Some(reason), Instant::now() + STOP_GRACE);
         if let Some(stdin) = &mut child.stdin {
             // The process may have just exited.
             let _ended = stdin.write_all(b"\n").await;
         }
     }
     let _status = child.wait().await;
-    Ended { cut, error: error.await.unwrap_or_default() }
+    ProcessOutcome { cut, error: error.await.unwrap_or_default() }
 }
 
 /// Returns the start of standard error, and drains the rest so that the child does not block.
-async fn first_words(error: Option<ChildStderr>) -> String {
+async fn read_stderr(error: Option<ChildStderr>) -> String {
     let Some(mut error) = error else { return String::new() };
-    let mut said = Vec::new();
+    let mut output = Vec::new();
     // Ignore read errors.
-    let _read = (&mut error).take(SAID_BYTES as u64).read_to_end(&mut said).await;
+    let _read = (&mut error).take(MAX_OUTPUT_BYTES as u64).read_to_end(&mut output).await;
     let _read = tokio::io::copy(&mut error, &mut tokio::io::sink()).await;
-    String::from_utf8_lossy(&said).trim().to_owned()
+    String::from_utf8_lossy(&output).trim().to_owned()
 }
 
 #[cfg(test)]
@@ -336,32 +356,38 @@ mod tests {
     use super::*;
     use crate::chaos::World;
 
-    fn open(data: &Path) -> Experiments {
+    fn open(data: &Path) -> ExperimentRunner {
         let (name, worlds) = ("a".to_owned(), vec![World::Virtual]);
-        Experiments::open(data, vec![Known { name, about: String::new(), worlds }])
+        ExperimentRunner::open(
+            data,
+            vec![ExperimentInfo { name, description: String::new(), worlds }],
+        )
     }
 
-    fn run(number: u32, running: bool) -> Run {
-        let (by, began) = ("ann".to_owned(), String::new());
-        let (asked, far) = (Wanted::usual("a"), Far::default());
-        Run { number, asked, by, began, running, cut: None, far }
+    fn run(number: u32, running: bool) -> ExperimentRun {
+        let (by, started_at) = ("ann".to_owned(), String::new());
+        let (request, progress) = (ExperimentRequest::with_defaults("a"), RunProgress::default());
+        ExperimentRun { number, request, by, started_at, running, abort_reason: None, progress }
     }
 
     #[test]
-    fn runs_outlive_the_node_and_are_bounded() {
+    fn runs_survive_restart_and_are_pruned() {
         let data = tempfile::tempdir().unwrap();
         let all = open(data.path());
-        let last = KEPT as u32 + 1;
-        (1..=last).for_each(|number| all.keep(&run(number, number == last)).unwrap());
+        let last = MAX_RETAINED_RUNS as u32 + 1;
+        (1..=last).for_each(|number| all.save(&run(number, number == last)).unwrap());
 
         let all = open(data.path());
         let runs = all.runs();
-        assert_eq!((runs.len(), runs[0].number, runs[0].running), (KEPT + 1, last, false));
-        assert_eq!(runs[0].cut.as_deref(), Some("the node ended"));
-        let (next, _stop) = all.take(None).unwrap();
+        assert_eq!(
+            (runs.len(), runs[0].number, runs[0].running),
+            (MAX_RETAINED_RUNS + 1, last, false)
+        );
+        assert_eq!(runs[0].abort_reason.as_deref(), Some("the node ended"));
+        let (next, _stop) = all.reserve(None).unwrap();
         assert_eq!(next, last + 1);
-        assert!(matches!(all.take(None), Err(Error::Busy(busy)) if busy == next));
-        all.end(last, Ended { cut: None, error: String::new() });
+        assert!(matches!(all.reserve(None), Err(Error::Busy(active)) if active == next));
+        all.finish(last, ProcessOutcome { cut: None, error: String::new() });
         assert_eq!(open(data.path()).runs().last().map(|run| run.number), Some(2));
         assert!(matches!(all.report(1, 1, "json"), Err(Error::Unknown(_))));
     }

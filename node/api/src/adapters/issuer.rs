@@ -7,13 +7,13 @@ use ureq::Body;
 use ureq::http::Response;
 
 /// The request timeout. It is short because a user is waiting to sign in.
-const PATIENCE: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The largest response: a hundred keys with their certificates.
-const BYTES: u64 = 512 << 10;
+const MAX_RESPONSE_BYTES: u64 = 512 << 10;
 
 /// The length to which an issuer's error code is truncated.
-const WORD: usize = 64;
+const MAX_ERROR_CODE_CHARS: usize = 64;
 
 /// A failed request to an issuer.
 #[derive(Debug, thiserror::Error)]
@@ -41,8 +41,8 @@ pub enum Error {
 /// Fails unless the issuer returns status 200 with JSON.
 pub fn get(address: &str, authorization: Option<&str>) -> Result<Value, Error> {
     let mut request = agent(address)?.get(address);
-    if let Some(shown) = authorization {
-        request = request.header("Authorization", shown);
+    if let Some(value) = authorization {
+        request = request.header("Authorization", value);
     }
     read(request.call()?)
 }
@@ -57,27 +57,27 @@ pub fn post(
     form: &[(&str, &str)],
 ) -> Result<Value, Error> {
     let mut request = agent(address)?.post(address);
-    if let Some(shown) = authorization {
-        request = request.header("Authorization", shown);
+    if let Some(value) = authorization {
+        request = request.header("Authorization", value);
     }
     read(request.send_form(form.iter().copied())?)
 }
 
-fn read(mut answer: Response<Body>) -> Result<Value, Error> {
-    let status = answer.status().as_u16();
-    let body = answer.body_mut().with_config().limit(BYTES).read_to_vec()?;
-    let said = serde_json::from_slice::<Value>(&body);
+fn read(mut response: Response<Body>) -> Result<Value, Error> {
+    let status = response.status().as_u16();
+    let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec()?;
+    let json = serde_json::from_slice::<Value>(&body);
     if status != 200 {
-        let word = said.ok().and_then(|said| Some(said["error"].as_str()?.to_owned()));
-        let word = word.unwrap_or_default();
-        let word = word.chars().filter(char::is_ascii_graphic).take(WORD).collect();
-        return Err(Error::Refused(status, word));
+        let code = json.ok().and_then(|json| Some(json["error"].as_str()?.to_owned()));
+        let code = code.unwrap_or_default();
+        let code = code.chars().filter(char::is_ascii_graphic).take(MAX_ERROR_CODE_CHARS).collect();
+        return Err(Error::Refused(status, code));
     }
-    Ok(said?)
+    Ok(json?)
 }
 
 fn agent(address: &str) -> Result<ureq::Agent, Error> {
-    let config = http::client(PATIENCE);
+    let config = http::client(REQUEST_TIMEOUT);
     if is_local(address) {
         return Ok(config.proxy(None).build().new_agent());
     }

@@ -8,12 +8,12 @@ use serde_json::{Map, Value, json};
 const MAX_DOCUMENTS: usize = 1_000_000;
 
 /// The result for one document.
-pub struct Item {
+pub struct BulkItem {
     action: &'static str,
     pub error: Option<String>,
 }
 
-impl Serialize for Item {
+impl Serialize for BulkItem {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let result = match &self.error {
             None => json!({ "status": 201, "result": "created" }),
@@ -28,21 +28,21 @@ impl Serialize for Item {
 }
 
 /// The actions of a request.
-pub struct Actions {
+pub struct BulkActions {
     /// One item for each action. The document of item `n` is on line `n + 1` of the records.
-    pub items: Vec<Item>,
+    pub items: Vec<BulkItem>,
     /// A hash of the ids of all documents, if each has one. It serves as an idempotency key.
     pub ids: Option<blake3::Hash>,
 }
 
 /// Converts a bulk body to JSON lines, in which a rejected document leaves a blank line.
-pub fn to_lines(body: &[u8]) -> (Vec<u8>, Result<Actions, String>) {
+pub fn to_lines(body: &[u8]) -> (Vec<u8>, Result<BulkActions, String>) {
     let mut records = Vec::with_capacity(body.len());
     let actions = read_actions(&String::from_utf8_lossy(body), &mut records);
     (records, actions)
 }
 
-fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<Actions, String> {
+fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<BulkActions, String> {
     let (mut items, mut ids) = (Vec::new(), Some(blake3::Hasher::new()));
     let mut lines = body.lines().map(str::trim).filter(|line| !line.is_empty());
     while let Some(line) = lines.next() {
@@ -69,7 +69,7 @@ fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<Actions, String> {
             None
         };
         records.push(b'\n');
-        items.push(Item { action, error });
+        items.push(BulkItem { action, error });
     }
-    Ok(Actions { items, ids: ids.map(|hasher| hasher.finalize()) })
+    Ok(BulkActions { items, ids: ids.map(|hasher| hasher.finalize()) })
 }

@@ -6,14 +6,14 @@ use axum::response::{IntoResponse, Response};
 use serde_json::{Map, Value, json};
 
 /// An error code of the collector, with its text.
-pub type Code = (u8, &'static str);
+pub type HecCode = (u8, &'static str);
 
-pub const NO_DATA: Code = (5, "No data");
-pub const INVALID_FORMAT: Code = (6, "Invalid data format");
-const EVENT_REQUIRED: Code = (12, "Event field is required");
+pub const NO_DATA: HecCode = (5, "No data");
+pub const INVALID_FORMAT: HecCode = (6, "Invalid data format");
+const EVENT_REQUIRED: HecCode = (12, "Event field is required");
 
 /// Returns an error response. Clients compare `text` literally, so the cause has its own member.
-pub fn error((code, text): Code, event: Option<usize>, reason: Option<&str>) -> Response {
+pub fn error((code, text): HecCode, event: Option<usize>, reason: Option<&str>) -> Response {
     let mut body = json!({ "text": text, "code": code });
     if let Some(event) = event {
         body["invalid-event-number"] = event.into();
@@ -25,17 +25,17 @@ pub fn error((code, text): Code, event: Option<usize>, reason: Option<&str>) -> 
 }
 
 /// The envelopes of a request that could not be read.
-pub struct Invalid {
+pub struct InvalidEnvelopes {
     pub count: u64,
     /// The error code, number and cause of the first one.
-    pub code: Code,
+    pub code: HecCode,
     pub number: usize,
     pub reason: String,
 }
 
 /// Converts concatenated event envelopes to JSON lines. An invalid one does not affect the others,
 /// because shippers drop a whole batch that is refused.
-pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<Invalid>) {
+pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<InvalidEnvelopes>) {
     let body = String::from_utf8_lossy(body);
     let mut rest = body.trim_start_matches('\u{feff}');
     let (mut lines, mut invalid) = (Vec::with_capacity(body.len()), None);
@@ -61,7 +61,7 @@ pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<Invalid>) {
                 (INVALID_FORMAT, format!("not a JSON object: {:.100}", error.to_string()))
             }
         };
-        invalid.get_or_insert(Invalid { count: 0, code, number, reason }).count += 1;
+        invalid.get_or_insert(InvalidEnvelopes { count: 0, code, number, reason }).count += 1;
     }
     (lines, invalid)
 }

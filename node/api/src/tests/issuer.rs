@@ -1,10 +1,11 @@
 //! A mock OIDC issuer on loopback that signs with real keys.
 
-use admin::api_config::{Group, OpenId};
+use admin::api_config::{GroupMapping, OidcConfig};
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
+use coordination::roles::Role;
+use domain::lock;
 use host::clock::{Clock as _, SystemClock};
-use regions::roles::Role;
 use ring::digest::{SHA256, digest};
 use ring::rand::SystemRandom;
 use ring::signature::{
@@ -15,24 +16,23 @@ use std::collections::BTreeMap;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
-use threat::lock;
 
 /// A private key that signs test tokens.
-pub enum Key {
+pub enum SigningKey {
     Ed(Ed25519KeyPair),
     Ec(EcdsaKeyPair),
 }
 
-impl Key {
+impl SigningKey {
     pub fn ed() -> Self {
-        let made = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).unwrap();
-        Self::Ed(Ed25519KeyPair::from_pkcs8(made.as_ref()).unwrap())
+        let pkcs8 = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).unwrap();
+        Self::Ed(Ed25519KeyPair::from_pkcs8(pkcs8.as_ref()).unwrap())
     }
 
     pub fn ec() -> Self {
         let (kind, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, SystemRandom::new());
-        let made = EcdsaKeyPair::generate_pkcs8(kind, &random).unwrap();
-        Self::Ec(EcdsaKeyPair::from_pkcs8(kind, made.as_ref(), &random).unwrap())
+        let pkcs8 = EcdsaKeyPair::generate_pkcs8(kind, &random).unwrap();
+        Self::Ec(EcdsaKeyPair::from_pkcs8(kind, pkcs8.as_ref(), &random).unwrap())
     }
 
     pub fn public(&self) -> &[u8] {
@@ -60,7 +60,7 @@ impl Key {
     pub fn sign(&self, mut header: Value, claims: &Value) -> String {
         let algorithm = if matches!(self, Self::Ed(_)) { "EdDSA" } else { "ES256" };
         header.as_object_mut().unwrap().entry("alg").or_insert_with(|| algorithm.into());
-        let message = message(&header, claims);
+        let message = signing_input(&header, claims);
         let signature = match self {
             Self::Ed(key) => key.sign(message.as_bytes()).as_ref().to_vec(),
             Self::Ec(key) => {
@@ -76,7 +76,7 @@ pub fn encode(bytes: &[u8]) -> String {
 }
 
 /// Returns the JWT signing input.
-pub fn message(header: &Value, claims: &Value) -> String {
+pub fn signing_input(header: &Value, claims: &Value) -> String {
     format!("{}.{}", encode(header.to_string().as_bytes()), encode(claims.to_string().as_bytes()))
 }
 
@@ -87,39 +87,40 @@ pub fn now() -> i64 {
 
 /// The mock's keys, pending codes and request count.
 #[derive(Default)]
-pub struct State {
+pub struct MockState {
     pub keys: Vec<Value>,
-    pub asked: usize,
+    pub requests: usize,
     /// Whether to drop requests without responding.
-    pub is_away: bool,
+    pub is_down: bool,
     /// The PKCE challenge, redirect URI and ID token for each authorization code.
     pub codes: BTreeMap<String, (String, String, String)>,
 }
 
 /// A running mock issuer.
-pub struct Issuer {
+pub struct MockIssuer {
     pub address: String,
-    pub state: Arc<Mutex<State>>,
+    pub state: Arc<Mutex<MockState>>,
 }
 
-impl Issuer {
+impl MockIssuer {
     pub fn start(keys: Vec<Value>) -> Self {
-        let door = TcpListener::bind("127.0.0.1:0").unwrap();
-        let address = format!("http://{}", door.local_addr().unwrap());
-        let state = Arc::new(Mutex::new(State { keys, ..State::default() }));
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = format!("http://{}", listener.local_addr().unwrap());
+        let state = Arc::new(Mutex::new(MockState { keys, ..MockState::default() }));
         let (own, shared) = (address.clone(), Arc::clone(&state));
         std::thread::spawn(move || {
-            for stream in door.incoming() {
-                answer(stream.unwrap(), &own, &shared);
+            for stream in listener.incoming() {
+                handle_request(stream.unwrap(), &own, &shared);
             }
         });
         Self { address, state }
     }
 
     /// Returns a node configuration that trusts this issuer.
-    pub fn settings(&self) -> OpenId {
-        let group = |name: &str, role| Group { name: name.into(), role, regions: Vec::new() };
-        OpenId {
+    pub fn config(&self) -> OidcConfig {
+        let group =
+            |name: &str, role| GroupMapping { name: name.into(), role, regions: Vec::new() };
+        OidcConfig {
             issuer: self.address.clone(),
             audience: Some("watchfire".into()),
             client_id: Some("page".into()),
@@ -141,7 +142,7 @@ impl Issuer {
     }
 }
 
-fn answer(mut stream: TcpStream, address: &str, state: &Mutex<State>) {
+fn handle_request(mut stream: TcpStream, address: &str, state: &Mutex<MockState>) {
     let mut reader = BufReader::new(stream.try_clone().unwrap());
     let (mut head, mut length) = (String::new(), 0);
     while reader.read_line(&mut head).unwrap() > 2 {
@@ -154,38 +155,37 @@ fn answer(mut stream: TcpStream, address: &str, state: &Mutex<State>) {
     reader.read_exact(&mut body).unwrap();
     let path = head.split(' ').nth(1).unwrap_or_default();
     let mut state = lock(state);
-    state.asked += 1;
-    let at = |path| format!("{address}{path}");
-    let said = match path {
-        _ if state.is_away => return,
+    state.requests += 1;
+    let url = |path| format!("{address}{path}");
+    let response = match path {
+        _ if state.is_down => return,
         "/.well-known/openid-configuration" => json!({
             "issuer": address,
-            "jwks_uri": at("/keys"),
-            "authorization_endpoint": at("/authorize"),
-            "token_endpoint": at("/token"),
+            "jwks_uri": url("/keys"),
+            "authorization_endpoint": url("/authorize"),
+            "token_endpoint": url("/token"),
         }),
         "/keys" => json!({ "keys": state.keys }),
         "/token" => exchange(&mut state, &head, &body),
         _ => Value::Null,
     };
-    let status = if said["error"].is_null() { "200 OK" } else { "400 Bad Request" };
-    let said = said.to_string();
-    let head = format!("Content-Length: {}\r\nConnection: close", said.len());
-    write!(stream, "HTTP/1.1 {status}\r\n{head}\r\n\r\n{said}").unwrap();
+    let status = if response["error"].is_null() { "200 OK" } else { "400 Bad Request" };
+    let response = response.to_string();
+    let head = format!("Content-Length: {}\r\nConnection: close", response.len());
+    write!(stream, "HTTP/1.1 {status}\r\n{head}\r\n\r\n{response}").unwrap();
 }
 
 /// Redeems an authorization code. It is single-use and bound to its PKCE challenge and redirect
 /// URI.
-fn exchange(state: &mut State, head: &str, body: &[u8]) -> Value {
+fn exchange(state: &mut MockState, head: &str, body: &[u8]) -> Value {
     let form: BTreeMap<String, String> = form_urlencoded::parse(body).into_owned().collect();
     let text = |name: &str| form.get(name).cloned().unwrap_or_default();
     let verified = encode(digest(&SHA256, text("code_verifier").as_bytes()).as_ref());
-    let fits = state
-        .codes
-        .remove(&text("code"))
-        .filter(|(challenge, back, _)| (challenge, back) == (&verified, &text("redirect_uri")));
+    let grant = state.codes.remove(&text("code")).filter(|(challenge, redirect_uri, _)| {
+        (challenge, redirect_uri) == (&verified, &text("redirect_uri"))
+    });
     let basic = format!("Basic {}", BASE64_STANDARD.encode("page:a+secret%2F"));
-    match fits {
+    match grant {
         _ if !head.contains(&basic) => json!({ "error": "invalid_client" }),
         Some((.., token)) => json!({ "id_token": token, "access_token": "a" }),
         None => json!({ "error": "invalid_grant" }),

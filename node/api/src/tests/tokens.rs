@@ -1,23 +1,24 @@
 //! Tests for JWT access tokens.
 
-use super::issuer::{Issuer, Key, encode, message, now};
-use super::{Said, Server, Settings};
+use super::issuer::{MockIssuer, SigningKey, encode, now, signing_input};
+use super::{ApiConfig, TestResponse, TestServer};
+use domain::lock;
 use ring::hmac;
 use serde_json::{Value, json};
-use threat::lock;
 
-async fn server(issuer: &Issuer) -> Server {
-    Server::with(Settings { openid: Some(issuer.settings()), ..Settings::default() }).await
+async fn server(issuer: &MockIssuer) -> TestServer {
+    TestServer::with_config(ApiConfig { openid: Some(issuer.config()), ..ApiConfig::default() })
+        .await
 }
 
-async fn show(server: &Server, token: &str) -> Said {
-    let shown = format!("Authorization: Bearer {token}");
-    server.ask("GET /api/v1/me", &[&shown], &Value::Null).await
+async fn get_me(server: &TestServer, token: &str) -> TestResponse {
+    let header = format!("Authorization: Bearer {token}");
+    server.request("GET /api/v1/me", &[&header], &Value::Null).await
 }
 
 /// Applies `overrides` to `claims`. A null value removes the claim.
-pub fn with(mut claims: Value, changed: &Value) -> Value {
-    for (name, value) in changed.as_object().unwrap() {
+pub fn override_claims(mut claims: Value, overrides: &Value) -> Value {
+    for (name, value) in overrides.as_object().unwrap() {
         claims[name] = value.clone();
     }
     claims.as_object_mut().unwrap().retain(|_, value| !value.is_null());
@@ -25,11 +26,11 @@ pub fn with(mut claims: Value, changed: &Value) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_counts_by_what_its_issuer_signed() {
-    let (key, foreign) = (Key::ed(), Key::ed());
-    let issuer = Issuer::start(vec![json!({ "kty": "new", "kid": "?" }), key.jwk("a")]);
+async fn token_requires_valid_signature_and_claims() {
+    let (key, foreign) = (SigningKey::ed(), SigningKey::ed());
+    let issuer = MockIssuer::start(vec![json!({ "kty": "new", "kid": "?" }), key.jwk("a")]);
     let (server, now, header) = (server(&issuer).await, now(), json!({ "kid": "a" }));
-    for (changed, status, told) in [
+    for (changed, status, expected) in [
         (json!({}), 200, ""),
         (json!({ "exp": now - 30 }), 200, ""),
         (json!({ "exp": now - 90 }), 401, "has ended"),
@@ -45,61 +46,61 @@ async fn a_token_counts_by_what_its_issuer_signed() {
         (json!({ "groups": ["all"] }), 403, "in no group"),
         (json!({ "groups": null }), 403, "in no group"),
     ] {
-        let claims = with(issuer.claims(), &changed);
-        let said = show(&server, &key.sign(header.clone(), &claims)).await;
-        assert_eq!(said.status, status, "{changed}: {said:?}");
-        let detail = said.body["detail"].as_str().unwrap_or_default();
-        assert!(detail.contains(told), "{changed}: {detail}");
+        let claims = override_claims(issuer.claims(), &changed);
+        let response = get_me(&server, &key.sign(header.clone(), &claims)).await;
+        assert_eq!(response.status, status, "{changed}: {response:?}");
+        let detail = response.body["detail"].as_str().unwrap_or_default();
+        assert!(detail.contains(expected), "{changed}: {detail}");
     }
     let claims = issuer.claims();
-    let said = show(&server, &key.sign(header.clone(), &claims)).await;
-    let name = said.body["name"].as_str().unwrap();
+    let response = get_me(&server, &key.sign(header.clone(), &claims)).await;
+    let name = response.body["name"].as_str().unwrap();
     assert!(name.starts_with("ann~") && name.len() == 20, "it is no local ann: {name}");
-    assert_eq!(said.body["role"], "analyst", "the first group of the settings counts");
+    assert_eq!(response.body["role"], "analyst", "the first group of the settings counts");
 
     // Tokens that are unsigned, signed with the public key as an HMAC secret, or signed by another
     // key.
-    let unsigned = format!("{}.", message(&json!({ "alg": "none", "kid": "a" }), &claims));
-    let shared = message(&json!({ "alg": "HS256", "kid": "a" }), &claims);
+    let unsigned = format!("{}.", signing_input(&json!({ "alg": "none", "kid": "a" }), &claims));
+    let shared = signing_input(&json!({ "alg": "HS256", "kid": "a" }), &claims);
     let secret = hmac::Key::new(hmac::HMAC_SHA256, key.public());
     let shared = format!("{shared}.{}", encode(hmac::sign(&secret, shared.as_bytes()).as_ref()));
     let own = json!({ "kid": "a", "jwk": foreign.jwk("a"), "jku": issuer.address });
     let mut changed = key.sign(header.clone(), &claims);
     changed.replace_range(changed.len() - 6..changed.len() - 2, "AAAA");
-    for (token, told) in [
+    for (token, expected) in [
         (unsigned, "EdDSA, ES256 or RS256"),
         (shared, "EdDSA, ES256 or RS256"),
         ("a.b".into(), "EdDSA, ES256 or RS256"),
         (foreign.sign(own, &claims), "no key of the issuer made"),
         (changed, "no key of the issuer made"),
-        (Key::ec().sign(header, &claims), "no such key"),
+        (SigningKey::ec().sign(header, &claims), "no such key"),
         (key.sign(json!({ "kid": "a", "typ": "logout+jwt" }), &claims), "no access token"),
     ] {
-        let said = show(&server, &token).await;
-        let detail = said.body["detail"].as_str().unwrap();
-        assert!(said.status == 401 && detail.contains(told), "{told}: {said:?}");
+        let response = get_me(&server, &token).await;
+        let detail = response.body["detail"].as_str().unwrap();
+        assert!(response.status == 401 && detail.contains(expected), "{expected}: {response:?}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn new_keys_of_the_issuer_count_at_once_and_known_ones_while_it_is_away() {
-    let (first, second) = (Key::ed(), Key::ec());
-    let issuer = Issuer::start(vec![first.jwk("1")]);
+async fn key_cache_follows_rotation_and_survives_issuer_outage() {
+    let (first, second) = (SigningKey::ed(), SigningKey::ec());
+    let issuer = MockIssuer::start(vec![first.jwk("1")]);
     let (server, claims) = (server(&issuer).await, issuer.claims());
     let by_first = first.sign(json!({ "kid": "1", "typ": "at+jwt" }), &claims);
     let by_second = second.sign(json!({ "kid": "2" }), &claims);
-    assert_eq!(show(&server, &by_first).await.status, 200);
+    assert_eq!(get_me(&server, &by_first).await.status, 200);
     lock(&issuer.state).keys = vec![second.jwk("2")];
-    assert_eq!(show(&server, &by_second).await.status, 200);
-    assert_eq!(show(&server, &by_first).await.status, 401, "the issuer took it back");
+    assert_eq!(get_me(&server, &by_second).await.status, 200);
+    assert_eq!(get_me(&server, &by_first).await.status, 401, "the issuer took it back");
 
-    lock(&issuer.state).is_away = true;
-    let before = lock(&issuer.state).asked;
+    lock(&issuer.state).is_down = true;
+    let before = lock(&issuer.state).requests;
     for _ in 0..20 {
-        let unknown = Key::ed().sign(json!({ "kid": "3" }), &claims);
-        assert_eq!(show(&server, &unknown).await.status, 401);
-        assert_eq!(show(&server, &by_second).await.status, 200);
+        let unknown = SigningKey::ed().sign(json!({ "kid": "3" }), &claims);
+        assert_eq!(get_me(&server, &unknown).await.status, 401);
+        assert_eq!(get_me(&server, &by_second).await.status, 200);
     }
-    let asked = lock(&issuer.state).asked - before;
-    assert!(asked <= 2, "strangers made it ask {asked} times");
+    let fetches = lock(&issuer.state).requests - before;
+    assert!(fetches <= 2, "strangers made it ask {fetches} times");
 }

@@ -1,12 +1,12 @@
 //! The outcome of the records in one request.
 
 use detection::rules::RuleSet;
-use pipeline::recognition::Kinds;
+use pipeline::recognition::UntypedCounts;
 use std::collections::BTreeMap;
 
 /// The reason a record was not analyzed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Reason {
+pub enum RejectReason {
     /// No parser could read it.
     Malformed,
     /// It exceeds a size limit.
@@ -21,7 +21,7 @@ pub enum Reason {
     Unsupported,
 }
 
-impl Reason {
+impl RejectReason {
     pub const ALL: [Self; 6] = [
         Self::Malformed,
         Self::Oversized,
@@ -44,9 +44,9 @@ impl Reason {
     }
 }
 
-impl From<&intake::Error> for Reason {
-    fn from(error: &intake::Error) -> Self {
-        use intake::Error;
+impl From<&parsers::Error> for RejectReason {
+    fn from(error: &parsers::Error) -> Self {
+        use parsers::Error;
         match error {
             Error::TooLong(_) | Error::TooHeavy(_) | Error::Members | Error::Names => {
                 Self::Oversized
@@ -74,14 +74,14 @@ pub struct Tally {
     /// Records that have a verdict from a parser or rule for their kind.
     pub analyzed: u64,
     /// All other records.
-    pub rejected: BTreeMap<Reason, Rejected>,
-    /// The [`Reason::Unsupported`] records by program, most frequent first.
+    pub rejected: BTreeMap<RejectReason, Rejected>,
+    /// The [`RejectReason::Unsupported`] records by program, most frequent first.
     pub unsupported: Vec<(String, u64)>,
 }
 
 impl Tally {
     /// Counts records that did not become events. `example` is called for the first one only.
-    pub fn reject(&mut self, reason: Reason, count: u64, example: impl FnOnce() -> String) {
+    pub fn reject(&mut self, reason: RejectReason, count: u64, example: impl FnOnce() -> String) {
         if count > 0 {
             self.received += count;
             let first = || Rejected { count: 0, example: example() };
@@ -90,10 +90,10 @@ impl Tally {
     }
 
     /// Counts the events of the request, of which `kinds` describes the untyped ones.
-    pub fn set_events(&mut self, events: u64, kinds: &Kinds, rules: &RuleSet) {
-        self.unsupported = kinds.unknown_to(rules);
+    pub fn set_events(&mut self, events: u64, kinds: &UntypedCounts, rules: &RuleSet) {
+        self.unsupported = kinds.unsupported(rules);
         let unsupported: u64 = self.unsupported.iter().map(|(_, count)| count).sum();
-        self.reject(Reason::Unsupported, unsupported, String::new);
+        self.reject(RejectReason::Unsupported, unsupported, String::new);
         self.analyzed = events - unsupported;
         self.received += self.analyzed;
     }
@@ -101,7 +101,7 @@ impl Tally {
     /// Returns the tally of a retry of this request.
     pub fn as_duplicate(&self) -> Self {
         let mut tally = Self::default();
-        tally.reject(Reason::Duplicate, self.received, String::new);
+        tally.reject(RejectReason::Duplicate, self.received, String::new);
         tally
     }
 }

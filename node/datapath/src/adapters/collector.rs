@@ -17,10 +17,10 @@ use std::time::Duration;
 use tokio::sync::Semaphore;
 
 /// The export timeout. The queue can hold the spans of this long under load.
-const PATIENCE: Duration = Duration::from_secs(10);
+const EXPORT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The time allowed for flushing at shutdown.
-const END: Duration = Duration::from_secs(1);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A client of a trace collector.
 pub struct Collector {
@@ -42,9 +42,10 @@ impl Collector {
     pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
         let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
         let slots = Arc::new(Semaphore::new(queue_size()));
-        let agent = http::client(PATIENCE).tls_config(http::tls(http::roots())).build().into();
-        let away = AtomicBool::default();
-        let client = Client { agent, url: url.clone(), away, losses: losses.clone() };
+        let agent =
+            http::client(EXPORT_TIMEOUT).tls_config(http::tls(http::roots())).build().into();
+        let failing = AtomicBool::default();
+        let client = Client { agent, url: url.clone(), failing, losses: losses.clone() };
         let exporter =
             SpanExporter::builder().with_http().with_http_client(client).with_endpoint(url).build();
         let mut processor = match exporter {
@@ -56,13 +57,13 @@ impl Collector {
                 return Self { processor: None, slots, losses };
             }
         };
-        let about = [
+        let resource = [
             KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
             KeyValue::new("service.instance.id", node.to_owned()),
             KeyValue::new("cloud.region", region.to_owned()),
         ];
-        let about = Resource::builder().with_service_name("watchfire").with_attributes(about);
-        processor.set_resource(&about.build());
+        let resource = Resource::builder().with_service_name("watchfire").with_attributes(resource);
+        processor.set_resource(&resource.build());
         Self { processor: Some(processor), slots, losses }
     }
 
@@ -83,7 +84,7 @@ impl Drop for Collector {
     fn drop(&mut self) {
         if let Some(processor) = &self.processor {
             // Spans that are not exported in time are lost.
-            let _ = processor.shutdown_with_timeout(END);
+            let _ = processor.shutdown_with_timeout(SHUTDOWN_TIMEOUT);
         }
     }
 }
@@ -116,7 +117,7 @@ struct Client {
     agent: ureq::Agent,
     url: String,
     /// Whether the current outage has been logged.
-    away: AtomicBool,
+    failing: AtomicBool,
     losses: Losses,
 }
 
@@ -124,20 +125,20 @@ struct Client {
 impl HttpClient for Client {
     async fn send_bytes(&self, request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
         let (parts, body) = request.into_parts();
-        let answer = self.agent.run(Request::from_parts(parts, &body[..]));
-        let problem = match &answer {
-            Ok(answer) if answer.status().is_success() => None,
-            Ok(answer) => Some(format!("it answers with {}", answer.status())),
+        let response = self.agent.run(Request::from_parts(parts, &body[..]));
+        let problem = match &response {
+            Ok(response) if response.status().is_success() => None,
+            Ok(response) => Some(format!("it answers with {}", response.status())),
             Err(error) => Some(error.to_string()),
         };
         self.losses.record(Loss::TraceExportFailed, u64::from(problem.is_some()));
-        if self.away.swap(problem.is_some(), Relaxed) != problem.is_some() {
+        if self.failing.swap(problem.is_some(), Relaxed) != problem.is_some() {
             match problem {
-                Some(why) => tracing::warn!("{} takes no traces: {why}", self.url),
+                Some(reason) => tracing::warn!("{} takes no traces: {reason}", self.url),
                 None => tracing::info!("{} takes traces again", self.url),
             }
         }
-        let (parts, mut body) = answer?.into_parts();
+        let (parts, mut body) = response?.into_parts();
         Ok(Response::from_parts(parts, body.read_to_vec()?.into()))
     }
 }

@@ -1,115 +1,115 @@
 use super::*;
 
-fn state(key: u64, (epoch, sequence): Mark) -> EntityState {
+fn state(key: u64, (epoch, sequence): CheckpointVersion) -> EntityState {
     let bytes = vec![epoch as u8, sequence as u8];
     EntityState { workload: 7, kind: 1, key, epoch, sequence, owner: key, bytes }
 }
 
-fn part(epoch: u64, after: u64, sequence: u64, last: bool, keys: &[u64]) -> Checkpoint {
+fn part(epoch: u64, after: u64, sequence: u64, last: bool, keys: &[u64]) -> CheckpointPart {
     let states = keys.iter().map(|key| state(*key, (epoch, sequence))).collect();
-    Checkpoint { workload: 7, epoch, after, sequence, last, states }
+    CheckpointPart { workload: 7, epoch, after, sequence, last, states }
 }
 
-fn open(folder: &tempfile::TempDir) -> Checkpoints {
-    let store = Store::open(&folder.path().join("events.redb")).unwrap();
-    Checkpoints::open(Arc::new(store), Threads::default(), Default::default()).unwrap()
+fn open(dir: &tempfile::TempDir) -> CheckpointStore {
+    let store = Store::open(&dir.path().join("events.redb")).unwrap();
+    CheckpointStore::open(Arc::new(store), ThreadMode::default(), Default::default()).unwrap()
 }
 
-fn stamps(checkpoints: &Checkpoints) -> Vec<(u64, Mark)> {
-    let all = checkpoints.after(7, 0, 0).unwrap();
+fn stamps(checkpoints: &CheckpointStore) -> Vec<(u64, CheckpointVersion)> {
+    let all = checkpoints.changes_after(7, 0, 0).unwrap();
     all.iter().map(|s| (s.key, s.stamp())).collect()
 }
 
 #[test]
-fn a_checkpoint_counts_when_all_of_it_is_here_and_nothing_before_it_is_missing() {
-    let folder = tempfile::tempdir().unwrap();
-    let held = open(&folder);
+fn version_advances_only_on_complete_contiguous_checkpoint() {
+    let dir = tempfile::tempdir().unwrap();
+    let checkpoints = open(&dir);
     // Its predecessor is missing.
-    assert_eq!(held.hold(&part(4, 1, 2, true, &[1])).unwrap(), (0, 0));
-    assert_eq!(stamps(&held), []);
+    assert_eq!(checkpoints.apply_remote(&part(4, 1, 2, true, &[1])).unwrap(), (0, 0));
+    assert_eq!(stamps(&checkpoints), []);
     // A full checkpoint in two parts.
-    assert_eq!(held.hold(&part(4, 0, 2, false, &[1, 2])).unwrap(), (4, 0));
-    assert_eq!(held.hold(&part(4, 0, 2, true, &[3])).unwrap(), (4, 2));
+    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, false, &[1, 2])).unwrap(), (4, 0));
+    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[3])).unwrap(), (4, 2));
     // After a lost checkpoint, the sender learns the local version.
-    assert_eq!(held.hold(&part(4, 3, 4, true, &[1])).unwrap(), (4, 2));
-    assert_eq!(held.hold(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
-    assert_eq!(stamps(&held), [(1, (4, 4)), (2, (4, 2)), (3, (4, 2))]);
+    assert_eq!(checkpoints.apply_remote(&part(4, 3, 4, true, &[1])).unwrap(), (4, 2));
+    assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
+    assert_eq!(stamps(&checkpoints), [(1, (4, 4)), (2, (4, 2)), (3, (4, 2))]);
     // Duplicate and late parts.
-    assert_eq!(held.hold(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
-    assert_eq!(held.hold(&part(4, 0, 2, true, &[1])).unwrap(), (4, 4));
-    assert_eq!(stamps(&held)[0], (1, (4, 4)));
-    let after = held.after(7, 4, 2).unwrap();
+    assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
+    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[1])).unwrap(), (4, 4));
+    assert_eq!(stamps(&checkpoints)[0], (1, (4, 4)));
+    let after = checkpoints.changes_after(7, 4, 2).unwrap();
     assert_eq!(after.iter().map(|s| s.key).collect::<Vec<_>>(), [1]);
-    drop(held);
-    assert_eq!(open(&folder).marks(), BTreeMap::from([(7, (4, 4))]));
+    drop(checkpoints);
+    assert_eq!(open(&dir).versions(), BTreeMap::from([(7, (4, 4))]));
 }
 
 #[test]
-fn who_owned_it_before_writes_nothing_any_more() {
-    let folder = tempfile::tempdir().unwrap();
-    let held = open(&folder);
-    held.hold(&part(4, 0, 3, true, &[1, 2])).unwrap();
-    assert_eq!(held.claim(7, 5, None).unwrap().len(), 2);
-    assert_eq!(held.hold(&part(4, 3, 4, true, &[9])).unwrap(), (5, 1));
-    assert_eq!(held.keep(7, 4, &mut [state(9, (0, 0))]).unwrap(), None);
-    assert_eq!(held.keep(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 2)));
-    assert_eq!(held.keep(7, 5, &mut []).unwrap(), Some((5, 2)), "nothing changed");
-    assert_eq!(stamps(&held), [(1, (5, 2)), (2, (4, 3))]);
+fn stale_epoch_is_fenced() {
+    let dir = tempfile::tempdir().unwrap();
+    let checkpoints = open(&dir);
+    checkpoints.apply_remote(&part(4, 0, 3, true, &[1, 2])).unwrap();
+    assert_eq!(checkpoints.claim(7, 5, None).unwrap().len(), 2);
+    assert_eq!(checkpoints.apply_remote(&part(4, 3, 4, true, &[9])).unwrap(), (5, 1));
+    assert_eq!(checkpoints.append(7, 4, &mut [state(9, (0, 0))]).unwrap(), None);
+    assert_eq!(checkpoints.append(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 2)));
+    assert_eq!(checkpoints.append(7, 5, &mut []).unwrap(), Some((5, 2)), "nothing changed");
+    assert_eq!(stamps(&checkpoints), [(1, (5, 2)), (2, (4, 3))]);
     // A node that lost checkpoints continues after its replicas' sequence numbers.
-    held.raise(7, (4, 90));
-    held.raise(7, (5, 9));
-    assert_eq!(held.keep(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 10)));
+    checkpoints.advance_to(7, (4, 90));
+    checkpoints.advance_to(7, (5, 9));
+    assert_eq!(checkpoints.append(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 10)));
 }
 
 #[test]
-fn what_is_in_memory_is_not_taken_back() {
-    let folder = tempfile::tempdir().unwrap();
-    let held = open(&folder);
-    assert!(held.claim(7, 4, None).unwrap().is_empty());
-    held.keep(7, 4, &mut [state(1, (0, 0)), state(2, (0, 0))]).unwrap();
+fn claim_skips_state_already_in_memory() {
+    let dir = tempfile::tempdir().unwrap();
+    let checkpoints = open(&dir);
+    assert!(checkpoints.claim(7, 4, None).unwrap().is_empty());
+    checkpoints.append(7, 4, &mut [state(1, (0, 0)), state(2, (0, 0))]).unwrap();
     // Ownership moves to another node and back.
-    held.hold(&part(5, 0, 2, true, &[2, 3])).unwrap();
-    let new = held.claim(7, 6, Some(4)).unwrap();
+    checkpoints.apply_remote(&part(5, 0, 2, true, &[2, 3])).unwrap();
+    let new = checkpoints.claim(7, 6, Some(4)).unwrap();
     assert_eq!(new.iter().map(|s| s.key).collect::<Vec<_>>(), [2, 3]);
     // A new process has nothing in memory.
-    drop(held);
-    assert_eq!(open(&folder).claim(7, 6, None).unwrap().len(), 3);
+    drop(checkpoints);
+    assert_eq!(open(&dir).claim(7, 6, None).unwrap().len(), 3);
 }
 
 #[test]
-fn what_changed_longest_ago_makes_room() {
-    let folder = tempfile::tempdir().unwrap();
-    let held = open(&folder);
-    held.claim(7, 4, None).unwrap();
+fn prune_evicts_least_recently_changed() {
+    let dir = tempfile::tempdir().unwrap();
+    let checkpoints = open(&dir);
+    checkpoints.claim(7, 4, None).unwrap();
     let many = |from: u64, count: u64| -> Vec<EntityState> {
         (from..from + count).map(|key| state(key, (0, 0))).collect()
     };
-    let most = STATES as u64;
-    held.keep(7, 4, &mut many(0, most)).unwrap();
-    held.keep(7, 4, &mut many(most, most / 2)).unwrap();
-    let left = stamps(&held);
-    assert_eq!(left.len(), STATES);
+    let max = MAX_STATES_PER_WORKLOAD as u64;
+    checkpoints.append(7, 4, &mut many(0, max)).unwrap();
+    checkpoints.append(7, 4, &mut many(max, max / 2)).unwrap();
+    let left = stamps(&checkpoints);
+    assert_eq!(left.len(), MAX_STATES_PER_WORKLOAD);
     let newest = |key: u64| left.binary_search_by_key(&key, |(key, _)| *key).is_ok();
-    assert!((most..most + most / 2).all(newest));
+    assert!((max..max + max / 2).all(newest));
 }
 
 #[test]
-fn a_node_gets_what_another_holds_in_parts() {
+fn paged_fetch_copies_full_state() {
     let (there, here) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (there, here) = (open(&there), open(&here));
     let keys: Vec<u64> = (0..5_000).collect();
-    there.hold(&part(4, 0, 3, true, &keys)).unwrap();
+    there.apply_remote(&part(4, 0, 3, true, &keys)).unwrap();
     let (mut after, mut parts) = (None, 0);
     loop {
-        let part = there.part(7, after).unwrap();
+        let part = there.read_part(7, after).unwrap();
         after = part.states.last().map(|s| (s.kind, s.key));
-        here.hold(&part).unwrap();
+        here.apply_remote(&part).unwrap();
         parts += 1;
         if part.last {
             break;
         }
     }
     assert!(parts > 1);
-    assert_eq!((stamps(&here), here.marks()), (stamps(&there), there.marks()));
-    assert!(there.part(8, None).unwrap().last, "nothing is known of another");
+    assert_eq!((stamps(&here), here.versions()), (stamps(&there), there.versions()));
+    assert!(there.read_part(8, None).unwrap().last, "nothing is known of another");
 }

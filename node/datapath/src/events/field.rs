@@ -1,9 +1,9 @@
 //! Compact field encodings: integers as LEB128 and addresses in binary.
 
-use super::super::limits::PART_EVENTS;
+use super::super::limits::MAX_PART_EVENTS;
+use domain::event::{ConnState, Endpoint, Flow, Host, Origin, Position, Protocol};
+use domain::{Text, Timestamp};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
-use threat::event::{ConnState, Endpoint, Flow, Host, Origin, Position, Protocol};
-use threat::{Text, Timestamp};
 
 /// A common event field with a custom wire encoding.
 pub trait Field: Sized {
@@ -11,14 +11,14 @@ pub trait Field: Sized {
     fn put(&self, out: &mut Vec<u8>);
 
     /// Decodes a value from the front of the input. Returns `None` if it is malformed.
-    fn get(from: &mut &[u8]) -> Option<Self>;
+    fn get(input: &mut &[u8]) -> Option<Self>;
 }
 
 /// Splits `count` bytes off the front of the input.
 #[inline]
-pub fn bytes_of<'a>(from: &mut &'a [u8], count: usize) -> Option<&'a [u8]> {
-    let (bytes, rest) = from.split_at_checked(count)?;
-    *from = rest;
+pub fn take_bytes<'a>(input: &mut &'a [u8], count: usize) -> Option<&'a [u8]> {
+    let (bytes, rest) = input.split_at_checked(count)?;
+    *input = rest;
     Some(bytes)
 }
 
@@ -36,11 +36,11 @@ impl Field for u64 {
     }
 
     #[inline]
-    fn get(from: &mut &[u8]) -> Option<Self> {
+    fn get(input: &mut &[u8]) -> Option<Self> {
         let mut value = 0;
         for shift in (0..Self::BITS).step_by(7) {
-            let (&byte, rest) = from.split_first()?;
-            *from = rest;
+            let (&byte, rest) = input.split_first()?;
+            *input = rest;
             value |= Self::from(byte & 0x7f) << shift;
             if byte < 0x80 {
                 return Some(value);
@@ -73,7 +73,7 @@ by_number!(u32, |n| u64::from(*n), |n| n.try_into().ok());
 by_number!(u16, |n| u64::from(*n), |n| n.try_into().ok());
 by_number!(bool, |b| u64::from(*b), |n| (n < 2).then_some(n == 1));
 by_number!(ConnState, |s| *s as u64, |n| Self::ALL.get(n as usize).copied());
-by_number!(Protocol, number_of, |n| PROTOCOLS.get(n as usize).copied());
+by_number!(Protocol, protocol_index, |n| PROTOCOLS.get(n as usize).copied());
 // Zigzag: the sign is the lowest bit, so that small numbers of either sign are short.
 by_number!(Timestamp, |t| ((t.micros() << 1) ^ (t.micros() >> 63)) as u64, |n| Some(
     Self::from_micros((n >> 1) as i64 ^ -((n & 1) as i64))
@@ -83,7 +83,7 @@ by_number!(Timestamp, |t| ((t.micros() << 1) ^ (t.micros() >> 63)) as u64, |n| S
 const PROTOCOLS: [Protocol; 4] = [Protocol::Tcp, Protocol::Udp, Protocol::Icmp, Protocol::Other];
 
 /// Returns the index in [`PROTOCOLS`]. A new protocol must be added in both places.
-fn number_of(protocol: &Protocol) -> u64 {
+fn protocol_index(protocol: &Protocol) -> u64 {
     match protocol {
         Protocol::Tcp => 0,
         Protocol::Udp => 1,
@@ -99,8 +99,8 @@ impl Field for f64 {
     }
 
     #[inline]
-    fn get(from: &mut &[u8]) -> Option<Self> {
-        Some(Self::from_le_bytes(bytes_of(from, 8)?.try_into().ok()?))
+    fn get(input: &mut &[u8]) -> Option<Self> {
+        Some(Self::from_le_bytes(take_bytes(input, 8)?.try_into().ok()?))
     }
 }
 
@@ -112,9 +112,9 @@ impl Field for Text {
     }
 
     #[inline]
-    fn get(from: &mut &[u8]) -> Option<Self> {
-        let length = u64::get(from)?.try_into().ok()?;
-        Some(std::str::from_utf8(bytes_of(from, length)?).ok()?.into())
+    fn get(input: &mut &[u8]) -> Option<Self> {
+        let length = u64::get(input)?.try_into().ok()?;
+        Some(std::str::from_utf8(take_bytes(input, length)?).ok()?.into())
     }
 }
 
@@ -124,9 +124,9 @@ impl<T: Field> Field for Vec<T> {
         self.iter().for_each(|value| value.put(out));
     }
 
-    fn get(from: &mut &[u8]) -> Option<Self> {
-        let count = u64::get(from).filter(|count| *count <= PART_EVENTS as u64)?;
-        (0..count).map(|_| T::get(from)).collect()
+    fn get(input: &mut &[u8]) -> Option<Self> {
+        let count = u64::get(input).filter(|count| *count <= MAX_PART_EVENTS as u64)?;
+        (0..count).map(|_| T::get(input)).collect()
     }
 }
 
@@ -140,8 +140,8 @@ impl<T: Field> Field for Option<T> {
     }
 
     #[inline]
-    fn get(from: &mut &[u8]) -> Option<Self> {
-        if bool::get(from)? { Some(Some(T::get(from)?)) } else { Some(None) }
+    fn get(input: &mut &[u8]) -> Option<Self> {
+        if bool::get(input)? { Some(Some(T::get(input)?)) } else { Some(None) }
     }
 }
 
@@ -165,18 +165,18 @@ impl Field for Host {
     }
 
     #[inline]
-    fn get(from: &mut &[u8]) -> Option<Self> {
-        match bytes_of(from, 1)?[0] {
+    fn get(input: &mut &[u8]) -> Option<Self> {
+        match take_bytes(input, 1)?[0] {
             V4 => {
-                let octets: [u8; 4] = bytes_of(from, 4)?.try_into().ok()?;
+                let octets: [u8; 4] = take_bytes(input, 4)?.try_into().ok()?;
                 Some(Self::Ip(Ipv4Addr::from(octets).into()))
             }
             V6 => {
-                let octets: [u8; 16] = bytes_of(from, 16)?.try_into().ok()?;
+                let octets: [u8; 16] = take_bytes(input, 16)?.try_into().ok()?;
                 Some(Self::Ip(Ipv6Addr::from(octets).into()))
             }
             // Parse the name again, so that one host cannot have two keys.
-            NAME => Some(Self::parse(&Text::get(from)?)),
+            NAME => Some(Self::parse(&Text::get(input)?)),
             _ => None,
         }
     }
@@ -230,41 +230,41 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn back<T: Field>(value: &T) -> Option<T> {
+    fn round_trip<T: Field>(value: &T) -> Option<T> {
         let mut bytes = Vec::new();
         value.put(&mut bytes);
         let mut left = bytes.as_slice();
-        let back = T::get(&mut left);
+        let decoded = T::get(&mut left);
         assert!(left.is_empty());
         for end in 0..bytes.len() {
             assert!(T::get(&mut &bytes[..end]).is_none(), "{end} of {} bytes", bytes.len());
         }
-        back
+        decoded
     }
 
     proptest! {
         #[test]
-        fn values_round_trip_and_none_is_read_from_a_part(
+        fn values_round_trip_and_reject_truncation(
             number: u64, short: u16, time: i64, text: String, v4: u32, v6: u128
         ) {
-            prop_assert_eq!(back(&number), Some(number));
-            prop_assert_eq!(back(&Some(short)), Some(Some(short)));
+            prop_assert_eq!(round_trip(&number), Some(number));
+            prop_assert_eq!(round_trip(&Some(short)), Some(Some(short)));
             let time = Timestamp::from_micros(time);
-            prop_assert_eq!(back(&time), Some(time));
+            prop_assert_eq!(round_trip(&time), Some(time));
             let hosts = [
                 Host::parse(&text),
                 Host::Ip(Ipv4Addr::from_bits(v4).into()),
                 Host::Ip(Ipv6Addr::from_bits(v6).into()),
             ];
             for host in hosts {
-                prop_assert_eq!(back(&host), Some(host));
+                prop_assert_eq!(round_trip(&host), Some(host));
             }
             let texts = vec![Text::from(text), Text::default()];
-            prop_assert_eq!(back(&texts), Some(texts));
+            prop_assert_eq!(round_trip(&texts), Some(texts));
         }
 
         #[test]
-        fn no_bytes_panic(bytes: Vec<u8>) {
+        fn arbitrary_bytes_do_not_panic(bytes: Vec<u8>) {
             let _ = Flow::get(&mut bytes.as_slice());
             let _ = Vec::<Endpoint>::get(&mut bytes.as_slice());
         }
@@ -273,12 +273,15 @@ mod tests {
     #[test]
     fn all_states_and_protocols_round_trip() {
         for state in ConnState::ALL {
-            assert_eq!(back(&state), Some(state));
+            assert_eq!(round_trip(&state), Some(state));
         }
         for protocol in PROTOCOLS {
-            assert_eq!(back(&protocol), Some(protocol));
+            assert_eq!(round_trip(&protocol), Some(protocol));
         }
-        assert_eq!(back(&Timestamp::from_micros(i64::MIN)), Some(Timestamp::from_micros(i64::MIN)));
+        assert_eq!(
+            round_trip(&Timestamp::from_micros(i64::MIN)),
+            Some(Timestamp::from_micros(i64::MIN))
+        );
         assert_eq!(ConnState::get(&mut &[13][..]), None);
     }
 }

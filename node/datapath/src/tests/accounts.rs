@@ -1,19 +1,19 @@
 //! Tests findings on accounts, whose events span hosts with different owners.
 
 use super::*;
-use sharing::Found;
-use threat::entity::Entity;
+use domain::entity::Entity;
+use finding_counts::FindingHit;
 
 /// Returns an insider misuse finding on an account.
-pub fn misuse() -> threat::Threat {
-    let (entity, class) = (Entity::User("ann".into()), threat::ThreatClass::InsiderMisuse);
-    let seen = threat::Timestamp::from_micros(5);
-    threat::Threat {
-        id: threat::ThreatId::of(&entity, class, seen.hour()),
+pub fn misuse() -> domain::Finding {
+    let (entity, class) = (Entity::User("ann".into()), domain::FindingClass::InsiderMisuse);
+    let seen = domain::Timestamp::from_micros(5);
+    domain::Finding {
+        id: domain::FindingId::new(&entity, class, seen.hour()),
         entity,
         class,
         technique: None,
-        severity: threat::Severity::Medium,
+        severity: domain::Severity::Medium,
         score: 3.0,
         first_seen: seen,
         last_seen: seen,
@@ -27,17 +27,17 @@ pub fn misuse() -> threat::Threat {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn verdicts_on_an_account_add_up_and_those_that_come_again_add_nothing() {
-    let world = World::new(&[(1, "eu")]);
-    let node = world.start(1).await;
+async fn account_verdicts_sum_across_workloads_without_duplicates() {
+    let cluster = TestCluster::new(&[(1, "eu")]);
+    let node = cluster.start(1).await;
     // Merges an owner's hits from a job that ends at `end`, and returns the total.
     let counted = async |workload: u32, offsets: &[u64], end: u64| {
-        let threat = misuse();
-        let found = |offset: &u64| Found { threat: threat.id, workload, offset: *offset };
-        let found: Vec<Found> = offsets.iter().map(found).collect();
-        let records = sharing::records(&[misuse()], &found, ("log", end), &node.threats);
-        node.threats.fold(records).await.unwrap();
-        node.threats.get(threat.id).unwrap().verdicts()
+        let finding = misuse();
+        let hits = |offset: &u64| FindingHit { finding: finding.id, workload, offset: *offset };
+        let hits: Vec<FindingHit> = offsets.iter().map(hits).collect();
+        let records = finding_counts::records(&[misuse()], &hits, ("log", end), &node.findings);
+        node.findings.merge(records).await.unwrap();
+        node.findings.get(finding.id).unwrap().verdicts()
     };
     // The account's events span several workloads.
     assert_eq!(counted(1, &[10, 20], 100).await, 2);

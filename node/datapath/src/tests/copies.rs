@@ -1,20 +1,20 @@
 //! Tests the encoding of verdict copies.
 
-use super::super::copies::frames;
-use super::super::message::Copies;
+use super::super::message::VerdictCopies;
+use super::super::verdict_replication::encode_frames;
 use super::accounts::misuse;
-use cluster::fabric::limits::FRAME_BYTES;
-use regions::threats::{Count, Record};
+use cluster::transport::limits::MAX_FRAME_BYTES;
+use coordination::findings::{ReplicatedFinding, SourceCount};
 
 /// An attacker must not be able to block replication with many long target names.
 #[test]
-fn threats_with_long_targets_fit_into_frames() {
-    let mut threat = misuse();
-    (0..16).for_each(|n| threat.targets.add(&format!("{n}{}", "x".repeat(1_000)), 1));
-    let count = Count { source: 1, segment: 1, offset: 1, verdicts: 1 };
-    let record = Record::of(&threat, count);
-    let threats = vec![record; 1_000];
-    let frames = frames(Copies { threats, ..Copies::default() }).unwrap();
-    assert!(frames.iter().map(Vec::len).sum::<usize>() > 3 * FRAME_BYTES);
-    assert!(frames.iter().all(|frame| frame.len() < FRAME_BYTES));
+fn findings_with_long_targets_fit_into_frames() {
+    let mut finding = misuse();
+    (0..16).for_each(|n| finding.targets.add(&format!("{n}{}", "x".repeat(1_000)), 1));
+    let count = SourceCount { source: 1, segment: 1, offset: 1, verdicts: 1 };
+    let record = ReplicatedFinding::from_finding(&finding, count);
+    let findings = vec![record; 1_000];
+    let frames = encode_frames(VerdictCopies { findings, ..VerdictCopies::default() }).unwrap();
+    assert!(frames.iter().map(Vec::len).sum::<usize>() > 3 * MAX_FRAME_BYTES);
+    assert!(frames.iter().all(|frame| frame.len() < MAX_FRAME_BYTES));
 }

@@ -1,17 +1,17 @@
 //! Tests that entity state survives the loss of its owner.
 
 use super::*;
-use crate::carrying::fitting;
-use crate::fetching::ask;
-use crate::limits::{KEEP_TIME, PART_STATE_BYTES};
+use crate::checkpoint_fetch::call;
+use crate::checkpoint_replication::part_len;
+use crate::limits::{MAX_PART_STATE_BYTES, REPLICATION_TIMEOUT};
 use crate::message::{DataRequest, DataResponse};
 use ::detection::features::FeatureBatch;
 use ::detection::rules::window_fields::WindowField;
-use actors::detection::watch::Watch;
+use actors::detection::observer::VerdictObserver;
 use cluster::topology::Peer;
+use domain::Verdict;
 use std::time::Instant;
 use store::EntityState;
-use threat::Verdict;
 
 /// A checkpoint interval that elapses during a test.
 const OFTEN: Duration = Duration::from_millis(100);
@@ -25,7 +25,7 @@ const BEFORE: usize = 600;
 /// The features and verdict of the last event: its source's failures in the past hour, its repeat
 /// count and its history length.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Last {
+struct LastEvent {
     failures: f32,
     repeats: u32,
     tokens: usize,
@@ -33,15 +33,15 @@ struct Last {
 }
 
 #[derive(Default)]
-struct Eye(Mutex<Last>);
+struct Probe(Mutex<LastEvent>);
 
-impl Watch for Eye {
-    fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], _: Duration) {
+impl VerdictObserver for Probe {
+    fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], _: Duration) {
         let (Some(window), Some(repeats)) = (features.windows.last(), features.repeats.last())
         else {
             return;
         };
-        *self.0.lock().unwrap() = Last {
+        *self.0.lock().unwrap() = LastEvent {
             failures: window.get(WindowField::AuthFailuresSrc1h),
             repeats: *repeats,
             tokens: features.blocks[0].1.history.last().unwrap().as_slice().len(),
@@ -50,19 +50,19 @@ impl Watch for Eye {
     }
 }
 
-impl World {
+impl TestCluster {
     /// Creates three nodes in two regions, with node 1 owning all workloads.
     fn owned_by_one() -> Self {
-        let world = Self::new(&[(1, "eu"), (2, "us"), (3, "us")]);
-        let mut known = world.log.0.lock().unwrap();
-        known.owners.values_mut().for_each(|owner| *owner = 1);
-        known.failover = "us".into();
-        drop(known);
-        world
+        let cluster = Self::new(&[(1, "eu"), (2, "us"), (3, "us")]);
+        let mut state = cluster.log.0.lock().unwrap();
+        state.owners.values_mut().for_each(|owner| *owner = 1);
+        state.failover = "us".into();
+        drop(state);
+        cluster
     }
 
     /// Waits until the replicas hold a checkpoint of node 1 that was captured after `at`.
-    async fn carried_after(&self, at: Instant) {
+    async fn wait_replicated_after(&self, at: Instant) {
         for _ in 0..1_000 {
             if self.log.0.lock().unwrap().sent.get(&1).is_some_and(|taken| *taken > at) {
                 return;
@@ -72,22 +72,24 @@ impl World {
         panic!("no checkpoint comes to the other region");
     }
 
-    async fn told(&self, node: u64, message: DataRequest) -> DataResponse {
-        let fabric = self.fabric(&Identity::node("acme", "eu", "n-9").unwrap());
+    async fn request(&self, node: u64, message: DataRequest) -> DataResponse {
+        let transport = self.transport(&Identity::node("acme", "eu", "n-9").unwrap());
         let peer = Peer { node, region: String::new(), address: node.to_string() };
-        ask(&fabric, &peer, &message, KEEP_TIME).await.unwrap()
+        call(&transport, &peer, &message, REPLICATION_TIMEOUT).await.unwrap()
     }
 
     /// Returns the node in the other region that holds the brute-forcing host's state, or the one
     /// that does not.
-    async fn holds(&self, wanted: bool) -> u64 {
-        let host = threat::Host::parse("10.1.0.7");
-        let workload = threat::entity::Entity::Host(host).id().shard(SHARDS) as u32 / 4;
+    async fn find_node(&self, is_replica: bool) -> u64 {
+        let host = domain::Host::parse("10.1.0.7");
+        let workload = domain::entity::Entity::Host(host).id().shard(SHARDS) as u32 / 4;
         for node in [2, 3] {
-            let DataResponse::Held(marks) = self.told(node, DataRequest::Held).await else {
+            let DataResponse::CheckpointVersions(versions) =
+                self.request(node, DataRequest::CheckpointVersions).await
+            else {
                 panic!("no marks")
             };
-            if marks.iter().any(|(held, _)| *held == workload) == wanted {
+            if versions.iter().any(|(held, _)| *held == workload) == is_replica {
                 return node;
             }
         }
@@ -97,94 +99,101 @@ impl World {
 
 /// The fate of the owner before the last event.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Then {
-    GoesOn,
+enum OwnerFate {
+    Survives,
     Restarts,
     /// The owner dies and a node in the other region takes over. `sent` is whether that node was
     /// the replica.
-    Ends {
+    Dies {
         sent: bool,
     },
 }
 
-async fn last_event(every: Duration, then: Then) -> Last {
-    let world = World::owned_by_one();
-    let eye = Arc::new(Eye::default());
+async fn last_event(interval: Duration, fate: OwnerFate) -> LastEvent {
+    let cluster = TestCluster::owned_by_one();
+    let probe = Arc::new(Probe::default());
     let mut nodes = BTreeMap::new();
     for node in 1..=3 {
-        nodes.insert(node, world.start_with(node, eye.clone(), every).await);
+        nodes.insert(node, cluster.start_with(node, probe.clone(), interval).await);
     }
-    let mut sent = Sent::default();
-    assert!(world.send(&log(BEFORE), &[1], Durability::Global, &mut sent).await);
+    let mut sent = SendProgress::default();
+    assert!(cluster.send(&log(BEFORE), &[1], Durability::Global, &mut sent).await);
     let mut owner = 1;
-    if then != Then::GoesOn {
-        if every == OFTEN {
-            world.carried_after(Instant::now()).await;
+    if fate != OwnerFate::Survives {
+        if interval == OFTEN {
+            cluster.wait_replicated_after(Instant::now()).await;
         }
-        if let Then::Ends { sent } = then {
-            owner = if every == OFTEN { world.holds(sent).await } else { 2 };
+        if let OwnerFate::Dies { sent } = fate {
+            owner = if interval == OFTEN { cluster.find_node(sent).await } else { 2 };
         }
         nodes.remove(&1).unwrap().kill().await;
     }
-    match then {
-        Then::GoesOn => {}
-        Then::Restarts => {
-            nodes.insert(1, world.start_with(1, eye.clone(), every).await);
+    match fate {
+        OwnerFate::Survives => {}
+        OwnerFate::Restarts => {
+            nodes.insert(1, cluster.start_with(1, probe.clone(), interval).await);
         }
-        Then::Ends { .. } => {
-            let mut known = world.log.0.lock().unwrap();
-            known.nodes.remove(&1);
-            known.owners.values_mut().for_each(|of| *of = owner);
-            known.epoch += 1;
+        OwnerFate::Dies { .. } => {
+            let mut state = cluster.log.0.lock().unwrap();
+            state.nodes.remove(&1);
+            state.owners.values_mut().for_each(|node_id| *node_id = owner);
+            state.epoch += 1;
         }
     }
-    *eye.0.lock().unwrap() = Last::default();
-    assert!(world.send(&log(BEFORE + 1), &[owner], Durability::Local, &mut sent).await);
+    *probe.0.lock().unwrap() = LastEvent::default();
+    assert!(cluster.send(&log(BEFORE + 1), &[owner], Durability::Local, &mut sent).await);
     assert_eq!(sent.counts.events, BEFORE as u64 + 1);
     for (_, node) in nodes {
         node.kill().await;
     }
-    let last = eye.0.lock().unwrap().clone();
+    let last = probe.0.lock().unwrap().clone();
     assert!(last.verdict.is_some());
     last
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_goes_on_with_entities_judges_as_the_former_owner_would_have() {
-    let usual = last_event(OFTEN, Then::GoesOn).await;
+async fn successor_scores_like_previous_owner() {
+    let baseline = last_event(OFTEN, OwnerFate::Survives).await;
     // The sshd lines within one second count as one attempt.
-    assert!(usual.failures > 50.0 && usual.repeats >= 200 && usual.tokens > 0, "{usual:?}");
-    for then in [Then::Restarts, Then::Ends { sent: true }, Then::Ends { sent: false }] {
-        assert_eq!(last_event(OFTEN, then).await, usual, "{then:?}");
+    assert!(
+        baseline.failures > 50.0 && baseline.repeats >= 200 && baseline.tokens > 0,
+        "{baseline:?}"
+    );
+    for fate in
+        [OwnerFate::Restarts, OwnerFate::Dies { sent: true }, OwnerFate::Dies { sent: false }]
+    {
+        assert_eq!(last_event(OFTEN, fate).await, baseline, "{fate:?}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_checkpoints_entities_are_forgotten() {
+async fn entity_state_is_lost_without_checkpoints() {
     // Negative control for the test above.
-    for then in [Then::Restarts, Then::Ends { sent: true }] {
-        let last = last_event(NEVER, then).await;
-        assert_eq!((last.failures, last.repeats, last.tokens), (1.0, 0, 0), "{then:?}");
+    for fate in [OwnerFate::Restarts, OwnerFate::Dies { sent: true }] {
+        let last = last_event(NEVER, fate).await;
+        assert_eq!((last.failures, last.repeats, last.tokens), (1.0, 0, 0), "{fate:?}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn operators_are_told_nothing_of_entities() {
-    let world = World::owned_by_one();
-    let node = world.start(1).await;
+async fn operators_cannot_read_checkpoints() {
+    let cluster = TestCluster::owned_by_one();
+    let node = cluster.start(1).await;
     // Wait until the node serves requests.
-    assert!(world.send(&log(3), &[1], Durability::Local, &mut Sent::default()).await);
-    let fabric = world.fabric(&Identity::operator("acme", "me").unwrap());
+    assert!(cluster.send(&log(3), &[1], Durability::Local, &mut SendProgress::default()).await);
+    let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
     let peer = Peer { node: 1, region: String::new(), address: "1".into() };
-    for message in [DataRequest::Held, DataRequest::Fetch { workload: 0, after: None }] {
-        let told = ask(&fabric, &peer, &message, KEEP_TIME).await.unwrap();
-        assert!(matches!(told, DataResponse::Refused(_)), "{told:?}");
+    for message in
+        [DataRequest::CheckpointVersions, DataRequest::Fetch { workload: 0, after: None }]
+    {
+        let response = call(&transport, &peer, &message, REPLICATION_TIMEOUT).await.unwrap();
+        assert!(matches!(response, DataResponse::Refused(_)), "{response:?}");
     }
     node.kill().await;
 }
 
 #[test]
-fn parts_of_a_checkpoint_have_their_size_and_at_least_one_entry() {
+fn checkpoint_parts_are_bounded_and_nonempty() {
     let state = |bytes: usize| EntityState {
         workload: 0,
         kind: 0,
@@ -194,8 +203,8 @@ fn parts_of_a_checkpoint_have_their_size_and_at_least_one_entry() {
         owner: 0,
         bytes: vec![0; bytes],
     };
-    assert_eq!(fitting(&[]), 0);
-    assert_eq!(fitting(&[state(PART_STATE_BYTES + 1), state(1)]), 1);
+    assert_eq!(part_len(&[]), 0);
+    assert_eq!(part_len(&[state(MAX_PART_STATE_BYTES + 1), state(1)]), 1);
     let many = vec![state(1_000); 1_000];
-    assert!((200..=PART_STATE_BYTES / 1_000).contains(&fitting(&many)));
+    assert!((200..=MAX_PART_STATE_BYTES / 1_000).contains(&part_len(&many)));
 }

@@ -1,32 +1,32 @@
 //! Tests the replication of hourly counts and the forecasts made from them.
 
 use super::*;
-use crate::hours::{Counted, history};
-use crate::limits::KEEP_TIME;
+use crate::hourly_counts::{HourlyCounts, history};
+use crate::limits::REPLICATION_TIMEOUT;
 use crate::message::{DataRequest, DataResponse};
-use actors::response::forecaster::{Hours, Wanted};
-use cluster::fabric::Lane;
+use actors::response::forecaster::{ForecastStore, OutlookQuery};
+use cluster::transport::Lane;
 use forecast::{Measure, Subject};
 
 /// 2026-01-10 10:00, in hours since the epoch.
 const HOUR: i64 = 491_122;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_nodes_counted_reaches_one_that_was_not_there_and_replays_count_once() {
-    let world = World::new(&[(1, "eu"), (2, "us")]);
-    let nodes = [world.start(1).await, world.start(2).await];
+async fn new_node_pulls_hourly_counts_without_duplicates() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "us")]);
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
     let log = log(3_000);
     for to in [1, 2] {
-        assert!(world.send(&log, &[to], Durability::Local, &mut Sent::default()).await);
+        assert!(cluster.send(&log, &[to], Durability::Local, &mut SendProgress::default()).await);
     }
-    let store = Arc::new(world.store(9));
-    let fabric = world.fabric(&Identity::node("acme", "ap", "n-9").unwrap());
-    fabric.is_node(9);
-    let view: Arc<dyn ClusterView> = Arc::new(View { me: 9, log: world.log.clone() });
-    let counted = Counted::of(&store, &fabric, &view, Threads::default());
+    let store = Arc::new(cluster.store(9));
+    let transport = cluster.transport(&Identity::node("acme", "ap", "n-9").unwrap());
+    transport.set_node_id(9);
+    let view: Arc<dyn ClusterView> = Arc::new(FakeView { me: 9, log: cluster.log.clone() });
+    let counts = HourlyCounts::new(&store, &transport, &view, ThreadMode::default());
     for _ in 0..2 {
         // The second round has nothing to pull.
-        counted.learn().await;
+        counts.sync_from_peer().await;
     }
     let history = history(&store, i64::MIN).unwrap();
     let events = |region: Option<&str>| {
@@ -37,26 +37,27 @@ async fn what_nodes_counted_reaches_one_that_was_not_there_and_replays_count_onc
     assert_eq!(events(None), Some(3_000.0));
     let shares = [events(Some("eu")).unwrap(), events(Some("us")).unwrap()];
     assert!(shares[0] > 0.0 && shares[1] > 0.0 && shares[0] + shares[1] == 3_000.0, "{shares:?}");
-    let threats = history.series(&Subject::all(Measure::Threats(None)), HOUR + 1).unwrap();
-    assert!(threats.values().iter().sum::<f64>() >= 1.0);
+    let findings = history.series(&Subject::all(Measure::Findings(None)), HOUR + 1).unwrap();
+    assert!(findings.values().iter().sum::<f64>() >= 1.0);
     for node in nodes {
         node.kill().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_operator_hears_what_comes_and_no_stranger_what_was_counted() {
-    let world = World::new(&[(1, "eu")]);
-    let node = world.start(1).await;
-    assert!(world.send(&log(500), &[1], Durability::Local, &mut Sent::default()).await);
-    let operator = world.fabric(&Identity::operator("acme", "me").unwrap());
-    let asked = async |ask: &DataRequest| {
-        let body = crate::message::encode(ask, &[]).unwrap();
-        let told = operator.ask("1", 0, Lane::Data, body, 10 * KEEP_TIME).await.unwrap();
-        crate::message::decode_told(&told).unwrap()
+async fn operator_can_read_forecasts_but_not_raw_counts() {
+    let cluster = TestCluster::new(&[(1, "eu")]);
+    let node = cluster.start(1).await;
+    assert!(cluster.send(&log(500), &[1], Durability::Local, &mut SendProgress::default()).await);
+    let operator = cluster.transport(&Identity::operator("acme", "me").unwrap());
+    let call = async |request: &DataRequest| {
+        let body = crate::message::encode(request, &[]).unwrap();
+        let response =
+            operator.call("1", 0, Lane::Data, body, 10 * REPLICATION_TIMEOUT).await.unwrap();
+        crate::message::decode_response(&response).unwrap()
     };
-    let wanted = Wanted { until: Some(HOUR + 1), ..Wanted::default() };
-    let DataResponse::Forecasts { outlooks, .. } = asked(&DataRequest::Forecasts(wanted)).await
+    let query = OutlookQuery { until: Some(HOUR + 1), ..OutlookQuery::default() };
+    let DataResponse::Forecasts { outlooks, .. } = call(&DataRequest::Forecasts(query)).await
     else {
         panic!()
     };
@@ -64,11 +65,11 @@ async fn an_operator_hears_what_comes_and_no_stranger_what_was_counted() {
     let events = events.unwrap();
     assert_eq!(events.series.values(), [500.0]);
     assert!(events.forecast.as_ref().unwrap_err().contains("too few"), "{:?}", events.forecast);
-    for ask in [DataRequest::HourHeads { after: None }, DataRequest::Hours(vec![(HOUR, 1)])] {
-        let told = asked(&ask).await;
+    for request in [DataRequest::HourHeads { after: None }, DataRequest::Hours(vec![(HOUR, 1)])] {
+        let response = call(&request).await;
         assert!(
-            matches!(&told, DataResponse::Refused(why) if why.contains("between nodes")),
-            "{told:?}"
+            matches!(&response, DataResponse::Refused(reason) if reason.contains("between nodes")),
+            "{response:?}"
         );
     }
     node.kill().await;

@@ -11,23 +11,26 @@ fn record(n: usize, bytes: usize) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_log_with_long_records_is_taken_to_its_end() {
-    let world = World::new(&[(1, "eu"), (2, "eu")]);
+async fn log_with_long_records_is_fully_ingested() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
     // Force all events over the network.
-    world.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
-    let nodes = [world.start(1).await, world.start(2).await];
+    cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
     // Covers records that fill a request before a batch is full, two oversized records in one
     // request, and records larger than any request, in the middle and at the end.
     let sizes = [vec![20_000; 300], vec![600_000, 4, 1_500_000, 4], vec![5_000_000, 4, 3_000_000]];
     let log: String = sizes.concat().iter().enumerate().map(|(n, size)| record(n, *size)).collect();
     for log in [log.as_str(), log.trim_end(), &log[log.len() - 3_000_050..]] {
-        let mut sent = Sent::default();
-        let sending = world.send(log.as_bytes(), &[1], Durability::Local, &mut sent);
+        let mut sent = SendProgress::default();
+        let sending = cluster.send(log.as_bytes(), &[1], Durability::Local, &mut sent);
         assert!(tokio::time::timeout(Duration::from_secs(60), sending).await.unwrap(), "{sent:?}");
-        let max_record_bytes = limits::RECORD_BYTES;
-        let options =
-            intake::Options { reference_year: 2026, max_record_bytes, ..Default::default() };
-        let mut decoder = intake::Decoder::new(threat::SourceId(0), options);
+        let max_record_bytes = limits::MAX_RECORD_BYTES;
+        let options = parsers::DecoderOptions {
+            reference_year: 2026,
+            max_record_bytes,
+            ..Default::default()
+        };
+        let mut decoder = parsers::Decoder::new(domain::SourceId(0), options);
         decoder.push(log.as_bytes());
         decoder.finish();
         while decoder.next_batch(true).is_some() {}
@@ -42,24 +45,24 @@ async fn a_log_with_long_records_is_taken_to_its_end() {
 
 /// Returns a line of a few kilobytes that parses to a megabyte, because every member inherits the
 /// long parent key.
-fn named(n: usize) -> String {
-    let around = "x".repeat(1_000);
+fn expanding_record(n: usize) -> String {
+    let parent = "x".repeat(1_000);
     let members: Vec<String> = (0..900).map(|m| format!("\"{m}\":1")).collect();
     let members = members.join(",");
     format!(
         "{{\"timestamp\":\"2026-01-10T10:00:00Z\",\"src_ip\":\"10.1.0.7\",\"pid\":{n},\
-         \"{around}\":{{{members}}}}}\n"
+         \"{parent}\":{{{members}}}}}\n"
     )
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn records_that_take_far_more_typed_than_raw_reach_their_owner() {
-    let world = World::new(&[(1, "eu"), (2, "eu")]);
-    world.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
-    let nodes = [world.start(1).await, world.start(2).await];
-    let log: String = (0..60).map(named).collect();
-    let mut sent = Sent::default();
-    let sending = world.send(log.as_bytes(), &[1], Durability::Local, &mut sent);
+async fn records_that_expand_when_parsed_reach_their_owner() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
+    cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    let log: String = (0..60).map(expanding_record).collect();
+    let mut sent = SendProgress::default();
+    let sending = cluster.send(log.as_bytes(), &[1], Durability::Local, &mut sent);
     assert!(tokio::time::timeout(Duration::from_secs(60), sending).await.unwrap(), "{sent:?}");
     assert_eq!((sent.counts.events, sent.at.unwrap().offset), (60, log.len() as u64));
     for node in nodes {

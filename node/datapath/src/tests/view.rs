@@ -6,7 +6,7 @@ use std::time::Instant;
 
 /// Membership and workload ownership, standing in for the control log.
 #[derive(Default)]
-pub(super) struct Known {
+pub(super) struct FakeClusterState {
     pub(super) owners: BTreeMap<u32, u64>,
     pub(super) nodes: BTreeMap<u64, String>,
     /// The number of ownership changes.
@@ -18,15 +18,15 @@ pub(super) struct Known {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct Log(pub(super) Arc<Mutex<Known>>);
+pub(super) struct FakeControlLog(pub(super) Arc<Mutex<FakeClusterState>>);
 
-pub(super) struct View {
+pub(super) struct FakeView {
     pub(super) me: u64,
-    pub(super) log: Log,
+    pub(super) log: FakeControlLog,
 }
 
-impl ClusterView for View {
-    fn me(&self) -> u64 {
+impl ClusterView for FakeView {
+    fn node_id(&self) -> u64 {
         self.me
     }
 
@@ -44,31 +44,31 @@ impl ClusterView for View {
         Some(Owner { workload, node, address: node.to_string() })
     }
 
-    fn acts(&self, workload: u32) -> bool {
+    fn has_lease(&self, workload: u32) -> bool {
         self.log.0.lock().unwrap().owners.get(&workload) == Some(&self.me)
     }
 
-    fn acting(&self) -> BTreeMap<u32, u64> {
-        let known = self.log.0.lock().unwrap();
-        let mine = known.owners.iter().filter(|(_, owner)| **owner == self.me);
-        mine.map(|(workload, _)| (*workload, known.epoch + 1)).collect()
+    fn leased_workloads(&self) -> BTreeMap<u32, u64> {
+        let state = self.log.0.lock().unwrap();
+        let mine = state.owners.iter().filter(|(_, owner)| **owner == self.me);
+        mine.map(|(workload, _)| (*workload, state.epoch + 1)).collect()
     }
 
     fn regions_of(&self, workload: u32) -> Option<(String, String)> {
-        let known = self.log.0.lock().unwrap();
-        let home = known.nodes.get(known.owners.get(&workload)?)?;
-        Some((home.clone(), known.failover.clone()))
+        let state = self.log.0.lock().unwrap();
+        let home = state.nodes.get(state.owners.get(&workload)?)?;
+        Some((home.clone(), state.failover.clone()))
     }
 
-    fn sent(&self, age: Option<Duration>) {
-        if let Some(taken) = age.and_then(|age| Instant::now().checked_sub(age)) {
-            self.log.0.lock().unwrap().sent.insert(self.me, taken);
+    fn report_checkpoint_age(&self, age: Option<Duration>) {
+        if let Some(captured) = age.and_then(|age| Instant::now().checked_sub(age)) {
+            self.log.0.lock().unwrap().sent.insert(self.me, captured);
         }
     }
 
     fn peers(&self) -> Vec<Peer> {
-        let known = self.log.0.lock().unwrap();
-        let others = known.nodes.iter().filter(|(node, _)| **node != self.me);
+        let state = self.log.0.lock().unwrap();
+        let others = state.nodes.iter().filter(|(node, _)| **node != self.me);
         let peer = |(node, region): (&u64, &String)| Peer {
             node: *node,
             region: region.clone(),

@@ -3,9 +3,10 @@
 //! and that memory stays flat once all tables are full.
 
 use super::Error;
-use crate::{Progress, Request, run as detect};
+use crate::{RunHandles, RunRequest, run as detect};
 use detection::calibration::Budget;
 use detection::rules::RuleSet;
+use domain::IntakeCounts;
 use host::clock::{Clock as _, SystemClock};
 use host::usage;
 use std::fmt;
@@ -15,30 +16,29 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::Duration;
-use threat::IntakeCounts;
 use tokio::sync::{oneshot, watch};
 use traffic::throughput::{Throughput, throughput};
 use traffic::writers::zeek_tsv::ZeekTsv;
-use traffic::writers::{Log, Writer as _};
+use traffic::writers::{Writer as _, ZeekLog};
 
 /// One in this many lines is malformed.
-const BROKEN_EVERY: u64 = 1_000;
+const MALFORMED_EVERY: u64 = 1_000;
 
 /// Lines generated per refill. Small enough that the soak ends promptly.
-const LINES_AT_ONCE: u64 = 2_000;
+const LINES_PER_REFILL: u64 = 2_000;
 
 /// Interval between memory samples.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Relative memory growth that is not considered a leak: allocators round up, and table sizes vary
 /// slightly.
-const GROWTH_ALLOWED: f64 = 0.05;
+const MAX_GROWTH: f64 = 0.05;
 
 /// Soak test parameters.
 #[derive(Clone, Debug)]
-pub struct Soak {
+pub struct SoakConfig {
     /// Time during which the source produces lines.
-    pub lasts: Duration,
+    pub duration: Duration,
     /// Number of distinct source addresses.
     pub entities: u32,
     /// Number of sources that are repeatedly active.
@@ -48,37 +48,37 @@ pub struct Soak {
 
 /// A sample of the progress and memory use of a soak test.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Look {
+pub struct SoakSample {
     /// Time since the start.
     pub at: Duration,
     /// Events scored so far.
     pub events: u64,
     /// Number of times that backpressure has paused reading so far.
-    pub held_back: u64,
+    pub backpressure_stalls: u64,
     /// Resident memory in MiB.
     pub memory: f64,
 }
 
 /// Soak test results.
 #[derive(Clone, Debug, Default)]
-pub struct Soaked {
+pub struct SoakReport {
     /// Lines written, including malformed lines and the header.
     pub lines: u64,
     /// Malformed lines written.
-    pub broken: u64,
+    pub malformed: u64,
     /// Line counts reported by the parsers.
     pub counts: IntakeCounts,
     pub verdicts: u64,
     /// All samples, in chronological order.
-    pub looks: Vec<Look>,
+    pub samples: Vec<SoakSample>,
 }
 
-impl Soaked {
+impl SoakReport {
     /// Returns the median memory, in MiB, between the fractions `from` and `to` of the run.
-    fn memory(&self, from: f64, to: f64) -> f64 {
-        let part = |share: f64| (self.looks.len() as f64 * share) as usize;
-        let looks = self.looks.get(part(from)..part(to)).unwrap_or_default();
-        let mut all: Vec<f64> = looks.iter().map(|l| l.memory).collect();
+    fn median_memory(&self, from: f64, to: f64) -> f64 {
+        let part = |share: f64| (self.samples.len() as f64 * share) as usize;
+        let samples = self.samples.get(part(from)..part(to)).unwrap_or_default();
+        let mut all: Vec<f64> = samples.iter().map(|l| l.memory).collect();
         all.sort_unstable_by(f64::total_cmp);
         all.get(all.len() / 2).copied().unwrap_or(f64::NAN)
     }
@@ -86,38 +86,38 @@ impl Soaked {
     /// Returns the median memory, in MiB, of the second fifth of the run (when all tables are full)
     /// and of the last fifth.
     pub fn growth(&self) -> (f64, f64) {
-        (self.memory(0.2, 0.4), self.memory(0.8, 1.0))
+        (self.median_memory(0.2, 0.4), self.median_memory(0.8, 1.0))
     }
 
     /// Returns a description of each violated invariant.
     pub fn problems(&self) -> Vec<String> {
         let mut problems = Vec::new();
         let counts = &self.counts;
-        if !counts.balanced() {
+        if !counts.is_balanced() {
             problems.push(format!("read is not the sum of its parts: {counts:?}"));
         }
-        if counts.read != self.lines || counts.quarantined != self.broken {
-            let (lines, broken) = (self.lines, self.broken);
-            problems.push(format!("{lines} lines, {broken} broken, but read: {counts:?}"));
+        if counts.read != self.lines || counts.quarantined != self.malformed {
+            let (lines, malformed) = (self.lines, self.malformed);
+            problems.push(format!("{lines} lines, {malformed} broken, but read: {counts:?}"));
         }
         if self.verdicts != counts.events {
             problems.push(format!("{} verdicts for {} events", self.verdicts, counts.events));
         }
-        if self.looks.last().is_none_or(|l| l.held_back == 0) {
+        if self.samples.last().is_none_or(|l| l.backpressure_stalls == 0) {
             problems.push("reading was never held back: the source was too slow".into());
         }
         let (early, late) = self.growth();
         // A soak that is too short for the comparison proves nothing, so it fails too.
-        if late.is_nan() || early.is_nan() || late > early * (1.0 + GROWTH_ALLOWED) {
+        if late.is_nan() || early.is_nan() || late > early * (1.0 + MAX_GROWTH) {
             problems.push(format!("memory grew from {early:.0} to {late:.0} MiB"));
         }
         problems
     }
 }
 
-impl fmt::Display for Soaked {
+impl fmt::Display for SoakReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let last = self.looks.last().copied().unwrap_or_default();
+        let last = self.samples.last().copied().unwrap_or_default();
         let rate = last.events as f64 / last.at.as_secs_f64().max(1e-9);
         let counts = &self.counts;
         writeln!(
@@ -125,7 +125,7 @@ impl fmt::Display for Soaked {
             "{} lines in {:.0} s, {rate:.0} events/s, reading held back {} times",
             self.lines,
             last.at.as_secs_f64(),
-            last.held_back
+            last.backpressure_stalls
         )?;
         writeln!(
             f,
@@ -133,7 +133,7 @@ impl fmt::Display for Soaked {
             counts.read, counts.events, counts.quarantined, counts.comments, self.verdicts
         )?;
         let (early, late) = self.growth();
-        let peak = self.looks.iter().map(|l| l.memory).fold(0.0, f64::max);
+        let peak = self.samples.iter().map(|l| l.memory).fold(0.0, f64::max);
         write!(
             f,
             "resident memory {early:.0} MiB in the second fifth, {late:.0} MiB in the last, \
@@ -146,112 +146,118 @@ impl fmt::Display for Soaked {
 ///
 /// # Errors
 /// Fails if the run ends early.
-pub async fn run(soak: &Soak, folder: &Path, mut show: impl FnMut(Look)) -> Result<Soaked, Error> {
-    let (over, lines, broken) = <(Arc<AtomicBool>, Arc<AtomicU64>, Arc<AtomicU64>)>::default();
-    let source = Source::new(soak, [&lines, &broken].map(Arc::clone), Arc::clone(&over))?;
+pub async fn run(
+    soak: &SoakConfig,
+    dir: &Path,
+    mut on_sample: impl FnMut(SoakSample),
+) -> Result<SoakReport, Error> {
+    let (finished, lines, malformed) =
+        <(Arc<AtomicBool>, Arc<AtomicU64>, Arc<AtomicU64>)>::default();
+    let source =
+        LineGenerator::new(soak, [&lines, &malformed].map(Arc::clone), Arc::clone(&finished))?;
     let mut request =
-        Request::new(Vec::new(), Arc::new(RuleSet::load(true, &[]).0), Budget::PerMillion(10.0));
+        RunRequest::new(Vec::new(), Arc::new(RuleSet::load(true, &[]).0), Budget::PerMillion(10.0));
     request.readers.push(("soak".into(), Box::new(source)));
     // Run in follow mode, as for an endless log: findings are closed and read positions are
     // persisted.
     request.follow = true;
-    request.state = Some(folder.join("soak.redb"));
+    request.state = Some(dir.join("soak.redb"));
     let (_stop, stopped) = watch::channel(false);
-    let (told, watched) = oneshot::channel();
+    let (progress_tx, progress_rx) = oneshot::channel();
     let clock = SystemClock::start();
-    let mut running = Box::pin(detect(request, stopped, move |p| drop(told.send(p))));
-    let mut looks = Vec::new();
-    let mut progress: Option<Progress> = None;
-    let mut watched = Some(watched);
+    let mut running = Box::pin(detect(request, stopped, move |p| drop(progress_tx.send(p))));
+    let mut samples = Vec::new();
+    let mut progress: Option<RunHandles> = None;
+    let mut progress_rx = Some(progress_rx);
     let report = loop {
         tokio::select! {
             report = &mut running => break report?,
-            () = tokio::time::sleep(LOOK_EVERY) => {}
+            () = tokio::time::sleep(SAMPLE_INTERVAL) => {}
         }
         if progress.is_none() {
-            progress = watched.as_mut().and_then(|w| w.try_recv().ok());
+            progress = progress_rx.as_mut().and_then(|w| w.try_recv().ok());
             if progress.is_some() {
-                watched = None;
+                progress_rx = None;
             }
         }
         let at = clock.now();
-        if at >= soak.lasts {
-            over.store(true, SeqCst);
+        if at >= soak.duration {
+            finished.store(true, SeqCst);
         }
         let Some(progress) = &progress else { continue };
-        let look = Look {
+        let sample = SoakSample {
             at,
-            events: progress.judged().map_or(0, |v| v.events),
-            held_back: progress.reading.read().0.held_back,
+            events: progress.analyzed().map_or(0, |v| v.events),
+            backpressure_stalls: progress.reading.read().0.held_back,
             memory: usage::memory_mib(),
         };
-        looks.push(look);
-        show(look);
+        samples.push(sample);
+        on_sample(sample);
     };
     let mut counts = IntakeCounts::default();
     for source in &report.sources {
         counts.add(&source.counts);
     }
     let verdicts = report.verdicts.total;
-    let (lines, broken) = (lines.load(SeqCst), broken.load(SeqCst));
-    Ok(Soaked { lines, broken, counts, verdicts, looks })
+    let (lines, malformed) = (lines.load(SeqCst), malformed.load(SeqCst));
+    Ok(SoakReport { lines, malformed, counts, verdicts, samples })
 }
 
 /// A reader that generates lines as fast as they are consumed.
-struct Source {
+struct LineGenerator {
     records: Throughput,
     writer: ZeekTsv,
     ready: Vec<u8>,
-    at: usize,
-    made: u64,
+    offset: usize,
+    generated: u64,
     lines: Arc<AtomicU64>,
-    broken: Arc<AtomicU64>,
-    over: Arc<AtomicBool>,
+    malformed: Arc<AtomicU64>,
+    finished: Arc<AtomicBool>,
 }
 
-impl Source {
+impl LineGenerator {
     fn new(
-        soak: &Soak,
-        [lines, broken]: [Arc<AtomicU64>; 2],
-        over: Arc<AtomicBool>,
+        soak: &SoakConfig,
+        [lines, malformed]: [Arc<AtomicU64>; 2],
+        finished: Arc<AtomicBool>,
     ) -> Result<Self, Error> {
-        let mut writer = ZeekTsv::new(Log::Conn, false);
+        let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
         let mut ready = Vec::new();
-        writer.begin(&mut ready, threat::Timestamp::default())?;
+        writer.begin(&mut ready, domain::Timestamp::default())?;
         lines.store(ready.iter().filter(|&&b| b == b'\n').count() as u64, SeqCst);
         let records = throughput(soak.seed, u64::MAX, soak.entities, soak.hot);
-        Ok(Self { records, writer, ready, at: 0, made: 0, lines, broken, over })
+        Ok(Self { records, writer, ready, offset: 0, generated: 0, lines, malformed, finished })
     }
 
     fn refill(&mut self) -> std::io::Result<()> {
         self.ready.clear();
-        self.at = 0;
-        if self.over.load(SeqCst) {
+        self.offset = 0;
+        if self.finished.load(SeqCst) {
             return Ok(());
         }
-        for _ in 0..LINES_AT_ONCE {
-            self.made += 1;
-            if self.made.is_multiple_of(BROKEN_EVERY) {
+        for _ in 0..LINES_PER_REFILL {
+            self.generated += 1;
+            if self.generated.is_multiple_of(MALFORMED_EVERY) {
                 self.ready.extend_from_slice(b"not\xff a\trecord\n");
-                self.broken.fetch_add(1, SeqCst);
+                self.malformed.fetch_add(1, SeqCst);
             } else if let Some(record) = self.records.next() {
                 self.writer.write(&mut self.ready, &record, &[])?;
             }
         }
-        self.lines.fetch_add(LINES_AT_ONCE, SeqCst);
+        self.lines.fetch_add(LINES_PER_REFILL, SeqCst);
         Ok(())
     }
 }
 
-impl Read for Source {
+impl Read for LineGenerator {
     fn read(&mut self, buffer: &mut [u8]) -> std::io::Result<usize> {
-        if self.at == self.ready.len() {
+        if self.offset == self.ready.len() {
             self.refill()?;
         }
-        let rest = &self.ready[self.at..];
+        let rest = &self.ready[self.offset..];
         let n = rest.len().min(buffer.len());
         buffer[..n].copy_from_slice(&rest[..n]);
-        self.at += n;
+        self.offset += n;
         Ok(n)
     }
 }

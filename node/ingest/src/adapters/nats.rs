@@ -1,6 +1,6 @@
 //! A NATS JetStream pull consumer, built on the JetStream API's plain NATS requests.
 
-use crate::nats::Settings;
+use crate::nats::NatsConfig;
 use async_nats::{Client, ConnectOptions, StatusCode, Subscriber};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,17 +11,17 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// Messages that are analyzed together. A consumer allows 1,000 unacknowledged ones by default.
-const MESSAGES: usize = 1_000;
+const MAX_BATCH_MESSAGES: usize = 1_000;
 
 /// The total size of those messages.
-const BYTES: usize = 8 << 20;
+const MAX_BATCH_BYTES: usize = 8 << 20;
 
 /// The time a pull request stays open at the server. The server sends heartbeats meanwhile.
-const WAITS: Duration = Duration::from_secs(30);
-const HEARTBEAT: Duration = Duration::from_secs(3);
+const PULL_EXPIRY: Duration = Duration::from_secs(30);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The silence after which a pull request is considered lost with its server.
-const SILENCE: Duration = Duration::from_secs(8);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The time the server has to confirm acknowledgements.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
@@ -31,7 +31,7 @@ const NO_MESSAGE_FOUND: u64 = 10_037;
 
 /// The time after which an unacknowledged message is redelivered. It covers several owner
 /// failovers.
-const PATIENCE: Duration = Duration::from_secs(60);
+const ACK_WAIT: Duration = Duration::from_secs(60);
 
 /// A durable consumer of a stream.
 pub struct Consumer {
@@ -50,29 +50,30 @@ impl Consumer {
     ///
     /// # Errors
     /// Returns a description of the failure.
-    pub async fn open(settings: &Settings) -> Result<Self, String> {
+    pub async fn open(settings: &NatsConfig) -> Result<Self, String> {
         let mut options = ConnectOptions::new().name("watchfire");
         if let Some(file) = &settings.credentials {
-            let told = |error| format!("{}: {error}", file.display());
-            options = options.credentials_file(file).await.map_err(told)?;
+            let describe = |error| format!("{}: {error}", file.display());
+            options = options.credentials_file(file).await.map_err(describe)?;
         }
         if let Some(file) = &settings.authorities {
             options = options.add_root_certificates(file.clone());
         }
         let client = options.connect(&settings.server).await.map_err(|e| e.to_string())?;
-        let Settings { stream, consumer, subject, .. } = settings;
-        let known = ask(&client, format!("$JS.API.CONSUMER.INFO.{stream}.{consumer}"), None).await;
-        if known.is_err() {
+        let NatsConfig { stream, consumer, subject, .. } = settings;
+        let info =
+            call_api(&client, format!("$JS.API.CONSUMER.INFO.{stream}.{consumer}"), None).await;
+        if info.is_err() {
             let mut config = json!({
                 "durable_name": consumer, "ack_policy": "explicit", "deliver_policy": "all",
-                "ack_wait": PATIENCE.as_nanos() as u64,
+                "ack_wait": ACK_WAIT.as_nanos() as u64,
             });
             if let Some(subject) = subject {
                 config["filter_subject"] = json!(subject);
             }
-            let make = format!("$JS.API.CONSUMER.DURABLE.CREATE.{stream}.{consumer}");
-            let wanted = json!({ "stream_name": stream, "config": config });
-            ask(&client, make, Some(&wanted)).await?;
+            let create_subject = format!("$JS.API.CONSUMER.DURABLE.CREATE.{stream}.{consumer}");
+            let body = json!({ "stream_name": stream, "config": config });
+            call_api(&client, create_subject, Some(&body)).await?;
         }
         let inbox = client.new_inbox();
         let messages = client.subscribe(format!("{inbox}.*")).await.map_err(|e| e.to_string())?;
@@ -87,15 +88,16 @@ impl Consumer {
     ///
     /// # Errors
     /// Fails if the connection is unusable. Unacknowledged messages are redelivered.
-    pub async fn next(&mut self) -> Result<Vec<Message>, String> {
-        let available = json!({ "batch": MESSAGES, "max_bytes": BYTES, "no_wait": true });
+    pub async fn next(&mut self) -> Result<Vec<NatsMessage>, String> {
+        let available =
+            json!({ "batch": MAX_BATCH_MESSAGES, "max_bytes": MAX_BATCH_BYTES, "no_wait": true });
         // Without `max_bytes`, so that a larger message cannot block the stream.
         let first = json!({
-            "batch": 1, "expires": WAITS.as_nanos() as u64,
-            "idle_heartbeat": HEARTBEAT.as_nanos() as u64,
+            "batch": 1, "expires": PULL_EXPIRY.as_nanos() as u64,
+            "idle_heartbeat": HEARTBEAT_INTERVAL.as_nanos() as u64,
         });
         loop {
-            for (request, count) in [(&available, MESSAGES), (&first, 1)] {
+            for (request, count) in [(&available, MAX_BATCH_MESSAGES), (&first, 1)] {
                 let mut messages = Vec::new();
                 let result = self.pull(request, count, &mut messages).await;
                 if !messages.is_empty() {
@@ -110,18 +112,18 @@ impl Consumer {
         &mut self,
         request: &Value,
         count: usize,
-        messages: &mut Vec<Message>,
+        messages: &mut Vec<NatsMessage>,
     ) -> Result<(), String> {
         self.pulls += 1;
         let (reply, body) = (format!("{}.{}", self.inbox, self.pulls), request.to_string());
         let sent = self.client.publish_with_reply(self.next.clone(), reply.clone(), body.into());
         sent.await.map_err(|error| error.to_string())?;
         while messages.len() < count {
-            let Ok(message) = timeout(SILENCE, self.messages.next()).await else { break };
+            let Ok(message) = timeout(IDLE_TIMEOUT, self.messages.next()).await else { break };
             let message = message.ok_or("the connection has ended")?;
             let description = message.description.as_deref().unwrap_or_default();
             match message.status {
-                None | Some(StatusCode::OK) => messages.push(Message(message)),
+                None | Some(StatusCode::OK) => messages.push(NatsMessage(message)),
                 Some(_) if message.subject.as_str() != reply => {}
                 Some(StatusCode::IDLE_HEARTBEAT) => {}
                 Some(StatusCode::NOT_FOUND | StatusCode::TIMEOUT) => break,
@@ -149,13 +151,13 @@ impl Consumer {
     }
 
     /// Asks the server not to redeliver messages yet.
-    pub async fn extend(&self, messages: &[Message]) {
+    pub async fn extend(&self, messages: &[NatsMessage]) {
         self.reply(messages, "+WPI").await;
     }
 
     /// Acknowledges messages, and returns whether the server has confirmed that.
-    pub async fn acknowledge(&self, messages: &[Message]) -> bool {
-        let Some((Message(last), others)) = messages.split_last() else { return true };
+    pub async fn acknowledge(&self, messages: &[NatsMessage]) -> bool {
+        let Some((NatsMessage(last), others)) = messages.split_last() else { return true };
         self.reply(others, "+ACK").await;
         // The server handles them in order, so its reply to the last one covers all.
         let Some(subject) = last.reply.clone() else { return true };
@@ -163,7 +165,7 @@ impl Consumer {
         matches!(confirmed.await, Ok(Ok(_)))
     }
 
-    async fn reply(&self, messages: &[Message], verb: &'static str) {
+    async fn reply(&self, messages: &[NatsMessage], verb: &'static str) {
         for subject in messages.iter().filter_map(|message| message.0.reply.clone()) {
             // If it is lost, the server redelivers the message.
             let _ = self.client.publish(subject, verb.into()).await;
@@ -172,7 +174,7 @@ impl Consumer {
 }
 
 /// Calls JetStream's API, and turns an error response into an error.
-async fn ask(client: &Client, subject: String, body: Option<&Value>) -> Result<Value, String> {
+async fn call_api(client: &Client, subject: String, body: Option<&Value>) -> Result<Value, String> {
     check(request(client, subject, body).await?)
 }
 
@@ -212,9 +214,9 @@ impl From<MessageId> for (u64, u64) {
 }
 
 /// A message that waits for its acknowledgement.
-pub struct Message(async_nats::Message);
+pub struct NatsMessage(async_nats::Message);
 
-impl Message {
+impl NatsMessage {
     pub fn payload(&self) -> &[u8] {
         &self.0.payload
     }

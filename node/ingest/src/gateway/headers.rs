@@ -2,11 +2,11 @@
 
 use super::Semaphores;
 use datapath::registers::{Error, Registers, WaitFor};
-use intake::SenderHeaders;
+use domain::lock;
+use parsers::SenderHeaders;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
-use threat::lock;
 
 /// A sender may never repeat a header, so it is stored for longer than any file is written.
 const LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 3_600);

@@ -1,8 +1,8 @@
 //! Semaphores by name, which exist only while they are in use.
 
+use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
-use threat::lock;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// One semaphore for each name, all of the same size.

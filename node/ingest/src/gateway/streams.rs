@@ -5,25 +5,25 @@
 //! stream until the request is complete. Streams are reused, because each leaves entries in the
 //! ledger; a sender has as many as it has concurrent requests.
 
+use domain::lock;
 use host::entropy::secret;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;
-use threat::lock;
 
 /// Interrupted requests of one source that can be resumed: the burst that its rate limit allows.
 const MAX_INTERRUPTED: usize = 200;
 
 /// A byte offset in a stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Position {
+pub struct IngestPosition {
     /// The name of the stream in the ledger.
     pub stream: String,
     /// Bytes before this position.
     pub offset: u64,
 }
 
-impl Position {
+impl IngestPosition {
     /// Returns the start of a new stream.
     pub fn new(prefix: &str) -> Self {
         Self { stream: format!("{prefix}#{}", &secret()[..12]), offset: 0 }
@@ -32,8 +32,8 @@ impl Position {
 
 #[derive(Default)]
 struct SourceStreams {
-    idle: Vec<Position>,
-    interrupted: VecDeque<(blake3::Hash, Position)>,
+    idle: Vec<IngestPosition>,
+    interrupted: VecDeque<(blake3::Hash, IngestPosition)>,
 }
 
 /// The streams of all HTTP senders at this node.
@@ -42,13 +42,13 @@ pub(super) struct Streams(Mutex<BTreeMap<String, SourceStreams>>);
 
 impl Streams {
     /// Takes the end of an idle stream, or starts a new one.
-    pub fn take(&self, source: &str) -> Position {
+    pub fn take(&self, source: &str) -> IngestPosition {
         let idle = lock(&self.0).get_mut(source).and_then(|streams| streams.idle.pop());
-        idle.unwrap_or_else(|| Position::new(source))
+        idle.unwrap_or_else(|| IngestPosition::new(source))
     }
 
     /// Returns a stream to the pool after its request has completed.
-    pub fn release(&self, source: &str, end: Position) {
+    pub fn release(&self, source: &str, end: IngestPosition) {
         lock(&self.0).entry(source.to_owned()).or_default().idle.push(end);
     }
 
@@ -70,13 +70,13 @@ pub(super) struct Lease<'a> {
     streams: &'a Streams,
     source: &'a str,
     body: blake3::Hash,
-    pub position: Position,
-    end: Option<Position>,
+    pub position: IngestPosition,
+    end: Option<IngestPosition>,
 }
 
 impl Lease<'_> {
     /// Marks the request as analyzed up to `end`.
-    pub fn complete(mut self, end: Position) {
+    pub fn complete(mut self, end: IngestPosition) {
         self.end = Some(end);
     }
 }
@@ -103,7 +103,7 @@ mod tests {
     fn identical_request_follows_a_completed_one() {
         let (streams, body) = (Streams::default(), blake3::hash(b"x"));
         let first = streams.lease("a", body);
-        let end = Position { offset: 9, ..first.position.clone() };
+        let end = IngestPosition { offset: 9, ..first.position.clone() };
         first.complete(end.clone());
         assert_ne!(streams.lease("b", body).position.stream, end.stream);
         assert_eq!(streams.lease("a", body).position, end);

@@ -5,9 +5,9 @@
 //! where the data path skips the events that it has seen. A part of the batch would not do: the
 //! data path would then skip the events before that part, analyzed or not.
 
-use super::{Counts, Settings};
-use crate::adapters::nats::{Consumer, Message, MessageId};
-use crate::gateway::{Gateway, PENDING_LIFETIME, Position, Request};
+use super::{NatsConfig, NatsCounters};
+use crate::adapters::nats::{Consumer, MessageId, NatsMessage};
+use crate::gateway::{Gateway, IngestPosition, PENDING_LIFETIME, PushRequest};
 use datapath::message::Durability;
 use datapath::registers::WaitFor;
 use serde::{Deserialize, Serialize};
@@ -28,20 +28,20 @@ const MAX_COMPLETED: usize = 64;
 /// Messages that are analyzed together.
 #[derive(Serialize, Deserialize)]
 struct Batch {
-    position: Position,
+    position: IngestPosition,
     /// Each message with the bytes that it adds to the records.
     messages: Vec<(MessageId, usize)>,
 }
 
 pub(super) struct Reader {
-    settings: Settings,
+    settings: NatsConfig,
     gateway: Arc<Gateway>,
-    counts: Arc<Counts>,
+    counts: Arc<NatsCounters>,
     /// The name in metrics and warnings.
     source: String,
     /// The position of the next batch.
-    position: Position,
-    completed: VecDeque<Position>,
+    position: IngestPosition,
+    completed: VecDeque<IngestPosition>,
 }
 
 /// Appends a payload as whole lines.
@@ -53,9 +53,9 @@ fn push_payload(records: &mut Vec<u8>, payload: &[u8]) {
 }
 
 impl Reader {
-    pub fn new(settings: Settings, gateway: Arc<Gateway>, counts: Arc<Counts>) -> Self {
+    pub fn new(settings: NatsConfig, gateway: Arc<Gateway>, counts: Arc<NatsCounters>) -> Self {
         let source = format!("nats:{}", settings.stream);
-        let position = Position::new(&source);
+        let position = IngestPosition::new(&source);
         Self { settings, gateway, counts, source, position, completed: VecDeque::new() }
     }
 
@@ -63,7 +63,7 @@ impl Reader {
     pub async fn run(mut self) {
         loop {
             let Err(error) = self.read().await;
-            let error = format!("cannot read from {}: {error}", self.settings.place());
+            let error = format!("cannot read from {}: {error}", self.settings.display_address());
             self.gateway.stats().record_error(&self.source, &error);
             sleep(RETRY_INTERVAL).await;
         }
@@ -72,7 +72,7 @@ impl Reader {
     async fn read(&mut self) -> Result<std::convert::Infallible, String> {
         let mut consumer = Consumer::open(&self.settings).await?;
         self.gateway.stats().clear_error(&self.source);
-        let (stream, server) = (&self.settings.stream, self.settings.place());
+        let (stream, server) = (&self.settings.stream, self.settings.display_address());
         tracing::info!(target: "logs", "reads {stream} of {server}");
         loop {
             let messages = consumer.next().await?;
@@ -90,12 +90,12 @@ impl Reader {
             }
             // The register of a stream holds its last batch, which must stay if it may come again.
             if !consumer.acknowledge(&messages).await {
-                self.position = Position::new(&self.source);
+                self.position = IngestPosition::new(&self.source);
             }
         }
     }
 
-    async fn process(&mut self, consumer: &Consumer, messages: &[Message]) {
+    async fn process(&mut self, consumer: &Consumer, messages: &[NatsMessage]) {
         let replayed = self.replay_earlier_batches(consumer, messages).await;
         let (mut records, mut ids) = (Vec::new(), Vec::new());
         for message in messages.iter().filter(|message| !replayed.contains(&message.id())) {
@@ -120,22 +120,22 @@ impl Reader {
     async fn replay_earlier_batches(
         &mut self,
         consumer: &Consumer,
-        messages: &[Message],
+        messages: &[NatsMessage],
     ) -> BTreeSet<MessageId> {
         let mut replayed = BTreeSet::new();
-        if !messages.iter().any(Message::is_redelivered) {
+        if !messages.iter().any(NatsMessage::is_redelivered) {
             return replayed;
         }
-        let held: BTreeMap<_, _> = messages.iter().map(|it| (it.id(), it.payload())).collect();
+        let payloads: BTreeMap<_, _> = messages.iter().map(|it| (it.id(), it.payload())).collect();
         let prefix = self.register_prefix();
         let batches: Vec<Batch> =
             self.retry(|| async { Ok(self.gateway.registers()?.read(&prefix).await?) }).await;
         for batch in batches {
-            if !batch.messages.iter().any(|(id, _)| held.contains_key(id)) {
+            if !batch.messages.iter().any(|(id, _)| payloads.contains_key(id)) {
                 continue;
             }
             if !self.completed.contains(&batch.position) {
-                match rebuild(&batch, &held, consumer).await {
+                match rebuild(&batch, &payloads, consumer).await {
                     Ok(records) => drop(self.analyze(&batch, &records).await),
                     Err(error) => {
                         // Counting the messages twice is better than blocking the stream.
@@ -151,9 +151,9 @@ impl Reader {
     }
 
     /// Analyzes a batch, however long that takes, and returns the position after it.
-    async fn analyze(&mut self, batch: &Batch, records: &[u8]) -> Position {
+    async fn analyze(&mut self, batch: &Batch, records: &[u8]) -> IngestPosition {
         let (source, timezone) = (&*self.source, &self.settings.timezone);
-        let request = Request { source, records, timezone, durability: Durability::Region };
+        let request = PushRequest { source, records, timezone, durability: Durability::Region };
         let append =
             || async { self.gateway.append(request, &batch.position, &mut |_, _| ()).await };
         let outcome = self.retry(append).await;
@@ -186,13 +186,13 @@ impl Reader {
 /// Restores the records of a batch from the messages at hand and from the stream.
 async fn rebuild(
     batch: &Batch,
-    held: &BTreeMap<MessageId, &[u8]>,
+    payloads: &BTreeMap<MessageId, &[u8]>,
     consumer: &Consumer,
 ) -> Result<Vec<u8>, String> {
     let mut records = Vec::new();
     for (id, length) in &batch.messages {
         let end = records.len() + length;
-        match held.get(id) {
+        match payloads.get(id) {
             Some(payload) => push_payload(&mut records, payload),
             None => match consumer.get(id.sequence).await? {
                 Some(payload) => push_payload(&mut records, &payload),

@@ -2,23 +2,23 @@
 //! (RFC 6587, 3.4). Senders do not announce their choice.
 
 /// Longer messages are dropped and counted.
-const MESSAGE_BYTES: usize = 64 << 10;
+const MAX_MESSAGE_BYTES: usize = 64 << 10;
 
 /// The most digits in a length prefix.
-const DIGITS: usize = 7;
+const MAX_LENGTH_DIGITS: usize = 7;
 
 /// Splits one connection's stream into messages.
 #[derive(Default)]
-pub struct Framing {
+pub struct SyslogFramer {
     /// The start of an incomplete message.
     rest: Vec<u8>,
     /// The remainder of an oversized message to discard.
-    skips: Skips,
+    discard: Discard,
     too_long: u64,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Skips {
+enum Discard {
     #[default]
     Nothing,
     /// This many bytes.
@@ -29,12 +29,12 @@ enum Skips {
 
 /// The result of looking for the next message in the buffer.
 enum Frame {
-    Whole { from: usize, to: usize, next: usize },
-    TooLong(Skips),
-    More,
+    Complete { from: usize, to: usize, next: usize },
+    TooLong(Discard),
+    Incomplete,
 }
 
-impl Framing {
+impl SyslogFramer {
     /// Appends bytes and returns all complete messages, one per line.
     pub fn push(&mut self, bytes: &[u8]) -> Vec<u8> {
         self.rest.extend_from_slice(bytes);
@@ -42,15 +42,15 @@ impl Framing {
         loop {
             at += self.skip(at);
             match frame(&self.rest[at..]) {
-                Frame::Whole { from, to, next } => {
-                    line(&self.rest[at + from..at + to], &mut lines);
+                Frame::Complete { from, to, next } => {
+                    push_line(&self.rest[at + from..at + to], &mut lines);
                     at += next;
                 }
-                Frame::TooLong(skips) => {
+                Frame::TooLong(discard) => {
                     self.too_long += 1;
-                    self.skips = skips;
+                    self.discard = discard;
                 }
-                Frame::More => break,
+                Frame::Incomplete => break,
             }
         }
         self.rest.drain(..at);
@@ -60,31 +60,31 @@ impl Framing {
     /// Returns the last message, which needs no line feed, or `None` if it is truncated.
     pub fn end(&mut self) -> Option<Vec<u8>> {
         let (rest, mut lines) = (std::mem::take(&mut self.rest), Vec::new());
-        if length(&rest).is_some() {
+        if parse_length(&rest).is_some() {
             return None;
         }
-        line(&rest, &mut lines);
+        push_line(&rest, &mut lines);
         Some(lines)
     }
 
     /// Returns and resets the number of oversized messages.
-    pub fn too_long(&mut self) -> u64 {
+    pub fn take_oversized(&mut self) -> u64 {
         std::mem::take(&mut self.too_long)
     }
 
     /// Discards the rest of an oversized message and returns the bytes skipped.
     fn skip(&mut self, at: usize) -> usize {
         let rest = &self.rest[at..];
-        match self.skips {
-            Skips::Nothing => 0,
-            Skips::Bytes(bytes) => {
+        match self.discard {
+            Discard::Nothing => 0,
+            Discard::Bytes(bytes) => {
                 let left = bytes.saturating_sub(rest.len());
-                self.skips = if left > 0 { Skips::Bytes(left) } else { Skips::Nothing };
+                self.discard = if left > 0 { Discard::Bytes(left) } else { Discard::Nothing };
                 bytes - left
             }
-            Skips::Line => match memchr::memchr(b'\n', rest) {
+            Discard::Line => match memchr::memchr(b'\n', rest) {
                 Some(end) => {
-                    self.skips = Skips::Nothing;
+                    self.discard = Discard::Nothing;
                     end + 1
                 }
                 None => rest.len(),
@@ -94,32 +94,35 @@ impl Framing {
 }
 
 /// Parses a length prefix. Returns its size, including the space, and the message length.
-fn length(rest: &[u8]) -> Option<(usize, usize)> {
-    let digits = rest.iter().take(DIGITS + 1).take_while(|byte| byte.is_ascii_digit()).count();
+fn parse_length(rest: &[u8]) -> Option<(usize, usize)> {
+    let digits =
+        rest.iter().take(MAX_LENGTH_DIGITS + 1).take_while(|byte| byte.is_ascii_digit()).count();
     // A plain line can also start with digits, such as a date. A counted message continues with its
     // priority.
-    let is_counted = (1..=DIGITS).contains(&digits) && rest[digits..].starts_with(b" <");
+    let is_counted = (1..=MAX_LENGTH_DIGITS).contains(&digits) && rest[digits..].starts_with(b" <");
     let number = std::str::from_utf8(&rest[..digits]).ok().filter(|_| is_counted)?;
     Some((digits + 1, number.parse().ok()?))
 }
 
 fn frame(rest: &[u8]) -> Frame {
-    if let Some((from, bytes)) = length(rest) {
+    if let Some((from, bytes)) = parse_length(rest) {
         return match rest.len() {
-            _ if bytes > MESSAGE_BYTES => Frame::TooLong(Skips::Bytes(from + bytes)),
-            there if there < from + bytes => Frame::More,
-            _ => Frame::Whole { from, to: from + bytes, next: from + bytes },
+            _ if bytes > MAX_MESSAGE_BYTES => Frame::TooLong(Discard::Bytes(from + bytes)),
+            available if available < from + bytes => Frame::Incomplete,
+            _ => Frame::Complete { from, to: from + bytes, next: from + bytes },
         };
     }
     match memchr::memchr(b'\n', rest) {
-        Some(end) if end <= MESSAGE_BYTES => Frame::Whole { from: 0, to: end, next: end + 1 },
-        None if rest.len() <= MESSAGE_BYTES => Frame::More,
-        _ => Frame::TooLong(Skips::Line),
+        Some(end) if end <= MAX_MESSAGE_BYTES => {
+            Frame::Complete { from: 0, to: end, next: end + 1 }
+        }
+        None if rest.len() <= MAX_MESSAGE_BYTES => Frame::Incomplete,
+        _ => Frame::TooLong(Discard::Line),
     }
 }
 
 /// Appends a message as one line, replacing newlines with spaces.
-fn line(message: &[u8], lines: &mut Vec<u8>) {
+fn push_line(message: &[u8], lines: &mut Vec<u8>) {
     let message = message.trim_ascii_end();
     let message = message.strip_suffix(b"\0").unwrap_or(message);
     if !message.is_empty() {
@@ -131,11 +134,11 @@ fn line(message: &[u8], lines: &mut Vec<u8>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::entropy::Rng;
+    use domain::entropy::Rng;
 
     #[test]
-    fn messages_are_found_wherever_the_stream_is_cut() {
-        let long = "x".repeat(MESSAGE_BYTES + 5);
+    fn framing_is_independent_of_read_boundaries() {
+        let long = "x".repeat(MAX_MESSAGE_BYTES + 5);
         let stream = format!(
             "<13>one\r\n7 <14>a\nb11 <14>counted\n2026-12-22 no priority\n{long}\n\
              {} <14>{long}<15>nul\0\n<16>last",
@@ -144,22 +147,23 @@ mod tests {
         let whole = "<13>one\n<14>a b\n<14>counted\n2026-12-22 no priority\n<15>nul\n<16>last\n";
         let mut rng = Rng::new(7);
         for _ in 0..200 {
-            let (mut framing, mut lines, mut rest) = (Framing::default(), Vec::new(), &*stream);
+            let (mut framing, mut lines, mut rest) =
+                (SyslogFramer::default(), Vec::new(), &*stream);
             while !rest.is_empty() {
-                let most = if rng.below(2) == 0 { 9 } else { 70_000 };
-                let (now, later) = rest.split_at(rest.len().min(1 + rng.below(most)));
+                let max = if rng.below(2) == 0 { 9 } else { 70_000 };
+                let (now, later) = rest.split_at(rest.len().min(1 + rng.below(max)));
                 lines.extend(framing.push(now.as_bytes()));
                 rest = later;
             }
             lines.extend(framing.end().unwrap());
             assert_eq!(String::from_utf8(lines).unwrap(), whole);
-            assert_eq!(framing.too_long(), 2);
+            assert_eq!(framing.take_oversized(), 2);
         }
     }
 
     #[test]
-    fn a_part_of_a_counted_message_is_none() {
-        let mut framing = Framing::default();
+    fn truncated_counted_message_is_dropped() {
+        let mut framing = SyslogFramer::default();
         assert!(framing.push(b"20 <13>half").is_empty());
         assert_eq!(framing.end(), None);
     }

@@ -2,21 +2,21 @@
 //! file only costs its rows.
 
 use host::files::{Error, write};
-use learning::recent::{Recent, Shelf};
+use learning::recent::{RecentSamples, SampleKey};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The subdirectory of the data directory.
-const FOLDER: &str = "recent";
+const DIR: &str = "recent";
 
-fn path(data: &Path, Shelf { class, unusual, day }: Shelf) -> PathBuf {
+fn path(data: &Path, SampleKey { class, unusual, day }: SampleKey) -> PathBuf {
     let kind = if unusual { "-unusual" } else { "" };
-    data.join(FOLDER).join(format!("{}-{day}{kind}.rows", class.name()))
+    data.join(DIR).join(format!("{}-{day}{kind}.rows", class.name()))
 }
 
 fn files(data: &Path) -> impl Iterator<Item = PathBuf> {
-    fs::read_dir(data.join(FOLDER)).into_iter().flatten().flatten().map(|entry| entry.path())
+    fs::read_dir(data.join(DIR)).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
 /// Returns the stored samples.
@@ -28,11 +28,15 @@ pub fn read(data: &Path) -> impl Iterator<Item = Vec<u8>> {
 ///
 /// # Errors
 /// Fails if a sample cannot be written.
-pub fn save(data: &Path, recent: &Recent, changed: &BTreeSet<Shelf>) -> Result<(), Error> {
-    let kept: BTreeSet<PathBuf> = recent.shelves().into_iter().map(|it| path(data, it)).collect();
-    for old in files(data).filter(|file| !kept.contains(file)) {
-        let _next_time = fs::remove_file(old);
+pub fn save(
+    data: &Path,
+    recent: &RecentSamples,
+    changed: &BTreeSet<SampleKey>,
+) -> Result<(), Error> {
+    let live: BTreeSet<PathBuf> = recent.keys().into_iter().map(|it| path(data, it)).collect();
+    for old in files(data).filter(|file| !live.contains(file)) {
+        let _ignored = fs::remove_file(old);
     }
-    let mut all = changed.iter().filter_map(|shelf| Some((*shelf, recent.encode(*shelf)?)));
-    all.try_for_each(|(shelf, bytes)| write(&path(data, shelf), &bytes, true))
+    let mut all = changed.iter().filter_map(|key| Some((*key, recent.encode(*key)?)));
+    all.try_for_each(|(key, bytes)| write(&path(data, key), &bytes, true))
 }

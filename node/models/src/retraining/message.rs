@@ -1,30 +1,31 @@
 //! Retraining requests and responses, sent as JSON payloads on the control lane.
 
-use super::agreed::Agreed;
+use super::cluster_state::LearningState;
 use cluster::rpc::JsonMessage;
 use detection::tally::NewDevice;
-use learning::insight::{Insight, Raised};
-use learning::recent::Shelf;
+use learning::insight::{ClassInsight, DetectionRate};
+use learning::recent::SampleKey;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// A retraining request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Ask {
+pub enum LearningRequest {
     /// Returns a [`LearningStatus`].
     Status,
     /// Returns [`ModelInsights`].
     Insights,
     /// Handles the inner request without forwarding it, because the sender considers this node the
     /// trainer.
-    Here(Box<Ask>),
+    #[serde(rename = "Here")]
+    Local(Box<LearningRequest>),
     /// Returns a [`ScoreResponse`].
-    Score(Scoring),
+    Score(ScoreRequest),
     /// Lists the node's samples. Only for nodes.
     Shelves,
     /// Returns one encoded sample. Only for nodes.
-    Rows(Shelf),
+    Rows(SampleKey),
     /// Returns the devices that are new to this node's models.
     NewDevices,
 }
@@ -42,14 +43,15 @@ pub struct NewDevices {
 /// The status of retraining.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Status {
+pub struct LearningStatus {
     /// The cluster-wide state.
     #[serde(flatten)]
-    pub agreed: Agreed,
+    pub state: LearningState,
     /// The node that supplied the other fields: the trainer, if it responded.
     pub node: String,
     /// The current step of its cycle.
-    pub doing: Option<String>,
+    #[serde(rename = "doing")]
+    pub current_step: Option<String>,
     /// Findings labelled as false positives since the last cycle started.
     pub false_positives: usize,
     /// Findings labelled as true positives since then.
@@ -59,21 +61,22 @@ pub struct Status {
 /// A node's analysis of its current models.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Insights {
+pub struct ModelInsights {
     /// The bundle ID, as it appears in verdicts; `None` if there are no models yet.
     pub bundle: Option<String>,
     /// One per event class.
-    pub classes: Vec<Insight>,
+    pub classes: Vec<ClassInsight>,
     /// The alert rate on later findings that analysts confirmed.
-    pub true_positives: Raised,
+    pub true_positives: DetectionRate,
     /// The alert rate on later findings that analysts rejected.
-    pub false_positives: Raised,
+    pub false_positives: DetectionRate,
 }
 
 /// Records to score without side effects.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Scoring {
+#[schema(as = Scoring)]
+pub struct ScoreRequest {
     /// Up to 5,000 log lines in any supported format, including the header if there is one.
     pub records: Vec<String>,
     /// Version of a registered bundle. Defaults to the models in use.
@@ -86,7 +89,8 @@ pub struct Scoring {
 
 /// The scores of the submitted records.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
-pub struct Scored {
+#[schema(as = Scored)]
+pub struct ScoreResponse {
     /// ID of the bundle used.
     pub bundle: String,
     /// One score per event.
@@ -104,9 +108,10 @@ pub struct EventScore {
     /// voted.
     pub score: Option<f32>,
     /// Whether the score raises an alert.
-    pub threat: bool,
+    #[serde(rename = "threat")]
+    pub is_alert: bool,
     /// The score from each detector.
     pub votes: BTreeMap<String, f32>,
 }
 
-impl JsonMessage for Ask {}
+impl JsonMessage for LearningRequest {}

@@ -4,33 +4,33 @@
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::engine::Engine;
-use detection::features::{Limits, Surroundings};
-use detection::judgement::{Judged, Judgement};
+use detection::features::{CrossShardState, FeatureLimits};
+use detection::processor::{ShardVerdict, VerdictProcessor};
 use detection::rules::RuleSet;
-use intake::{Decoder, Options};
-use learning::cycle::{Cycle, Tried};
+use domain::Classification::{FalsePositive, TruePositive};
+use domain::{EventBatch, Example, FindingId, Label, SourceId, SourceNames, Timestamp};
+use learning::cycle::{ClassOutcome, Cycle};
+use learning::dataset::{FindingSummary, Suspects};
 use learning::insight::insights;
-use learning::preparing::{Finding, Suspects};
-use learning::recent::Recent;
-use learning::schedule::{Cause, Schedule};
+use learning::recent::RecentSamples;
+use learning::schedule::{CycleTrigger, Schedule};
+use parsers::{Decoder, DecoderOptions};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use threat::Classification::{FalsePositive, TruePositive};
-use threat::{EventBatch, Example, Label, SourceId, SourceNames, ThreatId, Timestamp};
-use traffic::month::{connections, morning, news};
+use traffic::month::{connections, day_start, describe_day};
 use traffic::writers::zeek_tsv::ZeekTsv;
-use traffic::writers::{Log, Writer as _};
+use traffic::writers::{Writer as _, ZeekLog};
 
 /// The hours between checks for a due cycle.
-const LOOK_EVERY: u32 = 6;
+const CHECK_INTERVAL_HOURS: u32 = 6;
 
 /// A failure of the simulation.
 pub type Error = Box<dyn std::error::Error + Send + Sync>;
 
 /// The parameters of the simulation.
 #[derive(Clone, Copy, Debug)]
-pub struct Settings {
+pub struct MonthConfig {
     /// The seed of the traffic generator.
     pub seed: u64,
     /// The number of days to simulate.
@@ -47,7 +47,7 @@ pub struct Settings {
 /// The results of one simulated day.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Day {
+pub struct DayReport {
     /// The day number, starting at 1.
     pub day: u32,
     /// The ground truth for the day.
@@ -59,140 +59,149 @@ pub struct Day {
     /// The number of new findings without any attack event.
     pub false_findings: usize,
     /// The training cycles that ran.
-    pub cycles: Vec<(Cause, Vec<Tried>)>,
+    pub cycles: Vec<(CycleTrigger, Vec<ClassOutcome>)>,
 }
 
-struct Site {
-    settings: Settings,
+struct Simulation {
+    config: MonthConfig,
     engine: Engine,
-    surroundings: Surroundings,
-    judgement: Judgement,
+    cross_shard: CrossShardState,
+    aggregator: VerdictProcessor,
     batches: u64,
-    recent: Recent,
+    recent: RecentSamples,
     bundle: Option<Arc<Bundle>>,
     labels: Vec<Label>,
     /// The number of cycles so far. `since_cycle` holds the hours and labels since the last one.
     cycles: u64,
-    waited: (u32, usize),
+    since_cycle: (u32, usize),
     /// The timestamps of attack events.
-    hostile: BTreeSet<Timestamp>,
+    attack_times: BTreeSet<Timestamp>,
     /// Today's findings: whether each contains an attack event, and its examples.
-    found: BTreeMap<ThreatId, (bool, Vec<Example>)>,
+    findings: BTreeMap<FindingId, (bool, Vec<Example>)>,
 }
 
 /// Runs the simulation and calls `on_day` at the end of each day.
 ///
 /// # Errors
 /// Fails if traffic generation or training fails.
-pub fn run(settings: Settings, mut tell: impl FnMut(Day)) -> Result<(), Error> {
-    let (mut site, mut records) = (Site::new(settings), connections(settings.seed)?.peekable());
-    let (mut writer, mut text) = (ZeekTsv::new(Log::Conn, false), Vec::new());
-    let mut decoder = Decoder::new(SourceId(0), Options::default());
-    writer.begin(&mut text, morning(1))?;
-    for day in 1..=settings.days {
-        let mut today = Day { day, news: news(day), ..Day::default() };
+pub fn run(config: MonthConfig, mut on_day: impl FnMut(DayReport)) -> Result<(), Error> {
+    let (mut simulation, mut records) =
+        (Simulation::new(config), connections(config.seed)?.peekable());
+    let (mut writer, mut text) = (ZeekTsv::new(ZeekLog::Conn, false), Vec::new());
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+    writer.begin(&mut text, day_start(1))?;
+    for day in 1..=config.days {
+        let mut today = DayReport { day, news: describe_day(day), ..DayReport::default() };
         for hour in 1..=24 {
-            let now = morning(day).plus_secs(f64::from(hour * 3_600));
+            let now = day_start(day).plus_secs(f64::from(hour * 3_600));
             while let Some(record) = records.next_if(|record| record.time < now) {
-                site.hostile.extend(record.campaign.map(|_| record.time));
+                simulation.attack_times.extend(record.campaign.map(|_| record.time));
                 writer.write(&mut text, &record, &[])?;
             }
             decoder.push(&std::mem::take(&mut text));
             while let Some(batch) = decoder.next_batch(true) {
                 today.events += batch.events.len() as u64;
-                site.judge(batch, now);
+                simulation.analyze(batch, now);
             }
             if hour == 24 {
-                site.review(&mut today, now);
+                simulation.review(&mut today, now);
             }
-            if hour % LOOK_EVERY == 0 && day <= settings.until {
-                today.cycles.extend(site.learn()?);
+            if hour % CHECK_INTERVAL_HOURS == 0 && day <= config.until {
+                today.cycles.extend(simulation.retrain_if_due()?);
             }
         }
-        tell(today);
+        on_day(today);
     }
     Ok(())
 }
 
-impl Site {
-    fn new(settings: Settings) -> Self {
+impl Simulation {
+    fn new(config: MonthConfig) -> Self {
         let rules = Arc::new(RuleSet::load(true, &[]).0);
         Self {
-            settings,
-            judgement: Judgement::new(&rules, settings.budget, 0, SourceNames::default()),
-            engine: Engine::new(Limits::per_shard(1), rules, settings.budget),
-            surroundings: Surroundings::default(),
+            config,
+            aggregator: VerdictProcessor::new(&rules, config.budget, 0, SourceNames::default()),
+            engine: Engine::new(FeatureLimits::per_shard(1), rules, config.budget),
+            cross_shard: CrossShardState::default(),
             batches: 0,
-            recent: Recent::default(),
+            recent: RecentSamples::default(),
             bundle: None,
             labels: Vec::new(),
             cycles: 0,
-            waited: (0, 0),
-            hostile: BTreeSet::new(),
-            found: BTreeMap::new(),
+            since_cycle: (0, 0),
+            attack_times: BTreeSet::new(),
+            findings: BTreeMap::new(),
         }
     }
 
-    fn judge(&mut self, mut batch: EventBatch, now: Timestamp) {
+    fn analyze(&mut self, mut batch: EventBatch, now: Timestamp) {
         (batch.sequence, self.batches) = (self.batches, self.batches + 1);
         let batch = Arc::new(batch);
-        let (rows, around) =
-            ((0..batch.events.len() as u32).collect(), self.surroundings.observe(&batch));
+        let (rows, context) =
+            ((0..batch.events.len() as u32).collect(), self.cross_shard.observe(&batch));
         let (features, verdicts, correlations) =
-            self.engine.process(&batch, rows, &around, self.bundle.clone());
-        self.recent.see(&features, &verdicts, now);
+            self.engine.process(&batch, rows, &context, self.bundle.clone());
+        self.recent.observe(&features, &verdicts, now);
         let features = Arc::new(features);
-        let judged =
-            (0..).zip(verdicts).zip(correlations).map(|((place, verdict), correlation)| Judged {
-                features: Arc::clone(&features),
-                place,
-                verdict,
-                correlation,
+        let scored =
+            (0..).zip(verdicts).zip(correlations).map(|((index, verdict), correlation)| {
+                ShardVerdict {
+                    features: Arc::clone(&features),
+                    position: index,
+                    verdict,
+                    correlation,
+                }
             });
-        self.judgement.push(&batch, 1, judged.collect());
-        let Some(settled) = self.judgement.settle_next() else { return };
-        for (id, event) in settled.folded {
-            self.found.entry(id).or_default().0 |=
-                self.hostile.contains(&batch.events[event as usize].time);
+        self.aggregator.push(&batch, 1, scored.collect());
+        let Some(settled) = self.aggregator.finalize_next() else { return };
+        for (id, event) in settled.aggregated {
+            self.findings.entry(id).or_default().0 |=
+                self.attack_times.contains(&batch.events[event as usize].time);
         }
         for (id, example) in settled.examples {
-            self.found.entry(id).or_default().1.push(example);
+            self.findings.entry(id).or_default().1.push(example);
         }
     }
 
     /// Compares the day's findings with the ground truth.
-    fn review(&mut self, today: &mut Day, given: Timestamp) {
-        for (finding, (is_attack, examples)) in std::mem::take(&mut self.found) {
-            let Some(threat) = self.judgement.folder.get(finding) else { continue };
-            let (class, severity) = (threat.class, threat.severity.name());
+    fn review(&mut self, today: &mut DayReport, given: Timestamp) {
+        for (finding, (is_attack, examples)) in std::mem::take(&mut self.findings) {
+            let Some(open) = self.aggregator.aggregator.get(finding) else { continue };
+            let (class, severity) = (open.class, open.severity.name());
             today.attacks.extend(
-                is_attack.then(|| format!("{}: {} ({severity})", class.title(), threat.entity)),
+                is_attack.then(|| format!("{}: {} ({severity})", class.title(), open.entity)),
             );
             today.false_findings += usize::from(!is_attack);
-            if self.settings.labels {
+            if self.config.labels {
                 let classification = if is_attack { TruePositive } else { FalsePositive };
                 self.labels.push(Label { finding, class, classification, given, examples });
-                self.waited.1 += 1;
+                self.since_cycle.1 += 1;
             }
         }
     }
 
-    fn learn(&mut self) -> Result<Option<(Cause, Vec<Tried>)>, Error> {
-        let Settings { budget, schedule, .. } = self.settings;
+    fn retrain_if_due(&mut self) -> Result<Option<(CycleTrigger, Vec<ClassOutcome>)>, Error> {
+        let MonthConfig { budget, schedule, .. } = self.config;
         let (recent, labels, old) = (&self.recent, &self.labels[..], self.bundle.as_deref());
-        self.waited.0 += LOOK_EVERY;
+        self.since_cycle.0 += CHECK_INTERVAL_HOURS;
         let drifts =
             old.is_some_and(|old| insights(old, recent, &budget).iter().any(|it| it.drifted));
-        let Some(cause) = schedule.due(self.waited.0.into(), self.waited.1, drifts) else {
+        let Some(cause) = schedule.due(self.since_cycle.0.into(), self.since_cycle.1, drifts)
+        else {
             return Ok(None);
         };
-        (self.cycles, self.waited) = (self.cycles + 1, (0, 0));
+        (self.cycles, self.since_cycle) = (self.cycles + 1, (0, 0));
         let mut suspects = Suspects::default();
-        for threat in self.judgement.folder.open() {
-            let label =
-                labels.iter().find(|it| it.finding == threat.id).map(|it| it.classification);
-            let (entity, seen) = (threat.entity.id(), (threat.first_seen, threat.last_seen));
-            suspects.add(Finding { entity, seen, severity: threat.severity, closed: None, label });
+        for open in self.aggregator.aggregator.open_findings() {
+            let label = labels.iter().find(|it| it.finding == open.id).map(|it| it.classification);
+            let (entity, seen) = (open.entity.id(), (open.first_seen, open.last_seen));
+            suspects.add(FindingSummary {
+                entity,
+                seen,
+                severity: open.severity,
+                closed: None,
+                label,
+            });
         }
         let (number, trials) = (self.cycles, schedule.trials as usize);
         let cycle = Cycle { number, recent, suspects: &suspects, labels, old, budget, trials };

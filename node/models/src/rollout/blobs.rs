@@ -1,10 +1,12 @@
 //! Serves content-addressed blobs to peers in chunks, and pulls them from peers.
 
-use super::limits::{ASKED, HAS_TIME, PIECE_BYTES, PIECE_TIME, SERVING};
+use super::limits::{
+    CHUNK_BYTES, CHUNK_TIMEOUT, MAX_CONCURRENT_READS, PROBE_FANOUT, PROBE_TIMEOUT,
+};
 use super::message::{Framed, ModelRequest, ModelResponse};
-use cluster::fabric::{Fabric, Lane};
 use cluster::rpc::{self, Message as _};
-use regions::control_log::Hash;
+use cluster::transport::{Lane, Transport};
+use coordination::control_log::Hash;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use store::Store;
@@ -12,17 +14,17 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
 /// A node's blob store.
-pub struct Blobs {
+pub struct BlobStore {
     store: Arc<Store>,
-    room: Semaphore,
+    permits: Semaphore,
     /// The last blob served. Several nodes request its chunks at once, and each read from disk
     /// would hash all of it.
-    last: Mutex<Option<(Hash, Arc<Vec<u8>>)>>,
+    cache: Mutex<Option<(Hash, Arc<Vec<u8>>)>>,
 }
 
-impl Blobs {
+impl BlobStore {
     pub fn new(store: Arc<Store>) -> Self {
-        Self { store, room: Semaphore::new(SERVING), last: Mutex::default() }
+        Self { store, permits: Semaphore::new(MAX_CONCURRENT_READS), cache: Mutex::default() }
     }
 
     /// Loads a blob.
@@ -32,8 +34,8 @@ impl Blobs {
     pub async fn get(&self, hash: Hash) -> Result<Option<Arc<Vec<u8>>>, store::Error> {
         {
             // Nothing panics while holding this lock.
-            let last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
-            if let Some((known, bytes)) = &*last
+            let cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+            if let Some((known, bytes)) = &*cache
                 && *known == hash
             {
                 return Ok(Some(Arc::clone(bytes)));
@@ -43,8 +45,8 @@ impl Blobs {
         let read = tokio::task::spawn_blocking(move || store.view()?.blob(hash)).await;
         // Treat a panicked read as a miss.
         let Some(bytes) = read.unwrap_or(Ok(None))?.map(Arc::new) else { return Ok(None) };
-        let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        *last = Some((hash, Arc::clone(&bytes)));
+        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        *cache = Some((hash, Arc::clone(&bytes)));
         Ok(Some(bytes))
     }
 
@@ -59,29 +61,29 @@ impl Blobs {
             None => Ok(()),
         };
         let removed = tokio::task::spawn_blocking(remove).await;
-        let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        last.take_if(|(known, _)| *known == hash);
+        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        cache.take_if(|(known, _)| *known == hash);
         // A panicked removal is retried later.
         removed.unwrap_or(Ok(()))
     }
 
     /// Serves a request for a blob that the control log references.
-    pub async fn answer(&self, ask: ModelRequest) -> Result<Framed<ModelResponse>, rpc::Error> {
-        let _room = self.room.acquire().await.map_err(rpc::Error::rejected)?;
-        let (hash, offset) = match ask {
+    pub async fn serve(&self, request: ModelRequest) -> Result<Framed<ModelResponse>, rpc::Error> {
+        let _permit = self.permits.acquire().await.map_err(rpc::Error::rejected)?;
+        let (hash, offset) = match request {
             ModelRequest::Has(hash) => (hash, None),
-            ModelRequest::Piece { hash, offset } => (hash, Some(offset)),
+            ModelRequest::Chunk { hash, offset } => (hash, Some(offset)),
             other => return Err(rpc::Error::unexpected(&other)),
         };
         let Some(bytes) = self.get(hash).await.map_err(rpc::Error::rejected)? else {
-            return Ok(ModelResponse::NotHere.into());
+            return Ok(ModelResponse::NotFound.into());
         };
         let Some(offset) = offset else {
-            return Ok(ModelResponse::Holds(bytes.len() as u64).into());
+            return Ok(ModelResponse::BlobSize(bytes.len() as u64).into());
         };
         let start = usize::try_from(offset).unwrap_or(usize::MAX).min(bytes.len());
-        let end = bytes.len().min(start + PIECE_BYTES);
-        Ok(Framed { head: ModelResponse::Piece, body: bytes[start..end].to_vec() })
+        let end = bytes.len().min(start + CHUNK_BYTES);
+        Ok(Framed { header: ModelResponse::Chunk, body: bytes[start..end].to_vec() })
     }
 }
 
@@ -90,57 +92,57 @@ impl Blobs {
 /// # Errors
 /// Returns each peer's reason for failing.
 pub async fn pull(
-    fabric: &Arc<Fabric>,
-    from: &[(u64, String)],
+    transport: &Arc<Transport>,
+    peers: &[(u64, String)],
     hash: Hash,
     limit: usize,
 ) -> Result<Vec<u8>, String> {
-    let mut why = Vec::new();
-    for wave in from.chunks(ASKED) {
-        let mut asking = JoinSet::new();
+    let mut errors = Vec::new();
+    for wave in peers.chunks(PROBE_FANOUT) {
+        let mut probes = JoinSet::new();
         for peer in wave.iter().cloned() {
-            let fabric = Arc::clone(fabric);
-            asking.spawn(async move {
-                let held = ask(&fabric, &peer, ModelRequest::Has(hash), HAS_TIME).await;
-                (peer, held)
+            let transport = Arc::clone(transport);
+            probes.spawn(async move {
+                let probe = call(&transport, &peer, ModelRequest::Has(hash), PROBE_TIMEOUT).await;
+                (peer, probe)
             });
         }
-        while let Some(Ok((peer, held))) = asking.join_next().await {
-            let given = match held {
-                Ok((ModelResponse::Holds(length), _)) if length <= limit as u64 => {
-                    pieces(fabric, &peer, hash, length as usize).await
+        while let Some(Ok((peer, probe))) = probes.join_next().await {
+            let result = match probe {
+                Ok((ModelResponse::BlobSize(length), _)) if length <= limit as u64 => {
+                    download(transport, &peer, hash, length as usize).await
                 }
-                Ok((ModelResponse::Holds(length), _)) => {
+                Ok((ModelResponse::BlobSize(length), _)) => {
                     Err(format!("{length} bytes are over the limit of {limit}"))
                 }
-                Ok((ModelResponse::NotHere, _)) => Err("it does not hold it".into()),
+                Ok((ModelResponse::NotFound, _)) => Err("it does not hold it".into()),
                 Ok((other, _)) => Err(format!("{other:?}")),
                 Err(reason) => Err(reason),
             };
-            match given {
+            match result {
                 Ok(bytes) => return Ok(bytes),
-                Err(reason) => why.push(format!("node {}: {reason}", peer.0)),
+                Err(reason) => errors.push(format!("node {}: {reason}", peer.0)),
             }
         }
     }
-    Err(if why.is_empty() { "there is no other node".into() } else { why.join("; ") })
+    Err(if errors.is_empty() { "there is no other node".into() } else { errors.join("; ") })
 }
 
-async fn ask(
-    fabric: &Fabric,
+async fn call(
+    transport: &Transport,
     (node, address): &(u64, String),
-    ask: ModelRequest,
-    within: Duration,
+    request: ModelRequest,
+    timeout: Duration,
 ) -> Result<(ModelResponse, Vec<u8>), String> {
-    let body = Framed::from(ask).encode().map_err(|e| e.to_string())?;
-    let answer = fabric.ask(address, *node, Lane::Bulk, body, within).await;
-    let answer = answer.map_err(|e| e.to_string())?;
-    let Framed { head, body } = Framed::decode(&answer).map_err(|e| e.to_string())?;
-    Ok((head, body))
+    let body = Framed::from(request).encode().map_err(|e| e.to_string())?;
+    let reply = transport.call(address, *node, Lane::Bulk, body, timeout).await;
+    let reply = reply.map_err(|e| e.to_string())?;
+    let Framed { header, body } = Framed::decode(&reply).map_err(|e| e.to_string())?;
+    Ok((header, body))
 }
 
-async fn pieces(
-    fabric: &Fabric,
+async fn download(
+    transport: &Transport,
     peer: &(u64, String),
     hash: Hash,
     length: usize,
@@ -148,13 +150,13 @@ async fn pieces(
     // Grow as chunks arrive, instead of trusting the declared length.
     let mut bytes: Vec<u8> = Vec::new();
     while bytes.len() < length {
-        let next = ModelRequest::Piece { hash, offset: bytes.len() as u64 };
-        match ask(fabric, peer, next, PIECE_TIME).await? {
-            (ModelResponse::Piece, piece) if piece.is_empty() => {
+        let next = ModelRequest::Chunk { hash, offset: bytes.len() as u64 };
+        match call(transport, peer, next, CHUNK_TIMEOUT).await? {
+            (ModelResponse::Chunk, chunk) if chunk.is_empty() => {
                 return Err("it ends too early".into());
             }
-            (ModelResponse::Piece, piece) if bytes.len() + piece.len() <= length => {
-                bytes.extend(piece)
+            (ModelResponse::Chunk, chunk) if bytes.len() + chunk.len() <= length => {
+                bytes.extend(chunk)
             }
             (other, _) => return Err(format!("{other:?}")),
         }

@@ -2,29 +2,29 @@
 //!
 //! The behaviour of the steps is not validated here.
 
-use super::limits::PLAYBOOK_BYTES;
+use super::limits::MAX_PLAYBOOK_BYTES;
 use serde_json::Value;
 
 /// A required property: its name, a description of the expected value, and a check that also
 /// receives the whole document.
-type Required = (&'static str, &'static str, fn(&Value, &Value) -> bool);
+type RequiredProperty = (&'static str, &'static str, fn(&Value, &Value) -> bool);
 
-const A_TIME: &str = "a time in UTC such as \"2026-01-05T08:00:00.000Z\"";
+const TIME_FORMAT: &str = "a time in UTC such as \"2026-01-05T08:00:00.000Z\"";
 
 /// The required properties of the OASIS schema `playbook.json`.
-const REQUIRED: [Required; 9] = [
+const REQUIRED: [RequiredProperty; 9] = [
     ("type", "\"playbook\"", |it, _| it == "playbook"),
     ("spec_version", "\"cacao-2.0\"", |it, _| it == "cacao-2.0"),
     ("id", "\"playbook--\" and a UUID", |it, _| is_identifier(it, "playbook")),
     ("name", "a text", |it, _| it.as_str().is_some_and(|name| !name.is_empty())),
     ("created_by", "\"identity--\" and a UUID", |it, _| is_identifier(it, "identity")),
-    ("created", A_TIME, |it, _| is_time(it)),
-    ("modified", A_TIME, |it, _| is_time(it)),
+    ("created", TIME_FORMAT, |it, _| is_time(it)),
+    ("modified", TIME_FORMAT, |it, _| is_time(it)),
     ("workflow", "an object of steps, each under its type, \"--\" and a UUID", |it, _| {
         is_workflow(it)
     }),
-    ("workflow_start", "the key of a start step in the workflow", |it, whole| {
-        is_identifier(it, "start") && whole["workflow"].get(it.as_str().unwrap_or("")).is_some()
+    ("workflow_start", "the key of a start step in the workflow", |it, document| {
+        is_identifier(it, "start") && document["workflow"].get(it.as_str().unwrap_or("")).is_some()
     }),
 ];
 
@@ -33,21 +33,21 @@ const REQUIRED: [Required; 9] = [
 /// # Errors
 /// Returns a description of every missing or invalid property.
 pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
-    if bytes.len() > PLAYBOOK_BYTES {
-        return Err(format!("a playbook has at most {PLAYBOOK_BYTES} bytes"));
+    if bytes.len() > MAX_PLAYBOOK_BYTES {
+        return Err(format!("a playbook has at most {MAX_PLAYBOOK_BYTES} bytes"));
     }
     let document: Value =
         serde_json::from_slice(bytes).map_err(|e| format!("a playbook is JSON: {e}"))?;
-    let wrong: Vec<String> = REQUIRED
+    let errors: Vec<String> = REQUIRED
         .iter()
-        .filter_map(|(name, what, is_right)| match document.get(name) {
+        .filter_map(|(name, expected, is_valid)| match document.get(name) {
             None => Some(format!("{name:?} is missing")),
-            Some(it) => (!is_right(it, &document)).then(|| format!("{name:?} is not {what}")),
+            Some(it) => (!is_valid(it, &document)).then(|| format!("{name:?} is not {expected}")),
         })
         .collect();
     match document["name"].as_str() {
-        Some(name) if wrong.is_empty() => Ok(name.to_owned()),
-        _ => Err(format!("it is no CACAO 2.0 playbook: {}", wrong.join("; "))),
+        Some(name) if errors.is_empty() => Ok(name.to_owned()),
+        _ => Err(format!("it is no CACAO 2.0 playbook: {}", errors.join("; "))),
     }
 }
 

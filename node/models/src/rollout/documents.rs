@@ -3,44 +3,45 @@
 //! of findings come in the same way, and are read by [`notify`]; so does what responses act
 //! with, for [`respond`].
 
-use super::limits::BUNDLE_BYTES;
+use super::limits::MAX_BUNDLE_BYTES;
 use super::message::{DocumentView, ModelResponse};
-use super::{Core, Error, blobs, lock};
+use super::{Error, RolloutCore, blobs, lock};
 use cluster::rpc;
+use coordination::control_log::{Command, CommandReply, Hash};
 use host::files;
-use pipeline::adapters::documents::{Documents, is_name, is_private, unpack};
-use pipeline::rules::Rules;
-use regions::control_log::{Command, Hash, Reply};
+use pipeline::adapters::documents::{DocumentStore, decompress, is_private, is_valid_name};
+use pipeline::rules::ReloadableRules;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use text::visible;
 
 /// A node's local state of the cluster-wide documents.
-pub struct Given {
-    files: Documents,
-    rules: Arc<Rules>,
+pub struct ClusterDocuments {
+    files: DocumentStore,
+    rules: Arc<ReloadableRules>,
     /// The hash and error of each rejected document, by name.
     problems: BTreeMap<String, (Hash, String)>,
     /// The documents added since the rules were last loaded.
-    new: Vec<New>,
+    added: Vec<AddedDocument>,
     /// Whether any were removed since then.
-    fewer: bool,
+    removed_any: bool,
     /// Documents with secrets whose proposal was refused.
     refused: Vec<Hash>,
 }
 
 /// A compressed new document, with its previous version's hash and content.
-struct New {
+struct AddedDocument {
     name: String,
     hash: Hash,
-    packed: Vec<u8>,
-    before: Option<(String, Vec<u8>)>,
+    compressed: Vec<u8>,
+    previous: Option<(String, Vec<u8>)>,
 }
 
-impl Given {
-    pub fn new(files: Documents, rules: Arc<Rules>) -> Arc<Mutex<Self>> {
-        let (problems, new, fewer, refused) = (BTreeMap::new(), Vec::new(), false, Vec::new());
-        Arc::new(Mutex::new(Self { files, rules, problems, new, fewer, refused }))
+impl ClusterDocuments {
+    pub fn new(files: DocumentStore, rules: Arc<ReloadableRules>) -> Arc<Mutex<Self>> {
+        let (problems, added, removed_any, refused) =
+            (BTreeMap::new(), Vec::new(), false, Vec::new());
+        Arc::new(Mutex::new(Self { files, rules, problems, added, removed_any, refused }))
     }
 
     /// Returns a warning for each document of the cluster that this node does not use.
@@ -51,54 +52,59 @@ impl Given {
         self.problems.iter().map(warning).collect()
     }
 
-    fn lacks(&self, name: &str, hash: Hash) -> bool {
+    fn is_missing(&self, name: &str, hash: Hash) -> bool {
         let refused = self.problems.get(name).is_some_and(|(known, _)| *known == hash);
         !refused && !self.files.has(name, &hex(hash))
     }
 
     /// Returns the stored documents with secrets that the control log does not reference.
-    fn former(&mut self, named: &BTreeMap<String, Hash>) -> Vec<Hash> {
+    fn orphaned_secrets(&mut self, committed: &BTreeMap<String, Hash>) -> Vec<Hash> {
         let refused = std::mem::take(&mut self.refused);
-        let here = self.files.private().filter_map(|hash| blake3::Hash::from_hex(hash).ok());
+        let here = self.files.private_hashes().filter_map(|hash| blake3::Hash::from_hex(hash).ok());
         here.map(Hash::from)
             .chain(refused)
-            .filter(|hash| !named.values().any(|known| known == hash))
+            .filter(|hash| !committed.values().any(|known| known == hash))
             .collect()
     }
 
-    fn take(&mut self, name: &str, hash: Hash, packed: &[u8]) {
+    fn apply(&mut self, name: &str, hash: Hash, compressed: &[u8]) {
         self.problems.remove(name);
-        let before = self.files.get(name);
-        let new = New { name: name.to_owned(), hash, packed: packed.to_vec(), before };
-        match self.files.put(name, &hex(hash), packed) {
+        let previous = self.files.get(name);
+        let new = AddedDocument {
+            name: name.to_owned(),
+            hash,
+            compressed: compressed.to_vec(),
+            previous,
+        };
+        match self.files.put(name, &hex(hash), compressed) {
             Ok(()) if is_private(name) => {}
-            Ok(()) => self.new.push(new),
-            Err(error) => self.refuse(name, hash, error.to_string()),
+            Ok(()) => self.added.push(new),
+            Err(error) => self.reject(name, hash, error.to_string()),
         }
     }
 
-    fn refuse(&mut self, name: &str, hash: Hash, reason: String) {
+    fn reject(&mut self, name: &str, hash: Hash, reason: String) {
         tracing::error!("{name} of the cluster is not used here: {reason}");
         self.problems.insert(name.to_owned(), (hash, reason));
     }
 
     /// Removes documents that the cluster has dropped, and reloads the rules if anything changed.
-    fn settle(&mut self, named: &BTreeMap<String, Hash>) {
-        self.problems.retain(|name, _| named.contains_key(name));
-        if !self.files.are(named.keys().map(String::as_str)) {
-            match self.files.keep(named.keys().map(String::as_str)) {
-                Ok(removed) => self.fewer |= removed,
+    fn reconcile(&mut self, committed: &BTreeMap<String, Hash>) {
+        self.problems.retain(|name, _| committed.contains_key(name));
+        if !self.files.has_exactly(committed.keys().map(String::as_str)) {
+            match self.files.retain(committed.keys().map(String::as_str)) {
+                Ok(removed) => self.removed_any |= removed,
                 Err(error) => tracing::error!("{error}"),
             }
         }
-        let new = std::mem::take(&mut self.new);
-        if !std::mem::take(&mut self.fewer) && new.is_empty() {
+        let new = std::mem::take(&mut self.added);
+        if !std::mem::take(&mut self.removed_any) && new.is_empty() {
             return;
         }
-        match self.rules.read_again() {
+        match self.rules.reload() {
             Ok(()) => tracing::info!("rules and indicators are those of the cluster now"),
             Err(_) => {
-                if let Err(error) = self.read_each(new) {
+                if let Err(error) = self.load_individually(new) {
                     tracing::error!("{error}");
                 }
             }
@@ -107,33 +113,38 @@ impl Given {
 
     /// Loads the new documents one at a time and reverts those that fail, so that a bad one blocks
     /// neither the others nor a restart.
-    fn read_each(&mut self, new: Vec<New>) -> Result<(), files::Error> {
-        new.iter().try_for_each(|one| self.back(&one.name, one.before.as_ref()))?;
-        for New { name, hash, packed, before } in new {
-            self.files.put(&name, &hex(hash), &packed)?;
-            if let Err(reason) = self.rules.read_again() {
-                self.back(&name, before.as_ref())?;
-                self.refuse(&name, hash, reason);
+    fn load_individually(&mut self, new: Vec<AddedDocument>) -> Result<(), files::Error> {
+        new.iter()
+            .try_for_each(|document| self.revert(&document.name, document.previous.as_ref()))?;
+        for AddedDocument { name, hash, compressed, previous } in new {
+            self.files.put(&name, &hex(hash), &compressed)?;
+            if let Err(reason) = self.rules.reload() {
+                self.revert(&name, previous.as_ref())?;
+                self.reject(&name, hash, reason);
             }
         }
         Ok(())
     }
 
     /// Restores a document's previous version, or quarantines it if there is none.
-    fn back(&mut self, name: &str, before: Option<&(String, Vec<u8>)>) -> Result<(), files::Error> {
-        match before {
-            Some((hash, packed)) => self.files.put(name, hash, packed),
-            None => self.files.set_aside(name),
+    fn revert(
+        &mut self,
+        name: &str,
+        previous: Option<&(String, Vec<u8>)>,
+    ) -> Result<(), files::Error> {
+        match previous {
+            Some((hash, compressed)) => self.files.put(name, hash, compressed),
+            None => self.files.quarantine(name),
         }
     }
 
     /// Checks that a document can be loaded.
-    fn test(&mut self, name: &str, packed: &[u8]) -> Result<(), String> {
-        let before = self.files.get(name);
-        let put = self.files.put(name, "tested", packed).map_err(|error| error.to_string());
+    fn validate(&mut self, name: &str, compressed: &[u8]) -> Result<(), String> {
+        let previous = self.files.get(name);
+        let put = self.files.put(name, "tested", compressed).map_err(|error| error.to_string());
         let read = put.and_then(|()| self.rules.check());
-        let back = self.back(name, before.as_ref()).map_err(|error| error.to_string());
-        read.and(back)
+        let reverted = self.revert(name, previous.as_ref()).map_err(|error| error.to_string());
+        read.and(reverted)
     }
 }
 
@@ -141,103 +152,107 @@ fn hex(hash: Hash) -> String {
     blake3::Hash::from(hash).to_string()
 }
 
-impl Core {
+impl RolloutCore {
     /// Fetches and applies the documents in the control log. Returns whether any are still missing.
-    pub(super) async fn follow_documents(
+    pub(super) async fn sync_documents(
         &self,
-        named: BTreeMap<String, Hash>,
+        committed: BTreeMap<String, Hash>,
         peers: &[(u64, String)],
     ) -> Result<bool, Error> {
         // Delete a removed channel's secrets. The blob goes before the file, so that a crash leaves
         // no orphan.
-        let former = lock(&self.needs.given).former(&named);
-        for hash in former {
+        let orphaned = lock(&self.deps.documents).orphaned_secrets(&committed);
+        for hash in orphaned {
             self.blobs.remove(hash).await?;
         }
         let mut missing = false;
-        for (name, hash) in &named {
-            if !lock(&self.needs.given).lacks(name, *hash) {
+        for (name, hash) in &committed {
+            if !lock(&self.deps.documents).is_missing(name, *hash) {
                 continue;
             }
-            let packed = match self.blobs.get(*hash).await? {
-                Some(packed) => packed,
-                None => match blobs::pull(&self.needs.fabric, peers, *hash, BUNDLE_BYTES).await {
-                    Ok(packed) => {
-                        self.put(packed.clone()).await?;
-                        Arc::new(packed)
+            let compressed = match self.blobs.get(*hash).await? {
+                Some(compressed) => compressed,
+                None => {
+                    match blobs::pull(&self.deps.transport, peers, *hash, MAX_BUNDLE_BYTES).await {
+                        Ok(compressed) => {
+                            self.put_blob(compressed.clone()).await?;
+                            Arc::new(compressed)
+                        }
+                        Err(_) => {
+                            missing = true;
+                            continue;
+                        }
                     }
-                    Err(_) => {
-                        missing = true;
-                        continue;
-                    }
-                },
+                }
             };
             let (name, hash) = (name.clone(), *hash);
-            self.with_documents(move |given| given.take(&name, hash, &packed)).await;
+            self.with_documents(move |documents| documents.apply(&name, hash, &compressed)).await;
         }
-        self.with_documents(move |given| given.settle(&named)).await;
+        self.with_documents(move |documents| documents.reconcile(&committed)).await;
         Ok(missing)
     }
 
     /// Runs `act` on the blocking thread pool.
-    async fn with_documents(&self, act: impl FnOnce(&mut Given) + Send + 'static) {
-        let given = Arc::clone(&self.needs.given);
-        let done = tokio::task::spawn_blocking(move || act(&mut lock(&given))).await;
+    async fn with_documents(&self, act: impl FnOnce(&mut ClusterDocuments) + Send + 'static) {
+        let documents = Arc::clone(&self.deps.documents);
+        let done = tokio::task::spawn_blocking(move || act(&mut lock(&documents))).await;
         if let Err(error) = done {
             tracing::error!("documents of the cluster are not used here: {error}");
         }
     }
 
     /// Validates a document and commits it for all nodes, on behalf of the operator `by`.
-    pub(super) async fn give(
+    pub(super) async fn put_document(
         &self,
         name: String,
         expected: Option<u64>,
         (hash, bytes): (Hash, Vec<u8>),
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
-        let text = unpack(&bytes).map_err(|error| format!("{name}: {error}"));
+        let text = decompress(&bytes).map_err(|error| format!("{name}: {error}"));
         let text = text.map_err(rpc::Error::Rejected)?;
-        let checked = match self.needs.document_owners.iter().find(|owner| owner.owns(&name)) {
+        let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
-            None if is_name(&name) => {
+            None if is_valid_name(&name) => {
                 drop(text);
-                let (given, tested) =
-                    (Arc::clone(&self.needs.given), (name.clone(), bytes.clone()));
-                let test = move || lock(&given).test(&tested.0, &tested.1);
+                let (documents, tested) =
+                    (Arc::clone(&self.deps.documents), (name.clone(), bytes.clone()));
+                let test = move || lock(&documents).validate(&tested.0, &tested.1);
                 tokio::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
             }
             None => Err(format!("{name} is not a document of this version")),
         };
         checked.map_err(rpc::Error::Rejected)?;
-        self.put(bytes).await.map_err(rpc::Error::rejected)?;
+        self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
         let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
         let put = Command::PutDocument { name, expected, hash: Some(hash), by };
-        match self.needs.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
-            Reply::Version(version) => Ok(ModelResponse::Version(version)),
-            Reply::Refused(refusal) => {
+        match self.deps.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
+            CommandReply::Version(version) => Ok(ModelResponse::Version(version)),
+            CommandReply::Refused(refusal) => {
                 // A duplicate request may already have committed it, so cleanup checks the log
                 // first.
-                lock(&self.needs.given).refused.extend(is_secret.then_some(hash));
+                lock(&self.deps.documents).refused.extend(is_secret.then_some(hash));
                 Err(rpc::Error::rejected(refusal))
             }
-            _ => Ok(ModelResponse::Taken),
+            _ => Ok(ModelResponse::Accepted),
         }
     }
 
     /// Lists the cluster's documents, with any local problem.
-    pub(super) fn documents(&self) -> Result<ModelResponse, String> {
-        let given = lock(&self.needs.given);
-        let view = |(name, one): (&threat::Text, &regions::control_log::Document)| {
-            let problem = match given.problems.get(&**name) {
-                Some((hash, reason)) if *hash == one.hash => Some(reason.clone()),
-                _ if given.lacks(name, one.hash) => Some("it is not there yet".to_owned()),
+    pub(super) fn list_documents(&self) -> Result<ModelResponse, String> {
+        let documents = lock(&self.deps.documents);
+        let view = |(name, document): (&domain::Text, &coordination::control_log::Document)| {
+            let problem = match documents.problems.get(&**name) {
+                Some((hash, reason)) if *hash == document.hash => Some(reason.clone()),
+                _ if documents.is_missing(name, document.hash) => {
+                    Some("it is not there yet".to_owned())
+                }
                 _ => None,
             };
-            let (version, hash, by) = (one.version, one.hash, one.by.to_string());
+            let (version, hash, by) = (document.version, document.hash, document.by.to_string());
             (name.to_string(), DocumentView { version, hash, by, problem })
         };
-        let all = self.needs.view.read(|log| log.documents().all().iter().map(view).collect());
+        let all = self.deps.view.read(|log| log.documents().all().iter().map(view).collect());
         all.map(ModelResponse::Documents).ok_or_else(|| "this node is about to end".to_owned())
     }
 }

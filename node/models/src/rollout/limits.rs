@@ -4,59 +4,59 @@ use std::time::Duration;
 
 /// Blob bytes per upload or download request. This is an eighth of a frame, so other traffic on the
 /// link waits a few milliseconds at most.
-pub const PIECE_BYTES: usize = 512 << 10;
+pub const CHUNK_BYTES: usize = 512 << 10;
 
 /// The largest bundle, equal to the codec's limit for one value.
-pub const BUNDLE_BYTES: usize = threat::limits::CODEC_BYTES;
+pub const MAX_BUNDLE_BYTES: usize = domain::limits::MAX_CODEC_BYTES;
 
 /// The largest playbook. Playbooks are written and reviewed by people.
-pub const PLAYBOOK_BYTES: usize = 1 << 20;
+pub const MAX_PLAYBOOK_BYTES: usize = 1 << 20;
 
 /// Concurrent uploads per node. They are held in memory, and the oldest is evicted.
-pub const UPLOADS: usize = 2;
+pub const MAX_UPLOADS: usize = 2;
 
 /// The idle time after which an upload is abandoned.
-pub const UPLOAD_TIME: Duration = Duration::from_secs(60);
+pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Chunks served concurrently. Further requests wait, so that a rollout to many nodes leaves disk
 /// and CPU for events.
-pub const SERVING: usize = 2;
+pub const MAX_CONCURRENT_READS: usize = 2;
 
 /// The timeout of a chunk request. It is shorter than the connection's idle timeout.
-pub const PIECE_TIME: Duration = Duration::from_secs(4);
+pub const CHUNK_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Peers probed for a blob at once: enough that a dead peer causes no delay, and few enough that
 /// little is read in vain.
-pub const ASKED: usize = 3;
+pub const PROBE_FANOUT: usize = 3;
 
 /// The timeout of a probe, for which the peer reads the blob.
-pub const HAS_TIME: Duration = Duration::from_secs(2);
+pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The delay before retrying a failed fetch. A blob becomes available once any holder is reachable.
-pub const AGAIN: Duration = Duration::from_millis(500);
+pub const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// The timeout for sending a report to the leader.
-pub const REPORT_TIME: Duration = Duration::from_secs(2);
+pub const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The interval between reports, and so the leader's delay in noticing a bad canary.
-pub const REPORT_EVERY: Duration = Duration::from_millis(500);
+pub const REPORT_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The interval between steps of the rollout controller.
-pub const STEP_EVERY: Duration = Duration::from_millis(250);
+pub const STEP_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The age at which a report is ignored, since its node may be down.
-pub const STALE: Duration = Duration::from_secs(5);
+pub const MAX_REPORT_AGE: Duration = Duration::from_secs(5);
 
 /// Bundles on trial per node: the canary, the latest active one and two in shadow mode. Further
 /// shadow bundles wait, so that samples stay large.
-pub const TRIALS: usize = 4;
+pub const MAX_TRIALS: usize = 4;
 
 /// Batch parts queued for shadow scoring. Further ones are dropped.
-pub const SAMPLES: usize = 2;
+pub const MAX_QUEUED_SAMPLES: usize = 2;
 
 /// The pause after shadow scoring, as a multiple of its duration. This limits it to 10% of one CPU.
-pub const PAUSE: u32 = 9;
+pub const PAUSE_FACTOR: u32 = 9;
 
 /// The numbers of shadow-scored rows at which a node reports its readiness again, with its
 /// measurements.
-pub const TOLD_AT: [u64; 3] = [0, 500, 5_000];
+pub const EVIDENCE_MILESTONES: [u64; 3] = [0, 500, 5_000];

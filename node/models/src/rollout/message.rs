@@ -2,8 +2,8 @@
 
 use cluster::framing;
 use cluster::rpc::{Error, Message};
-use regions::control_log::Hash;
-use regions::rollout::Report;
+use coordination::control_log::Hash;
+use coordination::rollout::TrialReport;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 
@@ -16,13 +16,15 @@ pub enum ModelRequest {
     /// Checks whether the node has a blob. Used between nodes.
     Has(Hash),
     /// Returns a chunk of a blob. Used between nodes.
-    Piece {
+    #[serde(rename = "Piece")]
+    Chunk {
         hash: Hash,
         /// The offset of the chunk.
         offset: u64,
     },
     /// Adds the payload to an upload.
-    Hand {
+    #[serde(rename = "Hand")]
+    Upload {
         /// A random ID chosen by the uploader.
         upload: u64,
         /// The offset of the payload in the upload.
@@ -36,16 +38,15 @@ pub enum ModelRequest {
         auto: bool,
     },
     /// Validates, stores and publishes an upload as a playbook.
-    Publish {
-        upload: u64,
-        hash: Hash,
-    },
+    Publish { upload: u64, hash: Hash },
     /// Returns the node's [`RolloutStatus`].
-    Standing,
+    #[serde(rename = "Standing")]
+    Status,
     /// Sends a node's measurements to the leader.
-    Report(Vec<Report>),
+    Report(Vec<TrialReport>),
     /// Stores an upload as a document and distributes it to all nodes.
-    Give {
+    #[serde(rename = "Give")]
+    PutDocument {
         upload: u64,
         hash: Hash,
         name: String,
@@ -61,19 +62,24 @@ pub enum ModelRequest {
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub enum ModelResponse {
     /// The node has the blob, of this size.
-    Holds(u64),
+    #[serde(rename = "Holds")]
+    BlobSize(u64),
     /// The payload is the requested chunk.
-    Piece,
+    #[serde(rename = "Piece")]
+    Chunk,
     /// The node does not have the blob.
-    NotHere,
+    #[serde(rename = "NotHere")]
+    NotFound,
     /// The request was accepted.
-    Taken,
+    #[serde(rename = "Taken")]
+    Accepted,
     /// The version of the registered bundle or document.
     Version(u64),
     /// The name and version of the published playbook.
     Published(String, u64),
     /// The node's rollout status.
-    Standing(Box<Standing>),
+    #[serde(rename = "Standing")]
+    Status(Box<RolloutStatus>),
     /// The request failed, for this reason.
     Refused(String),
     /// The documents, by name.
@@ -120,7 +126,7 @@ pub struct PlaybookView {
 
 /// The bundles and playbooks that a node knows, stores and uses.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct RolloutStatus {
     pub node: u64,
     pub name: String,
     pub region: String,
@@ -129,13 +135,15 @@ pub struct Standing {
     /// The cluster bundle in use, or `None` if the node uses locally trained models.
     pub uses: Option<u64>,
     /// The bundle assigned to the node.
-    pub meant: Option<u64>,
+    #[serde(rename = "meant")]
+    pub assigned: Option<u64>,
     /// The ID of the models in use, as it appears in verdicts. Empty until there are any.
     pub bundle: String,
     /// The local state of each bundle: `ready`, `stored`, or the reason it is unavailable.
-    pub held: BTreeMap<u64, String>,
+    #[serde(rename = "held")]
+    pub local_state: BTreeMap<u64, String>,
     /// The measurements of the bundles on trial.
-    pub reports: Vec<Report>,
+    pub reports: Vec<TrialReport>,
     /// The bundle that all regions use.
     pub active: Option<u64>,
     /// The epoch of the active bundle.
@@ -148,23 +156,23 @@ pub struct Standing {
 
 /// A message with raw bytes behind its head, such as a piece of a blob.
 pub struct Framed<T> {
-    pub head: T,
+    pub header: T,
     pub body: Vec<u8>,
 }
 
 impl<T> From<T> for Framed<T> {
-    fn from(head: T) -> Self {
-        Self { head, body: Vec::new() }
+    fn from(header: T) -> Self {
+        Self { header, body: Vec::new() }
     }
 }
 
 impl<T: Serialize + DeserializeOwned + Send + Sync> Message for Framed<T> {
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        framing::encode(VERSION, &self.head, &self.body).map_err(Error::malformed)
+        framing::encode(VERSION, &self.header, &self.body).map_err(Error::malformed)
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let (head, body) = framing::decode(VERSION, bytes).map_err(Error::malformed)?;
-        Ok(Self { head, body: body.to_vec() })
+        let (header, body) = framing::decode(VERSION, bytes).map_err(Error::malformed)?;
+        Ok(Self { header, body: body.to_vec() })
     }
 }

@@ -1,33 +1,33 @@
 //! Reassembles chunked uploads.
 
-use super::limits::{BUNDLE_BYTES, PIECE_BYTES, UPLOAD_TIME, UPLOADS};
+use super::limits::{CHUNK_BYTES, MAX_BUNDLE_BYTES, MAX_UPLOADS, UPLOAD_TIMEOUT};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 /// The uploads in progress, by ID.
 #[derive(Debug, Default)]
-pub struct Uploads(Mutex<BTreeMap<u64, (Duration, Vec<u8>)>>);
+pub struct UploadBuffers(Mutex<BTreeMap<u64, (Duration, Vec<u8>)>>);
 
-impl Uploads {
+impl UploadBuffers {
     /// Appends a chunk at `offset`. A duplicate chunk is ignored.
     ///
     /// # Errors
     /// Fails if the chunk leaves a gap or exceeds a size limit.
-    pub fn hand(
+    pub fn append(
         &self,
         upload: u64,
         offset: u64,
-        piece: &[u8],
+        chunk: &[u8],
         now: Duration,
     ) -> Result<(), String> {
-        if piece.len() > PIECE_BYTES {
-            return Err(format!("at most {PIECE_BYTES} bytes are taken at once"));
+        if chunk.len() > CHUNK_BYTES {
+            return Err(format!("at most {CHUNK_BYTES} bytes are taken at once"));
         }
         // Nothing panics while holding this lock.
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        all.retain(|_, (last, _)| now.saturating_sub(*last) < UPLOAD_TIME);
-        if !all.contains_key(&upload) && all.len() >= UPLOADS {
+        all.retain(|_, (last, _)| now.saturating_sub(*last) < UPLOAD_TIMEOUT);
+        if !all.contains_key(&upload) && all.len() >= MAX_UPLOADS {
             let oldest = all.iter().min_by_key(|(_, (last, _))| *last).map(|(upload, _)| *upload);
             oldest.and_then(|oldest| all.remove(&oldest));
         }
@@ -37,13 +37,13 @@ impl Uploads {
         if offset > bytes.len() {
             return Err("earlier pieces are missing: upload it from the beginning".into());
         }
-        let end = offset + piece.len();
-        if end > BUNDLE_BYTES {
-            return Err(format!("at most {BUNDLE_BYTES} bytes are taken"));
+        let end = offset + chunk.len();
+        if end > MAX_BUNDLE_BYTES {
+            return Err(format!("at most {MAX_BUNDLE_BYTES} bytes are taken"));
         }
         if end > bytes.len() {
             bytes.truncate(offset);
-            bytes.extend_from_slice(piece);
+            bytes.extend_from_slice(chunk);
         }
         Ok(())
     }
@@ -68,19 +68,19 @@ mod tests {
 
     proptest! {
         #[test]
-        fn pieces_that_come_again_change_nothing(
+        fn duplicate_chunks_are_ignored(
             bytes in prop::collection::vec(any::<u8>(), 1..200),
             cut in 1..50usize,
-            again in prop::collection::vec(any::<prop::sample::Index>(), 0..10),
+            repeats in prop::collection::vec(any::<prop::sample::Index>(), 0..10),
         ) {
-            let uploads = Uploads::default();
-            let pieces: Vec<(u64, &[u8])> =
+            let uploads = UploadBuffers::default();
+            let chunks: Vec<(u64, &[u8])> =
                 bytes.chunks(cut).enumerate().map(|(n, c)| ((n * cut) as u64, c)).collect();
-            for (n, (offset, piece)) in pieces.iter().enumerate() {
-                uploads.hand(9, *offset, piece, NOW).unwrap();
-                for index in &again {
-                    let (offset, piece) = pieces[index.index(n + 1)];
-                    uploads.hand(9, offset, piece, NOW).unwrap();
+            for (n, (offset, chunk)) in chunks.iter().enumerate() {
+                uploads.append(9, *offset, chunk, NOW).unwrap();
+                for index in &repeats {
+                    let (offset, chunk) = chunks[index.index(n + 1)];
+                    uploads.append(9, offset, chunk, NOW).unwrap();
                 }
             }
             let hash = *blake3::hash(&bytes).as_bytes();
@@ -91,19 +91,19 @@ mod tests {
     }
 
     #[test]
-    fn gaps_and_what_is_too_large_are_refused_and_the_oldest_makes_room() {
-        let uploads = Uploads::default();
-        assert!(uploads.hand(1, 5, b"x", NOW).is_err());
-        assert!(uploads.hand(1, 0, &vec![0; PIECE_BYTES + 1], NOW).is_err());
-        for n in 0..(BUNDLE_BYTES / PIECE_BYTES) as u64 {
-            uploads.hand(1, n * PIECE_BYTES as u64, &vec![0; PIECE_BYTES], NOW).unwrap();
+    fn upload_limits_are_enforced() {
+        let uploads = UploadBuffers::default();
+        assert!(uploads.append(1, 5, b"x", NOW).is_err());
+        assert!(uploads.append(1, 0, &vec![0; CHUNK_BYTES + 1], NOW).is_err());
+        for n in 0..(MAX_BUNDLE_BYTES / CHUNK_BYTES) as u64 {
+            uploads.append(1, n * CHUNK_BYTES as u64, &vec![0; CHUNK_BYTES], NOW).unwrap();
         }
-        assert!(uploads.hand(1, BUNDLE_BYTES as u64, b"x", NOW).is_err());
-        uploads.hand(2, 0, b"b", 2 * NOW).unwrap();
-        uploads.hand(3, 0, b"c", 3 * NOW).unwrap();
-        assert!(uploads.hand(1, 1, b"x", 3 * NOW).is_err(), "its room was needed");
+        assert!(uploads.append(1, MAX_BUNDLE_BYTES as u64, b"x", NOW).is_err());
+        uploads.append(2, 0, b"b", 2 * NOW).unwrap();
+        uploads.append(3, 0, b"c", 3 * NOW).unwrap();
+        assert!(uploads.append(1, 1, b"x", 3 * NOW).is_err(), "its room was needed");
         let hash = *blake3::hash(b"c").as_bytes();
-        assert!(uploads.hand(4, 0, b"d", 3 * NOW + UPLOAD_TIME).is_ok());
+        assert!(uploads.append(4, 0, b"d", 3 * NOW + UPLOAD_TIMEOUT).is_ok());
         assert_eq!(uploads.take(3, hash), None, "nothing came for too long");
     }
 }

@@ -1,9 +1,9 @@
 //! Sends notifications over HTTP, syslog, SMTP or to a file, with SSRF protection on every
 //! connection.
 
-use crate::mail::{Letter, Tls};
-use crate::sending::{Answer, Http, Piece, Stream};
-use host::address::Allowed;
+use crate::mail::{Email, SmtpTls};
+use crate::protocol::{ChannelResponse, HttpRequest, Payload, StreamPayload};
+use host::address::EgressPolicy;
 use host::http;
 use lettre::address::Envelope;
 use lettre::transport::smtp::client::{self, TlsParameters};
@@ -22,68 +22,76 @@ use tokio::sync::oneshot;
 use ureq::http::Request;
 
 /// The response timeout. Standard Webhooks recommends 15 to 30 seconds.
-const PATIENCE: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
-const CONNECT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The largest response that is read: the results of a thousand documents.
-const BYTES: u64 = 1 << 20;
+const MAX_RESPONSE_BYTES: u64 = 1 << 20;
 
 /// The time a server has to close the connection after reading everything. One that keeps it open
 /// has most likely read everything too.
-const END: Duration = Duration::from_secs(5);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The client for one notification channel. It reuses connections.
-pub struct Outgoing {
-    allowed: Allowed,
+pub struct ChannelClient {
+    allowed: EgressPolicy,
     agent: ureq::Agent,
     /// The output path of a file channel.
     file: PathBuf,
 }
 
-impl Outgoing {
+impl ChannelClient {
     /// Creates a client restricted to the `allowed` addresses. The host's root certificates are
     /// loaded here.
-    pub fn new(allowed: Allowed, file: PathBuf) -> Self {
-        Self { allowed, agent: http::guarded_client(allowed, PATIENCE), file }
+    pub fn new(allowed: EgressPolicy, file: PathBuf) -> Self {
+        Self { allowed, agent: http::guarded_client(allowed, RESPONSE_TIMEOUT), file }
     }
 
     /// Runs [`Self::send`] on a detached thread, so that shutdown does not wait for a slow channel.
     ///
     /// # Errors
     /// See [`Self::send`].
-    pub async fn post(self: Arc<Self>, piece: Piece) -> Result<Answer, String> {
-        let (tell, told) = oneshot::channel();
+    pub async fn send_detached(
+        self: Arc<Self>,
+        payload: Payload,
+    ) -> Result<ChannelResponse, String> {
+        let (tx, rx) = oneshot::channel();
         thread::spawn(move || {
             // The receiver is gone if the channel was reconfigured meanwhile.
-            let _ = tell.send(self.send(&piece));
+            let _ = tx.send(self.send(&payload));
         });
-        told.await.unwrap_or_else(|_| Err("sending failed in this node".into()))
+        rx.await.unwrap_or_else(|_| Err("sending failed in this node".into()))
     }
 
     /// Sends a payload and waits for the response.
     ///
     /// # Errors
     /// Returns the reason there was no response. It contains no secrets.
-    pub fn send(&self, piece: &Piece) -> Result<Answer, String> {
-        match piece {
-            Piece::Http(request) => self.http(request),
-            Piece::Stream(stream) => self.stream(stream).map(|()| Answer::default()),
-            Piece::Letter(letter) => self.letter(letter),
-            Piece::Lines(lines) => {
+    pub fn send(&self, payload: &Payload) -> Result<ChannelResponse, String> {
+        match payload {
+            Payload::Http(request) => self.send_http(request),
+            Payload::Stream(stream) => {
+                self.send_stream(stream).map(|()| ChannelResponse::default())
+            }
+            Payload::Email(email) => self.send_email(email),
+            Payload::Lines(lines) => {
                 let opened = OpenOptions::new().create(true).append(true).open(&self.file);
                 let written = opened.and_then(|mut file| {
                     file.write_all(lines.as_bytes())?;
                     file.sync_data()
                 });
-                written.map(|()| Answer::default()).map_err(|error| error.to_string())
+                written.map(|()| ChannelResponse::default()).map_err(|error| error.to_string())
             }
         }
     }
 
     /// Writes the bytes, half-closes the connection and waits for the peer to close it. Syslog has
     /// no other acknowledgement.
-    fn stream(&self, Stream { server, tls, bytes }: &Stream) -> Result<(), String> {
+    fn send_stream(
+        &self,
+        StreamPayload { server, tls, bytes }: &StreamPayload,
+    ) -> Result<(), String> {
         self.allowed.check_server(server, !tls)?;
         let mut socket = self.connect(server)?;
         let sent = if *tls {
@@ -91,88 +99,90 @@ impl Outgoing {
                 server.rsplit_once(':').map_or("", |(host, _)| host).trim_matches(['[', ']']);
             let name = host.to_owned().try_into().map_err(|_| format!("{host:?} is no name"))?;
             let session = ClientConnection::new(tls_config()?, name);
-            wrapped(session.map_err(|error| error.to_string())?, socket, bytes)
+            write_tls(session.map_err(|error| error.to_string())?, socket, bytes)
         } else {
-            socket.write_all(bytes).and_then(|()| end(socket, |_| Ok(())))
+            socket.write_all(bytes).and_then(|()| finish(socket, |_| Ok(())))
         };
         sent.map_err(|error| error.to_string())
     }
 
     /// Resolves a server's addresses, all of which must be allowed.
-    fn found(&self, server: &str) -> Result<Vec<SocketAddr>, String> {
-        let found = server.to_socket_addrs().map_err(|error| error.to_string())?;
-        let found: Vec<SocketAddr> = found.collect();
-        found.iter().try_for_each(|address| self.allowed.check(address.ip()))?;
-        Ok(found)
+    fn resolve(&self, server: &str) -> Result<Vec<SocketAddr>, String> {
+        let addresses = server.to_socket_addrs().map_err(|error| error.to_string())?;
+        let addresses: Vec<SocketAddr> = addresses.collect();
+        addresses.iter().try_for_each(|address| self.allowed.check(address.ip()))?;
+        Ok(addresses)
     }
 
     /// Sends an email, connecting to the address that was validated.
-    fn letter(&self, letter: &Letter) -> Result<Answer, String> {
-        self.allowed.check_server(&letter.server, letter.tls == Tls::None)?;
-        let address = self.found(&letter.server)?.into_iter().next();
+    fn send_email(&self, email: &Email) -> Result<ChannelResponse, String> {
+        self.allowed.check_server(&email.server, email.tls == SmtpTls::None)?;
+        let address = self.resolve(&email.server)?.into_iter().next();
         let address = address.ok_or("its name is not known")?;
-        let host = letter.server.rsplit_once(':').map_or("", |(host, _)| host);
+        let host = email.server.rsplit_once(':').map_or("", |(host, _)| host);
         let parameters = || {
             TlsParameters::new_rustls(host.trim_matches(['[', ']']).to_owned())
                 .map_err(|error| error.to_string())
         };
-        let tls = match letter.tls {
-            Tls::None => client::Tls::None,
-            Tls::Wrapped => client::Tls::Wrapper(parameters()?),
-            Tls::Started => client::Tls::Required(parameters()?),
+        let tls = match email.tls {
+            SmtpTls::None => client::Tls::None,
+            SmtpTls::Implicit => client::Tls::Wrapper(parameters()?),
+            SmtpTls::StartTls => client::Tls::Required(parameters()?),
         };
         let mut builder = SmtpTransport::builder_dangerous(address.ip().to_string())
             .port(address.port())
             .tls(tls)
-            .timeout(Some(PATIENCE));
-        if let Some((user, password)) = &letter.account {
-            builder = builder.credentials((user.clone(), password.show().to_owned()).into());
+            .timeout(Some(RESPONSE_TIMEOUT));
+        if let Some((user, password)) = &email.account {
+            builder = builder.credentials((user.clone(), password.expose().to_owned()).into());
         }
-        hand_over(&builder.build(), letter)
+        submit_email(&builder.build(), email)
     }
 
     /// Connects to the first reachable address of a server.
     fn connect(&self, server: &str) -> Result<TcpStream, String> {
-        let found = self.found(server)?;
-        let mut why = "its name is not known".to_owned();
-        for address in found {
-            match TcpStream::connect_timeout(&address, CONNECT) {
+        let addresses = self.resolve(server)?;
+        let mut reason = "its name is not known".to_owned();
+        for address in addresses {
+            match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
                 Ok(socket) => {
-                    let limited = socket.set_write_timeout(Some(PATIENCE));
+                    let limited = socket.set_write_timeout(Some(RESPONSE_TIMEOUT));
                     limited
-                        .and_then(|()| socket.set_read_timeout(Some(PATIENCE)))
+                        .and_then(|()| socket.set_read_timeout(Some(RESPONSE_TIMEOUT)))
                         .map_err(|error| error.to_string())?;
                     return Ok(socket);
                 }
-                Err(error) => why = error.to_string(),
+                Err(error) => reason = error.to_string(),
             }
         }
-        Err(why)
+        Err(reason)
     }
 
-    fn http(&self, request: &Http) -> Result<Answer, String> {
+    fn send_http(&self, request: &HttpRequest) -> Result<ChannelResponse, String> {
         self.allowed.check_url(&request.url)?;
         let mut built = Request::builder().method(request.method).uri(&request.url);
         for (name, value) in &request.headers {
             built = built.header(*name, value);
         }
-        let wrong = "the address or a secret has characters that no request may have";
-        let answer = match request.method {
+        let invalid = "the address or a secret has characters that no request may have";
+        let response = match request.method {
             "GET" => built.body(()).map(|built| self.agent.run(built)),
             _ => built.body(&request.body[..]).map(|built| self.agent.run(built)),
         };
-        let mut answer = answer.map_err(|_| wrong.to_owned())?.map_err(|error| words(&error))?;
-        let retry_after = answer.headers().get("retry-after").and_then(|after| after.to_str().ok());
+        let mut response =
+            response.map_err(|_| invalid.to_owned())?.map_err(|error| describe(&error))?;
+        let retry_after =
+            response.headers().get("retry-after").and_then(|after| after.to_str().ok());
         let retry_after = retry_after.and_then(|after| after.trim().parse().ok());
-        let status = answer.status().as_u16();
-        let body = answer.body_mut().with_config().limit(BYTES).read_to_vec();
-        Ok(Answer { status, retry_after, body: body.unwrap_or_default() })
+        let status = response.status().as_u16();
+        let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec();
+        Ok(ChannelResponse { status, retry_after, body: body.unwrap_or_default() })
     }
 }
 
 /// Writes the bytes over TLS and waits for the close. With TLS 1.3, a server's rejection of this
 /// node may only arrive after everything is written.
-fn wrapped(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8]) -> io::Result<()> {
+fn write_tls(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8]) -> io::Result<()> {
     let mut stream = rustls::Stream::new(&mut session, &mut socket);
     stream.write_all(bytes)?;
     stream.flush()?;
@@ -181,7 +191,7 @@ fn wrapped(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8]) -
     while session.wants_write() {
         session.write_tls(&mut socket)?;
     }
-    end(socket, |mut read| {
+    finish(socket, |mut read| {
         while !read.is_empty() && session.read_tls(&mut read)? > 0 {
             session.process_new_packets().map_err(io::Error::other)?;
             // Syslog servers send no data.
@@ -193,18 +203,21 @@ fn wrapped(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8]) -
 
 /// Half-closes the socket and passes incoming data to `inspect` until the peer closes or
 /// [`CLOSE_TIMEOUT`] elapses.
-fn end(mut socket: TcpStream, mut look: impl FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
+fn finish(
+    mut socket: TcpStream,
+    mut inspect: impl FnMut(&[u8]) -> io::Result<()>,
+) -> io::Result<()> {
     socket.shutdown(Shutdown::Write)?;
-    let (until, mut some) = (Instant::now() + END, [0; 4_096]);
+    let (deadline, mut buffer) = (Instant::now() + CLOSE_TIMEOUT, [0; 4_096]);
     loop {
-        let left = until.saturating_duration_since(Instant::now());
+        let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {
             return Ok(());
         }
         socket.set_read_timeout(Some(left))?;
-        match socket.read(&mut some) {
+        match socket.read(&mut buffer) {
             Ok(0) => return Ok(()),
-            Ok(count) => look(&some[..count])?,
+            Ok(count) => inspect(&buffer[..count])?,
             Err(error) => match error.kind() {
                 ErrorKind::WouldBlock | ErrorKind::TimedOut => return Ok(()),
                 ErrorKind::Interrupted => {}
@@ -216,37 +229,41 @@ fn end(mut socket: TcpStream, mut look: impl FnMut(&[u8]) -> io::Result<()>) -> 
 
 /// Sends an email to all recipients at once. If the server rejects it, retries each recipient
 /// separately, so that one dead mailbox does not block the others.
-fn hand_over(server: &SmtpTransport, letter: &Letter) -> Result<Answer, String> {
-    let send = |envelope: &Envelope| -> Result<Answer, String> {
-        let Err(error) = server.send_raw(envelope, &letter.text) else {
-            return Ok(Answer { status: 250, ..Answer::default() });
+fn submit_email(server: &SmtpTransport, email: &Email) -> Result<ChannelResponse, String> {
+    let send = |envelope: &Envelope| -> Result<ChannelResponse, String> {
+        let Err(error) = server.send_raw(envelope, &email.text) else {
+            return Ok(ChannelResponse { status: 250, ..ChannelResponse::default() });
         };
         let status = error.status().map(u16::from).ok_or_else(|| error.to_string())?;
-        let words = error.source().map(ToString::to_string).unwrap_or_default();
-        Ok(Answer { status, body: words.into(), ..Answer::default() })
+        let message = error.source().map(ToString::to_string).unwrap_or_default();
+        Ok(ChannelResponse { status, body: message.into(), ..ChannelResponse::default() })
     };
-    let (all, to) = (send(&letter.envelope)?, letter.envelope.to());
+    let (all, to) = (send(&email.envelope)?, email.envelope.to());
     // Only these codes concern mailboxes or the message. Other failures, such as a wrong password,
     // are not retried per recipient.
     if to.len() < 2 || !matches!(all.status, 450..460 | 550..560) {
         return Ok(all);
     }
     let mut rejected = Vec::new();
-    for one in to {
-        let envelope = Envelope::new(letter.envelope.from().cloned(), vec![one.clone()]);
+    for recipient in to {
+        let envelope = Envelope::new(email.envelope.from().cloned(), vec![recipient.clone()]);
         match send(&envelope.map_err(|error| error.to_string())?) {
-            Ok(answer) if answer.status < 300 => {}
-            Ok(Answer { status, body, .. }) => {
+            Ok(response) if response.status < 300 => {}
+            Ok(ChannelResponse { status, body, .. }) => {
                 let text = String::from_utf8_lossy(&body);
-                rejected.push(format!("not delivered to {one}: SMTP {status}: {text}"));
+                rejected.push(format!("not delivered to {recipient}: SMTP {status}: {text}"));
             }
-            Err(why) => rejected.push(format!("not delivered to {one}: {why}")),
+            Err(reason) => rejected.push(format!("not delivered to {recipient}: {reason}")),
         }
     }
     if rejected.len() == to.len() {
         return Ok(all);
     }
-    Ok(Answer { status: 250, body: rejected.join("; ").into(), ..Answer::default() })
+    Ok(ChannelResponse {
+        status: 250,
+        body: rejected.join("; ").into(),
+        ..ChannelResponse::default()
+    })
 }
 
 fn tls_config() -> Result<Arc<ClientConfig>, String> {
@@ -260,10 +277,10 @@ fn tls_config() -> Result<Arc<ClientConfig>, String> {
 }
 
 /// Describes an error without the URL, which often contains secrets.
-fn words(error: &ureq::Error) -> String {
+fn describe(error: &ureq::Error) -> String {
     match error {
         ureq::Error::Io(error) => error.to_string(),
-        ureq::Error::Timeout(_) => format!("no answer within {} s", PATIENCE.as_secs()),
+        ureq::Error::Timeout(_) => format!("no answer within {} s", RESPONSE_TIMEOUT.as_secs()),
         ureq::Error::HostNotFound => "its name is not known".into(),
         ureq::Error::Tls(reason) => (*reason).into(),
         ureq::Error::Rustls(error) => error.to_string(),
@@ -275,7 +292,7 @@ fn words(error: &ureq::Error) -> String {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use ::cluster::fabric::{Identity, authority};
+    use ::cluster::transport::{Identity, authority};
     use host::web;
     use rustls::ServerConnection;
     use rustls::pki_types::CertificateDer;
@@ -286,33 +303,33 @@ pub(crate) mod tests {
     use std::time::SystemTime;
 
     /// The recipients and text of an email.
-    type Taken = (Vec<String>, String);
+    type ReceivedEmail = (Vec<String>, String);
 
     /// Starts a mail server that rejects the recipients and texts matched by `refuses`.
-    pub fn mail_server(refuses: fn(&str) -> bool) -> (String, Receiver<Taken>) {
+    pub fn mail_server(refuses: fn(&str) -> bool) -> (String, Receiver<ReceivedEmail>) {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap().to_string();
-        let (tell, told) = channel();
+        let (tx, rx) = channel();
         thread::spawn(move || {
             for socket in listener.incoming() {
                 // The client may disconnect at any time.
-                let _ = take(&socket.unwrap(), refuses, &tell);
+                let _ = serve_smtp(&socket.unwrap(), refuses, &tx);
             }
         });
-        (address, told)
+        (address, rx)
     }
 
-    fn take(
+    fn serve_smtp(
         mut socket: &TcpStream,
         refuses: fn(&str) -> bool,
-        tell: &Sender<Taken>,
+        tx: &Sender<ReceivedEmail>,
     ) -> io::Result<()> {
         let mut lines = BufReader::new(socket).lines();
         let mut to = Vec::new();
         socket.write_all(b"220 here\r\n")?;
         while let Some(line) = lines.next() {
             let line = line?;
-            let answer = match line.split([' ', ':']).next() {
+            let response = match line.split([' ', ':']).next() {
                 Some("RCPT") if refuses(&line) => "550 5.1.1 nobody",
                 Some("RCPT") => {
                     to.push(line);
@@ -325,35 +342,36 @@ pub(crate) mod tests {
                     if refuses(&text) {
                         "550 5.7.1 not this"
                     } else {
-                        let _ = tell.send((std::mem::take(&mut to), text));
+                        let _ = tx.send((std::mem::take(&mut to), text));
                         "250 taken"
                     }
                 }
                 _ => "250 yes",
             };
-            socket.write_all(format!("{answer}\r\n").as_bytes())?;
+            socket.write_all(format!("{response}\r\n").as_bytes())?;
         }
         Ok(())
     }
 
     #[test]
-    fn a_mailbox_that_is_gone_keeps_a_letter_from_no_other() {
-        let (server, taken) = mail_server(|line| line.contains("gone@"));
-        let way = Outgoing::new(Allowed { internal: true, plain: false }, PathBuf::new());
+    fn rejected_recipient_does_not_block_others() {
+        let (server, received) = mail_server(|line| line.contains("gone@"));
+        let client =
+            ChannelClient::new(EgressPolicy { internal: true, plain: false }, PathBuf::new());
         let send = |to: &[&str]| {
-            let to = to.iter().map(|one| one.parse().unwrap()).collect();
+            let to = to.iter().map(|recipient| recipient.parse().unwrap()).collect();
             let envelope = Envelope::new(Some("w@a.example".parse().unwrap()), to).unwrap();
             let (server, text) = (server.clone(), b"Subject: a\r\n\r\nb".to_vec());
-            way.send(&Piece::Letter(Letter {
+            client.send(&Payload::Email(Email {
                 server,
-                tls: Tls::None,
+                tls: SmtpTls::None,
                 account: None,
                 envelope,
                 text,
             }))
         };
         let sent = send(&["ann@a.example", "gone@a.example", "bob@a.example"]).unwrap();
-        assert_eq!((sent.status, taken.try_iter().count()), (250, 2));
+        assert_eq!((sent.status, received.try_iter().count()), (250, 2));
         assert!(sent.body.starts_with(b"not delivered to gone@a.example: SMTP 550"));
         // The reason is returned if no recipient accepts it.
         let refused = send(&["gone@a.example"]).unwrap();
@@ -361,26 +379,27 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_server_that_turns_this_node_away_has_taken_nothing() {
-        let (folder, now) = (tempfile::tempdir().unwrap(), SystemTime::now());
-        let made = authority::found("acme", now).unwrap();
+    fn tls_client_rejection_fails_the_send() {
+        let (dir, now) = (tempfile::tempdir().unwrap(), SystemTime::now());
+        let ca = authority::create("acme", now).unwrap();
         let identity = Identity::node("acme", "eu", "eu-1").unwrap();
-        let own = authority::issue(&made.key, &identity, now, authority::CERTIFICATE_LIFE).unwrap();
+        let own =
+            authority::issue(&ca.key, &identity, now, authority::CERTIFICATE_LIFETIME).unwrap();
         let file = |name: &str, text: &str| {
-            let path = folder.path().join(name);
+            let path = dir.path().join(name);
             std::fs::write(&path, text).unwrap();
             path
         };
         let (authorities, certificate) =
-            (file("authority", &made.certificate), file("certificate", &own.certificate));
+            (file("authority", &ca.certificate), file("certificate", &own.certificate));
         let (key, versions) = (file("key", &own.key), [&rustls::version::TLS13]);
         let mut roots = RootCertStore::empty();
-        roots.add(CertificateDer::from_pem_slice(made.certificate.as_bytes()).unwrap()).unwrap();
+        roots.add(CertificateDer::from_pem_slice(ca.certificate.as_bytes()).unwrap()).unwrap();
         let client = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
         let client = Arc::new(client);
         // The first server accepts any client; the second requires a client certificate.
         for clients in [None, Some(&*authorities)] {
-            let server = web::server(&certificate, &key, clients, &versions).unwrap();
+            let server = web::server_config(&certificate, &key, clients, &versions).unwrap();
             let listener = TcpListener::bind("127.0.0.1:0").unwrap();
             let socket = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
             let serving = thread::spawn(move || {
@@ -391,7 +410,7 @@ pub(crate) mod tests {
             });
             let name = "acme.watchfire.internal".try_into().unwrap();
             let session = ClientConnection::new(Arc::clone(&client), name).unwrap();
-            let sent = wrapped(session, socket, b"1 a");
+            let sent = write_tls(session, socket, b"1 a");
             assert_eq!(sent.is_ok(), clients.is_none(), "{sent:?}");
             serving.join().unwrap();
         }

@@ -2,27 +2,27 @@
 //!
 //! A stored list is JSON Lines: a header, then one indicator per line.
 
-use host::{Clock as _, Place, SystemClock, walk};
-use indicators::{Account, Builder, Indicator, LeftOut};
+use domain::Timestamp;
+use host::{Clock as _, InputLocation, SystemClock, walk};
+use indicators::{ImportReport, Indicator, IndicatorSetBuilder, SkippedEntries};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use text::visible;
-use threat::Timestamp;
 use unpacking::{Source, Unpacked};
 
 /// The subdirectory of the state directory.
-const FOLDER: &str = "indicators";
+const DIR: &str = "indicators";
 
 /// The file extension of stored lists.
-const ENDING: &str = "jsonl";
+const EXTENSION: &str = "jsonl";
 
 /// The format version of stored lists.
 const VERSION: u8 = 1;
 
 /// The largest list: about ten million indicators.
-const MOST_BYTES: u64 = 1 << 30;
+const MAX_BYTES: u64 = 1 << 30;
 
 /// Zero bytes tolerated in a list. They are skipped, so [`MAX_BYTES`] does not bound them.
 const MAX_ZEROS: u64 = 1 << 20;
@@ -30,16 +30,13 @@ const MAX_ZEROS: u64 = 1 << 20;
 /// The reason under which unreadable members of an archive and similar damage are reported.
 const DAMAGED: &str = "damaged or unreadable parts of the file";
 
-const NAME_BYTES: usize = 64;
+const MAX_NAME_BYTES: usize = 64;
 
 /// A failure to read or store an indicator list.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{path}: {source}")]
-    Io {
-        path: PathBuf,
-        source: io::Error,
-    },
+    Io { path: PathBuf, source: io::Error },
     /// The file cannot be decompressed or decoded.
     #[error("{0}: {1}")]
     Read(String, unpacking::Error),
@@ -48,17 +45,16 @@ pub enum Error {
     Empty(PathBuf, String),
     /// The path contains no files.
     #[error("{0}: no file with indicators")]
-    Nothing(PathBuf),
-    #[error("{0}: more than {MOST_BYTES} bytes; split the list")]
+    NoFiles(PathBuf),
+    #[error("{0}: more than {MAX_BYTES} bytes; split the list")]
     TooLong(String),
     /// The file contains no indicators.
     #[error("{path}: {source}")]
-    None {
-        path: String,
-        source: indicators::Error,
-    },
+    NoIndicators { path: String, source: indicators::Error },
     /// The name is not a valid file name.
-    #[error("{0:?} is no name for a list: use up to {NAME_BYTES} letters, digits, '-', '_', '.'")]
+    #[error(
+        "{0:?} is no name for a list: use up to {MAX_NAME_BYTES} letters, digits, '-', '_', '.'"
+    )]
     Name(String),
     #[error("there is a list {0} already; `watchfire indicators update {0}` reads it again")]
     Exists(String),
@@ -71,7 +67,7 @@ pub enum Error {
 
 /// The metadata of a stored list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Listed {
+pub struct IndicatorListInfo {
     pub name: String,
     /// The path it was imported from.
     pub source: PathBuf,
@@ -79,87 +75,90 @@ pub struct Listed {
     pub updated: Timestamp,
     /// The counts of accepted and skipped entries.
     #[serde(flatten)]
-    pub account: Account,
+    pub account: ImportReport,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Head {
+struct ListHeader {
     version: u8,
     #[serde(flatten)]
-    list: Listed,
+    list: IndicatorListInfo,
 }
 
 /// Passes each indicator in a file or directory to `emit`. Compressed files are supported.
 ///
 /// # Errors
 /// Fails if a file is unreadable, too large or contains no indicators.
-pub fn read(path: &Path, take: &mut dyn FnMut(Indicator)) -> Result<Account, Error> {
-    let mut all = Account::default();
+pub fn read(path: &Path, emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport, Error> {
+    let mut all = ImportReport::default();
     let found = walk(&[path.to_owned()]);
     if let Some(problem) = found.problems.first() {
-        let source = io::Error::other(problem.why.clone());
+        let source = io::Error::other(problem.reason.clone());
         return Err(Error::Io { path: path.to_owned(), source });
     }
     if found.inputs.is_empty() {
-        return Err(Error::Nothing(path.to_owned()));
+        return Err(Error::NoFiles(path.to_owned()));
     }
     for input in found.inputs {
-        let (name, (bytes, problems)) = (input.place.to_string(), bytes(&input.place)?);
+        let (name, (bytes, problems)) = (input.location.to_string(), read_text(&input.location)?);
         for first in problems {
-            all.left_out.entry(DAMAGED.into()).or_insert(LeftOut { count: 0, first }).count += 1;
+            all.skipped
+                .entry(DAMAGED.into())
+                .or_insert(SkippedEntries { count: 0, first })
+                .count += 1;
         }
-        let read = indicators::read(&bytes, take);
-        all.add(read.map_err(|source| Error::None { path: name, source })?);
+        let read = indicators::read(&bytes, emit);
+        all.add(read.map_err(|source| Error::NoIndicators { path: name, source })?);
     }
     Ok(all)
 }
 
 /// Returns the text of a file, and a description of each part that was skipped.
-fn bytes(place: &Place) -> Result<(Vec<u8>, Vec<String>), Error> {
-    let name = place.to_string();
-    let source: Box<dyn io::Read + Send> = match place {
-        Place::Stdin => Box::new(io::stdin()),
-        Place::File(path) => Box::new(File::open(path).map_err(io_error(path))?),
+fn read_text(location: &InputLocation) -> Result<(Vec<u8>, Vec<String>), Error> {
+    let name = location.to_string();
+    let source: Box<dyn io::Read + Send> = match location {
+        InputLocation::Stdin => Box::new(io::stdin()),
+        InputLocation::File(path) => Box::new(File::open(path).map_err(io_error(path))?),
     };
     let text = Unpacked::with_max_zeros(Source::Stream(source), MAX_ZEROS);
     let mut text = text.map_err(|error| Error::Read(name.clone(), error))?;
     let mut bytes = Vec::new();
-    let read = (&mut text).take(MOST_BYTES + 1).read_to_end(&mut bytes);
+    let read = (&mut text).take(MAX_BYTES + 1).read_to_end(&mut bytes);
     read.map_err(io_error(Path::new(&name)))?;
-    if bytes.len() as u64 > MOST_BYTES {
+    if bytes.len() as u64 > MAX_BYTES {
         return Err(Error::TooLong(name));
     }
     Ok((bytes, text.problems()))
 }
 
 /// Returns whether `name` is a valid list name.
-pub fn is_name(name: &str) -> bool {
+pub fn is_valid_name(name: &str) -> bool {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
-    let fits = (1..=NAME_BYTES).contains(&name.len()) && name.bytes().all(plain);
+    let fits = (1..=MAX_NAME_BYTES).contains(&name.len()) && name.bytes().all(plain);
     fits && !name.starts_with('.')
 }
 
 /// The indicator lists in a state directory.
 #[derive(Clone, Debug)]
-pub struct Lists(PathBuf);
+pub struct IndicatorLists(PathBuf);
 
-impl Lists {
-    pub fn of(state: &Path) -> Self {
-        Self(state.join(FOLDER))
+impl IndicatorLists {
+    pub fn new(state: &Path) -> Self {
+        Self(state.join(DIR))
     }
 
     fn path(&self, name: &str) -> Result<PathBuf, Error> {
-        if !is_name(name) {
+        if !is_valid_name(name) {
             return Err(Error::Name(name.to_owned()));
         }
-        Ok(self.0.join(format!("{name}.{ENDING}")))
+        Ok(self.0.join(format!("{name}.{EXTENSION}")))
     }
 
     /// Returns all lists, sorted by name.
     ///
     /// # Errors
     /// Fails if a list is unreadable.
-    pub fn all(&self) -> Result<Vec<Listed>, Error> {
+    pub fn all(&self) -> Result<Vec<IndicatorListInfo>, Error> {
         let entries = match fs::read_dir(&self.0) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
             entries => entries.map_err(io_error(&self.0))?,
@@ -167,8 +166,8 @@ impl Lists {
         let mut all = Vec::new();
         for entry in entries {
             let path = entry.map_err(io_error(&self.0))?.path();
-            if path.extension().is_some_and(|ending| ending == ENDING) {
-                all.push(head(&text(&path)?, &path)?.0);
+            if path.extension().is_some_and(|extension| extension == EXTENSION) {
+                all.push(parse_header(&text(&path)?, &path)?.0);
             }
         }
         all.sort_by(|a, b| a.name.cmp(&b.name));
@@ -179,25 +178,25 @@ impl Lists {
     ///
     /// # Errors
     /// Fails if the name is invalid or taken, or the import fails.
-    pub fn add(&self, name: &str, source: &Path) -> Result<Listed, Error> {
+    pub fn add(&self, name: &str, source: &Path) -> Result<IndicatorListInfo, Error> {
         if self.path(name)?.exists() {
             return Err(Error::Exists(name.to_owned()));
         }
-        self.put(name, source)
+        self.import(name, source)
     }
 
     /// Reimports a list, from `source` or its original path, and replaces it atomically.
     ///
     /// # Errors
     /// Fails if the list does not exist or the import fails.
-    pub fn update(&self, name: &str, source: Option<&Path>) -> Result<Listed, Error> {
+    pub fn update(&self, name: &str, source: Option<&Path>) -> Result<IndicatorListInfo, Error> {
         let path = self.path(name)?;
         if !path.exists() {
             return Err(self.unknown(name));
         }
         match source {
-            Some(source) => self.put(name, source),
-            None => self.put(name, &head(&text(&path)?, &path)?.0.source),
+            Some(source) => self.import(name, source),
+            None => self.import(name, &parse_header(&text(&path)?, &path)?.0.source),
         }
     }
 
@@ -215,30 +214,30 @@ impl Lists {
 
     fn unknown(&self, name: &str) -> Error {
         let all: Vec<String> = self.all().unwrap_or_default().into_iter().map(|l| l.name).collect();
-        let there =
+        let hint =
             if all.is_empty() { String::new() } else { format!("; there are {}", all.join(", ")) };
-        Error::Unknown(name.to_owned(), there)
+        Error::Unknown(name.to_owned(), hint)
     }
 
-    fn put(&self, name: &str, source: &Path) -> Result<Listed, Error> {
+    fn import(&self, name: &str, source: &Path) -> Result<IndicatorListInfo, Error> {
         let path = self.path(name)?;
         let source = fs::canonicalize(source).map_err(io_error(source))?;
         let mut all = Vec::new();
         let account = read(&source, &mut |indicator| all.push(indicator))?;
         if all.is_empty() {
-            let reason = |(why, left): (&String, &LeftOut)| {
-                format!("; left out: {} {why} ({})", left.count, visible(&left.first))
+            let reason = |(cause, skipped): (&String, &SkippedEntries)| {
+                format!("; left out: {} {cause} ({})", skipped.count, visible(&skipped.first))
             };
-            return Err(Error::Empty(source, account.left_out.iter().map(reason).collect()));
+            return Err(Error::Empty(source, account.skipped.iter().map(reason).collect()));
         }
         let updated = SystemClock::start().wall();
-        let list = Listed { name: name.to_owned(), source, updated, account };
-        let head = Head { version: VERSION, list };
+        let list = IndicatorListInfo { name: name.to_owned(), source, updated, account };
+        let header = ListHeader { version: VERSION, list };
         fs::create_dir_all(&self.0).map_err(io_error(&self.0))?;
         let new = path.with_extension("new");
         let write = || {
             let mut file = BufWriter::new(File::create(&new)?);
-            serde_json::to_writer(&mut file, &head)?;
+            serde_json::to_writer(&mut file, &header)?;
             for indicator in &all {
                 file.write_all(b"\n")?;
                 serde_json::to_writer(&mut file, indicator)?;
@@ -248,19 +247,19 @@ impl Lists {
             fs::rename(&new, &path)
         };
         write().map_err(io_error(&path))?;
-        Ok(head.list)
+        Ok(header.list)
     }
 
     /// Adds all lists to `builder`.
     ///
     /// # Errors
     /// Fails if a list is unreadable.
-    pub fn load(&self, builder: &mut Builder) -> Result<(), Error> {
+    pub fn load(&self, builder: &mut IndicatorSetBuilder) -> Result<(), Error> {
         for list in self.all()? {
             let path = self.path(&list.name)?;
             let text = text(&path)?;
-            builder.list(&list.name);
-            for line in head(&text, &path)?.1.lines() {
+            builder.start_list(&list.name);
+            for line in parse_header(&text, &path)?.1.lines() {
                 let indicator = serde_json::from_str(line);
                 builder.add(indicator.map_err(|_| Error::Format(path.clone()))?);
             }
@@ -279,10 +278,10 @@ fn text(path: &Path) -> Result<String, Error> {
 }
 
 /// Parses the header line and returns it with the remaining text.
-fn head<'t>(text: &'t str, path: &Path) -> Result<(Listed, &'t str), Error> {
+fn parse_header<'t>(text: &'t str, path: &Path) -> Result<(IndicatorListInfo, &'t str), Error> {
     let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
     match serde_json::from_str(first) {
-        Ok(Head { version: VERSION, list }) => Ok((list, rest)),
+        Ok(ListHeader { version: VERSION, list }) => Ok((list, rest)),
         _ => Err(Error::Format(path.to_owned())),
     }
 }
@@ -292,17 +291,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_list_is_kept_updated_and_removed() {
-        let folder = tempfile::tempdir().unwrap();
-        let (file, lists) = (folder.path().join("feed.txt"), Lists::of(folder.path()));
+    fn list_can_be_added_updated_and_removed() {
+        let dir = tempfile::tempdir().unwrap();
+        let (file, lists) = (dir.path().join("feed.txt"), IndicatorLists::new(dir.path()));
         fs::write(&file, "203.0.113.9 C2\nevil.example\nnonsense\n").unwrap();
         assert!(lists.all().unwrap().is_empty());
         let added = lists.add("feed", &file).unwrap();
-        assert_eq!((added.account.total(), added.account.left_out.len()), (2, 1));
+        assert_eq!((added.account.total(), added.account.skipped.len()), (2, 1));
         assert!(matches!(lists.add("feed", &file), Err(Error::Exists(_))));
         assert!(matches!(lists.add("../feed", &file), Err(Error::Name(_))));
         let len = || {
-            let mut builder = Builder::default();
+            let mut builder = IndicatorSetBuilder::default();
             lists.load(&mut builder).unwrap();
             builder.build().len()
         };
@@ -312,7 +311,7 @@ mod tests {
         assert_eq!(len(), 1);
         // A file without indicators leaves the list unchanged.
         fs::write(&file, "nonsense\n").unwrap();
-        assert!(matches!(lists.update("feed", None), Err(Error::None { .. })));
+        assert!(matches!(lists.update("feed", None), Err(Error::NoIndicators { .. })));
         assert_eq!(len(), 1);
         assert!(lists.remove("fed").unwrap_err().to_string().contains("there are feed"));
         lists.remove("feed").unwrap();

@@ -1,7 +1,7 @@
 //! The findings output file. It is append-only, and is truncated to its committed length after a
 //! crash. It may be rotated at any time, by rename or by copy and truncate.
 
-use host::siblings::id;
+use host::rotation::id;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::os::unix::fs::FileExt;
@@ -16,14 +16,14 @@ pub fn checkpoint_name(path: &Path) -> String {
 
 /// A file that findings are appended to, or standard output.
 #[derive(Debug)]
-pub struct Output {
+pub struct FindingsOutput {
     name: String,
     path: PathBuf,
     file: Option<File>,
     length: u64,
 }
 
-impl Output {
+impl FindingsOutput {
     /// Writes to standard output.
     pub fn stdout() -> Self {
         Self { name: "-".into(), path: PathBuf::new(), file: None, length: 0 }
@@ -35,7 +35,7 @@ impl Output {
     /// Fails if it cannot be created.
     pub fn create(path: &Path) -> io::Result<Self> {
         let file = File::create(path)?;
-        Ok(Self::to(path, file, 0))
+        Ok(Self::from_file(path, file, 0))
     }
 
     /// Reopens the file at `path` and truncates it to the length in `checkpoint`, since later lines
@@ -49,22 +49,22 @@ impl Output {
         let Some(length) = length else {
             let file = OpenOptions::new().create(true).append(true).open(path)?;
             let length = file.metadata()?.len();
-            return Ok(Self::to(path, file, length));
+            return Ok(Self::from_file(path, file, length));
         };
         let mut file =
             OpenOptions::new().create(true).write(true).read(true).truncate(false).open(path)?;
-        let whole = file.metadata()?.len();
+        let file_len = file.metadata()?.len();
         let mut before = [b'\n'];
-        if 0 < length && length < whole {
+        if 0 < length && length < file_len {
             file.read_exact_at(&mut before, length - 1)?;
         }
-        let length = if before == *b"\n" { length.min(whole) } else { whole };
+        let length = if before == *b"\n" { length.min(file_len) } else { file_len };
         file.set_len(length)?;
         file.seek(SeekFrom::Start(length))?;
-        Ok(Self::to(path, file, length))
+        Ok(Self::from_file(path, file, length))
     }
 
-    fn to(path: &Path, file: File, length: u64) -> Self {
+    fn from_file(path: &Path, file: File, length: u64) -> Self {
         Self { name: path.display().to_string(), path: path.to_owned(), file: Some(file), length }
     }
 
@@ -81,8 +81,8 @@ impl Output {
         if lines.is_empty() {
             return Ok(());
         }
-        let written = self.rotated().and_then(|()| match &mut self.file {
-            Some(file) => file.write_all(lines.as_bytes()).and_then(|()| synced(file)),
+        let written = self.handle_rotation().and_then(|()| match &mut self.file {
+            Some(file) => file.write_all(lines.as_bytes()).and_then(|()| sync(file)),
             None => {
                 let mut out = io::stdout().lock();
                 out.write_all(lines.as_bytes()).and_then(|()| out.flush())
@@ -96,13 +96,13 @@ impl Output {
 
     /// Moves to the end of the file that is currently at the path. Keeps the old file until a new
     /// one can be opened.
-    fn rotated(&mut self) -> io::Result<()> {
+    fn handle_rotation(&mut self) -> io::Result<()> {
         let Some(file) = &mut self.file else { return Ok(()) };
         let own = file.metadata()?;
         if !own.is_file() {
             return Ok(());
         }
-        if fs::metadata(&self.path).is_ok_and(|there| id(&there) == id(&own)) {
+        if fs::metadata(&self.path).is_ok_and(|at_path| id(&at_path) == id(&own)) {
             if own.len() < self.length {
                 self.length = file.seek(SeekFrom::End(0))?;
             }
@@ -117,7 +117,7 @@ impl Output {
 }
 
 /// Fsyncs a file. Pipes and terminals need no sync.
-fn synced(file: &File) -> io::Result<()> {
+fn sync(file: &File) -> io::Result<()> {
     match file.sync_data() {
         Err(e) if e.kind() == io::ErrorKind::InvalidInput => Ok(()),
         other => other,
@@ -129,42 +129,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_full_disk_is_told_with_the_name_and_a_pipe_needs_no_sync() {
+    fn write_error_names_file_and_devices_skip_sync() {
         let full = Path::new("/dev/full");
         if !full.exists() {
             println!("skipped: no /dev/full here");
             return;
         }
-        let error = Output::create(full).unwrap().append("one\n").unwrap_err();
+        let error = FindingsOutput::create(full).unwrap().append("one\n").unwrap_err();
         assert!(error.to_string().starts_with("/dev/full: No space"), "{error}");
-        Output::create(Path::new("/dev/null")).unwrap().append("one\n").unwrap();
+        FindingsOutput::create(Path::new("/dev/null")).unwrap().append("one\n").unwrap();
     }
 
     #[test]
-    fn lines_that_were_not_acknowledged_are_cut_off() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("findings.ndjson");
-        let mut output = Output::create(&path).unwrap();
+    fn resume_truncates_uncommitted_lines() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("findings.ndjson");
+        let mut output = FindingsOutput::create(&path).unwrap();
         output.append("one\n").unwrap();
         let (name, acknowledged) = output.checkpoint();
-        assert_eq!(name, checkpoint_name(&folder.path().join("./findings.ndjson")));
+        assert_eq!(name, checkpoint_name(&dir.path().join("./findings.ndjson")));
         output.append("two\n").unwrap();
         drop(output);
-        let mut output = Output::resume(&path, Some(acknowledged)).unwrap();
+        let mut output = FindingsOutput::resume(&path, Some(acknowledged)).unwrap();
         output.append("three\n").unwrap();
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "one\nthree\n");
         // The checkpoint refers to a file that was rotated away.
         for other in [Some(6_u64.to_le_bytes().to_vec()), None] {
-            Output::resume(&path, other).unwrap().append("four\n").unwrap();
+            FindingsOutput::resume(&path, other).unwrap().append("four\n").unwrap();
         }
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "one\nthree\nfour\nfour\n");
     }
 
     #[test]
-    fn a_file_that_is_rotated_is_left_and_its_successor_begins_anew() {
-        let folder = tempfile::tempdir().unwrap();
-        let (path, old) = (folder.path().join("findings.ndjson"), folder.path().join("old"));
-        let mut output = Output::create(&path).unwrap();
+    fn rotation_switches_to_new_file() {
+        let dir = tempfile::tempdir().unwrap();
+        let (path, old) = (dir.path().join("findings.ndjson"), dir.path().join("old"));
+        let mut output = FindingsOutput::create(&path).unwrap();
         output.append("one\n").unwrap();
         fs::rename(&path, &old).unwrap();
         output.append("two\n").unwrap();
@@ -175,9 +175,9 @@ mod tests {
         output.append("three\n").unwrap();
         assert_eq!((fs::read_to_string(&path).unwrap(), output.length), ("three\n".into(), 6));
         // Renamed, and no new file can be created yet.
-        fs::rename(&path, folder.path().join("older")).unwrap();
+        fs::rename(&path, dir.path().join("older")).unwrap();
         fs::create_dir(&path).unwrap();
         output.append("four\n").unwrap();
-        assert_eq!(fs::read_to_string(folder.path().join("older")).unwrap(), "three\nfour\n");
+        assert_eq!(fs::read_to_string(dir.path().join("older")).unwrap(), "three\nfour\n");
     }
 }

@@ -1,21 +1,21 @@
 //! Parses references to findings, and the verdicts stored in a finding's JSON.
 
-use super::Stored;
+use super::StoredVerdict;
+use domain::FindingId;
 use serde_json::Value;
-use threat::ThreatId;
 
 /// The shortest ID prefix. Shorter ones match too many findings.
-const PREFIX_DIGITS: usize = 6;
+const MIN_PREFIX_DIGITS: usize = 6;
 
 /// The longest accepted JSON line, in bytes.
-const JSON_BYTES: usize = 1 << 20;
+const MAX_JSON_BYTES: usize = 1 << 20;
 
 /// A failure to parse a finding reference or its stored verdicts.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The text is not an ID, an ID prefix or a JSON object.
     #[error(
-        "{0:?} is not a finding id: give at least {PREFIX_DIGITS} of its 32 hex digits, or its JSON"
+        "{0:?} is not a finding id: give at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or its JSON"
     )]
     NotAnId(String),
     /// The JSON is not a Watchfire finding.
@@ -30,14 +30,14 @@ pub enum Error {
 /// A user's reference to a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FindingRef {
-    Id(ThreatId),
+    Id(FindingId),
     /// At least six leading hex digits of the ID, in lower case.
     Prefix(String),
 }
 
 impl FindingRef {
     /// Returns whether this refers to `id`.
-    pub fn matches(&self, id: ThreatId) -> bool {
+    pub fn matches(&self, id: FindingId) -> bool {
         match self {
             Self::Id(own) => *own == id,
             Self::Prefix(p) => id.to_string().starts_with(p.as_str()),
@@ -52,33 +52,33 @@ pub fn parse_finding_id(text: &str) -> Result<FindingRef, Error> {
     if text.starts_with('{') {
         let value = parse(text)?;
         let uid = value.pointer("/finding_info/uid").and_then(Value::as_str).ok_or(Error::NoUid)?;
-        return match by_digits(uid) {
+        return match parse_hex(uid) {
             Some(id @ FindingRef::Id(_)) => Ok(id),
             _ => Err(Error::NoUid),
         };
     }
     let digits = text.strip_prefix("f-").unwrap_or(text);
-    by_digits(digits).ok_or_else(|| Error::NotAnId(text.chars().take(80).collect()))
+    parse_hex(digits).ok_or_else(|| Error::NotAnId(text.chars().take(80).collect()))
 }
 
-fn by_digits(digits: &str) -> Option<FindingRef> {
+fn parse_hex(digits: &str) -> Option<FindingRef> {
     let hex = digits.bytes().all(|b| b.is_ascii_hexdigit());
     match digits.len() {
         32 if hex => digits.parse().ok().map(FindingRef::Id),
-        PREFIX_DIGITS..32 if hex => Some(FindingRef::Prefix(digits.to_ascii_lowercase())),
+        MIN_PREFIX_DIGITS..32 if hex => Some(FindingRef::Prefix(digits.to_ascii_lowercase())),
         _ => None,
     }
 }
 
 fn parse(line: &str) -> Result<Value, Error> {
-    if line.len() > JSON_BYTES {
+    if line.len() > MAX_JSON_BYTES {
         return Err(Error::TooLong(line.len()));
     }
     Ok(serde_json::from_str(line)?)
 }
 
 /// Returns the verdicts stored in a finding's JSON line, if any, for rescoring.
-pub fn stored_examples(line: &str) -> Result<Vec<Stored>, Error> {
+pub fn stored_examples(line: &str) -> Result<Vec<StoredVerdict>, Error> {
     let mut value = parse(line.trim())?;
     match value.pointer_mut("/unmapped/watchfire/examples") {
         Some(found) => Ok(serde_json::from_value(found.take())?),
@@ -91,8 +91,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_finding_is_named_by_id_prefix_or_json() {
-        let id = ThreatId(0x00ab_cdef_0123_4567_89ab_cdef_0123_4567);
+    fn parses_id_prefix_and_json() {
+        let id = FindingId(0x00ab_cdef_0123_4567_89ab_cdef_0123_4567);
         let whole = id.to_string();
         assert_eq!(parse_finding_id(&whole).unwrap(), FindingRef::Id(id));
         assert!(parse_finding_id("00ABCDEF").unwrap().matches(id));
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn what_names_no_finding_is_refused() {
+    fn invalid_reference_is_rejected() {
         for bad in ["", "12345", "xyzxyzxyz", "+12345", &"a".repeat(33), "00abcdeg"] {
             assert!(matches!(parse_finding_id(bad), Err(Error::NotAnId(_))), "{bad}");
         }
@@ -113,7 +113,7 @@ mod tests {
             Err(Error::NoUid)
         ));
         assert!(matches!(parse_finding_id("{oops"), Err(Error::Json(_))));
-        let long = format!("{{\"a\":\"{}\"}}", "x".repeat(JSON_BYTES));
+        let long = format!("{{\"a\":\"{}\"}}", "x".repeat(MAX_JSON_BYTES));
         assert!(matches!(parse_finding_id(&long), Err(Error::TooLong(_))));
     }
 }

@@ -1,14 +1,14 @@
 //! The format of the verdicts under `unmapped.watchfire.examples`.
 
+use domain::{Example, Replay, RuleHit, VerdictSource, Vote};
 use serde::{Deserialize, Serialize};
-use threat::{Example, Replay, RuleHit, VerdictSource, Vote};
 
 /// A verdict as stored in a finding, with the inputs needed to rescore it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Stored {
+pub struct StoredVerdict {
     /// Event time in microseconds.
     pub micros: i64,
-    pub class: threat::EventClass,
+    pub class: domain::EventClass,
     pub source: String,
     /// The 1-based line number in the source.
     pub line: u64,
@@ -68,7 +68,7 @@ fn hex(n: u64) -> String {
     format!("{n:016x}")
 }
 
-impl From<&Example> for Stored {
+impl From<&Example> for StoredVerdict {
     fn from(e: &Example) -> Self {
         Self {
             micros: e.time.micros(),

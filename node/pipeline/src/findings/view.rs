@@ -1,17 +1,18 @@
 //! Replicated findings as the API and the notification channels present them.
 
-use regions::threats::{Handling, Record, Status};
+use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
+use domain::{Classification, DetectorKind, FindingId, Severity, Text};
 use serde::Serialize;
 use text::time;
-use threat::{Classification, DetectorKind, Severity, Text, ThreatId};
 use utoipa::ToSchema;
 
 /// A finding.
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
-pub struct ThreatView {
+#[schema(as = ThreatView)]
+pub struct FindingView {
     /// The finding's ID: 32 hex digits.
     #[schema(value_type = String)]
-    id: ThreatId,
+    id: FindingId,
     /// The entity that the finding is about.
     entity: EntityView,
     /// The class of attack, such as `scan`.
@@ -35,12 +36,12 @@ pub struct ThreatView {
     voters: Vec<&'static str>,
     /// A sample of the targets.
     #[schema(value_type = Object)]
-    targets: regions::threats::Sample,
+    targets: coordination::findings::TextSample,
     /// The approximate number of distinct targets.
     distinct_targets: u64,
     /// The rules that matched.
     #[schema(value_type = Object)]
-    rules: regions::threats::Sample,
+    rules: coordination::findings::TextSample,
     /// `open`, `in-progress` or `closed`.
     status: &'static str,
     /// The assigned user.
@@ -51,12 +52,12 @@ pub struct ThreatView {
     classification: Option<Classification>,
     /// The triage fields with the time of their last change.
     #[schema(value_type = Option<Object>)]
-    handled: Option<Handling>,
+    handled: Option<TriageState>,
 }
 
-impl ThreatView {
+impl FindingView {
     /// Returns the triage state.
-    pub const fn handled(&self) -> Option<&Handling> {
+    pub const fn handled(&self) -> Option<&TriageState> {
         self.handled.as_ref()
     }
 }
@@ -70,16 +71,16 @@ struct EntityView {
     name: String,
 }
 
-impl From<&Record> for ThreatView {
-    fn from(r: &Record) -> Self {
-        let handling = r.handling().cloned().unwrap_or_default();
+impl From<&ReplicatedFinding> for FindingView {
+    fn from(r: &ReplicatedFinding) -> Self {
+        let state = r.triage().cloned().unwrap_or_default();
         Self {
             id: r.id,
             entity: EntityView { kind: r.entity.kind(), name: r.entity.to_string() },
             class: r.class.name(),
             technique: r.technique.clone(),
-            severity: level(r.gravity()),
-            severity_of_verdicts: level(r.severity),
+            severity: severity_name(r.effective_severity()),
+            severity_of_verdicts: severity_name(r.severity),
             score: r.score,
             first_seen: time(r.first_seen),
             last_seen: time(r.last_seen),
@@ -88,30 +89,30 @@ impl From<&Record> for ThreatView {
             targets: r.targets.clone(),
             distinct_targets: r.targets.distinct(),
             rules: r.rules.clone(),
-            status: status(r.status()),
-            assignee: handling.assignee.get().cloned().flatten(),
-            classification: handling.classification.get().copied().flatten(),
-            handled: r.handling().cloned(),
+            status: status_name(r.status()),
+            assignee: state.assignee.get().cloned().flatten(),
+            classification: state.classification.get().copied().flatten(),
+            handled: r.triage().cloned(),
         }
     }
 }
 
 /// Returns a severity's name as used in the CLI and API.
-pub fn level(severity: Severity) -> String {
+pub fn severity_name(severity: Severity) -> String {
     severity.name().to_lowercase()
 }
 
 /// Returns a status's name as used in the CLI and API.
-pub const fn status(status: Status) -> &'static str {
+pub const fn status_name(status: TriageStatus) -> &'static str {
     match status {
-        Status::Open => "open",
-        Status::InProgress => "in-progress",
-        Status::Closed => "closed",
+        TriageStatus::Open => "open",
+        TriageStatus::InProgress => "in-progress",
+        TriageStatus::Closed => "closed",
     }
 }
 
 /// Returns a classification's display name.
-pub const fn classification(label: Option<Classification>) -> &'static str {
+pub const fn classification_name(label: Option<Classification>) -> &'static str {
     match label {
         Some(Classification::TruePositive) => "true positive",
         Some(Classification::FalsePositive) => "false positive",
@@ -120,7 +121,7 @@ pub const fn classification(label: Option<Classification>) -> &'static str {
 }
 
 /// Returns the detectors that flagged at least one of a finding's events.
-pub fn voters(r: &Record) -> Vec<&'static str> {
+pub fn voters(r: &ReplicatedFinding) -> Vec<&'static str> {
     let voted = |d: &&DetectorKind| r.voters & (1 << **d as u16) != 0;
     DetectorKind::ALL.iter().filter(voted).map(|d| d.name()).collect()
 }

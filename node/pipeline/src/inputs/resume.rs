@@ -3,7 +3,7 @@
 //! A follower resumes the stored findings. If it read a file from the start after `detect` had
 //! analyzed it, every event would be added to its finding a second time.
 
-use super::{Input, Reader, Stored};
+use super::{Input, Reader, StoredPosition};
 use crate::recorder::SOURCE_CHECKPOINT;
 use host::{FollowCheckpoint, Packing, Segment};
 use std::path::Path;
@@ -20,14 +20,15 @@ impl Input {
     /// Returns the name and content of a checkpoint at the end of a plain file that was read whole.
     pub fn end_checkpoint(&self) -> Option<(String, Vec<u8>)> {
         let Some(Reader::Once(source)) = &self.reader else { return None };
-        let is_whole = self.ended && self.ready.is_none() && self.held() == 0;
+        let is_whole = self.ended && self.ready.is_none() && self.buffered_bytes() == 0;
         let file: &Segment = self.file.as_ref().filter(|_| is_whole)?;
         (source.packing() == Packing::Plain).then_some(())?;
         let mut decoder = self.decoder.checkpoint().clone();
         // The reader drops a byte order mark, and the follower counts it.
         decoder.offset = decoder.offset.max(self.consumed);
         let follow = Some(file.checkpoint(decoder.offset).to_bytes().ok()?);
-        let stored = serde_json::to_vec(&Stored { follow, decoder, earlier: self.earlier }).ok()?;
+        let stored =
+            serde_json::to_vec(&StoredPosition { follow, decoder, earlier: self.earlier }).ok()?;
         Some((checkpoint_name(Path::new(&file.path))?, stored))
     }
 }
@@ -59,8 +60,8 @@ fn adopt(path: &Path, finite: &[u8], own: Option<&[u8]>) -> Option<Vec<u8>> {
     serde_json::to_vec(&stored).ok()
 }
 
-fn parse(bytes: &[u8]) -> Option<(Stored, FollowCheckpoint)> {
-    let stored: Stored = serde_json::from_slice(bytes).ok()?;
+fn parse(bytes: &[u8]) -> Option<(StoredPosition, FollowCheckpoint)> {
+    let stored: StoredPosition = serde_json::from_slice(bytes).ok()?;
     let at = FollowCheckpoint::from_bytes(stored.follow.as_ref()?).ok()?;
     Some((stored, at))
 }

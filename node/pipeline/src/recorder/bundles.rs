@@ -1,41 +1,41 @@
 //! Stores model bundles, both locally trained ones and the cluster's.
 
-use actors::detection::models::BundleKeeper;
+use actors::detection::models::BundleStore;
 use actors::ports::{BoxFuture, Error};
 use detection::bundle::Bundle;
-use detection::labels::is_taught;
+use detection::labels::has_feedback;
+use domain::{Timestamp, lock};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use store::Store;
-use threat::{Timestamp, lock};
 
 /// Bundles retained per state directory; the oldest are evicted. A finding is explained by the
 /// bundle that scored it, so this bounds how far back `explain` reaches. Cluster bundles are
 /// counted separately.
-pub const BUNDLES_KEPT: usize = 64;
+pub const MAX_BUNDLES: usize = 64;
 
 /// The share of that limit for bundles derived by applying labels. Every label change may create
 /// one, so they only evict each other.
-const TAUGHT_KEPT: usize = 16;
+const MAX_LABELLED_BUNDLES: usize = 16;
 
 /// Serializes writes, since training, feedback and rollouts run concurrently.
-static PUTTING: Mutex<()> = Mutex::new(());
+static WRITE_LOCK: Mutex<()> = Mutex::new(());
 
 /// The metadata key that marks a bundle derived by applying labels.
 const LABELLED: &str = "labelled";
 
 /// The metadata key that marks a cluster bundle.
-const OF_CLUSTER: &str = "cluster";
+const FROM_CLUSTER: &str = "cluster";
 
 /// Stores bundles for `explain`, or discards them if there is no store.
 pub struct Bundles(pub Option<Arc<Store>>);
 
-impl BundleKeeper for Bundles {
-    fn keep(&self, bundle: Arc<Bundle>) -> BoxFuture<'_, Result<(), Error>> {
+impl BundleStore for Bundles {
+    fn save(&self, bundle: Arc<Bundle>) -> BoxFuture<'_, Result<(), Error>> {
         let store = self.0.clone();
         Box::pin(async move {
             let Some(store) = store else { return Ok(()) };
-            tokio::task::spawn_blocking(move || keep_bundle(&store, &bundle))
+            tokio::task::spawn_blocking(move || store_bundle(&store, &bundle))
                 .await
                 .map_err(|e| Error::Panicked(e.to_string()))?
         })
@@ -46,7 +46,7 @@ impl BundleKeeper for Bundles {
 ///
 /// # Errors
 /// Fails if the store fails or the bundle cannot be encoded.
-pub fn keep_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
+pub fn store_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
     let bytes = bundle.encode().map_err(|e| Error::Corrupt(e.to_string()))?;
     put(store, describe(bundle), &bytes, &[]).map_err(|e| Error::Storage(e.to_string()))
 }
@@ -56,40 +56,40 @@ pub fn keep_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
 ///
 /// # Errors
 /// Fails if the store fails.
-pub fn keep_cluster_bundle(
+pub fn store_cluster_bundle(
     store: &Store,
     bundle: &Bundle,
     bytes: &[u8],
-    named: &[[u8; 32]],
+    pinned: &[[u8; 32]],
 ) -> Result<(), store::Error> {
     let mut metadata = describe(bundle);
-    metadata[OF_CLUSTER] = true.into();
-    put(store, metadata, bytes, named)
+    metadata[FROM_CLUSTER] = true.into();
+    put(store, metadata, bytes, pinned)
 }
 
 fn put(
     store: &Store,
     metadata: serde_json::Value,
     bytes: &[u8],
-    named: &[[u8; 32]],
+    pinned: &[[u8; 32]],
 ) -> Result<(), store::Error> {
-    let _alone = lock(&PUTTING);
-    let known = store.view()?.bundles()?;
-    let kind = |it: &serde_json::Value| (it[LABELLED] == true, it[OF_CLUSTER] == true);
-    let ((is_taught, of_cluster), metadata) = (kind(&metadata), metadata.to_string());
-    if known.iter().any(|b| b.metadata == metadata) {
+    let _guard = lock(&WRITE_LOCK);
+    let stored = store.view()?.bundles()?;
+    let kind = |it: &serde_json::Value| (it[LABELLED] == true, it[FROM_CLUSTER] == true);
+    let ((is_labelled, from_cluster), metadata) = (kind(&metadata), metadata.to_string());
+    if stored.iter().any(|b| b.metadata == metadata) {
         return Ok(());
     }
-    let version = known.iter().map(|b| b.version).max().unwrap_or(0) + 1;
+    let version = stored.iter().map(|b| b.version).max().unwrap_or(0) + 1;
     let created = Timestamp::default();
-    store.put_bundle(store::Bundle { version, hash: [0; 32], metadata, created }, bytes)?;
-    let alike = |b: &&store::Bundle| {
+    store.put_bundle(store::BundleEntry { version, hash: [0; 32], metadata, created }, bytes)?;
+    let evictable = |b: &&store::BundleEntry| {
         let metadata: serde_json::Value = serde_json::from_str(&b.metadata).unwrap_or_default();
-        kind(&metadata) == (is_taught, of_cluster) && !named.contains(&b.hash)
+        kind(&metadata) == (is_labelled, from_cluster) && !pinned.contains(&b.hash)
     };
-    let alike: Vec<&store::Bundle> = known.iter().filter(alike).collect();
-    let kept = if is_taught { TAUGHT_KEPT } else { BUNDLES_KEPT - TAUGHT_KEPT };
-    for bundle in alike.iter().take(alike.len().saturating_sub(kept - 1)) {
+    let evictable: Vec<&store::BundleEntry> = stored.iter().filter(evictable).collect();
+    let limit = if is_labelled { MAX_LABELLED_BUNDLES } else { MAX_BUNDLES - MAX_LABELLED_BUNDLES };
+    for bundle in evictable.iter().take(evictable.len().saturating_sub(limit - 1)) {
         store.remove_bundle(bundle.version)?;
     }
     Ok(())
@@ -111,7 +111,7 @@ pub fn describe(bundle: &Bundle) -> serde_json::Value {
         "version": bundle.version,
         "seed": bundle.seed,
         "origin": bundle.created_from,
-        LABELLED: is_taught(bundle),
+        LABELLED: has_feedback(bundle),
         "classes": classes,
     })
 }
@@ -144,13 +144,13 @@ pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
     let view = store.view()?;
     for entry in view.bundles()?.iter().rev() {
         let metadata: serde_json::Value = serde_json::from_str(&entry.metadata).unwrap_or_default();
-        if metadata[OF_CLUSTER] == true {
+        if metadata[FROM_CLUSTER] == true {
             continue;
         }
         let Some(bytes) = view.blob(entry.hash)? else { continue };
         // A bundle in another format is discarded and retrained.
         match Bundle::decode(&bytes) {
-            Ok(bundle) if is_taught(&bundle) => {}
+            Ok(bundle) if has_feedback(&bundle) => {}
             bundle => return Ok(bundle.ok()),
         }
     }
@@ -163,13 +163,13 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn new_bundles_push_out_neither_the_active_one_nor_what_was_learnt_here() {
+    fn eviction_spares_pinned_and_local_bundles() {
         let store = Store::with_backend(store::sim::SimDisk::new(1).backend()).unwrap();
         let hash = |n: u8| *blake3::hash(&[n]).as_bytes();
-        for n in 0..BUNDLES_KEPT as u8 {
-            put(&store, json!({ "id": n, OF_CLUSTER: n > 0 }), &[n], &[hash(1)]).unwrap();
+        for n in 0..MAX_BUNDLES as u8 {
+            put(&store, json!({ "id": n, FROM_CLUSTER: n > 0 }), &[n], &[hash(1)]).unwrap();
         }
-        let is_there = |n| store.view().unwrap().blob(hash(n)).unwrap().is_some();
-        assert_eq!([0, 1, 2].map(is_there), [true, true, false]);
+        let is_stored = |n| store.view().unwrap().blob(hash(n)).unwrap().is_some();
+        assert_eq!([0, 1, 2].map(is_stored), [true, true, false]);
     }
 }

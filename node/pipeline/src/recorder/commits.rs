@@ -1,28 +1,40 @@
 //! Turns a detection record into a store commit and reports its findings.
 
-use super::feed::HOURS;
-use super::{Feed, Hours, NEWEST_CHECKPOINT, Reporting, SOURCE_CHECKPOINT, Sink};
-use actors::detection::recorder::Record;
+use super::feed::MAX_HOURLY_COUNTS;
+use super::{
+    ChangeFeed, FindingWriter, HourlyCounter, NEWEST_CHECKPOINT, ReportingMode, SOURCE_CHECKPOINT,
+};
+use actors::detection::recorder::DetectionRecord;
 use actors::ports::Error;
+use domain::{CounterKind, SourceId};
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use store::{Commit, LedgerEntry};
-use threat::{Counted, SourceId};
 
 /// Builds one commit per record.
-pub struct Commits {
+pub struct CommitBuilder {
     /// Tracks changes to findings.
-    pub feed: Feed,
-    reporting: Reporting,
-    sinks: Vec<Box<dyn Sink>>,
-    hours: Hours,
+    pub feed: ChangeFeed,
+    reporting: ReportingMode,
+    writers: Vec<Box<dyn FindingWriter>>,
+    hours: HourlyCounter,
     /// The hourly counts of a finite run so far.
-    seen: BTreeMap<(SourceId, i64, Counted), u64>,
+    totals: BTreeMap<(SourceId, i64, CounterKind), u64>,
 }
 
-impl Commits {
-    pub fn new(reporting: Reporting, sinks: Vec<Box<dyn Sink>>, hours: Hours) -> Self {
-        Self { feed: Feed::new(reporting), reporting, sinks, hours, seen: BTreeMap::new() }
+impl CommitBuilder {
+    pub fn new(
+        reporting: ReportingMode,
+        writers: Vec<Box<dyn FindingWriter>>,
+        hours: HourlyCounter,
+    ) -> Self {
+        Self {
+            feed: ChangeFeed::new(reporting),
+            reporting,
+            writers,
+            hours,
+            totals: BTreeMap::new(),
+        }
     }
 
     /// Reports the findings of a record and returns its commit. `ledger` covers its events, and
@@ -30,52 +42,52 @@ impl Commits {
     ///
     /// # Errors
     /// Fails if the output cannot be written.
-    pub fn of(
+    pub fn build(
         &mut self,
-        record: Record,
+        record: DetectionRecord,
         ledger: Vec<LedgerEntry>,
         name: impl Fn(SourceId) -> String,
     ) -> Result<Commit, Error> {
-        let follows = self.reporting == Reporting::AsTheyCome;
+        let is_streaming = self.reporting == ReportingMode::Streaming;
         let changes = self.feed.changes(&record);
-        let mut commit = Commit { durable: follows || record.last, ..Commit::default() };
-        for sink in &mut self.sinks {
-            match sink.write(&changes) {
+        let mut commit = Commit { durable: is_streaming || record.is_last, ..Commit::default() };
+        for writer in &mut self.writers {
+            match writer.write(&changes) {
                 // A finite run reports its findings last, so a closed pipe (as with `head`) is not
                 // an error.
-                Err(e) if e.kind() == ErrorKind::BrokenPipe && !follows => {}
+                Err(e) if e.kind() == ErrorKind::BrokenPipe && !is_streaming => {}
                 other => other.map_err(|e| Error::Storage(e.to_string()))?,
             }
-            commit.checkpoints.extend(follows.then(|| sink.position()));
+            commit.checkpoints.extend(is_streaming.then(|| writer.position()));
         }
         drop(changes);
         self.feed.forget(&record.closed);
-        if follows {
+        if is_streaming {
             let sources = record.checkpoints.into_iter();
             commit
                 .checkpoints
                 .extend(sources.map(|(n, at)| (format!("{SOURCE_CHECKPOINT}{n}"), at)));
-            let newest = record.newest.map(|t| t.micros().to_le_bytes().to_vec());
+            let newest = record.watermark.map(|t| t.micros().to_le_bytes().to_vec());
             commit.checkpoints.extend(newest.map(|at| (NEWEST_CHECKPOINT.to_owned(), at)));
             // Events already in the ledger were counted by another node.
             if !ledger.is_empty() {
-                commit.hours = self.hours.of(&record.hours, name);
+                commit.hours = self.hours.rows(&record.hours, name);
             }
         } else {
             for (key, count) in record.hours {
-                if self.seen.len() < HOURS || self.seen.contains_key(&key) {
-                    *self.seen.entry(key).or_default() += count;
+                if self.totals.len() < MAX_HOURLY_COUNTS || self.totals.contains_key(&key) {
+                    *self.totals.entry(key).or_default() += count;
                 }
             }
             // Store totals instead of increments, so that rereading a file counts it once.
-            if record.last {
-                commit.told_hours = self.hours.of(&self.seen, name);
+            if record.is_last {
+                commit.peer_hours = self.hours.rows(&self.totals, name);
             }
         }
-        commit.hidden = record.hidden;
-        (commit.ledger, commit.threats, commit.examples) =
-            (ledger, record.threats, record.examples);
-        commit.threats.extend(record.closed);
+        commit.suppressed = record.suppressed;
+        (commit.ledger, commit.findings, commit.examples) =
+            (ledger, record.findings, record.examples);
+        commit.findings.extend(record.closed);
         Ok(commit)
     }
 }

@@ -1,24 +1,24 @@
 //! The change feed of findings, and the data that a run retains for its report.
 
-use crate::adapters::output::Output;
+use crate::adapters::output::FindingsOutput;
 use crate::findings::{self, Activity};
-use actors::detection::recorder::Record;
+use actors::detection::recorder::DetectionRecord;
+use domain::{CounterKind, Example, Finding, FindingId, Severity};
 use std::collections::BTreeMap;
 use std::io;
-use threat::{Counted, Example, Severity, Threat, ThreatId};
 
 /// A finding that was created, updated or closed.
 #[derive(Clone, Copy, Debug)]
 pub struct FindingChange<'a> {
     pub activity: Activity,
     /// The finding's current state.
-    pub threat: &'a Threat,
+    pub finding: &'a Finding,
     /// The finding's example verdicts.
     pub examples: &'a [Example],
 }
 
 /// A consumer of the change feed.
-pub trait Sink: Send {
+pub trait FindingWriter: Send {
     /// Writes changes, as durably as the destination allows.
     ///
     /// # Errors
@@ -31,11 +31,11 @@ pub trait Sink: Send {
 }
 
 /// Writes OCSF findings, one JSON object per line.
-impl Sink for Output {
+impl FindingWriter for FindingsOutput {
     fn write(&mut self, changes: &[FindingChange<'_>]) -> io::Result<()> {
         let mut lines = String::new();
-        for FindingChange { activity, threat, examples } in changes {
-            lines += &findings::line(threat, examples, host::VERSION, *activity);
+        for FindingChange { activity, finding, examples } in changes {
+            lines += &findings::to_ocsf_line(finding, examples, host::VERSION, *activity);
             lines.push('\n');
         }
         self.append(&lines)
@@ -48,104 +48,105 @@ impl Sink for Output {
 
 /// The points at which findings are reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reporting {
+pub enum ReportingMode {
     /// Once per finding, at the end of the run.
-    AtTheEnd,
+    AtEnd,
     /// When a finding is created, becomes more severe or matches another rule, and when its hour
     /// ends.
-    AsTheyCome,
+    Streaming,
 }
 
 /// The findings and examples that a run retains for its report.
 #[derive(Debug, Default)]
-pub struct Kept {
+pub struct ReportData {
     /// All findings, including closed ones.
-    pub threats: BTreeMap<ThreatId, Threat>,
-    pub examples: BTreeMap<ThreatId, Vec<Example>>,
+    pub findings: BTreeMap<FindingId, Finding>,
+    pub examples: BTreeMap<FindingId, Vec<Example>>,
     /// A finite run's counts by hour of event time, limited to the latest [`MAX_HOURLY_COUNTS`].
-    pub hours: BTreeMap<(i64, Counted), u64>,
+    pub hours: BTreeMap<(i64, CounterKind), u64>,
 }
 
 /// Hourly counts retained per run: eleven years of one class. This bounds the memory used by files
 /// with wrong dates.
-pub(super) const HOURS: usize = 100_000;
+pub(super) const MAX_HOURLY_COUNTS: usize = 100_000;
 
 /// Derives the change feed from detection records.
 #[derive(Debug)]
-pub struct Feed {
-    reporting: Reporting,
+pub struct ChangeFeed {
+    reporting: ReportingMode,
     /// The last seen severity and rule count of each finding.
-    reported: BTreeMap<ThreatId, (Severity, usize)>,
-    kept: Kept,
+    reported: BTreeMap<FindingId, (Severity, usize)>,
+    retained: ReportData,
 }
 
-impl Feed {
-    pub fn new(reporting: Reporting) -> Self {
-        Self { reporting, reported: BTreeMap::new(), kept: Kept::default() }
+impl ChangeFeed {
+    pub fn new(reporting: ReportingMode) -> Self {
+        Self { reporting, reported: BTreeMap::new(), retained: ReportData::default() }
     }
 
     /// Restores the findings that an earlier process reported.
-    pub fn resume(&mut self, known: &[Threat]) {
-        self.reported.extend(known.iter().map(|t| (t.id, (t.severity, t.rules.kept.len()))));
+    pub fn resume(&mut self, known: &[Finding]) {
+        self.reported.extend(known.iter().map(|t| (t.id, (t.severity, t.rules.counts.len()))));
     }
 
     /// Takes the data retained for the report.
-    pub fn take_kept(&mut self) -> Kept {
-        std::mem::take(&mut self.kept)
+    pub fn take_report_data(&mut self) -> ReportData {
+        std::mem::take(&mut self.retained)
     }
 
     /// Applies a record and returns its changes. Call [`Self::forget`] afterwards.
-    pub fn changes<'a>(&'a mut self, record: &'a Record) -> Vec<FindingChange<'a>> {
-        let at_the_end = self.reporting == Reporting::AtTheEnd;
-        self.keep(record, at_the_end);
-        let Self { reported, kept, .. } = self;
-        let kept = &*kept;
-        let change = |threat: &'a Threat, activity| {
-            let examples = kept.examples.get(&threat.id).map_or(&[][..], Vec::as_slice);
-            FindingChange { activity, threat, examples }
+    pub fn changes<'a>(&'a mut self, record: &'a DetectionRecord) -> Vec<FindingChange<'a>> {
+        let at_end = self.reporting == ReportingMode::AtEnd;
+        self.retain(record, at_end);
+        let Self { reported, retained, .. } = self;
+        let retained = &*retained;
+        let change = |finding: &'a Finding, activity| {
+            let examples = retained.examples.get(&finding.id).map_or(&[][..], Vec::as_slice);
+            FindingChange { activity, finding, examples }
         };
-        if at_the_end {
-            let mut all: Vec<&Threat> = kept.threats.values().filter(|_| record.last).collect();
+        if at_end {
+            let mut all: Vec<&Finding> =
+                retained.findings.values().filter(|_| record.is_last).collect();
             all.sort_by_key(|t| (t.first_seen, t.id));
-            return all.into_iter().map(|threat| change(threat, Activity::Create)).collect();
+            return all.into_iter().map(|finding| change(finding, Activity::Create)).collect();
         }
         let mut all = Vec::new();
-        for threat in &record.threats {
-            let now = (threat.severity, threat.rules.kept.len());
-            let before = reported.insert(threat.id, now);
-            if record.new.contains(&threat.id) {
-                all.push(change(threat, Activity::Create));
+        for finding in &record.findings {
+            let now = (finding.severity, finding.rules.counts.len());
+            let before = reported.insert(finding.id, now);
+            if record.new.contains(&finding.id) {
+                all.push(change(finding, Activity::Create));
             } else if before.is_none_or(|before| before < now) {
-                all.push(change(threat, Activity::Update));
+                all.push(change(finding, Activity::Update));
             }
         }
-        all.extend(record.closed.iter().map(|threat| change(threat, Activity::Close)));
+        all.extend(record.closed.iter().map(|finding| change(finding, Activity::Close)));
         all
     }
 
-    fn keep(&mut self, record: &Record, hours: bool) {
-        let kept = &mut self.kept;
+    fn retain(&mut self, record: &DetectionRecord, hours: bool) {
+        let retained = &mut self.retained;
         for (id, _, example) in &record.examples {
-            kept.examples.entry(*id).or_default().push(example.clone());
+            retained.examples.entry(*id).or_default().push(example.clone());
         }
-        for threat in record.threats.iter().chain(&record.closed) {
-            kept.threats.insert(threat.id, threat.clone());
+        for finding in record.findings.iter().chain(&record.closed) {
+            retained.findings.insert(finding.id, finding.clone());
         }
         for ((_, hour, counted), count) in record.hours.iter().filter(|_| hours) {
-            *kept.hours.entry((*hour, *counted)).or_default() += count;
+            *retained.hours.entry((*hour, *counted)).or_default() += count;
         }
-        while kept.hours.len() > HOURS {
-            kept.hours.pop_first();
+        while retained.hours.len() > MAX_HOURLY_COUNTS {
+            retained.hours.pop_first();
         }
     }
 
     /// Drops closed findings, after the writers have received their last change.
-    pub fn forget(&mut self, closed: &[Threat]) {
-        if self.reporting == Reporting::AsTheyCome {
-            for threat in closed {
-                self.kept.examples.remove(&threat.id);
-                self.kept.threats.remove(&threat.id);
-                self.reported.remove(&threat.id);
+    pub fn forget(&mut self, closed: &[Finding]) {
+        if self.reporting == ReportingMode::Streaming {
+            for finding in closed {
+                self.retained.examples.remove(&finding.id);
+                self.retained.findings.remove(&finding.id);
+                self.reported.remove(&finding.id);
             }
         }
     }

@@ -1,13 +1,13 @@
 //! Converts a record's counts to the store's hourly rows.
 
 use actors::ports::Clock;
+use domain::{CounterKind, HourCounts, SourceId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use threat::{Counted, HourCounts, SourceId};
 
 /// Attributes hourly counts to a node. The default is for standalone runs.
 #[derive(Clone, Debug, Default)]
-pub struct Hours {
+pub struct HourlyCounter {
     pub node: u64,
     pub region: String,
     /// Clamps future dates to the next hour, so that wrong dates cannot crowd out real ones. `None`
@@ -15,17 +15,17 @@ pub struct Hours {
     pub clock: Option<Arc<dyn Clock>>,
 }
 
-impl Hours {
+impl HourlyCounter {
     /// Returns the rows to add to this node's hourly counts. `name` resolves source names.
-    pub fn of(
+    pub fn rows(
         &self,
-        counts: &BTreeMap<(SourceId, i64, Counted), u64>,
+        counts: &BTreeMap<(SourceId, i64, CounterKind), u64>,
         name: impl Fn(SourceId) -> String,
     ) -> Vec<HourCounts> {
         let mut hours: BTreeMap<i64, HourCounts> = BTreeMap::new();
-        let most = self.clock.as_ref().map_or(i64::MAX, |clock| clock.wall().hour() + 1);
+        let max_hour = self.clock.as_ref().map_or(i64::MAX, |clock| clock.wall().hour() + 1);
         for ((source, hour, counted), count) in counts {
-            let hour = (*hour).min(most);
+            let hour = (*hour).min(max_hour);
             let fresh = || HourCounts {
                 hour,
                 node: self.node,
@@ -42,13 +42,13 @@ impl Hours {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use domain::{EventClass, Timestamp};
     use std::time::Duration;
-    use threat::{EventClass, Timestamp};
 
     #[derive(Debug)]
-    struct Still;
+    struct FixedClock;
 
-    impl Clock for Still {
+    impl Clock for FixedClock {
         fn now(&self) -> Duration {
             Duration::ZERO
         }
@@ -59,23 +59,23 @@ mod tests {
     }
 
     #[test]
-    fn counts_are_put_by_hour_and_source() {
-        let flows = Counted::Events(EventClass::Flow);
+    fn counts_are_grouped_by_hour_and_source() {
+        let flows = CounterKind::Events(EventClass::Flow);
         let counts = BTreeMap::from([
             ((SourceId(0), 5, flows), 3),
             ((SourceId(1), 5, flows), 4),
             ((SourceId(1), 6, flows), 1),
         ]);
-        let mut hours = Hours { node: 9, region: "eu".into(), clock: None };
-        let found = hours.of(&counts, |id| format!("log {}", id.0));
-        let told: Vec<_> =
+        let mut hours = HourlyCounter { node: 9, region: "eu".into(), clock: None };
+        let found = hours.rows(&counts, |id| format!("log {}", id.0));
+        let actual: Vec<_> =
             found.iter().map(|h| (h.hour, h.node, h.sum(), h.counts.len())).collect();
-        assert_eq!(told, [(5, 9, 7, 2), (6, 9, 1, 1)]);
+        assert_eq!(actual, [(5, 9, 7, 2), (6, 9, 1, 1)]);
         assert_eq!(found[0].counts[&("log 1".to_owned(), flows)], 4);
         assert_eq!(found[0].region, "eu");
         // The time is 04:30.
-        hours.clock = Some(Arc::new(Still));
-        let found = hours.of(&counts, |_| "log".into());
+        hours.clock = Some(Arc::new(FixedClock));
+        let found = hours.rows(&counts, |_| "log".into());
         assert_eq!(found.iter().map(|h| (h.hour, h.sum())).collect::<Vec<_>>(), [(5, 8)]);
     }
 }

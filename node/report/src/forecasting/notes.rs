@@ -1,36 +1,38 @@
 //! Notes that qualify the numbers of a forecast.
 
-use super::{Made, percent};
-use crate::forecasts::short;
-use forecast::series::Treated;
+use super::{SeriesForecast, percent};
+use crate::forecasts::format_compact;
+use forecast::series::RowStats;
 use forecast::shift::Shift;
 use forecast::strength::{Strength, WEAK};
 use text::{number, time};
 
 /// Maximum number of level shifts to report. The most recent ones are shown.
-const SHIFTS: usize = 3;
+const MAX_SHIFTS: usize = 3;
 
 /// Returns the notes on a forecast, as complete sentences.
-pub fn notes(made: &Made) -> Vec<String> {
+pub fn notes(result: &SeriesForecast) -> Vec<String> {
     let mut notes = Vec::new();
-    if made.forecast.weak {
+    if result.forecast.weak {
         notes.push(format!(
             "Weak: {} steps are too few to validate it in full.",
-            number(made.series.len() as u64)
+            number(result.series.len() as u64)
         ));
     }
-    if let Some(shift) = made.forecast.shift {
-        notes.push(format!("The level {}; older values are not used.", level(&shift)));
+    if let Some(shift) = result.forecast.shift {
+        notes.push(format!("The level {}; older values are not used.", describe_shift(&shift)));
     }
-    let earlier = made.shifts.iter().filter(|shift| made.forecast.shift != Some(**shift));
-    let earlier: Vec<String> = earlier.map(level).collect();
+    let earlier = result.shifts.iter().filter(|shift| result.forecast.shift != Some(**shift));
+    let earlier: Vec<String> = earlier.map(describe_shift).collect();
     if let [.., _] = &*earlier {
-        let told = earlier[earlier.len().saturating_sub(SHIFTS)..].join("; it ");
-        notes.push(format!("Changes of level: it {told}."));
+        let recent = earlier[earlier.len().saturating_sub(MAX_SHIFTS)..].join("; it ");
+        notes.push(format!("Changes of level: it {recent}."));
     }
-    notes.extend(made.strength.map(|s| strength(s, made.series.grid().seasons().short)));
-    notes.extend(made.judged.iter().filter_map(|judged| {
-        let online = &judged.online;
+    notes.extend(
+        result.strength.map(|s| describe_strength(s, result.series.grid().seasons().short)),
+    );
+    notes.extend(result.accuracy.iter().filter_map(|accuracy| {
+        let online = &accuracy.online;
         let shares: Vec<String> = online
             .coverage()
             .iter()
@@ -40,21 +42,26 @@ pub fn notes(made: &Made) -> Vec<String> {
             })
             .collect();
         let seen = online.coverage().first().filter(|c| c.seen > 0)?.seen;
-        let floor = online.fallen_back().map_or_else(String::new, |kind| {
+        let fallback = online.fallback().map_or_else(String::new, |kind| {
             format!("; {} is more accurate lately and is used", kind.name())
         });
-        let (day, held) = (judged.day, shares.join(", "));
-        Some(format!("Forecasts {day} d ahead, checked on {seen} hours: {held}{floor}."))
+        let (day, coverage) = (accuracy.day, shares.join(", "));
+        Some(format!("Forecasts {day} d ahead, checked on {seen} hours: {coverage}{fallback}."))
     }));
-    notes.extend(odd(&made.treated));
+    notes.extend(describe_irregular_rows(&result.treated));
     notes
 }
 
-fn level(shift: &Shift) -> String {
-    format!("went from {} to {} at {}", short(shift.before), short(shift.after), time(shift.at))
+fn describe_shift(shift: &Shift) -> String {
+    format!(
+        "went from {} to {} at {}",
+        format_compact(shift.before),
+        format_compact(shift.after),
+        time(shift.at)
+    )
 }
 
-fn strength(strength: Strength, day: usize) -> String {
+fn describe_strength(strength: Strength, day: usize) -> String {
     let word = |share: f64| match share {
         s if s >= WEAK => "strong",
         s if s >= WEAK / 2.0 => "weak",
@@ -68,18 +75,18 @@ fn strength(strength: Strength, day: usize) -> String {
     format!("Seasons: {}. Trend: {}.", parts.join(", "), word(strength.trend))
 }
 
-fn odd(treated: &Treated) -> Option<String> {
-    let Treated { gaps, duplicates, negatives, not_a_number } = *treated;
-    let odd = [
+fn describe_irregular_rows(treated: &RowStats) -> Option<String> {
+    let RowStats { gaps, duplicates, negatives, not_a_number } = *treated;
+    let irregular = [
         (gaps, "steps without a row"),
         (duplicates, "rows beyond the first of their step"),
         (negatives, "negative values, taken as 0"),
         (not_a_number, "rows without a value"),
     ];
-    let odd: Vec<String> = odd
+    let irregular: Vec<String> = irregular
         .iter()
         .filter(|(count, _)| *count > 0)
-        .map(|(count, what)| format!("{} {what}", number(*count as u64)))
+        .map(|(count, label)| format!("{} {label}", number(*count as u64)))
         .collect();
-    (!odd.is_empty()).then(|| format!("Its rows: {}.", odd.join(", ")))
+    (!irregular.is_empty()).then(|| format!("Its rows: {}.", irregular.join(", ")))
 }

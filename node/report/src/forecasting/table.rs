@@ -3,25 +3,25 @@
 //! A header is required; columns and rows may be in any order. All rows with the same series and
 //! origin form one window, and the forecast starts after the window's last row.
 
-use forecast::{Grid, Series, Treatment, series};
-use intake::table::{AHEAD, Table, line};
+use domain::Timestamp;
+use forecast::{Grid, RowPolicy, Series, series};
 use jiff::civil;
 use jiff::tz::TimeZone;
+use parsers::table::{DATE_LOOKAHEAD_BYTES, Table, line};
 use std::collections::HashMap;
 use std::io::{BufRead, Read};
-use threat::Timestamp;
 
 /// Maximum rows per table, which take 1.2 GB at 24 bytes each. A larger table can be split by
 /// series, since each series is forecast independently.
-pub const ROWS: usize = 50_000_000;
+pub const MAX_ROWS: usize = 50_000_000;
 
 /// Maximum row size in bytes. Names and numbers are short, and a file without line breaks is not a
 /// table.
-pub const ROW_BYTES: usize = 64 << 10;
+pub const MAX_ROW_BYTES: usize = 64 << 10;
 
 /// Numbers at or above this value are compact dates or Unix timestamps, because no series has that
 /// many steps.
-const DATES_FROM: f64 = 10_000_000.0;
+const MIN_NUMERIC_DATE: f64 = 10_000_000.0;
 
 /// An error reading a table.
 #[derive(Debug, thiserror::Error)]
@@ -30,22 +30,22 @@ pub enum Error {
     Io(#[from] std::io::Error),
     /// No header with the required columns was found.
     #[error("{0}; the header has to name series, t and value")]
-    Header(intake::Error),
+    Header(parsers::Error),
     /// A line is invalid.
-    #[error("line {line}: {what}")]
+    #[error("line {line}: {reason}")]
     Line {
         /// Line number, starting at 1.
         line: u64,
-        what: String,
+        reason: String,
     },
     /// The rows of a window do not form a valid series.
-    #[error("series {name}{}: {what}", line.map(|l| format!(", line {l}")).unwrap_or_default())]
+    #[error("series {name}{}: {reason}", line.map(|l| format!(", line {l}")).unwrap_or_default())]
     Series {
         /// The series name, including its origin.
         name: String,
         /// The line at fault, if the error concerns a single line.
         line: Option<u64>,
-        what: String,
+        reason: String,
     },
     /// The table has no data rows.
     #[error("there is no row below the header")]
@@ -54,30 +54,30 @@ pub enum Error {
 
 /// The time format of a table. Output uses the same format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Times {
+pub enum TimeFormat {
     /// Step numbers.
-    Numbers,
+    Steps,
     /// UTC timestamps.
     Utc,
 }
 
 /// The history of one series as of one forecast origin.
 #[derive(Clone, Debug)]
-pub struct Window {
+pub struct SeriesWindow {
     /// The series name.
     pub series: String,
     /// The origin as written in the table, or empty if there is no origin column.
     pub origin: String,
-    pub times: Times,
+    pub time_format: TimeFormat,
     rows: Vec<(Timestamp, f64)>,
     lines: Vec<u32>,
 }
 
-impl Window {
+impl SeriesWindow {
     /// Creates an empty window for a series that does not come from a table.
-    pub const fn of(series: String) -> Self {
+    pub const fn new(series: String) -> Self {
         let origin = String::new();
-        Self { series, origin, times: Times::Utc, rows: Vec::new(), lines: Vec::new() }
+        Self { series, origin, time_format: TimeFormat::Utc, rows: Vec::new(), lines: Vec::new() }
     }
 
     /// Returns the series name and origin, for display.
@@ -95,26 +95,26 @@ impl Window {
     pub fn series(
         &self,
         grid: Grid,
-        treatment: Treatment,
-    ) -> Result<(Series, series::Treated), Error> {
+        treatment: RowPolicy,
+    ) -> Result<(Series, series::RowStats), Error> {
         Series::from_rows(grid, &self.rows, treatment).map_err(|error| match error {
             series::Error::Row { row, value, problem } => Error::Series {
                 name: self.name(),
                 line: self.lines.get(row).map(|line| u64::from(*line)),
-                what: match value.is_nan() {
+                reason: match value.is_nan() {
                     true => "there is no value (--missing gaps treats it as not observed)".into(),
                     false => format!("{value} {problem}"),
                 },
             },
-            other => Error::Series { name: self.name(), line: None, what: other.to_string() },
+            other => Error::Series { name: self.name(), line: None, reason: other.to_string() },
         })
     }
 
     /// Formats `time` in the table's time format.
-    pub fn written(&self, grid: Grid, time: Timestamp) -> String {
-        match self.times {
-            Times::Numbers => grid.step_of(time).to_string(),
-            Times::Utc => jiff::Timestamp::from_microsecond(time.micros())
+    pub fn format_time(&self, grid: Grid, time: Timestamp) -> String {
+        match self.time_format {
+            TimeFormat::Steps => grid.step_of(time).to_string(),
+            TimeFormat::Utc => jiff::Timestamp::from_microsecond(time.micros())
                 .map_or_else(|_| time.micros().to_string(), |time| time.to_string()),
         }
     }
@@ -129,10 +129,10 @@ struct Columns {
 }
 
 impl Columns {
-    const NEEDED: [&str; 3] = ["series", "t", "value"];
+    const REQUIRED: [&str; 3] = ["series", "t", "value"];
 
-    fn of(table: &Table) -> Option<Self> {
-        let [series, time, value] = Self::NEEDED.map(|name| table.column(name));
+    fn from_table(table: &Table) -> Option<Self> {
+        let [series, time, value] = Self::REQUIRED.map(|name| table.column(name));
         let origin = table.column("origin");
         Some(Self { series: series?, origin, time: time?, value: value? })
     }
@@ -145,58 +145,67 @@ impl Columns {
 pub fn read(
     mut input: impl BufRead,
     grid: Grid,
-    mut told: impl FnMut(usize),
-) -> Result<Vec<Window>, Error> {
+    mut on_progress: impl FnMut(usize),
+) -> Result<Vec<SeriesWindow>, Error> {
     let mut head = Vec::new();
-    input.by_ref().take(AHEAD as u64).read_to_end(&mut head)?;
+    input.by_ref().take(DATE_LOOKAHEAD_BYTES as u64).read_to_end(&mut head)?;
     if head.is_empty() {
         return Err(Error::Empty);
     }
-    let (mut table, start) = Table::find(&head, &Columns::NEEDED).map_err(Error::Header)?;
-    let Some(columns) = Columns::of(&table) else { return Err(Error::Empty) };
-    table.order_dates(columns.time, &head[start..], true);
+    let (mut table, start) = Table::find(&head, &Columns::REQUIRED).map_err(Error::Header)?;
+    let Some(columns) = Columns::from_table(&table) else { return Err(Error::Empty) };
+    table.infer_date_order(columns.time, &head[start..], true);
     let mut number = head[..start].iter().filter(|b| **b == b'\n').count() as u64;
     let mut rest = head[start..].chain(input);
-    let (mut windows, mut places) = (Vec::<Window>::new(), HashMap::new());
+    let (mut windows, mut indices) = (Vec::<SeriesWindow>::new(), HashMap::new());
     let (mut count, mut last) = (0usize, 0usize);
     let mut bytes = Vec::new();
     loop {
         bytes.clear();
-        if rest.by_ref().take(ROW_BYTES as u64 + 1).read_until(b'\n', &mut bytes)? == 0 {
+        if rest.by_ref().take(MAX_ROW_BYTES as u64 + 1).read_until(b'\n', &mut bytes)? == 0 {
             break;
         }
         number += 1;
-        let wrong = |what: String| Error::Line { line: number, what };
-        if bytes.len() > ROW_BYTES {
-            return Err(wrong(format!("a row has at most {ROW_BYTES} bytes")));
+        let line_error = |reason: String| Error::Line { line: number, reason };
+        if bytes.len() > MAX_ROW_BYTES {
+            return Err(line_error(format!("a row has at most {MAX_ROW_BYTES} bytes")));
         }
         let text = line(&bytes);
-        let Some(row) = table.row(&text).map_err(|e| wrong(e.to_string()))? else { continue };
+        let Some(row) = table.row(&text).map_err(|e| line_error(e.to_string()))? else { continue };
         count += 1;
-        if count > ROWS {
-            return Err(wrong(format!("a table has at most {ROWS} rows; split it by series")));
+        if count > MAX_ROWS {
+            return Err(line_error(format!(
+                "a table has at most {MAX_ROWS} rows; split it by series"
+            )));
         }
         if count.is_multiple_of(100_000) {
-            told(count);
+            on_progress(count);
         }
         let name = row[columns.series].as_ref();
         let origin = columns.origin.map_or("", |at| row[at].as_ref());
-        let (time, times) = time(&row[columns.time], &table, grid).map_err(wrong)?;
+        let (time, time_format) =
+            parse_time(&row[columns.time], &table, grid).map_err(line_error)?;
         let value = table.number(&row[columns.value]);
-        let value = value.map_err(|e| wrong(format!("value: {e}")))?.unwrap_or(f64::NAN);
+        let value = value.map_err(|e| line_error(format!("value: {e}")))?.unwrap_or(f64::NAN);
         let same = windows.get(last).is_some_and(|w| w.series == name && w.origin == origin);
         if !same {
             // Most tables are grouped by series, so this lookup is rare.
-            last = *places.entry((name.to_owned(), origin.to_owned())).or_insert_with(|| {
+            last = *indices.entry((name.to_owned(), origin.to_owned())).or_insert_with(|| {
                 let (series, origin) = (name.to_owned(), origin.to_owned());
-                windows.push(Window { series, origin, times, rows: Vec::new(), lines: Vec::new() });
+                windows.push(SeriesWindow {
+                    series,
+                    origin,
+                    time_format,
+                    rows: Vec::new(),
+                    lines: Vec::new(),
+                });
                 windows.len() - 1
             });
         }
         let window = &mut windows[last];
-        if window.times != times {
-            let what = "a time among numbers, or the other way round: one table has one of both";
-            return Err(wrong(what.into()));
+        if window.time_format != time_format {
+            let reason = "a time among numbers, or the other way round: one table has one of both";
+            return Err(line_error(reason.into()));
         }
         window.rows.push((time, value));
         window.lines.push(u32::try_from(number).unwrap_or(u32::MAX));
@@ -205,22 +214,22 @@ pub fn read(
 }
 
 /// Parses a step number or a timestamp. A timestamp without an offset is in UTC.
-fn time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, Times), String> {
-    if let Some(step) = table.number(text).ok().flatten().filter(|n| n.abs() < DATES_FROM) {
+fn parse_time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, TimeFormat), String> {
+    if let Some(step) = table.number(text).ok().flatten().filter(|n| n.abs() < MIN_NUMERIC_DATE) {
         return match step.fract() == 0.0 {
-            true => Ok((grid.time_of(step as i64), Times::Numbers)),
+            true => Ok((grid.time_of(step as i64), TimeFormat::Steps)),
             false => Err(format!("t: `{text}` is no whole number of steps")),
         };
     }
-    let read = table.time(text, 0).or_else(|error| instant(text).ok_or(error));
+    let read = table.time(text, 0).or_else(|error| parse_timestamp(text).ok_or(error));
     let time = read.map_err(|error| {
         format!("t: {error}; it is a number of steps, or a time such as 2026-03-01T14:00:00Z")
     })?;
-    Ok((time, Times::Utc))
+    Ok((time, TimeFormat::Utc))
 }
 
 /// Parses a timestamp such as `2026-03-01T14:00:00Z`. The time zone defaults to UTC.
-pub fn instant(text: &str) -> Option<Timestamp> {
+pub fn parse_timestamp(text: &str) -> Option<Timestamp> {
     let utc = || {
         let local = text.parse::<civil::DateTime>().ok()?;
         Some(local.to_zoned(TimeZone::UTC).ok()?.timestamp())
@@ -233,12 +242,12 @@ pub fn instant(text: &str) -> Option<Timestamp> {
 mod tests {
     use super::*;
 
-    fn windows(text: &str) -> Result<Vec<Window>, String> {
+    fn windows(text: &str) -> Result<Vec<SeriesWindow>, String> {
         read(text.as_bytes(), Grid::HOURLY, |_| {}).map_err(|e| e.to_string())
     }
 
     #[test]
-    fn columns_come_in_any_order_and_rows_belong_to_their_series_and_origin() {
+    fn rows_are_grouped_by_series_and_origin_in_any_column_order() {
         let text = concat!(
             "value,t,origin,series\n1,2026-03-01T00:00:00Z,o,\"a, b\"\n",
             "3,2026-03-01 01:00,p,\"a, b\"\n2,2026-03-01T03:00:00+02:00,o,\"a, b\"\n"
@@ -246,20 +255,20 @@ mod tests {
         let all = windows(text).unwrap();
         assert_eq!(all.len(), 2);
         assert_eq!((all[0].name(), all[0].rows.len()), ("a, b at o".to_owned(), 2));
-        let (series, _) = all[0].series(Grid::HOURLY, Treatment::default()).unwrap();
+        let (series, _) = all[0].series(Grid::HOURLY, RowPolicy::default()).unwrap();
         assert_eq!(series.values(), [1.0, 2.0]);
-        assert_eq!(all[0].written(Grid::HOURLY, series.end()), "2026-03-01T02:00:00Z");
+        assert_eq!(all[0].format_time(Grid::HOURLY, series.end()), "2026-03-01T02:00:00Z");
     }
 
     #[test]
-    fn numbers_are_steps_and_are_written_as_such() {
+    fn step_numbers_round_trip() {
         let all = windows("series,t,value\nH1,1,605.0\nH1,2,586\n").unwrap();
-        let (series, _) = all[0].series(Grid::HOURLY, Treatment::default()).unwrap();
-        assert_eq!(all[0].written(Grid::HOURLY, series.end()), "3");
+        let (series, _) = all[0].series(Grid::HOURLY, RowPolicy::default()).unwrap();
+        assert_eq!(all[0].format_time(Grid::HOURLY, series.end()), "3");
     }
 
     #[test]
-    fn tables_of_spreadsheets_give_what_plain_ones_give() {
+    fn spreadsheet_exports_parse_like_plain_csv() {
         let plain = "series,t,value\na,2026-11-12T09:00:00Z,1.5\na,2026-11-13T09:00:00Z,2\n";
         let shown = |text: &str| format!("{:?}", windows(text).unwrap()[0].rows);
         for text in [
@@ -272,28 +281,30 @@ mod tests {
         ] {
             assert_eq!(shown(text), shown(plain), "{text}");
         }
-        let unsure = windows("series,t,value\na,11/12/2026 9:00,1\n").unwrap_err();
-        assert!(unsure.starts_with("line 2: t: `11/12/2026 9:00` may begin"), "{unsure}");
+        let ambiguous = windows("series,t,value\na,11/12/2026 9:00,1\n").unwrap_err();
+        assert!(ambiguous.starts_with("line 2: t: `11/12/2026 9:00` may begin"), "{ambiguous}");
         assert!(windows("series,t,value\na,1,n/a\n").unwrap()[0].rows[0].1.is_nan());
     }
 
     #[test]
-    fn mistakes_are_told_with_their_line() {
-        let told = |text: &str| windows(text).unwrap_err();
-        assert!(told("series,time,value\n").contains("no column \"t\""));
-        assert_eq!(told("series,t,value\n"), "there is no row below the header");
-        assert_eq!(told(""), "there is no row below the header");
-        assert!(told("series,t,value\na,1,2\na,x,2\n").starts_with("line 3: t: time `x`"));
-        assert!(told("series,t,value\na,1,two\n").starts_with("line 2: value: `two`"));
-        assert!(told("series,t,value\na,1\n").starts_with("line 2: 2 columns"));
-        assert!(told("series,t,value\na,1,2\na,2026-03-01T00:00:00Z,2\n").starts_with("line 3"));
-        let long = format!("series,t,value\n{},1,2\n", "a".repeat(ROW_BYTES));
-        assert!(told(&long).contains("bytes"));
+    fn errors_include_line_number() {
+        let error_for = |text: &str| windows(text).unwrap_err();
+        assert!(error_for("series,time,value\n").contains("no column \"t\""));
+        assert_eq!(error_for("series,t,value\n"), "there is no row below the header");
+        assert_eq!(error_for(""), "there is no row below the header");
+        assert!(error_for("series,t,value\na,1,2\na,x,2\n").starts_with("line 3: t: time `x`"));
+        assert!(error_for("series,t,value\na,1,two\n").starts_with("line 2: value: `two`"));
+        assert!(error_for("series,t,value\na,1\n").starts_with("line 2: 2 columns"));
+        assert!(
+            error_for("series,t,value\na,1,2\na,2026-03-01T00:00:00Z,2\n").starts_with("line 3")
+        );
+        let long = format!("series,t,value\n{},1,2\n", "a".repeat(MAX_ROW_BYTES));
+        assert!(error_for(&long).contains("bytes"));
         let all = windows("series,t,value\nb,1,1\na,1,2\na,2,-3\n").unwrap();
-        let error = all[1].series(Grid::HOURLY, Treatment::default()).unwrap_err();
+        let error = all[1].series(Grid::HOURLY, RowPolicy::default()).unwrap_err();
         assert_eq!(error.to_string(), "series a, line 4: -3 is negative");
         let all = windows("series,t,value\na,1,1\na,2,\n").unwrap();
-        let error = all[0].series(Grid::HOURLY, Treatment::default()).unwrap_err().to_string();
+        let error = all[0].series(Grid::HOURLY, RowPolicy::default()).unwrap_err().to_string();
         assert!(error.starts_with("series a, line 3: there is no value"), "{error}");
     }
 }

@@ -1,14 +1,14 @@
 //! Full-width charts: the timeline of flagged events and the score distributions.
 
-use crate::model::{Bucket, Histogram, RunReport, Scorer};
+use crate::model::{Histogram, RunReport, Scorer, TimelineBucket};
+use domain::Severity;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use text::{duration, number, severity_key, time};
-use threat::Severity;
 
 /// Maximum number of timeline bars; thinner bars would be indistinguishable. Buckets are merged to
 /// fit.
-const BARS: usize = 160;
+const MAX_BARS: usize = 160;
 
 /// Size of the timeline.
 const W: f64 = 1_080.0;
@@ -19,28 +19,28 @@ const HW: f64 = 330.0;
 const HH: f64 = 120.0;
 
 /// Merges adjacent buckets until at most [`MAX_BARS`] remain.
-fn merged(buckets: &[Bucket]) -> Vec<Bucket> {
-    let per = buckets.len().div_ceil(BARS).max(1);
+fn merge_buckets(buckets: &[TimelineBucket]) -> Vec<TimelineBucket> {
+    let per = buckets.len().div_ceil(MAX_BARS).max(1);
     buckets
         .chunks(per)
         .map(|chunk| {
-            let mut threats: BTreeMap<Severity, u64> = BTreeMap::new();
-            for (s, n) in chunk.iter().flat_map(|b| &b.threats) {
-                *threats.entry(*s).or_default() += n;
+            let mut flagged: BTreeMap<Severity, u64> = BTreeMap::new();
+            for (s, n) in chunk.iter().flat_map(|b| &b.flagged) {
+                *flagged.entry(*s).or_default() += n;
             }
-            Bucket {
+            TimelineBucket {
                 start: chunk[0].start,
                 seconds: chunk.iter().map(|b| b.seconds).sum(),
                 events: chunk.iter().map(|b| b.events).sum(),
-                threats,
+                flagged,
             }
         })
         .collect()
 }
 
 pub(super) fn timeline(r: &RunReport) -> Markup {
-    let bars = merged(&r.timeline);
-    let peak = bars.iter().map(|b| b.threats.values().sum::<u64>()).max().unwrap_or(0);
+    let bars = merge_buckets(&r.timeline);
+    let peak = bars.iter().map(|b| b.flagged.values().sum::<u64>()).max().unwrap_or(0);
     let busiest = bars.iter().map(|b| b.events).max().unwrap_or(0);
     html! {
         section #timeline aria-labelledby="timeline-h" {
@@ -58,11 +58,11 @@ pub(super) fn timeline(r: &RunReport) -> Markup {
     }
 }
 
-fn legend(bars: &[Bucket]) -> Markup {
+fn legend(bars: &[TimelineBucket]) -> Markup {
     html! {
         ul.legend {
             @for s in Severity::ALL.into_iter().rev() {
-                @if bars.iter().any(|b| b.threats.get(&s).is_some_and(|&n| n > 0)) {
+                @if bars.iter().any(|b| b.flagged.get(&s).is_some_and(|&n| n > 0)) {
                     li { span class=(format!("swatch {}", severity_key(s))) {} (s.name()) }
                 }
             }
@@ -71,10 +71,10 @@ fn legend(bars: &[Bucket]) -> Markup {
     }
 }
 
-fn timeline_svg(bars: &[Bucket], peak: u64, busiest: u64) -> Markup {
+fn timeline_svg(bars: &[TimelineBucket], peak: u64, busiest: u64) -> Markup {
     let base = H - 24.0;
     let step = W / bars.len() as f64;
-    let height = |n: u64, most: u64| n as f64 / most.max(1) as f64 * (base - 12.0);
+    let height = |n: u64, max: u64| n as f64 / max.max(1) as f64 * (base - 12.0);
     let line: Vec<String> = bars
         .iter()
         .enumerate()
@@ -103,14 +103,14 @@ fn timeline_svg(bars: &[Bucket], peak: u64, busiest: u64) -> Markup {
 }
 
 /// Renders one stacked bar. Every non-empty segment is at least 2 units high.
-fn bar(b: &Bucket, x: f64, step: f64, base: f64, peak: u64) -> Markup {
+fn bar(b: &TimelineBucket, x: f64, step: f64, base: f64, peak: u64) -> Markup {
     let mut y = base;
     let gap = if step > 4.0 { 1.0 } else { 0.0 };
     // Cap the width, so that a short timeline does not get oversized bars.
     let width = (step - gap).min(28.0);
     let x = x + (step - width) / 2.0;
     let parts: Vec<(Severity, f64, f64)> = b
-        .threats
+        .flagged
         .iter()
         .filter(|(_, n)| **n > 0)
         .map(|(&s, &n)| {
@@ -122,7 +122,7 @@ fn bar(b: &Bucket, x: f64, step: f64, base: f64, peak: u64) -> Markup {
     html! {
         @if !parts.is_empty() {
             g {
-                title { (time(b.start)) ": " (number(b.threats.values().sum())) " flagged of "
+                title { (time(b.start)) ": " (number(b.flagged.values().sum())) " flagged of "
                     (number(b.events)) }
                 @for (s, y, h) in parts {
                     rect class=(severity_key(s)) x=(format!("{x:.1}")) y=(format!("{y:.1}"))
@@ -154,33 +154,34 @@ pub(super) fn scores(r: &RunReport) -> Markup {
 }
 
 /// Space needed to show the threshold label next to the label at the end of the axis.
-const LABEL: f64 = 64.0;
+const LABEL_WIDTH: f64 = 64.0;
 
 fn histogram(h: &Histogram) -> Markup {
-    let who = match h.scorer {
+    let scorer = match h.scorer {
         Scorer::Detector(d) => d.name(),
         Scorer::Ensemble => "ensemble",
     };
-    let bins = h.benign.len().max(h.threats.len()).max(1);
-    let top = h.benign.iter().chain(&h.threats).copied().max().unwrap_or(0);
+    let bins = h.benign.len().max(h.flagged.len()).max(1);
+    let top = h.benign.iter().chain(&h.flagged).copied().max().unwrap_or(0);
     let (base, step) = (HH - 18.0, HW / bins as f64);
     let height =
         |n: u64| ((n as f64).ln_1p() / (top.max(1) as f64).ln_1p() * (base - 8.0)).max(1.0);
     let benign: u64 = h.benign.iter().sum();
-    let threats: u64 = h.threats.iter().sum();
+    let flagged: u64 = h.flagged.iter().sum();
     let width = f64::from(h.width).max(1e-6);
     let threshold = (f64::from(h.threshold) / width * step).clamp(0.0, HW);
-    let ends = bins as f64 * width;
-    let name = format!("{} {who}: {benign} benign and {threats} threat verdicts", h.class.name());
+    let axis_max = bins as f64 * width;
+    let name =
+        format!("{} {scorer}: {benign} benign and {flagged} threat verdicts", h.class.name());
     html! {
         figure.histogram {
-            figcaption { strong { (h.class.name()) } " " (who)
-                span.n { (number(threats)) " of " (number(benign + threats)) } }
+            figcaption { strong { (h.class.name()) } " " (scorer)
+                span.n { (number(flagged)) " of " (number(benign + flagged)) } }
             svg viewBox=(format!("0 0 {HW} {HH}")) role="img" aria-label=(name) {
                 line.grid x1="0" x2=(HW) y1=(base) y2=(base) {}
                 @for i in 0..bins {
                     @let (b, f) = (h.benign.get(i).copied().unwrap_or(0),
-                        h.threats.get(i).copied().unwrap_or(0));
+                        h.flagged.get(i).copied().unwrap_or(0));
                     @let x = i as f64 * step;
                     @if b > 0 {
                         rect.benign x=(format!("{:.1}", x + 0.5)) width=(format!("{:.1}", (step -
@@ -198,8 +199,8 @@ fn histogram(h: &Histogram) -> Markup {
                 line.threshold x1=(format!("{threshold:.1}")) x2=(format!("{threshold:.1}")) y1="2"
                     y2=(base) {}
                 text.tick x="0" y=(HH - 4.0) { "0" }
-                @if threshold < HW - LABEL {
-                    text.tick.end x=(HW) y=(HH - 4.0) { (format!("{ends:.1}+")) }
+                @if threshold < HW - LABEL_WIDTH {
+                    text.tick.end x=(HW) y=(HH - 4.0) { (format!("{axis_max:.1}+")) }
                     text.tick.mid x=(format!("{:.1}", threshold.max(30.0))) y=(HH - 4.0) {
                         (format!("{:.2}", h.threshold))
                     }

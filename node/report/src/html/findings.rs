@@ -5,27 +5,27 @@ use super::incidents::{anchor, badge, technique};
 use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, t};
 use crate::model::RunReport;
 use crate::words::{absence, abstention};
+use domain::findings::Indicators;
+use domain::{
+    Ballot, Contribution, Example, Finding, FindingId, RuleHit, Severity, Verdict, VerdictSource,
+};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use text::{cut, number, percent, plural, severity_key, span, time, value, visible_record};
-use threat::threats::Indicators;
-use threat::{
-    Ballot, Contribution, Example, RuleHit, Severity, Threat, ThreatId, Verdict, VerdictSource,
-};
+use text::{number, percent, plural, severity_key, span, time, truncate, value, visible_record};
 
 /// Maximum characters shown of a raw record.
-const RAW_SHOWN: usize = 2_000;
+const MAX_RAW_CHARS: usize = 2_000;
 
 /// Maximum feature contributions shown per verdict. Later ones barely affect the score.
-const CONTRIBUTIONS_SHOWN: usize = 8;
+const MAX_CONTRIBUTIONS: usize = 8;
 
 /// Maximum indicators shown per finding.
-const INDICATORS_SHOWN: usize = 8;
+const MAX_INDICATORS: usize = 8;
 
 pub(super) fn section(r: &RunReport) -> Markup {
     let ranked = r.ranked();
-    let full = chosen(r, &ranked);
-    let (shown, rest): (Vec<&Threat>, Vec<&Threat>) =
+    let full = select_detailed(r, &ranked);
+    let (shown, rest): (Vec<&Finding>, Vec<&Finding>) =
         ranked.into_iter().partition(|t| full.contains(&t.id));
     html! {
         section #findings aria-labelledby="findings-h" {
@@ -36,8 +36,8 @@ pub(super) fn section(r: &RunReport) -> Markup {
                 p.sub { "One kind of attack by one entity within an hour, with the reasons. The "
                     "most severe first." }
                 (controls(r))
-                @for (n, threat) in shown.iter().enumerate() {
-                    (finding(r, threat, n == 0))
+                @for (n, item) in shown.iter().enumerate() {
+                    (finding(r, item, n == 0))
                 }
                 p #no-match.empty hidden { "No finding matches." }
                 @if !rest.is_empty() { (compact(&rest)) }
@@ -47,10 +47,10 @@ pub(super) fn section(r: &RunReport) -> Markup {
 }
 
 /// Selects the findings to show in full: the most severe of each top incident, then others by rank.
-fn chosen(r: &RunReport, ranked: &[&Threat]) -> BTreeSet<ThreatId> {
-    let mut full: BTreeSet<ThreatId> = BTreeSet::new();
+fn select_detailed(r: &RunReport, ranked: &[&Finding]) -> BTreeSet<FindingId> {
+    let mut full: BTreeSet<FindingId> = BTreeSet::new();
     for incident in r.incidents.iter().take(FULL_FINDINGS / 2) {
-        let members: BTreeSet<ThreatId> = incident.threats.iter().copied().collect();
+        let members: BTreeSet<FindingId> = incident.findings.iter().copied().collect();
         full.extend(ranked.iter().find(|t| members.contains(&t.id)).map(|t| t.id));
     }
     for t in ranked {
@@ -70,7 +70,7 @@ fn controls(r: &RunReport) -> Markup {
                     autocomplete="off"; }
             div.chips role="group" aria-label="Severity" {
                 @for s in Severity::ALL.into_iter().rev() {
-                    @let n = r.threats.iter().filter(|t| t.severity == s).count() as u64;
+                    @let n = r.findings.iter().filter(|t| t.severity == s).count() as u64;
                     @if n > 0 {
                         button type="button" data-severity=(severity_key(s)) aria-pressed="true"
                             class=(format!("chip {}", severity_key(s))) { (s.name()) " "
@@ -83,7 +83,7 @@ fn controls(r: &RunReport) -> Markup {
     }
 }
 
-fn finding(r: &RunReport, f: &Threat, open: bool) -> Markup {
+fn finding(r: &RunReport, f: &Finding, open: bool) -> Markup {
     let key = severity_key(f.severity);
     let examples = r.examples.get(&f.id).map_or(&[][..], Vec::as_slice);
     html! {
@@ -107,27 +107,27 @@ fn finding(r: &RunReport, f: &Threat, open: bool) -> Markup {
 
 fn indicators(label: &str, set: &Indicators) -> Markup {
     let top = set.top();
-    let more = top.len().saturating_sub(INDICATORS_SHOWN) as u64;
+    let more = top.len().saturating_sub(MAX_INDICATORS) as u64;
     html! {
         @if !top.is_empty() {
             dt { (label) }
             dd {
-                @for (name, n) in top.into_iter().take(INDICATORS_SHOWN) {
+                @for (name, n) in top.into_iter().take(MAX_INDICATORS) {
                     span.pair { (t(name)) " " span.n { (number(n)) } }
                     " "
                 }
                 @if more > 0 {
-                    span.soft { "and " (number(more)) " more" @if set.turned_away > 0 { ", " } }
+                    span.soft { "and " (number(more)) " more" @if set.overflow > 0 { ", " } }
                 }
-                @if set.turned_away > 0 {
-                    span.soft { (plural(set.turned_away, "sighting", "sightings")) " of others" }
+                @if set.overflow > 0 {
+                    span.soft { (plural(set.overflow, "sighting", "sightings")) " of others" }
                 }
             }
         }
     }
 }
 
-fn overview(f: &Threat) -> Markup {
+fn overview(f: &Finding) -> Markup {
     html! {
         dl.facts {
             dt { "When" } dd { (span(f.first_seen, f.last_seen)) }
@@ -155,23 +155,23 @@ fn overview(f: &Threat) -> Markup {
     }
 }
 
-fn example(r: &RunReport, e: &Example, n: usize, of: usize) -> Markup {
-    let place = format!("{}, line {}", t(&e.source), number(e.position.line));
+fn example(r: &RunReport, e: &Example, n: usize, total: usize) -> Markup {
+    let location = format!("{}, line {}", t(&e.source), number(e.position.line));
     html! {
         div.example {
             h3 {
-                @if of > 1 { "Example " (n + 1) ": " }
+                @if total > 1 { "Example " (n + 1) ": " }
                 (t(&e.summary))
             }
-            p.soft { (time(e.time)) " · " (e.class.name()) " · " (place) }
+            p.soft { (time(e.time)) " · " (e.class.name()) " · " (location) }
             // Only the first example is shown in full. The others show just their records.
             @if n == 0 {
                 (votes(r, e))
                 (rules(&e.verdict.rules))
                 (contributions(&e.contributions))
             }
-            pre.raw tabindex="0" aria-label="Raw record" { (visible_record(&cut(&e.raw,
-                RAW_SHOWN))) }
+            pre.raw tabindex="0" aria-label="Raw record" { (visible_record(&truncate(&e.raw,
+                MAX_RAW_CHARS))) }
             p.versions {
                 @if e.verdict.bundle == 0 { "no bundle yet" } @else {
                     "bundle " code { (format!("{:016x}", e.verdict.bundle)) }
@@ -186,10 +186,13 @@ fn example(r: &RunReport, e: &Example, n: usize, of: usize) -> Markup {
 /// Names the component that flagged the event. A rule can decide alone even when detectors voted.
 fn decided_by(verdict: &Verdict) -> &'static str {
     let votes = verdict.votes.iter();
-    let threats = votes.filter(|v| matches!(v.ballot, Ballot::Voted { threat: true, .. })).count();
+    let positive_votes =
+        votes.filter(|v| matches!(v.ballot, Ballot::Voted { flagged: true, .. })).count();
     match verdict.source {
         VerdictSource::Rules => "rules",
-        VerdictSource::Ml if threats < 2 && !verdict.rules.is_empty() => "rules, beside the voters",
+        VerdictSource::Ml if positive_votes < 2 && !verdict.rules.is_empty() => {
+            "rules, beside the voters"
+        }
         VerdictSource::Ml => "voters",
     }
 }
@@ -213,20 +216,20 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
                     tr {
                         th scope="row" { (v.detector.name()) }
                         @match v.ballot {
-                            Ballot::Voted { score, tail, threat } => {
+                            Ballot::Voted { score, tail, flagged } => {
                                 td.r { (format!("{score:.3}")) }
                                 td.r { (format!("{tail:.2}")) }
                                 td.r { (threshold.map_or("–".to_owned(), |x| format!("{x:.2}"))) }
-                                td { (plots::tail(tail, threshold, top, threat)) }
-                                td { @if threat { strong.threat { "threat" } } @else { "benign" } }
+                                td { (plots::tail(tail, threshold, top, flagged)) }
+                                td { @if flagged { strong.threat { "threat" } } @else { "benign" } }
                             }
-                            Ballot::Abstained(why) => {
+                            Ballot::Abstained(reason) => {
                                 td.r { "–" } td.r { "–" } td.r { "–" } td {}
-                                td { "abstained: " (abstention(why)) }
+                                td { "abstained: " (abstention(reason)) }
                             }
-                            Ballot::Missing(why) => {
+                            Ballot::Missing(reason) => {
                                 td.r { "–" } td.r { "–" } td.r { "–" } td {}
-                                td { strong.missing { "missing" } ": " (absence(why)) }
+                                td { strong.missing { "missing" } ": " (absence(reason)) }
                             }
                         }
                     }
@@ -252,7 +255,7 @@ fn rules(hits: &[RuleHit]) -> Markup {
                                 @if h.correlation { span.soft { " (correlation)" } } }
                             td { (badge(h.severity)) }
                             td { @for (name, value) in &h.fields {
-                                span.pair { (t(name)) " = " code { (t(&cut(value, 120))) } } " "
+                                span.pair { (t(name)) " = " code { (t(&truncate(value, 120))) } } " "
                             } }
                         }
                     }
@@ -263,7 +266,7 @@ fn rules(hits: &[RuleHit]) -> Markup {
 }
 
 fn contributions(all: &[Contribution]) -> Markup {
-    let most = all.iter().map(|c| c.share).fold(0.0_f32, f32::max).max(f32::MIN_POSITIVE);
+    let max_share = all.iter().map(|c| c.share).fold(0.0_f32, f32::max).max(f32::MIN_POSITIVE);
     html! {
         @if !all.is_empty() {
             table.reasons {
@@ -274,17 +277,17 @@ fn contributions(all: &[Contribution]) -> Markup {
                     th scope="col" { "Usual" }
                 } }
                 tbody {
-                    @for c in all.iter().take(CONTRIBUTIONS_SHOWN) {
+                    @for c in all.iter().take(MAX_CONTRIBUTIONS) {
                         tr {
                             th scope="row" { (t(&c.feature)) }
                             td.r { (format!("{:.0}%", c.share * 100.0)) }
-                            td { (plots::share(c.share / most)) }
+                            td { (plots::share(c.share / max_share)) }
                             td.r.observed { @match c.value {
                                 Some(v) => (value(v)),
-                                None => (t(&cut(&c.observed, 40))),
+                                None => (t(&truncate(&c.observed, 40))),
                             } }
                             td { (plots::baseline(c)) }
-                            td.usual { (t(&plots::usual(c))) }
+                            td.usual { (t(&plots::describe_baseline(c))) }
                         }
                     }
                 }
@@ -293,7 +296,7 @@ fn contributions(all: &[Contribution]) -> Markup {
     }
 }
 
-fn compact(rest: &[&Threat]) -> Markup {
+fn compact(rest: &[&Finding]) -> Markup {
     let listed = rest.len().min(COMPACT_FINDINGS);
     html! {
         details.more-findings {
@@ -319,7 +322,7 @@ fn compact(rest: &[&Threat]) -> Markup {
                             tr id=(anchor(f.id)) data-severity=(severity_key(f.severity)) {
                                 td data-n=(f.severity.id()) { (f.severity.name()) }
                                 td { (f.class.title()) }
-                                td { (t(&cut(&f.entity.to_string(), 64))) }
+                                td { (t(&truncate(&f.entity.to_string(), 64))) }
                                 td.r data-n=(f.count) { (number(f.count)) }
                                 td.r data-n=(format!("{:.3}", f.score)) { (format!("{:.2}",
                                     f.score)) }

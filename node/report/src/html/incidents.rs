@@ -2,23 +2,23 @@
 
 use super::t;
 use crate::model::{RunReport, RunState};
-use crate::story::{Step, story};
+use crate::timeline::{TimelineStep, incident_timeline};
+use domain::{Finding, FindingId, Incident, Severity, Text};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use text::{duration, number, plural, severity_key, time};
-use threat::{Incident, Severity, Text, Threat, ThreatId};
 
 /// Maximum attackers, and maximum targets, named on a card. The rest are counted.
-const NAMED: usize = 6;
+const MAX_NAMED: usize = 6;
 
 /// Maximum links to findings on a card.
-const LINKS: usize = 3;
+const MAX_LINKS: usize = 3;
 
 /// Timelines with more steps than this start collapsed.
-const STEPS_OPEN: usize = 12;
+const MAX_EXPANDED_STEPS: usize = 12;
 
 /// Maximum number of incidents that get a card of about 3 kB. The rest get one line each.
-const CARDS: usize = 200;
+const MAX_CARDS: usize = 200;
 
 /// Renders a severity as a colored badge.
 pub(super) fn badge(s: Severity) -> Markup {
@@ -40,25 +40,25 @@ pub(super) fn technique(id: &str) -> Markup {
 }
 
 /// Returns the fragment identifier of a finding on this page.
-pub(super) fn anchor(id: ThreatId) -> String {
+pub(super) fn anchor(id: FindingId) -> String {
     format!("f-{}", &id.to_string()[..12])
 }
 
 pub(super) fn section(r: &RunReport) -> Markup {
-    let threats: BTreeMap<ThreatId, &Threat> = r.threats.iter().map(|t| (t.id, t)).collect();
+    let findings: BTreeMap<FindingId, &Finding> = r.findings.iter().map(|t| (t.id, t)).collect();
     html! {
         section #incidents aria-labelledby="incidents-h" {
             h2 #incidents-h { "Incidents" }
             @if r.incidents.is_empty() {
-                p.empty { (nothing(r)) }
+                p.empty { (empty_message(r)) }
             }
-            @for i in r.incidents.iter().take(CARDS) { (card(r, i, &threats)) }
-            @if let Some(rest) = r.incidents.get(CARDS..).filter(|rest| !rest.is_empty()) {
+            @for i in r.incidents.iter().take(MAX_CARDS) { (card(r, i, &findings)) }
+            @if let Some(rest) = r.incidents.get(MAX_CARDS..).filter(|rest| !rest.is_empty()) {
                 details.more-findings {
                     summary { (plural(rest.len() as u64, "more incident", "more incidents")) }
                     ul { @for i in rest { li id=(t(&i.id)) {
                         (badge(i.severity)) " "
-                        @match i.threats.first() {
+                        @match i.findings.first() {
                             Some(id) => { a href=(format!("#{}", anchor(*id))) { (t(&i.title)) } }
                             None => { (t(&i.title)) }
                         }
@@ -69,7 +69,7 @@ pub(super) fn section(r: &RunReport) -> Markup {
     }
 }
 
-fn nothing(r: &RunReport) -> &'static str {
+fn empty_message(r: &RunReport) -> &'static str {
     match r.state {
         RunState::Ready => "None. No event was flagged by two voters or by a rule.",
         RunState::Learning { .. } => {
@@ -80,22 +80,22 @@ fn nothing(r: &RunReport) -> &'static str {
 
 /// Returns the incident's targets, most frequent first, and the number of sightings of targets that
 /// were not retained.
-fn targets(i: &Incident, threats: &BTreeMap<ThreatId, &Threat>) -> (Vec<(Text, u64)>, u64) {
-    let mut seen: BTreeMap<&Text, u64> = BTreeMap::new();
-    let mut away = 0;
-    for t in i.threats.iter().filter_map(|id| threats.get(id)) {
-        for (target, n) in &t.targets.kept {
-            *seen.entry(target).or_default() += n;
+fn targets(i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> (Vec<(Text, u64)>, u64) {
+    let mut counts: BTreeMap<&Text, u64> = BTreeMap::new();
+    let mut omitted = 0;
+    for t in i.findings.iter().filter_map(|id| findings.get(id)) {
+        for (target, n) in &t.targets.counts {
+            *counts.entry(target).or_default() += n;
         }
-        away += t.targets.turned_away;
+        omitted += t.targets.overflow;
     }
-    let mut all: Vec<(Text, u64)> = seen.into_iter().map(|(k, n)| (k.clone(), n)).collect();
+    let mut all: Vec<(Text, u64)> = counts.into_iter().map(|(k, n)| (k.clone(), n)).collect();
     all.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
-    (all, away)
+    (all, omitted)
 }
 
-fn named(items: &[(Text, u64)], total: u64) -> Markup {
-    let shown = items.len().min(NAMED);
+fn name_list(items: &[(Text, u64)], total: u64) -> Markup {
+    let shown = items.len().min(MAX_NAMED);
     html! {
         ul.named {
             @for (name, n) in &items[..shown] {
@@ -109,17 +109,17 @@ fn named(items: &[(Text, u64)], total: u64) -> Markup {
 }
 
 /// Renders the incident's steps in chronological order.
-fn steps(story: &[Step<'_>]) -> Markup {
+fn steps(timeline: &[TimelineStep<'_>]) -> Markup {
     html! {
-        @if !story.is_empty() {
-            details.story open[story.len() <= STEPS_OPEN] {
-                summary { "Story: " (plural(story.len() as u64, "step", "steps")) }
+        @if !timeline.is_empty() {
+            details.story open[timeline.len() <= MAX_EXPANDED_STEPS] {
+                summary { "Story: " (plural(timeline.len() as u64, "step", "steps")) }
                 ol {
-                    @for step in story {
+                    @for step in timeline {
                         li {
                             span.n { (time(step.time)) } " "
                             @if let Some(rule) = step.rule { strong { (t(rule)) } " " }
-                            code { (t(step.what)) }
+                            code { (t(step.summary)) }
                         }
                     }
                 }
@@ -128,10 +128,10 @@ fn steps(story: &[Step<'_>]) -> Markup {
     }
 }
 
-fn card(r: &RunReport, i: &Incident, threats: &BTreeMap<ThreatId, &Threat>) -> Markup {
-    let (targets, away) = targets(i, threats);
+fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Markup {
+    let (targets, omitted) = targets(i, findings);
     let length = i.last_seen.since(i.first_seen);
-    let mut ranked: Vec<&&Threat> = i.threats.iter().filter_map(|id| threats.get(id)).collect();
+    let mut ranked: Vec<&&Finding> = i.findings.iter().filter_map(|id| findings.get(id)).collect();
     ranked.sort_by(|a, b| {
         let by = b.severity.cmp(&a.severity).then(b.score.total_cmp(&a.score));
         by.then(b.count.cmp(&a.count)).then(a.id.cmp(&b.id))
@@ -144,12 +144,12 @@ fn card(r: &RunReport, i: &Incident, threats: &BTreeMap<ThreatId, &Threat>) -> M
             }
             p.advice { strong { "Next: " } (i.advice) }
             div.cols {
-                div { h4 { "Who" } (named(&i.actors, i.actor_count)) }
+                div { h4 { "Who" } (name_list(&i.actors, i.actor_count)) }
                 div {
                     h4 { "Targets" }
                     @if targets.is_empty() { p.soft { "none named" } }
-                    @else { (named(&targets, targets.len() as u64)) }
-                    @if away > 0 { p.soft { (plural(away, "sighting", "sightings")) " of others" } }
+                    @else { (name_list(&targets, targets.len() as u64)) }
+                    @if omitted > 0 { p.soft { (plural(omitted, "sighting", "sightings")) " of others" } }
                 }
                 div {
                     h4 { "When" }
@@ -160,15 +160,15 @@ fn card(r: &RunReport, i: &Incident, threats: &BTreeMap<ThreatId, &Threat>) -> M
                 div {
                     h4 { "How much" }
                     p { (plural(i.count, "verdict", "verdicts")) ", "
-                        (plural(i.threats.len() as u64, "finding", "findings")) }
+                        (plural(i.findings.len() as u64, "finding", "findings")) }
                     @if i.score > 0.0 { p.soft { "greatest score " (format!("{:.1}", i.score)) } }
                     @else { p.soft { "decided by rules" } }
                 }
             }
-            (steps(&story(r, i)))
+            (steps(&incident_timeline(r, i)))
             p.foot {
                 @for id in &i.techniques { (technique(id)) " " }
-                @for f in ranked.iter().take(LINKS) {
+                @for f in ranked.iter().take(MAX_LINKS) {
                     a.finding-link href=(format!("#{}", anchor(f.id))) {
                         // A finding covers one hour, so the time distinguishes findings of the same
                         // class and host.

@@ -1,9 +1,9 @@
 //! Inline plots for table cells: a share, a tail score against its threshold, and a value against
 //! its baseline. The same information is available as text for screen readers.
 
+use domain::Contribution;
 use maud::{Markup, html};
 use text::value;
-use threat::Contribution;
 
 /// Plot width, in SVG units and pixels.
 const WIDTH: f32 = 180.0;
@@ -46,12 +46,12 @@ fn signed_log(v: f32) -> f32 {
 }
 
 /// Describes the baseline range.
-pub(super) fn usual(c: &Contribution) -> String {
+pub(super) fn describe_baseline(c: &Contribution) -> String {
     match c.baseline {
         Some([low, mid, high]) => {
             format!("{} to {}, median {}", value(low), value(high), value(mid))
         }
-        None => c.frequency_words().unwrap_or_default(),
+        None => c.describe_frequency().unwrap_or_default(),
     }
 }
 
@@ -60,12 +60,14 @@ pub(super) fn usual(c: &Contribution) -> String {
 /// the frequency of the value.
 pub(super) fn baseline(c: &Contribution) -> Markup {
     match (c.value, c.baseline, c.frequency) {
-        (Some(seen), Some(base), _) if seen.is_finite() && base.iter().all(|b| b.is_finite()) => {
-            range(seen, base, &usual(c))
+        (Some(observed), Some(base), _)
+            if observed.is_finite() && base.iter().all(|b| b.is_finite()) =>
+        {
+            range(observed, base, &describe_baseline(c))
         }
         (_, _, Some(f)) => html! {
             svg.frequency viewBox="0 0 180 18" width="180" height="18" role="img"
-                aria-label=(usual(c)) {
+                aria-label=(describe_baseline(c)) {
                 rect.track x="7" y="7" width="166" height="4" rx="2" {}
                 rect.band x="7" y="7" width=(format!("{:.1}", f.clamp(0.0, 1.0) * 166.0))
                     height="4" rx="2" {}
@@ -75,14 +77,14 @@ pub(super) fn baseline(c: &Contribution) -> Markup {
     }
 }
 
-fn range(seen: f32, base: [f32; 3], usual: &str) -> Markup {
+fn range(observed: f32, base: [f32; 3], usual: &str) -> Markup {
     let [low, mid, high] = base.map(signed_log);
-    let dot = signed_log(seen);
+    let dot = signed_log(observed);
     let (from, to) = (low.min(dot), high.max(dot));
     let pad = ((to - from) * 0.08).max(0.05);
     let x = |v: f32| MARGIN + (v - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 2.0 * MARGIN);
-    let outside = seen < base[0] || seen > base[2];
-    let label = format!("observed {}; usual {usual}", value(seen));
+    let outside = observed < base[0] || observed > base[2];
+    let label = format!("observed {}; usual {usual}", value(observed));
     html! {
         svg.baseline viewBox="0 0 180 18" width="180" height="18" role="img" aria-label=(label) {
             line.axis x1="7" x2="173" y1="9" y2="9" {}

@@ -6,20 +6,20 @@ use crate::digest;
 use crate::model::{RunReport, SourceReport};
 use crate::words::{absence, drift, quality};
 use maud::{Markup, html};
-use text::{bytes, cut, duration, number, percent, plural, time, visible_record};
+use text::{bytes, duration, number, percent, plural, time, truncate, visible_record};
 
 /// Maximum rows in the entity tables, enough to show the top offenders.
-const ENTITIES_SHOWN: usize = 15;
+const MAX_ENTITIES: usize = 15;
 
 /// Quarantined records shown for a source in an unknown format. One is enough to identify the file.
-const NO_LOG_SHOWN: usize = 1;
+const MAX_UNKNOWN_FORMAT_EXAMPLES: usize = 1;
 
 /// Maximum quarantined records shown per source.
-const QUARANTINE_SHOWN: usize = 5;
+const MAX_QUARANTINE_EXAMPLES: usize = 5;
 
 pub(super) fn entities(r: &RunReport) -> Markup {
-    let shown = &r.top_entities[..r.top_entities.len().min(ENTITIES_SHOWN)];
-    let most = shown.iter().map(|e| e.threats).max().unwrap_or(0).max(1) as f32;
+    let shown = &r.top_entities[..r.top_entities.len().min(MAX_ENTITIES)];
+    let max_flagged = shown.iter().map(|e| e.flagged).max().unwrap_or(0).max(1) as f32;
     html! {
         section #entities aria-labelledby="entities-h" {
             h2 #entities-h { "Most flagged entities" }
@@ -38,9 +38,9 @@ pub(super) fn entities(r: &RunReport) -> Markup {
                         th scope="row" { code { (t(&e.entity)) } }
                         td { (t(&e.kind)) }
                         td.r { (number(e.events)) }
-                        td.r { (number(e.threats)) }
-                        td { (plots::share(e.threats as f32 / most)) }
-                        td.r { (percent(e.threats, e.events)) }
+                        td.r { (number(e.flagged)) }
+                        td { (plots::share(e.flagged as f32 / max_flagged)) }
+                        td.r { (percent(e.flagged, e.events)) }
                         td.r {
                             // Rule verdicts have no score.
                             @if e.max_score > 0.0 { (format!("{:.2}", e.max_score)) } @else { "–" }
@@ -54,7 +54,7 @@ pub(super) fn entities(r: &RunReport) -> Markup {
 
 /// Renders the accounts whose logons put them at risk, if any.
 pub(super) fn accounts(r: &RunReport) -> Markup {
-    let shown = &r.accounts[..r.accounts.len().min(ENTITIES_SHOWN)];
+    let shown = &r.accounts[..r.accounts.len().min(MAX_ENTITIES)];
     if shown.is_empty() {
         return html! {};
     }
@@ -93,7 +93,7 @@ pub(super) fn new_devices(r: &RunReport) -> Markup {
             h2 #new-devices-h { "New devices" }
             p.sub { "The models learned nothing from these devices, so their thresholds may not "
                 "fit them. These events are not findings." }
-            @for new in r.new_devices.iter().take(ENTITIES_SHOWN) {
+            @for new in r.new_devices.iter().take(MAX_ENTITIES) {
                 p { (digest::sentence(new)) }
                 @if !new.unusual.is_empty() { div.scroll { table {
                     thead { tr {
@@ -107,13 +107,13 @@ pub(super) fn new_devices(r: &RunReport) -> Markup {
                     } } }
                 } } }
             }
-            @if let Some(more) = digest::further(&r.new_devices, ENTITIES_SHOWN) { p { (more) } }
+            @if let Some(more) = digest::overflow_note(&r.new_devices, MAX_ENTITIES) { p { (more) } }
         }
     }
 }
 
 /// Renders the verdicts suppressed by exceptions, if any.
-pub(super) fn hidden(r: &RunReport) -> Markup {
+pub(super) fn suppressed(r: &RunReport) -> Markup {
     if r.hidden.by.is_empty() {
         return html! {};
     }
@@ -129,14 +129,14 @@ pub(super) fn hidden(r: &RunReport) -> Markup {
                     th scope="col" { "Until" }
                     th.r scope="col" { "Verdicts" } th.r scope="col" { "Partly" }
                 } }
-                tbody { @for by in &r.hidden.by { tr {
-                    th.n scope="row" { code { (t(&by.exception)) } }
-                    td { (t(&by.scope)) }
-                    td { (t(&by.reason)) }
-                    td { (t(&by.added_by)) }
-                    td.n { (time(by.until)) }
-                    td.r { (number(by.verdicts)) }
-                    td.r { (number(by.partly)) }
+                tbody { @for entry in &r.hidden.by { tr {
+                    th.n scope="row" { code { (t(&entry.exception)) } }
+                    td { (t(&entry.scope)) }
+                    td { (t(&entry.reason)) }
+                    td { (t(&entry.added_by)) }
+                    td.n { (time(entry.until)) }
+                    td.r { (number(entry.verdicts)) }
+                    td.r { (number(entry.partly)) }
                 } } }
             } }
         }
@@ -190,20 +190,20 @@ pub(super) fn sources(r: &RunReport) -> Markup {
                     td.r { (number(s.counts.comments)) }
                 } } }
             } }
-            @for s in &r.sources { (changes(s)) (troubles(s)) }
+            @for s in &r.sources { (quality_changes(s)) (problems(s)) }
         }
     }
 }
 
 /// Renders the changes in a source's data quality since its baseline period.
-fn changes(s: &SourceReport) -> Markup {
+fn quality_changes(s: &SourceReport) -> Markup {
     html! {
         @if !s.quality.is_empty() {
             h3 { "Changed in " code { (t(&s.name)) } }
             ul.troubles {
                 @for note in &s.quality { li { (quality(note)) } }
-                @if s.quality_turned_away > 0 {
-                    li.soft { (plural(s.quality_turned_away, "further change", "further changes"))
+                @if s.quality_dropped > 0 {
+                    li.soft { (plural(s.quality_dropped, "further change", "further changes"))
                         " over the limit" }
                 }
             }
@@ -211,19 +211,21 @@ fn changes(s: &SourceReport) -> Markup {
     }
 }
 
-fn troubles(s: &SourceReport) -> Markup {
-    let bad = !s.problems.is_empty() || !s.quarantined.is_empty() || !s.counts.balanced();
-    let shown = if s.is_no_log() { NO_LOG_SHOWN } else { QUARANTINE_SHOWN };
+fn problems(s: &SourceReport) -> Markup {
+    let has_problems =
+        !s.problems.is_empty() || !s.quarantined.is_empty() || !s.counts.is_balanced();
+    let shown =
+        if s.is_unknown_format() { MAX_UNKNOWN_FORMAT_EXAMPLES } else { MAX_QUARANTINE_EXAMPLES };
     html! {
-        @if bad {
+        @if has_problems {
             h3 { "Problems in " code { (t(&s.name)) } }
             ul.troubles {
-                @if !s.counts.balanced() { li { "The counts do not add up. Please report this." } }
+                @if !s.counts.is_balanced() { li { "The counts do not add up. Please report this." } }
                 @for p in &s.problems { li { (t(p)) } }
                 @for q in s.quarantined.iter().take(shown) {
                     li { "Line " (number(q.line)) ": " (t(&q.reason))
                         pre.raw tabindex="0" aria-label="Record set aside" {
-                            (visible_record(&cut(&q.excerpt, 200))) } }
+                            (visible_record(&truncate(&q.excerpt, 200))) } }
                 }
                 @if s.counts.quarantined > shown as u64 {
                     li.soft { (number(s.counts.quarantined)) " records were set aside in all." }
@@ -266,14 +268,14 @@ pub(super) fn run(r: &RunReport) -> Markup {
 fn overload(r: &RunReport) -> Markup {
     let o = &r.overload;
     html! {
-        @for (why, n) in o.shed.iter().filter(|(_, n)| **n > 0) {
-            dt { "Shed" } dd { (plural(*n, "event", "events")) ": " (t(why)) }
+        @for (reason, n) in o.shed.iter().filter(|(_, n)| **n > 0) {
+            dt { "Shed" } dd { (plural(*n, "event", "events")) ": " (t(reason)) }
         }
         @for (kind, count) in r.lost() {
             dt { "Limit" } dd { (kind.what()) ": " (number(count)) "; " (kind.advice()) }
         }
-        @if o.held_back > 0 {
-            dt { "Held back" } dd { (plural(o.held_back, "time", "times"))
+        @if o.backpressure_stalls > 0 {
+            dt { "Held back" } dd { (plural(o.backpressure_stalls, "time", "times"))
                 " a source waited for the shards" }
         }
         @if o.evicted > 0 {

@@ -1,23 +1,23 @@
 //! Text layout for the summary: wrapping, columns and color.
 
-use super::Style;
-use threat::Severity;
+use super::TerminalStyle;
+use domain::Severity;
 
 /// Indent of an incident's text: the longest severity name plus two spaces.
 const INDENT: usize = 15;
 
 /// Width of a field or note label.
-const NAME: usize = 6;
+const LABEL_WIDTH: usize = 6;
 
 /// A buffer that builds the summary line by line.
-pub(super) struct Page {
+pub(super) struct TextPage {
     out: String,
     colour: bool,
     width: usize,
 }
 
-impl Page {
-    pub(super) fn new(style: &Style) -> Self {
+impl TextPage {
+    pub(super) fn new(style: &TerminalStyle) -> Self {
         Self { out: String::new(), colour: style.colour, width: style.width.max(40) }
     }
 
@@ -42,7 +42,7 @@ impl Page {
 
     /// Writes `first`, which is already styled and padded to `indent` columns, followed by the
     /// wrapped `text`.
-    fn put(&mut self, first: &str, indent: usize, text: &str, code: &str) {
+    fn write_wrapped(&mut self, first: &str, indent: usize, text: &str, code: &str) {
         for (n, line) in wrap(text, self.width.saturating_sub(indent)).iter().enumerate() {
             if n == 0 {
                 self.out.push_str(first);
@@ -56,11 +56,11 @@ impl Page {
     }
 
     pub(super) fn heading(&mut self, text: &str) {
-        self.put("", 0, text, "1");
+        self.write_wrapped("", 0, text, "1");
     }
 
     pub(super) fn plain(&mut self, text: &str) {
-        self.put("", 0, text, "2");
+        self.write_wrapped("", 0, text, "2");
     }
 
     /// Writes the first line of an incident.
@@ -75,19 +75,20 @@ impl Page {
         let name = s.name().to_uppercase();
         let pad = " ".repeat(INDENT - name.len());
         let first = format!("{}{pad}", self.paint(code, &name));
-        self.put(&first, INDENT, title, "1");
+        self.write_wrapped(&first, INDENT, title, "1");
     }
 
     /// Writes a labelled line of an incident.
     pub(super) fn field(&mut self, name: &str, text: &str) {
-        let first = format!("{}{}", " ".repeat(INDENT), self.paint("2", &format!("{name:<NAME$}")));
-        self.put(&first, INDENT + NAME, text, "");
+        let first =
+            format!("{}{}", " ".repeat(INDENT), self.paint("2", &format!("{name:<LABEL_WIDTH$}")));
+        self.write_wrapped(&first, INDENT + LABEL_WIDTH, text, "");
     }
 
     /// Writes a labelled line in the section after the incidents.
     pub(super) fn note(&mut self, name: &str, text: &str) {
-        let first = self.paint("2", &format!("{name:<w$}", w = NAME + 2));
-        self.put(&first, NAME + 2, text, "");
+        let first = self.paint("2", &format!("{name:<w$}", w = LABEL_WIDTH + 2));
+        self.write_wrapped(&first, LABEL_WIDTH + 2, text, "");
     }
 }
 

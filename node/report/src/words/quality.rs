@@ -1,8 +1,8 @@
 //! Describes changes in a source's data quality.
 
-use detection::quality::{Change, Note};
+use detection::quality::{QualityChange, QualityIssue};
+use domain::Timestamp;
 use text::{duration, number, percent, time, visible};
-use threat::Timestamp;
 
 /// Formats a fraction as a percentage.
 fn share(part: f64) -> String {
@@ -23,7 +23,7 @@ fn amount(v: f64) -> String {
 }
 
 /// Formats an estimated count to two significant digits.
-fn about(n: u64) -> String {
+fn approximate(n: u64) -> String {
     match n {
         0..100 => number(n),
         _ => {
@@ -34,25 +34,25 @@ fn about(n: u64) -> String {
 }
 
 /// Describes a quality change in one sentence, without naming the source.
-pub fn quality(note: &Note) -> String {
+pub fn quality(note: &QualityIssue) -> String {
     let class = note.class.map_or("", |c| c.name());
     let records = if class.is_empty() { "records".to_owned() } else { format!("{class} records") };
     let field = note.field.as_deref().map_or("a field".to_owned(), |f| format!("`{}`", visible(f)));
     let now = percent(note.cases, note.looked_at);
-    let when = stretch(note.since, note.last, note.until);
+    let during = period(note.since, note.last, note.until);
     match &note.change {
-        Change::Missing { before } => {
+        QualityChange::Missing { before } => {
             let usual = share(*before);
             format!(
-                "{field} missing in {now} of {records} that used to have it {when} (before: \
+                "{field} missing in {now} of {records} that used to have it {during} (before: \
                  {usual})"
             )
         }
-        Change::Vanished { before } => format!(
-            "{field} missing in {now} of {records} that often had it {when} (before: {})",
+        QualityChange::Vanished { before } => format!(
+            "{field} missing in {now} of {records} that often had it {during} (before: {})",
             share(*before)
         ),
-        Change::Outside { low, high, now_low, now_high } => {
+        QualityChange::Outside { low, high, now_low, now_high } => {
             let found = match (now_low, now_high) {
                 (Some(a), Some(b)) if a == b => amount(*a),
                 (Some(a), Some(b)) => format!("{} to {}", amount(*a), amount(*b)),
@@ -60,41 +60,46 @@ pub fn quality(note: &Note) -> String {
             };
             format!(
                 "{field} far outside of everything seen before in {now} of {records} that have it \
-                 {when} (before: {} to {}; these: {found})",
+                 {during} (before: {} to {}; these: {found})",
                 amount(*low),
                 amount(*high)
             )
         }
-        Change::Shifted { low, high } => format!(
-            "{field} shifted in {now} of {records} that have it {when} (before: 98% within {} to \
+        QualityChange::Shifted { low, high } => format!(
+            "{field} shifted in {now} of {records} that have it {during} (before: 98% within {} to \
              {})",
             amount(*low),
             amount(*high)
         ),
-        Change::Constant { before } => {
+        QualityChange::Constant { before } => {
             let before = number(*before);
-            format!("{field} has 1 distinct value in {records} {when} (before: {before})")
+            format!("{field} has 1 distinct value in {records} {during} (before: {before})")
         }
-        Change::Varied { before, new } => format!(
-            "{field} has {} new distinct values, in {now} of {records}, {when} (before: {} values)",
-            about(*new),
+        QualityChange::Varied { before, new } => format!(
+            "{field} has {} new distinct values, in {now} of {records}, {during} (before: {} values)",
+            approximate(*new),
             number(*before)
         ),
-        Change::Replaced { before } => format!(
-            "{field} has values never seen before in {now} of {records} that have it {when} \
+        QualityChange::Replaced { before } => format!(
+            "{field} has values never seen before in {now} of {records} that have it {during} \
              (before: {} values)",
             number(*before)
         ),
-        change => of_time(note, change, &records, &when),
+        change => describe_record_change(note, change, &records, &during),
     }
 }
 
 /// Describes changes that affect event times or whole records.
-fn of_time(note: &Note, change: &Change, records: &str, when: &str) -> String {
+fn describe_record_change(
+    note: &QualityIssue,
+    change: &QualityChange,
+    records: &str,
+    during: &str,
+) -> String {
     let now = percent(note.cases, note.looked_at);
     let kind = note.class.map_or("record".to_owned(), |c| format!("{} record", c.name()));
     match change {
-        Change::Gap { seconds, usual } => {
+        QualityChange::Gap { seconds, usual } => {
             let more = match note.cases {
                 0 | 1 => String::new(),
                 n => format!(", the longest of {} such gaps", number(n)),
@@ -106,31 +111,33 @@ fn of_time(note: &Note, change: &Change, records: &str, when: &str) -> String {
                 duration(*usual)
             )
         }
-        Change::Silent { seconds, usual } => format!(
+        QualityChange::Silent { seconds, usual } => format!(
             "no {kind} after {}, {} before the end (usual longest gap: {})",
             time(note.since),
             duration(*seconds),
             duration(*usual)
         ),
-        Change::Backwards { seconds, usual } => format!(
-            "event time of {now} of {records} is late by up to {} {when} (before: up to {})",
+        QualityChange::Backwards { seconds, usual } => format!(
+            "event time of {now} of {records} is late by up to {} {during} (before: up to {})",
             duration(*seconds),
             duration(*usual)
         ),
-        Change::Ahead { seconds } => {
+        QualityChange::Ahead { seconds } => {
             let by = duration(*seconds);
-            format!("event time of {now} of {records} is ahead of all others by up to {by} {when}")
+            format!(
+                "event time of {now} of {records} is ahead of all others by up to {by} {during}"
+            )
         }
-        Change::Stuck => format!("event time of {records} stands still {when}"),
-        Change::Malformed { before } => {
-            format!("{now} of records are malformed {when} (before: {})", share(*before))
+        QualityChange::Stuck => format!("event time of {records} stands still {during}"),
+        QualityChange::Malformed { before } => {
+            format!("{now} of records are malformed {during} (before: {})", share(*before))
         }
-        _ => format!("{records} have changed {when}"),
+        _ => format!("{records} have changed {during}"),
     }
 }
 
 /// Returns `since A`, or `from A to B` if the change has ended.
-fn stretch(since: Timestamp, last: Timestamp, until: Option<Timestamp>) -> String {
+fn period(since: Timestamp, last: Timestamp, until: Option<Timestamp>) -> String {
     match until {
         Some(_) => format!("from {} to {}", time(since), time(last)),
         None => format!("since {}", time(since)),
@@ -140,11 +147,11 @@ fn stretch(since: Timestamp, last: Timestamp, until: Option<Timestamp>) -> Strin
 #[cfg(test)]
 mod tests {
     use super::*;
-    use threat::EventClass;
+    use domain::EventClass;
 
-    fn note(field: Option<&str>, change: Change) -> Note {
+    fn note(field: Option<&str>, change: QualityChange) -> QualityIssue {
         let at = |s: i64| Timestamp::from_micros((1_767_600_000 + s) * 1_000_000);
-        Note {
+        QualityIssue {
             class: Some(EventClass::Flow),
             field: field.map(Into::into),
             change,
@@ -157,17 +164,17 @@ mod tests {
     }
 
     #[test]
-    fn changes_are_plain_sentences() {
+    fn changes_are_described_in_sentences() {
         let cases = [
             (
-                note(Some("orig_bytes"), Change::Missing { before: 0.002 }),
+                note(Some("orig_bytes"), QualityChange::Missing { before: 0.002 }),
                 "`orig_bytes` missing in 41.0% of flow records that used to have it since \
                  2026-01-05T08:03:00Z (before: 0.2%)",
             ),
             (
                 note(
                     Some("duration"),
-                    Change::Outside {
+                    QualityChange::Outside {
                         low: 0.0,
                         high: 3_600.0,
                         now_low: Some(5e4),
@@ -178,12 +185,15 @@ mod tests {
                  have it since 2026-01-05T08:03:00Z (before: 0 to 3,600; these: 50,000 to 4.0e12)",
             ),
             (
-                note(Some("proto"), Change::Constant { before: 3 }),
+                note(Some("proto"), QualityChange::Constant { before: 3 }),
                 "`proto` has 1 distinct value in flow records since 2026-01-05T08:03:00Z \
                  (before: 3)",
             ),
             (
-                Note { cases: 1, ..note(None, Change::Gap { seconds: 7_800.0, usual: 40.0 }) },
+                QualityIssue {
+                    cases: 1,
+                    ..note(None, QualityChange::Gap { seconds: 7_800.0, usual: 40.0 })
+                },
                 "no flow record for 2 h 10 min after 2026-01-05T08:03:00Z (usual longest gap: \
                  40.0 s)",
             ),
@@ -191,11 +201,11 @@ mod tests {
         for (note, expected) in cases {
             assert_eq!(quality(&note), expected);
         }
-        let mut over = note(Some("a\u{202e}b"), Change::Varied { before: 3, new: 912 });
-        over.until = Some(over.last);
-        let told = quality(&over);
-        assert!(told.contains("about 910 new"), "{told}");
-        assert!(told.contains("from 2026-01-05T08:03:00Z to 2026-01-05T08:10:00Z"), "{told}");
-        assert!(!told.contains('\u{202e}'));
+        let mut ended = note(Some("a\u{202e}b"), QualityChange::Varied { before: 3, new: 912 });
+        ended.until = Some(ended.last);
+        let text = quality(&ended);
+        assert!(text.contains("about 910 new"), "{text}");
+        assert!(text.contains("from 2026-01-05T08:03:00Z to 2026-01-05T08:10:00Z"), "{text}");
+        assert!(!text.contains('\u{202e}'));
     }
 }

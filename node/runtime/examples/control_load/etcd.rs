@@ -3,7 +3,7 @@
 //! A gRPC call is an HTTP/2 request whose body is a length-prefixed protobuf message. See gRPC's
 //! `PROTOCOL-HTTP2.md` and the `etcdserverpb.KV` service in etcd's `rpc.proto`.
 
-use super::{CLIENTS_PER_LINK, Done, PADDING};
+use super::{CLIENTS_PER_LINK, ClientStats, PADDING};
 use h2::client::SendRequest;
 use std::collections::BTreeMap;
 use std::io::Cursor;
@@ -14,8 +14,8 @@ type Sender = SendRequest<Cursor<Vec<u8>>>;
 
 /// Runs `clients` writers against a member's client address for `seconds`, then reads their keys
 /// back.
-pub async fn run(address: &str, clients: usize, seconds: u64) -> Vec<Done> {
-    let until = Instant::now() + Duration::from_secs(seconds);
+pub async fn run(address: &str, clients: usize, seconds: u64) -> Vec<ClientStats> {
+    let deadline = Instant::now() + Duration::from_secs(seconds);
     let mut tasks = Vec::new();
     let mut link = None;
     for client in 0..clients {
@@ -23,25 +23,27 @@ pub async fn run(address: &str, clients: usize, seconds: u64) -> Vec<Done> {
             link = Some(connect(address).await);
         }
         let sender = link.clone().expect("a connection");
-        tasks.push(tokio::spawn(write(sender, address.to_owned(), client, until)));
+        tasks.push(tokio::spawn(run_client(sender, address.to_owned(), client, deadline)));
     }
     let mut all = Vec::new();
     for task in tasks {
         all.push(task.await.expect("a client ended"));
     }
     let sender = connect(address).await;
-    for done in &all {
+    for stats in &all {
         let mut key = Vec::new();
-        field(&mut key, 1, name(done.client).as_bytes());
-        let told = call(&sender, address, "Range", &key).await;
-        let said = text(&told, 2).and_then(|kv| text(kv, 5)).expect("the key");
-        let kept: u64 = String::from_utf8_lossy(said).trim().parse().expect("a number");
-        assert_eq!(kept, done.acknowledged, "client {}", done.client);
+        encode_bytes_field(&mut key, 1, key_name(stats.client).as_bytes());
+        let response = call(&sender, address, "Range", &key).await;
+        let value = decode_bytes_field(&response, 2)
+            .and_then(|kv| decode_bytes_field(kv, 5))
+            .expect("the key");
+        let stored: u64 = String::from_utf8_lossy(value).trim().parse().expect("a number");
+        assert_eq!(stored, stats.acknowledged, "client {}", stats.client);
     }
     all
 }
 
-fn name(client: usize) -> String {
+fn key_name(client: usize) -> String {
     format!("load-{client}")
 }
 
@@ -53,22 +55,28 @@ async fn connect(address: &str) -> Sender {
     sender
 }
 
-async fn write(sender: Sender, address: String, client: usize, until: Instant) -> Done {
-    let mut done = Done { client, acknowledged: 0, latencies: vec![], at: vec![] };
-    while Instant::now() < until {
-        let value = format!("{} {:PADDING$}", done.acknowledged + 1, "");
+async fn run_client(
+    sender: Sender,
+    address: String,
+    client: usize,
+    deadline: Instant,
+) -> ClientStats {
+    let mut stats =
+        ClientStats { client, acknowledged: 0, latencies: vec![], acknowledged_at: vec![] };
+    while Instant::now() < deadline {
+        let value = format!("{} {:PADDING$}", stats.acknowledged + 1, "");
         let mut put = Vec::new();
-        field(&mut put, 1, name(client).as_bytes());
-        field(&mut put, 2, value.as_bytes());
-        let since = Instant::now();
+        encode_bytes_field(&mut put, 1, key_name(client).as_bytes());
+        encode_bytes_field(&mut put, 2, value.as_bytes());
+        let sent_at = Instant::now();
         call(&sender, &address, "Put", &put).await;
-        done.note(since);
+        stats.record_ack(sent_at);
     }
-    done
+    stats
 }
 
 /// Appends a length-delimited protobuf field to `out`.
-fn field(out: &mut Vec<u8>, number: u8, bytes: &[u8]) {
+fn encode_bytes_field(out: &mut Vec<u8>, number: u8, bytes: &[u8]) {
     out.push(number << 3 | 2);
     let mut length = bytes.len();
     while length > 127 {
@@ -80,25 +88,25 @@ fn field(out: &mut Vec<u8>, number: u8, bytes: &[u8]) {
 }
 
 /// Decodes a protobuf varint and returns it with the remaining bytes.
-fn number(bytes: &[u8]) -> Option<(u64, &[u8])> {
+fn decode_varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
     let end = bytes.iter().position(|b| b & 128 == 0)?;
     let value = bytes[..=end].iter().rev().fold(0, |n, b| n << 7 | u64::from(b & 127));
     Some((value, &bytes[end + 1..]))
 }
 
 /// Returns the length-delimited field with the given number from a protobuf message.
-fn text(mut bytes: &[u8], wanted: u64) -> Option<&[u8]> {
+fn decode_bytes_field(mut bytes: &[u8], field_number: u64) -> Option<&[u8]> {
     let mut fields = BTreeMap::new();
     while !bytes.is_empty() {
-        let (tag, rest) = number(bytes)?;
-        let (value, rest) = number(rest)?;
+        let (tag, rest) = decode_varint(bytes)?;
+        let (value, rest) = decode_varint(rest)?;
         let skipped = if tag & 7 == 2 { value as usize } else { 0 };
         if tag & 7 == 2 {
             fields.insert(tag >> 3, rest.get(..skipped)?);
         }
         bytes = &rest[skipped..];
     }
-    fields.remove(&wanted)
+    fields.remove(&field_number)
 }
 
 async fn call(sender: &Sender, address: &str, method: &str, message: &[u8]) -> Vec<u8> {
@@ -115,13 +123,13 @@ async fn call(sender: &Sender, address: &str, method: &str, message: &[u8]) -> V
     framed.extend(message);
     body.send_data(Cursor::new(framed), true).expect("a stream");
     let mut body = response.await.expect("an answer").into_body();
-    let mut told = Vec::new();
-    while let Some(piece) = body.data().await {
-        let piece = piece.expect("an answer");
-        body.flow_control().release_capacity(piece.len()).expect("a stream");
-        told.extend_from_slice(&piece);
+    let mut payload = Vec::new();
+    while let Some(chunk) = body.data().await {
+        let chunk = chunk.expect("an answer");
+        body.flow_control().release_capacity(chunk.len()).expect("a stream");
+        payload.extend_from_slice(&chunk);
     }
     let trailers = body.trailers().await.expect("an answer").expect("a status");
     assert_eq!(trailers["grpc-status"], "0", "{trailers:?}");
-    told.split_off(5)
+    payload.split_off(5)
 }

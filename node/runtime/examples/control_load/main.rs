@@ -20,7 +20,8 @@ mod etcd;
 use admin::operator;
 use host::entropy::random;
 use node::bootstrap::{
-    Client, Command, ControlRequest, ControlResponse, Links, Reply, Request, ask, ask_leader,
+    Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, Links, call,
+    call_leader,
 };
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -33,29 +34,29 @@ const CLIENTS_PER_LINK: usize = 48;
 /// Pads each value to match the command size used in other measurements.
 const PADDING: usize = 120;
 
-struct Done {
+struct ClientStats {
     client: usize,
     acknowledged: u64,
     latencies: Vec<u32>,
-    at: Vec<Instant>,
+    acknowledged_at: Vec<Instant>,
 }
 
-impl Done {
-    fn note(&mut self, since: Instant) {
+impl ClientStats {
+    fn record_ack(&mut self, sent_at: Instant) {
         self.acknowledged += 1;
-        self.latencies.push(u32::try_from(since.elapsed().as_micros()).unwrap_or(u32::MAX));
-        self.at.push(Instant::now());
+        self.latencies.push(u32::try_from(sent_at.elapsed().as_micros()).unwrap_or(u32::MAX));
+        self.acknowledged_at.push(Instant::now());
     }
 }
 
 /// Load parameters shared by all clients.
 #[derive(Clone)]
-struct Load {
+struct LoadConfig {
     nodes: Vec<String>,
-    until: Instant,
-    pause: Duration,
+    deadline: Instant,
+    think_time: Duration,
     /// Send requests to a follower instead of the leader.
-    other: bool,
+    use_follower: bool,
 }
 
 #[tokio::main]
@@ -69,72 +70,74 @@ async fn main() {
         report(&etcd::run(address, clients, seconds).await, seconds);
         return;
     }
-    let pause = Duration::from_millis(number().unwrap_or_default());
-    let other = arguments.next().is_some_and(|a| a == "other");
+    let think_time = Duration::from_millis(number().unwrap_or_default());
+    let use_follower = arguments.next().is_some_and(|a| a == "other");
     let config = PathBuf::from(target);
     let (_, nodes) = operator(&config).expect("operator");
-    let until = Instant::now() + Duration::from_secs(seconds);
-    let load = Load { nodes, until, pause, other };
+    let deadline = Instant::now() + Duration::from_secs(seconds);
+    let load = LoadConfig { nodes, deadline, think_time, use_follower };
     let mut tasks = Vec::new();
     let mut link = None;
     for client in 0..clients {
         if client % CLIENTS_PER_LINK == 0 {
             link = Some(Arc::new(operator(&config).expect("operator").0));
         }
-        let fabric = link.clone().expect("a link");
-        tasks.push(tokio::spawn(write(fabric, load.clone(), client)));
+        let transport = link.clone().expect("a link");
+        tasks.push(tokio::spawn(run_client(transport, load.clone(), client)));
     }
     let mut all = Vec::new();
     for task in tasks {
         all.push(task.await.expect("a client ended"));
     }
     report(&all, seconds);
-    check(&config, &load.nodes, &all).await;
+    verify_no_loss(&config, &load.nodes, &all).await;
 }
 
-async fn write(fabric: Arc<Links>, load: Load, client: usize) -> Done {
-    let within = Duration::from_secs(5);
-    let (mut to, opened) = place(&fabric, &load).await;
+async fn run_client(transport: Arc<Links>, load: LoadConfig, client: usize) -> ClientStats {
+    let timeout = Duration::from_secs(5);
+    let (mut to, opened) = pick_node(&transport, &load).await;
     let id = Client { opened, nonce: random() };
-    let mut done = Done { client, acknowledged: 0, latencies: vec![], at: vec![] };
-    while Instant::now() < load.until {
-        let sequence = done.acknowledged + 1;
+    let mut stats =
+        ClientStats { client, acknowledged: 0, latencies: vec![], acknowledged_at: vec![] };
+    while Instant::now() < load.deadline {
+        let sequence = stats.acknowledged + 1;
         let value = format!("{sequence} {:PADDING$}", "");
         let name = format!("load-{client}").into();
         let command = Command::SetFlag { name, value: Some(value.into()) };
-        let request = ControlRequest::Propose(Box::new(Request { client: id, sequence, command }));
-        let since = Instant::now();
+        let request =
+            ControlRequest::Propose(Box::new(CommandRequest { client: id, sequence, command }));
+        let sent_at = Instant::now();
         loop {
-            match ask(&fabric, &to, &request, within).await {
-                Ok(ControlResponse::Reply(Reply::Refused(refusal))) => panic!("{refusal}"),
+            match call(&transport, &to, &request, timeout).await {
+                Ok(ControlResponse::Reply(CommandReply::Refused(refusal))) => panic!("{refusal}"),
                 Ok(ControlResponse::Reply(_)) => break,
-                _ if Instant::now() > load.until + within => return done,
+                _ if Instant::now() > load.deadline + timeout => return stats,
                 // Retry with the same sequence number, possibly on another node.
-                _ => to = place(&fabric, &load).await.0,
+                _ => to = pick_node(&transport, &load).await.0,
             }
         }
-        done.note(since);
-        if !load.pause.is_zero() {
+        stats.record_ack(sent_at);
+        if !load.think_time.is_zero() {
             let share = random() as f64 / u64::MAX as f64;
-            tokio::time::sleep(load.pause.mul_f64(2.0 * share)).await;
+            tokio::time::sleep(load.think_time.mul_f64(2.0 * share)).await;
         }
     }
-    done
+    stats
 }
 
 /// Returns the address of the node to send requests to, and its applied index.
-async fn place(fabric: &Links, load: &Load) -> (String, u64) {
+async fn pick_node(transport: &Links, load: &LoadConfig) -> (String, u64) {
     loop {
         for node in &load.nodes {
-            let asked = ask(
-                fabric,
+            let response = call(
+                transport,
                 node,
                 &ControlRequest::Status { digest: false },
                 Duration::from_millis(500),
             )
             .await;
-            if let Ok(ControlResponse::Status(s)) = asked
-                && s.leader.is_some_and(|leader| (leader != s.id) == load.other)
+            if let Ok(ControlResponse::Status(s)) = response
+                && s.leader.is_some_and(|leader| (leader != s.id) == load.use_follower)
             {
                 return (node.clone(), s.applied);
             }
@@ -143,12 +146,13 @@ async fn place(fabric: &Links, load: &Load) -> (String, u64) {
     }
 }
 
-fn report(all: &[Done], seconds: u64) {
+fn report(all: &[ClientStats], seconds: u64) {
     let mut latencies: Vec<u32> = all.iter().flat_map(|d| d.latencies.iter().copied()).collect();
     latencies.sort_unstable();
-    let at = |share: f64| latencies.get((latencies.len() as f64 * share) as usize).copied();
-    let ms = |share| f64::from(at(share).unwrap_or_default()) / 1_000.0;
-    let mut times: Vec<Instant> = all.iter().flat_map(|d| d.at.iter().copied()).collect();
+    let percentile = |share: f64| latencies.get((latencies.len() as f64 * share) as usize).copied();
+    let ms = |share| f64::from(percentile(share).unwrap_or_default()) / 1_000.0;
+    let mut times: Vec<Instant> =
+        all.iter().flat_map(|d| d.acknowledged_at.iter().copied()).collect();
     times.sort_unstable();
     let longest = times.windows(2).map(|w| w[1] - w[0]).max().unwrap_or_default();
     println!(
@@ -162,16 +166,16 @@ fn report(all: &[Done], seconds: u64) {
     );
 }
 
-async fn check(config: &std::path::Path, nodes: &[String], all: &[Done]) {
-    let (fabric, _) = operator(config).expect("operator");
-    let asked = ControlRequest::Flags { linearizable: true };
-    let told = ask_leader(&fabric, nodes, &asked, Duration::from_secs(30)).await;
-    let Ok(ControlResponse::Flags(_, flags)) = told else { panic!("no flags: {told:?}") };
-    for done in all {
-        let value = flags.get(&format!("load-{}", done.client)).map_or("0", |v| v.trim());
-        let kept: u64 = value.parse().expect("a number");
-        let (least, most) = (done.acknowledged, done.acknowledged + 1);
-        assert!((least..=most).contains(&kept), "{}: {kept}, not {least}", done.client);
+async fn verify_no_loss(config: &std::path::Path, nodes: &[String], all: &[ClientStats]) {
+    let (transport, _) = operator(config).expect("operator");
+    let request = ControlRequest::Flags { linearizable: true };
+    let response = call_leader(&transport, nodes, &request, Duration::from_secs(30)).await;
+    let Ok(ControlResponse::Flags(_, flags)) = response else { panic!("no flags: {response:?}") };
+    for stats in all {
+        let value = flags.get(&format!("load-{}", stats.client)).map_or("0", |v| v.trim());
+        let stored: u64 = value.parse().expect("a number");
+        let (min, max) = (stats.acknowledged, stats.acknowledged + 1);
+        assert!((min..=max).contains(&stored), "{}: {stored}, not {min}", stats.client);
     }
     let sum: u64 = all.iter().map(|d| d.acknowledged).sum();
     println!("{sum} acknowledged, none lost");

@@ -1,7 +1,7 @@
 //! Adapts a node's cluster services to its supervision tree.
 
-use actors::service::{Service, state};
-use admin::actor_admin::Steward;
+use actors::service::{Service, observe_state};
+use admin::actor_admin::ActorAdmin;
 use cluster::member::{self, Member};
 use models::rollout::Rollout;
 use std::sync::Arc;
@@ -10,25 +10,26 @@ use std::sync::Arc;
 /// [`SERVICES`](pipeline::supervision_tree::SERVICES); `own` begins with the teacher.
 pub fn services(
     member: &Member,
-    models: &Arc<Rollout>,
-    steward: &Arc<Steward>,
-    own: [Service; 3],
+    rollout: &Arc<Rollout>,
+    actor_admin: &Arc<ActorAdmin>,
+    local: [Service; 3],
 ) -> Vec<Service> {
     let [membership, replication, coordinator] = member.services().map(service);
-    let (view, threats, regions) = (member.view(), member.view(), member.view());
-    let with_others = [
-        membership.showing(state(move || view.status())),
-        replication.showing(state(move || threats.status().map(|status| status.threats))),
-        coordinator.showing(state(move || regions.regions())),
-        models.service(),
-        steward.service(),
+    let (view, findings, regions) = (member.reader(), member.reader(), member.reader());
+    let shared = [
+        membership.with_observer(observe_state(move || view.status())),
+        replication
+            .with_observer(observe_state(move || findings.status().map(|status| status.threats))),
+        coordinator.with_observer(observe_state(move || regions.placement_status())),
+        rollout.service(),
+        actor_admin.service(),
     ];
-    with_others.into_iter().chain(own).collect()
+    shared.into_iter().chain(local).collect()
 }
 
-fn service(of_member: member::Service) -> Service {
-    Service::new(of_member.name, move |_| {
-        let running = of_member.begin();
+fn service(inner: member::MemberService) -> Service {
+    Service::new(inner.name, move |_| {
+        let running = inner.start();
         Box::pin(async move {
             running.await;
             Ok(())

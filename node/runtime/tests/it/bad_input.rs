@@ -1,12 +1,12 @@
 //! Files that are not logs or are truncated are each reported once with the reason, and do not
 //! affect other inputs.
 
-use detect::Request;
+use detect::RunRequest;
 use detection::rules::RuleSet;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use host::walk;
-use report::terminal::{Style, text};
+use report::terminal::{TerminalStyle, text};
 use std::io::Write as _;
 use std::sync::Arc;
 
@@ -25,36 +25,39 @@ fn flows(n: u32) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_no_log_or_breaks_off_is_told_once_and_the_rest_is_judged() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = |name: &str| folder.path().join(name);
+async fn bad_inputs_are_reported_once_without_affecting_others() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = |name: &str| dir.path().join(name);
     std::fs::write(path("LICENSE"), "A licence.\nYou may do\nwhat it says.\n".repeat(40)).unwrap();
     std::fs::write(path("conn.log"), flows(50)).unwrap();
-    let mut packed = GzEncoder::new(Vec::new(), Compression::default());
-    packed.write_all(flows(20_000).as_bytes()).unwrap();
-    let packed = packed.finish().unwrap();
-    std::fs::write(path("cut.log.gz"), &packed[..packed.len() / 2]).unwrap();
+    let mut compressed = GzEncoder::new(Vec::new(), Compression::default());
+    compressed.write_all(flows(20_000).as_bytes()).unwrap();
+    let compressed = compressed.finish().unwrap();
+    std::fs::write(path("cut.log.gz"), &compressed[..compressed.len() / 2]).unwrap();
 
-    let places = walk(&[folder.path().to_owned()]).inputs;
-    let places = places.into_iter().map(|i| (i.place, i.size)).collect();
+    let inputs = walk(&[dir.path().to_owned()]).inputs;
+    let inputs = inputs.into_iter().map(|i| (i.location, i.size)).collect();
     let rules = Arc::new(RuleSet::load(true, &[]).0);
-    let request = Request::new(places, rules, "10/million".parse().unwrap());
+    let request = RunRequest::new(inputs, rules, "10/million".parse().unwrap());
     let (_stop, stopped) = tokio::sync::watch::channel(false);
     let report = detect::run(request, stopped, |_| {}).await.unwrap();
 
-    assert!(report.sources.iter().all(|s| s.counts.balanced()));
-    assert_eq!(report.verdicts.total, report.intake().events);
+    assert!(report.sources.iter().all(|s| s.counts.is_balanced()));
+    assert_eq!(report.verdicts.total, report.total_counts().events);
     let source = |name: &str| report.sources.iter().find(|s| s.name.ends_with(name)).unwrap();
     assert_eq!(source("conn.log").counts.events, 50);
     let licence = source("LICENSE");
-    assert!(licence.is_no_log() && licence.counts.quarantined == 120);
+    assert!(licence.is_unknown_format() && licence.counts.quarantined == 120);
     assert!(licence.problems[0].starts_with("not a log"), "{:?}", licence.problems);
     let cut = source("cut.log.gz");
     assert!(cut.counts.events > 1_000);
     assert!(cut.problems[0].starts_with("gzip data are cut off"), "{:?}", cut.problems);
 
-    let told = text(&report, &Style { colour: false, width: 1_000 });
-    assert_eq!(told.matches("LICENSE").count(), 1, "{told}");
+    let summary = text(&report, &TerminalStyle { colour: false, width: 1_000 });
+    assert_eq!(summary.matches("LICENSE").count(), 1, "{summary}");
     // The learning phase is mentioned only once, on the state line.
-    assert!(!(told.contains("State   learning") && told.contains("still learning")), "{told}");
+    assert!(
+        !(summary.contains("State   learning") && summary.contains("still learning")),
+        "{summary}"
+    );
 }

@@ -1,48 +1,48 @@
 //! In-process fault injection for detection. Every event must get a verdict, missing voters must be
 //! reported, rules must take over within the vote timeout, and models must recover automatically.
 
-mod fed;
+mod feeds;
 
 use crate::conn::{SCAN_EVERY, SCAN_FLOWS};
 use actors::detection::detector::fault_points;
 use actors::ports::Buggify;
-use detect::{Error, LIVE_PATIENCE, Progress, Request, run};
+use detect::{Error, LIVE_STALL_TIMEOUT, RunHandles, RunRequest, run};
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
-use fed::{FLOWS, Fed, LOGINS, OTHERS, PACE, Paced};
-use host::Place;
-use learning::{CLASS_MIN_ROWS, Settings};
-use pipeline::supervision_tree::{DETECTORS, declared};
+use domain::DetectorKind;
+use domain::verdict::Absence;
+use feeds::{BATCH_INTERVAL, FLOWS, Feed, LOGINS, OTHERS, PacedReader};
+use host::InputLocation;
+use learning::{CLASS_MIN_ROWS, TrainingConfig};
+use pipeline::supervision_tree::{DETECTOR_POLICY, tree_spec};
 use report::RunReport;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
-use threat::DetectorKind;
-use threat::verdict::Absence;
 use tokio::sync::{Semaphore, oneshot, watch};
 use tokio::task::JoinSet;
 
 /// The target time from a fault to verdicts that bypass the faulty detector.
-const TAKEN_OVER_WITHIN: Duration = Duration::from_millis(100);
+const FAILOVER_TARGET: Duration = Duration::from_millis(100);
 
 /// The upper bound on a loaded machine. For each kind of fault, the fastest run must still meet the
 /// target above: occasional delay comes from the machine, consistent delay from the node.
-const TAKEN_OVER_AT_ALL: Duration = Duration::from_millis(500);
+const MAX_FAILOVER_TIME: Duration = Duration::from_millis(500);
 
 /// The number of verdicts that can be in flight when counters are read: one shard's credits.
-const ON_THEIR_WAY: u64 = 9 * 256;
+const MAX_IN_FLIGHT: u64 = 9 * 256;
 
 /// Each run measures time and mostly waits for input, so only a few run concurrently.
-const AT_A_TIME: u32 = 3;
-static TURNS: Semaphore = Semaphore::const_new(AT_A_TIME as usize);
+const MAX_CONCURRENT_RUNS: u32 = 3;
+static RUN_PERMITS: Semaphore = Semaphore::const_new(MAX_CONCURRENT_RUNS as usize);
 
 /// Fault points, which fire for as long as they are in the set.
 #[derive(Default)]
-struct Planted(Mutex<BTreeSet<&'static str>>);
+struct InjectedFaults(Mutex<BTreeSet<&'static str>>);
 
-impl Buggify for Planted {
+impl Buggify for InjectedFaults {
     fn fires(&self, point: &'static str) -> bool {
         self.0.lock().unwrap().contains(point)
     }
@@ -52,111 +52,118 @@ fn rules() -> Arc<RuleSet> {
     Arc::new(RuleSet::load(true, &[]).0)
 }
 
-fn request(places: Vec<(Place, Option<u64>)>) -> Request {
-    Request::new(places, rules(), "10/million".parse().unwrap())
+fn request(inputs: Vec<(InputLocation, Option<u64>)>) -> RunRequest {
+    RunRequest::new(inputs, rules(), "10/million".parse().unwrap())
 }
 
-async fn bundle(fed: Fed) -> Arc<Bundle> {
+async fn bundle(feed: Feed) -> Arc<Bundle> {
     static BUNDLES: tokio::sync::Mutex<BTreeMap<&str, Arc<Bundle>>> =
         tokio::sync::Mutex::const_new(BTreeMap::new());
     let mut bundles = BUNDLES.lock().await;
-    if let Some(bundle) = bundles.get(fed.path) {
+    if let Some(bundle) = bundles.get(feed.path) {
         return Arc::clone(bundle);
     }
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("good.log");
-    std::fs::write(&path, fed.log(4_000)).unwrap();
-    let settings =
-        Settings { seed: 1, version: 1, origin: "good.log".into(), class_rows: CLASS_MIN_ROWS };
-    let options = intake::Options::default();
-    let made =
-        pipeline::training::bundle(&[Place::File(path)], &options, settings).await.unwrap().0;
-    let made = Arc::new(made);
-    bundles.insert(fed.path, Arc::clone(&made));
-    made
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("good.log");
+    std::fs::write(&path, feed.log(4_000)).unwrap();
+    let settings = TrainingConfig {
+        seed: 1,
+        version: 1,
+        origin: "good.log".into(),
+        class_rows: CLASS_MIN_ROWS,
+    };
+    let options = parsers::DecoderOptions::default();
+    let trained =
+        pipeline::training::train_bundle(&[InputLocation::File(path)], &options, settings)
+            .await
+            .unwrap()
+            .0;
+    let trained = Arc::new(trained);
+    bundles.insert(feed.path, Arc::clone(&trained));
+    trained
 }
 
 /// A run in progress, fed with events until it is stopped.
-struct Live {
-    progress: Progress,
-    planted: Arc<Planted>,
+struct LiveRun {
+    progress: RunHandles,
+    faults: Arc<InjectedFaults>,
     end: Arc<AtomicBool>,
     lines: Arc<AtomicU64>,
     run: tokio::task::JoinHandle<Result<RunReport, Error>>,
     _stop: watch::Sender<bool>,
 }
 
-impl Live {
-    async fn start(fed: Fed) -> Self {
-        let (planted, end) = (Arc::new(Planted::default()), Arc::new(AtomicBool::new(false)));
+impl LiveRun {
+    async fn start(feed: Feed) -> Self {
+        let (faults, end) = (Arc::new(InjectedFaults::default()), Arc::new(AtomicBool::new(false)));
         let lines = Arc::new(AtomicU64::new(0));
-        let reader = Paced {
-            next: fed.lines(),
+        let reader = PacedReader {
+            next: feed.lines(),
             end: Arc::clone(&end),
             lines: Arc::clone(&lines),
-            ready: fed.header().into_bytes(),
+            ready: feed.header().into_bytes(),
         };
-        let request = Request {
+        let request = RunRequest {
             readers: vec![("paced".into(), Box::new(reader))],
-            bundle: Some(bundle(fed).await),
+            bundle: Some(bundle(feed).await),
             shards: 1,
-            patience: Some(LIVE_PATIENCE),
-            buggify: Arc::clone(&planted) as Arc<dyn Buggify>,
+            stall_timeout: Some(LIVE_STALL_TIMEOUT),
+            buggify: Arc::clone(&faults) as Arc<dyn Buggify>,
             ..request(Vec::new())
         };
         let (stop, stopped) = watch::channel(false);
-        let (told, watched) = oneshot::channel();
-        let run = tokio::spawn(run(request, stopped, move |p| drop(told.send(p))));
-        let progress = watched.await.unwrap();
-        Self { progress, planted, end, lines, run, _stop: stop }
+        let (progress_tx, progress_rx) = oneshot::channel();
+        let run = tokio::spawn(run(request, stopped, move |p| drop(progress_tx.send(p))));
+        let progress = progress_rx.await.unwrap();
+        Self { progress, faults, end, lines, run, _stop: stop }
     }
 
-    fn judged(&self) -> (u64, u64) {
-        self.progress.judged().map_or((0, 0), |v| (v.events, v.threats))
+    fn counts(&self) -> (u64, u64) {
+        self.progress.analyzed().map_or((0, 0), |v| (v.events, v.flagged))
     }
 
-    async fn judge(&self, more: u64) {
-        let (from, begun) = (self.judged().0, Instant::now());
-        while self.judged().0 < from + more {
-            assert!(begun.elapsed() < Duration::from_secs(30), "no verdicts: {:?}", self.judged());
+    async fn wait_for_verdicts(&self, more: u64) {
+        let (from, start) = (self.counts().0, Instant::now());
+        while self.counts().0 < from + more {
+            assert!(start.elapsed() < Duration::from_secs(30), "no verdicts: {:?}", self.counts());
             assert!(!self.run.is_finished(), "the run ended");
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     }
 
     /// Returns the longest stall in verdicts during `window`, beyond the input's own pacing.
-    async fn longest_wait(&self, lasts: Duration) -> Duration {
-        let begun = Instant::now();
-        let (mut events, mut since, mut longest) = (self.judged().0, begun, Duration::ZERO);
-        while begun.elapsed() < lasts {
+    async fn longest_stall(&self, window: Duration) -> Duration {
+        let start = Instant::now();
+        let (mut events, mut since, mut longest) = (self.counts().0, start, Duration::ZERO);
+        while start.elapsed() < window {
             tokio::time::sleep(Duration::from_millis(1)).await;
-            let now = self.judged().0;
+            let now = self.counts().0;
             longest = longest.max(since.elapsed());
             if now > events {
                 (events, since) = (now, Instant::now());
             }
         }
-        longest.saturating_sub(PACE)
+        longest.saturating_sub(BATCH_INTERVAL)
     }
 
-    fn plant(&self, points: &[&'static str]) {
-        self.planted.0.lock().unwrap().extend(points);
+    fn inject(&self, points: &[&'static str]) {
+        self.faults.0.lock().unwrap().extend(points);
     }
 
     fn heal(&self) {
-        self.planted.0.lock().unwrap().clear();
+        self.faults.0.lock().unwrap().clear();
     }
 
     /// Waits until the live supervision tree matches the declared one.
-    async fn whole(&self) {
-        let begun = Instant::now();
+    async fn wait_until_healthy(&self) {
+        let start = Instant::now();
         loop {
             let live = self.progress.directory.tree("node").unwrap();
-            let differences = flow::tree::diff(&declared(1, false), &live);
+            let differences = flow::tree::diff(&tree_spec(1, false), &live);
             if differences.is_empty() {
                 return;
             }
-            assert!(begun.elapsed() < Duration::from_secs(20), "{differences:?}");
+            assert!(start.elapsed() < Duration::from_secs(20), "{differences:?}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -171,97 +178,102 @@ impl Live {
 }
 
 fn missing(report: &RunReport, detector: DetectorKind, reasons: &[Absence]) -> u64 {
-    let of = report.verdicts.missing.iter();
-    of.filter(|m| m.detector == detector && reasons.contains(&m.reason)).map(|m| m.verdicts).sum()
+    let entries = report.verdicts.missing.iter();
+    entries
+        .filter(|m| m.detector == detector && reasons.contains(&m.reason))
+        .map(|m| m.verdicts)
+        .sum()
 }
 
 /// Injects one kind of fault into some detectors for a while and checks all invariants. Returns the
 /// failover time, or an error that names a healthy voter that was late.
-async fn faulty(
-    fed: Fed,
+async fn run_with_faults(
+    feed: Feed,
     kind: usize,
     reasons: &'static [Absence],
     faulty: &[DetectorKind],
-    turns: u32,
+    permits: u32,
 ) -> Result<Duration, String> {
-    let _turns = TURNS.acquire_many(turns).await.unwrap();
+    let _permits = RUN_PERMITS.acquire_many(permits).await.unwrap();
     let points: Vec<&'static str> = faulty.iter().map(|&d| fault_points(d)[kind]).collect();
-    let live = Live::start(fed).await;
-    live.judge(3_000).await;
-    let (before, threats) = live.judged();
-    live.plant(&points);
-    let taken_over = live.longest_wait(Duration::from_millis(400)).await;
+    let live = LiveRun::start(feed).await;
+    live.wait_for_verdicts(3_000).await;
+    let (before, flagged) = live.counts();
+    live.inject(&points);
+    let failover_time = live.longest_stall(Duration::from_millis(400)).await;
     // Two scans start within this many flows.
-    live.judge(2 * SCAN_EVERY).await;
-    let during = live.judged();
-    let found = during.1 - threats;
-    assert!(fed.path != "conn" || found >= SCAN_FLOWS / 2, "{points:?}: rules found {during:?}");
+    live.wait_for_verdicts(2 * SCAN_EVERY).await;
+    let during = live.counts();
+    let found = during.1 - flagged;
+    assert!(feed.path != "conn" || found >= SCAN_FLOWS / 2, "{points:?}: rules found {during:?}");
     live.heal();
     // The circuit breaker probes after at most 1.2 s, and the restart backoff is no longer than
     // that.
     tokio::time::sleep(Duration::from_secs(3)).await;
-    live.whole().await;
-    let healed = live.judged().0;
-    live.judge(6_000).await;
+    live.wait_until_healthy().await;
+    let healed = live.counts().0;
+    live.wait_for_verdicts(6_000).await;
     let report = live.finish().await;
     for &detector in faulty {
         let named = missing(&report, detector, reasons);
         assert!(named > 0, "{points:?}: {:?}", report.verdicts.missing);
     }
-    for other in fed.voters.iter().filter(|v| !faulty.contains(v)) {
+    for other in feed.voters.iter().filter(|v| !faulty.contains(v)) {
         let gone = missing(&report, *other, reasons);
-        let said = format!("{points:?} took {other:?} with it: {:?}", report.verdicts.missing);
+        let message = format!("{points:?} took {other:?} with it: {:?}", report.verdicts.missing);
         if gone > 0 {
-            assert_eq!(gone, missing(&report, *other, &[Absence::Late]), "{said}");
-            return Err(said);
+            assert_eq!(gone, missing(&report, *other, &[Absence::Late]), "{message}");
+            return Err(message);
         }
     }
-    let back = report.verdicts.total - healed + before - 2 * ON_THEIR_WAY;
+    let back = report.verdicts.total - healed + before - 2 * MAX_IN_FLIGHT;
     assert!(report.verdicts.by_voters > back, "{points:?}: {:?}", report.verdicts);
-    println!("{points:?}: over in {taken_over:?}, latency {:?} ms", report.latency_ms);
-    Ok(taken_over)
+    println!("{points:?}: over in {failover_time:?}, latency {:?} ms", report.latency_ms);
+    Ok(failover_time)
 }
 
-async fn each_and_all(kind: usize, reasons: &'static [Absence]) {
-    let mut runs: Vec<(Fed, Vec<DetectorKind>)> =
+async fn check_each_and_all_detectors(kind: usize, reasons: &'static [Absence]) {
+    let mut runs: Vec<(Feed, Vec<DetectorKind>)> =
         FLOWS.voters.iter().map(|&detector| (FLOWS, vec![detector])).collect();
     runs.push((FLOWS, FLOWS.voters.to_vec()));
     // The neighbours detector votes where the sequence model does not apply, and user profiles vote
     // on account activity.
     runs.push((OTHERS, vec![DetectorKind::Neighbours]));
     runs.push((LOGINS, vec![DetectorKind::Users]));
-    let runs = runs.into_iter().map(|(fed, detectors)| async move {
-        match faulty(fed, kind, reasons, &detectors, 1).await {
+    let runs = runs.into_iter().map(|(feed, detectors)| async move {
+        match run_with_faults(feed, kind, reasons, &detectors, 1).await {
             Ok(time) => time,
             // Busy loops in concurrent runs can starve a healthy voter of CPU beyond the vote
             // timeout. When run alone, it must be on time.
-            Err(_) => faulty(fed, kind, reasons, &detectors, AT_A_TIME).await.unwrap(),
+            Err(_) => {
+                run_with_faults(feed, kind, reasons, &detectors, MAX_CONCURRENT_RUNS).await.unwrap()
+            }
         }
     });
     let times = runs.collect::<JoinSet<_>>().join_all().await;
     let (quickest, slowest) = (times.iter().min(), times.iter().max());
-    assert!(quickest.is_some_and(|&t| t <= TAKEN_OVER_WITHIN), "{times:?}");
-    assert!(slowest.is_some_and(|&t| t <= TAKEN_OVER_AT_ALL), "{times:?}");
+    assert!(quickest.is_some_and(|&t| t <= FAILOVER_TARGET), "{times:?}");
+    assert!(slowest.is_some_and(|&t| t <= MAX_FAILOVER_TIME), "{times:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn detectors_that_panic_are_started_again() {
-    each_and_all(0, &[Absence::Down, Absence::Late]).await;
+async fn panicking_detectors_are_restarted() {
+    check_each_and_all_detectors(0, &[Absence::Down, Absence::Late]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn detectors_that_err_are_left_out() {
-    each_and_all(1, &[Absence::Failed]).await;
+async fn failing_detectors_are_bypassed() {
+    check_each_and_all_detectors(1, &[Absence::Failed]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn stuck_detectors_are_left_behind() {
-    each_and_all(2, &[Absence::Late]).await;
+async fn hung_detectors_are_bypassed() {
+    check_each_and_all_detectors(2, &[Absence::Late]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn scores_that_are_no_numbers_are_no_votes() {
-    each_and_all(3, &[Absence::NotANumber]).await;
+async fn nan_scores_do_not_count_as_votes() {
+    check_each_and_all_detectors(3, &[Absence::NotANumber]).await;
 }
 
 fn path_of(detector: DetectorKind) -> String {
@@ -269,17 +281,19 @@ fn path_of(detector: DetectorKind) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn killed_detectors_come_back() {
-    let _turn = TURNS.acquire().await.unwrap();
-    let alone = [(OTHERS, DetectorKind::Neighbours), (LOGINS, DetectorKind::Users)];
-    let feds = [(FLOWS, FLOWS.voters.to_vec())];
-    for (fed, killed) in feds.into_iter().chain(alone.map(|(fed, kind)| (fed, vec![kind]))) {
-        let live = Live::start(fed).await;
-        live.judge(2_000).await;
+async fn killed_detectors_are_restarted() {
+    let _permit = RUN_PERMITS.acquire().await.unwrap();
+    let single_voters = [(OTHERS, DetectorKind::Neighbours), (LOGINS, DetectorKind::Users)];
+    let feeds = [(FLOWS, FLOWS.voters.to_vec())];
+    for (feed, killed) in
+        feeds.into_iter().chain(single_voters.map(|(feed, kind)| (feed, vec![kind])))
+    {
+        let live = LiveRun::start(feed).await;
+        live.wait_for_verdicts(2_000).await;
         for &detector in &killed {
             live.progress.directory.actor(&path_of(detector)).unwrap().kill();
-            live.judge(1_000).await;
-            live.whole().await;
+            live.wait_for_verdicts(1_000).await;
+            live.wait_until_healthy().await;
         }
         let restarts = live.progress.directory.list();
         let restarts = restarts.iter().filter(|l| l.restarts == 1).count();
@@ -290,9 +304,9 @@ async fn killed_detectors_come_back() {
 }
 
 /// Kills an actor whenever it is up, for the given time.
-async fn storm(live: &Live, path: &str, lasts: Duration) {
-    let begun = Instant::now();
-    while !live.run.is_finished() && begun.elapsed() < lasts {
+async fn storm(live: &LiveRun, path: &str, window: Duration) {
+    let start = Instant::now();
+    while !live.run.is_finished() && start.elapsed() < window {
         if let Some(actor) = live.progress.directory.actor(path) {
             actor.kill();
         }
@@ -301,31 +315,31 @@ async fn storm(live: &Live, path: &str, lasts: Duration) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_detector_that_dies_at_once_is_slowed_down_and_costs_only_its_vote() {
-    let _turn = TURNS.acquire().await.unwrap();
-    let (live, forest) = (Live::start(FLOWS).await, path_of(DetectorKind::Forest));
-    live.judge(1_000).await;
+async fn crash_looping_detector_backs_off_and_loses_only_its_vote() {
+    let _permit = RUN_PERMITS.acquire().await.unwrap();
+    let (live, forest) = (LiveRun::start(FLOWS).await, path_of(DetectorKind::Forest));
+    live.wait_for_verdicts(1_000).await;
     storm(&live, &forest, Duration::from_secs(4)).await;
     let list = live.progress.directory.list();
     let restarts = list.iter().find(|l| l.path == forest).unwrap().restarts;
     // A backoff of 20 ms that doubles reaches 4 s after eight restarts. Without backoff there would
     // be hundreds.
     assert!((3..=9).contains(&restarts), "{restarts} restarts");
-    live.judge(1_000).await;
-    live.whole().await;
+    live.wait_for_verdicts(1_000).await;
+    live.wait_until_healthy().await;
     let report = live.finish().await;
     assert!(missing(&report, DetectorKind::Forest, &[Absence::Down]) > 0);
     assert_eq!(report.verdicts.by_rules, 0, "the two others decide");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn detectors_that_all_die_at_once_escalate_as_declared() {
-    let _turn = TURNS.acquire().await.unwrap();
-    let live = Live::start(FLOWS).await;
-    live.judge(1_000).await;
-    let begun = Instant::now();
+async fn all_detectors_crash_looping_escalates_at_restart_limit() {
+    let _permit = RUN_PERMITS.acquire().await.unwrap();
+    let live = LiveRun::start(FLOWS).await;
+    live.wait_for_verdicts(1_000).await;
+    let start = Instant::now();
     let paths = FLOWS.voters.map(path_of);
-    while !live.run.is_finished() && begun.elapsed() < DETECTORS.intensity.window {
+    while !live.run.is_finished() && start.elapsed() < DETECTOR_POLICY.intensity.window {
         for path in &paths {
             if let Some(actor) = live.progress.directory.actor(path) {
                 actor.kill();
@@ -337,23 +351,25 @@ async fn detectors_that_all_die_at_once_escalate_as_declared() {
     let restarts: u64 = list.iter().map(|l| l.restarts).sum();
     live.end.store(true, SeqCst);
     assert!(live.run.is_finished(), "{restarts} restarts and the run went on");
-    let declared = u64::from(DETECTORS.intensity.restarts);
+    let declared = u64::from(DETECTOR_POLICY.intensity.restarts);
     assert!((declared - 3..=declared).contains(&restarts), "{restarts} restarts");
-    let Err(Error::GaveUp(why)) = live.run.await.unwrap() else { panic!("no escalation") };
-    assert!(why.contains("detectors"), "{why}");
+    let Err(Error::Terminated(reason)) = live.run.await.unwrap() else { panic!("no escalation") };
+    assert!(reason.contains("detectors"), "{reason}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_loss_of_what_holds_batches_ends_the_run_and_is_named() {
-    let _turn = TURNS.acquire().await.unwrap();
+async fn losing_batch_holding_actor_fails_run_with_its_path() {
+    let _permit = RUN_PERMITS.acquire().await.unwrap();
     for actor in ["shard[0]/features", "shard[0]/ensemble", "threats"] {
         let path = format!("node/detection/{actor}");
-        let live = Live::start(FLOWS).await;
-        live.judge(1_000).await;
+        let live = LiveRun::start(FLOWS).await;
+        live.wait_for_verdicts(1_000).await;
         storm(&live, &path, Duration::from_secs(20)).await;
         live.end.store(true, SeqCst);
         assert!(live.run.is_finished(), "{path} was lost and the run went on");
-        let Err(Error::GaveUp(why)) = live.run.await.unwrap() else { panic!("{path} is no loss") };
-        assert!(why.contains(&path), "{path}: {why}");
+        let Err(Error::Terminated(reason)) = live.run.await.unwrap() else {
+            panic!("{path} is no loss")
+        };
+        assert!(reason.contains(&path), "{path}: {reason}");
     }
 }

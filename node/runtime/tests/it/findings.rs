@@ -1,10 +1,10 @@
 //! The OCSF form of a finding: its golden file, and the round trip back to the detectors' inputs.
 
 use crate::support;
-use pipeline::findings::{Activity, finding, line, parse_finding_id, stored_examples};
+use domain::findings::Indicators;
+use domain::{Ballot, FindingClass, Severity, Timestamp};
+use pipeline::findings::{Activity, parse_finding_id, stored_examples, to_ocsf, to_ocsf_line};
 use serde_json::Value;
-use threat::threats::Indicators;
-use threat::{Ballot, Severity, ThreatClass, Timestamp};
 
 /// Compares with a golden file; `UPDATE_GOLDEN=1` rewrites it.
 fn golden(name: &str, got: &str) {
@@ -17,20 +17,20 @@ fn golden(name: &str, got: &str) {
 }
 
 #[test]
-fn a_finding_is_the_golden_ocsf_object() {
+fn ocsf_finding_matches_golden_file() {
     let r = support::one();
-    let t = &r.threats[0];
-    let f = finding(t, &r.examples[&t.id], &r.version, Activity::Create);
+    let t = &r.findings[0];
+    let f = to_ocsf(t, &r.examples[&t.id], &r.version, Activity::Create);
     golden("finding.json", &format!("{}\n", serde_json::to_string_pretty(&f).unwrap()));
 }
 
 #[test]
-fn what_ocsf_requires_is_there() {
+fn ocsf_finding_has_required_attributes() {
     let r = support::mixed();
     for (t, activity) in
-        r.threats.iter().zip([Activity::Create, Activity::Update, Activity::Close].iter().cycle())
+        r.findings.iter().zip([Activity::Create, Activity::Update, Activity::Close].iter().cycle())
     {
-        let text = line(t, &r.examples[&t.id], &r.version, *activity);
+        let text = to_ocsf_line(t, &r.examples[&t.id], &r.version, *activity);
         assert!(!text.contains('\n'));
         let f: Value = serde_json::from_str(&text).unwrap();
         let n = |p: &str| f.pointer(p).and_then(Value::as_u64).unwrap_or_else(|| panic!("{p}"));
@@ -52,16 +52,16 @@ fn what_ocsf_requires_is_there() {
 }
 
 #[test]
-fn rules_alone_are_a_rule_analytic() {
-    let mut t = support::threat(
+fn rule_only_finding_has_rule_analytic() {
+    let mut t = support::sample_finding(
         "192.168.1.9",
-        ThreatClass::Signature,
+        FindingClass::Signature,
         Severity::High,
         &[("10.0.0.1:80/tcp", 2)],
     );
     t.voters.clear();
     t.score = 0.0;
-    let f = finding(&t, &[], "0.1.0", Activity::Create);
+    let f = to_ocsf(&t, &[], "0.1.0", Activity::Create);
     assert_eq!(f["finding_info"]["analytic"]["type_id"], 1);
     assert_eq!(f["finding_info"]["analytic"]["name"], "Repeated contact to an uncommon port");
     assert_eq!(f["confidence_id"], 2);
@@ -70,24 +70,24 @@ fn rules_alone_are_a_rule_analytic() {
 }
 
 #[test]
-fn a_written_finding_gives_back_the_very_bits_that_were_scored() {
-    let t = support::threat(
+fn serialized_finding_round_trips_model_inputs_exactly() {
+    let t = support::sample_finding(
         "192.168.1.9",
-        ThreatClass::Scan,
+        FindingClass::Scan,
         Severity::High,
         &[("10.0.0.1:80/tcp", 2)],
     );
     let mut e = support::example(
         &t,
         "raw \u{1b}[31m",
-        Ballot::Voted { score: 0.1, tail: 1.0 / 3.0, threat: false },
+        Ballot::Voted { score: 0.1, tail: 1.0 / 3.0, flagged: false },
     );
-    let mut rng = threat::entropy::Rng::new(3);
+    let mut rng = domain::entropy::Rng::new(3);
     e.replay.numeric =
         (0..500).map(|_| f32::from_bits(rng.next_u64() as u32)).filter(|x| x.is_finite()).collect();
     e.replay.categories = (0..50).map(|_| rng.next_u64()).collect();
     e.time = Timestamp::from_micros(-7);
-    let text = line(&t, std::slice::from_ref(&e), "0.1.0", Activity::Create);
+    let text = to_ocsf_line(&t, std::slice::from_ref(&e), "0.1.0", Activity::Create);
     assert!(!text.contains('\u{1b}'));
     let back = stored_examples(&text).unwrap();
     assert_eq!(back.len(), 1);
@@ -103,14 +103,18 @@ fn a_written_finding_gives_back_the_very_bits_that_were_scored() {
 }
 
 #[test]
-fn accounts_and_names_find_their_ocsf_places() {
-    let mut t =
-        support::threat("192.168.1.9", ThreatClass::InsiderMisuse, Severity::Low, &[("root", 1)]);
-    t.entity = threat::entity::Entity::User("eve".into());
+fn accounts_and_hostnames_map_to_ocsf_types() {
+    let mut t = support::sample_finding(
+        "192.168.1.9",
+        FindingClass::InsiderMisuse,
+        Severity::Low,
+        &[("root", 1)],
+    );
+    t.entity = domain::entity::Entity::User("eve".into());
     t.targets = Indicators::default();
     t.targets.add("LabSZ:22/tcp", 3);
     t.targets.add("root", 1);
-    let f = finding(&t, &[], "0.1.0", Activity::Create);
+    let f = to_ocsf(&t, &[], "0.1.0", Activity::Create);
     let observables = f["observables"].as_array().unwrap();
     let kinds: Vec<_> = observables.iter().map(|o| o["type_id"].as_u64().unwrap()).collect();
     assert_eq!(kinds, [4, 1, 1]);
@@ -124,13 +128,13 @@ fn pointer(name: &str) -> String {
 }
 
 #[test]
-fn observables_name_the_attribute_that_holds_them() {
+fn observable_names_point_to_their_attribute() {
     let r = support::mixed();
-    for t in &r.threats {
+    for t in &r.findings {
         for examples in [&r.examples[&t.id][..], &[]] {
-            let f = finding(t, examples, &r.version, Activity::Create);
+            let f = to_ocsf(t, examples, &r.version, Activity::Create);
             let observables = f["observables"].as_array().unwrap();
-            assert!(observables.len() > t.targets.kept.len().min(1), "{observables:?}");
+            assert!(observables.len() > t.targets.counts.len().min(1), "{observables:?}");
             for o in observables {
                 let name = o["name"].as_str().unwrap();
                 assert_eq!(f.pointer(&pointer(name)), Some(&o["value"]), "{name}");
@@ -142,11 +146,11 @@ fn observables_name_the_attribute_that_holds_them() {
 }
 
 #[test]
-fn each_telling_of_a_finding_has_an_id_of_its_own() {
+fn each_finding_update_has_distinct_event_uid() {
     let r = support::one();
-    let mut t = r.threats[0].clone();
-    let uid = |t: &threat::Threat, activity| {
-        let f = finding(t, &r.examples[&t.id], &r.version, activity);
+    let mut t = r.findings[0].clone();
+    let uid = |t: &domain::Finding, activity| {
+        let f = to_ocsf(t, &r.examples[&t.id], &r.version, activity);
         assert_eq!(f["finding_info"]["uid"], t.id.to_string());
         f["metadata"]["uid"].as_str().unwrap().to_owned()
     };
@@ -158,9 +162,9 @@ fn each_telling_of_a_finding_has_an_id_of_its_own() {
 }
 
 #[test]
-fn a_part_of_a_technique_stands_beside_it() {
+fn sub_technique_is_emitted_with_its_parent() {
     let r = support::one();
-    let mut t = r.threats[0].clone();
+    let mut t = r.findings[0].clone();
     for (technique, attack) in [
         ("T1046", serde_json::json!({ "technique": { "uid": "T1046" } })),
         (
@@ -171,7 +175,7 @@ fn a_part_of_a_technique_stands_beside_it() {
         ),
     ] {
         t.technique = Some(technique.into());
-        let f = finding(&t, &[], &r.version, Activity::Create);
+        let f = to_ocsf(&t, &[], &r.version, Activity::Create);
         assert_eq!(f["finding_info"]["attacks"][0], attack);
     }
 }

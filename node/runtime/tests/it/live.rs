@@ -3,11 +3,12 @@
 
 mod nodes;
 
-use admin::actor_admin::ask;
-use admin::actor_admin::message::{NodeActors, StewardRequest};
-use cluster::replication::Said;
-use nodes::{Cluster, LONG, Live, send};
-use regions::threats::Status;
+use admin::actor_admin::fetch_actors;
+use admin::actor_admin::message::{ActorAdminRequest, NodeActors};
+use cluster::replication::TriageUpdate;
+use coordination::findings::TriageStatus;
+use domain::{Classification, Timestamp};
+use nodes::{LONG_TIMEOUT, TestCluster, TestNode, send};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -17,16 +18,15 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use store::Store;
 use text::time;
-use threat::{Classification, Timestamp};
 
 /// The time within which a failed actor must be restarted.
-const BACK_WITHIN: Duration = Duration::from_secs(1);
+const RESTART_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The time allowed for listing the actors of nine nodes.
-const TOLD_WITHIN: Duration = Duration::from_millis(100);
+const MAX_LISTING_TIME: Duration = Duration::from_millis(100);
 
 /// Actors that hold unanalyzed events, and their supervisors. Killing one ends the node.
-const FRAGILE: [&str; 6] = [
+const CRITICAL_ACTORS: [&str; 6] = [
     "node/dealer",
     "node/detection/threats",
     "node/detection/shard[0]/features",
@@ -52,7 +52,7 @@ fn log(events: usize) -> Vec<u8> {
 }
 
 /// Counts the events with a verdict on the disks of stopped nodes, without duplicates.
-fn judged(cluster: &Cluster, nodes: &[&str]) -> u64 {
+fn persisted_events(cluster: &TestCluster, nodes: &[&str]) -> u64 {
     let mut entries = BTreeMap::new();
     for node in nodes {
         let store = Store::open(&cluster.path(node).join("events.redb")).unwrap();
@@ -68,136 +68,140 @@ fn judged(cluster: &Cluster, nodes: &[&str]) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_actor_that_is_killed_under_load_comes_back_and_nothing_acknowledged_is_lost() {
-    let cluster = Cluster::new();
+async fn killing_any_actor_under_load_loses_no_acknowledged_event() {
+    let cluster = TestCluster::new();
     let one = cluster.start("eu-1", &[]).await;
     let two = cluster.start("eu-2", &[&one.address]).await;
     let (operator, to) = (cluster.operator(), [one.address.clone()]);
-    let (over, acknowledged) = (AtomicBool::new(false), AtomicU64::new(0));
+    let (is_done, acknowledged) = (AtomicBool::new(false), AtomicU64::new(0));
     let load = async {
         let log = log(1_000);
         for number in 0.. {
             let events = send(&operator, &to, &format!("gate {number}"), &log).await;
             acknowledged.fetch_add(events, SeqCst);
-            if over.load(SeqCst) {
+            if is_done.load(SeqCst) {
                 return;
             }
         }
     };
     // Waits until two more logs are acknowledged, so that at least one was sent after this call.
-    let flows = async || {
-        let (before, begun) = (acknowledged.load(SeqCst), Instant::now());
+    let wait_for_progress = async || {
+        let (before, start) = (acknowledged.load(SeqCst), Instant::now());
         while acknowledged.load(SeqCst) < before + 2_000 {
-            assert!(begun.elapsed() < LONG, "nothing is acknowledged any more");
+            assert!(start.elapsed() < LONG_TIMEOUT, "nothing is acknowledged any more");
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     };
     let killing = async {
         let mut two = two;
-        flows().await;
+        wait_for_progress().await;
         let all: Vec<String> = {
             let listed = two.directory().unwrap().list().into_iter();
-            let back = |path: &str| {
+            let is_restartable = |path: &str| {
                 ["node/cluster/", "node/response/", "detectors/"].iter().any(|p| path.contains(p))
             };
-            listed.map(|listing| listing.path).filter(|path| back(path)).collect()
+            listed.map(|listing| listing.path).filter(|path| is_restartable(path)).collect()
         };
         assert_eq!(all.len(), 17, "{all:?}");
         for path in all {
             let directory = two.directory().unwrap().clone();
             directory.actor(&path).unwrap().kill();
-            let (begun, restarted) = (Instant::now(), || {
+            let (start, restarted) = (Instant::now(), || {
                 directory.list().iter().any(|l| l.path == path && l.restarts > 0)
             });
             while !restarted() {
-                assert!(begun.elapsed() < BACK_WITHIN, "{path} does not come back");
+                assert!(start.elapsed() < RESTART_TIMEOUT, "{path} does not come back");
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
-            two.whole(BACK_WITHIN).await;
-            println!("{path}: back after {:?}", begun.elapsed());
-            flows().await;
+            two.wait_until_healthy(RESTART_TIMEOUT).await;
+            println!("{path}: back after {:?}", start.elapsed());
+            wait_for_progress().await;
         }
-        for path in FRAGILE {
+        for path in CRITICAL_ACTORS {
             two.directory().unwrap().actor(path).unwrap().kill();
-            let ended = tokio::time::timeout(LONG, &mut two.actors).await;
-            let why = ended.expect("the node goes on").unwrap();
-            assert!(why.contains(path), "{path}: {why}");
-            let begun = Instant::now();
-            two.end().await;
+            let ended = tokio::time::timeout(LONG_TIMEOUT, &mut two.actors).await;
+            let reason = ended.expect("the node goes on").unwrap();
+            assert!(reason.contains(path), "{path}: {reason}");
+            let start = Instant::now();
+            two.shutdown().await;
             two = cluster.start("eu-2", &[&to[0]]).await;
-            println!("{path}: {why}; up again after {:?}", begun.elapsed());
-            flows().await;
+            println!("{path}: {reason}; up again after {:?}", start.elapsed());
+            wait_for_progress().await;
         }
-        over.store(true, SeqCst);
+        is_done.store(true, SeqCst);
         two
     };
     let ((), two) = tokio::join!(load, killing);
-    one.end().await;
-    two.end().await;
-    assert_eq!(judged(&cluster, &["eu-1", "eu-2"]), acknowledged.load(SeqCst));
+    one.shutdown().await;
+    two.shutdown().await;
+    assert_eq!(persisted_events(&cluster, &["eu-1", "eu-2"]), acknowledged.load(SeqCst));
     println!("{acknowledged:?} events were acknowledged");
 }
 
 /// Returns all actor paths, and the paths of the actors that are not up.
 fn tree(node: &NodeActors) -> (Vec<&str>, Vec<&str>) {
     let actors = node.actors.as_ref().unwrap();
-    let down = actors.iter().filter(|a| a.status != flow::tree::Status::Up);
+    let down = actors.iter().filter(|a| a.status != flow::tree::LifecycleStatus::Up);
     (actors.iter().map(|a| &*a.path).collect(), down.map(|a| &*a.path).collect())
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_node_tells_of_the_actors_of_all_nine_in_time() {
-    let cluster = Cluster::new();
-    let mut nodes: Vec<Live> = vec![cluster.start("eu-1", &[]).await];
+async fn any_node_lists_actors_of_nine_nodes_in_time() {
+    let cluster = TestCluster::new();
+    let mut nodes: Vec<TestNode> = vec![cluster.start("eu-1", &[]).await];
     for name in ["eu-2", "eu-3", "us-1", "us-2", "us-3", "ap-1", "ap-2", "ap-3"] {
         nodes.push(cluster.start(name, &[&nodes[0].address]).await);
     }
     let operator = cluster.operator();
-    let all = StewardRequest::Everywhere { node: None, states: false };
-    let (mut times, mut told) = (Vec::new(), Vec::new());
+    let all = ActorAdminRequest::ListCluster { node: None, states: false };
+    let (mut times, mut listing_by_node) = (Vec::new(), Vec::new());
     for node in &nodes {
-        let begun = Instant::now();
-        told = ask(&operator, &node.address, &all, LONG).await.unwrap();
-        times.push(begun.elapsed());
-        assert_eq!(told.len(), 9);
+        let start = Instant::now();
+        listing_by_node = fetch_actors(&operator, &node.address, &all, LONG_TIMEOUT).await.unwrap();
+        times.push(start.elapsed());
+        assert_eq!(listing_by_node.len(), 9);
     }
     times.sort_unstable();
     println!(
         "{} actors of nine nodes: {times:?}",
-        told.iter().map(|n| tree(n).0.len()).sum::<usize>()
+        listing_by_node.iter().map(|n| tree(n).0.len()).sum::<usize>()
     );
-    assert!(times[4] < TOLD_WITHIN, "{times:?}");
+    assert!(times[4] < MAX_LISTING_TIME, "{times:?}");
     let own = nodes[0].directory().unwrap().list();
     let own: Vec<&str> = own.iter().map(|listing| &*listing.path).collect();
     assert!(own.starts_with(&["node", "node/cluster", "node/cluster/membership"]), "{own:?}");
-    for node in &told {
+    for node in &listing_by_node {
         assert_eq!(tree(node), (own.clone(), vec![]), "{}", node.node);
     }
     // A stopped node is listed with an error. Querying one node by name returns its states.
-    nodes.pop().unwrap().end().await;
-    let told = ask(&operator, &nodes[3].address, &all, LONG).await.unwrap();
-    let gone: Vec<&str> = told.iter().filter(|n| n.actors.is_err()).map(|n| &*n.node).collect();
+    nodes.pop().unwrap().shutdown().await;
+    let listing_by_node =
+        fetch_actors(&operator, &nodes[3].address, &all, LONG_TIMEOUT).await.unwrap();
+    let gone: Vec<&str> =
+        listing_by_node.iter().filter(|n| n.actors.is_err()).map(|n| &*n.node).collect();
     assert_eq!(gone, ["ap-3"]);
-    let one = StewardRequest::Everywhere { node: Some("us-2".into()), states: true };
-    let told = ask(&operator, &nodes[0].address, &one, LONG).await.unwrap();
-    let actors = told[0].actors.as_ref().unwrap();
+    let one = ActorAdminRequest::ListCluster { node: Some("us-2".into()), states: true };
+    let listing_by_node =
+        fetch_actors(&operator, &nodes[0].address, &one, LONG_TIMEOUT).await.unwrap();
+    let actors = listing_by_node[0].actors.as_ref().unwrap();
     let state = |path: &str| actors.iter().find(|a| a.path == path).unwrap().state.clone().unwrap();
     assert!(state("node/cluster/coordinator").contains("\"workloads\""));
     assert!(state("node/cluster/membership").contains("\"us-2\""));
-    let unknown = StewardRequest::Everywhere { node: Some("xx".into()), states: false };
-    let refused = ask(&operator, &nodes[0].address, &unknown, LONG).await.unwrap_err();
+    let unknown = ActorAdminRequest::ListCluster { node: Some("xx".into()), states: false };
+    let refused =
+        fetch_actors(&operator, &nodes[0].address, &unknown, LONG_TIMEOUT).await.unwrap_err();
     assert!(refused.to_string().contains("eu-1, eu-2"), "{refused}");
     for node in nodes {
-        node.end().await;
+        node.shutdown().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_threat_that_goes_on_after_it_was_closed_is_open_again() {
-    let cluster = Cluster::new();
+async fn closed_finding_reopens_on_new_events_unless_false_positive() {
+    let cluster = TestCluster::new();
     let node = cluster.start("eu-1", &[]).await;
     let (operator, to) = (cluster.operator(), [node.address.clone()]);
-    let threats = Arc::clone(node.running.member.replication());
+    let replication = Arc::clone(node.running.member.replication());
     // Both events fall in the same hour, the second a few minutes after the finding is closed.
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
     let hour = (now + 200) / 3_600 * 3_600;
@@ -212,20 +216,24 @@ async fn a_threat_that_goes_on_after_it_was_closed_is_open_again() {
     let both = |at: u64| cleared("stolen", at) + &cleared("known", at);
     send(&operator, &to, "first", both(now.max(hour)).as_bytes()).await;
     let mut found = Vec::new();
-    threats.each(|record| found.push(record.clone())).await;
+    replication.for_each(|record| found.push(record.clone())).await;
     assert_eq!(found.len(), 2);
     for record in &found {
         let is_known = record.entity.to_string() == "known";
-        let said = is_known.then_some(Some(Classification::FalsePositive));
-        let said = Said { status: Some(Status::Closed), classification: said, ..Said::default() };
-        threats.handle(record.id, &said).await.unwrap();
+        let update = is_known.then_some(Some(Classification::FalsePositive));
+        let update = TriageUpdate {
+            status: Some(TriageStatus::Closed),
+            classification: update,
+            ..TriageUpdate::default()
+        };
+        replication.apply_triage(record.id, &update).await.unwrap();
     }
     send(&operator, &to, "later", both(now.max(hour) + 180).as_bytes()).await;
     for record in found {
-        let record = threats.get(record.id).unwrap();
+        let record = replication.get(record.id).unwrap();
         let is_known = record.entity.to_string() == "known";
-        let wanted = if is_known { Status::Closed } else { Status::Open };
-        assert_eq!((record.verdicts(), record.status()), (2, wanted), "{}", record.entity);
+        let expected = if is_known { TriageStatus::Closed } else { TriageStatus::Open };
+        assert_eq!((record.verdicts(), record.status()), (2, expected), "{}", record.entity);
     }
-    node.end().await;
+    node.shutdown().await;
 }

@@ -2,17 +2,17 @@
 //! on the number of shards.
 
 use crate::conn::Conn;
-use detect::{Request, run};
+use detect::{RunRequest, run};
 use detection::rules::RuleSet;
-use host::{Place, walk};
+use host::{InputLocation, walk};
 use report::RunReport;
 use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;
 use tokio::sync::watch;
 
-fn request(places: Vec<(Place, Option<u64>)>) -> Request {
-    Request::new(places, Arc::new(RuleSet::load(true, &[]).0), "10/million".parse().unwrap())
+fn request(inputs: Vec<(InputLocation, Option<u64>)>) -> RunRequest {
+    RunRequest::new(inputs, Arc::new(RuleSet::load(true, &[]).0), "10/million".parse().unwrap())
 }
 
 /// Returns a syslog file with one mistyped password every twenty minutes.
@@ -47,65 +47,66 @@ fn successes() -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_quiet_log_does_not_carry_windows_into_the_future() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("auth.log"), failures()).unwrap();
-    std::fs::write(folder.path().join("ssh.log"), successes()).unwrap();
-    let places = walk(&[folder.path().to_owned()]).inputs;
-    let places = places.into_iter().map(|i| (i.place, i.size)).collect();
-    let mut request = request(places);
+async fn sparse_log_does_not_advance_windows_early() {
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("auth.log"), failures()).unwrap();
+    std::fs::write(dir.path().join("ssh.log"), successes()).unwrap();
+    let inputs = walk(&[dir.path().to_owned()]).inputs;
+    let inputs = inputs.into_iter().map(|i| (i.location, i.size)).collect();
+    let mut request = request(inputs);
     request.options.reference_year = 2026;
     let (_stop, stopped) = watch::channel(false);
     let report = run(request, stopped, |_| {}).await.unwrap();
     assert_eq!(report.verdicts.total, 230);
-    let told: Vec<_> = report.threats.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
-    assert!(told.is_empty(), "thirty failures in ten hours are no guessing: {told:?}");
+    let findings: Vec<_> =
+        report.findings.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
+    assert!(findings.is_empty(), "thirty failures in ten hours are no guessing: {findings:?}");
 }
 
 async fn one_shot(log: &Path, shards: usize, output: &Path) -> RunReport {
-    let request = Request {
+    let request = RunRequest {
         shards,
         output: Some(output.to_owned()),
-        ..request(vec![(Place::File(log.to_owned()), None)])
+        ..request(vec![(InputLocation::File(log.to_owned()), None)])
     };
     let (_stop, stopped) = watch::channel(false);
     run(request, stopped, |_| {}).await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_same_file_gives_the_same_threats_whatever_the_shards() {
-    let folder = tempfile::tempdir().unwrap();
-    let log = folder.path().join("conn.log");
+async fn findings_are_independent_of_shard_count() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = dir.path().join("conn.log");
     std::fs::write(&log, Conn::log(21, 0.5, true, 12_000)).unwrap();
-    let mut seen = Vec::new();
+    let mut results = Vec::new();
     for (i, shards) in [1, 1, 2, 4].into_iter().enumerate() {
-        let output = folder.path().join(format!("{i}.ndjson"));
+        let output = dir.path().join(format!("{i}.ndjson"));
         let report = one_shot(&log, shards, &output).await;
         assert!(report.bundle.is_some(), "it learnt while it watched");
-        let mut threats: Vec<_> =
-            report.threats.iter().map(|t| (t.id, t.count, t.severity)).collect();
-        threats.sort_unstable();
-        assert!(!threats.is_empty());
-        seen.push((shards, threats, std::fs::read(&output).unwrap()));
+        let mut findings: Vec<_> =
+            report.findings.iter().map(|t| (t.id, t.count, t.severity)).collect();
+        findings.sort_unstable();
+        assert!(!findings.is_empty());
+        results.push((shards, findings, std::fs::read(&output).unwrap()));
     }
-    assert!(seen[0].2 == seen[1].2, "two runs, two files");
-    for (shards, threats, _) in &seen[1..] {
-        assert_eq!(threats, &seen[0].1, "{shards} shards");
+    assert!(results[0].2 == results[1].2, "two runs, two files");
+    for (shards, findings, _) in &results[1..] {
+        assert_eq!(findings, &results[0].1, "{shards} shards");
     }
 }
 
 /// A stream's batches reach the shards one by one, whereas a file's batches are joined.
 #[tokio::test(flavor = "multi_thread")]
-async fn joining_batches_changes_no_finding_and_no_bundle() {
-    let folder = tempfile::tempdir().unwrap();
-    let (log, text) = (folder.path().join("conn.log"), Conn::log(21, 0.5, true, 30_000));
+async fn joining_batches_does_not_change_findings_or_bundle() {
+    let dir = tempfile::tempdir().unwrap();
+    let (log, text) = (dir.path().join("conn.log"), Conn::log(21, 0.5, true, 30_000));
     std::fs::write(&log, &text).unwrap();
-    let joined = one_shot(&log, 2, &folder.path().join("findings")).await;
-    let mut stream = Request { shards: 2, ..request(Vec::new()) };
+    let joined = one_shot(&log, 2, &dir.path().join("findings")).await;
+    let mut stream = RunRequest { shards: 2, ..request(Vec::new()) };
     stream.readers.push((log.display().to_string(), Box::new(std::io::Cursor::new(text))));
     let (_stop, stopped) = watch::channel(false);
     let apart = run(stream, stopped, |_| {}).await.unwrap();
     assert!(joined.bundle.is_some() && !joined.examples.is_empty());
     assert_eq!(joined.bundle, apart.bundle);
-    assert_eq!((joined.threats, joined.examples), (apart.threats, apart.examples));
+    assert_eq!((joined.findings, joined.examples), (apart.findings, apart.examples));
 }

@@ -1,23 +1,23 @@
 //! Results do not depend on the order of records within a log, or on the order of files.
 
 use crate::conn::HEADER;
-use detect::{Request, run};
+use detect::{RunRequest, run};
 use detection::rules::RuleSet;
+use domain::entropy::Rng;
+use domain::{FindingClass, Severity};
 use host::walk;
 use report::RunReport;
 use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;
-use threat::entropy::Rng;
-use threat::{Severity, ThreatClass};
 use tokio::sync::watch;
 
 /// Runs only the rules over all logs in `dir`.
-async fn judged(folder: &Path) -> RunReport {
-    let places = walk(&[folder.to_owned()]).inputs;
-    let places = places.into_iter().map(|i| (i.place, i.size)).collect();
+async fn run_rules(dir: &Path) -> RunReport {
+    let inputs = walk(&[dir.to_owned()]).inputs;
+    let inputs = inputs.into_iter().map(|i| (i.location, i.size)).collect();
     let rules = Arc::new(RuleSet::load(true, &[]).0);
-    let mut request = Request::new(places, rules, "10/million".parse().unwrap());
+    let mut request = RunRequest::new(inputs, rules, "10/million".parse().unwrap());
     (request.learns, request.options.reference_year) = (false, 2026);
     let (_stop, stopped) = watch::channel(false);
     run(request, stopped, |_| {}).await.unwrap()
@@ -47,11 +47,11 @@ fn connections(rng: &mut Rng) -> Vec<(f64, f64, String)> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn long_connections_are_judged_the_same_whatever_the_order_of_a_log() {
-    let folder = tempfile::tempdir().unwrap();
+async fn long_connection_findings_are_independent_of_record_order() {
+    let dir = tempfile::tempdir().unwrap();
     let mut rng = Rng::new(7);
     let mut log = connections(&mut rng);
-    let mut told = Vec::new();
+    let mut results = Vec::new();
     for order in ["start", "end", "newest first", "none"] {
         match order {
             "start" => log.sort_by(|a, b| a.0.total_cmp(&b.0)),
@@ -60,22 +60,22 @@ async fn long_connections_are_judged_the_same_whatever_the_order_of_a_log() {
             _ => rng.shuffle(&mut log),
         }
         let lines: String = log.iter().map(|(.., line)| line.as_str()).collect();
-        std::fs::write(folder.path().join("conn.log"), format!("{HEADER}{lines}")).unwrap();
-        let report = judged(folder.path()).await;
+        std::fs::write(dir.path().join("conn.log"), format!("{HEADER}{lines}")).unwrap();
+        let report = run_rules(dir.path()).await;
         assert_eq!(report.sources[0].problems, [""; 0], "{order}");
-        let threats = report.threats.iter();
-        told.push(threats.map(|t| (t.id, t.class, t.severity, t.count)).collect::<Vec<_>>());
+        let findings = report.findings.iter();
+        results.push(findings.map(|t| (t.id, t.class, t.severity, t.count)).collect::<Vec<_>>());
     }
-    let calls = |t: &(_, ThreatClass, Severity, _)| t.1 == ThreatClass::CommandAndControl;
-    assert!(told[0].iter().any(calls), "{:?}", told[0]);
-    for other in &told[1..] {
-        assert_eq!(other, &told[0]);
+    let is_beacon = |t: &(_, FindingClass, Severity, _)| t.1 == FindingClass::CommandAndControl;
+    assert!(results[0].iter().any(is_beacon), "{:?}", results[0]);
+    for other in &results[1..] {
+        assert_eq!(other, &results[0]);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn more_files_than_are_open_at_once_are_judged_in_the_order_of_their_time() {
-    let folder = tempfile::tempdir().unwrap();
+async fn files_beyond_open_limit_are_analyzed_in_time_order() {
+    let dir = tempfile::tempdir().unwrap();
     // Rotated names: the higher the number, the older the file.
     for file in 0..96 {
         let hour = 95 - file;
@@ -88,10 +88,11 @@ async fn more_files_than_are_open_at_once_are_judged_in_the_order_of_their_time(
             );
             log
         });
-        std::fs::write(folder.path().join(format!("auth.log.{file:02}")), log).unwrap();
+        std::fs::write(dir.path().join(format!("auth.log.{file:02}")), log).unwrap();
     }
-    let report = judged(folder.path()).await;
+    let report = run_rules(dir.path()).await;
     assert_eq!(report.verdicts.total, 96 * 6);
-    let told: Vec<_> = report.threats.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
-    assert!(told.is_empty(), "a failure every ten minutes is no guessing: {told:?}");
+    let results: Vec<_> =
+        report.findings.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
+    assert!(results.is_empty(), "a failure every ten minutes is no guessing: {results:?}");
 }

@@ -1,6 +1,6 @@
 //! Validation of CACAO 2.0 playbooks before publishing, and the errors for invalid documents.
 
-use models::rollout::limits::PLAYBOOK_BYTES;
+use models::rollout::limits::MAX_PLAYBOOK_BYTES;
 use models::rollout::playbook_name;
 use serde_json::{Value, json};
 
@@ -16,12 +16,12 @@ const REQUIRED: [&str; 9] = [
     "workflow_start",
 ];
 
-fn told(document: &Value) -> Result<String, String> {
+fn validate(document: &Value) -> Result<String, String> {
     playbook_name(document.to_string().as_bytes())
 }
 
 #[test]
-fn each_required_property_that_is_missing_or_wrong_is_named() {
+fn error_names_each_missing_or_invalid_property() {
     let uuid = "4f0c2a9e-5d1b-4c3a-8e7f-0123456789ab";
     let start = format!("start--{uuid}");
     let mut good = json!({
@@ -31,37 +31,37 @@ fn each_required_property_that_is_missing_or_wrong_is_named() {
         "workflow_start": start,
     });
     good["workflow"][&start] = json!({ "type": "start" });
-    assert_eq!(told(&good).unwrap(), "isolate");
+    assert_eq!(validate(&good).unwrap(), "isolate");
     for name in REQUIRED {
         let mut without = good.clone();
         without.as_object_mut().unwrap().remove(name);
-        let reason = told(&without).unwrap_err();
+        let reason = validate(&without).unwrap_err();
         assert!(reason.contains(&format!("{name:?} is missing")), "{reason}");
         let mut wrong = good.clone();
         wrong[name] = json!(["--"]);
-        let reason = told(&wrong).unwrap_err();
+        let reason = validate(&wrong).unwrap_err();
         assert!(reason.contains(&format!("{name:?} is not ")), "{reason}");
     }
-    let all = told(&json!({})).unwrap_err();
+    let all = validate(&json!({})).unwrap_err();
     assert_eq!(all.matches("is missing").count(), REQUIRED.len(), "{all}");
 }
 
 #[test]
-fn what_is_no_document_is_told() {
+fn malformed_or_oversized_document_is_rejected() {
     for (bad, reason) in [("[", "JSON"), ("[]", "type"), ("7", "workflow")] {
         assert!(playbook_name(bad.as_bytes()).unwrap_err().contains(reason), "{bad}");
     }
-    let large = vec![b' '; PLAYBOOK_BYTES + 1];
+    let large = vec![b' '; MAX_PLAYBOOK_BYTES + 1];
     assert!(playbook_name(&large).unwrap_err().contains("at most"));
     // Deep nesting must produce an error too.
-    let deep = "[".repeat(PLAYBOOK_BYTES);
+    let deep = "[".repeat(MAX_PLAYBOOK_BYTES);
     assert!(playbook_name(deep.as_bytes()).is_err());
 }
 
 #[test]
-fn playbooks_of_others_are_taken() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/cacao/soarca/examples");
-    let Ok(files) = std::fs::read_dir(folder) else { return println!("skipped: no playbooks") };
+fn third_party_playbooks_are_accepted() {
+    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/cacao/soarca/examples");
+    let Ok(files) = std::fs::read_dir(dir) else { return println!("skipped: no playbooks") };
     for file in files {
         let path = file.unwrap().path();
         let name = playbook_name(&std::fs::read(&path).unwrap());

@@ -2,33 +2,33 @@
 //! the recordings are absent.
 
 use detection::rules::{Correlator, EventView, RuleSet, WindowValues};
-use host::{ByteSource, Place, walk};
-use intake::{Decoder, Options};
+use domain::{RuleHit, Severity, SourceId};
+use host::{ByteSource, InputLocation, walk};
+use parsers::{Decoder, DecoderOptions};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use threat::{RuleHit, Severity, SourceId};
 
 /// Returns the files of data set `name` that have the given suffix, grouped by parent directory.
-fn recordings(name: &str, ending: &str) -> Option<BTreeMap<PathBuf, Vec<Place>>> {
+fn recordings(name: &str, suffix: &str) -> Option<BTreeMap<PathBuf, Vec<InputLocation>>> {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
     let root = PathBuf::from(root).join(name);
     if !root.is_dir() {
         println!("skipped: no {name}");
         return None;
     }
-    let mut found: BTreeMap<PathBuf, Vec<Place>> = BTreeMap::new();
+    let mut found: BTreeMap<PathBuf, Vec<InputLocation>> = BTreeMap::new();
     for input in walk(&[root]).inputs {
-        let path = PathBuf::from(input.place.to_string());
-        if path.to_string_lossy().ends_with(ending) {
-            found.entry(path.parent().unwrap().to_owned()).or_default().push(input.place);
+        let path = PathBuf::from(input.location.to_string());
+        if path.to_string_lossy().ends_with(suffix) {
+            found.entry(path.parent().unwrap().to_owned()).or_default().push(input.location);
         }
     }
     Some(found)
 }
 
 /// Returns the rule hits in a recording that are severe enough to create a finding.
-fn told(rules: &RuleSet, place: &Place) -> Vec<RuleHit> {
-    let mut decoder = Decoder::new(SourceId(0), Options::default());
+fn rule_hits(rules: &RuleSet, place: &InputLocation) -> Vec<RuleHit> {
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     let mut source = ByteSource::open(place).unwrap();
     let mut chunk = Vec::new();
     while source.read_chunk(&mut chunk).unwrap() > 0 {
@@ -50,15 +50,15 @@ fn told(rules: &RuleSet, place: &Place) -> Vec<RuleHit> {
 }
 
 #[test]
-fn recorded_attacks_on_windows_are_named_by_their_technique() {
+fn recorded_windows_attacks_match_their_technique() {
     let Some(recordings) = recordings("evtx-mitre", ".evtx") else { return };
     let (rules, _) = RuleSet::load(true, &[]);
     let (mut all, mut named, mut missed) = (0, 0, Vec::new());
-    for (folder, places) in recordings {
-        let technique = folder.file_name().unwrap().to_string_lossy().into_owned();
+    for (dir, places) in recordings {
+        let technique = dir.file_name().unwrap().to_string_lossy().into_owned();
         for place in places {
             all += 1;
-            let hits = told(&rules, &place);
+            let hits = rule_hits(&rules, &place);
             let techniques: BTreeSet<_> = hits.iter().filter_map(|h| h.technique.clone()).collect();
             if techniques.iter().any(|t| t.split('.').next() == Some(&technique)) {
                 named += 1;
@@ -73,11 +73,13 @@ fn recorded_attacks_on_windows_are_named_by_their_technique() {
 }
 
 #[test]
-fn public_positives_are_found_without_their_rules() {
+fn builtin_rules_detect_sigma_regression_samples() {
     let Some(recordings) = recordings("sigma/regression", ".json") else { return };
     let (rules, _) = RuleSet::load(true, &[]);
     let all = recordings.len();
-    let found = |places: &Vec<Place>| places.iter().any(|place| !told(&rules, place).is_empty());
+    let found = |places: &Vec<InputLocation>| {
+        places.iter().any(|place| !rule_hits(&rules, place).is_empty())
+    };
     let found = recordings.values().filter(|places| found(places)).count();
     println!("{found} of {all} are found");
     assert!(found >= 45, "{found} of {all}");

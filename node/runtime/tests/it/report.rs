@@ -2,11 +2,11 @@
 //! terminal summary.
 
 use crate::support;
+use domain::{Ballot, FindingClass, Severity, Timestamp};
 use report::model::RunReport;
-use report::terminal::{Style, json, text};
+use report::terminal::{TerminalStyle, json, text};
 use report::{FULL_FINDINGS, page};
 use std::collections::BTreeSet;
-use threat::{Ballot, Severity, ThreatClass, Timestamp};
 
 fn golden(name: &str, got: &str) {
     let path = format!("{}/tests/golden/{name}", env!("CARGO_MANIFEST_DIR"));
@@ -22,13 +22,14 @@ fn hostile() -> RunReport {
     const EVIL: &str =
         "</script><script>alert(1)</script><img src=x onerror=alert(2)>\"'\0\x1b[31m\u{202e}&amp;";
     let mut r = support::one();
-    let mut t = support::threat("evil", ThreatClass::Anomaly, Severity::Critical, &[(EVIL, 5)]);
-    t.entity = threat::entity::Entity::User(EVIL.into());
+    let mut t =
+        support::sample_finding("evil", FindingClass::Anomaly, Severity::Critical, &[(EVIL, 5)]);
+    t.entity = domain::entity::Entity::User(EVIL.into());
     t.technique = Some(EVIL.into());
     t.rules.add(EVIL, 1);
     t.labels.add(EVIL, 1);
     let mut e =
-        support::example(&t, EVIL, Ballot::Voted { score: 1.0, tail: f32::NAN, threat: false });
+        support::example(&t, EVIL, Ballot::Voted { score: 1.0, tail: f32::NAN, flagged: false });
     e.summary = EVIL.into();
     e.source = EVIL.into();
     e.verdict.rules[0].title = EVIL.into();
@@ -37,8 +38,8 @@ fn hostile() -> RunReport {
     e.contributions[0].observed = EVIL.into();
     e.contributions[1].value = Some(f32::INFINITY);
     r.examples.insert(t.id, vec![e]);
-    r.threats.push(t);
-    r.incidents = detection::incidents::group(&r.threats, &Default::default());
+    r.findings.push(t);
+    r.incidents = detection::incidents::group(&r.findings, &Default::default());
     r.command.push(EVIL.into());
     r.sources[0].name = EVIL.into();
     r.sources[0].format = EVIL.into();
@@ -61,7 +62,8 @@ fn hostile() -> RunReport {
         odd_hours: 1,
         journeys: 1,
     });
-    let unusual = vec![detection::tally::Unusual { summary: EVIL.into(), ..Default::default() }];
+    let unusual =
+        vec![detection::tally::UnusualEvent { summary: EVIL.into(), ..Default::default() }];
     r.new_devices.push(detection::tally::NewDevice { device: EVIL.into(), events: 1, unusual });
     r.labelled =
         Some(std::iter::once((EVIL.into(), report::model::LabelReport::default())).collect());
@@ -71,7 +73,7 @@ fn hostile() -> RunReport {
 }
 
 #[test]
-fn hostile_text_stays_text() {
+fn hostile_text_is_escaped() {
     let r = hostile();
     let html = page(&r);
     assert_eq!(html.matches("<script").count(), 1, "our own and no other");
@@ -82,12 +84,12 @@ fn hostile_text_stays_text() {
     let control = |c: char| c.is_control() && c != '\n' && c != '\t';
     assert!(!html.chars().any(|c| control(c) || c == '\u{202e}'));
     assert!(!html.contains("style=\""), "the policy forbids style attributes");
-    let summary = text(&r, &Style { colour: false, width: 80 });
+    let summary = text(&r, &TerminalStyle { colour: false, width: 80 });
     assert!(!summary.chars().any(|c| (c.is_control() && c != '\n') || c == '\u{202e}'));
 }
 
 #[test]
-fn the_page_asks_for_nothing() {
+fn page_loads_no_external_resources() {
     let html = page(&support::mixed());
     for part in [" src=", "<link", "@import", "url(", "fetch(", "<iframe", "<form"] {
         assert!(!html.contains(part), "{part}");
@@ -103,7 +105,7 @@ fn the_page_asks_for_nothing() {
 }
 
 #[test]
-fn ten_thousand_findings_stay_under_eight_megabytes_and_are_all_listed() {
+fn page_lists_10k_findings_in_under_8_mib() {
     let r = support::many(10_000);
     let html = page(&r);
     assert!(html.len() < 8 << 20, "{}", html.len());
@@ -111,7 +113,7 @@ fn ten_thousand_findings_stay_under_eight_megabytes_and_are_all_listed() {
     assert!((FULL_FINDINGS..=FULL_FINDINGS + 20).contains(&full));
     let listed: BTreeSet<&str> =
         html.split("id=\"f-").skip(1).filter_map(|after| after.get(..12)).collect();
-    for t in &r.threats {
+    for t in &r.findings {
         assert!(listed.contains(&t.id.to_string()[..12]), "{}", t.id);
     }
     for i in &r.incidents {
@@ -120,7 +122,7 @@ fn ten_thousand_findings_stay_under_eight_megabytes_and_are_all_listed() {
 }
 
 #[test]
-fn equal_reports_are_equal_pages_and_survive_json() {
+fn report_renders_identically_after_json_round_trip() {
     let r = support::mixed();
     let back: RunReport = serde_json::from_str(&serde_json::to_string(&r).unwrap()).unwrap();
     assert_eq!(back, r);
@@ -128,16 +130,16 @@ fn equal_reports_are_equal_pages_and_survive_json() {
 }
 
 #[test]
-fn tags_are_closed_in_order() {
+fn page_tags_are_balanced() {
     for r in
         [support::one(), support::mixed(), support::learning(), hostile(), RunReport::default()]
     {
-        balanced(&page(&r));
+        assert_balanced(&page(&r));
     }
 }
 
 /// Asserts that all tags are closed and properly nested, except void elements.
-fn balanced(html: &str) {
+fn assert_balanced(html: &str) {
     const VOID: [&str; 4] = ["meta", "input", "br", "!DOCTYPE"];
     let mut open: Vec<&str> = Vec::new();
     let mut rest = html;
@@ -146,9 +148,9 @@ fn balanced(html: &str) {
             Some(raw @ (&"script" | &"style")) => {
                 let end = rest.find(&format!("</{raw}>")).expect("raw text ends");
                 rest = &rest[end..];
-                continue_tag(rest)
+                tag_contents(rest)
             }
-            _ => continue_tag(&rest[at..]),
+            _ => tag_contents(&rest[at..]),
         };
         let name = inside.trim_start_matches('/').split([' ', '>']).next().unwrap();
         if let Some(closed) = inside.strip_prefix('/') {
@@ -163,13 +165,13 @@ fn balanced(html: &str) {
 }
 
 /// Returns the text between `<` and `>` of the tag at the start of `text`.
-fn continue_tag(text: &str) -> &str {
+fn tag_contents(text: &str) -> &str {
     &text[1..text.find('>').expect("a tag ends")]
 }
 
 #[test]
-fn the_summary_reads_as_it_should() {
-    let style = |width| Style { colour: false, width };
+fn summary_matches_golden_files() {
+    let style = |width| TerminalStyle { colour: false, width };
     golden("summary-80.txt", &text(&support::mixed(), &style(80)));
     golden("summary-120.txt", &text(&support::mixed(), &style(120)));
     golden("summary-learning.txt", &text(&support::learning(), &style(80)));
@@ -180,10 +182,10 @@ fn the_summary_reads_as_it_should() {
 }
 
 #[test]
-fn colour_is_only_there_when_asked_for() {
+fn colour_option_only_adds_escape_codes() {
     let r = support::mixed();
-    let plain = text(&r, &Style { colour: false, width: 100 });
-    let painted = text(&r, &Style { colour: true, width: 100 });
+    let plain = text(&r, &TerminalStyle { colour: false, width: 100 });
+    let painted = text(&r, &TerminalStyle { colour: true, width: 100 });
     assert!(!plain.contains('\x1b') && painted.contains("\x1b[1;97;41mCRITICAL\x1b[0m"));
     let mut stripped = String::new();
     let mut inside = false;
@@ -199,25 +201,25 @@ fn colour_is_only_there_when_asked_for() {
 }
 
 #[test]
-fn scripts_get_the_same_in_json() {
+fn json_summary_matches_report() {
     let r = support::mixed();
     let v = json(&r);
-    assert_eq!(v["sentence"], r.sentence());
+    assert_eq!(v["sentence"], r.headline());
     assert_eq!(v["incidents"].as_array().unwrap().len(), r.incidents.len());
     assert_eq!(v["incidents"][0]["severity_id"], 5);
     let first = v["incidents"][0]["findings"][0].as_str().unwrap();
-    assert!(r.threats.iter().any(|t| t.id.to_string() == first));
+    assert!(r.findings.iter().any(|t| t.id.to_string() == first));
     assert_eq!(v["intake"]["quarantined"], 3);
     assert_eq!(v["first_event"]["time"], "2019-01-09T00:00:00Z");
 }
 
 #[test]
-fn the_sentence_tells_what_there_is() {
+fn headline_reflects_report_contents() {
     let mut r = RunReport::default();
-    assert_eq!(r.sentence(), "No events were read, so nothing was judged");
+    assert_eq!(r.headline(), "No events were read, so nothing was judged");
     r.verdicts.total = 1;
-    assert_eq!(r.sentence(), "Nothing suspicious in 1 event");
-    assert_eq!(support::one().sentence(), "1 incident in 10,403 events, of high severity");
+    assert_eq!(r.headline(), "Nothing suspicious in 1 event");
+    assert_eq!(support::one().headline(), "1 incident in 10,403 events, of high severity");
     r.first_event = Some(Timestamp::from_micros(123_400_000));
     r.last_event = Some(Timestamp::from_micros(150_000_000));
     assert!(page(&r).contains("Events from +123.4 s to +150.0 s."));

@@ -1,34 +1,34 @@
 //! Socket operations on the simulated network.
 
-use super::{Arrival, Door, Net, Opening, Pipe, WINDOW, wake};
+use super::{ConnectState, ListenSocket, Pipe, Segment, SimNetwork, WINDOW, wake};
 use std::collections::{BTreeSet, VecDeque};
 use std::task::Waker;
 use tokio::io::ReadBuf;
 
-impl Net {
+impl SimNetwork {
     /// Starts listening on `host`.
     pub fn listen(&mut self, host: usize) {
-        let door = &mut self.doors[host];
-        (door.open, door.powered) = (true, true);
-        door.waiting.clear();
+        let listener = &mut self.listeners[host];
+        (listener.listening, listener.powered) = (true, true);
+        listener.backlog.clear();
     }
 
     /// Powers on a host that does not listen, such as the client host.
-    pub fn power(&mut self, host: usize) {
-        self.doors[host].powered = true;
+    pub fn power_on(&mut self, host: usize) {
+        self.listeners[host].powered = true;
     }
 
     /// Starts tearing down a host's process. Without `powered`, its peers are not notified.
-    pub fn ends(&mut self, host: usize, power: bool) {
-        self.turn = None;
-        let door = Door { powered: power, ..Door::default() };
-        let door = std::mem::replace(&mut self.doors[host], door);
-        for number in door.waiting {
-            if let Some(pipe) = self.pipes.get_mut(&number) {
-                pipe.unread = true;
+    pub fn start_teardown(&mut self, host: usize, powered: bool) {
+        self.current_step = None;
+        let listener = ListenSocket { powered, ..ListenSocket::default() };
+        let listener = std::mem::replace(&mut self.listeners[host], listener);
+        for id in listener.backlog {
+            if let Some(pipe) = self.pipes.get_mut(&id) {
+                pipe.reader_dropped = true;
             }
         }
-        if !power {
+        if !powered {
             self.silent.insert(host);
         }
         self.ending = Some(BTreeSet::new());
@@ -36,73 +36,73 @@ impl Net {
 
     /// Finishes the teardown once the process's sockets are dropped. Later activity belongs to the
     /// next process.
-    pub fn ended(&mut self, host: usize) {
+    pub fn finish_teardown(&mut self, host: usize) {
         let closed = self.ending.take();
-        closed.into_iter().flatten().for_each(|number| self.close(number));
+        closed.into_iter().flatten().for_each(|id| self.close(id));
         self.silent.remove(&host);
     }
 
     /// Starts a connection attempt and returns the outgoing pipe.
-    pub fn open(&mut self, from: usize, to: usize) -> u64 {
-        let number = self.next;
+    pub fn connect(&mut self, from: usize, to: usize) -> u64 {
+        let id = self.next;
         self.next += 2;
-        self.pipes.insert(number, Pipe { from, to, ..Pipe::default() });
-        self.pipes.insert(number ^ 1, Pipe { from: to, to: from, ..Pipe::default() });
-        self.opening.insert(number, Opening::Waits);
-        self.send(number, Arrival::Open);
-        number
+        self.pipes.insert(id, Pipe { from, to, ..Pipe::default() });
+        self.pipes.insert(id ^ 1, Pipe { from: to, to: from, ..Pipe::default() });
+        self.connecting.insert(id, ConnectState::Pending);
+        self.send(id, Segment::Open);
+        id
     }
 
     /// Polls a connection attempt, and registers `waker` if it is still pending.
-    pub fn opening(&mut self, number: u64, waker: &Waker) -> Opening {
-        let opening = self.opening.get(&number).copied().unwrap_or(Opening::Refused);
-        match opening {
-            Opening::Waits => {
-                if let Some(pipe) = self.pipes.get_mut(&(number ^ 1)) {
+    pub fn poll_connect(&mut self, id: u64, waker: &Waker) -> ConnectState {
+        let state = self.connecting.get(&id).copied().unwrap_or(ConnectState::Refused);
+        match state {
+            ConnectState::Pending => {
+                if let Some(pipe) = self.pipes.get_mut(&(id ^ 1)) {
                     pipe.reader = Some(waker.clone());
                 }
             }
-            Opening::Open | Opening::Refused => {
-                self.opening.remove(&number);
+            ConnectState::Open | ConnectState::Refused => {
+                self.connecting.remove(&id);
             }
         }
-        opening
+        state
     }
 
     /// Accepts the next connection on `host` and returns its outgoing pipe.
     pub fn accept(&mut self, host: usize, waker: &Waker) -> Option<u64> {
-        let door = &mut self.doors[host];
-        let taken = door.waiting.pop_front().map(|number| number ^ 1);
-        if taken.is_none() {
-            door.waker = Some(waker.clone());
+        let listener = &mut self.listeners[host];
+        let accepted = listener.backlog.pop_front().map(|id| id ^ 1);
+        if accepted.is_none() {
+            listener.waker = Some(waker.clone());
         }
-        taken
+        accepted
     }
 
     /// Sends as many bytes as fit into the window. Returns `None` if the connection was reset.
-    pub fn write(&mut self, number: u64, bytes: &[u8], waker: &Waker) -> Option<usize> {
-        let pipe = self.pipes.get_mut(&number).filter(|p| !p.broken)?;
-        let room = (WINDOW - pipe.flying).min(bytes.len());
-        if room == 0 {
+    pub fn write(&mut self, id: u64, bytes: &[u8], waker: &Waker) -> Option<usize> {
+        let pipe = self.pipes.get_mut(&id).filter(|p| !p.reset)?;
+        let count = (WINDOW - pipe.in_flight).min(bytes.len());
+        if count == 0 {
             pipe.writer = Some(waker.clone());
             return Some(0);
         }
-        pipe.flying += room;
-        self.send(number, Arrival::Bytes(bytes[..room].to_vec()));
-        Some(room)
+        pipe.in_flight += count;
+        self.send(id, Segment::Bytes(bytes[..count].to_vec()));
+        Some(count)
     }
 
     /// Reads the available bytes, or none at end of stream. Returns `None` if the read would block.
     pub fn read(
         &mut self,
-        number: u64,
+        id: u64,
         out: &mut ReadBuf<'_>,
         waker: &Waker,
     ) -> Option<std::io::Result<()>> {
         let broken = || std::io::Error::from(std::io::ErrorKind::ConnectionReset);
-        let Some(pipe) = self.pipes.get_mut(&number) else { return Some(Err(broken())) };
+        let Some(pipe) = self.pipes.get_mut(&id) else { return Some(Err(broken())) };
         if pipe.ready.is_empty() {
-            if pipe.broken {
+            if pipe.reset {
                 return Some(Err(broken()));
             }
             if pipe.closed {
@@ -115,28 +115,28 @@ impl Net {
         let count = first.len().min(out.remaining());
         out.put_slice(&first[..count]);
         pipe.ready.drain(..count);
-        pipe.flying = pipe.flying.saturating_sub(count);
+        pipe.in_flight = pipe.in_flight.saturating_sub(count);
         wake(&mut pipe.writer);
         Some(Ok(()))
     }
 
     /// Shuts down the writing side.
-    pub fn shut(&mut self, number: u64) {
-        self.send(number, Arrival::End);
+    pub fn shutdown(&mut self, id: u64) {
+        self.send(id, Segment::End);
     }
 
     /// Closes both directions. `id` is the caller's outgoing pipe.
-    pub fn close(&mut self, number: u64) {
+    pub fn close(&mut self, id: u64) {
         if let Some(ending) = &mut self.ending {
-            ending.insert(number);
+            ending.insert(id);
             return;
         }
-        self.opening.remove(&number);
-        self.shut(number);
-        if let Some(back) = self.pipes.get_mut(&(number ^ 1)) {
-            back.unread = true;
+        self.connecting.remove(&id);
+        self.shutdown(id);
+        if let Some(back) = self.pipes.get_mut(&(id ^ 1)) {
+            back.reader_dropped = true;
             back.ready = VecDeque::new();
         }
-        self.forget(number);
+        self.remove_if_closed(id);
     }
 }

@@ -1,117 +1,122 @@
 //! Commands that a node proposes on its own: leader duties and membership.
 
-use super::{Asker, Look};
+use super::{LeaderTask, Requester};
 use crate::experiment::Target;
-use crate::plan::{Action, Micros, SECOND};
-use crate::world::node::{Running, joining};
-use crate::world::{Event, NodeRequest, World};
-use regions::control_log::{Command, Request};
-use regions::orders::{self, Order};
+use crate::plan::{FaultAction, Micros, SECOND};
+use crate::world::node::{RunningNode, join_command};
+use crate::world::{Event, NodeRequest, VirtualWorld};
+use coordination::control_log::{Command, CommandRequest};
+use coordination::directives::{self, RegionDirective};
 use std::rc::Rc;
 
 /// Delay before the operator retries ending a drain.
-const ORDER_AGAIN: Micros = SECOND;
+const UNDRAIN_RETRY_DELAY: Micros = SECOND;
 
-impl World<'_> {
+impl VirtualWorld<'_> {
     /// Starts a round of leader duties if one is due.
-    pub(in crate::world) fn see_to_duties(&mut self, run: &mut Running) {
-        let local = self.nodes[run.me].local(self.now);
-        if run.raft.leads().is_none() {
+    pub(in crate::world) fn poll_duties(&mut self, run: &mut RunningNode) {
+        let local = self.nodes[run.index].local(self.now);
+        if run.raft.leader_term().is_none() {
             return;
         }
-        if let Some((_, since)) = run.asking.duties {
+        if let Some((_, since)) = run.requests.duties {
             if local < since + 2_000_000 {
                 return;
             }
-            run.asking.duties = None;
+            run.requests.duties = None;
         }
-        if !run.asking.urgent && local < run.asking.looked + 500_000 {
+        if !run.requests.urgent && local < run.requests.duties_checked + 500_000 {
             return;
         }
-        (run.asking.looked, run.asking.urgent) = (local, false);
+        (run.requests.duties_checked, run.requests.urgent) = (local, false);
         let now = std::time::Duration::from_micros(local);
-        let some = !run.coordinator.duties(now, &run.log, false).is_empty();
-        if some || self.next_floor(run).is_some() {
-            run.asking.duties = Some((0, local));
-            self.confirm(run, Look::Duties);
+        let has_duties = !run.coordinator.next_commands(now, &run.log, false).is_empty();
+        if has_duties || self.next_floor(run).is_some() {
+            run.requests.duties = Some((0, local));
+            self.confirm(run, LeaderTask::Duties);
         }
     }
 
-    pub(super) fn do_duties(&mut self, run: &mut Running) {
-        let local = self.nodes[run.me].local(self.now);
+    pub(super) fn propose_duties(&mut self, run: &mut RunningNode) {
+        let local = self.nodes[run.index].local(self.now);
         let now = std::time::Duration::from_micros(local);
-        let mut commands = run.coordinator.duties(now, &run.log, true);
+        let mut commands = run.coordinator.next_commands(now, &run.log, true);
         if let Some(command) = self.next_floor(run) {
             run.gossip.raised = local;
             commands.push(command);
         }
         if commands.is_empty() {
-            run.asking.duties = None;
+            run.requests.duties = None;
             return;
         }
-        let some = cluster::coordinator::limits::AT_ONCE;
-        let requests: Vec<Rc<Request>> =
-            commands.into_iter().take(some).map(|c| Rc::new(own(run, c))).collect();
-        run.asking.duties = Some((requests.len(), local));
-        self.propose(run, Asker::Own, requests);
+        let max_commands = cluster::coordinator::limits::MAX_CONCURRENT_COMMANDS;
+        let requests: Vec<Rc<CommandRequest>> =
+            commands.into_iter().take(max_commands).map(|c| Rc::new(own_request(run, c))).collect();
+        run.requests.duties = Some((requests.len(), local));
+        self.propose(run, Requester::Own, requests);
     }
 
     /// Requests membership for this incarnation until the log confirms it, and then admission if
     /// the node is new.
-    pub(in crate::world) fn join(&mut self, run: &mut Running) {
-        let incarnation = self.nodes[run.me].disk.opened;
-        let known = run.log.nodes().present().get(&run.id);
-        let command = match known {
+    pub(in crate::world) fn join(&mut self, run: &mut RunningNode) {
+        let incarnation = self.nodes[run.index].disk.opened;
+        let member = run.log.nodes().members().get(&run.id);
+        let command = match member {
             Some(node) if node.incarnation == incarnation && node.admitted => return,
             Some(node) if node.incarnation == incarnation => Command::AdmitNode { node: run.id },
-            _ => joining(self.plan, run.me, run.id, incarnation),
+            _ => join_command(self.plan, run.index, run.id, incarnation),
         };
-        let local = self.nodes[run.me].local(self.now);
-        let waits = run.asking.joining.is_some_and(|at| local < at + 500_000);
-        if waits || (run.raft.leader.is_none() && run.raft.leads().is_none()) {
+        let local = self.nodes[run.index].local(self.now);
+        let waits = run.requests.joining.is_some_and(|at| local < at + 500_000);
+        if waits || (run.raft.leader.is_none() && run.raft.leader_term().is_none()) {
             return;
         }
-        run.asking.joining = Some(local);
-        let request = Rc::new(own(run, command));
-        self.asked(run, Asker::Own, NodeRequest::Propose(request));
+        run.requests.joining = Some(local);
+        let request = Rc::new(own_request(run, command));
+        self.handle_request(run, Requester::Own, NodeRequest::Propose(request));
     }
 
     /// Starts or ends a drain, as an operator would on the first running node.
-    pub(in crate::world) fn order(&mut self, fault: usize, begins: bool) {
-        let Action::Drain(Target::Region(name)) = &self.plan.faults[fault].action else { return };
-        let command = orders::command(name, begins.then_some(Order::Drain));
-        if !begins {
-            self.push(self.now + ORDER_AGAIN, Event::EndOrder(fault));
+    pub(in crate::world) fn set_drain(&mut self, fault: usize, drain: bool) {
+        let FaultAction::Drain(Target::Region(name)) = &self.plan.faults[fault].action else {
+            return;
+        };
+        let command = directives::command(name, drain.then_some(RegionDirective::Drain));
+        if !drain {
+            self.push(self.now + UNDRAIN_RETRY_DELAY, Event::Undrain(fault));
         }
-        let Some(node) = self.first_that_runs() else { return };
-        self.with(node, |world, run| {
-            let request = Rc::new(own(run, command));
-            world.asked(run, Asker::Own, NodeRequest::Propose(request));
+        let Some(node) = self.first_running_node() else { return };
+        self.with_node(node, |world, run| {
+            let request = Rc::new(own_request(run, command));
+            world.handle_request(run, Requester::Own, NodeRequest::Propose(request));
         });
     }
 
     /// Retries ending a drain until that takes effect. Earlier attempts may have found no running
     /// node or no leader.
-    pub(in crate::world) fn end_order(&mut self, fault: usize) {
-        let Action::Drain(Target::Region(name)) = &self.plan.faults[fault].action else { return };
-        let runs = self.first_that_runs().and_then(|node| self.nodes[node].run.as_ref());
-        let known = runs.map(|run| orders::all(run.log.settings()));
+    pub(in crate::world) fn retry_undrain(&mut self, fault: usize) {
+        let FaultAction::Drain(Target::Region(name)) = &self.plan.faults[fault].action else {
+            return;
+        };
+        let runs = self.first_running_node().and_then(|node| self.nodes[node].run.as_ref());
+        let active_orders = runs.map(|run| directives::all(run.log.settings()));
         // A node that has just started may not have seen the drain yet.
-        let follows = runs.is_some_and(|r| r.raft.leader.is_some() || r.raft.leads().is_some());
-        let ended = known.is_some_and(|all| all.keys().all(|region| **region != **name));
-        let stands = !(follows && ended);
-        if stands {
-            self.order(fault, false);
+        let follows =
+            runs.is_some_and(|r| r.raft.leader.is_some() || r.raft.leader_term().is_some());
+        let ended = active_orders.is_some_and(|all| all.keys().all(|region| **region != **name));
+        let still_drained = !(follows && ended);
+        if still_drained {
+            self.set_drain(fault, false);
         }
     }
 
-    fn first_that_runs(&self) -> Option<usize> {
+    fn first_running_node(&self) -> Option<usize> {
         (0..self.nodes.len()).find(|n| self.nodes[*n].run.is_some())
     }
 }
 
 /// Wraps `command` in this node's next request.
-fn own(run: &mut Running, command: Command) -> Request {
-    run.asking.sequence += 1;
-    Request { client: run.asking.client, sequence: run.asking.sequence, command }
+fn own_request(run: &mut RunningNode, command: Command) -> CommandRequest {
+    run.requests.sequence += 1;
+    CommandRequest { client: run.requests.client, sequence: run.requests.sequence, command }
 }

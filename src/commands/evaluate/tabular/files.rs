@@ -1,97 +1,97 @@
 //! Reads tables from files, and decodes them as flows if they have Zeek's columns.
 
 use anyhow::{Context, Result, bail};
-use host::{ByteSource, Place};
-use intake::table::{self, Role};
-use intake::{Decoder, Options};
-use learning::evaluation::{Sheet, Use};
+use domain::{EventBatch, SourceId};
+use host::{ByteSource, InputLocation};
+use learning::evaluation::{ColumnHint, Sheet};
+use parsers::table::{self, ColumnRole};
+use parsers::{Decoder, DecoderOptions};
 use std::borrow::Cow;
 use std::io::Read as _;
 use std::path::Path;
 use std::sync::Arc;
-use threat::{EventBatch, SourceId};
 
 /// The columns that identify a table as a flow log.
 const FLOW_COLUMNS: [&str; 4] = ["ts", "id.orig_h", "id.resp_h", "proto"];
 
 /// A table file and its parsed cells.
-pub struct Table {
+pub struct TableFile {
     bytes: Vec<u8>,
     pub sheet: Sheet,
     /// Whether the table is a flow log.
-    pub flows: bool,
+    pub is_flow_log: bool,
 }
 
 /// The events of a flow log, one per row.
-pub struct Events {
+pub struct FlowEvents {
     pub batches: Vec<Arc<EventBatch>>,
 }
 
 /// Reads a table that has the column `label`. Columns that match a name in `known` take that
 /// spelling, however the file spells them.
-pub fn read(path: &Path, label: &str, known: &[String]) -> Result<Table> {
-    let named = || path.display().to_string();
+pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
+    let file_name = || path.display().to_string();
     let mut bytes = Vec::new();
-    let mut text = ByteSource::open(&Place::File(path.to_owned()))?;
+    let mut text = ByteSource::open(&InputLocation::File(path.to_owned()))?;
     text.read_to_end(&mut bytes)?;
     for problem in text.problems() {
-        eprintln!("watchfire: {}: {problem}", named());
+        eprintln!("watchfire: {}: {problem}", file_name());
     }
-    let (mut table, start) = table::Table::find(&bytes, &[label]).with_context(named)?;
+    let (mut table, start) = table::Table::find(&bytes, &[label]).with_context(file_name)?;
     let mut names: Vec<String> = table.names().iter().map(ToString::to_string).collect();
     for name in known.iter().map(String::as_str).chain([label]) {
-        if let Some(place) = table.column(name) {
-            name.clone_into(&mut names[place]);
+        if let Some(index) = table.column(name) {
+            name.clone_into(&mut names[index]);
         }
     }
-    let uses = uses(&names);
-    let time = uses.iter().position(|u| *u == Use::Time);
+    let uses = column_uses(&names);
+    let time = uses.iter().position(|u| *u == ColumnHint::Time);
     if let Some(time) = time {
-        table.order_dates(time, &bytes[start..], true);
+        table.infer_date_order(time, &bytes[start..], true);
     }
     let label = names.iter().position(|n| n == label);
     let columns = names.iter().map(String::as_str).zip(uses);
-    let mut sheet = Sheet::new(columns).with_context(named)?;
-    let mut untimed = None;
+    let mut sheet = Sheet::new(columns).with_context(file_name)?;
+    let mut time_error = None;
     let first = 1 + bytes[..start].iter().filter(|b| **b == b'\n').count() as u64;
     for (number, line) in (first..).zip(bytes[start..].split_inclusive(|b| *b == b'\n')) {
         let text = table::line(line);
         let cells = match table.row(&text) {
             Ok(Some(cells)) => cells,
             Ok(None) => continue,
-            Err(intake::Error::Columns { found, expected }) => {
-                bail!("{}: line {number}: {found} cells, the header names {expected}", named())
+            Err(parsers::Error::Columns { found, expected }) => {
+                bail!("{}: line {number}: {found} cells, the header names {expected}", file_name())
             }
-            Err(error) => bail!("{}: line {number}: {error}", named()),
+            Err(error) => bail!("{}: line {number}: {error}", file_name()),
         };
-        let cells = cells.into_iter().enumerate().map(|(place, cell)| {
-            if Some(place) == label {
+        let cells = cells.into_iter().enumerate().map(|(index, cell)| {
+            if Some(index) == label {
                 return cell;
             }
-            if Some(place) == time && !table::absent(&cell) {
+            if Some(index) == time && !table::is_absent(&cell) {
                 return match table.time(&cell, 0) {
                     Ok(time) => time.secs_f64().to_string().into(),
                     Err(error) => {
-                        untimed.get_or_insert((number, error));
+                        time_error.get_or_insert((number, error));
                         "".into()
                     }
                 };
             }
-            value(&table, cell)
+            normalize_cell(&table, cell)
         });
         let cells: Vec<Cow<'_, str>> = cells.collect();
-        sheet.push(number, cells.iter().map(AsRef::as_ref)).with_context(named)?;
+        sheet.push(number, cells.iter().map(AsRef::as_ref)).with_context(file_name)?;
     }
-    if let Some((line, error)) = untimed {
-        eprintln!("watchfire: {}: line {line}: {error}; such rows keep their order", named());
+    if let Some((line, error)) = time_error {
+        eprintln!("watchfire: {}: line {line}: {error}; such rows keep their order", file_name());
     }
-    let flows = FLOW_COLUMNS.iter().all(|c| table.column(c).is_some());
-    Ok(Table { bytes, sheet, flows })
+    let is_flow_log = FLOW_COLUMNS.iter().all(|c| table.column(c).is_some());
+    Ok(TableFile { bytes, sheet, is_flow_log })
 }
 
 /// Normalizes a cell for training: missing values become empty, and decimal commas become points.
 /// Infinite values are left as they are, so that they get reported.
-fn value<'a>(table: &table::Table, cell: Cow<'a, str>) -> Cow<'a, str> {
+fn normalize_cell<'a>(table: &table::Table, cell: Cow<'a, str>) -> Cow<'a, str> {
     match table.number(&cell) {
         Ok(None) if !cell.parse().is_ok_and(f64::is_infinite) => "".into(),
         Ok(Some(number)) if cell.contains(',') => number.to_string().into(),
@@ -101,30 +101,32 @@ fn value<'a>(table: &table::Table, cell: Cow<'a, str>) -> Cow<'a, str> {
 
 /// Infers the use of each column from its name. The best candidates become the time and entity
 /// columns; other times, identifiers and labels are excluded.
-fn uses(names: &[String]) -> Vec<Use> {
+fn column_uses(names: &[String]) -> Vec<ColumnHint> {
     let roles: Vec<_> = names.iter().map(|n| table::role(n)).collect();
-    let best = |wanted: Role| {
-        let of = |(place, role): (usize, &Option<(Role, usize)>)| match role {
-            Some((role, rank)) if *role == wanted => Some((*rank, place)),
+    let best = |target: ColumnRole| {
+        let classify = |(index, role): (usize, &Option<(ColumnRole, usize)>)| match role {
+            Some((role, rank)) if *role == target => Some((*rank, index)),
             _ => None,
         };
-        roles.iter().enumerate().filter_map(of).min().map(|(_, place)| place)
+        roles.iter().enumerate().filter_map(classify).min().map(|(_, index)| index)
     };
-    let (time, entity) = (best(Role::Time), best(Role::Entity));
-    let of = |(place, role): (usize, &Option<(Role, usize)>)| match role {
-        _ if Some(place) == time => Use::Time,
-        _ if Some(place) == entity => Use::Entity,
-        Some((Role::Time, _)) => Use::Out("a time"),
-        Some((Role::Entity | Role::Identifier, _)) => Use::Out("an identifier"),
-        Some((Role::Label, _)) => Use::Out("another label"),
-        None => Use::Open,
+    let (time, entity) = (best(ColumnRole::Time), best(ColumnRole::Entity));
+    let classify = |(index, role): (usize, &Option<(ColumnRole, usize)>)| match role {
+        _ if Some(index) == time => ColumnHint::Time,
+        _ if Some(index) == entity => ColumnHint::Entity,
+        Some((ColumnRole::Time, _)) => ColumnHint::Excluded("a time"),
+        Some((ColumnRole::Entity | ColumnRole::Identifier, _)) => {
+            ColumnHint::Excluded("an identifier")
+        }
+        Some((ColumnRole::Label, _)) => ColumnHint::Excluded("another label"),
+        None => ColumnHint::Candidate,
     };
-    roles.iter().enumerate().map(of).collect()
+    roles.iter().enumerate().map(classify).collect()
 }
 
 /// Decodes a flow log as `detect` does. Fails unless every row yields a flow.
-pub fn events(table: &Table, path: &Path) -> Result<Events> {
-    let mut decoder = Decoder::new(SourceId(0), Options::default());
+pub fn events(table: &TableFile, path: &Path) -> Result<FlowEvents> {
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     decoder.push(&table.bytes);
     decoder.finish();
     let mut batches = Vec::new();
@@ -132,7 +134,7 @@ pub fn events(table: &Table, path: &Path) -> Result<Events> {
         batch.sequence = batches.len() as u64;
         batches.push(Arc::new(batch));
     }
-    if let Some(bad) = decoder.quarantine().kept.first() {
+    if let Some(bad) = decoder.quarantine().records.first() {
         bail!("{}: line {}: {}", path.display(), bad.position.line, bad.reason);
     }
     let lines = batches.iter().flat_map(|b| &b.events).map(|e| e.position.line);
@@ -143,11 +145,11 @@ pub fn events(table: &Table, path: &Path) -> Result<Events> {
     if lines.count() != table.sheet.len() {
         bail!("{}: some rows are no flows", path.display());
     }
-    Ok(Events { batches })
+    Ok(FlowEvents { batches })
 }
 
 /// Quotes a CSV cell if necessary.
-pub fn quoted(cell: &str) -> Cow<'_, str> {
+pub fn quote_cell(cell: &str) -> Cow<'_, str> {
     if cell.contains([',', '"', '\n']) {
         Cow::Owned(format!("\"{}\"", cell.replace('"', "\"\"")))
     } else {

@@ -1,31 +1,31 @@
 //! Formats evaluation metrics for the terminal.
 
-use detection::detectors::bayes::posterior::{Belief, UNKNOWN};
+use detection::detectors::bayes::posterior::{ClassProbability, UNKNOWN};
 use detection::ensemble::REPEAT_LIMIT;
 use learning::evaluation::metrics::Confusion;
-use learning::evaluation::{Evaluation, Layout, Reasons};
+use learning::evaluation::{Evaluation, Faithfulness, TableLayout};
 use std::fmt::Write as _;
 use text::visible;
 
 /// Maximum number of labels listed. The most frequent come first.
-const LABELS: usize = 12;
+const MAX_LABELS: usize = 12;
 
 /// Maximum number of columns listed by name. The rest are counted.
-const COLUMNS: usize = 12;
+const MAX_COLUMNS: usize = 12;
 
 /// Lists the feature columns, and the excluded columns with their reasons. `layout` is `None` for a
 /// flow log.
-pub fn columns(layout: Option<&Layout>) -> String {
+pub fn columns(layout: Option<&TableLayout>) -> String {
     let Some(layout) = layout else {
         return "watchfire: a flow log: its features are those of `detect`\n".into();
     };
     let list = |names: Vec<String>| {
-        let more = names.len().saturating_sub(COLUMNS);
-        let shown = names.into_iter().take(COLUMNS).collect::<Vec<_>>().join(", ");
+        let more = names.len().saturating_sub(MAX_COLUMNS);
+        let shown = names.into_iter().take(MAX_COLUMNS).collect::<Vec<_>>().join(", ");
         if more > 0 { format!("{shown} and {more} more") } else { shown }
     };
     let used = (0..layout.schema.width()).map(|i| visible(layout.schema.column(i)));
-    let out = layout.left_out.iter().map(|(name, why)| format!("{} ({why})", visible(name)));
+    let out = layout.excluded.iter().map(|(name, reason)| format!("{} ({reason})", visible(name)));
     let (used, out) = (list(used.collect()), list(out.collect()));
     format!("watchfire: features: {used}\nwatchfire: left out: {out}\n")
 }
@@ -42,7 +42,7 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
     )?;
     let pad = " ".repeat(e.budget.to_string().len() + 4);
     for s in &e.scorers {
-        let (low, high) = Confusion::wilson(s.own.false_alarms, s.own.benign);
+        let (low, high) = Confusion::wilson(s.confusion.false_alarms, s.confusion.benign);
         let ranking = match &s.ranking {
             Some([at, low, high]) => format!(
                 "{:>6.4} {:>15} {:>7.4} {:>10.4}",
@@ -57,20 +57,20 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
             out,
             "{:<10} {ranking} | {pad} {:>7.4} {:>15} {:>7.4}",
             s.name,
-            s.own.false_rate(),
+            s.confusion.false_rate(),
             format!("{low:.4}-{high:.4}"),
-            s.own.hit_rate()
+            s.confusion.hit_rate()
         )?;
     }
-    if e.found.len() > 1 {
-        let told = e
-            .found
+    if e.detections.len() > 1 {
+        let entries = e
+            .detections
             .iter()
-            .take(LABELS)
+            .take(MAX_LABELS)
             .map(|(label, hits, rows)| format!("{} {hits}/{rows}", visible(label)));
-        let more = e.found.len().saturating_sub(LABELS);
+        let more = e.detections.len().saturating_sub(MAX_LABELS);
         let more = if more > 0 { format!(", and {more} more labels") } else { String::new() };
-        writeln!(out, "found: {}{more}", told.collect::<Vec<_>>().join(", "))?;
+        writeln!(out, "found: {}{more}", entries.collect::<Vec<_>>().join(", "))?;
     }
     if e.repeats != (0, 0) {
         writeln!(
@@ -84,7 +84,7 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
 }
 
 /// Formats the results of checking the explanations of flagged rows.
-pub fn reasons(r: &Reasons) -> Result<String, std::fmt::Error> {
+pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
     writeln!(out, "reasons of {} threat verdicts:", r.rows)?;
     writeln!(out, "  no feature explains {:.2}% of the scores", 100.0 * r.unattributed)?;
@@ -99,17 +99,21 @@ pub fn reasons(r: &Reasons) -> Result<String, std::fmt::Error> {
 }
 
 /// Reports how many of the detected attacks were classified with their true label.
-pub fn named(names: &[Option<Belief>], labels: &[&str], benign: &str) -> String {
-    let found: Vec<(&str, &str)> = names
+pub fn classification_summary(
+    names: &[Option<ClassProbability>],
+    labels: &[&str],
+    benign: &str,
+) -> String {
+    let detected: Vec<(&str, &str)> = names
         .iter()
         .zip(labels)
         .filter(|(_, label)| **label != benign)
         .filter_map(|(name, label)| Some((name.as_ref()?.class.as_str(), *label)))
         .collect();
-    let right = found.iter().filter(|(name, label)| name == label).count();
-    let unknown = found.iter().filter(|(name, _)| *name == UNKNOWN).count();
+    let correct = detected.iter().filter(|(name, label)| name == label).count();
+    let unknown = detected.iter().filter(|(name, _)| *name == UNKNOWN).count();
     format!(
-        "named: {right} of {} attacks found got their label as name, {unknown} are {UNKNOWN}\n",
-        found.len()
+        "named: {correct} of {} attacks found got their label as name, {unknown} are {UNKNOWN}\n",
+        detected.len()
     )
 }

@@ -5,17 +5,17 @@
 //! The exact Student's t predictive density would cost a logarithm per column and component. The
 //! arithmetic is plain and in a fixed order, so results are bit-identical on every machine.
 
-use super::mixture::{Mixture, Statistics};
+use super::mixture::{Mixture, MixtureStatistics};
 use crate::detectors::sequence::math;
 
 /// Number of components processed in parallel.
 const LANES: usize = 8;
 
 /// A component with fewer rows has been emptied by the prior and is not scored.
-const ROWS_LEAST: f64 = 0.5;
+const MIN_COMPONENT_ROWS: f64 = 0.5;
 
 /// The log-density of unused lanes.
-const NOTHING: f32 = -1e30;
+const LOG_ZERO: f32 = -1e30;
 
 /// The active components of a mixture, grouped into lanes.
 #[derive(Clone, Debug)]
@@ -29,13 +29,14 @@ pub struct Density {
 }
 
 impl Density {
-    pub fn new(mixture: &Mixture, statistics: &Statistics) -> Self {
+    pub fn new(mixture: &Mixture, statistics: &MixtureStatistics) -> Self {
         let columns = statistics.columns;
-        let active: Vec<usize> =
-            (0..statistics.rows.len()).filter(|&k| statistics.rows[k] >= ROWS_LEAST).collect();
+        let active: Vec<usize> = (0..statistics.rows.len())
+            .filter(|&k| statistics.rows[k] >= MIN_COMPONENT_ROWS)
+            .collect();
         let (mut constants, mut terms) = (Vec::new(), Vec::new());
         for group in active.chunks(LANES) {
-            let mut constant = [NOTHING; LANES];
+            let mut constant = [LOG_ZERO; LANES];
             for (lane, &k) in group.iter().enumerate() {
                 let own = &mixture.columns[k * columns..(k + 1) * columns];
                 let logs: f64 = own.iter().map(|c| (std::f64::consts::TAU * c.variance).ln()).sum();
@@ -63,15 +64,15 @@ impl Density {
 
     /// Overwrites `logs` with ln(weight · density) of each active component, in groups of lanes.
     #[inline]
-    fn joint(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) {
+    fn log_joint(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) {
         logs.clear();
         for (g, constant) in self.constants.iter().enumerate() {
             let mut log = *constant;
             let terms = &self.terms[g * self.columns..(g + 1) * self.columns];
             for (x, (mean, half)) in row.iter().zip(terms) {
                 for lane in 0..LANES {
-                    let far = x - mean[lane];
-                    log[lane] -= far * far * half[lane];
+                    let delta = x - mean[lane];
+                    log[lane] -= delta * delta * half[lane];
                 }
             }
             logs.push(log);
@@ -80,35 +81,35 @@ impl Density {
 
     /// Returns −ln of the density at `row`, or 0 if there are no components.
     #[inline]
-    pub fn surprise(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) -> f32 {
+    pub fn neg_log_density(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) -> f32 {
         if self.active.is_empty() {
             return 0.0;
         }
-        self.joint(row, logs);
-        let mut most = [NOTHING; LANES];
+        self.log_joint(row, logs);
+        let mut max = [LOG_ZERO; LANES];
         for group in logs.iter() {
             for lane in 0..LANES {
-                most[lane] = if group[lane] > most[lane] { group[lane] } else { most[lane] };
+                max[lane] = if group[lane] > max[lane] { group[lane] } else { max[lane] };
             }
         }
-        let most = most.iter().fold(NOTHING, |a, &b| if b > a { b } else { a });
+        let max = max.iter().fold(LOG_ZERO, |a, &b| if b > a { b } else { a });
         let mut sums = [0.0f32; LANES];
         for group in logs.iter() {
             for lane in 0..LANES {
-                sums[lane] += math::exp(group[lane] - most);
+                sums[lane] += math::exp(group[lane] - max);
             }
         }
-        -(most + math::ln(sums.iter().sum()))
+        -(max + math::ln(sums.iter().sum()))
     }
 
     /// Returns each active component's responsibility for `row`, in the order of `active`.
-    pub fn parts(&self, row: &[f32]) -> Vec<f64> {
+    pub fn responsibilities(&self, row: &[f32]) -> Vec<f64> {
         let mut logs = Vec::new();
-        self.joint(row, &mut logs);
+        self.log_joint(row, &mut logs);
         let logs = &logs.as_flattened()[..self.active.len()];
-        let most = logs.iter().copied().fold(NOTHING, f32::max);
-        let parts: Vec<f64> = logs.iter().map(|l| f64::from(l - most).exp()).collect();
-        let sum: f64 = parts.iter().sum();
-        parts.into_iter().map(|p| p / sum).collect()
+        let max = logs.iter().copied().fold(LOG_ZERO, f32::max);
+        let weights: Vec<f64> = logs.iter().map(|l| f64::from(l - max).exp()).collect();
+        let sum: f64 = weights.iter().sum();
+        weights.into_iter().map(|p| p / sum).collect()
     }
 }

@@ -6,27 +6,27 @@
 //! Fast scoring is in `density`, and categories are handled in the parent module.
 
 use super::special::digamma;
+use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
-use threat::entropy::Rng;
 
 /// Maximum number of components. More did not help on flows or tables, and this keeps scoring under
 /// a microsecond.
-pub const COMPONENTS: usize = 48;
+pub const MAX_COMPONENTS: usize = 48;
 
 /// Minimum number of training rows per initial component.
 const ROWS_PER_COMPONENT: usize = 10;
 
 /// Larger training sets are sampled down to this size with the seed, so training takes about a
 /// second.
-const ROWS: usize = 20_000;
+const MAX_ROWS: usize = 20_000;
 
-const PASSES: usize = 60;
+const MAX_ITERATIONS: usize = 60;
 
 /// Training stops when the mean log-likelihood per row improves by less than this.
-const GAIN: f64 = 1e-3;
+const CONVERGENCE_TOLERANCE: f64 = 1e-3;
 
 /// Number of k-means iterations before the first variational one.
-const KMEANS_PASSES: usize = 5;
+const KMEANS_ITERATIONS: usize = 5;
 
 /// Added to each component's variance, in standardized units, so that a change in a nearly constant
 /// column is not infinitely unlikely.
@@ -42,11 +42,11 @@ const PRIOR_RATE: f64 = 0.5;
 const PRIOR_MEAN_ROWS: f64 = 1.0;
 
 /// A component this many nats below the best has zero responsibility for a row.
-const NO_PART: f64 = -40.0;
+const MIN_LOG_RESPONSIBILITY: f64 = -40.0;
 
 /// Sufficient statistics: sums over rows, weighted by each component's responsibility.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Statistics {
+pub struct MixtureStatistics {
     pub columns: usize,
     /// Effective number of rows in each component.
     pub rows: Vec<f64>,
@@ -56,7 +56,7 @@ pub struct Statistics {
     pub squares: Vec<f64>,
 }
 
-impl Statistics {
+impl MixtureStatistics {
     pub fn new(components: usize, columns: usize) -> Self {
         let zeros = vec![0.0; components * columns];
         Self { columns, rows: vec![0.0; components], sum: zeros.clone(), squares: zeros }
@@ -75,11 +75,11 @@ impl Statistics {
 
     /// Validates deserialized statistics and returns the first problem, if any.
     pub fn problem(&self) -> Option<&'static str> {
-        let wanted = self.rows.len().checked_mul(self.columns);
-        if wanted != Some(self.sum.len()) || wanted != Some(self.squares.len()) {
+        let expected_len = self.rows.len().checked_mul(self.columns);
+        if expected_len != Some(self.sum.len()) || expected_len != Some(self.squares.len()) {
             return Some("statistics are of another shape");
         }
-        if self.rows.len() > COMPONENTS {
+        if self.rows.len() > MAX_COMPONENTS {
             return Some("too many components");
         }
         if !self.sum.iter().all(|x| x.is_finite()) {
@@ -93,21 +93,21 @@ impl Statistics {
     }
 
     /// Scales these statistics by `decay` and adds `other`.
-    pub fn fold(&mut self, keep: f64, other: &Self) {
+    pub fn decay_and_add(&mut self, decay: f64, other: &Self) {
         let pairs = [
             (&mut self.rows, &other.rows),
             (&mut self.sum, &other.sum),
             (&mut self.squares, &other.squares),
         ];
         for (mine, theirs) in pairs {
-            mine.iter_mut().zip(theirs).for_each(|(m, t)| *m = *m * keep + t);
+            mine.iter_mut().zip(theirs).for_each(|(m, t)| *m = *m * decay + t);
         }
     }
 }
 
 /// Posterior expectations for one column of one component.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Column {
+pub struct ComponentColumn {
     pub mean: f64,
     /// The inverse of the expected precision.
     pub variance: f64,
@@ -125,15 +125,15 @@ pub struct Mixture {
     /// Expected logarithm of each weight.
     pub log_weight: Vec<f64>,
     /// Variance of each mean, relative to the component's own variance.
-    pub doubt: Vec<f64>,
+    pub mean_uncertainty: Vec<f64>,
     /// Per-column parameters, as `components x columns`.
-    pub columns: Vec<Column>,
+    pub columns: Vec<ComponentColumn>,
     width: usize,
 }
 
 impl Mixture {
     /// Computes the posterior (Bishop 10.58 to 10.66, with diagonal precisions).
-    pub fn of(statistics: &Statistics) -> Self {
+    pub fn from_statistics(statistics: &MixtureStatistics) -> Self {
         let components = statistics.rows.len();
         let prior = 1.0 / components.max(1) as f64;
         let total: f64 = statistics.rows.iter().sum::<f64>() + prior * components as f64;
@@ -153,7 +153,12 @@ impl Mixture {
                     0.0
                 };
                 let log_precision = digamma(shape) - rate.ln();
-                columns.push(Column { mean, variance: rate / shape, log_precision, spread });
+                columns.push(ComponentColumn {
+                    mean,
+                    variance: rate / shape,
+                    log_precision,
+                    spread,
+                });
             }
         }
         Self {
@@ -163,7 +168,7 @@ impl Mixture {
                 .iter()
                 .map(|r| digamma(r + prior) - digamma(total))
                 .collect(),
-            doubt: statistics.rows.iter().map(|r| 1.0 / (PRIOR_MEAN_ROWS + r)).collect(),
+            mean_uncertainty: statistics.rows.iter().map(|r| 1.0 / (PRIOR_MEAN_ROWS + r)).collect(),
             columns,
             width: statistics.columns,
         }
@@ -173,30 +178,31 @@ impl Mixture {
     /// 10.46). Returns the log of the normalizer.
     fn responsibilities(base: &[f64], parts: &mut [f64]) -> f64 {
         parts.iter_mut().zip(base).for_each(|(part, base)| *part = base - 0.5 * *part);
-        let most = parts.iter().copied().fold(f64::NEG_INFINITY, f64::max);
+        let max = parts.iter().copied().fold(f64::NEG_INFINITY, f64::max);
         let mut sum = 0.0;
         for part in parts.iter_mut() {
-            let under = *part - most;
-            *part = if under < NO_PART { 0.0 } else { under.exp() };
+            let under = *part - max;
+            *part = if under < MIN_LOG_RESPONSIBILITY { 0.0 } else { under.exp() };
             sum += *part;
         }
         parts.iter_mut().for_each(|p| *p /= sum);
-        most + sum.ln()
+        max + sum.ln()
     }
 
     /// Runs the E-step. Returns the statistics of `rows` under this mixture and their mean
     /// log-likelihood.
-    pub fn expect(&self, rows: &[f64]) -> (Statistics, f64) {
+    pub fn e_step(&self, rows: &[f64]) -> (MixtureStatistics, f64) {
         let components = self.weight.len();
         let base: Vec<f64> = (0..components)
             .map(|k| {
                 let columns = &self.columns[k * self.width..(k + 1) * self.width];
-                let logs: f64 = columns.iter().map(|c| c.log_precision - self.doubt[k]).sum();
+                let logs: f64 =
+                    columns.iter().map(|c| c.log_precision - self.mean_uncertainty[k]).sum();
                 let constant = self.width as f64 * std::f64::consts::TAU.ln();
                 self.log_weight[k] + 0.5 * (logs - constant)
             })
             .collect();
-        let mut statistics = Statistics::new(components, self.width);
+        let mut statistics = MixtureStatistics::new(components, self.width);
         let mut parts = vec![0.0; components];
         let mut likelihood = 0.0;
         let means = by_column(&self.columns, self.width, |c| c.mean);
@@ -204,8 +210,10 @@ impl Mixture {
         for row in rows.chunks_exact(self.width) {
             parts.fill(0.0);
             for ((x, means), variances) in row.iter().zip(&means).zip(&variances) {
-                for ((far, mean), variance) in parts.iter_mut().zip(means).zip(variances) {
-                    *far += (x - mean) * (x - mean) / variance;
+                for ((squared_distance, mean), variance) in
+                    parts.iter_mut().zip(means).zip(variances)
+                {
+                    *squared_distance += (x - mean) * (x - mean) / variance;
                 }
             }
             likelihood += Self::responsibilities(&base, &mut parts);
@@ -231,7 +239,7 @@ fn distance(a: &[f64], b: &[f64]) -> f64 {
 }
 
 /// Picks centres with k-means++ and returns the statistics after a few k-means iterations.
-fn seeded(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Statistics {
+fn kmeans_init(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> MixtureStatistics {
     let row = |r: usize| &rows[r * width..(r + 1) * width];
     let count = rows.len() / width;
     let mut centres = row(rng.below(count)).to_vec();
@@ -248,17 +256,21 @@ fn seeded(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Stati
         }
         centres.extend(centre);
     }
-    let mut statistics = Statistics::new(components, width);
-    for _ in 0..KMEANS_PASSES {
-        statistics = Statistics::new(components, width);
-        let (columns, mut far) = (by_column(&centres, width, |c| *c), vec![0.0; components]);
+    let mut statistics = MixtureStatistics::new(components, width);
+    for _ in 0..KMEANS_ITERATIONS {
+        statistics = MixtureStatistics::new(components, width);
+        let (columns, mut squared_distance) =
+            (by_column(&centres, width, |c| *c), vec![0.0; components]);
         for row in rows.chunks_exact(width) {
-            far.fill(0.0);
+            squared_distance.fill(0.0);
             for (x, column) in row.iter().zip(&columns) {
-                far.iter_mut().zip(column).for_each(|(far, c)| *far += (x - c) * (x - c));
+                squared_distance
+                    .iter_mut()
+                    .zip(column)
+                    .for_each(|(squared_distance, c)| *squared_distance += (x - c) * (x - c));
             }
             let mut best = (f64::INFINITY, 0);
-            for (k, &d) in far.iter().enumerate() {
+            for (k, &d) in squared_distance.iter().enumerate() {
                 if d < best.0 {
                     best = (d, k);
                 }
@@ -276,27 +288,27 @@ fn seeded(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Stati
 }
 
 /// Fits a mixture to row-major `rows` of `width` standardized columns.
-pub fn fit(rows: &[f64], width: usize, seed: u64) -> Statistics {
+pub fn fit(rows: &[f64], width: usize, seed: u64) -> MixtureStatistics {
     let count = rows.len().checked_div(width).unwrap_or(0);
     if count == 0 {
-        return Statistics::new(0, width);
+        return MixtureStatistics::new(0, width);
     }
     let mut rng = Rng::fork(seed, "bayes/mixture");
     let mut order: Vec<usize> = (0..count).collect();
-    if count > ROWS {
+    if count > MAX_ROWS {
         rng.shuffle(&mut order);
-        order.truncate(ROWS);
+        order.truncate(MAX_ROWS);
         order.sort_unstable();
     }
     let rows: Vec<f64> =
         order.iter().flat_map(|r| &rows[r * width..(r + 1) * width]).copied().collect();
-    let components = (order.len() / ROWS_PER_COMPONENT).clamp(1, COMPONENTS);
-    let mut statistics = seeded(&rows, width, components, &mut rng);
+    let components = (order.len() / ROWS_PER_COMPONENT).clamp(1, MAX_COMPONENTS);
+    let mut statistics = kmeans_init(&rows, width, components, &mut rng);
     let mut before = f64::NEG_INFINITY;
-    for _ in 0..PASSES {
-        let (next, likelihood) = Mixture::of(&statistics).expect(&rows);
+    for _ in 0..MAX_ITERATIONS {
+        let (next, likelihood) = Mixture::from_statistics(&statistics).e_step(&rows);
         statistics = next;
-        if likelihood - before < GAIN {
+        if likelihood - before < CONVERGENCE_TOLERANCE {
             break;
         }
         before = likelihood;

@@ -16,23 +16,25 @@ pub mod special;
 mod tests;
 
 use crate::block::Block;
-use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
-use crate::observed::Observed;
+use crate::detector::{
+    CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
+};
+use crate::observed::ObservedRow;
 use crate::schema::Schema;
 use density::Density;
-use mixture::{Mixture, Statistics};
+use domain::{DetectorKind, codec};
+use mixture::{Mixture, MixtureStatistics};
 use ndarray::ArrayView1;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::{one_in, share};
-use threat::{DetectorKind, codec};
 
 /// The catalogue entry for this detector.
-pub const ENTRY: Entry = Entry {
+pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Bayes,
     summary: "amounts of low density, or a kind of event seldom seen, among benign events",
     format: FORMAT,
-    train: Train::Benign(|block, options| Ok(Arc::new(Bayes::train(block, options)?))),
+    train: Trainer::Benign(|block, options| Ok(Arc::new(Bayes::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Bayes::decode(bytes)?)),
 };
 
@@ -40,7 +42,7 @@ pub const ENTRY: Entry = Entry {
 const FORMAT: u8 = 1;
 
 /// Minimum number of rows for a density estimate.
-const ROWS_LEAST: usize = 50;
+const MIN_ROWS: usize = 50;
 
 /// Weight of the largest surprisal relative to the density. Any value from 4 to 20 performs equally
 /// on flows. Summing surprisals performs worse, because correlated categories count one anomaly
@@ -51,19 +53,19 @@ const SURPRISAL_WEIGHT: f32 = 5.0;
 const CLIP: f32 = 20.0;
 
 /// Number of columns named in an explanation.
-const SHOWN: usize = 3;
+const MAX_EXPLAINED_COLUMNS: usize = 3;
 
 /// A trained density model of benign events.
 #[derive(Clone, Debug)]
 pub struct Bayes {
-    content: Artifact,
+    params: BayesParams,
     mixture: Mixture,
     density: Density,
 }
 
 /// The serialized model. Everything else is derived from it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Artifact {
+struct BayesParams {
     /// Number of encoded columns.
     width: usize,
     /// Number of leading columns that are numeric.
@@ -71,7 +73,7 @@ struct Artifact {
     /// The numeric columns that the mixture models, ascending.
     columns: Vec<usize>,
     /// Sufficient statistics of the mixture.
-    statistics: Statistics,
+    statistics: MixtureStatistics,
     /// Number of rows summed in `surprisal`. It decays at the same rate as the mixture statistics.
     rows: f64,
     /// Sum of each row's largest surprisal.
@@ -79,7 +81,7 @@ struct Artifact {
 }
 
 /// Returns the numeric columns to model: the volumes, or all of them if the schema has no volumes.
-fn modelled(schema: &Schema) -> Vec<usize> {
+fn modelled_columns(schema: &Schema) -> Vec<usize> {
     let volumes = schema.volumes();
     if volumes.is_empty() { (0..schema.numeric.len()).collect() } else { volumes }
 }
@@ -96,26 +98,26 @@ impl Bayes {
     /// columns.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let (rows, width) = (block.len(), block.schema.width());
-        if rows < ROWS_LEAST {
-            return Err(Error::TooFewRows { detector: "bayes", needed: ROWS_LEAST, got: rows });
+        if rows < MIN_ROWS {
+            return Err(Error::TooFewRows { detector: "bayes", needed: MIN_ROWS, got: rows });
         }
-        let mut content = Artifact {
+        let mut params = BayesParams {
             width: width.max(1),
             numeric: block.schema.numeric.len(),
-            columns: modelled(&block.schema),
-            statistics: Statistics::default(),
+            columns: modelled_columns(&block.schema),
+            statistics: MixtureStatistics::default(),
             rows: rows as f64,
             surprisal: 0.0,
         };
-        let amounts = content.amounts(block)?;
-        content.surprisal = content.surprisals(block);
-        content.statistics = mixture::fit(&amounts, content.columns.len(), options.seed);
-        Ok(Self::of(content))
+        let amounts = params.amounts(block)?;
+        params.surprisal = params.surprisal_sum(block);
+        params.statistics = mixture::fit(&amounts, params.columns.len(), options.seed);
+        Ok(Self::from_params(params))
     }
 
-    fn of(content: Artifact) -> Self {
-        let mixture = Mixture::of(&content.statistics);
-        Self { density: Density::new(&mixture, &content.statistics), mixture, content }
+    fn from_params(params: BayesParams) -> Self {
+        let mixture = Mixture::from_statistics(&params.statistics);
+        Self { density: Density::new(&mixture, &params.statistics), mixture, params }
     }
 
     /// Returns this model updated with more benign rows, after scaling the existing statistics by
@@ -124,19 +126,19 @@ impl Bayes {
     ///
     /// # Errors
     /// Returns [`Error::Width`] if the rows have a different schema.
-    pub fn absorb(&self, block: &Block, keep: f64) -> Result<Self, Error> {
-        let mut content = self.content.clone();
-        let amounts = content.amounts(block)?;
+    pub fn absorb(&self, block: &Block, decay: f64) -> Result<Self, Error> {
+        let mut params = self.params.clone();
+        let amounts = params.amounts(block)?;
         if block.is_empty() {
             return Ok(self.clone());
         }
-        let keep = keep.clamp(0.0, 1.0);
-        if !content.columns.is_empty() {
-            content.statistics.fold(keep, &self.mixture.expect(&amounts).0);
+        let decay = decay.clamp(0.0, 1.0);
+        if !params.columns.is_empty() {
+            params.statistics.decay_and_add(decay, &self.mixture.e_step(&amounts).0);
         }
-        content.rows = content.rows * keep + block.len() as f64;
-        content.surprisal = content.surprisal * keep + content.surprisals(block);
-        Ok(Self::of(content))
+        params.rows = params.rows * decay + block.len() as f64;
+        params.surprisal = params.surprisal * decay + params.surprisal_sum(block);
+        Ok(Self::from_params(params))
     }
 
     /// Loads an artifact.
@@ -144,23 +146,23 @@ impl Bayes {
     /// # Errors
     /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let content: Artifact = codec::decode(FORMAT, bytes)?;
-        if let Some(problem) = content.statistics.problem() {
+        let params: BayesParams = codec::decode(FORMAT, bytes)?;
+        if let Some(problem) = params.statistics.problem() {
             return Err(invalid(problem));
         }
-        let ascending = content.columns.windows(2).all(|w| w[0] < w[1]);
-        let inside = content.columns.last().is_none_or(|&c| c < content.numeric);
-        if !ascending || !inside || content.numeric > content.width {
+        let ascending = params.columns.windows(2).all(|w| w[0] < w[1]);
+        let inside = params.columns.last().is_none_or(|&c| c < params.numeric);
+        if !ascending || !inside || params.numeric > params.width {
             return Err(invalid("columns are not ascending within the row"));
         }
-        if content.statistics.columns != content.columns.len() {
+        if params.statistics.columns != params.columns.len() {
             return Err(invalid("statistics have other columns"));
         }
-        let positive = content.rows > 0.0 && content.surprisal >= 0.0;
-        if !positive || !(content.rows + content.surprisal).is_finite() {
+        let positive = params.rows > 0.0 && params.surprisal >= 0.0;
+        if !positive || !(params.rows + params.surprisal).is_finite() {
             return Err(invalid("surprisals are not finite or negative"));
         }
-        let model = Self::of(content);
+        let model = Self::from_params(params);
         if model.density.is_finite() { Ok(model) } else { Err(invalid("density is not finite")) }
     }
 
@@ -170,31 +172,31 @@ impl Bayes {
     }
 
     /// Returns the mean of the largest surprisal over benign rows.
-    fn usual_surprisal(&self) -> f32 {
-        (self.content.surprisal / self.content.rows) as f32
+    fn mean_surprisal(&self) -> f32 {
+        (self.params.surprisal / self.params.rows) as f32
     }
 }
 
-impl Artifact {
-    fn check(&self, block: &Block) -> Result<(), Error> {
+impl BayesParams {
+    fn check_width(&self, block: &Block) -> Result<(), Error> {
         let (expected, got) = (self.width, block.encoded.ncols());
         if expected == got { Ok(()) } else { Err(Error::Width { expected, got }) }
     }
 
     /// Returns the clipped modelled columns of all rows, in row-major order.
     fn amounts(&self, block: &Block) -> Result<Vec<f64>, Error> {
-        self.check(block)?;
+        self.check_width(block)?;
         let mut all = Vec::with_capacity(block.len() * self.columns.len());
         let mut row = Vec::new();
         for encoded in block.encoded.outer_iter() {
-            self.amounts_of(encoded, &mut row);
+            self.row_amounts(encoded, &mut row);
             all.extend(row.iter().map(|&x| f64::from(x)));
         }
         Ok(all)
     }
 
     #[inline]
-    fn amounts_of(&self, encoded: ArrayView1<'_, f32>, row: &mut Vec<f32>) {
+    fn row_amounts(&self, encoded: ArrayView1<'_, f32>, row: &mut Vec<f32>) {
         row.clear();
         row.extend(self.columns.iter().map(|&c| encoded[c].clamp(-CLIP, CLIP)));
     }
@@ -202,7 +204,7 @@ impl Artifact {
     /// Returns the column with the largest surprisal and its value, or `None` if there are no
     /// categories.
     #[inline]
-    fn greatest(&self, encoded: ArrayView1<'_, f32>) -> Option<(usize, f32)> {
+    fn max_surprisal(&self, encoded: ArrayView1<'_, f32>) -> Option<(usize, f32)> {
         let mut best = None;
         for c in self.numeric..self.width {
             let s = encoded[c];
@@ -214,8 +216,8 @@ impl Artifact {
     }
 
     /// Returns the sum of each row's largest surprisal.
-    fn surprisals(&self, block: &Block) -> f64 {
-        let greatest = |row| self.greatest(row).map_or(0.0, |(_, s)| f64::from(s));
+    fn surprisal_sum(&self, block: &Block) -> f64 {
+        let greatest = |row| self.max_surprisal(row).map_or(0.0, |(_, s)| f64::from(s));
         block.encoded.outer_iter().map(greatest).sum()
     }
 }
@@ -223,39 +225,43 @@ impl Artifact {
 impl Bayes {
     #[inline]
     fn score(&self, encoded: ArrayView1<'_, f32>, scratch: &mut Scratch) -> f32 {
-        self.content.amounts_of(encoded, &mut scratch.row);
-        let density = self.density.surprise(&scratch.row, &mut scratch.logs);
-        let kind = self.content.greatest(encoded).map_or(0.0, |(_, s)| s);
+        self.params.row_amounts(encoded, &mut scratch.row);
+        let density = self.density.neg_log_density(&scratch.row, &mut scratch.logs);
+        let kind = self.params.max_surprisal(encoded).map_or(0.0, |(_, s)| s);
         density + SURPRISAL_WEIGHT * kind
     }
 
     /// Describes the component with the highest responsibility for the row: its share of benign
     /// events, and the values that are unusual even within it.
-    fn closest(&self, row: &Observed<'_>, amounts: &[f32]) -> Option<String> {
+    fn describe_closest_component(&self, row: &ObservedRow<'_>, amounts: &[f32]) -> Option<String> {
         if amounts.is_empty() {
             return None;
         }
-        let parts = self.density.parts(amounts);
-        let most = parts.iter().enumerate().max_by(|a, b| a.1.total_cmp(b.1))?.0;
-        let k = self.density.active[most];
+        let responsibilities = self.density.responsibilities(amounts);
+        let dominant = responsibilities.iter().enumerate().max_by(|a, b| a.1.total_cmp(b.1))?.0;
+        let k = self.density.active[dominant];
         let columns = &self.mixture.columns[k * amounts.len()..(k + 1) * amounts.len()];
-        let far = |d: &usize| {
+        let distance = |d: &usize| {
             (f64::from(amounts[*d]) - columns[*d].mean).abs() / columns[*d].variance.sqrt()
         };
-        let mut unusual: Vec<usize> = (0..amounts.len()).filter(|d| far(d) > 1.0).collect();
-        unusual.sort_by(|a, b| far(b).total_cmp(&far(a)).then(a.cmp(b)));
-        let places = unusual.iter().take(SHOWN).map(|&d| {
+        let mut unusual: Vec<usize> = (0..amounts.len()).filter(|d| distance(d) > 1.0).collect();
+        unusual.sort_by(|a, b| distance(b).total_cmp(&distance(a)).then(a.cmp(b)));
+        let differences = unusual.iter().take(MAX_EXPLAINED_COLUMNS).map(|&d| {
             let (mean, deviation) = (columns[d].mean, columns[d].variance.sqrt());
-            let column = self.content.columns[d];
-            let [low, high] =
-                [mean - deviation, mean + deviation].map(|code| row.meaning(column, code as f32));
-            format!("{} ({}, there mostly {low} to {high})", row.name(column), row.here(column))
+            let column = self.params.columns[d];
+            let [low, high] = [mean - deviation, mean + deviation]
+                .map(|code| row.format_encoded(column, code as f32));
+            format!(
+                "{} ({}, there mostly {low} to {high})",
+                row.name(column),
+                row.format_value(column)
+            )
         });
-        let places: Vec<String> = places.collect();
+        let differences: Vec<String> = differences.collect();
         let group = share(self.mixture.weight[k]);
-        let but = if places.is_empty() { "" } else { ", but differ in " };
-        let places = places.join(", ");
-        Some(format!("its amounts come closest to {group} of benign events{but}{places}"))
+        let but = if differences.is_empty() { "" } else { ", but differ in " };
+        let differences = differences.join(", ");
+        Some(format!("its amounts come closest to {group} of benign events{but}{differences}"))
     }
 }
 
@@ -272,30 +278,33 @@ impl Model for Bayes {
     /// r). A column contributes its term minus that term's mean over the components' benign rows.
     /// Those means and the components' rarity form the base.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
-        if self.content.check(block).is_err() {
+        if self.params.check_width(block).is_err() {
             return Explanation::default();
         }
         let encoded = block.encoded.row(row);
         let mut scratch = Scratch::default();
         let score = self.score(encoded, &mut scratch);
         let amounts = &scratch.row;
-        let parts = self.density.parts(amounts);
+        let responsibilities = self.density.responsibilities(amounts);
         let mut base = 0.0;
         let mut shares = vec![0.0; amounts.len()];
-        for (&part, &k) in parts.iter().zip(&self.density.active).filter(|(p, _)| **p > 0.0) {
-            base += part * (part.ln() - self.mixture.weight[k].ln());
+        for (&responsibility, &k) in
+            responsibilities.iter().zip(&self.density.active).filter(|(p, _)| **p > 0.0)
+        {
+            base += responsibility * (responsibility.ln() - self.mixture.weight[k].ln());
             for (d, share) in shares.iter_mut().enumerate() {
                 let column = self.mixture.columns[k * amounts.len() + d];
-                let far = f64::from(amounts[d]) - column.mean;
+                let distance = f64::from(amounts[d]) - column.mean;
                 let constant = 0.5 * (std::f64::consts::TAU * column.variance).ln();
-                base += part * (constant + 0.5 * column.spread / column.variance);
-                *share += part * 0.5 * (far * far - column.spread) / column.variance;
+                base += responsibility * (constant + 0.5 * column.spread / column.variance);
+                *share +=
+                    responsibility * 0.5 * (distance * distance - column.spread) / column.variance;
             }
         }
         let mut contributions: Vec<(usize, f32)> =
-            self.content.columns.iter().zip(&shares).map(|(&c, &s)| (c, s as f32)).collect();
-        if let Some((column, surprisal)) = self.content.greatest(encoded) {
-            let usual = self.usual_surprisal();
+            self.params.columns.iter().zip(&shares).map(|(&c, &s)| (c, s as f32)).collect();
+        if let Some((column, surprisal)) = self.params.max_surprisal(encoded) {
+            let usual = self.mean_surprisal();
             base += f64::from(SURPRISAL_WEIGHT * usual);
             contributions.push((column, SURPRISAL_WEIGHT * (surprisal - usual)));
         }
@@ -308,27 +317,27 @@ impl Model for Bayes {
     }
 
     /// Describes the closest group of benign events and the rarest categorical value.
-    fn path(&self, row: &Observed<'_>) -> Vec<String> {
-        if self.content.check(row.block).is_err() {
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
+        if self.params.check_width(row.block).is_err() {
             return Vec::new();
         }
         let encoded = row.block.encoded.row(row.row);
         let mut amounts = Vec::new();
-        self.content.amounts_of(encoded, &mut amounts);
-        let rarest = self.content.greatest(encoded).and_then(|(column, _)| {
+        self.params.row_amounts(encoded, &mut amounts);
+        let rarest = self.params.max_surprisal(encoded).and_then(|(column, _)| {
             let frequency = row.frequency(row.category(column)?);
             let name = row.name(column);
             let seen = if frequency > 0.0 { one_in(frequency) } else { "never seen".to_owned() };
-            let usual = one_in(f64::from(-self.usual_surprisal()).exp());
+            let usual = one_in(f64::from(-self.mean_surprisal()).exp());
             Some(format!(
                 "its rarest value is the {name}: {seen} among benign events, where {usual} is usual"
             ))
         });
-        self.closest(row, &amounts).into_iter().chain(rarest).collect()
+        self.describe_closest_component(row, &amounts).into_iter().chain(rarest).collect()
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        Ok(codec::encode(FORMAT, &self.content)?)
+        Ok(codec::encode(FORMAT, &self.params)?)
     }
 }
 
@@ -348,7 +357,7 @@ struct BayesScorer {
 impl Scorer for BayesScorer {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
-        self.model.content.check(block)?;
+        self.model.params.check_width(block)?;
         for encoded in block.encoded.outer_iter() {
             out.push(RowScore::Score(self.model.score(encoded, &mut self.scratch)));
         }

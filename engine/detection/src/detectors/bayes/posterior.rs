@@ -5,21 +5,21 @@
 //! class has seen the evidence. The caller bins the evidence and supplies the labels.
 
 use super::special::trigamma;
+use domain::codec;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use threat::codec;
 
 /// Name of the class for evidence that no other class explains.
 pub const UNKNOWN: &str = "unknown";
 
 /// Maximum number of classes: several times the number of finding classes.
-pub const CLASSES: usize = 64;
+pub const MAX_CLASSES: usize = 64;
 
 /// Maximum number of evidence features.
-pub const PIECES: usize = 64;
+pub const MAX_FEATURES: usize = 64;
 
 /// Maximum number of bins per evidence feature.
-pub const BINS: u32 = 4_096;
+pub const MAX_BINS: u32 = 4_096;
 
 /// Pseudo-count of each bin (Jeffreys prior).
 const BIN_PRIOR: f64 = 0.5;
@@ -28,10 +28,10 @@ const BIN_PRIOR: f64 = 0.5;
 const CLASS_PRIOR: f64 = 1.0;
 
 /// The z-score of a two-sided 95% interval.
-const WIDTH: f64 = 1.959_964;
+const Z_95: f64 = 1.959_964;
 
 /// Probabilities stay this far from 0 and 1, so that their logit is finite.
-const EDGE: f64 = 1e-12;
+const PROBABILITY_EPSILON: f64 = 1e-12;
 
 /// Encoding format version.
 const FORMAT: u8 = 1;
@@ -41,10 +41,7 @@ const FORMAT: u8 = 1;
 pub enum Error {
     /// The evidence has the wrong number of features.
     #[error("evidence has {got} pieces, expected {expected}")]
-    Pieces {
-        expected: usize,
-        got: usize,
-    },
+    FeatureCount { expected: usize, got: usize },
     /// The class limit is reached, or the class is `unknown`, which cannot be trained.
     #[error("cannot learn the class {0:?}")]
     Class(String),
@@ -64,7 +61,7 @@ pub enum Error {
 
 /// The posterior probability of one class, with its credible interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Belief {
+pub struct ClassProbability {
     pub class: String,
     /// Posterior probability.
     pub mean: f64,
@@ -96,11 +93,11 @@ impl Posterior {
     /// # Errors
     /// Returns [`Error::Shape`] if the shape exceeds the limits.
     pub fn new(bins: Vec<u32>) -> Result<Self, Error> {
-        let fits = bins.len() <= PIECES && bins.iter().all(|b| (1..=BINS).contains(b));
+        let fits = bins.len() <= MAX_FEATURES && bins.iter().all(|b| (1..=MAX_BINS).contains(b));
         if fits { Ok(Self { bins, classes: BTreeMap::new() }) } else { Err(Error::Shape) }
     }
 
-    fn nothing(&self) -> Counts {
+    fn empty_counts(&self) -> Counts {
         Counts { rows: 0.0, bins: self.bins.iter().map(|&b| vec![0.0; b as usize]).collect() }
     }
 
@@ -110,12 +107,12 @@ impl Posterior {
     /// Returns [`Error::FeatureCount`] or [`Error::Class`].
     pub fn observe(&mut self, label: &str, evidence: &[u32]) -> Result<(), Error> {
         self.check(evidence)?;
-        let full = self.classes.len() >= CLASSES && !self.classes.contains_key(label);
+        let full = self.classes.len() >= MAX_CLASSES && !self.classes.contains_key(label);
         if full || label == UNKNOWN {
             return Err(Error::Class(label.into()));
         }
-        let nothing = self.nothing();
-        let class = self.classes.entry(label.into()).or_insert(nothing);
+        let empty = self.empty_counts();
+        let class = self.classes.entry(label.into()).or_insert(empty);
         class.rows += 1.0;
         for (counts, &bin) in class.bins.iter_mut().zip(evidence) {
             if let Some(count) = counts.get_mut(bin as usize) {
@@ -142,7 +139,7 @@ impl Posterior {
 
     fn check(&self, evidence: &[u32]) -> Result<(), Error> {
         let (expected, got) = (self.bins.len(), evidence.len());
-        if expected == got { Ok(()) } else { Err(Error::Pieces { expected, got }) }
+        if expected == got { Ok(()) } else { Err(Error::FeatureCount { expected, got }) }
     }
 
     /// Returns the posterior of each class and of `unknown`, most likely first.
@@ -153,24 +150,24 @@ impl Posterior {
     ///
     /// # Errors
     /// Returns [`Error::FeatureCount`] if `evidence` has the wrong length.
-    pub fn posterior(&self, evidence: &[u32]) -> Result<Vec<Belief>, Error> {
+    pub fn posterior(&self, evidence: &[u32]) -> Result<Vec<ClassProbability>, Error> {
         self.check(evidence)?;
-        let nothing = self.nothing();
+        let empty = self.empty_counts();
         let all = self.classes.iter().map(|(name, counts)| (name.as_str(), counts));
-        let all: Vec<_> = all.chain([(UNKNOWN, &nothing)]).collect();
-        let joint: Vec<(f64, f64)> = all.iter().map(|(_, c)| c.joint(evidence)).collect();
-        let most = joint.iter().map(|j| j.0).fold(f64::NEG_INFINITY, f64::max);
-        let total: f64 = joint.iter().map(|j| (j.0 - most).exp()).sum();
-        let p: Vec<f64> = joint.iter().map(|j| (j.0 - most).exp() / total).collect();
-        let mut beliefs: Vec<Belief> = (0..all.len())
+        let all: Vec<_> = all.chain([(UNKNOWN, &empty)]).collect();
+        let joint: Vec<(f64, f64)> = all.iter().map(|(_, c)| c.log_joint(evidence)).collect();
+        let max = joint.iter().map(|j| j.0).fold(f64::NEG_INFINITY, f64::max);
+        let total: f64 = joint.iter().map(|j| (j.0 - max).exp()).sum();
+        let p: Vec<f64> = joint.iter().map(|j| (j.0 - max).exp() / total).collect();
+        let mut beliefs: Vec<ClassProbability> = (0..all.len())
             .map(|c| {
                 let rest: f64 = (0..p.len()).filter(|&j| j != c).map(|j| p[j]).sum();
                 let others = (0..p.len()).filter(|&j| j != c && rest > 0.0);
                 let theirs: f64 = others.map(|j| (p[j] / rest).powi(2) * joint[j].1).sum();
-                let deviation = WIDTH * (joint[c].1 + theirs).sqrt();
-                let logit = p[c].max(EDGE).ln() - rest.max(EDGE).ln();
+                let deviation = Z_95 * (joint[c].1 + theirs).sqrt();
+                let logit = p[c].max(PROBABILITY_EPSILON).ln() - rest.max(PROBABILITY_EPSILON).ln();
                 let probability = |logit: f64| 1.0 / (1.0 + (-logit).exp());
-                Belief {
+                ClassProbability {
                     class: all[c].0.into(),
                     mean: p[c],
                     low: probability(logit - deviation).min(p[c]),
@@ -195,21 +192,21 @@ impl Posterior {
     /// # Errors
     /// Returns [`Error::Codec`], [`Error::Shape`] or [`Error::Counts`].
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let read: Self = codec::decode(FORMAT, bytes)?;
-        let shape = Self::new(read.bins.clone())?.nothing();
+        let decoded: Self = codec::decode(FORMAT, bytes)?;
+        let shape = Self::new(decoded.bins.clone())?.empty_counts();
         let amount = |x: &f64| x.is_finite() && *x >= 0.0;
         let valid = |c: &Counts| {
             let same = c.bins.iter().map(Vec::len).eq(shape.bins.iter().map(Vec::len));
             same && amount(&c.rows) && c.bins.iter().flatten().all(amount)
         };
-        let named = read.classes.len() <= CLASSES && !read.classes.contains_key(UNKNOWN);
-        if named && read.classes.values().all(valid) { Ok(read) } else { Err(Error::Counts) }
+        let named = decoded.classes.len() <= MAX_CLASSES && !decoded.classes.contains_key(UNKNOWN);
+        if named && decoded.classes.values().all(valid) { Ok(decoded) } else { Err(Error::Counts) }
     }
 }
 
 impl Counts {
     /// Returns ln(rate · likelihood), up to a constant shared by all classes, and its variance.
-    fn joint(&self, evidence: &[u32]) -> (f64, f64) {
+    fn log_joint(&self, evidence: &[u32]) -> (f64, f64) {
         let rate = CLASS_PRIOR + self.rows;
         let (mut log, mut variance) = (rate.ln(), trigamma(rate));
         for (counts, &bin) in self.bins.iter().zip(evidence) {

@@ -2,12 +2,12 @@
 //! series (Abramowitz and Stegun 6.3.18 and 6.4.12). Accurate to 1e-10 for arguments above 1e-3.
 
 /// The series is accurate enough from this argument upward.
-const LARGE: f64 = 10.0;
+const SERIES_THRESHOLD: f64 = 10.0;
 
 /// Returns ψ(x), the derivative of ln Γ, for x > 0.
 pub fn digamma(x: f64) -> f64 {
     let (mut x, mut below) = (x, 0.0);
-    while x < LARGE {
+    while x < SERIES_THRESHOLD {
         below -= 1.0 / x;
         x += 1.0;
     }
@@ -19,7 +19,7 @@ pub fn digamma(x: f64) -> f64 {
 /// Returns ψ′(x), the variance of the logarithm of a gamma variable with shape x, for x > 0.
 pub fn trigamma(x: f64) -> f64 {
     let (mut x, mut below) = (x, 0.0);
-    while x < LARGE {
+    while x < SERIES_THRESHOLD {
         below += 1.0 / (x * x);
         x += 1.0;
     }
@@ -34,7 +34,7 @@ mod tests {
     use std::f64::consts::{LN_2, PI};
 
     #[test]
-    fn known_values() {
+    fn matches_known_values() {
         const EULER: f64 = 0.577_215_664_901_532_9;
         assert!((digamma(1.0) + EULER).abs() < 1e-10);
         assert!((digamma(0.5) + EULER + 2.0 * LN_2).abs() < 1e-10);

@@ -3,19 +3,19 @@
 use super::*;
 use crate::block::History;
 use crate::detectors::tests::path;
-use crate::schema::{Category, Group, Numeric};
+use crate::schema::{CategoricalFeature, FeatureGroup, NumericFeature};
+use domain::entropy::Rng;
+use domain::{EntityId, Timestamp};
 use ndarray::Array2;
-use threat::entropy::Rng;
-use threat::{EntityId, Timestamp};
 
 fn schema(volumes: usize, others: usize, categories: usize) -> Arc<Schema> {
-    let numeric = |i| Numeric {
+    let numeric = |i| NumericFeature {
         name: format!("n{i}"),
-        group: Group::Core,
+        group: FeatureGroup::Core,
         unit: "bytes".into(),
         volume: i < volumes,
     };
-    let category = |i| Category { name: format!("c{i}"), group: Group::Core };
+    let category = |i| CategoricalFeature { name: format!("c{i}"), group: FeatureGroup::Core };
     Arc::new(Schema {
         name: "test".into(),
         version: 1,
@@ -76,13 +76,14 @@ fn scores(model: &Bayes, block: &Block) -> Vec<f32> {
 }
 
 /// Returns the fraction of pairs in which the anomalous row scores higher.
-fn auc(benign: &[f32], odd: &[f32]) -> f64 {
-    let wins = odd.iter().flat_map(|o| benign.iter().map(move |b| f64::from(u8::from(o > b))));
-    wins.sum::<f64>() / (benign.len() * odd.len()) as f64
+fn auc(benign: &[f32], anomalous: &[f32]) -> f64 {
+    let wins =
+        anomalous.iter().flat_map(|o| benign.iter().map(move |b| f64::from(u8::from(o > b))));
+    wins.sum::<f64>() / (benign.len() * anomalous.len()) as f64
 }
 
 #[test]
-fn rows_between_clusters_and_rare_kinds_stand_out() {
+fn rows_between_clusters_and_rare_categories_score_high() {
     let (schema, model) = trained();
     let usual = scores(&model, &block(&schema, &benign(1_000, 2)));
     let mut rng = Rng::new(5);
@@ -106,10 +107,10 @@ fn rows_between_clusters_and_rare_kinds_stand_out() {
 }
 
 #[test]
-fn the_prior_empties_needless_components() {
+fn prior_empties_unneeded_components() {
     let (schema, model) = trained();
-    let kept = model.components();
-    assert!((3..=24).contains(&kept), "{kept} of 48 for three clusters");
+    let active = model.components();
+    assert!((3..=24).contains(&active), "{active} of 48 for three clusters");
     let weight: f64 = model.mixture.weight.iter().sum();
     assert!((weight - 1.0).abs() < 1e-9);
     let rows = block(&schema, &benign(500, 9));
@@ -119,7 +120,7 @@ fn the_prior_empties_needless_components() {
 }
 
 #[test]
-fn explanations_add_up_and_name_the_odd_column() {
+fn explanation_sums_to_score_and_names_anomalous_column() {
     let (schema, model) = trained();
     let mut rows = benign(200, 4);
     rows.push(vec![-1.5, 0.0, 6.0, 0.0, 0.2, 0.1]);
@@ -135,17 +136,17 @@ fn explanations_add_up_and_name_the_odd_column() {
     }
     let amount = model.explain(&block, 200);
     assert_eq!(amount.contributions[0].0, 2, "{amount:?}");
-    let words = path(&model, &block, 200);
-    assert!(words[0].contains(" but differ in n2 ("), "{words:?}");
+    let steps = path(&model, &block, 200);
+    assert!(steps[0].contains(" but differ in n2 ("), "{steps:?}");
     let kind = model.explain(&block, 201);
     assert_eq!(kind.contributions[0].0, 5, "{kind:?}");
-    let words = path(&model, &block, 201);
-    assert!(words[1].starts_with("its rarest value is the c1: "), "{words:?}");
-    assert!((kind.contributions[0].1 - 5.0 * (9.0 - model.usual_surprisal())).abs() < 1e-4);
+    let steps = path(&model, &block, 201);
+    assert!(steps[1].starts_with("its rarest value is the c1: "), "{steps:?}");
+    assert!((kind.contributions[0].1 - 5.0 * (9.0 - model.mean_surprisal())).abs() < 1e-4);
 }
 
 #[test]
-fn density_is_that_of_the_mixture() {
+fn density_matches_mixture() {
     let (schema, model) = trained();
     let rows = benign(50, 8);
     let got = scores(&model, &block(&schema, &rows));
@@ -155,8 +156,8 @@ fn density_is_that_of_the_mixture() {
             .map(|k| {
                 let column = |d: usize| {
                     let c = m.columns[k * 3 + d];
-                    let far = f64::from(row[d]) - c.mean;
-                    (-0.5 * far * far / c.variance).exp()
+                    let delta = f64::from(row[d]) - c.mean;
+                    (-0.5 * delta * delta / c.variance).exp()
                         / (std::f64::consts::TAU * c.variance).sqrt()
                 };
                 m.weight[k] * (0..3).map(column).product::<f64>()
@@ -168,16 +169,16 @@ fn density_is_that_of_the_mixture() {
 }
 
 #[test]
-fn schemas_without_volumes_or_without_numbers_work() {
+fn schemas_without_volumes_or_numbers_are_supported() {
     let all = schema(0, 4, 2);
     let model = Bayes::train(&block(&all, &benign(500, 1)), &options()).unwrap();
-    assert_eq!(model.content.columns, vec![0, 1, 2, 3]);
+    assert_eq!(model.params.columns, vec![0, 1, 2, 3]);
     let kinds = schema(0, 0, 6);
     let model = Bayes::train(&block(&kinds, &benign(500, 1)), &options()).unwrap();
     let rows = benign(20, 2);
     for (row, score) in rows.iter().zip(scores(&model, &block(&kinds, &rows))) {
-        let most = row.iter().copied().fold(f32::NEG_INFINITY, f32::max);
-        assert_eq!(score, 5.0 * most);
+        let max = row.iter().copied().fold(f32::NEG_INFINITY, f32::max);
+        assert_eq!(score, 5.0 * max);
     }
     let numbers = schema(6, 0, 0);
     let model = Bayes::train(&block(&numbers, &benign(500, 1)), &options()).unwrap();
@@ -185,14 +186,14 @@ fn schemas_without_volumes_or_without_numbers_work() {
 }
 
 #[test]
-fn training_repeats_and_artifacts_are_checked() {
+fn training_is_deterministic_and_artifacts_are_validated() {
     let (schema, model) = trained();
     let bytes = model.encode().unwrap();
     assert_eq!(trained().1.encode().unwrap(), bytes);
     let rows = block(&schema, &benign(100, 3));
     assert_eq!(scores(&Bayes::decode(&bytes).unwrap(), &rows), scores(&model, &rows));
-    let broken = |change: &dyn Fn(&mut Artifact)| {
-        let mut content = model.content.clone();
+    let broken = |change: &dyn Fn(&mut BayesParams)| {
+        let mut content = model.params.clone();
         change(&mut content);
         Bayes::decode(&codec::encode(FORMAT, &content).unwrap())
     };
@@ -213,7 +214,7 @@ fn training_repeats_and_artifacts_are_checked() {
 }
 
 #[test]
-fn absorbed_rows_become_usual() {
+fn absorbed_rows_score_lower() {
     let (schema, model) = trained();
     let moved = |count, seed| {
         let mut rows = benign(count, seed);

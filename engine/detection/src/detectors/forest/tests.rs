@@ -16,22 +16,22 @@ fn benign(rows: usize, width: usize, seed: u64) -> Block {
 #[test]
 fn planted_outliers_rank_first() {
     let forest = Arc::new(Forest::train(&benign(4_000, 12, 1), &SEED).unwrap());
-    let quiet = scores(forest.clone(), &benign(2_000, 12, 2));
+    let benign_scores = scores(forest.clone(), &benign(2_000, 12, 2));
     let mut rng = Rng::new(3);
     let planted = block(300, 12, |_, c| if c < 3 { 6.0 } else { rng.normal() as f32 });
-    let loud = scores(forest, &planted);
-    let auc = auc(&quiet, &loud);
+    let outlier_scores = scores(forest, &planted);
+    let auc = auc(&benign_scores, &outlier_scores);
     println!("planted outliers: AUC {auc:.4}");
     assert!(auc > 0.99, "{auc}");
 }
 
 #[test]
-fn scores_are_those_of_the_definition() {
+fn scores_match_definition() {
     let train = benign(1_000, 5, 4);
     let forest = Arc::new(Forest::train(&train, &SEED).unwrap());
-    let asked = benign(300, 5, 5);
-    for (row, got) in scores(forest.clone(), &asked).into_iter().enumerate() {
-        let values = asked.encoded.row(row).to_vec();
+    let queries = benign(300, 5, 5);
+    for (row, got) in scores(forest.clone(), &queries).into_iter().enumerate() {
+        let values = queries.encoded.row(row).to_vec();
         let lengths: f64 = forest.trees.iter().map(|t| f64::from(t.path(&values).0)).sum();
         let paper = 2f64.powf(-lengths / 100.0 / average_path(256));
         assert!((f64::from(got) - (1.0 + paper.log2())).abs() < 1e-5);
@@ -42,7 +42,7 @@ fn scores_are_those_of_the_definition() {
 }
 
 #[test]
-fn average_path_has_its_known_values() {
+fn average_path_matches_known_values() {
     assert_eq!(average_path(1), 0.0);
     assert_eq!(average_path(2), 1.0);
     // 2·H(255) − 2·255/256; the paper's approximation of H gives 10.2448.
@@ -50,32 +50,32 @@ fn average_path_has_its_known_values() {
 }
 
 #[test]
-fn same_rows_and_seed_give_the_same_bytes() {
+fn training_is_deterministic() {
     let train = benign(500, 7, 6);
     let encode = |seed| Forest::train(&train, &TrainOptions { seed }).unwrap().encode().unwrap();
     assert_eq!(encode(1), encode(1));
     assert_ne!(encode(1), encode(2));
-    let back = Forest::decode(&encode(1)).unwrap();
-    assert_eq!(back.encode().unwrap(), encode(1));
+    let decoded = Forest::decode(&encode(1)).unwrap();
+    assert_eq!(decoded.encode().unwrap(), encode(1));
     let bits = |f| scores(Arc::new(f), &train).iter().map(|s| s.to_bits()).collect::<Vec<_>>();
-    assert_eq!(bits(back), bits(Forest::train(&train, &TrainOptions { seed: 1 }).unwrap()));
+    assert_eq!(bits(decoded), bits(Forest::train(&train, &TrainOptions { seed: 1 }).unwrap()));
 }
 
 #[test]
-fn cutting_into_blocks_changes_no_score() {
+fn scores_are_independent_of_block_size() {
     let forest = Arc::new(Forest::train(&benign(600, 20, 7), &SEED).unwrap());
-    let asked = benign(391, 20, 8);
-    let whole = scores(forest.clone(), &asked);
+    let queries = benign(391, 20, 8);
+    let whole = scores(forest.clone(), &queries);
     for size in [1, 7, 128, 200] {
-        let rows: Vec<usize> = (0..asked.len()).collect();
+        let rows: Vec<usize> = (0..queries.len()).collect();
         let cut: Vec<f32> =
-            rows.chunks(size).flat_map(|r| scores(forest.clone(), &asked.select(r))).collect();
+            rows.chunks(size).flat_map(|r| scores(forest.clone(), &queries.select(r))).collect();
         assert_eq!(whole, cut, "{size}");
     }
 }
 
 #[test]
-fn contributions_add_up_and_name_the_planted_column() {
+fn contributions_sum_to_score_and_name_planted_column() {
     let forest = Arc::new(Forest::train(&benign(2_000, 10, 9), &SEED).unwrap());
     let mut rng = Rng::new(10);
     let odd = block(20, 10, |_, c| if c == 4 { 15.0 } else { (0.3 * rng.normal()) as f32 });
@@ -96,10 +96,10 @@ fn contributions_add_up_and_name_the_planted_column() {
 }
 
 #[test]
-fn few_or_alike_rows_and_other_widths() {
-    let few = Forest::train(&benign(FOREST_ROWS - 1, 3, 1), &SEED);
-    assert!(matches!(few, Err(Error::TooFewRows { needed: FOREST_ROWS, .. })));
-    assert!(Forest::train(&benign(100, FOREST_COLUMNS + 1, 1), &SEED).is_err());
+fn degenerate_inputs_are_handled() {
+    let few = Forest::train(&benign(MIN_FOREST_ROWS - 1, 3, 1), &SEED);
+    assert!(matches!(few, Err(Error::TooFewRows { needed: MIN_FOREST_ROWS, .. })));
+    assert!(Forest::train(&benign(100, MAX_FOREST_COLUMNS + 1, 1), &SEED).is_err());
     let alike = Arc::new(Forest::train(&block(100, 3, |_, _| 1.0), &SEED).unwrap());
     assert!(scores(alike.clone(), &block(2, 3, |r, _| r as f32))[0].abs() < 1e-6);
     let mut out = vec![];
@@ -108,7 +108,7 @@ fn few_or_alike_rows_and_other_widths() {
 }
 
 #[test]
-fn every_padded_width_scores_alike() {
+fn score_matches_explanation_at_every_padded_width() {
     for width in [1, 15, 16, 17, 33, 64, 65, 128] {
         let train = benign(200, width, 3);
         let forest = Arc::new(Forest::train(&train, &SEED).unwrap());
@@ -122,7 +122,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn damaged_artifacts_do_not_panic(at: prop::sample::Index, bit in 0u8..8, values: [f32; 3]) {
+    fn corrupt_artifact_does_not_panic(at: prop::sample::Index, bit in 0u8..8, values: [f32; 3]) {
         let train = benign(80, 3, 2);
         let mut bytes = Forest::train(&train, &SEED).unwrap().encode().unwrap();
         let at = at.index(bytes.len());

@@ -5,8 +5,8 @@
 //! arithmetically, and several rows are traversed at once without branches.
 
 use super::FOREST_SAMPLE;
+use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
-use threat::entropy::Rng;
 
 /// Number of split levels. This is the paper's limit, log2 of the sample size.
 const DEPTH: usize = 8;
@@ -27,7 +27,7 @@ struct Node {
     column: u32,
 }
 
-const IDLE: Node = Node { threshold: f32::INFINITY, column: 0 };
+const NOOP_SPLIT: Node = Node { threshold: f32::INFINITY, column: 0 };
 
 /// A tree laid out for traversal.
 #[derive(Debug)]
@@ -55,7 +55,7 @@ pub(super) struct StoredTree {
 
 /// One step on a row's path.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Step {
+pub(super) struct PathStep {
     pub column: usize,
     pub threshold: f32,
     /// Whether the row went right.
@@ -84,10 +84,10 @@ impl Tree {
         let limit = count.next_power_of_two().trailing_zeros() as usize;
         let mut stored = StoredTree { columns: vec![], thresholds: vec![], sizes: vec![] };
         let mut rows: Vec<usize> = (0..count).collect();
-        let mut open = vec![(0, count, 0)];
-        while let Some((start, end, depth)) = open.pop() {
+        let mut stack = vec![(0, count, 0)];
+        while let Some((start, end, depth)) = stack.pop() {
             let here = &mut rows[start..end];
-            let split = if depth < limit { choose(sample, width, here, rng) } else { None };
+            let split = if depth < limit { choose_split(sample, width, here, rng) } else { None };
             let Some((column, threshold)) = split else {
                 stored.columns.push(LEAF);
                 stored.sizes.push(here.len() as u16);
@@ -97,8 +97,8 @@ impl Tree {
             stored.thresholds.push(threshold);
             here.sort_by_key(|&r| sample[r * width + column] >= threshold);
             let left = here.partition_point(|&r| sample[r * width + column] < threshold);
-            open.push((start + left, end, depth + 1));
-            open.push((start, start + left, depth + 1));
+            stack.push((start + left, end, depth + 1));
+            stack.push((start, start + left, depth + 1));
         }
         // A tree grown by the loop above is always valid.
         Self::load(&stored, width, count).unwrap_or_else(|_| Self::empty())
@@ -106,7 +106,7 @@ impl Tree {
 
     fn empty() -> Self {
         Self {
-            nodes: Box::new([IDLE; SLOTS]),
+            nodes: Box::new([NOOP_SPLIT; SLOTS]),
             lengths: Box::new([0.0; SLOTS]),
             expected: Box::new([0.0; SLOTS]),
             sizes: Box::new([0; SLOTS]),
@@ -118,9 +118,9 @@ impl Tree {
         let mut tree = Self::empty();
         let (mut thresholds, mut sizes) = (s.thresholds.iter(), s.sizes.iter());
         let mut columns = s.columns.iter();
-        let mut open = vec![(1usize, 0usize)];
+        let mut stack = vec![(1usize, 0usize)];
         let mut total = 0usize;
-        while let Some((at, depth)) = open.pop() {
+        while let Some((at, depth)) = stack.pop() {
             let &column = columns.next().ok_or("tree ends early")?;
             if column == LEAF {
                 let &size = sizes.next().ok_or("leaf without a size")?;
@@ -139,8 +139,8 @@ impl Tree {
                 return Err(format!("split {at} out of its rules"));
             }
             tree.nodes[at] = Node { threshold, column: u32::from(column) };
-            open.push((2 * at + 1, depth + 1));
-            open.push((2 * at, depth + 1));
+            stack.push((2 * at + 1, depth + 1));
+            stack.push((2 * at, depth + 1));
         }
         if columns.next().is_some() || thresholds.next().is_some() || sizes.next().is_some() {
             return Err("tree goes on after its end".into());
@@ -148,12 +148,12 @@ impl Tree {
         if total != sample {
             return Err(format!("{total} rows in the leaves of a tree of {sample}"));
         }
-        tree.average();
+        tree.compute_expected();
         Ok(tree)
     }
 
     /// Fills `expected` from the leaves up.
-    fn average(&mut self) {
+    fn compute_expected(&mut self) {
         for at in (1..SLOTS).rev() {
             let depth = at.ilog2() as usize;
             let first = (at << (DEPTH - depth)) - SLOTS;
@@ -170,15 +170,15 @@ impl Tree {
     }
 
     /// Returns the serialized form.
-    pub(super) fn store(&self) -> StoredTree {
+    pub(super) fn to_stored(&self) -> StoredTree {
         let mut stored = StoredTree { columns: vec![], thresholds: vec![], sizes: vec![] };
-        let mut open = vec![(1usize, 0usize)];
-        while let Some((at, depth)) = open.pop() {
+        let mut stack = vec![(1usize, 0usize)];
+        while let Some((at, depth)) = stack.pop() {
             if depth < DEPTH && self.nodes[at].threshold.is_finite() {
                 stored.columns.push(self.nodes[at].column as u8);
                 stored.thresholds.push(self.nodes[at].threshold);
-                open.push((2 * at + 1, depth + 1));
-                open.push((2 * at, depth + 1));
+                stack.push((2 * at + 1, depth + 1));
+                stack.push((2 * at, depth + 1));
             } else {
                 stored.columns.push(LEAF);
                 stored.sizes.push(self.sizes[(at << (DEPTH - depth)) - SLOTS]);
@@ -212,7 +212,7 @@ impl Tree {
     }
 
     /// Returns a row's path length and its steps, root first.
-    pub(super) fn path(&self, row: &[f32]) -> (f32, Vec<Step>) {
+    pub(super) fn path(&self, row: &[f32]) -> (f32, Vec<PathStep>) {
         let (mut at, mut steps) = (1usize, Vec::new());
         while at < SLOTS && self.nodes[at].threshold.is_finite() {
             let Node { threshold, column } = self.nodes[at];
@@ -224,7 +224,7 @@ impl Tree {
             let after = if at < SLOTS { self.expected[at] } else { self.lengths[first] };
             let rows =
                 self.sizes[first..first + (1 << (DEPTH - depth))].iter().map(|&s| u32::from(s));
-            steps.push(Step {
+            steps.push(PathStep {
                 column: column as usize,
                 threshold,
                 right,
@@ -239,7 +239,12 @@ impl Tree {
 
 /// Picks a column that varies among `rows` and a threshold that leaves rows on both sides. Returns
 /// `None` if all rows are identical.
-fn choose(sample: &[f32], width: usize, rows: &[usize], rng: &mut Rng) -> Option<(usize, f32)> {
+fn choose_split(
+    sample: &[f32],
+    width: usize,
+    rows: &[usize],
+    rng: &mut Rng,
+) -> Option<(usize, f32)> {
     // Iterate by row, so that the comparisons vectorize across columns.
     let (mut low, mut high) = (vec![f32::INFINITY; width], vec![f32::NEG_INFINITY; width]);
     for &r in rows {

@@ -4,19 +4,19 @@
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of leaves, which allows interactions of about five columns.
-const LEAVES: usize = 31;
+const MAX_LEAVES: usize = 31;
 
 /// Number of nodes in a tree with the maximum number of leaves.
-pub(super) const NODES: usize = 2 * LEAVES - 1;
+pub(super) const MAX_NODES: usize = 2 * MAX_LEAVES - 1;
 
 /// Number of bins per column. Finer thresholds do not improve the loss.
 const BINS: usize = 256;
 
 /// Minimum number of rows for a reliable leaf value.
-const LEAF_ROWS: u32 = 20;
+const MIN_LEAF_ROWS: u32 = 20;
 
 /// L2 regularization added to each leaf's Hessian. It shrinks small leaves toward zero.
-const SHRINK: f64 = 1.0;
+const L2_PENALTY: f64 = 1.0;
 
 /// A split, or a leaf if `right` is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -55,7 +55,7 @@ impl Tree {
 
     /// Returns `true` if the tree has at most `nodes` nodes, every path ends in a leaf, and every
     /// column is below `width`.
-    pub(super) fn is_whole(&self, width: usize, nodes: usize) -> bool {
+    pub(super) fn is_valid(&self, width: usize, nodes: usize) -> bool {
         let few = (1..=nodes).contains(&self.nodes.len());
         few && self.nodes.iter().enumerate().all(|(i, n)| {
             let after =
@@ -68,7 +68,7 @@ impl Tree {
 }
 
 /// Training columns quantized to bin indices.
-pub(super) struct Binned {
+pub(super) struct BinnedColumns {
     /// Bin of each row, per column.
     bins: Vec<Vec<u8>>,
     /// Lower bound of each bin except the first, per column.
@@ -76,9 +76,9 @@ pub(super) struct Binned {
     rows: usize,
 }
 
-impl Binned {
+impl BinnedColumns {
     /// Bins columns of equal length.
-    pub(super) fn of(columns: &[Vec<f32>]) -> Self {
+    pub(super) fn from_columns(columns: &[Vec<f32>]) -> Self {
         let cuts: Vec<Vec<f32>> = columns.iter().map(|c| cuts(c)).collect();
         let bins = columns.iter().zip(&cuts).map(|(column, cuts)| {
             column.iter().map(|x| cuts.partition_point(|cut| cut <= x) as u8).collect()
@@ -102,23 +102,23 @@ fn cuts(column: &[f32]) -> Vec<f32> {
 
 /// Sums of gradients and Hessians, with a row count.
 #[derive(Clone, Copy, Debug, Default)]
-struct Sum {
-    slope: f64,
-    curve: f64,
+struct GradientSum {
+    gradient: f64,
+    hessian: f64,
     rows: u32,
 }
 
-impl Sum {
+impl GradientSum {
     fn without(self, other: Self) -> Self {
         Self {
-            slope: self.slope - other.slope,
-            curve: self.curve - other.curve,
+            gradient: self.gradient - other.gradient,
+            hessian: self.hessian - other.hessian,
             rows: self.rows - other.rows,
         }
     }
 
     fn gain(self) -> f64 {
-        self.slope * self.slope / (self.curve + SHRINK)
+        self.gradient * self.gradient / (self.hessian + L2_PENALTY)
     }
 }
 
@@ -134,20 +134,20 @@ struct Split {
 struct Leaf {
     node: usize,
     rows: Vec<u32>,
-    sum: Sum,
+    sum: GradientSum,
     /// `columns x BINS`.
-    histogram: Vec<Sum>,
+    histogram: Vec<GradientSum>,
     best: Option<Split>,
 }
 
-fn histogram(binned: &Binned, rows: &[u32], slopes: &[(f64, f64)]) -> Vec<Sum> {
-    let mut all = vec![Sum::default(); binned.bins.len() * BINS];
+fn histogram(binned: &BinnedColumns, rows: &[u32], gradients: &[(f64, f64)]) -> Vec<GradientSum> {
+    let mut all = vec![GradientSum::default(); binned.bins.len() * BINS];
     for (bins, sums) in binned.bins.iter().zip(all.chunks_exact_mut(BINS)) {
         for &row in rows {
-            let (slope, curve) = slopes[row as usize];
+            let (gradient, hessian) = gradients[row as usize];
             let sum = &mut sums[usize::from(bins[row as usize])];
-            sum.slope += slope;
-            sum.curve += curve;
+            sum.gradient += gradient;
+            sum.hessian += hessian;
             sum.rows += 1;
         }
     }
@@ -155,12 +155,17 @@ fn histogram(binned: &Binned, rows: &[u32], slopes: &[(f64, f64)]) -> Vec<Sum> {
 }
 
 impl Leaf {
-    fn new(node: usize, rows: Vec<u32>, histogram: Vec<Sum>, binned: &Binned) -> Self {
-        let mut sum = Sum::default();
+    fn new(
+        node: usize,
+        rows: Vec<u32>,
+        histogram: Vec<GradientSum>,
+        binned: &BinnedColumns,
+    ) -> Self {
+        let mut sum = GradientSum::default();
         // Any one column's bins cover all rows.
         for s in histogram.iter().take(BINS) {
-            sum.slope += s.slope;
-            sum.curve += s.curve;
+            sum.gradient += s.gradient;
+            sum.hessian += s.hessian;
             sum.rows += s.rows;
         }
         let mut leaf = Self { node, rows, sum, histogram, best: None };
@@ -168,17 +173,17 @@ impl Leaf {
         leaf
     }
 
-    fn split(&self, binned: &Binned) -> Option<Split> {
+    fn split(&self, binned: &BinnedColumns) -> Option<Split> {
         let mut best: Option<Split> = None;
         for (column, cuts) in binned.cuts.iter().enumerate() {
             let sums = &self.histogram[column * BINS..][..BINS];
-            let mut left = Sum::default();
+            let mut left = GradientSum::default();
             for (bin, here) in sums.iter().enumerate().take(cuts.len()) {
-                left.slope += here.slope;
-                left.curve += here.curve;
+                left.gradient += here.gradient;
+                left.hessian += here.hessian;
                 left.rows += here.rows;
                 let right = self.sum.without(left);
-                if here.rows == 0 || left.rows < LEAF_ROWS || right.rows < LEAF_ROWS {
+                if here.rows == 0 || left.rows < MIN_LEAF_ROWS || right.rows < MIN_LEAF_ROWS {
                     continue;
                 }
                 let gain = left.gain() + right.gain() - self.sum.gain();
@@ -190,19 +195,23 @@ impl Leaf {
         best
     }
 
-    fn value(&self, step: f64) -> f32 {
-        (-step * self.sum.slope / (self.sum.curve + SHRINK)) as f32
+    fn value(&self, learning_rate: f64) -> f32 {
+        (-learning_rate * self.sum.gradient / (self.sum.hessian + L2_PENALTY)) as f32
     }
 }
 
 /// Grows a tree from the rows' `(gradient, hessian)` pairs. Returns it with each row's leaf.
-pub(super) fn grow(binned: &Binned, slopes: &[(f64, f64)], step: f64) -> (Tree, Vec<u16>) {
+pub(super) fn grow(
+    binned: &BinnedColumns,
+    gradients: &[(f64, f64)],
+    learning_rate: f64,
+) -> (Tree, Vec<u16>) {
     let all: Vec<u32> = (0..binned.rows as u32).collect();
-    let root = histogram(binned, &all, slopes);
+    let root = histogram(binned, &all, gradients);
     let mut leaves = vec![Leaf::new(0, all, root, binned)];
     let node = |value| Node { value, threshold: 0.0, column: 0, left: 0, right: 0 };
-    let mut nodes = vec![node(leaves[0].value(step))];
-    while leaves.len() < LEAVES {
+    let mut nodes = vec![node(leaves[0].value(learning_rate))];
+    while leaves.len() < MAX_LEAVES {
         // Ties go to the first leaf, for determinism.
         let mut chosen: Option<(usize, Split)> = None;
         for (i, leaf) in leaves.iter().enumerate() {
@@ -219,23 +228,23 @@ pub(super) fn grow(binned: &Binned, slopes: &[(f64, f64)], step: f64) -> (Tree, 
             leaf.rows.iter().partition(|&&r| usize::from(bins[r as usize]) <= split.bin);
         let (small, large) =
             if left.len() <= right.len() { (&left, &right) } else { (&right, &left) };
-        let few = histogram(binned, small, slopes);
-        let many: Vec<Sum> =
+        let few = histogram(binned, small, gradients);
+        let many: Vec<GradientSum> =
             leaf.histogram.iter().zip(&few).map(|(all, few)| all.without(*few)).collect();
         let (few, many) = if std::ptr::eq(large, &right) { (few, many) } else { (many, few) };
         let first = nodes.len();
         let left = Leaf::new(first, left, few, binned);
         let right = Leaf::new(first + 1, right, many, binned);
-        nodes.extend([node(left.value(step)), node(right.value(step))]);
+        nodes.extend([node(left.value(learning_rate)), node(right.value(learning_rate))]);
         let parent = &mut nodes[leaf.node];
         parent.column = split.column as u16;
         parent.threshold = binned.cuts[split.column][split.bin];
         (parent.left, parent.right) = (first as u16, first as u16 + 1);
         leaves.extend([left, right]);
     }
-    let mut places = vec![0; binned.rows];
+    let mut row_leaves = vec![0; binned.rows];
     for leaf in &leaves {
-        leaf.rows.iter().for_each(|&r| places[r as usize] = leaf.node as u16);
+        leaf.rows.iter().for_each(|&r| row_leaves[r as usize] = leaf.node as u16);
     }
-    (Tree { nodes }, places)
+    (Tree { nodes }, row_leaves)
 }

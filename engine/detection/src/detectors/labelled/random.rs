@@ -4,22 +4,22 @@
 //! are.
 
 use super::grow::{Node, Tree};
+use domain::entropy::Rng;
 use std::collections::VecDeque;
-use threat::entropy::Rng;
 
 /// Maximum number of nodes per tree, which bounds an artifact to under 9 MB. The deepest leaves of
 /// a truncated tree stay impure.
-pub(super) const NODES: usize = 4_095;
+pub(super) const MAX_NODES: usize = 4_095;
 
 /// The training set for randomized trees.
-pub(super) struct Rows<'a> {
+pub(super) struct TrainingSet<'a> {
     columns: &'a [Vec<f32>],
     attack: &'a [bool],
     /// Weight of an attack relative to a benign row, chosen to balance the classes.
     weight: f64,
 }
 
-impl<'a> Rows<'a> {
+impl<'a> TrainingSet<'a> {
     /// Every column must be as long as `attack`, which must contain both classes.
     pub(super) fn new(columns: &'a [Vec<f32>], attack: &'a [bool]) -> Self {
         let attacks = attack.iter().filter(|a| **a).count();
@@ -30,21 +30,21 @@ impl<'a> Rows<'a> {
     pub(super) fn grow(&self, trees: usize, rng: &mut Rng) -> Tree {
         let mut nodes = Vec::new();
         // Breadth-first: nodes are created in queue order.
-        let mut waiting = VecDeque::from([(0..self.attack.len()).collect::<Vec<usize>>()]);
-        while let Some(rows) = waiting.pop_front() {
+        let mut queue = VecDeque::from([(0..self.attack.len()).collect::<Vec<usize>>()]);
+        while let Some(rows) = queue.pop_front() {
             let attacks = rows.iter().filter(|&&r| self.attack[r]).count();
             let value = (self.share(rows.len() - attacks, attacks) / trees as f64) as f32;
             let mut node = Node { value, threshold: 0.0, column: 0, left: 0, right: 0 };
-            let first = nodes.len() + waiting.len() + 1;
+            let first = nodes.len() + queue.len() + 1;
             if (1..rows.len()).contains(&attacks)
-                && first + 2 <= NODES
+                && first + 2 <= MAX_NODES
                 && let Some((column, threshold)) = self.split(&rows, rng)
             {
                 let (left, right) = (first as u16, first as u16 + 1);
                 node = Node { value, threshold, column: column as u16, left, right };
                 let (right, left) =
                     rows.iter().partition(|&&r| self.columns[column][r] >= threshold);
-                waiting.extend([left, right]);
+                queue.extend([left, right]);
             }
             nodes.push(node);
         }

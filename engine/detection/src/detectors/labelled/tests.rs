@@ -1,6 +1,6 @@
 use super::*;
 use crate::detectors::tests::{auc, block, path, scores};
-use threat::entropy::Rng;
+use domain::entropy::Rng;
 
 /// Generates an XOR problem: attacks have two columns both large or both small, so no single split
 /// separates them.
@@ -19,28 +19,28 @@ fn model() -> (Arc<Labelled>, Block, Vec<bool>) {
 }
 
 #[test]
-fn attacks_are_told_by_what_no_column_tells_alone() {
+fn learns_column_interactions() {
     let (model, test, truth) = model();
     let all = scores(model, &test);
     let side = |attack| {
-        let kept = all.iter().zip(&truth).filter(move |(_, t)| **t == attack);
-        kept.map(|(s, _)| *s).collect::<Vec<f32>>()
+        let selected = all.iter().zip(&truth).filter(move |(_, t)| **t == attack);
+        selected.map(|(s, _)| *s).collect::<Vec<f32>>()
     };
     assert!(auc(&side(false), &side(true)) > 0.97);
 }
 
 #[test]
-fn same_rows_give_the_same_bytes_and_bytes_the_same_model() {
+fn training_is_deterministic_and_round_trips() {
     let (model, test, _) = model();
     let (train, attack) = labelled(2_000, 1);
     let bytes = model.encode().unwrap();
     assert_eq!(Labelled::train(&train, &attack).unwrap().encode().unwrap(), bytes);
-    let back = Arc::new(Labelled::decode(&bytes).unwrap());
-    assert_eq!(scores(back, &test), scores(model, &test));
+    let decoded = Arc::new(Labelled::decode(&bytes).unwrap());
+    assert_eq!(scores(decoded, &test), scores(model, &test));
 }
 
 #[test]
-fn an_explanation_adds_up_and_names_the_columns_that_matter() {
+fn explanation_sums_to_score_and_names_relevant_columns() {
     let (model, test, _) = model();
     let mut parts = [0.0f32; 3];
     for row in 0..50 {
@@ -55,11 +55,13 @@ fn an_explanation_adds_up_and_names_the_columns_that_matter() {
 }
 
 #[test]
-fn kinds_are_read_by_their_share_of_attacks() {
+fn categories_are_encoded_by_attack_rate() {
     let mut rows = block(1_000, 1, |_, _| 0.0);
     let schema = Arc::make_mut(&mut rows.schema);
-    schema.categories =
-        vec![crate::schema::Category { name: "k".into(), group: crate::schema::Group::Core }];
+    schema.categories = vec![crate::schema::CategoricalFeature {
+        name: "k".into(),
+        group: crate::schema::FeatureGroup::Core,
+    }];
     rows.categories = ndarray::Array2::from_shape_fn((1_000, 1), |(r, _)| (r % 4) as u64);
     let attack: Vec<bool> = (0..1_000).map(|r| r % 4 == 3).collect();
     let model = Arc::new(Labelled::train(&rows, &attack).unwrap());
@@ -70,7 +72,7 @@ fn kinds_are_read_by_their_share_of_attacks() {
 }
 
 #[test]
-fn too_little_and_too_broken_is_refused() {
+fn insufficient_or_invalid_input_is_rejected() {
     let (train, mut attack) = labelled(300, 1);
     attack.fill(false);
     assert!(matches!(Labelled::train(&train, &attack), Err(Error::TooFewRows { got: 0, .. })));
@@ -84,14 +86,14 @@ fn too_little_and_too_broken_is_refused() {
 }
 
 #[test]
-fn ten_attacks_teach_randomised_trees_that_are_stored_and_explained() {
+fn randomized_trees_learn_from_ten_attacks() {
     let rows = |seed| {
         let mut rng = Rng::new(seed);
         let noise: Vec<f32> = (0..1_500).map(|_| rng.normal() as f32).collect();
         block(500, 3, |r, c| noise[3 * r + c] + if r < 10 && c == 1 { 6.0 } else { 0.0 })
     };
     let attack: Vec<bool> = (0..500).map(|r| r < 10).collect();
-    let train = || Arc::new(Labelled::randomised(&rows(1), &attack, 7).unwrap());
+    let train = || Arc::new(Labelled::train_randomized(&rows(1), &attack, 7).unwrap());
     let (model, test) = (train(), rows(2));
     let all = scores(train(), &test);
     assert!(auc(&all[10..], &all[..10]) > 0.99);
@@ -104,11 +106,11 @@ fn ten_attacks_teach_randomised_trees_that_are_stored_and_explained() {
 }
 
 #[test]
-fn labels_that_nothing_tells_apart_give_whole_trees_within_the_bound() {
+fn inseparable_labels_give_valid_bounded_trees() {
     let attack: Vec<bool> = (0..6_000).map(|r| r % 2 == 0).collect();
-    for (step, nodes) in [(0.0, 1), (1.0, random::NODES)] {
+    for (step, nodes) in [(0.0, 1), (1.0, random::MAX_NODES)] {
         let columns = [(0..6_000).map(|r| r as f32 * step).collect()];
-        let tree = random::Rows::new(&columns, &attack).grow(1, &mut Rng::new(1));
-        assert!(tree.nodes.len() == nodes && tree.is_whole(1, random::NODES));
+        let tree = random::TrainingSet::new(&columns, &attack).grow(1, &mut Rng::new(1));
+        assert!(tree.nodes.len() == nodes && tree.is_valid(1, random::MAX_NODES));
     }
 }

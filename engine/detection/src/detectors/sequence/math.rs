@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_stay_within_what_is_stated() {
+    fn errors_are_within_documented_bounds() {
         for x in points(-86.9, 87.9) {
             let want = f64::from(x).exp();
             assert!((f64::from(exp(x)) - want).abs() <= 3e-7 * want, "exp {x}");

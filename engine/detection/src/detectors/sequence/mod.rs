@@ -20,25 +20,25 @@ pub mod train;
 mod tests;
 
 use crate::block::{Block, Token};
-use crate::detector::{Entry, Error, Explanation, Model, Scorer, Train, TrainOptions};
-use crate::features::phrases::{events, past};
+use crate::detector::{CatalogueEntry, Error, Explanation, Model, Scorer, TrainOptions, Trainer};
+use crate::features::phrases::{describe_events, describe_history};
 use crate::features::tokens;
-use crate::observed::Observed;
+use crate::observed::ObservedRow;
 use crate::schema::Schema;
+use domain::entropy::Rng;
+use domain::{DetectorKind, codec};
 use lstm::{Cell, LANES, Weights};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::{one_in, share};
-use threat::entropy::Rng;
-use threat::{DetectorKind, codec};
 use train::Segment;
 
 /// The catalogue entry for this detector.
-pub const ENTRY: Entry = Entry {
+pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Sequence,
     summary: "an event token that an LSTM did not expect after the entity's last tokens",
     format: FORMAT,
-    train: Train::Benign(|block, options| Ok(Arc::new(Sequence::train(block, options)?))),
+    train: Trainer::Benign(|block, options| Ok(Arc::new(Sequence::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Sequence::decode(bytes)?)),
 };
 
@@ -46,13 +46,13 @@ pub const ENTRY: Entry = Entry {
 const FORMAT: u8 = 1;
 
 /// Minimum number of rows for learning transitions.
-const ROWS_LEAST: usize = 50;
+const MIN_ROWS: usize = 50;
 
 /// Number of most likely tokens named in an explanation.
-const EXPECTED_SHOWN: usize = 3;
+const MAX_EXPLAINED_TOKENS: usize = 3;
 
 /// Number of preceding events summarized in an explanation. Older events are less relevant.
-const PAST_SHOWN: usize = 10;
+const MAX_EXPLAINED_HISTORY: usize = 10;
 
 /// Maps tokens to the network's classes. All tokens unseen in training share one class.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -104,7 +104,7 @@ impl Vocabulary {
         let mut targets = Vec::with_capacity(segment.tokens.len());
         for (i, &token) in segment.tokens.iter().enumerate() {
             let class = self.class(token);
-            targets.push((segment.counted >> i & 1 == 1).then_some(class));
+            targets.push((segment.target_mask >> i & 1 == 1).then_some(class));
             let hide = rng.as_mut().is_some_and(|r| r.chance(share));
             inputs.push(if hide { self.seen.len() } else { class });
         }
@@ -125,7 +125,7 @@ pub struct Sequence {
 
 /// The serialized model.
 #[derive(Serialize, Deserialize)]
-struct Artifact {
+struct StoredSequence {
     alphabet: Token,
     seen: Vec<Token>,
     weights: Vec<f32>,
@@ -139,8 +139,8 @@ impl Sequence {
     /// Returns [`Error::TooFewRows`] if the schema has no tokens or there are too few rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = if block.schema.tokens == 0 { 0 } else { block.len() };
-        if rows < ROWS_LEAST {
-            return Err(Error::TooFewRows { detector: "sequence", needed: ROWS_LEAST, got: rows });
+        if rows < MIN_ROWS {
+            return Err(Error::TooFewRows { detector: "sequence", needed: MIN_ROWS, got: rows });
         }
         let segments = train::segments(block);
         let alphabet = block.schema.tokens;
@@ -157,7 +157,7 @@ impl Sequence {
             weights,
             mean: 0.0,
         };
-        model.mean = model.mean_surprise(&segments);
+        model.mean = model.mean_surprisal(&segments);
         Ok(model)
     }
 
@@ -167,14 +167,14 @@ impl Sequence {
         Self { vocabulary, weights, cell, mean }
     }
 
-    fn mean_surprise(&self, segments: &[Segment]) -> f32 {
+    fn mean_surprisal(&self, segments: &[Segment]) -> f32 {
         let (mut sum, mut rows, mut logits) = (0.0f64, 0u32, Vec::new());
         for segment in segments {
-            let mut state = self.cell.first();
+            let mut state = self.cell.initial_state();
             for (i, &token) in segment.tokens.iter().enumerate() {
                 let class = self.vocabulary.class(token);
-                if segment.counted >> i & 1 == 1 {
-                    sum += f64::from(self.cell.surprise(&state, class, &mut logits));
+                if segment.target_mask >> i & 1 == 1 {
+                    sum += f64::from(self.cell.surprisal(&state, class, &mut logits));
                     rows += 1;
                 }
                 self.cell.step(class, &mut state);
@@ -188,7 +188,7 @@ impl Sequence {
     /// # Errors
     /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let artifact: Artifact = codec::decode(FORMAT, bytes)?;
+        let artifact: StoredSequence = codec::decode(FORMAT, bytes)?;
         let vocabulary = Vocabulary::new(artifact.alphabet, artifact.seen)
             .ok_or_else(|| invalid("seen tokens are not ascending within the alphabet".into()))?;
         let weights = Weights::from_flat(vocabulary.classes(), &artifact.weights)
@@ -209,14 +209,14 @@ impl Sequence {
     }
 
     /// Returns the state after feeding `history`.
-    fn after(&self, history: &[Token]) -> lstm::State {
-        let mut state = self.cell.first();
+    fn state_after(&self, history: &[Token]) -> lstm::LstmState {
+        let mut state = self.cell.initial_state();
         history.iter().for_each(|&t| self.cell.step(self.vocabulary.class(t), &mut state));
         state
     }
 
     /// Returns the probability of each class after `state`.
-    fn chances(&self, state: &lstm::State) -> Vec<f32> {
+    fn class_probabilities(&self, state: &lstm::LstmState) -> Vec<f32> {
         let mut logits = Vec::new();
         self.cell.logits(state, &mut logits);
         let total = lstm::log_sum_exp(&logits);
@@ -226,25 +226,31 @@ impl Sequence {
     }
 
     /// Distributes `excess`, the surprisal of `token` above the baseline, over the columns.
-    fn shares(&self, schema: &Schema, token: Token, chances: &[f32], beyond: f64) -> Vec<f64> {
+    fn column_shares(
+        &self,
+        schema: &Schema,
+        token: Token,
+        probabilities: &[f32],
+        excess: f64,
+    ) -> Vec<f64> {
         let mut shares = vec![0.0; schema.width()];
         let (parts, seen) = (tokens::parts(schema), &self.vocabulary.seen);
         let class = self.vocabulary.class(token);
-        let parted = attribution::shares(parts, seen, class, token, chances);
-        let whole: f64 = parted.iter().sum();
-        for (part, share) in parts.iter().zip(parted).filter(|_| whole > 0.0) {
+        let part_shares = attribution::shares(parts, seen, class, token, probabilities);
+        let whole: f64 = part_shares.iter().sum();
+        for (part, share) in parts.iter().zip(part_shares).filter(|_| whole > 0.0) {
             if let Some(column) = (0..schema.width()).find(|&c| schema.column(c) == part.column) {
-                shares[column] = share / whole * beyond;
+                shares[column] = share / whole * excess;
             }
         }
         shares
     }
 
     /// Returns the most likely next classes with their probabilities. Ties are ordered by class.
-    fn expected(chances: &[f32]) -> Vec<(usize, f32)> {
-        let mut all: Vec<(usize, f32)> = chances.iter().copied().enumerate().collect();
+    fn most_likely(probabilities: &[f32]) -> Vec<(usize, f32)> {
+        let mut all: Vec<(usize, f32)> = probabilities.iter().copied().enumerate().collect();
         all.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
-        all.truncate(EXPECTED_SHOWN);
+        all.truncate(MAX_EXPLAINED_TOKENS);
         all
     }
 }
@@ -269,42 +275,44 @@ impl Model for Sequence {
         if block.schema.tokens == 0 || self.check_alphabet(block).is_err() {
             return Explanation::default();
         }
-        let state = self.after(block.history[row].as_slice());
+        let state = self.state_after(block.history[row].as_slice());
         let class = self.vocabulary.class(block.token[row]);
-        let score = self.cell.surprise(&state, class, &mut Vec::new());
-        let beyond = f64::from(score) - f64::from(self.mean);
-        let chances = self.chances(&state);
-        let shares = self.shares(&block.schema, block.token[row], &chances, beyond);
-        Explanation::of_shares(score, self.mean, &shares)
+        let score = self.cell.surprisal(&state, class, &mut Vec::new());
+        let excess = f64::from(score) - f64::from(self.mean);
+        let probabilities = self.class_probabilities(&state);
+        let shares = self.column_shares(&block.schema, block.token[row], &probabilities, excess);
+        Explanation::from_shares(score, self.mean, &shares)
     }
 
     /// Describes the event and its probability, the expected events, and the preceding events.
-    fn path(&self, row: &Observed<'_>) -> Vec<String> {
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
         let (schema, token) = (&row.block.schema, row.block.token[row.row]);
         if schema.tokens == 0 || self.check_alphabet(row.block).is_err() {
             return Vec::new();
         }
         let history = row.block.history[row.row].as_slice();
-        let state = self.after(history);
-        let latest = &history[history.len().saturating_sub(PAST_SHOWN)..];
+        let state = self.state_after(history);
+        let latest = &history[history.len().saturating_sub(MAX_EXPLAINED_HISTORY)..];
         let class = self.vocabulary.class(token);
-        let score = self.cell.surprise(&state, class, &mut Vec::new());
-        let chance = |surprise: f32| one_in(f64::from(-surprise).exp());
+        let score = self.cell.surprisal(&state, class, &mut Vec::new());
+        let chance = |surprisal: f32| one_in(f64::from(-surprisal).exp());
         let new = if class == self.vocabulary.seen.len() { ", new to the model" } else { "" };
-        let usual = Self::expected(&self.chances(&state)).into_iter().map(|(class, p)| {
-            let seen = self.vocabulary.seen.get(class);
-            let what = seen.map_or("something new".to_owned(), |&t| events(schema, t, 1));
-            format!("{what} ({})", share(f64::from(p)))
-        });
+        let usual =
+            Self::most_likely(&self.class_probabilities(&state)).into_iter().map(|(class, p)| {
+                let seen = self.vocabulary.seen.get(class);
+                let description =
+                    seen.map_or("something new".to_owned(), |&t| describe_events(schema, t, 1));
+                format!("{description} ({})", share(f64::from(p)))
+            });
         vec![
             format!(
                 "{}{new}: {} after what it did before; benign events are mostly {}",
-                events(schema, token, 1),
+                describe_events(schema, token, 1),
                 chance(score),
                 chance(self.mean)
             ),
             format!("usual here: {}", usual.collect::<Vec<_>>().join(", ")),
-            match past(schema, latest) {
+            match describe_history(schema, latest) {
                 none if none.is_empty() => "nothing is known to have come before it".to_owned(),
                 past => format!("just before it: {past}"),
             },
@@ -312,7 +320,7 @@ impl Model for Sequence {
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        let artifact = Artifact {
+        let artifact = StoredSequence {
             alphabet: self.vocabulary.alphabet() as Token,
             seen: self.vocabulary.seen.clone(),
             weights: self.weights.to_flat(),

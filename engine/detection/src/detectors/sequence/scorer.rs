@@ -5,13 +5,13 @@
 //! replayed. Scores therefore never depend on the cache contents.
 
 use super::Sequence;
-use super::lstm::{LANES, State};
+use super::lstm::{LANES, LstmState};
 use crate::block::{Block, History};
 use crate::detector::{Error, RowScore, Scorer};
+use domain::EntityId;
+use domain::entropy::mix64;
+use domain::limits::MAX_HOT_ENTITIES;
 use std::sync::Arc;
-use threat::EntityId;
-use threat::entropy::mix64;
-use threat::limits::ENTITIES_HOT;
 
 /// Cache associativity. A linear scan finds the least recently used entry in a set, and the hit
 /// rate is close to that of a global LRU.
@@ -19,18 +19,18 @@ const WAYS: usize = 8;
 
 /// An entity's state after the start symbol and `history`.
 #[derive(Clone, Debug)]
-struct Remembered {
+struct CacheEntry {
     entity: EntityId,
-    used: u64,
+    last_used: u64,
     history: History,
-    state: State,
+    state: LstmState,
 }
 
-/// A set-associative LRU cache of entity states. It grows on demand, up to [`ENTITIES_HOT`]
+/// A set-associative LRU cache of entity states. It grows on demand, up to [`MAX_HOT_ENTITIES`]
 /// entries.
 #[derive(Clone, Debug)]
-pub struct Memory {
-    sets: Vec<Vec<Remembered>>,
+pub struct StateCache {
+    sets: Vec<Vec<CacheEntry>>,
     clock: u64,
     /// Number of states evicted.
     pub evicted: u64,
@@ -38,7 +38,7 @@ pub struct Memory {
     pub steps: u64,
 }
 
-impl Memory {
+impl StateCache {
     /// Creates a cache for `entities` entities, rounded up to whole sets of eight.
     pub fn new(entities: usize) -> Self {
         Self {
@@ -63,12 +63,16 @@ impl Memory {
 
     /// Returns the state after `history`, starting from a cached prefix if there is one.
     #[inline(always)]
-    fn state(&mut self, model: &Sequence, entity: EntityId, history: &History) -> State {
+    fn state(&mut self, model: &Sequence, entity: EntityId, history: &History) -> LstmState {
         self.clock += 1;
-        let place = (u128::from(mix64(entity.0)) * self.sets.len() as u128) >> 64;
-        let set = &mut self.sets[place as usize];
-        let fresh =
-            Remembered { entity, used: 0, history: History::default(), state: model.cell.first() };
+        let set_index = (u128::from(mix64(entity.0)) * self.sets.len() as u128) >> 64;
+        let set = &mut self.sets[set_index as usize];
+        let fresh = CacheEntry {
+            entity,
+            last_used: 0,
+            history: History::default(),
+            state: model.cell.initial_state(),
+        };
         let way = match set.iter().position(|r| r.entity == entity) {
             Some(way) => way,
             None if set.len() < WAYS => {
@@ -76,62 +80,62 @@ impl Memory {
                 set.len() - 1
             }
             None => {
-                let oldest = set.iter().enumerate().min_by_key(|(_, r)| r.used);
+                let oldest = set.iter().enumerate().min_by_key(|(_, r)| r.last_used);
                 let way = oldest.map_or(0, |(way, _)| way);
                 self.evicted += 1;
                 set[way] = fresh.clone();
                 way
             }
         };
-        let known = &mut set[way];
+        let entry = &mut set[way];
         let tokens = history.as_slice();
-        if !tokens.starts_with(known.history.as_slice()) {
-            *known = fresh;
+        if !tokens.starts_with(entry.history.as_slice()) {
+            *entry = fresh;
         }
-        for &token in &tokens[known.history.as_slice().len()..] {
-            model.cell.step(model.vocabulary.class(token), &mut known.state);
+        for &token in &tokens[entry.history.as_slice().len()..] {
+            model.cell.step(model.vocabulary.class(token), &mut entry.state);
             self.steps += 1;
         }
-        known.history = *history;
-        known.used = self.clock;
-        known.state
+        entry.history = *history;
+        entry.last_used = self.clock;
+        entry.state
     }
 }
 
 /// The sequence model's scorer for one shard.
 pub struct SequenceScorer {
     model: Arc<Sequence>,
-    memory: Memory,
+    cache: StateCache,
     logits: Vec<[f32; LANES]>,
 }
 
 impl SequenceScorer {
     pub fn new(model: Arc<Sequence>) -> Self {
-        Self { model, memory: Memory::new(ENTITIES_HOT), logits: Vec::new() }
+        Self { model, cache: StateCache::new(MAX_HOT_ENTITIES), logits: Vec::new() }
     }
 
     /// Returns the state cache, for metrics and for tests that clear it.
-    pub fn memory(&mut self) -> &mut Memory {
-        &mut self.memory
+    pub fn cache(&mut self) -> &mut StateCache {
+        &mut self.cache
     }
 
     /// [`Self::score_rows`] compiled for AVX2. No operations are fused, so the results are
     /// bit-identical.
     #[cfg(target_arch = "x86_64")]
     #[target_feature(enable = "avx2")]
-    fn rows_avx2(&mut self, block: &Block, out: &mut Vec<RowScore>) {
-        self.rows(block, out);
+    fn score_rows_avx2(&mut self, block: &Block, out: &mut Vec<RowScore>) {
+        self.score_rows(block, out);
     }
 
     /// Inlined, with all of its callees, into one function per CPU feature set.
     #[inline(always)]
-    fn rows(&mut self, block: &Block, out: &mut Vec<RowScore>) {
+    fn score_rows(&mut self, block: &Block, out: &mut Vec<RowScore>) {
         let model = &self.model;
         for ((entity, history), token) in block.entity.iter().zip(&block.history).zip(&block.token)
         {
-            let state = self.memory.state(model, *entity, history);
+            let state = self.cache.state(model, *entity, history);
             let class = model.vocabulary.class(*token);
-            out.push(RowScore::Score(model.cell.surprise(&state, class, &mut self.logits)));
+            out.push(RowScore::Score(model.cell.surprisal(&state, class, &mut self.logits)));
         }
     }
 }
@@ -148,10 +152,10 @@ impl Scorer for SequenceScorer {
         #[cfg(target_arch = "x86_64")]
         if std::arch::is_x86_feature_detected!("avx2") {
             // SAFETY: the function requires AVX2, which was detected above.
-            unsafe { self.rows_avx2(block, out) };
+            unsafe { self.score_rows_avx2(block, out) };
             return Ok(());
         }
-        self.rows(block, out);
+        self.score_rows(block, out);
         Ok(())
     }
 }

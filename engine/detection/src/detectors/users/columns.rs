@@ -1,51 +1,51 @@
 //! Locates the schema columns that identify the account and those compared with its history.
 
-use crate::schema::{ACCOUNT, Group, HABITS, HOUR, RISK, Schema, WEEKDAY};
+use crate::schema::{ACCOUNT, FeatureGroup, HABITS, HOUR, RISK, Schema, WEEKDAY};
 
 /// The domain of a categorical column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum ColumnKind {
     /// Hour of the day, starting at 1. The values wrap around.
     Hour,
     /// Days of the week.
     Weekday,
     /// Unordered values such as hosts, sources and methods.
-    Thing,
+    Nominal,
 }
 
 /// A categorical column that is compared with the account's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct KindColumn {
+pub struct ComparedColumn {
     /// Index among the categories.
     pub category: usize,
-    pub kind: Kind,
+    pub kind: ColumnKind,
 }
 
 /// The column indices that the user behaviour detector reads.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Columns {
+pub struct UserColumns {
     /// The category that names the account.
     pub account: Option<usize>,
     /// The compared categories.
-    pub kinds: Vec<KindColumn>,
+    pub kinds: Vec<ComparedColumn>,
     /// The category whose bits mark which compared values are habits.
     pub habits: Option<usize>,
     /// The numeric column of the account's risk.
     pub risk: Option<usize>,
 }
 
-impl Columns {
-    pub fn of(schema: &Schema) -> Self {
-        let identity = |c: &usize| schema.categories[*c].group == Group::Identity;
+impl UserColumns {
+    pub fn from_schema(schema: &Schema) -> Self {
+        let identity = |c: &usize| schema.categories[*c].group == FeatureGroup::Identity;
         let name = |c: usize| schema.categories[c].name.as_str();
         let all = (0..schema.categories.len()).filter(identity);
         let kinds =
-            all.filter(|&c| ![ACCOUNT, HABITS].contains(&name(c))).map(|category| KindColumn {
+            all.filter(|&c| ![ACCOUNT, HABITS].contains(&name(c))).map(|category| ComparedColumn {
                 category,
                 kind: match name(category) {
-                    HOUR => Kind::Hour,
-                    WEEKDAY => Kind::Weekday,
-                    _ => Kind::Thing,
+                    HOUR => ColumnKind::Hour,
+                    WEEKDAY => ColumnKind::Weekday,
+                    _ => ColumnKind::Nominal,
                 },
             });
         Self {

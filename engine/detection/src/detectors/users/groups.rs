@@ -5,26 +5,26 @@
 //! Values are hashed into a fixed number of buckets, which bounds the work for any input.
 
 use super::profile::Profile;
-use threat::entropy::{Rng, mix64};
+use domain::entropy::{Rng, mix64};
 
 /// Number of hash buckets: enough that two frequent values rarely collide.
-const PLACES: usize = 128;
+const BUCKETS: usize = 128;
 
 /// Maximum number of groups. With more, the groups degenerate into individuals.
-const GROUPS: usize = 12;
+const MAX_GROUPS: usize = 12;
 
 /// Maximum number of iterations. A few thousand accounts converge sooner.
-const ROUNDS: usize = 20;
+const MAX_ITERATIONS: usize = 20;
 
-type Point = [f32; PLACES];
+type Point = [f32; BUCKETS];
 
 /// Returns the square roots of the value frequencies per bucket, weighting all columns equally.
 fn point(profile: &Profile) -> Point {
-    let mut point = [0.0f32; PLACES];
+    let mut point = [0.0f32; BUCKETS];
     for (number, counts) in profile.kinds.iter().chain([&profile.tokens]).enumerate() {
         for (value, count) in counts.iter() {
-            let place = mix64(value ^ mix64(number as u64)) as usize % PLACES;
-            point[place] += count as f32 / counts.total as f32;
+            let bucket = mix64(value ^ mix64(number as u64)) as usize % BUCKETS;
+            point[bucket] += count as f32 / counts.total as f32;
         }
     }
     point.map(f32::sqrt)
@@ -48,16 +48,17 @@ fn nearest(point: &Point, centres: &[Point]) -> (usize, f32) {
 
 /// Picks the initial centres, each with probability proportional to its squared distance from the
 /// existing ones.
-fn seeds(points: &[Point], count: usize, rng: &mut Rng) -> Vec<Point> {
+fn initial_centres(points: &[Point], count: usize, rng: &mut Rng) -> Vec<Point> {
     let mut centres = vec![points[rng.below(points.len())]];
     while centres.len() < count {
-        let far: Vec<f64> = points.iter().map(|p| f64::from(nearest(p, &centres).1)).collect();
-        let total: f64 = far.iter().sum();
+        let distances: Vec<f64> =
+            points.iter().map(|p| f64::from(nearest(p, &centres).1)).collect();
+        let total: f64 = distances.iter().sum();
         if total <= 0.0 {
             break;
         }
         let mut left = rng.range(0.0, total);
-        let drawn = far.iter().position(|d| {
+        let drawn = distances.iter().position(|d| {
             left -= d;
             left < 0.0
         });
@@ -73,21 +74,21 @@ pub fn assign(accounts: &[Profile], seed: u64) -> Vec<u16> {
     if points.is_empty() {
         return Vec::new();
     }
-    let wanted = ((points.len() as f64 / 2.0).sqrt() as usize).clamp(1, GROUPS);
-    let mut centres = seeds(&points, wanted, &mut Rng::fork(seed, "users/groups"));
+    let group_count = ((points.len() as f64 / 2.0).sqrt() as usize).clamp(1, MAX_GROUPS);
+    let mut centres = initial_centres(&points, group_count, &mut Rng::fork(seed, "users/groups"));
     let mut groups = vec![0; points.len()];
-    for _ in 0..ROUNDS {
+    for _ in 0..MAX_ITERATIONS {
         let next: Vec<usize> = points.iter().map(|p| nearest(p, &centres).0).collect();
-        let settled = next == groups;
+        let converged = next == groups;
         groups = next;
-        if settled {
+        if converged {
             break;
         }
         for (number, centre) in centres.iter_mut().enumerate() {
             let own = || points.iter().zip(&groups).filter(|(_, g)| **g == number).map(|(p, _)| p);
             let size = own().count();
             if size > 0 {
-                *centre = [0.0; PLACES];
+                *centre = [0.0; BUCKETS];
                 own().for_each(|p| centre.iter_mut().zip(p).for_each(|(c, x)| *c += x));
                 centre.iter_mut().for_each(|c| *c /= size as f32);
             }

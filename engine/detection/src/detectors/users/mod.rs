@@ -19,9 +19,9 @@
 //! days (`features::habits`), and those add no evidence. Commands have no timestamps and are
 //! learned block by block (`adaptive`).
 
+pub mod adaptive;
 pub mod columns;
 pub mod groups;
-pub mod moving;
 pub mod profile;
 mod train;
 
@@ -29,25 +29,25 @@ mod train;
 mod tests;
 
 use crate::block::Block;
-use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train};
+use crate::detector::{CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, Trainer};
 use crate::encoder::ln_from_one;
 use crate::features::habits::HABIT_DAYS;
-use crate::features::phrases::events;
-use crate::observed::Observed;
-use columns::{Columns, Kind};
-use profile::{Counts, Profile};
+use crate::features::phrases::describe_events;
+use crate::observed::ObservedRow;
+use columns::{ColumnKind, UserColumns};
+use domain::{DetectorKind, codec};
+use profile::{Profile, ValueCounts};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use text::{number, value};
-use threat::{DetectorKind, codec};
 
 /// The catalogue entry for this detector.
-pub const ENTRY: Entry = Entry {
+pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Users,
     summary: "an account that acts unlike its own past and its peers",
     format: FORMAT,
-    train: Train::Benign(|block, options| Ok(Arc::new(Users::train(block, options)?))),
+    train: Trainer::Benign(|block, options| Ok(Arc::new(Users::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Users::decode(bytes)?)),
 };
 
@@ -55,7 +55,7 @@ pub const ENTRY: Entry = Entry {
 const FORMAT: u8 = 2;
 
 /// The earlier format version. It has the same content, but its scores ignore habits.
-const FIXED_FORMAT: u8 = 1;
+const NO_HABITS_FORMAT: u8 = 1;
 
 /// Weight of the other accounts' unigram distribution when smoothing their bigrams.
 const OTHERS_PRIOR: f64 = 20.0;
@@ -63,32 +63,32 @@ const OTHERS_PRIOR: f64 = 20.0;
 /// Weight of an account's unigrams when smoothing its bigrams, and of its peers' unigrams when
 /// smoothing its own. Like the weight above, both were tuned on clean commands only, by
 /// distinguishing each account's later blocks from those of other accounts.
-const AFTER_PRIOR: f64 = 2.0;
+const BIGRAM_PRIOR: f64 = 2.0;
 const TOKEN_PRIOR: f64 = 1.0;
 
 /// Weight of all other accounts when smoothing the peer distribution.
 const PEERS_PRIOR: f64 = 20.0;
 
 /// Pseudo-count added to each value among other accounts (Jeffreys prior).
-const UNSEEN: f64 = 0.5;
+const PSEUDO_COUNT: f64 = 0.5;
 
 /// Upper bound on one token's evidence: a single unusual command is not a masquerade.
-const TOKEN_MOST: f64 = 2.0;
+const MAX_TOKEN_EVIDENCE: f64 = 2.0;
 
 /// Lower bound on one token's evidence: no command proves the user's identity.
-const TOKEN_LEAST: f64 = -6.0;
+const MIN_TOKEN_EVIDENCE: f64 = -6.0;
 
 /// Upper bound on one column's evidence.
-const COLUMN_MOST: f64 = 8.0;
+const MAX_COLUMN_EVIDENCE: f64 = 8.0;
 
 /// Minimum training span, in seconds, before the hour (nearly a day) and the weekday (nearly a
 /// week) count as evidence.
-const DAY_WATCHED: f64 = 20.0 * 3_600.0;
-const WEEK_WATCHED: f64 = 6.0 * 86_400.0;
+const MIN_SPAN_FOR_HOURS: f64 = 20.0 * 3_600.0;
+const MIN_SPAN_FOR_WEEKDAYS: f64 = 6.0 * 86_400.0;
 
 /// One account's profile and peer group.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Account {
+struct AccountProfile {
     /// Hash of the account name.
     id: u64,
     group: u16,
@@ -97,7 +97,7 @@ struct Account {
 
 /// The serialized model.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Content {
+struct UsersParams {
     /// Names of the compared columns, used to check the schema.
     kinds: Vec<String>,
     tokens: u16,
@@ -106,7 +106,7 @@ struct Content {
     all: Profile,
     groups: Vec<Profile>,
     /// Sorted by `id`.
-    accounts: Vec<Account>,
+    accounts: Vec<AccountProfile>,
     /// Mean score of the training rows, which is the benign baseline.
     mean: f32,
 }
@@ -115,15 +115,15 @@ struct Content {
 #[derive(Clone, Debug)]
 pub struct Users {
     format: u8,
-    content: Content,
+    params: UsersParams,
 }
 
 /// One column's evidence about a row.
-struct Evidence {
+struct ColumnEvidence {
     /// Index among the categories.
     category: usize,
     /// ln p(others) − ln p(self).
-    amount: f64,
+    log_ratio: f64,
     /// Number of rows with this value for the account, and for its peers.
     own: u64,
     peers: u64,
@@ -140,7 +140,7 @@ fn invalid(reason: &str) -> Error {
     Error::Invalid { detector: "users", reason: reason.to_owned() }
 }
 
-fn names(block: &Block, columns: &Columns) -> Vec<String> {
+fn column_names(block: &Block, columns: &UserColumns) -> Vec<String> {
     columns.kinds.iter().map(|k| block.schema.categories[k.category].name.clone()).collect()
 }
 
@@ -150,63 +150,65 @@ impl Users {
     /// # Errors
     /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let format = if bytes.first() == Some(&FIXED_FORMAT) { FIXED_FORMAT } else { FORMAT };
-        let content: Content = codec::decode(format, bytes)?;
-        let kinds = content.kinds.len();
-        let own = content.accounts.iter().map(|a| &a.profile);
-        if !own.chain(&content.groups).chain([&content.all]).all(|p| p.is_valid(kinds)) {
+        let format =
+            if bytes.first() == Some(&NO_HABITS_FORMAT) { NO_HABITS_FORMAT } else { FORMAT };
+        let params: UsersParams = codec::decode(format, bytes)?;
+        let kinds = params.kinds.len();
+        let own = params.accounts.iter().map(|a| &a.profile);
+        if !own.chain(&params.groups).chain([&params.all]).all(|p| p.is_valid(kinds)) {
             return Err(invalid("counts are unsorted or do not add up"));
         }
-        if !content.accounts.is_sorted_by(|a, b| a.id < b.id) {
+        if !params.accounts.is_sorted_by(|a, b| a.id < b.id) {
             return Err(invalid("accounts are out of order"));
         }
-        if content.accounts.iter().any(|a| usize::from(a.group) >= content.groups.len()) {
+        if params.accounts.iter().any(|a| usize::from(a.group) >= params.groups.len()) {
             return Err(invalid("an account is in no group"));
         }
-        if !(content.span.is_finite() && content.mean.is_finite()) {
+        if !(params.span.is_finite() && params.mean.is_finite()) {
             return Err(invalid("a number is not finite"));
         }
-        Ok(Self { format, content })
+        Ok(Self { format, params })
     }
 
     /// Checks that the block has the columns that the model was trained on.
-    fn check(&self, block: &Block, columns: &Columns) -> Result<(), Error> {
-        let fits = block.schema.tokens == self.content.tokens;
-        if fits && names(block, columns) == self.content.kinds {
+    fn check_schema(&self, block: &Block, columns: &UserColumns) -> Result<(), Error> {
+        let fits = block.schema.tokens == self.params.tokens;
+        if fits && column_names(block, columns) == self.params.kinds {
             return Ok(());
         }
         Err(invalid("the rows have other columns"))
     }
 
-    fn account(&self, id: u64) -> Option<&Account> {
-        let accounts = &self.content.accounts;
+    fn account(&self, id: u64) -> Option<&AccountProfile> {
+        let accounts = &self.params.accounts;
         accounts.binary_search_by_key(&id, |a| a.id).ok().map(|at| &accounts[at])
     }
 
     /// Scores a row. Returns `None` if it has no account, or if there is neither a profile nor a
     /// risk column.
-    fn score(&self, block: &Block, columns: &Columns, row: usize) -> Option<f32> {
+    fn score(&self, block: &Block, columns: &UserColumns, row: usize) -> Option<f32> {
         let id = account_of(block, columns, row)?;
         let risk = risk_of(block, columns, row);
         let Some(account) = self.account(id) else {
             return (columns.risk.is_some()).then_some(risk as f32);
         };
-        let token = self.token(account, block, row);
+        let token = self.token_evidence(account, block, row);
         let against = self.evidence(account, block, columns, row);
-        let sum: f64 = against.iter().map(|e| e.amount.clamp(0.0, COLUMN_MOST)).sum();
+        let sum: f64 = against.iter().map(|e| e.log_ratio.clamp(0.0, MAX_COLUMN_EVIDENCE)).sum();
         Some((token + sum + risk) as f32)
     }
 
     /// Returns the evidence of the row's token against the account, given the previous token.
-    fn token(&self, account: &Account, block: &Block, row: usize) -> f64 {
-        self.moved_token(account, &Profile::default(), AFTER_PRIOR, block, row).min(TOKEN_MOST)
+    fn token_evidence(&self, account: &AccountProfile, block: &Block, row: usize) -> f64 {
+        self.raw_token_evidence(account, &Profile::default(), BIGRAM_PRIOR, block, row)
+            .min(MAX_TOKEN_EVIDENCE)
     }
 
     /// Returns the token evidence without an upper bound. `since` holds the account's activity
     /// since training, and `prior` replaces [`BIGRAM_PRIOR`].
-    fn moved_token(
+    fn raw_token_evidence(
         &self,
-        account: &Account,
+        account: &AccountProfile,
         since: &Profile,
         prior: f64,
         block: &Block,
@@ -215,65 +217,68 @@ impl Users {
         if block.schema.tokens == 0 {
             return 0.0;
         }
-        let (all, own) = (&self.content.all, &account.profile);
-        let group = &self.content.groups[usize::from(account.group)];
+        let (all, own) = (&self.params.all, &account.profile);
+        let group = &self.params.groups[usize::from(account.group)];
         let token = u64::from(block.token[row]);
-        let mut others = others(&all.tokens, &own.tokens, token);
-        let peers = peers(&group.tokens, &own.tokens, token, others);
-        let done =
-            |of: fn(&Profile) -> &Counts, value| of(own).count(value) + of(since).count(value);
+        let mut others = others_frequency(&all.tokens, &own.tokens, token);
+        let peers = peer_frequency(&group.tokens, &own.tokens, token, others);
+        let own_count = |select: fn(&Profile) -> &ValueCounts, value| {
+            select(own).count(value) + select(since).count(value)
+        };
         let total = own.tokens.total + since.tokens.total;
-        let mut itself = mixed(done(|p| &p.tokens, token), total, peers, TOKEN_PRIOR);
-        if let Some(last) = profile::before(block, row) {
+        let mut own_probability =
+            smooth(own_count(|p| &p.tokens, token), total, peers, TOKEN_PRIOR);
+        if let Some(last) = profile::previous_token(block, row) {
             let both = profile::pair(last, token);
-            let less = |of: fn(&Profile) -> &Counts, value| {
-                of(all).count(value).saturating_sub(of(own).count(value))
+            let others_count = |select: fn(&Profile) -> &ValueCounts, value| {
+                select(all).count(value).saturating_sub(select(own).count(value))
             };
-            let (pairs, befores) = (less(|p| &p.pairs, both), less(|p| &p.before, last));
-            others = mixed(pairs, befores, others, OTHERS_PRIOR);
-            let (pairs, befores) = (done(|p| &p.pairs, both), done(|p| &p.before, last));
-            itself = mixed(pairs, befores, itself, prior);
+            let (pairs, befores) =
+                (others_count(|p| &p.pairs, both), others_count(|p| &p.before, last));
+            others = smooth(pairs, befores, others, OTHERS_PRIOR);
+            let (pairs, befores) = (own_count(|p| &p.pairs, both), own_count(|p| &p.before, last));
+            own_probability = smooth(pairs, befores, own_probability, prior);
         }
-        ln(others / itself).max(TOKEN_LEAST)
+        ln(others / own_probability).max(MIN_TOKEN_EVIDENCE)
     }
 
     /// Returns the evidence of each compared column that has a value.
     fn evidence(
         &self,
-        account: &Account,
+        account: &AccountProfile,
         block: &Block,
-        columns: &Columns,
+        columns: &UserColumns,
         row: usize,
-    ) -> Vec<Evidence> {
-        let group = &self.content.groups[usize::from(account.group)];
+    ) -> Vec<ColumnEvidence> {
+        let group = &self.params.groups[usize::from(account.group)];
         let mut all = Vec::with_capacity(columns.kinds.len());
-        let habits = columns.habits.filter(|_| self.format != FIXED_FORMAT);
+        let habits = columns.habits.filter(|_| self.format != NO_HABITS_FORMAT);
         let habits = habits.map_or(0, |c| block.categories[(row, c)]);
         for (i, column) in columns.kinds.iter().enumerate() {
             let value = block.categories[(row, column.category)];
-            let watched = match column.kind {
-                Kind::Hour => self.content.span >= DAY_WATCHED,
-                Kind::Weekday => self.content.span >= WEEK_WATCHED,
-                Kind::Thing => true,
+            let has_coverage = match column.kind {
+                ColumnKind::Hour => self.params.span >= MIN_SPAN_FOR_HOURS,
+                ColumnKind::Weekday => self.params.span >= MIN_SPAN_FOR_WEEKDAYS,
+                ColumnKind::Nominal => true,
             };
-            if value == 0 || !watched {
+            if value == 0 || !has_coverage {
                 continue;
             }
             let own = &account.profile.kinds[i];
-            let others = others(&self.content.all.kinds[i], own, value);
-            let peers_share = peers(&group.kinds[i], own, value, others);
+            let others = others_frequency(&self.params.all.kinds[i], own, value);
+            let peers_share = peer_frequency(&group.kinds[i], own, value, others);
             // Use one pseudo-count per distinct value (Witten and Bell 1991): an account that roams
             // is expected to keep roaming.
             let prior = own.distinct().max(1) as f64;
-            let itself = mixed(own.count(value), own.total, peers_share, prior);
+            let own_probability = smooth(own.count(value), own.total, peers_share, prior);
             // Values established in the profile score the same with and without habit state, so
             // thresholds remain valid after a cold start.
             let habit = habits.unbounded_shr(i as u32) & 1 == 1
                 && own.count(value) <= u64::from(HABIT_DAYS);
-            all.push(Evidence {
+            all.push(ColumnEvidence {
                 habit,
                 category: column.category,
-                amount: if habit { 0.0 } else { ln(others / itself) },
+                log_ratio: if habit { 0.0 } else { ln(others / own_probability) },
                 own: own.count(value),
                 peers: group.kinds[i].count(value).saturating_sub(own.count(value)),
             });
@@ -283,29 +288,29 @@ impl Users {
 }
 
 /// Returns `hits / total`, smoothed toward `prior` with `weight` pseudo-counts.
-fn mixed(hits: u64, total: u64, prior: f64, weight: f64) -> f64 {
+fn smooth(hits: u64, total: u64, prior: f64, weight: f64) -> f64 {
     (hits as f64 + weight * prior) / (total as f64 + weight)
 }
 
 /// Returns the frequency of `value` among all other accounts.
-fn others(all: &Counts, own: &Counts, value: u64) -> f64 {
+fn others_frequency(all: &ValueCounts, own: &ValueCounts, value: u64) -> f64 {
     let hits = all.count(value).saturating_sub(own.count(value)) as f64;
     let total = all.total.saturating_sub(own.total) as f64;
-    (hits + UNSEEN) / (total + UNSEEN * (all.distinct() + 1) as f64)
+    (hits + PSEUDO_COUNT) / (total + PSEUDO_COUNT * (all.distinct() + 1) as f64)
 }
 
 /// Returns the frequency of `value` among the account's peers.
-fn peers(group: &Counts, own: &Counts, value: u64, others: f64) -> f64 {
+fn peer_frequency(group: &ValueCounts, own: &ValueCounts, value: u64, others: f64) -> f64 {
     let hits = group.count(value).saturating_sub(own.count(value));
-    mixed(hits, group.total.saturating_sub(own.total), others, PEERS_PRIOR)
+    smooth(hits, group.total.saturating_sub(own.total), others, PEERS_PRIOR)
 }
 
 /// Returns the hash of the row's account name, if it has one.
-fn account_of(block: &Block, columns: &Columns, row: usize) -> Option<u64> {
+fn account_of(block: &Block, columns: &UserColumns, row: usize) -> Option<u64> {
     columns.account.map(|c| block.categories[(row, c)]).filter(|&id| id != 0)
 }
 
-fn risk_of(block: &Block, columns: &Columns, row: usize) -> f64 {
+fn risk_of(block: &Block, columns: &UserColumns, row: usize) -> f64 {
     columns.risk.map_or(0.0, |c| f64::from(block.raw[(row, c)].max(0.0)))
 }
 
@@ -319,8 +324,8 @@ impl Model for Users {
     }
 
     fn explain(&self, block: &Block, row: usize) -> Explanation {
-        let columns = Columns::of(&block.schema);
-        if self.check(block, &columns).is_err() {
+        let columns = UserColumns::from_schema(&block.schema);
+        if self.check_schema(block, &columns).is_err() {
             return Explanation::default();
         }
         let (Some(id), Some(score)) =
@@ -329,7 +334,7 @@ impl Model for Users {
             return Explanation::default();
         };
         let mut shares = vec![0.0f64; block.schema.width()];
-        let mut usual = BTreeMap::new();
+        let mut account_frequency = BTreeMap::new();
         if let Some(column) = columns.risk {
             shares[column] = risk_of(block, &columns, row);
         }
@@ -337,18 +342,19 @@ impl Model for Users {
             let rows = account.profile.rows;
             for e in self.evidence(account, block, &columns, row) {
                 let column = block.schema.numeric.len() + e.category;
-                shares[column] = e.amount.clamp(0.0, COLUMN_MOST);
-                usual.insert(column, (e.own as f64 / rows.max(1) as f64).min(1.0) as f32);
+                shares[column] = e.log_ratio.clamp(0.0, MAX_COLUMN_EVIDENCE);
+                account_frequency
+                    .insert(column, (e.own as f64 / rows.max(1) as f64).min(1.0) as f32);
             }
         }
-        let explanation = Explanation::of_shares(score, self.content.mean, &shares);
-        Explanation { usual, ..explanation }
+        let explanation = Explanation::from_shares(score, self.params.mean, &shares);
+        Explanation { account_frequency, ..explanation }
     }
 
     /// Describes the size of the account's history and how typical this activity is for it.
-    fn path(&self, row: &Observed<'_>) -> Vec<String> {
-        let (block, columns) = (row.block, Columns::of(&row.block.schema));
-        if self.check(block, &columns).is_err() {
+    fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
+        let (block, columns) = (row.block, UserColumns::from_schema(&row.block.schema));
+        if self.check_schema(block, &columns).is_err() {
             return Vec::new();
         }
         let Some(id) = account_of(block, &columns, row.row) else {
@@ -360,30 +366,31 @@ impl Model for Users {
             lines.push(format!("events of this account that are known: {rows}"));
             for e in self.evidence(account, block, &columns, row.row) {
                 let name = row.name(block.schema.numeric.len() + e.category);
-                let (own, peers, whose) = (times(e.own), times(e.peers), whose(e.amount));
-                let whose = if e.habit { "a habit by now" } else { &whose };
+                let (own, peers, ratio) =
+                    (describe_count(e.own), describe_count(e.peers), describe_ratio(e.log_ratio));
+                let ratio = if e.habit { "a habit by now" } else { &ratio };
                 lines.push(format!(
-                    "{name}: {own} seen with this account, {peers} with accounts like it; {whose}"
+                    "{name}: {own} seen with this account, {peers} with accounts like it; {ratio}"
                 ));
             }
             if block.schema.tokens > 0 {
-                let what = events(&block.schema, block.token[row.row], 1);
-                let whose = whose(self.token(account, block, row.row));
-                lines.push(format!("{what}, after what it did before: {whose}"));
+                let description = describe_events(&block.schema, block.token[row.row], 1);
+                let ratio = describe_ratio(self.token_evidence(account, block, row.row));
+                lines.push(format!("{description}, after what it did before: {ratio}"));
             }
         } else {
             lines.push("the account is new to the model".to_owned());
         }
-        lines.extend(columns.risk.map(|c| format!("{}: {}", row.name(c), row.here(c))));
+        lines.extend(columns.risk.map(|c| format!("{}: {}", row.name(c), row.format_value(c))));
         lines
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        Ok(codec::encode(self.format, &self.content)?)
+        Ok(codec::encode(self.format, &self.params)?)
     }
 }
 
-fn times(n: u64) -> String {
+fn describe_count(n: u64) -> String {
     match n {
         0 => "never".to_owned(),
         1 => "once".to_owned(),
@@ -392,7 +399,7 @@ fn times(n: u64) -> String {
 }
 
 /// Describes a log-likelihood ratio in words.
-fn whose(evidence: f64) -> String {
+fn describe_ratio(evidence: f64) -> String {
     let times = value(evidence.abs().exp().round() as f32);
     match evidence.abs() < 1.5f64.ln() {
         true => "as likely for it as for others".to_owned(),
@@ -407,8 +414,8 @@ struct UsersScorer(Arc<Users>);
 impl Scorer for UsersScorer {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
-        let columns = Columns::of(&block.schema);
-        self.0.check(block, &columns)?;
+        let columns = UserColumns::from_schema(&block.schema);
+        self.0.check_schema(block, &columns)?;
         out.extend((0..block.len()).map(|row| {
             self.0.score(block, &columns, row).map_or(RowScore::Abstain, RowScore::Score)
         }));

@@ -1,6 +1,6 @@
 //! Behaviour profiles: value counts for an account, a peer group or all accounts.
 
-use super::columns::{Columns, Kind};
+use super::columns::{ColumnKind, UserColumns};
 use crate::block::Block;
 use serde::{Deserialize, Serialize};
 
@@ -9,16 +9,16 @@ const HOURS: u64 = 24;
 
 /// A frequency table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Counts {
+pub struct ValueCounts {
     /// Sum of the counts.
     pub total: u64,
     /// `(value, count)` pairs, sorted by value.
     values: Vec<(u64, u32)>,
 }
 
-impl Counts {
+impl ValueCounts {
     /// Counts `values`, which may be in any order.
-    pub fn of(mut values: Vec<u64>) -> Self {
+    pub fn from_values(mut values: Vec<u64>) -> Self {
         values.sort_unstable();
         let counted = values.chunk_by(|a, b| a == b).map(|same| (same[0], same.len() as u32));
         Self { total: values.len() as u64, values: counted.collect() }
@@ -63,12 +63,12 @@ impl Counts {
 pub struct Profile {
     pub rows: u64,
     /// One table per compared column, in column order.
-    pub kinds: Vec<Counts>,
-    pub tokens: Counts,
+    pub kinds: Vec<ValueCounts>,
+    pub tokens: ValueCounts,
     /// Tokens that were followed by another token.
-    pub before: Counts,
+    pub before: ValueCounts,
     /// Token bigrams, keyed by [`pair`].
-    pub pairs: Counts,
+    pub pairs: ValueCounts,
 }
 
 /// Packs a token bigram into one key.
@@ -77,30 +77,33 @@ pub fn pair(before: u64, token: u64) -> u64 {
 }
 
 /// Returns the token that precedes a row's own, if any.
-pub fn before(block: &Block, row: usize) -> Option<u64> {
+pub fn previous_token(block: &Block, row: usize) -> Option<u64> {
     block.history[row].as_slice().last().map(|&t| u64::from(t))
 }
 
 impl Profile {
     /// Counts the given rows.
-    pub fn learn(block: &Block, columns: &Columns, rows: &[usize]) -> Self {
+    pub fn from_rows(block: &Block, columns: &UserColumns, rows: &[usize]) -> Self {
         let kinds = columns.kinds.iter().map(|kind| {
             let values = rows.iter().map(|&r| block.categories[(r, kind.category)]);
-            Counts::of(values.filter(|&v| v != 0).flat_map(|v| near(kind.kind, v)).collect())
+            ValueCounts::from_values(
+                values.filter(|&v| v != 0).flat_map(|v| with_neighbours(kind.kind, v)).collect(),
+            )
         });
         let mut profile =
             Self { rows: rows.len() as u64, kinds: kinds.collect(), ..Self::default() };
         if block.schema.tokens > 0 {
-            profile.tokens = Counts::of(rows.iter().map(|&r| u64::from(block.token[r])).collect());
+            profile.tokens =
+                ValueCounts::from_values(rows.iter().map(|&r| u64::from(block.token[r])).collect());
             let (mut befores, mut pairs) = (Vec::new(), Vec::new());
             for &row in rows {
-                if let Some(last) = before(block, row) {
+                if let Some(last) = previous_token(block, row) {
                     befores.push(last);
                     pairs.push(pair(last, u64::from(block.token[row])));
                 }
             }
-            profile.before = Counts::of(befores);
-            profile.pairs = Counts::of(pairs);
+            profile.before = ValueCounts::from_values(befores);
+            profile.pairs = ValueCounts::from_values(pairs);
         }
         profile
     }
@@ -108,14 +111,14 @@ impl Profile {
     /// Returns `true` if the profile has `kinds` columns and all of its tables are valid.
     pub fn is_valid(&self, kinds: usize) -> bool {
         let tokens = [&self.tokens, &self.before, &self.pairs];
-        self.kinds.len() == kinds && self.kinds.iter().chain(tokens).all(Counts::is_valid)
+        self.kinds.len() == kinds && self.kinds.iter().chain(tokens).all(ValueCounts::is_valid)
     }
 }
 
 /// Returns the values that one observation counts toward. An hour includes its neighbours.
-fn near(kind: Kind, value: u64) -> Vec<u64> {
+fn with_neighbours(kind: ColumnKind, value: u64) -> Vec<u64> {
     match kind {
-        Kind::Hour => [HOURS - 1, 0, 1].map(|step| (value - 1 + step) % HOURS + 1).to_vec(),
-        Kind::Weekday | Kind::Thing => vec![value],
+        ColumnKind::Hour => [HOURS - 1, 0, 1].map(|step| (value - 1 + step) % HOURS + 1).to_vec(),
+        ColumnKind::Weekday | ColumnKind::Nominal => vec![value],
     }
 }

@@ -1,21 +1,21 @@
 //! Training: groups rows by account, clusters accounts into peer groups, and builds their profiles.
 
-use super::columns::Columns;
+use super::columns::UserColumns;
 use super::profile::Profile;
-use super::{Account, Content, FORMAT, Users, account_of, groups, names};
+use super::{AccountProfile, FORMAT, Users, UsersParams, account_of, column_names, groups};
 use crate::block::Block;
 use crate::detector::{Error, TrainOptions};
 use std::collections::BTreeMap;
 
 /// Minimum total number of rows that have an account.
-const ROWS_LEAST: usize = 50;
+const MIN_ROWS: usize = 50;
 
 /// Minimum number of rows for an account to get a profile.
-const ACCOUNT_ROWS: usize = 10;
+const MIN_ACCOUNT_ROWS: usize = 10;
 
 /// Maximum number of profiles; the most active accounts are chosen. This covers the busiest servers
 /// of a large site, and clustering them takes at most a second.
-const ACCOUNTS: usize = 8_192;
+const MAX_ACCOUNTS: usize = 8_192;
 
 impl Users {
     /// Trains on benign rows.
@@ -24,24 +24,24 @@ impl Users {
     /// Returns [`Error::TooFewRows`] if the schema has no account column or too few rows have an
     /// account.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
-        let columns = Columns::of(&block.schema);
+        let columns = UserColumns::from_schema(&block.schema);
         let mut by_account: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
         for row in 0..block.len() {
             if let Some(id) = account_of(block, &columns, row) {
                 by_account.entry(id).or_default().push(row);
             }
         }
-        let known: Vec<usize> = by_account.values().flatten().copied().collect();
-        if known.len() < ROWS_LEAST {
-            let (needed, got) = (ROWS_LEAST, known.len());
+        let account_rows: Vec<usize> = by_account.values().flatten().copied().collect();
+        if account_rows.len() < MIN_ROWS {
+            let (needed, got) = (MIN_ROWS, account_rows.len());
             return Err(Error::TooFewRows { detector: "users", needed, got });
         }
         let mut rows: Vec<(u64, Vec<usize>)> =
-            by_account.into_iter().filter(|(_, rows)| rows.len() >= ACCOUNT_ROWS).collect();
+            by_account.into_iter().filter(|(_, rows)| rows.len() >= MIN_ACCOUNT_ROWS).collect();
         rows.sort_by(|a, b| b.1.len().cmp(&a.1.len()).then(a.0.cmp(&b.0)));
-        rows.truncate(ACCOUNTS);
+        rows.truncate(MAX_ACCOUNTS);
         rows.sort_unstable();
-        let learn = |rows: &[usize]| Profile::learn(block, &columns, rows);
+        let learn = |rows: &[usize]| Profile::from_rows(block, &columns, rows);
         let profiles: Vec<Profile> = rows.iter().map(|(_, rows)| learn(rows)).collect();
         let grouped = groups::assign(&profiles, options.seed);
         let count = grouped.iter().max().map_or(0, |&g| usize::from(g) + 1);
@@ -52,24 +52,24 @@ impl Users {
         let (first, last) = (block.time.iter().min(), block.time.iter().max());
         let mut model = Self {
             format: FORMAT,
-            content: Content {
-                kinds: names(block, &columns),
+            params: UsersParams {
+                kinds: column_names(block, &columns),
                 tokens: block.schema.tokens,
                 span: first.zip(last).map_or(0.0, |(first, last)| last.since(*first)),
-                all: learn(&known),
+                all: learn(&account_rows),
                 groups: (0..count).map(|number| learn(&group(number))).collect(),
                 accounts: rows
                     .into_iter()
                     .zip(grouped)
                     .zip(profiles)
-                    .map(|(((id, _), group), profile)| Account { id, group, profile })
+                    .map(|(((id, _), group), profile)| AccountProfile { id, group, profile })
                     .collect(),
                 mean: 0.0,
             },
         };
         let scores = (0..block.len()).filter_map(|row| model.score(block, &columns, row));
         let (sum, n) = scores.fold((0.0, 0u32), |(sum, n), s| (sum + f64::from(s), n + 1));
-        model.content.mean = (sum / f64::from(n.max(1))) as f32;
+        model.params.mean = (sum / f64::from(n.max(1))) as f32;
         Ok(model)
     }
 }

@@ -1,8 +1,8 @@
-use crate::features::{Featurizer, Limits, Surroundings};
+use crate::features::{CrossShardState, FeatureLimits, Featurizer};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
+use domain::event::{AuthOutcome, Authentication, ConnState, Flow, Origin};
+use domain::{Body, Endpoint, Event, EventBatch, Host, SourceId, Timestamp};
 use std::sync::Arc;
-use threat::event::{Authentication, ConnState, Flow, Origin, Outcome};
-use threat::{Body, Endpoint, Event, EventBatch, Host, SourceId, Timestamp};
 
 const DAY: f64 = 86_400.0;
 const YEAR: f64 = 365.0 * DAY;
@@ -16,7 +16,7 @@ fn event(secs: f64, origin: Origin, body: Body, (src, dst): (&str, &str)) -> Eve
 
 /// Returns a failed logon as root from one address, as `host` logs it.
 fn failure(secs: f64, host: &str) -> Event {
-    let auth = Authentication { outcome: Outcome::Failure, attempts: 1, ..Default::default() };
+    let auth = Authentication { outcome: AuthOutcome::Failure, attempts: 1, ..Default::default() };
     let body = Body::Authentication(Box::new(auth));
     let event = event(secs, Origin::new("linux", "sshd"), body, ("45.0.0.1", host));
     Event { user: Some("root".into()), ..event }
@@ -28,13 +28,13 @@ fn probe(secs: f64) -> Event {
 }
 
 /// Returns the windows of each event, and the node-wide state after them.
-fn analyze(events: impl IntoIterator<Item = Event>) -> (Vec<WindowValues>, Surroundings) {
+fn analyze(events: impl IntoIterator<Item = Event>) -> (Vec<WindowValues>, CrossShardState) {
     let batch = Arc::new(EventBatch { events: events.into_iter().collect(), ..Default::default() });
-    let mut surroundings = Surroundings::default();
-    let around = surroundings.observe(&batch);
+    let mut state = CrossShardState::default();
+    let contexts = state.observe(&batch);
     let rows = (0..batch.events.len() as u32).collect();
-    let mut featurizer = Featurizer::new(Limits { hot: 100, compact: 100 });
-    (featurizer.extract(&batch, rows, &around, None).windows, surroundings)
+    let mut featurizer = Featurizer::new(FeatureLimits { hot: 100, compact: 100 });
+    (featurizer.extract(&batch, rows, &contexts, None).windows, state)
 }
 
 fn counts(window: &WindowValues) -> [f32; 4] {
@@ -43,17 +43,17 @@ fn counts(window: &WindowValues) -> [f32; 4] {
 }
 
 #[test]
-fn a_host_that_is_ahead_makes_no_other_host_late() {
+fn fast_clock_makes_no_other_host_late() {
     for ahead in [90.0, 7_200.0, YEAR] {
         let pair = |n| [failure(f64::from(n) * 2.0 + ahead, "a"), failure(f64::from(n) * 2.0, "b")];
-        let (windows, surroundings) = analyze((0..30).flat_map(pair));
-        assert_eq!(surroundings.late(SourceId(0)), 0, "{ahead}");
+        let (windows, state) = analyze((0..30).flat_map(pair));
+        assert_eq!(state.late_count(SourceId(0)), 0, "{ahead}");
         assert!(windows[59].get(W::AuthFailuresSrc10m) >= 30.0, "{ahead}");
     }
 }
 
 #[test]
-fn a_backfill_and_live_events_are_counted_as_if_each_were_alone() {
+fn backfill_and_live_events_are_counted_independently() {
     let logon: fn(f64) -> Event = |secs| failure(secs, "web1");
     for make in [logon, probe] {
         // Three a day must stay harmless, and one every two seconds must be counted.
@@ -75,17 +75,17 @@ fn one_line_dated_a_year_ahead_changes_no_later_window() {
         let mut log: Vec<Event> = (0..100).map(|n| make(f64::from(n) * 50.0)).collect();
         let (expected, _) = analyze(log.clone());
         log.insert(10, make(YEAR));
-        let (mut windows, surroundings) = analyze(log);
+        let (mut windows, state) = analyze(log);
         windows.remove(10);
         assert_eq!(windows, expected);
-        assert_eq!(surroundings.late(SourceId(0)), 0);
+        assert_eq!(state.late_count(SourceId(0)), 0);
     }
 }
 
 #[test]
 fn events_older_than_all_timelines_are_counted_as_losses() {
-    let (windows, mut surroundings) = analyze((0..9).map(|n| failure(f64::from(-n) * DAY, "a")));
+    let (windows, mut state) = analyze((0..9).map(|n| failure(f64::from(-n) * DAY, "a")));
     assert!(windows.iter().all(|window| window.get(W::AuthFailuresSrc10m) == 1.0));
-    assert_eq!(surroundings.late(SourceId(0)), 8);
-    assert!(surroundings.take_losses().reset > 0);
+    assert_eq!(state.late_count(SourceId(0)), 8);
+    assert!(state.take_losses().reset > 0);
 }

@@ -4,41 +4,41 @@
 
 use detection::calibration::Budget;
 use detection::engine::Engine;
-use detection::features::{Limits, Surroundings};
+use detection::features::{CrossShardState, FeatureLimits};
 use detection::incidents::group;
-use detection::judgement::{Judged, Judgement};
+use detection::processor::{ShardVerdict, VerdictProcessor};
 use detection::rules::RuleSet;
-use flow::order::{Order, ROOM_BYTES};
-use intake::{Decoder, Options};
+use domain::FindingClass::{Exfiltration, InsiderMisuse};
+use domain::{EventBatch, Finding, Incident, SourceId, SourceNames, Timestamp};
+use flow::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
+use parsers::{Decoder, DecoderOptions};
 use std::path::PathBuf;
 use std::sync::Arc;
-use threat::ThreatClass::{Exfiltration, InsiderMisuse};
-use threat::{EventBatch, Incident, SourceId, SourceNames, Threat, Timestamp};
 use traffic::writers::{Format, Writer};
 use traffic::{Label, Scenario, Traffic};
 
 /// Seconds of traffic written before each read, which is the maximum span of a batch.
-const SLICE: f64 = 30.0;
+const SLICE_SECONDS: f64 = 30.0;
 
 /// The result of running a scenario.
-pub struct Told {
+pub struct RunReport {
     /// Number of records analyzed.
     pub events: u64,
     /// The incidents, most severe first.
     pub incidents: Vec<Incident>,
     /// The findings behind the incidents.
-    pub threats: Vec<Threat>,
+    pub findings: Vec<Finding>,
     /// The campaigns in the scenario.
     pub labels: Vec<Label>,
 }
 
-impl Told {
+impl RunReport {
     /// Returns `true` if an actor of the campaign has a finding of the right class. Exfiltration
     /// also counts for an insider, whose account may have no history.
-    pub fn finds(&self, label: &Label) -> bool {
+    pub fn detects(&self, label: &Label) -> bool {
         let class = label.kind.class();
-        let fits = |told| told == class || (class, told) == (InsiderMisuse, Exfiltration);
-        self.threats.iter().any(|t| fits(t.class) && label.actors.contains(&t.entity))
+        let fits = |found| found == class || (class, found) == (InsiderMisuse, Exfiltration);
+        self.findings.iter().any(|t| fits(t.class) && label.actors.contains(&t.entity))
     }
 }
 
@@ -49,60 +49,60 @@ struct Stream {
 }
 
 fn streams(start: Timestamp) -> Vec<Stream> {
-    let options = Options { reference_year: 2026, ..Options::default() };
+    let options = DecoderOptions { reference_year: 2026, ..DecoderOptions::default() };
     let formats = [Format::ZeekTsv, Format::AuthLog];
     let writers = formats.into_iter().flat_map(|format| format.streams(false));
-    let stream = |(place, (_, mut writer)): (usize, (String, Box<dyn Writer>))| {
+    let stream = |(index, (_, mut writer)): (usize, (String, Box<dyn Writer>))| {
         let mut written = Vec::new();
         writer.begin(&mut written, start).unwrap();
-        let decoder = Decoder::new(SourceId(place as u32), options.clone());
+        let decoder = Decoder::new(SourceId(index as u32), options.clone());
         Stream { writer, written, decoder }
     };
     writers.enumerate().map(stream).collect()
 }
 
-struct Judge {
-    around: Surroundings,
+struct Pipeline {
+    cross_shard: CrossShardState,
     engine: Engine,
-    judgement: Judgement,
+    processor: VerdictProcessor,
     sequence: u64,
     events: u64,
 }
 
-impl Judge {
+impl Pipeline {
     fn new(rules: &Arc<RuleSet>) -> Self {
         let budget = Budget::PerMillion(10.0);
         Self {
-            around: Surroundings::default(),
-            engine: Engine::new(Limits::per_shard(1), Arc::clone(rules), budget),
-            judgement: Judgement::new(rules, budget, 0, SourceNames::default()),
+            cross_shard: CrossShardState::default(),
+            engine: Engine::new(FeatureLimits::per_shard(1), Arc::clone(rules), budget),
+            processor: VerdictProcessor::new(rules, budget, 0, SourceNames::default()),
             sequence: 0,
             events: 0,
         }
     }
 
-    fn told(&self, labels: &[Label]) -> Told {
-        let threats: Vec<Threat> = self.judgement.folder.open().cloned().collect();
-        let incidents = group(&threats, &self.judgement.tally.names);
-        Told { events: self.events, incidents, threats, labels: labels.to_vec() }
+    fn report(&self, labels: &[Label]) -> RunReport {
+        let findings: Vec<Finding> = self.processor.aggregator.open_findings().cloned().collect();
+        let incidents = group(&findings, &self.processor.tally.names);
+        RunReport { events: self.events, incidents, findings, labels: labels.to_vec() }
     }
 
-    fn judge(&mut self, mut batch: EventBatch) {
+    fn process(&mut self, mut batch: EventBatch) {
         batch.sequence = self.sequence;
         self.sequence += 1;
         self.events += batch.events.len() as u64;
         let batch = Arc::new(batch);
-        let around = self.around.observe(&batch);
+        let contexts = self.cross_shard.observe(&batch);
         let rows = (0..batch.events.len() as u32).collect();
-        let (features, verdicts, inputs) = self.engine.process(&batch, rows, &around, None);
+        let (features, verdicts, inputs) = self.engine.process(&batch, rows, &contexts, None);
         let features = Arc::new(features);
-        let judged = (0u32..).zip(verdicts.into_iter().zip(inputs));
-        let judged = judged.map(|(place, (verdict, correlation))| {
+        let scored = (0u32..).zip(verdicts.into_iter().zip(inputs));
+        let scored = scored.map(|(index, (verdict, correlation))| {
             let features = Arc::clone(&features);
-            Judged { features, place, verdict, correlation }
+            ShardVerdict { features, position: index, verdict, correlation }
         });
-        self.judgement.push(&batch, 1, judged.collect());
-        while self.judgement.settle_next().is_some() {}
+        self.processor.push(&batch, 1, scored.collect());
+        while self.processor.finalize_next().is_some() {}
     }
 
     /// Parses and analyzes the written logs, in batch time order.
@@ -116,47 +116,47 @@ impl Judge {
             }
         }
         batches.sort_by_key(|batch| batch.events.first().map(|event| event.time));
-        batches.into_iter().for_each(|batch| self.judge(batch));
+        batches.into_iter().for_each(|batch| self.process(batch));
     }
 }
 
 /// Runs a scenario through the rules.
-pub fn tell(rules: &Arc<RuleSet>, scenario: &Scenario) -> Told {
-    let mut judge = Judge::new(rules);
+pub fn run_scenario(rules: &Arc<RuleSet>, scenario: &Scenario) -> RunReport {
+    let mut pipeline = Pipeline::new(rules);
     let mut streams = streams(scenario.start);
     let mut traffic = Traffic::new(scenario).unwrap();
-    let mut until = scenario.start.plus_secs(SLICE);
+    let mut until = scenario.start.plus_secs(SLICE_SECONDS);
     while let Some(record) = traffic.next() {
         if record.time >= until {
-            judge.read(&mut streams);
-            until = record.time.plus_secs(SLICE);
+            pipeline.read(&mut streams);
+            until = record.time.plus_secs(SLICE_SECONDS);
         }
         for stream in &mut streams {
             stream.writer.write(&mut stream.written, &record, traffic.labels()).unwrap();
         }
     }
-    judge.read(&mut streams);
-    judge.told(traffic.labels())
+    pipeline.read(&mut streams);
+    pipeline.report(traffic.labels())
 }
 
 /// Runs one sensor's logs through the rules.
-pub fn tell_logs(rules: &Arc<RuleSet>, files: &[PathBuf]) -> Told {
-    let mut judge = Judge::new(rules);
+pub fn run_logs(rules: &Arc<RuleSet>, files: &[PathBuf]) -> RunReport {
+    let mut pipeline = Pipeline::new(rules);
     let mut batches = Vec::new();
-    for (place, file) in files.iter().enumerate() {
-        let options = Options { reference_year: 2005, ..Options::default() };
-        let mut decoder = Decoder::new(SourceId(place as u32), options);
+    for (index, file) in files.iter().enumerate() {
+        let options = DecoderOptions { reference_year: 2005, ..DecoderOptions::default() };
+        let mut decoder = Decoder::new(SourceId(index as u32), options);
         decoder.push(&std::fs::read(file).unwrap());
         decoder.finish();
-        let mut order = Order::new(|_| 0);
+        let mut order = ReorderBuffer::new(|_| 0);
         while let Some(batch) = decoder.next_batch(true) {
-            order.push(batch, ROOM_BYTES);
+            order.push(batch, MAX_REORDER_BYTES);
         }
         while order.finish() {
             batches.extend(order.pop());
         }
     }
     batches.sort_by_key(|batch: &EventBatch| batch.events.first().map(|event| event.time));
-    batches.into_iter().for_each(|batch| judge.judge(batch));
-    judge.told(&[])
+    batches.into_iter().for_each(|batch| pipeline.process(batch));
+    pipeline.report(&[])
 }

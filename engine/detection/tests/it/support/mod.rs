@@ -3,11 +3,11 @@
 pub mod days;
 pub mod pack_cases;
 
-use intake::{Decoder, Options};
+use domain::event::{Flow, Origin};
+use domain::{Body, Endpoint, Event, Host, SourceId, Timestamp};
+use parsers::{Decoder, DecoderOptions};
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
-use threat::event::{Flow, Origin};
-use threat::{Body, Endpoint, Event, Host, SourceId, Timestamp};
 
 /// Returns a directory of the public data sets next to the project, if it exists.
 pub fn data(name: &str) -> Option<PathBuf> {
@@ -17,14 +17,14 @@ pub fn data(name: &str) -> Option<PathBuf> {
 }
 
 /// Returns all files with `extension` under `dir`, sorted.
-pub fn files_under(folder: &Path, extension: &str) -> Vec<PathBuf> {
+pub fn files_under(dir: &Path, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    let mut folders = vec![folder.to_owned()];
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(folder).unwrap() {
+    let mut pending = vec![dir.to_owned()];
+    while let Some(dir) = pending.pop() {
+        for entry in std::fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             if path.is_dir() {
-                folders.push(path);
+                pending.push(path);
             } else if path.extension().is_some_and(|e| e == extension) {
                 found.push(path);
             }
@@ -40,21 +40,21 @@ pub fn event(product: &str, service: &str, secs: i64, body: Body) -> Event {
 }
 
 /// Builds an endpoint.
-pub fn side(host: &str, port: u16) -> Option<Endpoint> {
+pub fn endpoint(host: &str, port: u16) -> Option<Endpoint> {
     Some(Endpoint { host: Host::parse(host), port: Some(port) })
 }
 
 /// Builds a Zeek flow between two hosts.
 pub fn flow(secs: i64, src: &str, dst: &str, port: u16, flow: Flow) -> Event {
     let mut e = event("zeek", "conn", secs, Body::Flow(flow));
-    e.src = side(src, 40_000);
-    e.dst = side(dst, port);
+    e.src = endpoint(src, 40_000);
+    e.dst = endpoint(dst, port);
     e
 }
 
 /// Parses one or more JSON objects into events with the log decoder.
 pub fn events(text: &str) -> Vec<Event> {
-    let mut decoder = Decoder::new(SourceId(1), Options::default());
+    let mut decoder = Decoder::new(SourceId(1), DecoderOptions::default());
     for json in serde_json::Deserializer::from_str(text).into_iter::<Json>() {
         decoder.push(format!("{}\n", json.expect("well-formed JSON")).as_bytes());
     }

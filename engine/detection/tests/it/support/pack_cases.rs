@@ -1,10 +1,12 @@
 //! Crafted events for the built-in rules: one attack per rule, plus benign activity.
 
-use crate::support::{event, flow, side};
+use crate::support::{endpoint, event, flow};
 use detection::rules::{WindowField as W, WindowValues};
+use domain::event::{
+    AuthOutcome, Authentication, ConnState, Dns, ExternalAlert, Flow, Http, Protocol,
+};
+use domain::{Body, Event, Severity};
 use std::collections::BTreeMap;
-use threat::event::{Authentication, ConnState, Dns, Finding, Flow, Http, Outcome, Protocol};
-use threat::{Body, Event, Severity};
 
 /// An event with its window values.
 pub type Case = (Event, WindowValues);
@@ -33,10 +35,10 @@ fn flow_case(dst: &str, port: u16, state: ConnState, values: &[(W, f32)]) -> Cas
 }
 
 /// Builds an SSDP discovery response: a one-way flow from the service port to a client port.
-fn discovery_answer(values: &[(W, f32)]) -> Case {
+fn discovery_response(values: &[(W, f32)]) -> Case {
     let one_way = Flow { protocol: Protocol::Udp, state: ConnState::S0, ..Flow::default() };
     let mut e = flow(0, "192.168.1.9", "192.168.1.20", 44_232, one_way);
-    e.src = side("192.168.1.9", 1900);
+    e.src = endpoint("192.168.1.9", 1900);
     (e, window(values))
 }
 
@@ -45,11 +47,11 @@ fn upload(bytes: u64, values: &[(W, f32)]) -> Case {
     (flow(0, "192.168.1.9", "198.51.100.7", 443, big), window(values))
 }
 
-pub fn auth_case(outcome: Outcome, values: &[(W, f32)]) -> Case {
+pub fn auth_case(outcome: AuthOutcome, values: &[(W, f32)]) -> Case {
     let auth = Authentication { outcome, attempts: 1, ..Authentication::default() };
     let mut e = event("zeek", "ssh", 0, Body::Authentication(Box::new(auth)));
-    e.src = side("203.0.113.5", 50_000);
-    e.dst = side("192.168.1.2", 22);
+    e.src = endpoint("203.0.113.5", 50_000);
+    e.dst = endpoint("192.168.1.2", 22);
     e.user = Some("root".into());
     (e, window(values))
 }
@@ -62,33 +64,33 @@ fn dns_case(query: &str, qtype: &str, rcode: &str, values: &[(W, f32)]) -> Case 
         ..Dns::default()
     };
     let mut e = event("zeek", "dns", 0, Body::Dns(Box::new(dns)));
-    e.src = side("192.168.1.9", 50_000);
-    e.dst = side("192.168.1.1", 53);
+    e.src = endpoint("192.168.1.9", 50_000);
+    e.dst = endpoint("192.168.1.1", 53);
     (e, window(values))
 }
 
 fn http_case(agent: &str, values: &[(W, f32)]) -> Case {
     let http = Http { user_agent: Some(agent.into()), uri: Some("/a".into()), ..Http::default() };
     let mut e = event("zeek", "http", 0, Body::Http(Box::new(http)));
-    e.src = side("192.168.1.9", 50_000);
-    e.dst = side("198.51.100.7", 80);
+    e.src = endpoint("192.168.1.9", 50_000);
+    e.dst = endpoint("198.51.100.7", 80);
     (e, window(values))
 }
 
-fn finding_case(product: &str, name: &str, category: &str, severity: Severity) -> Case {
-    let finding = Finding {
+fn alert_case(product: &str, name: &str, category: &str, severity: Severity) -> Case {
+    let alert = ExternalAlert {
         name: name.into(),
         category: Some(category.into()),
         severity,
-        ..Finding::default()
+        ..ExternalAlert::default()
     };
-    let e = event(product, "notice", 0, Body::Finding(Box::new(finding)));
+    let e = event(product, "notice", 0, Body::Finding(Box::new(alert)));
     (e, WindowValues::default())
 }
 
 fn sip_case() -> Case {
     let mut e = event("zeek", "sip", 0, Body::Generic);
-    let agent = threat::event::Value::Text("friendly-scanner".into());
+    let agent = domain::event::Value::Text("friendly-scanner".into());
     e.extra.push(("user_agent".into(), agent));
     (e, WindowValues::default())
 }
@@ -99,7 +101,7 @@ pub fn attacks() -> BTreeMap<&'static str, Case> {
     all.extend(control_and_movement());
     all.extend(names_and_uploads());
     all.extend(accounts());
-    all.extend(agents_and_findings());
+    all.extend(agents_and_alerts());
     all
 }
 
@@ -224,7 +226,7 @@ fn names_and_uploads() -> BTreeMap<&'static str, Case> {
     let long = "a9f3k2l0q8z7x6c5v4b3n2m1a0s9d8f7g6h5j4k3l2.t.example.org";
     let tunnel = [(W::DnsQueryLength, 56.0), (W::DnsQueryEntropy, 4.3)];
     let all = (W::PairBytes, 3e8);
-    let (names, most) = ((W::DnsSubdomains10m, 40.0), (W::DnsSubdomainsRatio10m, 0.7));
+    let (names, ratio) = ((W::DnsSubdomains10m, 40.0), (W::DnsSubdomainsRatio10m, 0.7));
     let moved = [(W::SrcBytesOut1h, 2e9), (W::SrcBytesOutBaseline, 9e6), (W::UploadRatio, 900.0)];
     BTreeMap::from([
         (
@@ -245,10 +247,13 @@ fn names_and_uploads() -> BTreeMap<&'static str, Case> {
                 &[(W::DnsDomainsNx10m, 12.0), (W::DnsNxdomainRatio10m, 0.4)],
             ),
         ),
-        ("Data in DNS names", dns_case(long, "A", "NOERROR", &[tunnel[0], tunnel[1], names, most])),
+        (
+            "Data in DNS names",
+            dns_case(long, "A", "NOERROR", &[tunnel[0], tunnel[1], names, ratio]),
+        ),
         (
             "Bulk of text records under one domain",
-            dns_case(long, "TXT", "NOERROR", &[tunnel[0], names, most]),
+            dns_case(long, "TXT", "NOERROR", &[tunnel[0], names, ratio]),
         ),
         ("Upload far above the usual, 200 MB", upload(5_000_000, &moved)),
         ("Upload far above the usual, 1 GB", upload(5_000_000, &moved)),
@@ -258,7 +263,7 @@ fn names_and_uploads() -> BTreeMap<&'static str, Case> {
 }
 
 fn accounts() -> BTreeMap<&'static str, Case> {
-    use Outcome::{Failure, Success, Unknown};
+    use AuthOutcome::{Failure, Success, Unknown};
     let failed = |field, n| auth_case(Failure, &[(field, n)]);
     let odd = [(W::AuthHourRarity, 6.0), (W::AuthNewHostForUser, 1.0)];
     let many = [(W::AuthHostsUser1h, 9.0), odd[1], (W::AuthAccountRisk, 4.0)];
@@ -292,10 +297,10 @@ fn accounts() -> BTreeMap<&'static str, Case> {
     ])
 }
 
-fn agents_and_findings() -> BTreeMap<&'static str, Case> {
+fn agents_and_alerts() -> BTreeMap<&'static str, Case> {
     use Severity::{High, Low, Medium};
-    let suricata = |name, category, severity| finding_case("suricata", name, category, severity);
-    let zeek = |name| finding_case("zeek", name, "", Low);
+    let suricata = |name, category, severity| alert_case("suricata", name, category, severity);
+    let zeek = |name| alert_case("zeek", name, "", Low);
     let fake = "Mozilla/4.0 (compatible; MSIE 2.0; Windows NT 5.0; Trident/4.0)";
     BTreeMap::from([
         ("User agent of a scanning tool", http_case("Mozilla/5.0 zgrab/0.x", &[])),
@@ -330,7 +335,7 @@ fn agents_and_findings() -> BTreeMap<&'static str, Case> {
 }
 
 /// A single connection whose keep-alives the sensor logs individually.
-const KEPT_OPEN: [(W, f32); 5] = [
+const KEEP_ALIVES: [(W, f32); 5] = [
     (W::PairCount, 248.0),
     (W::PairInterval, 301.6),
     (W::PairIntervalCv, 0.02),
@@ -339,7 +344,7 @@ const KEPT_OPEN: [(W, f32); 5] = [
 ];
 
 /// Returns benign cases that lie close to the rules' thresholds.
-pub fn ordinary() -> Vec<Case> {
+pub fn benign_cases() -> Vec<Case> {
     use ConnState::{S0, SF};
     let browser = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) Gecko/20100101 Firefox/128.0";
     let busy = [
@@ -391,15 +396,15 @@ pub fn ordinary() -> Vec<Case> {
         flow_case("198.51.100.9", 123, SF, &clock),
         flow_case("198.51.100.9", 80, SF, &hourly),
         flow_case("198.51.100.9", 8883, ConnState::OTH, &push),
-        flow_case("198.51.100.9", 8883, ConnState::OTH, &KEPT_OPEN),
+        flow_case("198.51.100.9", 8883, ConnState::OTH, &KEEP_ALIVES),
         flow_case("224.0.0.251", 5353, S0, &[(W::DstFailedSources10m, 40.0)]),
         flow_case("255.255.255.255", 2284, S0, &probing),
-        discovery_answer(&probing),
+        discovery_response(&probing),
         flow_case("192.168.1.20", 22, SF, &[(W::AdminHosts1h, 16.0), (W::AdminBaseline, 11.0)]),
         upload(4_000_000, &[(W::SrcBytesOut1h, 91e6), (W::UploadRatio, 10.0)]),
-        auth_case(Outcome::Failure, &[(W::AuthFailuresSrc10m, 3.0), (W::AuthUsersSrc10m, 1.0)]),
-        auth_case(Outcome::Success, &[(W::AuthSuccessesAfterFailures, 2.0)]),
-        auth_case(Outcome::Success, &[(W::PairCount, 90.0), (W::PairInterval, 20.0)]),
+        auth_case(AuthOutcome::Failure, &[(W::AuthFailuresSrc10m, 3.0), (W::AuthUsersSrc10m, 1.0)]),
+        auth_case(AuthOutcome::Success, &[(W::AuthSuccessesAfterFailures, 2.0)]),
+        auth_case(AuthOutcome::Success, &[(W::PairCount, 90.0), (W::PairInterval, 20.0)]),
         dns_case("cache1-fra1.steamcontent.com", "A", "NOERROR", &names),
         dns_case("nosuch.example.org", "A", "NXDOMAIN", &missing),
         dns_case(reverse, "PTR", "NOERROR", &reversed),

@@ -2,13 +2,13 @@
 //! of the 35 accounts are withheld from the model and act as impostors in the others' later blocks.
 
 use super::*;
-use crate::evaluation::metrics::Summary;
-use threat::entropy::Rng;
+use crate::evaluation::metrics::RankingMetrics;
+use domain::entropy::Rng;
 
 const COMMANDS: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/masquerade/commands");
 const SEEDS: u64 = 12;
-const LEARNT: usize = 25;
+const TRAINING_BLOCKS: usize = 25;
 
 type Blocks = Vec<Vec<String>>;
 
@@ -30,24 +30,29 @@ fn recorded() -> Option<Vec<Blocks>> {
 /// Inserts a run of impostor blocks into each account, where `run[i]` is the number of impostor
 /// commands in block `i` and the rest are the owner's. Returns the scores, the ground truth and the
 /// owner accounts.
-fn masquerades(all: &[Blocks], run: &[usize], seed: u64) -> (Judged, Vec<bool>, Vec<usize>) {
+fn masquerades(all: &[Blocks], run: &[usize], seed: u64) -> (ScoredUnits, Vec<bool>, Vec<usize>) {
     let mut rng = Rng::new(seed);
-    let mut strangers: Vec<usize> = (0..all.len()).collect();
-    rng.shuffle(&mut strangers);
-    let owners = strangers.split_off(10);
+    let mut impostors: Vec<usize> = (0..all.len()).collect();
+    rng.shuffle(&mut impostors);
+    let owners = impostors.split_off(10);
     let (mut accounts, mut truth) = (Vec::new(), Vec::new());
     for (n, mut blocks) in owners.iter().map(|&n| all[n].clone()).enumerate() {
-        let at = LEARNT + rng.below(blocks.len() - LEARNT);
-        let stranger = &all[*rng.pick(&strangers).unwrap()][rng.below(50 - run.len())..];
+        let at = TRAINING_BLOCKS + rng.below(blocks.len() - TRAINING_BLOCKS);
+        let impostor = &all[*rng.pick(&impostors).unwrap()][rng.below(50 - run.len())..];
         let typed =
-            run.iter().enumerate().map(|(i, &k)| [&stranger[i][..k], &blocks[i][k..]].concat());
+            run.iter().enumerate().map(|(i, &k)| [&impostor[i][..k], &blocks[i][k..]].concat());
         let typed: Blocks = typed.collect();
         blocks.splice(at..at, typed);
-        let judged: BTreeSet<usize> = (LEARNT..blocks.len()).collect();
-        truth.extend(judged.iter().map(|b| (at..at + run.len()).contains(b)));
-        accounts.push(Account { name: format!("u{n}"), blocks, clean: LEARNT, judged });
+        let test_blocks: BTreeSet<usize> = (TRAINING_BLOCKS..blocks.len()).collect();
+        truth.extend(test_blocks.iter().map(|b| (at..at + run.len()).contains(b)));
+        accounts.push(AccountCommands {
+            name: format!("u{n}"),
+            blocks,
+            clean: TRAINING_BLOCKS,
+            test_blocks,
+        });
     }
-    (judge(&accounts, &Budget::Percent(1.0), seed).unwrap(), truth, owners)
+    (evaluate(&accounts, &Budget::Percent(1.0), seed).unwrap(), truth, owners)
 }
 
 fn mean(all: &[f64]) -> f64 {
@@ -60,20 +65,22 @@ fn worst_four(mut all: Vec<f64>) -> f64 {
 }
 
 #[test]
-fn strangers_stand_out_also_in_the_accounts_whose_habits_move_most() {
+fn impostors_are_detected_in_most_variable_accounts() {
     let Some(all) = recorded() else { return };
     let mut means = [0.0; 4];
     let mut by_account = vec![Vec::new(); all.len()];
     for seed in 0..SEEDS {
-        let (said, truth, owners) = masquerades(&all, &[100; 3], seed);
-        let auc = |(scores, truth): (&[f32], &[bool])| Summary::of(scores, truth).unwrap().auc;
-        let each: Vec<f64> = said.scores.chunks(28).zip(truth.chunks(28)).map(auc).collect();
+        let (result, truth, owners) = masquerades(&all, &[100; 3], seed);
+        let auc = |(scores, truth): (&[f32], &[bool])| {
+            RankingMetrics::from_scores(scores, truth).unwrap().auc
+        };
+        let each: Vec<f64> = result.scores.chunks(28).zip(truth.chunks(28)).map(auc).collect();
         owners.iter().zip(&each).for_each(|(&n, &auc)| by_account[n].push(auc));
         let rate = |side| {
-            let rows = said.verdicts.iter().zip(&truth).filter(|r| *r.1 == side);
+            let rows = result.verdicts.iter().zip(&truth).filter(|r| *r.1 == side);
             rows.clone().filter(|r| *r.0).count() as f64 / rows.count() as f64
         };
-        let measures = [auc((&said.scores, &truth)), worst_four(each), rate(false), rate(true)];
+        let measures = [auc((&result.scores, &truth)), worst_four(each), rate(false), rate(true)];
         means.iter_mut().zip(measures).for_each(|(mean, x)| *mean += x / SEEDS as f64);
     }
     let worst = worst_four(by_account.iter().map(|aucs| mean(aucs)).collect());
@@ -83,14 +90,14 @@ fn strangers_stand_out_also_in_the_accounts_whose_habits_move_most() {
 }
 
 #[test]
-fn strangers_who_stay_or_creep_in() {
+fn persistent_and_gradual_impostors_are_detected() {
     let Some(all) = recorded() else { return };
     for (name, run) in [("stays", &[100; 20][..]), ("creeps in", &[20, 40, 60, 80, 100])] {
         let (mut found, mut runs) = ([0; 3], 0);
         for seed in 0..SEEDS {
-            let (said, truth, _) = masquerades(&all, run, seed);
+            let (result, truth, _) = masquerades(&all, run, seed);
             let theirs: Vec<bool> =
-                said.verdicts.iter().zip(truth).filter(|r| r.1).map(|r| *r.0).collect();
+                result.verdicts.iter().zip(truth).filter(|r| r.1).map(|r| *r.0).collect();
             for one in theirs.chunks(run.len()) {
                 let hits = [one[0], one[run.len() - 1], one.contains(&true)];
                 found.iter_mut().zip(hits).for_each(|(n, hit)| *n += u32::from(hit));

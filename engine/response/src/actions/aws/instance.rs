@@ -1,14 +1,14 @@
 //! Resolves a host to an EC2 instance and checks all of its names against the safety policy.
 
-use super::talk::{Listing, Stop, Talk, each, passing, text};
-use crate::safety::{Policy, Refusal, Touch};
+use super::session::{Ec2Session, Interrupt, Listing, filter_params, items, text};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use serde_json::Value;
 use std::net::Ipv4Addr;
 
 const INSTANCES: Listing = Listing("describe-instances", "Reservations");
 
 /// Fields that hold a name or address, at any depth of an instance or interface description.
-const NAMES: [&str; 7] = [
+const NAME_FIELDS: [&str; 7] = [
     "InstanceId",
     "PrivateDnsName",
     "PublicDnsName",
@@ -19,9 +19,9 @@ const NAMES: [&str; 7] = [
 ];
 
 /// Returns whether `text` is an AWS resource ID with the given prefix.
-pub(in crate::actions) fn is_id(kind: &str, text: &str) -> bool {
+pub(in crate::actions) fn is_id(prefix: &str, text: &str) -> bool {
     let is_hex = |rest: &str| rest.len() >= 8 && rest.bytes().all(|b| b.is_ascii_hexdigit());
-    text.strip_prefix(kind).is_some_and(is_hex)
+    text.strip_prefix(prefix).is_some_and(is_hex)
 }
 
 /// Returns the EC2 filter for `host`. EC2 host names are derived from the instance ID or address.
@@ -41,14 +41,14 @@ fn filter(host: &str) -> (&'static str, String) {
 /// Returns the ID of the instance in `vpc` that matches `host`. Fails unless exactly one matches
 /// and the policy permits isolating it.
 pub(super) fn find(
-    talk: &mut Talk<'_>,
+    session: &mut Ec2Session<'_>,
     vpc: &str,
     host: &str,
-    policy: &Policy,
-) -> Result<String, Stop> {
+    policy: &SafetyPolicy,
+) -> Result<String, Interrupt> {
     let (name, value) = filter(host);
-    let found = talk.list(INSTANCES, &passing(&[("vpc-id", vpc), (name, &value)]))?;
-    let all = found.iter().flat_map(|reservation| each(&reservation["Instances"]));
+    let found = session.list(INSTANCES, &filter_params(&[("vpc-id", vpc), (name, &value)]))?;
+    let all = found.iter().flat_map(|reservation| items(&reservation["Instances"]));
     let all: Vec<_> = all.filter(|instance| instance["State"]["Name"] != "terminated").collect();
     let [instance] = all[..] else {
         return Err(format!("{} instances of {vpc} are {host:?}, not one", all.len()).into());
@@ -58,20 +58,22 @@ pub(super) fn find(
 }
 
 /// Rejects a resource description that contains any protected name or address.
-pub(super) fn check(described: &Value, policy: &Policy) -> Result<(), String> {
+pub(super) fn check(described: &Value, policy: &SafetyPolicy) -> Result<(), String> {
     let tag = (described["Key"] == "Name").then_some("Value");
-    for name in NAMES.into_iter().chain(tag).filter_map(|field| described[field].as_str()) {
+    for name in NAME_FIELDS.into_iter().chain(tag).filter_map(|field| described[field].as_str()) {
         // A tag can be arbitrary text, so ignore violations other than protection.
-        if let Err(refusal @ Refusal::Protected { .. }) = policy.check(&Touch::Host(name.into())) {
-            return Err(refusal.to_string());
+        if let Err(violation @ PolicyViolation::Protected { .. }) =
+            policy.check(&AffectedResource::Host(name.into()))
+        {
+            return Err(violation.to_string());
         }
     }
     // Containers get their addresses from prefixes delegated to an interface.
     for field in ["Ipv4Prefix", "Ipv6Prefix"] {
         if let Ok(network) = text(&described[field]).parse() {
-            policy.check_listed(network).map_err(|refusal| refusal.to_string())?;
+            policy.check_listed(network).map_err(|violation| violation.to_string())?;
         }
     }
     let fields = described.as_object().into_iter().flat_map(|fields| fields.values());
-    fields.chain(each(described)).try_for_each(|part| check(part, policy))
+    fields.chain(items(described)).try_for_each(|part| check(part, policy))
 }

@@ -4,10 +4,10 @@
 //! The owner tag's payload is that group, followed by the groups to restore.
 
 use super::instance;
-use super::mark::{self, Mark, Marks, NOTE_BYTES};
-use super::talk::{Call, Listing, Stop, Talk, each, passing, text};
-use crate::order::Key;
-use crate::safety::Policy;
+use super::session::{Ec2Call, Ec2Session, Interrupt, Listing, filter_params, items, text};
+use super::tags::{self, MAX_PAYLOAD_BYTES, OwnerTag, OwnerTags};
+use crate::action_request::ActionKey;
+use crate::safety::SafetyPolicy;
 use serde_json::{Value, json};
 
 const GROUPS: Listing = Listing("describe-security-groups", "SecurityGroups");
@@ -17,18 +17,18 @@ const INTERFACES: Listing = Listing("describe-network-interfaces", "NetworkInter
 const ATTACHED: &str = "attachment.instance-id";
 
 /// Quarantines an instance and returns its ID.
-pub(super) fn put(
-    talk: &mut Talk<'_>,
+pub(super) fn apply(
+    session: &mut Ec2Session<'_>,
     host: &str,
     group: &str,
-    policy: &Policy,
-) -> Result<String, Stop> {
-    let vpc = vpc_of_closed(talk, group)?;
+    policy: &SafetyPolicy,
+) -> Result<String, Interrupt> {
+    let vpc = quarantine_group_vpc(session, group)?;
     // The name may have moved to another instance since the first attempt.
-    let begun = marked_instance(talk)?;
-    let id = instance::find(talk, &vpc, begun.as_deref().unwrap_or(host), policy)?;
-    let key = talk.key;
-    talk.settle(INTERFACES, &passing(&[(ATTACHED, &id)]), |found| {
+    let tagged_id = tagged_instance(session)?;
+    let id = instance::find(session, &vpc, tagged_id.as_deref().unwrap_or(host), policy)?;
+    let key = session.key;
+    session.reconcile(INTERFACES, &filter_params(&[(ATTACHED, &id)]), |found| {
         if found.is_empty() {
             return Err(format!("{id} has no interface"));
         }
@@ -37,57 +37,58 @@ pub(super) fn put(
         // Tag every interface before isolating any, so that a failure on one leaves all of them
         // connected.
         for interface in &all {
-            if let Some(call) = interface.marking(key, group)? {
+            if let Some(call) = interface.tag_call(key, group)? {
                 return Ok(Some(call));
             }
         }
-        Ok(all.iter().find_map(|interface| interface.having(&[group])))
+        Ok(all.iter().find_map(|interface| interface.set_groups_call(&[group])))
     })?;
     Ok(id)
 }
 
 /// Returns whether the action request has all interfaces of its instance quarantined.
-pub(super) fn holds(talk: &mut Talk<'_>, group: &str) -> Result<bool, Stop> {
-    let Some(id) = marked_instance(talk)? else { return Ok(false) };
-    let found = talk.list(INTERFACES, &passing(&[(ATTACHED, &id)]))?;
+pub(super) fn is_active(session: &mut Ec2Session<'_>, group: &str) -> Result<bool, Interrupt> {
+    let Some(id) = tagged_instance(session)? else { return Ok(false) };
+    let found = session.list(INTERFACES, &filter_params(&[(ATTACHED, &id)]))?;
     Ok(Interface::all(&found).iter().all(|interface| {
-        interface.groups == [group] && interface.marks.of(talk.key).is_some_and(|own| own.is_held)
+        interface.groups == [group]
+            && interface.owner_tags.get(session.key).is_some_and(|own| own.is_held)
     }))
 }
 
 /// Undoes the quarantine of an action request, including on interfaces that have been detached.
-pub(super) fn lift(talk: &mut Talk<'_>) -> Result<(), Stop> {
-    let key = talk.key;
-    talk.settle(INTERFACES, &mark::tagged(key), |found| {
-        Interface::all(found).first().map(|interface| interface.leaving(key)).transpose()
+pub(super) fn undo(session: &mut Ec2Session<'_>) -> Result<(), Interrupt> {
+    let key = session.key;
+    session.reconcile(INTERFACES, &tags::tagged(key), |found| {
+        Interface::all(found).first().map(|interface| interface.next_undo_call(key)).transpose()
     })
 }
 
-fn marked_instance(talk: &mut Talk<'_>) -> Result<Option<String>, Stop> {
-    let found = talk.list(INTERFACES, &mark::tagged(talk.key))?;
+fn tagged_instance(session: &mut Ec2Session<'_>) -> Result<Option<String>, Interrupt> {
+    let found = session.list(INTERFACES, &tags::tagged(session.key))?;
     Ok(found.iter().find_map(|one| one["Attachment"]["InstanceId"].as_str()).map(String::from))
 }
 
 /// Checks that a group is a valid quarantine group and returns its VPC. The group may admit
 /// investigators.
-fn vpc_of_closed(talk: &mut Talk<'_>, id: &str) -> Result<String, Stop> {
-    let found = talk.list(GROUPS, &passing(&[("group-id", id)]))?;
+fn quarantine_group_vpc(session: &mut Ec2Session<'_>, id: &str) -> Result<String, Interrupt> {
+    let found = session.list(GROUPS, &filter_params(&[("group-id", id)]))?;
     let group = found.first().ok_or_else(|| format!("there is no security group {id}"))?;
-    if each(&group["IpPermissionsEgress"]).next().is_some() {
+    if items(&group["IpPermissionsEgress"]).next().is_some() {
         return Err(format!("{id} is no quarantine: revoke its outbound rules").into());
     }
     let is_open = |rule: &Value| {
-        each(&rule["IpRanges"]).any(|range| range["CidrIp"] == "0.0.0.0/0")
-            || each(&rule["Ipv6Ranges"]).any(|range| range["CidrIpv6"] == "::/0")
+        items(&rule["IpRanges"]).any(|range| range["CidrIp"] == "0.0.0.0/0")
+            || items(&rule["Ipv6Ranges"]).any(|range| range["CidrIpv6"] == "::/0")
     };
-    if each(&group["IpPermissions"]).any(is_open) {
+    if items(&group["IpPermissions"]).any(is_open) {
         return Err(format!("{id} is no quarantine: it lets every address in").into());
     }
     Ok(text(&group["VpcId"]).to_owned())
 }
 
 struct Interface<'a> {
-    marks: Marks<'a>,
+    owner_tags: OwnerTags<'a>,
     /// Security group IDs, sorted.
     groups: Vec<&'a str>,
 }
@@ -95,24 +96,24 @@ struct Interface<'a> {
 impl<'a> Interface<'a> {
     fn all(found: &'a [Value]) -> Vec<Self> {
         let read = |one: &'a Value| Self {
-            marks: Marks::read(&one["NetworkInterfaceId"], &one["TagSet"]),
-            groups: sorted(each(&one["Groups"]).map(|group| text(&group["GroupId"]))),
+            owner_tags: OwnerTags::read(&one["NetworkInterfaceId"], &one["TagSet"]),
+            groups: sorted(items(&one["Groups"]).map(|group| text(&group["GroupId"]))),
         };
         let mut all: Vec<_> = found.iter().map(read).collect();
-        all.sort_by_key(|interface| interface.marks.id);
+        all.sort_by_key(|interface| interface.owner_tags.id);
         all
     }
 
     /// Returns the call that assigns `groups`, or `None` if they are already assigned.
-    fn having(&self, groups: &[&str]) -> Option<Call> {
-        let values = json!({ "NetworkInterfaceId": self.marks.id, "Groups": groups });
-        (self.groups != groups).then_some(Call("modify-network-interface-attribute", values))
+    fn set_groups_call(&self, groups: &[&str]) -> Option<Ec2Call> {
+        let values = json!({ "NetworkInterfaceId": self.owner_tags.id, "Groups": groups });
+        (self.groups != groups).then_some(Ec2Call("modify-network-interface-attribute", values))
     }
 
     /// Returns the groups to restore when lifting the quarantine. Groups added manually in the
     /// meantime are preserved.
-    fn freed(&self, mark: Option<Mark<'a>>) -> Vec<&'a str> {
-        match mark.and_then(|mark| mark.note.split_once(' ')) {
+    fn restored_groups(&self, owner: Option<OwnerTag<'a>>) -> Vec<&'a str> {
+        match owner.and_then(|owner| owner.payload.split_once(' ')) {
             Some((group, former)) if self.groups.contains(&group) => {
                 let added = self.groups.iter().copied().filter(|other| *other != group);
                 sorted(former.split(' ').chain(added))
@@ -122,41 +123,44 @@ impl<'a> Interface<'a> {
     }
 
     /// Returns the call that registers `key` as an owner, or `None` if it already is one.
-    fn marking(&self, key: &Key, group: &str) -> Result<Option<Call>, String> {
-        let Marks { id, all } = &self.marks;
-        if all.iter().any(|mark| mark.note.split(' ').next() != Some(group)) {
+    fn tag_call(&self, key: &ActionKey, group: &str) -> Result<Option<Ec2Call>, String> {
+        let OwnerTags { id, all } = &self.owner_tags;
+        if all.iter().any(|owner| owner.payload.split(' ').next() != Some(group)) {
             return Err(format!("{id} is in quarantine by another group than {group}"));
         }
-        let own = self.marks.of(key);
-        let note = &format!("{group} {}", self.freed(own.or(all.first().copied())).join(" "));
-        if note.len() > NOTE_BYTES {
+        let own = self.owner_tags.get(key);
+        let payload =
+            &format!("{group} {}", self.restored_groups(own.or(all.first().copied())).join(" "));
+        if payload.len() > MAX_PAYLOAD_BYTES {
             return Err(format!("{id} has more security groups than a tag can remember"));
         }
-        if own.is_some_and(|own| own.is_held && own.note == note) {
+        if own.is_some_and(|own| own.is_held && own.payload == payload) {
             return Ok(None);
         }
         // Any owner may be undone last, so update all their tags with manual group changes.
-        let stale = all.iter().filter(|mark| mark.key != key.as_str() && mark.note != note);
-        let mut marks: Vec<_> = stale.map(|mark| Mark { note, ..*mark }).collect();
-        marks.push(Mark { key: key.as_str(), is_held: true, note });
-        Ok(Some(self.marks.write(&marks)))
+        let stale =
+            all.iter().filter(|owner| owner.key != key.as_str() && owner.payload != payload);
+        let mut owners: Vec<_> = stale.map(|owner| OwnerTag { payload, ..*owner }).collect();
+        owners.push(OwnerTag { key: key.as_str(), is_held: true, payload });
+        Ok(Some(self.owner_tags.write(&owners)))
     }
 
     /// Returns the next call needed to undo an action request.
-    fn leaving(&self, key: &Key) -> Result<Call, String> {
-        let own = self.marks.found(key)?;
-        let (group, former) = own.note.split_once(' ').ok_or_else(|| self.marks.damaged(key))?;
+    fn next_undo_call(&self, key: &ActionKey) -> Result<Ec2Call, String> {
+        let own = self.owner_tags.require(key)?;
+        let (group, former) =
+            own.payload.split_once(' ').ok_or_else(|| self.owner_tags.tampered_error(key))?;
         if own.is_held {
-            return Ok(self.marks.write(&[Mark { is_held: false, ..own }]));
+            return Ok(self.owner_tags.write(&[OwnerTag { is_held: false, ..own }]));
         }
-        let change = match self.marks.all.iter().any(|mark| mark.is_held) {
-            false => self.having(&self.freed(Some(own))),
+        let change = match self.owner_tags.all.iter().any(|owner| owner.is_held) {
+            false => self.set_groups_call(&self.restored_groups(Some(own))),
             // Another request joined just before the groups were restored, and depends on the
             // quarantine.
-            true if self.groups.join(" ") == former => self.having(&[group]),
+            true if self.groups.join(" ") == former => self.set_groups_call(&[group]),
             true => None,
         };
-        Ok(change.unwrap_or_else(|| self.marks.remove(own)))
+        Ok(change.unwrap_or_else(|| self.owner_tags.remove(own)))
     }
 }
 

@@ -1,16 +1,16 @@
 mod cloud;
-mod stories;
+mod scenarios;
 
-use crate::actions::tests::{converse, failed, key, wrote};
-use crate::actions::{Next, Site, Task, tasks};
-use crate::order::Order;
-use crate::run::{Effect, Run, Start};
+use crate::action_request::ActionRequest;
+use crate::actions::tests::{failed, key, run_to_end, succeeded};
+use crate::actions::{ActuatorTask, Progress, SiteConfig, tasks};
+use crate::run::{Run, RunEffect, RunParams};
+use domain::Timestamp;
 use serde_json::{Value, json};
-use threat::Timestamp;
 
 const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
 
-fn site(more: &Value) -> Site {
+fn site(more: &Value) -> SiteConfig {
     let mut aws = json!({
         "type": "aws", "region": "eu-central-1", "endpoint": cloud::ENDPOINT,
         "quarantine_group": "sg-0123abcd", "network_acl": "acl-0123abcd",
@@ -32,10 +32,10 @@ fn deny(network: &str) -> Value {
     json!({ "action": "deny", "target": { kind: network } })
 }
 
-fn order(word: &str, content: &Value) -> Order {
+fn action_request(word: &str, content: &Value) -> ActionRequest {
     let content = content.to_string();
     let command = json!({ "type": "openc2-http", "command": "POST /", "content": content });
-    Order {
+    ActionRequest {
         key: key(word),
         command: serde_json::from_value(command).unwrap(),
         agent: serde_json::from_value(json!({ "type": "net-address", "name": "cloud" })).unwrap(),
@@ -44,12 +44,12 @@ fn order(word: &str, content: &Value) -> Order {
     }
 }
 
-fn task(site: &Site, word: &str, content: &Value) -> Task {
-    tasks(&order(word, content), site, NOW).unwrap().remove(0)
+fn task(site: &SiteConfig, word: &str, content: &Value) -> ActuatorTask {
+    tasks(&action_request(word, content), site, NOW).unwrap().remove(0)
 }
 
 #[test]
-fn a_configuration_that_cannot_work_is_refused() {
+fn invalid_configuration_is_rejected() {
     assert_eq!(site(&json!({})).check(), Ok(()));
     for wrong in [
         json!({ "region": "" }),
@@ -65,39 +65,41 @@ fn a_configuration_that_cannot_work_is_refused() {
 }
 
 #[test]
-fn what_is_to_lapse_is_refused() {
+fn command_with_duration_is_rejected() {
     for mut content in [contain("web1"), deny("203.0.113.7")] {
         content["args"] = json!({ "duration": 60_000 });
-        let error = tasks(&order("one", &content), &site(&json!({})), NOW).err().unwrap();
+        let error = tasks(&action_request("one", &content), &site(&json!({})), NOW).err().unwrap();
         assert!(error.to_string().starts_with("cloud cannot let anything lapse"));
     }
 }
 
 #[test]
-fn what_is_protected_large_or_no_name_never_reaches_aws() {
+fn protected_or_invalid_target_never_reaches_aws() {
     let site = site(&json!({}));
     let hosts = ["*", "web?", "$(touch x)", "file://x", "a,b", "", "198.51.100.7"].map(contain);
     for content in hosts.iter().chain(&["198.51.100.7", "203.0.0.0/8"].map(deny)) {
-        let next = task(&site, "one", content).act(&site.policy(), false, NOW, &[]);
-        assert!(matches!(next, Next::Failed(_)), "{content}: {next:?}");
+        let next = task(&site, "one", content).apply(&site.policy(), false, NOW, &[]);
+        assert!(matches!(next, Progress::Failed(_)), "{content}: {next:?}");
     }
     let pods = json!({ "Ipv4Prefixes": [{ "Ipv4Prefix": "198.51.100.0/28" }] });
     assert!(super::instance::check(&pods, &site.policy()).is_err());
 }
 
 #[test]
-fn without_an_answer_only_what_was_never_begun_has_failed() {
+fn unreadable_reply_is_unknown_only_on_retry() {
     let site = site(&json!({}));
     let task = task(&site, "one", &contain("web1"));
-    for reply in [failed("Unable to locate credentials"), wrote("[]"), wrote("")] {
-        let act = |begun| converse(|r| task.act(&site.policy(), begun, NOW, r), |_| reply.clone());
-        assert!(matches!((act(false), act(true)), (Next::Failed(_), Next::Unknown(_))));
-        assert_ne!(converse(|r| task.undo(None, r), |_| reply.clone()), Next::Done(()));
+    for reply in [failed("Unable to locate credentials"), succeeded("[]"), succeeded("")] {
+        let act = |is_retry| {
+            run_to_end(|r| task.apply(&site.policy(), is_retry, NOW, r), |_| reply.clone())
+        };
+        assert!(matches!((act(false), act(true)), (Progress::Failed(_), Progress::Unknown(_))));
+        assert_ne!(run_to_end(|r| task.undo(None, r), |_| reply.clone()), Progress::Done(()));
     }
 }
 
 #[test]
-fn the_shipped_playbooks_say_in_their_plan_that_nothing_lapses() {
+fn shipped_playbook_plans_state_no_expiry() {
     let quarantine = include_str!("../../../../../deploy/playbooks/quarantine-instance.json");
     let denial = include_str!("../../../../../deploy/playbooks/deny-in-vpc.json");
     for (text, name, value) in [
@@ -109,10 +111,10 @@ fn the_shipped_playbooks_say_in_their_plan_that_nothing_lapses() {
         assert!(report.problems.is_empty(), "{:?}", report.problems);
         let (playbook, values) = (report.accepted().unwrap(), [(name.into(), value.into())].into());
         let (id, approve) = ("run".into(), [].into());
-        let start = Start { id, playbook, values, approve, lookup: &|_, _| None };
+        let start = RunParams { id, playbook, values, approve, lookup: &|_, _| None };
         let (_, effects) = Run::start(NOW, start).unwrap();
-        let Effect::Do(order) = &effects[0] else { panic!("{effects:?}") };
-        let plan = tasks(order, &site(&json!({})), NOW).unwrap()[0].to_string();
+        let RunEffect::Execute(action) = &effects[0] else { panic!("{effects:?}") };
+        let plan = tasks(action, &site(&json!({})), NOW).unwrap()[0].to_string();
         assert!(plan.contains(value) && plan.contains("until it is undone"), "{plan}");
     }
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::actions::tests::{Folder, Namespace, converse, key, run};
+use crate::actions::tests::{Namespace, TempDir, key, run, run_to_end};
 use std::process::{Child, Command, Stdio};
 
 const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
@@ -8,65 +8,67 @@ const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
 struct Server {
     child: Child,
     namespace: Namespace,
-    folder: Folder,
+    dir: TempDir,
 }
 
 impl Server {
     fn new() -> Option<Self> {
         let namespace = Namespace::with("crowdsec")?;
-        let folder = Folder::new();
-        let config = include_str!("config.yaml").replace("FOLDER", folder.root());
-        let path = folder.path("config.yaml");
+        let dir = TempDir::new();
+        let config = include_str!("config.yaml").replace("FOLDER", dir.root());
+        let path = dir.path("config.yaml");
         run(&["tee".into(), path.clone()], &config);
         for file in ["hub.json", "simulation.yaml", "login.yaml"] {
-            run(&["tee".into(), folder.path(file)], "{}\n");
+            run(&["tee".into(), dir.path(file)], "{}\n");
         }
-        run(&["tee".into(), folder.path("profiles.yaml")], "name: none\nfilters: [\"false\"]\n");
+        run(&["tee".into(), dir.path("profiles.yaml")], "name: none\nfilters: [\"false\"]\n");
         run(&namespace.argv(&["ip", "link", "set", "lo", "up"]), "");
-        let login = folder.path("login.yaml");
+        let login = dir.path("login.yaml");
         let add = ["cscli", "-c", &path, "machines", "add", "wf", "-p", "pass", "--force", "-f"];
         let added = run(&namespace.argv(&[&add[..], &[&login]].concat()), "");
-        assert_eq!(added.refusal(), None);
+        assert_eq!(added.error(), None);
         let argv = namespace.argv(&["crowdsec", "-c", &path, "-no-cs"]);
         let mut command = Command::new(&argv[0]);
         command.args(&argv[1..]).stdout(Stdio::null()).stderr(Stdio::null());
-        let server = Self { child: command.spawn().unwrap(), namespace, folder };
-        let ask = ["curl", "-sS", "--retry", "20", "--retry-delay", "1", "--retry-connrefused"];
+        let server = Self { child: command.spawn().unwrap(), namespace, dir };
+        let curl = ["curl", "-sS", "--retry", "20", "--retry-delay", "1", "--retry-connrefused"];
         let url = ["http://127.0.0.1:8080/health"];
-        let up = run(&server.namespace.argv(&[&ask[..], &url].concat()), "");
-        assert_eq!(up.refusal(), None, "{}", server.folder.root());
+        let up = run(&server.namespace.argv(&[&curl[..], &url].concat()), "");
+        assert_eq!(up.error(), None, "{}", server.dir.root());
         Some(server)
     }
 
     /// Sends a request from inside the namespace.
-    fn perform(&self, request: &Request) -> Reply {
-        let Request::Http { method, url, headers, body, .. } = request else { panic!("{request}") };
+    fn perform(&self, request: &IoRequest) -> IoReply {
+        let IoRequest::Http { method, url, headers, body, .. } = request else {
+            panic!("{request}")
+        };
         let mut argv = vec!["curl", "-sS", "-X", method, "-w", "\n%{http_code}", "-d", "@-", url];
         let headers: Vec<String> = headers.iter().map(|(n, v)| format!("{n}: {v}")).collect();
         argv.extend(headers.iter().flat_map(|header| ["-H", header]));
         let reply = run(&self.namespace.argv(&argv), &String::from_utf8_lossy(body));
-        assert_eq!(reply.refusal(), None);
+        assert_eq!(reply.error(), None);
         let (body, status) = reply.text().rsplit_once('\n').unwrap();
-        Reply::Answer { status: status.parse().unwrap(), body: body.into() }
+        IoReply::Http { status: status.parse().unwrap(), body: body.into() }
     }
 
-    fn put(&self, word: &str, network: &str, seconds: u32) -> Next<u32> {
+    fn put(&self, word: &str, network: &str, seconds: u32) -> Progress<u32> {
         let network = network.parse().unwrap();
         let now = run(&["date".into(), "+%s".into()], "");
         let now = Timestamp::from_secs_f64(now.text().trim().parse().unwrap()).unwrap();
-        let put = |r: &[Reply]| crowdsec().put(&key(word), network, (seconds, now), r);
-        converse(put, |request| self.perform(request))
+        let put = |r: &[IoReply]| crowdsec().apply(&key(word), network, (seconds, now), r);
+        run_to_end(put, |request| self.perform(request))
     }
 
-    fn look(&self, word: &str) -> Option<u32> {
-        match converse(|r| crowdsec().look(&key(word), r), |request| self.perform(request)) {
-            Next::Done(left) => left,
+    fn probe(&self, word: &str) -> Option<u32> {
+        match run_to_end(|r| crowdsec().probe(&key(word), r), |request| self.perform(request)) {
+            Progress::Done(left) => left,
             other => panic!("{other:?}"),
         }
     }
 
-    fn undo(&self, word: &str) -> Next<()> {
-        converse(|r| crowdsec().undo(&key(word), r), |request| self.perform(request))
+    fn undo(&self, word: &str) -> Progress<()> {
+        run_to_end(|r| crowdsec().undo(&key(word), r), |request| self.perform(request))
     }
 }
 
@@ -86,57 +88,57 @@ fn crowdsec() -> Crowdsec {
 }
 
 #[test]
-fn crowdsec_denies_until_all_who_wanted_it_take_that_back() {
+fn ban_persists_until_last_owner_is_undone() {
     let Some(server) = Server::new() else { return };
     for network in ["203.0.113.7/32", "2001:db8::/64"] {
         for word in ["first", "second", "first"] {
             let next = server.put(word, network, 600);
-            assert!(matches!(next, Next::Done(590..=600)), "{next:?}");
+            assert!(matches!(next, Progress::Done(590..=600)), "{next:?}");
         }
-        assert_eq!(server.undo("first"), Next::Done(()));
-        assert_eq!(server.undo("first"), Next::Done(()));
-        assert_eq!(server.look("first"), None);
-        assert!(server.look("second").is_some());
-        let delete = |r: &[Reply]| crowdsec().delete(network.parse().unwrap(), r);
-        assert_eq!(converse(delete, |request| server.perform(request)), Next::Done(()));
-        assert_eq!(server.look("second"), None);
+        assert_eq!(server.undo("first"), Progress::Done(()));
+        assert_eq!(server.undo("first"), Progress::Done(()));
+        assert_eq!(server.probe("first"), None);
+        assert!(server.probe("second").is_some());
+        let delete = |r: &[IoReply]| crowdsec().delete(network.parse().unwrap(), r);
+        assert_eq!(run_to_end(delete, |request| server.perform(request)), Progress::Done(()));
+        assert_eq!(server.probe("second"), None);
     }
 }
 
 /// Mocks a server that acknowledges changes without applying them and always lists `alerts`.
-fn answers(request: &Request, alerts: &str) -> Reply {
-    let Request::Http { url, .. } = request else { panic!("{request}") };
+fn mock_reply(request: &IoRequest, alerts: &str) -> IoReply {
+    let IoRequest::Http { url, .. } = request else { panic!("{request}") };
     let body = match url.rsplit('/').next() {
         Some("login") => r#"{"token":"a"}"#,
-        _ if request.changes() => r#"["1"]"#,
+        _ if request.is_mutating() => r#"["1"]"#,
         _ => alerts,
     };
-    Reply::Answer { status: 200, body: body.into() }
+    IoReply::Http { status: 200, body: body.into() }
 }
 
 #[test]
-fn success_that_cannot_be_read_back_is_none() {
+fn unverified_success_is_not_reported_done() {
     let network = "203.0.113.7/32".parse().unwrap();
-    let put = |replies: &[Reply]| crowdsec().put(&key("one"), network, (600, NOW), replies);
-    assert!(matches!(converse(put, |request| answers(request, "null")), Next::Failed(_)));
+    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, (600, NOW), replies);
+    assert!(matches!(run_to_end(put, |request| mock_reply(request, "null")), Progress::Failed(_)));
     // Expired decisions are still listed.
     let ended =
         r#"[{"decisions":[{"origin":"watchfire","value":"203.0.113.7","duration":"-1s"}]}]"#;
-    assert!(matches!(converse(put, |request| answers(request, ended)), Next::Failed(_)));
-    let there = ended.replace("-1s", "9m59.5s");
-    assert_eq!(converse(put, |request| answers(request, &there)), Next::Done(599));
-    let next = converse(put, |request| match request.changes() {
-        true => Reply::Lost("timeout".into()),
-        false => answers(request, "null"),
+    assert!(matches!(run_to_end(put, |request| mock_reply(request, ended)), Progress::Failed(_)));
+    let active = ended.replace("-1s", "9m59.5s");
+    assert_eq!(run_to_end(put, |request| mock_reply(request, &active)), Progress::Done(599));
+    let next = run_to_end(put, |request| match request.is_mutating() {
+        true => IoReply::Lost("timeout".into()),
+        false => mock_reply(request, "null"),
     });
-    assert!(matches!(next, Next::Unknown(_)));
+    assert!(matches!(next, Progress::Unknown(_)));
 }
 
 #[test]
-fn durations_are_read_as_they_are_written() {
+fn go_durations_are_parsed() {
     for (text, expected) in
         [("1h2m3.5s", Some(3_723.5)), ("-1m500ms", Some(-60.5)), ("5", None), ("5d", None)]
     {
-        assert_eq!(seconds(text), expected, "{text}");
+        assert_eq!(parse_duration(text), expected, "{text}");
     }
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::actions::tests::{converse, key};
+use crate::actions::tests::{key, run_to_end};
 use crate::document::{Authentication, Secret};
 use serde_json::json;
 
@@ -7,15 +7,15 @@ fn server(text: serde_json::Value) -> Target {
     serde_json::from_value(text).unwrap()
 }
 
-fn call(command: &str, address: serde_json::Value, port: Option<&str>) -> Result<Call, String> {
+fn call(command: &str, address: serde_json::Value, port: Option<&str>) -> Result<HttpCall, String> {
     let mut server = server(json!({ "type": "http-api", "name": "api", "address": address }));
     server.port = port.map(String::from);
     let http = Http { command: command.into(), ..Http::default() };
-    Call::new(&http, &server, &key("one"), "application/json")
+    HttpCall::new(&http, &server, &key("one"), "application/json")
 }
 
 #[test]
-fn urls_are_what_playbooks_of_each_kind_mean() {
+fn url_is_resolved_for_each_address_style() {
     for (command, address, port, url) in [
         ("GET get HTTP1.1", json!({ "dname": ["api.example"] }), None, "https://api.example/get"),
         ("GET /a HTTP/1.1", json!({ "ipv4": ["192.0.2.1"] }), Some("80"), "http://192.0.2.1:80/a"),
@@ -52,7 +52,7 @@ fn urls_are_what_playbooks_of_each_kind_mean() {
 }
 
 #[test]
-fn what_leads_elsewhere_or_nowhere_is_refused() {
+fn foreign_or_invalid_url_is_rejected() {
     for (command, address, port) in [
         ("GET /a HTTP/1.1", json!({}), None),
         ("GET", json!({ "dname": ["a.example"] }), None),
@@ -68,13 +68,13 @@ fn what_leads_elsewhere_or_nowhere_is_refused() {
             None,
         ),
     ] {
-        let made = call(command, address, port).map(|call| call.url);
-        assert!(made.is_err(), "{made:?}");
+        let built = call(command, address, port).map(|call| call.url);
+        assert!(built.is_err(), "{built:?}");
     }
 }
 
 #[test]
-fn requests_have_what_the_playbook_says_and_a_key_if_they_change_something() {
+fn mutating_request_has_headers_and_idempotency_key() {
     let mut server = server(json!({ "type": "http-api", "address": { "dname": ["a.example"] } }));
     let mut http = Http { command: "POST /block HTTP/1.1".into(), ..Http::default() };
     http.content = Some(r#"{"account":"$(touch x)"}"#.into());
@@ -84,7 +84,7 @@ fn requests_have_what_the_playbook_says_and_a_key_if_they_change_something() {
         password: Some(Secret("pass".into())),
         ..Authentication::default()
     });
-    let made = Call::new(&http, &server, &key("one"), "application/json").unwrap();
+    let built = HttpCall::new(&http, &server, &key("one"), "application/json").unwrap();
     let one = key("one");
     let expected = [
         ("X-A", "1"),
@@ -93,31 +93,31 @@ fn requests_have_what_the_playbook_says_and_a_key_if_they_change_something() {
         ("content-type", "application/json"),
         ("idempotency-key", one.as_str()),
     ];
-    let headers: Vec<_> = made.headers.iter().map(|(n, v)| (n.as_str(), v.as_str())).collect();
+    let headers: Vec<_> = built.headers.iter().map(|(n, v)| (n.as_str(), v.as_str())).collect();
     assert_eq!(headers, expected);
-    assert_eq!(made.body, br#"{"account":"$(touch x)"}"#);
+    assert_eq!(built.body, br#"{"account":"$(touch x)"}"#);
     // The debug output contains no secrets.
-    assert_eq!(format!("{:?}", made.request()), "POST https://a.example/…");
+    assert_eq!(format!("{:?}", built.request()), "POST https://a.example/…");
     http.headers.insert("X-B".into(), vec!["1\r\nHost: b".into()]);
-    assert!(Call::new(&http, &server, &key("one"), "application/json").is_err());
+    assert!(HttpCall::new(&http, &server, &key("one"), "application/json").is_err());
 }
 
 #[test]
-fn what_cannot_be_asked_about_is_sent_once() {
+fn non_idempotent_request_is_sent_at_most_once() {
     let address = || json!({ "dname": ["a.example"] });
-    let send = |command: &str, begun: bool, reply: Reply| {
+    let send = |command: &str, is_retry: bool, reply: IoReply| {
         let call = call(command, address(), None).unwrap();
-        converse(|replies| call.send(begun, replies), |_| reply.clone())
+        run_to_end(|replies| call.send(is_retry, replies), |_| reply.clone())
     };
-    let answer = |status| Reply::Answer { status, body: "ok".into() };
+    let response = |status| IoReply::Http { status, body: "ok".into() };
     let (post, put, get) = ("POST /a HTTP/1.1", "PUT /a HTTP/1.1", "GET /a HTTP/1.1");
-    assert_eq!(send(post, false, answer(201)), Next::Done("ok".into()));
-    assert_eq!(send(post, false, answer(500)), Next::Failed("status 500: ok".into()));
-    assert!(matches!(send(post, false, answer(504)), Next::Unknown(_)));
-    assert!(matches!(send(post, false, Reply::Lost("reset".into())), Next::Unknown(_)));
-    assert!(matches!(send(post, false, Reply::Unsent("refused".into())), Next::Failed(_)));
-    assert!(matches!(send(post, true, answer(200)), Next::Unknown(_)));
-    assert_eq!(send(put, true, answer(200)), Next::Done("ok".into()));
-    assert_eq!(send(get, true, answer(200)), Next::Done("ok".into()));
-    assert!(matches!(send(get, false, Reply::Lost("reset".into())), Next::Failed(_)));
+    assert_eq!(send(post, false, response(201)), Progress::Done("ok".into()));
+    assert_eq!(send(post, false, response(500)), Progress::Failed("status 500: ok".into()));
+    assert!(matches!(send(post, false, response(504)), Progress::Unknown(_)));
+    assert!(matches!(send(post, false, IoReply::Lost("reset".into())), Progress::Unknown(_)));
+    assert!(matches!(send(post, false, IoReply::Unsent("refused".into())), Progress::Failed(_)));
+    assert!(matches!(send(post, true, response(200)), Progress::Unknown(_)));
+    assert_eq!(send(put, true, response(200)), Progress::Done("ok".into()));
+    assert_eq!(send(get, true, response(200)), Progress::Done("ok".into()));
+    assert!(matches!(send(get, false, IoReply::Lost("reset".into())), Progress::Failed(_)));
 }

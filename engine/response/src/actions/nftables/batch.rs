@@ -1,8 +1,8 @@
 //! Builds the transaction for one change to the table.
 
-use super::table::{NAME, OWNERS, Owner, TURN, Table, address_of, place};
-use crate::actions::traffic::Ruling;
-use crate::order::Key;
+use super::table::{GENERATION, NAME, OWNERS, Owner, Table, address_of, set_element};
+use crate::action_request::ActionKey;
+use crate::actions::traffic::FirewallRule;
 use serde_json::{Value, json};
 use std::sync::LazyLock;
 
@@ -32,60 +32,61 @@ const VERDICTS: [(&str, &str); 2] = [("allowed", "accept"), ("denied", "drop")];
 
 /// A change to the owners of one rule.
 pub(super) struct Change<'a> {
-    pub ruling: &'a Ruling,
+    pub rule: &'a FirewallRule,
     /// Owners to remove.
     pub removed: Vec<&'a Owner>,
     /// The owner to add, with its timeout in seconds.
-    pub added: Option<(&'a Key, u32)>,
+    pub added: Option<(&'a ActionKey, u32)>,
 }
 
 /// Returns the input for `nft -j -f -`, which applies it atomically.
-pub(super) fn text(seen: &Table, change: &Change<'_>) -> String {
+pub(super) fn transaction(observed: &Table, change: &Change<'_>) -> String {
     let mut all = Vec::new();
     for owner in &change.removed {
-        all.extend(without(OWNERS, &json!(owner.address)));
+        all.extend(delete_element(OWNERS, &json!(owner.address)));
     }
     if let Some((key, seconds)) = change.added {
         let value = json!(address_of(key));
-        all.push(element(OWNERS, &value, seconds, Some(&change.ruling.to_string())));
+        all.push(element(OWNERS, &value, seconds, Some(&change.rule.to_string())));
     }
-    let stay = seen.owners_of(change.ruling, None).into_iter();
-    let stay = stay.filter(|owner| !change.removed.contains(owner)).map(|owner| owner.seconds);
-    let seconds = stay.chain(change.added.map(|(_, seconds)| seconds)).max();
-    let (set, value) = place(change.ruling);
-    if seen.seconds_of(change.ruling).is_some() {
-        all.extend(without(&set, &value));
+    let remaining = observed.owners_of(change.rule, None).into_iter();
+    let remaining =
+        remaining.filter(|owner| !change.removed.contains(owner)).map(|owner| owner.seconds);
+    let seconds = remaining.chain(change.added.map(|(_, seconds)| seconds)).max();
+    let (set, value) = set_element(change.rule);
+    if observed.remaining_secs(change.rule).is_some() {
+        all.extend(delete_element(&set, &value));
     }
     all.extend(seconds.map(|seconds| element(&set, &value, seconds, None)));
-    let texts = turn(seen).into_iter().map(|value| value.to_string());
-    let texts = texts.chain([FRAME.clone()]).chain(all.iter().map(Value::to_string));
+    let texts = bump_generation(observed).into_iter().map(|value| value.to_string());
+    let texts = texts.chain([SKELETON.clone()]).chain(all.iter().map(Value::to_string));
     format!(r#"{{"nftables":[{}]}}"#, texts.collect::<Vec<_>>().join(","))
 }
 
 /// Increments the generation, which fails if a concurrent change did so first. The first change
 /// creates the table.
-fn turn(seen: &Table) -> Vec<Value> {
-    let number = |number: u64| element_of(TURN, json!([number]));
-    let Some(turn) = seen.turn else {
+fn bump_generation(observed: &Table) -> Vec<Value> {
+    let number = |number: u64| element_of(GENERATION, json!([number]));
+    let Some(generation) = observed.generation else {
         return vec![
             json!({ "create": { "table": { "family": "inet", "name": NAME } } }),
-            json!({ "add": { "set": named(TURN, json!({ "type": "mark" })) } }),
+            json!({ "add": { "set": named(GENERATION, json!({ "type": "mark" })) } }),
             json!({ "add": number(1) }),
         ];
     };
-    let next = (turn + 1) % u64::from(u32::MAX);
-    vec![json!({ "delete": number(turn) }), json!({ "add": number(next) })]
+    let next = (generation + 1) % u64::from(u32::MAX);
+    vec![json!({ "delete": number(generation) }), json!({ "add": number(next) })]
 }
 
 /// The sets, chains and rules as JSON text. Every transaction rewrites the rules, which repairs
 /// external changes.
-static FRAME: LazyLock<String> =
-    LazyLock::new(|| frame().iter().map(Value::to_string).collect::<Vec<_>>().join(","));
+static SKELETON: LazyLock<String> =
+    LazyLock::new(|| skeleton().iter().map(Value::to_string).collect::<Vec<_>>().join(","));
 
 /// The expected number of rules.
-pub(super) static RULES: LazyLock<usize> = LazyLock::new(|| rules().len());
+pub(super) static RULE_COUNT: LazyLock<usize> = LazyLock::new(|| rules().len());
 
-fn frame() -> Vec<Value> {
+fn skeleton() -> Vec<Value> {
     let owners = json!({ "type": "ipv6_addr", "flags": ["timeout"] });
     let mut all = vec![json!({ "add": { "set": named(OWNERS, owners) } })];
     for (verdict, _) in VERDICTS {
@@ -118,16 +119,16 @@ fn rules() -> Vec<Value> {
         field("th", "sport"),
         field("th", "dport"),
     ] });
-    let mut looked_up = vec![("connections", connection)];
+    let mut lookups = vec![("connections", connection)];
     for (set, protocol) in
         [("addresses4", "ip"), ("networks4", "ip"), ("addresses6", "ip6"), ("networks6", "ip6")]
     {
-        looked_up.extend(["saddr", "daddr"].map(|end| (set, field(protocol, end))));
+        lookups.extend(["saddr", "daddr"].map(|end| (set, field(protocol, end))));
     }
     let mut all = Vec::new();
     for (chain, _) in CHAINS {
         for (verdict, then) in VERDICTS {
-            for (set, left) in &looked_up {
+            for (set, left) in &lookups {
                 let right = format!("@{verdict}-{set}");
                 let matches = json!({ "match": { "op": "==", "left": left, "right": right } });
                 let expr = json!([matches, { then: null }]);
@@ -161,7 +162,7 @@ fn element(set: &str, value: &Value, seconds: u32, comment: Option<&str>) -> Val
 
 /// Deletes an element that may have expired. Deleting a missing element would abort the
 /// transaction, so it is added first.
-fn without(set: &str, value: &Value) -> [Value; 2] {
+fn delete_element(set: &str, value: &Value) -> [Value; 2] {
     let element = element_of(set, json!([value]));
     [json!({ "add": element }), json!({ "delete": element })]
 }

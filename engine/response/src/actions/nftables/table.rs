@@ -1,8 +1,8 @@
 //! Parses the table listing and maps traffic to set elements.
 
-use crate::actions::Reply;
-use crate::actions::traffic::{Connection, Ruling, Traffic, Verdict, net};
-use crate::order::Key;
+use crate::action_request::ActionKey;
+use crate::actions::IoReply;
+use crate::actions::traffic::{Connection, FirewallRule, FirewallVerdict, Traffic, format_net};
 use ipnet::{IpNet, Ipv4Net};
 use serde_json::{Value, json};
 use std::net::Ipv6Addr;
@@ -11,20 +11,20 @@ use std::net::Ipv6Addr;
 pub(super) const NAME: &str = "watchfire";
 
 /// The set that holds the generation number.
-pub(super) const TURN: &str = "turn";
+pub(super) const GENERATION: &str = "turn";
 
 /// The set of owners. An action key has 128 bits and is stored as an IPv6 address.
 pub(super) const OWNERS: &str = "owners";
 
 /// Prefix of the error that `nft` prints for a missing table. A missing `nft` binary produces the
 /// same words without this prefix.
-const ABSENT: &str = "Error: No such file or directory";
+const MISSING_TABLE_ERROR: &str = "Error: No such file or directory";
 
 /// The current state of the table.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Table {
     /// Number of the last change, or `None` before the first.
-    pub turn: Option<u64>,
+    pub generation: Option<u64>,
     /// One entry per action request.
     owners: Vec<Owner>,
     /// The lookup elements, as set name, value and seconds remaining.
@@ -39,27 +39,27 @@ pub(super) struct Owner {
     /// The action key, encoded as an address.
     pub address: Ipv6Addr,
     /// The rule in its display format.
-    pub ruling: String,
+    pub rule: String,
     /// Seconds until expiry.
     pub seconds: u32,
 }
 
 /// Encodes an action key as an IPv6 address.
-pub(super) fn address_of(key: &Key) -> Ipv6Addr {
+pub(super) fn address_of(key: &ActionKey) -> Ipv6Addr {
     // Every real key is 32 hex digits, so the fallback matches no action request.
     u128::from_str_radix(key.as_str(), 16).map_or(Ipv6Addr::UNSPECIFIED, Ipv6Addr::from_bits)
 }
 
 impl Table {
     /// Parses a JSON listing.
-    pub fn read(reply: &Reply) -> Result<Self, String> {
-        match (reply, reply.refusal()) {
-            (Reply::Exit { errors, .. }, Some(_))
-                if errors.lines().any(|line| line.starts_with(ABSENT)) =>
+    pub fn read(reply: &IoReply) -> Result<Self, String> {
+        match (reply, reply.error()) {
+            (IoReply::Exit { errors, .. }, Some(_))
+                if errors.lines().any(|line| line.starts_with(MISSING_TABLE_ERROR)) =>
             {
                 return Ok(Self::default());
             }
-            (_, Some(why)) => return Err(why),
+            (_, Some(reason)) => return Err(reason),
             (_, None) => {}
         }
         let listing: Value = serde_json::from_str(reply.text())
@@ -83,10 +83,10 @@ impl Table {
             let seconds = element["expires"].as_u64().unwrap_or_default();
             let seconds = u32::try_from(seconds).unwrap_or(u32::MAX);
             match name {
-                TURN => self.turn = value.as_u64(),
+                GENERATION => self.generation = value.as_u64(),
                 OWNERS => self.owners.extend(value.as_str().and_then(|text| {
-                    let ruling = element["comment"].as_str()?.to_owned();
-                    Some(Owner { address: text.parse().ok()?, ruling, seconds })
+                    let rule = element["comment"].as_str()?.to_owned();
+                    Some(Owner { address: text.parse().ok()?, rule, seconds })
                 })),
                 _ => self.elements.push((name.to_owned(), value.clone(), seconds)),
             }
@@ -94,43 +94,48 @@ impl Table {
     }
 
     /// Returns the owners of `rule`, restricted to `key` if it is given.
-    pub fn owners_of(&self, ruling: &Ruling, key: Option<&Key>) -> Vec<&Owner> {
-        let (text, address) = (ruling.to_string(), key.map(address_of));
-        let is = |owner: &&Owner| {
-            owner.ruling == text && address.is_none_or(|address| owner.address == address)
+    pub fn owners_of(&self, rule: &FirewallRule, key: Option<&ActionKey>) -> Vec<&Owner> {
+        let (text, address) = (rule.to_string(), key.map(address_of));
+        let matches = |owner: &&Owner| {
+            owner.rule == text && address.is_none_or(|address| owner.address == address)
         };
-        self.owners.iter().filter(is).collect()
+        self.owners.iter().filter(matches).collect()
     }
 
     /// Returns the seconds remaining on the lookup element for `rule`.
-    pub fn seconds_of(&self, ruling: &Ruling) -> Option<u32> {
-        let (set, element) = place(ruling);
-        let is = |(name, value, _): &&(String, Value, u32)| *name == set && *value == element;
-        self.elements.iter().find(is).map(|(_, _, seconds)| *seconds)
+    pub fn remaining_secs(&self, rule: &FirewallRule) -> Option<u32> {
+        let (set, element) = set_element(rule);
+        let matches = |(name, value, _): &&(String, Value, u32)| *name == set && *value == element;
+        self.elements.iter().find(matches).map(|(_, _, seconds)| *seconds)
     }
 
     /// Returns the seconds remaining if `key` owns `rule`, its lookup element exists and the chains
     /// are intact.
-    pub fn in_force(&self, key: &Key, ruling: &Ruling) -> Option<u32> {
-        let owner = self.owners_of(ruling, Some(key)).first()?.seconds;
-        let is_whole = self.rules == *super::batch::RULES;
-        self.seconds_of(ruling).filter(|_| is_whole).map(|seconds| seconds.min(owner))
+    pub fn in_force(&self, key: &ActionKey, rule: &FirewallRule) -> Option<u32> {
+        let owner = self.owners_of(rule, Some(key)).first()?.seconds;
+        let is_intact = self.rules == *super::batch::RULE_COUNT;
+        self.remaining_secs(rule).filter(|_| is_intact).map(|seconds| seconds.min(owner))
     }
 }
 
 /// Returns the set name and element for `rule`, in the form that `nft` lists.
-pub(super) fn place(ruling: &Ruling) -> (String, Value) {
-    let verdict = match ruling.verdict {
-        Verdict::Allow => "allowed",
-        Verdict::Deny => "denied",
+pub(super) fn set_element(rule: &FirewallRule) -> (String, Value) {
+    let verdict = match rule.verdict {
+        FirewallVerdict::Allow => "allowed",
+        FirewallVerdict::Deny => "denied",
     };
-    let (set, element) = match &ruling.traffic {
+    let (set, element) = match &rule.traffic {
         Traffic::Network(network) => {
             let family = if matches!(network, IpNet::V4(_)) { "4" } else { "6" };
-            let is_one = network.prefix_len() == network.max_prefix_len();
-            (format!("{}{family}", if is_one { "addresses" } else { "networks" }), range(*network))
+            let is_single = network.prefix_len() == network.max_prefix_len();
+            (
+                format!("{}{family}", if is_single { "addresses" } else { "networks" }),
+                range(*network),
+            )
         }
-        Traffic::Connection(connection) => ("connections".to_owned(), parts(connection)),
+        Traffic::Connection(connection) => {
+            ("connections".to_owned(), connection_element(connection))
+        }
     };
     (format!("{verdict}-{set}"), element)
 }
@@ -138,12 +143,12 @@ pub(super) fn place(ruling: &Ruling) -> (String, Value) {
 /// Encodes a network as JSON. A single address must be bare, because `nft` lists it that way.
 fn range(network: IpNet) -> Value {
     match network.prefix_len() == network.max_prefix_len() {
-        true => json!(net(network)),
+        true => json!(format_net(network)),
         false => json!({ "prefix": { "addr": network.network(), "len": network.prefix_len() } }),
     }
 }
 
-fn parts(connection: &Connection) -> Value {
+fn connection_element(connection: &Connection) -> Value {
     let address = |end: Option<Ipv4Net>| range(end.unwrap_or_default().into());
     let port = |port: Option<u16>| port.map_or(json!({ "range": [0, u16::MAX] }), |p| json!(p));
     let protocol = connection

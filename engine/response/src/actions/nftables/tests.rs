@@ -1,13 +1,13 @@
-use super::super::traffic::{Connection, Protocol, Traffic, Verdict};
+use super::super::traffic::{Connection, FirewallVerdict, Protocol, Traffic};
 use super::*;
-use crate::actions::tests::{Namespace, converse, failed, key, run, wrote};
+use crate::actions::tests::{Namespace, failed, key, run, run_to_end, succeeded};
 use std::cell::RefCell;
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
-fn deny(network: &str) -> Ruling {
+fn deny(network: &str) -> FirewallRule {
     let traffic = Traffic::Network(network.parse().unwrap());
-    Ruling { verdict: Verdict::Deny, traffic }
+    FirewallRule { verdict: FirewallVerdict::Deny, traffic }
 }
 
 fn firewall(namespace: &Namespace) -> Nftables {
@@ -15,30 +15,30 @@ fn firewall(namespace: &Namespace) -> Nftables {
 }
 
 /// Returns the seconds remaining on a rule.
-fn left(namespace: &Namespace, word: &str, ruling: &Ruling) -> Option<u32> {
-    let look = |replies: &[Reply]| firewall(namespace).look(&key(word), ruling, replies);
-    match converse(look, |request| namespace.perform(request)) {
-        Next::Done(left) => left,
+fn remaining_secs(namespace: &Namespace, word: &str, rule: &FirewallRule) -> Option<u32> {
+    let probe = |replies: &[IoReply]| firewall(namespace).probe(&key(word), rule, replies);
+    match run_to_end(probe, |request| namespace.perform(request)) {
+        Progress::Done(left) => left,
         other => panic!("{other:?}"),
     }
 }
 
-fn put(namespace: &Namespace, word: &str, ruling: &Ruling, seconds: u32) -> Next<u32> {
-    let put = |replies: &[Reply]| firewall(namespace).put(&key(word), ruling, seconds, replies);
-    converse(put, |request| namespace.perform(request))
+fn put(namespace: &Namespace, word: &str, rule: &FirewallRule, seconds: u32) -> Progress<u32> {
+    let put = |replies: &[IoReply]| firewall(namespace).apply(&key(word), rule, seconds, replies);
+    run_to_end(put, |request| namespace.perform(request))
 }
 
-fn undo(namespace: &Namespace, word: &str, ruling: &Ruling) -> Next<()> {
-    let undo = |replies: &[Reply]| firewall(namespace).remove(Some(&key(word)), ruling, replies);
-    converse(undo, |request| namespace.perform(request))
+fn undo(namespace: &Namespace, word: &str, rule: &FirewallRule) -> Progress<()> {
+    let undo = |replies: &[IoReply]| firewall(namespace).remove(Some(&key(word)), rule, replies);
+    run_to_end(undo, |request| namespace.perform(request))
 }
 
-fn is_about(next: &Next<u32>, seconds: u32) -> bool {
-    matches!(next, Next::Done(left) if (seconds - 5..=seconds).contains(left))
+fn is_about(next: &Progress<u32>, seconds: u32) -> bool {
+    matches!(next, Progress::Done(left) if (seconds - 5..=seconds).contains(left))
 }
 
 #[test]
-fn each_kind_of_traffic_is_put_in_force_and_taken_back() {
+fn each_traffic_kind_is_applied_and_undone() {
     let Some(namespace) = Namespace::with("nft") else { return };
     let connection = Connection {
         source: Some("203.0.113.7/32".parse().unwrap()),
@@ -53,40 +53,40 @@ fn each_kind_of_traffic_is_put_in_force_and_taken_back() {
         protocol: None,
         destination_port: None,
     };
-    let mut rulings: Vec<Ruling> =
+    let mut rules: Vec<FirewallRule> =
         ["203.0.113.7/32", "203.0.113.0/24", "2001:db8::7/128", "2001:db8::/64"].map(deny).into();
     for connection in [connection, narrow] {
         let traffic = Traffic::Connection(connection);
-        rulings.push(Ruling { verdict: Verdict::Deny, traffic });
+        rules.push(FirewallRule { verdict: FirewallVerdict::Deny, traffic });
     }
-    rulings.push(Ruling { verdict: Verdict::Allow, ..deny("203.0.113.7/32") });
-    for (n, ruling) in rulings.iter().enumerate() {
-        let next = put(&namespace, &n.to_string(), ruling, 600);
-        assert!(is_about(&next, 600), "{ruling}: {next:?}");
+    rules.push(FirewallRule { verdict: FirewallVerdict::Allow, ..deny("203.0.113.7/32") });
+    for (n, rule) in rules.iter().enumerate() {
+        let next = put(&namespace, &n.to_string(), rule, 600);
+        assert!(is_about(&next, 600), "{rule}: {next:?}");
     }
-    for (n, ruling) in rulings.iter().enumerate() {
-        assert!(left(&namespace, &n.to_string(), ruling).is_some(), "{ruling}");
-        assert_eq!(undo(&namespace, &n.to_string(), ruling), Next::Done(()), "{ruling}");
-        assert_eq!(left(&namespace, &n.to_string(), ruling), None, "{ruling}");
+    for (n, rule) in rules.iter().enumerate() {
+        assert!(remaining_secs(&namespace, &n.to_string(), rule).is_some(), "{rule}");
+        assert_eq!(undo(&namespace, &n.to_string(), rule), Progress::Done(()), "{rule}");
+        assert_eq!(remaining_secs(&namespace, &n.to_string(), rule), None, "{rule}");
     }
 }
 
 #[test]
-fn what_two_orders_deny_stays_denied_until_both_are_undone() {
+fn shared_rule_persists_until_last_owner_is_undone() {
     let Some(namespace) = Namespace::with("nft") else { return };
-    let ruling = deny("203.0.113.7/32");
-    assert!(is_about(&put(&namespace, "first", &ruling, 900), 900));
-    assert!(is_about(&put(&namespace, "second", &ruling, 300), 300));
-    assert_eq!(undo(&namespace, "first", &ruling), Next::Done(()));
-    assert_eq!(left(&namespace, "first", &ruling), None);
+    let rule = deny("203.0.113.7/32");
+    assert!(is_about(&put(&namespace, "first", &rule, 900), 900));
+    assert!(is_about(&put(&namespace, "second", &rule, 300), 300));
+    assert_eq!(undo(&namespace, "first", &rule), Progress::Done(()));
+    assert_eq!(remaining_secs(&namespace, "first", &rule), None);
     // The element expires with the remaining owner, not with the longer one that was undone.
     let listing = run_list(&namespace);
-    let seconds = listing.seconds_of(&ruling).unwrap();
+    let seconds = listing.remaining_secs(&rule).unwrap();
     assert!((290..=300).contains(&seconds), "{seconds}");
-    assert_eq!(undo(&namespace, "second", &ruling), Next::Done(()));
-    assert_eq!(run_list(&namespace).seconds_of(&ruling), None);
+    assert_eq!(undo(&namespace, "second", &rule), Progress::Done(()));
+    assert_eq!(run_list(&namespace).remaining_secs(&rule), None);
     // Undo is idempotent.
-    assert_eq!(undo(&namespace, "second", &ruling), Next::Done(()));
+    assert_eq!(undo(&namespace, "second", &rule), Progress::Done(()));
 }
 
 fn run_list(namespace: &Namespace) -> Table {
@@ -94,92 +94,92 @@ fn run_list(namespace: &Namespace) -> Table {
 }
 
 #[test]
-fn a_denial_lapses_in_the_kernel() {
+fn rule_expires_in_kernel() {
     let Some(namespace) = Namespace::with("nft") else { return };
-    let ruling = deny("2001:db8::/64");
-    assert!(matches!(put(&namespace, "short", &ruling, 1), Next::Done(0..=1)));
-    assert_eq!(run(&namespace.argv(&["sleep", "1.2"]), "").refusal(), None);
-    assert_eq!(left(&namespace, "short", &ruling), None);
+    let rule = deny("2001:db8::/64");
+    assert!(matches!(put(&namespace, "short", &rule, 1), Progress::Done(0..=1)));
+    assert_eq!(run(&namespace.argv(&["sleep", "1.2"]), "").error(), None);
+    assert_eq!(remaining_secs(&namespace, "short", &rule), None);
     // An expired element does not block a new one.
-    assert!(is_about(&put(&namespace, "again", &ruling, 60), 60));
+    assert!(is_about(&put(&namespace, "again", &rule, 60), 60));
 }
 
 #[test]
-fn who_comes_in_between_is_noticed_and_nothing_is_lost() {
+fn concurrent_change_causes_retry_without_loss() {
     let Some(namespace) = Namespace::with("nft") else { return };
-    let ruling = deny("203.0.113.7/32");
+    let rule = deny("203.0.113.7/32");
     for round in 0..3 {
         let (own, other) = (format!("own {round}"), format!("other {round}"));
         let was_between = RefCell::new(false);
-        let next = converse(
-            |replies| firewall(&namespace).put(&key(&own), &ruling, 600, replies),
+        let next = run_to_end(
+            |replies| firewall(&namespace).apply(&key(&own), &rule, 600, replies),
             |request| {
-                if request.changes() && !was_between.replace(true) {
-                    assert!(is_about(&put(&namespace, &other, &ruling, 500), 500));
+                if request.is_mutating() && !was_between.replace(true) {
+                    assert!(is_about(&put(&namespace, &other, &rule, 500), 500));
                 }
                 namespace.perform(request)
             },
         );
         assert!(is_about(&next, 600), "{next:?}");
-        assert!(left(&namespace, &other, &ruling).is_some());
+        assert!(remaining_secs(&namespace, &other, &rule).is_some());
     }
 }
 
 #[test]
-fn a_lost_reply_or_a_crash_at_any_moment_leaves_one_effect() {
+fn lost_reply_or_retry_leaves_one_effect() {
     let Some(namespace) = Namespace::with("nft") else { return };
-    let ruling = deny("203.0.113.7/32");
-    let put = |replies: &[Reply]| firewall(&namespace).put(&key("one"), &ruling, 600, replies);
+    let rule = deny("203.0.113.7/32");
+    let put = |replies: &[IoReply]| firewall(&namespace).apply(&key("one"), &rule, 600, replies);
     // The change is applied but its reply is lost, so it is read back.
-    let next = converse(put, |request| {
+    let next = run_to_end(put, |request| {
         let reply = namespace.perform(request);
-        if request.changes() { Reply::Lost("killed".into()) } else { reply }
+        if request.is_mutating() { IoReply::Lost("killed".into()) } else { reply }
     });
     assert!(is_about(&next, 600), "{next:?}");
     // A retry changes nothing.
-    let next = converse(put, |request| {
-        assert!(!request.changes());
+    let next = run_to_end(put, |request| {
+        assert!(!request.is_mutating());
         namespace.perform(request)
     });
     assert!(is_about(&next, 600), "{next:?}");
-    assert_eq!(run_list(&namespace).owners_of(&ruling, None).len(), 1);
-    assert_eq!(run_list(&namespace).turn, Some(1));
+    assert_eq!(run_list(&namespace).owners_of(&rule, None).len(), 1);
+    assert_eq!(run_list(&namespace).generation, Some(1));
 }
 
 #[test]
-fn a_table_whose_rules_are_gone_is_made_whole() {
+fn flushed_chain_is_repaired() {
     let Some(namespace) = Namespace::with("nft") else { return };
-    let ruling = deny("203.0.113.7/32");
-    assert!(is_about(&put(&namespace, "one", &ruling, 600), 600));
+    let rule = deny("203.0.113.7/32");
+    assert!(is_about(&put(&namespace, "one", &rule, 600), 600));
     let flush = namespace.argv(&["nft", "flush", "chain", "inet", table::NAME, "arriving"]);
-    assert_eq!(run(&flush, "").refusal(), None);
-    assert_eq!(left(&namespace, "one", &ruling), None);
-    assert!(is_about(&put(&namespace, "one", &ruling, 600), 600));
+    assert_eq!(run(&flush, "").error(), None);
+    assert_eq!(remaining_secs(&namespace, "one", &rule), None);
+    assert!(is_about(&put(&namespace, "one", &rule, 600), 600));
 }
 
 #[test]
-fn success_that_cannot_be_read_back_is_none() {
-    let ruling = deny("203.0.113.7/32");
-    let put = |change: Reply| {
-        let put = |replies: &[Reply]| Nftables::default().put(&key("one"), &ruling, 600, replies);
-        converse(put, |request| match request.changes() {
+fn unverified_success_is_not_reported_done() {
+    let rule = deny("203.0.113.7/32");
+    let put = |change: IoReply| {
+        let put = |replies: &[IoReply]| Nftables::default().apply(&key("one"), &rule, 600, replies);
+        run_to_end(put, |request| match request.is_mutating() {
             true => change.clone(),
             false => failed("Error: No such file or directory"),
         })
     };
-    assert!(matches!(put(wrote("")), Next::Failed(_)));
-    assert!(matches!(put(Reply::Lost("timeout".into())), Next::Unknown(_)));
+    assert!(matches!(put(succeeded("")), Progress::Failed(_)));
+    assert!(matches!(put(IoReply::Lost("timeout".into())), Progress::Unknown(_)));
     // Without the program the state is unknown, so the undo must not succeed.
     let absent = failed(r#"exec of "nft" failed: No such file or directory"#);
-    let undo = |replies: &[Reply]| Nftables::default().remove(None, &ruling, replies);
-    assert!(matches!(converse(undo, |_| absent.clone()), Next::Failed(_)));
+    let undo = |replies: &[IoReply]| Nftables::default().remove(None, &rule, replies);
+    assert!(matches!(run_to_end(undo, |_| absent.clone()), Progress::Failed(_)));
     let refused = put(failed("Operation not permitted"));
-    assert_eq!(refused, Next::Failed("exit code 1: Operation not permitted".into()));
+    assert_eq!(refused, Progress::Failed("exit code 1: Operation not permitted".into()));
 }
 
 /// Opens a connection between two local addresses and reports whether data gets through, at the
 /// start and after each input line.
-const TALK: &str = r#"
+const PROBE_SCRIPT: &str = r#"
 import socket, sys
 server = socket.create_server(("198.51.100.1", 4000))
 client = socket.create_connection(("198.51.100.1", 4000), 5, ("203.0.113.7", 0))
@@ -197,18 +197,21 @@ while True:
 "#;
 
 #[test]
-fn connections_that_are_open_are_cut() {
-    is_cut_by(&deny("203.0.113.7/32"));
+fn established_connections_are_cut() {
+    assert_cut_by(&deny("203.0.113.7/32"));
     let connection = Connection {
         source: Some("203.0.113.7/32".parse().unwrap()),
         destination_port: Some(4000),
         protocol: Some(Protocol::Tcp),
         ..Connection::default()
     };
-    is_cut_by(&Ruling { verdict: Verdict::Deny, traffic: Traffic::Connection(connection) });
+    assert_cut_by(&FirewallRule {
+        verdict: FirewallVerdict::Deny,
+        traffic: Traffic::Connection(connection),
+    });
 }
 
-fn is_cut_by(ruling: &Ruling) {
+fn assert_cut_by(rule: &FirewallRule) {
     let Some(namespace) = Namespace::with("python3") else { return };
     if Namespace::with("nft").is_none() {
         return;
@@ -217,17 +220,17 @@ fn is_cut_by(ruling: &Ruling) {
         ["link set lo up", "addr add 203.0.113.7 dev lo", "addr add 198.51.100.1 dev lo"]
     {
         let words: Vec<&str> = ["ip"].into_iter().chain(arguments.split(' ')).collect();
-        assert_eq!(run(&namespace.argv(&words), "").refusal(), None);
+        assert_eq!(run(&namespace.argv(&words), "").error(), None);
     }
-    let argv = namespace.argv(&["python3", "-c", TALK]);
-    let mut talk = Command::new(&argv[0]);
-    let mut talk =
-        talk.args(&argv[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    let mut says = BufReader::new(talk.stdout.take().unwrap()).lines();
-    assert_eq!(says.next().unwrap().unwrap(), "open");
-    assert!(is_about(&put(&namespace, "one", ruling, 600), 600));
-    talk.stdin.as_mut().unwrap().write_all(b"\n").unwrap();
-    assert_eq!(says.next().unwrap().unwrap(), "cut");
-    drop(talk.stdin.take());
-    talk.wait().unwrap();
+    let argv = namespace.argv(&["python3", "-c", PROBE_SCRIPT]);
+    let mut child = Command::new(&argv[0]);
+    let mut child =
+        child.args(&argv[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut output = BufReader::new(child.stdout.take().unwrap()).lines();
+    assert_eq!(output.next().unwrap().unwrap(), "open");
+    assert!(is_about(&put(&namespace, "one", rule, 600), 600));
+    child.stdin.as_mut().unwrap().write_all(b"\n").unwrap();
+    assert_eq!(output.next().unwrap().unwrap(), "cut");
+    drop(child.stdin.take());
+    child.wait().unwrap();
 }

@@ -1,16 +1,16 @@
 use super::*;
-use crate::actions::tests::{converse, key};
+use crate::actions::tests::{key, run_to_end};
 use crate::document::{Http, Target};
 
 const NOW: Timestamp = Timestamp::from_micros(1_000_000_000);
 
-fn meaning(command: Value) -> Result<Meaning, String> {
-    Meaning::read(&command.to_string(), NOW)
+fn parse_command(command: Value) -> Result<OpenC2Command, String> {
+    OpenC2Command::parse(&command.to_string(), NOW)
 }
 
 #[test]
-fn commands_mean_what_the_profile_says() {
-    for (target, words) in [
+fn targets_are_parsed_per_profile() {
+    for (target, expected) in [
         (json!({ "ipv4_net": "203.0.113.7" }), "203.0.113.7"),
         (json!({ "ipv4_net": "203.0.113.9/24" }), "203.0.113.0/24"),
         (json!({ "ipv6_net": "2001:db8::/64" }), "2001:db8::/64"),
@@ -23,19 +23,19 @@ fn commands_mean_what_the_profile_says() {
         ),
         (json!({ "ipv4_connection": { "src_port": 9 } }), "any *:9 to *:*"),
     ] {
-        let read = meaning(json!({ "action": "deny", "target": target })).unwrap();
-        let Subject::Traffic(traffic) = &read.subject else { panic!("{read:?}") };
-        assert_eq!((read.action, traffic.to_string()), (Action::Deny, words.to_owned()));
+        let read = parse_command(json!({ "action": "deny", "target": target })).unwrap();
+        let OpenC2Target::Traffic(traffic) = &read.subject else { panic!("{read:?}") };
+        assert_eq!((read.action, traffic.to_string()), (OpenC2Action::Deny, expected.to_owned()));
     }
     let wrapped = json!({ "body": { "openc2": { "request": {
         "action": "deny", "target": { "x-watchfire:account": "$(touch x)" },
     } } } });
-    let read = meaning(wrapped).unwrap();
-    assert_eq!(read.subject, Subject::Account("$(touch x)".into()));
+    let read = parse_command(wrapped).unwrap();
+    assert_eq!(read.subject, OpenC2Target::Account("$(touch x)".into()));
 }
 
 #[test]
-fn what_would_mean_more_than_was_said_is_refused() {
+fn ambiguous_or_invalid_target_is_rejected() {
     for target in [
         json!({ "ipv4_net": "2001:db8::/64" }),
         json!({ "ipv4_net": "" }),
@@ -46,17 +46,18 @@ fn what_would_mean_more_than_was_said_is_refused() {
         json!({ "ipv4_connection": { "src_addr": "203.0.113.7", "dst_port": 70_000 } }),
         json!({ "ipv4_connection": { "protocol": "icmp", "dst_port": 22 } }),
     ] {
-        let read = meaning(json!({ "action": "deny", "target": target }));
+        let read = parse_command(json!({ "action": "deny", "target": target }));
         assert!(read.is_err(), "{read:?}");
     }
-    assert!(Meaning::read("deny", NOW).is_err());
+    assert!(OpenC2Command::parse("deny", NOW).is_err());
 }
 
 #[test]
-fn times_are_those_of_the_command() {
+fn duration_is_read_from_args() {
     let seconds = |args: Value| {
         let target = json!({ "ipv4_net": "203.0.113.7" });
-        meaning(json!({ "action": "deny", "target": target, "args": args })).map(|m| m.seconds)
+        parse_command(json!({ "action": "deny", "target": target, "args": args }))
+            .map(|m| m.seconds)
     };
     assert_eq!(seconds(json!({})), Ok(None));
     assert_eq!(seconds(json!({ "duration": 1_500 })), Ok(Some(2)));
@@ -68,7 +69,7 @@ fn times_are_those_of_the_command() {
     }
 }
 
-fn call(content: &Value) -> Call {
+fn call(content: &Value) -> HttpCall {
     let server: Target = serde_json::from_value(
         json!({ "type": "http-api", "address": { "dname": ["a.example"] } }),
     )
@@ -78,24 +79,26 @@ fn call(content: &Value) -> Call {
         content: Some(content.to_string()),
         ..Http::default()
     };
-    Call::new(&http, &server, &key("one"), "application/openc2+json;version=1.0").unwrap()
+    HttpCall::new(&http, &server, &key("one"), "application/openc2+json;version=1.0").unwrap()
 }
 
 #[test]
-fn the_status_of_the_command_counts_and_its_rule_is_taken_back() {
+fn response_status_and_rule_number_are_honoured() {
     let content = json!({
         "action": "deny", "target": { "ipv4_net": "203.0.113.7" }, "actuator": { "slpf": {} },
     });
-    let answer = |body: Value| {
-        let reply = Reply::Answer { status: 200, body: body.to_string() };
-        converse(|replies| send(&call(&content), false, replies), |_| reply.clone())
+    let respond_with = |body: Value| {
+        let reply = IoReply::Http { status: 200, body: body.to_string() };
+        run_to_end(|replies| send(&call(&content), false, replies), |_| reply.clone())
     };
-    let done = answer(json!({ "status": 200, "results": { "slpf": { "rule_number": 7 } } }));
-    let Next::Done(Done { trace: Trace::Rule { profile, number }, .. }) = done else {
+    let done = respond_with(json!({ "status": 200, "results": { "slpf": { "rule_number": 7 } } }));
+    let Progress::Done(OpenC2Outcome { undo_token: UndoToken::Rule { profile, number }, .. }) =
+        done
+    else {
         panic!("{done:?}")
     };
     let body = |content: &Value| -> Value {
-        serde_json::from_slice(&deletion(&call(content), &profile, number).body).unwrap()
+        serde_json::from_slice(&delete_call(&call(content), &profile, number).body).unwrap()
     };
     let deletion = json!({
         "action": "delete",
@@ -109,21 +112,21 @@ fn the_status_of_the_command_counts_and_its_rule_is_taken_back() {
         json!({ "headers": { "request_id": id }, "body": body })
     };
     assert_eq!(body(&wrap("a", &content)), wrap("a-undo", &deletion));
-    assert!(matches!(answer(json!({ "status": 501 })), Next::Failed(_)));
-    assert!(matches!(answer(json!({ "status": 102 })), Next::Unknown(_)));
+    assert!(matches!(respond_with(json!({ "status": 501 })), Progress::Failed(_)));
+    assert!(matches!(respond_with(json!({ "status": 102 })), Progress::Unknown(_)));
     let wrapped = json!({ "body": { "openc2": { "response": { "status": 404 } } } });
-    assert!(matches!(answer(wrapped), Next::Failed(_)));
+    assert!(matches!(respond_with(wrapped), Progress::Failed(_)));
 }
 
 #[test]
-fn a_rule_that_is_gone_is_taken_back() {
+fn undo_of_missing_rule_succeeds() {
     let content = json!({ "action": "deny", "target": { "ipv4_net": "203.0.113.7" } });
-    let take_back = |status: u16, body: Value| {
-        let reply = Reply::Answer { status, body: body.to_string() };
-        converse(|replies| undo(&call(&content), "slpf", 7, replies), |_| reply.clone())
+    let undo_with = |status: u16, body: Value| {
+        let reply = IoReply::Http { status, body: body.to_string() };
+        run_to_end(|replies| undo(&call(&content), "slpf", 7, replies), |_| reply.clone())
     };
-    assert_eq!(take_back(200, json!({ "status": 200 })), Next::Done(()));
+    assert_eq!(undo_with(200, json!({ "status": 200 })), Progress::Done(()));
     let gone = json!({ "body": { "openc2": { "response": { "status": 404 } } } });
-    assert_eq!(take_back(404, gone), Next::Done(()));
-    assert!(matches!(take_back(404, json!("no such page")), Next::Failed(_)));
+    assert_eq!(undo_with(404, gone), Progress::Done(()));
+    assert!(matches!(undo_with(404, json!("no such page")), Progress::Failed(_)));
 }

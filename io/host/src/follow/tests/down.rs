@@ -3,8 +3,8 @@
 use super::*;
 
 #[test]
-fn resumed_where_it_was() {
-    let mut w = World::new();
+fn resumes_at_saved_position() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(3);
     for _ in 0..4 {
@@ -18,9 +18,9 @@ fn resumed_where_it_was() {
 }
 
 #[test]
-fn rotated_once_or_often_while_down() {
+fn resumes_after_one_or_more_rotations() {
     for rotations in [1, 2, 5] {
-        let mut w = World::new();
+        let mut w = Fixture::new();
         let mut f = w.follower();
         w.write(50);
         w.drain(&mut f);
@@ -42,15 +42,15 @@ fn rotated_once_or_often_while_down() {
 }
 
 #[test]
-fn rotated_and_packed_while_down() {
-    let mut w = World::new();
+fn resumes_after_rotation_and_compression() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(50);
     w.drain(&mut f);
     for _ in 0..3 {
         w.write(300);
         w.rotate();
-        w.pack("conn.log.1");
+        w.compress("conn.log.1");
     }
     w.write(7);
     f = w.restart(f);
@@ -60,8 +60,8 @@ fn rotated_and_packed_while_down() {
 }
 
 #[test]
-fn resumed_in_the_middle_of_a_packed_file() {
-    let mut w = World::new();
+fn resumes_inside_compressed_file() {
+    let mut w = Fixture::new();
     w.write(2_000);
     let mut f = w.follower();
     let mut first = Vec::new();
@@ -71,21 +71,21 @@ fn resumed_in_the_middle_of_a_packed_file() {
     w.write(5);
     // Half of the file was processed before it was compressed.
     let half = segment.checkpoint(20_000).to_bytes().unwrap();
-    w.pack("conn.log.1");
-    w.got = first[..20_000].to_vec();
+    w.compress("conn.log.1");
+    w.received = first[..20_000].to_vec();
     let mut f = w.resume(&half);
-    w.got.truncate(20_000);
+    w.received.truncate(20_000);
     let mut part = Vec::new();
     f.poll(&mut part).unwrap();
-    w.got.extend(&part);
+    w.received.extend(&part);
     let mut f = w.restart(f);
     w.drain(&mut f);
     w.check();
 }
 
 #[test]
-fn copied_and_truncated_while_down() {
-    let mut w = World::new();
+fn resumes_after_copy_truncate() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(60);
     w.drain(&mut f);
@@ -102,11 +102,11 @@ fn copied_and_truncated_while_down() {
 }
 
 #[test]
-fn files_with_the_same_long_header_are_told_apart() {
+fn files_with_same_long_header_are_distinguished() {
     for down in [true, false] {
-        let mut w = World::new();
+        let mut w = Fixture::new();
         let header = "# fields that every file of this log begins with\n".repeat(40);
-        let begin = |w: &mut World| {
+        let begin = |w: &mut Fixture| {
             File::options()
                 .append(true)
                 .create(true)
@@ -134,8 +134,8 @@ fn files_with_the_same_long_header_are_told_apart() {
 }
 
 #[test]
-fn a_position_in_an_earlier_segment_is_found_again() {
-    let mut w = World::new();
+fn resumes_in_earlier_segment() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(50);
     w.drain(&mut f);
@@ -149,15 +149,15 @@ fn a_position_in_an_earlier_segment_is_found_again() {
     w.check();
     // The batches after byte 300 of the first segment were never acknowledged.
     let at = first.checkpoint(300).to_bytes().unwrap();
-    w.got.truncate(300);
+    w.received.truncate(300);
     let mut f = w.resume(&at);
     w.drain(&mut f);
     w.check();
 }
 
 #[test]
-fn gone_while_down_is_a_gap_and_older_files_are_not_read_again() {
-    let mut w = World::new();
+fn deleted_file_reports_gap_without_rereading() {
+    let mut w = Fixture::new();
     w.write(40);
     w.rotate();
     let old = w.written.len();
@@ -165,7 +165,7 @@ fn gone_while_down_is_a_gap_and_older_files_are_not_read_again() {
     w.write(10);
     let mut f = w.follower();
     w.drain(&mut f);
-    assert_eq!(w.got, &w.written[old..]);
+    assert_eq!(w.received, &w.written[old..]);
     let at = f.segment().unwrap().checkpoint(f.offset()).to_bytes().unwrap();
     drop(f);
     fs::remove_file(w.log()).unwrap();
@@ -173,13 +173,13 @@ fn gone_while_down_is_a_gap_and_older_files_are_not_read_again() {
     w.write(5);
     let mut f = w.resume(&at);
     w.drain(&mut f);
-    assert_eq!(w.got, &w.written[old..]);
+    assert_eq!(w.received, &w.written[old..]);
     assert!(w.gaps.len() == 1 && w.gaps[0].contains("gone"), "{:?}", w.gaps);
 }
 
 #[test]
-fn another_file_with_the_same_inode_is_not_taken_for_it() {
-    let mut w = World::new();
+fn reused_inode_is_not_mistaken_for_old_file() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(40);
     w.drain(&mut f);
@@ -187,7 +187,7 @@ fn another_file_with_the_same_inode_is_not_taken_for_it() {
     drop(f);
     w.rotate();
     fs::write(w.log(), "x".repeat(5_000)).unwrap();
-    let id = Sibling::at(&w.log()).unwrap().unwrap().id;
+    let id = LogFile::at(&w.log()).unwrap().unwrap().id;
     (at.dev, at.inode) = id;
     let mut f = w.resume(&at.to_bytes().unwrap());
     w.drain(&mut f);
@@ -196,8 +196,8 @@ fn another_file_with_the_same_inode_is_not_taken_for_it() {
 }
 
 #[test]
-fn a_damaged_packed_file_is_told_of_and_passed_over() {
-    let mut w = World::new();
+fn corrupt_compressed_file_is_reported_and_skipped() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(50);
     w.drain(&mut f);
@@ -205,25 +205,25 @@ fn a_damaged_packed_file_is_told_of_and_passed_over() {
     let expected = w.written.len();
     w.write(400);
     w.rotate();
-    w.pack("conn.log.1");
+    w.compress("conn.log.1");
     let bytes = fs::read(w.path("conn.log.1.gz")).unwrap();
     fs::write(w.path("conn.log.1.gz"), &bytes[..bytes.len() - 12]).unwrap();
     let lost = w.written.len();
     w.write(6);
     f = w.restart(f);
     w.drain(&mut f);
-    let good = w.got.len() - (w.written.len() - lost);
-    assert!(good > expected && w.written.starts_with(&w.got[..good]));
-    assert_eq!(w.got[good..], w.written[lost..]);
+    let good = w.received.len() - (w.written.len() - lost);
+    assert!(good > expected && w.written.starts_with(&w.received[..good]));
+    assert_eq!(w.received[good..], w.written[lost..]);
     assert!(w.gaps.len() == 1 && w.gaps[0].contains("cut off"), "{:?}", w.gaps);
 }
 
 #[test]
-fn any_order_of_what_can_happen_gives_each_byte_once() {
-    use threat::entropy::Rng;
+fn random_operations_yield_each_byte_once() {
+    use domain::entropy::Rng;
     for seed in 0..150 {
         let mut rng = Rng::new(seed);
-        let mut w = World::new();
+        let mut w = Fixture::new();
         // Each log uses a single rotation scheme.
         let copying = rng.chance(0.5);
         w.write(1 + rng.below(80) as u64);
@@ -246,14 +246,14 @@ fn any_order_of_what_can_happen_gives_each_byte_once() {
                 }
                 3 => f = w.restart(f),
                 4 => {
-                    f.poll(&mut w.got).unwrap();
+                    f.poll(&mut w.received).unwrap();
                 }
                 _ => w.drain(&mut f),
             }
         }
         w.drain(&mut f);
         assert_eq!(
-            String::from_utf8_lossy(&w.got),
+            String::from_utf8_lossy(&w.received),
             String::from_utf8_lossy(&w.written),
             "seed {seed}, copying {copying}, gaps {:?}",
             w.gaps

@@ -9,18 +9,18 @@ use std::fs;
 use std::io::Write;
 
 /// A directory with a log, the bytes written to it, and the bytes a follower returned.
-struct World {
+struct Fixture {
     dir: tempfile::TempDir,
     written: Vec<u8>,
-    got: Vec<u8>,
+    received: Vec<u8>,
     lines: u64,
     gaps: Vec<String>,
 }
 
-impl World {
+impl Fixture {
     fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
-        Self { dir, written: Vec::new(), got: Vec::new(), lines: 0, gaps: Vec::new() }
+        Self { dir, written: Vec::new(), received: Vec::new(), lines: 0, gaps: Vec::new() }
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -32,7 +32,7 @@ impl World {
     }
 
     fn follower(&self) -> Follower {
-        Follower::new(&self.log(), Start::Beginning)
+        Follower::new(&self.log(), FollowStart::Beginning)
     }
 
     /// Appends `lines` lines to `name` and to the expected output.
@@ -75,7 +75,7 @@ impl World {
         File::options().write(true).open(self.log()).unwrap().set_len(0).unwrap();
     }
 
-    fn pack(&self, name: &str) {
+    fn compress(&self, name: &str) {
         let bytes = fs::read(self.path(name)).unwrap();
         let out = File::create(self.path(&format!("{name}.gz"))).unwrap();
         let mut e = GzEncoder::new(out, Compression::default());
@@ -88,7 +88,7 @@ impl World {
     fn drain(&mut self, f: &mut Follower) {
         let mut quiet = 0;
         while quiet < 2 * GRACE_POLLS {
-            match f.poll(&mut self.got).unwrap() {
+            match f.poll(&mut self.received).unwrap() {
                 Step::Data(n) => {
                     assert!(n > 0);
                     quiet = 0;
@@ -116,7 +116,7 @@ impl World {
     #[track_caller]
     fn check(&self) {
         let text = String::from_utf8_lossy;
-        assert_eq!(text(&self.got), text(&self.written));
+        assert_eq!(text(&self.received), text(&self.written));
         assert_eq!(self.gaps, [""; 0]);
     }
 }

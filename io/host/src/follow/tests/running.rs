@@ -3,10 +3,10 @@
 use super::*;
 
 #[test]
-fn a_log_that_is_not_there_yet_then_grows() {
-    let mut w = World::new();
+fn waits_for_missing_log_then_follows_it() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
-    assert!(matches!(f.poll(&mut w.got).unwrap(), Step::Waiting(_)));
+    assert!(matches!(f.poll(&mut w.received).unwrap(), Step::Waiting(_)));
     for lines in [1, 3, 5_000, 1] {
         w.write(lines);
         w.drain(&mut f);
@@ -16,8 +16,8 @@ fn a_log_that_is_not_there_yet_then_grows() {
 }
 
 #[test]
-fn a_handle_that_can_be_read_no_more_is_replaced() {
-    let mut w = World::new();
+fn stale_handle_is_reopened() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(10);
     w.drain(&mut f);
@@ -30,28 +30,28 @@ fn a_handle_that_can_be_read_no_more_is_replaced() {
     let file = File::options().write(true).open(w.path("conn.log.1")).ok();
     let (number, id, modified) = (*number, *id, *modified);
     current.segment = Arc::new(Segment { path, number, id, modified, file, head });
-    assert!(f.poll(&mut w.got).is_err());
+    assert!(f.poll(&mut w.received).is_err());
     w.drain(&mut f);
     w.check();
     assert_eq!(f.segment().unwrap().number(), 0);
 }
 
 #[test]
-fn half_a_line_comes_as_it_is_and_its_rest_later() {
-    let mut w = World::new();
+fn partial_line_is_returned_immediately() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     fs::write(w.log(), "half a li").unwrap();
     w.drain(&mut f);
-    assert_eq!(w.got, b"half a li");
+    assert_eq!(w.received, b"half a li");
     let mut f = w.restart(f);
     File::options().append(true).open(w.log()).unwrap().write_all(b"ne\n").unwrap();
     w.drain(&mut f);
-    assert_eq!(w.got, b"half a line\n");
+    assert_eq!(w.received, b"half a line\n");
 }
 
 #[test]
-fn renamed_while_running_and_written_to_for_a_while() {
-    let mut w = World::new();
+fn late_writes_to_renamed_file_are_read() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(10);
     w.drain(&mut f);
@@ -61,7 +61,7 @@ fn renamed_while_running_and_written_to_for_a_while() {
     w.drain(&mut f);
     w.check();
     fs::write(w.log(), "").unwrap();
-    assert_eq!(f.poll(&mut w.got).unwrap(), Step::Idle);
+    assert_eq!(f.poll(&mut w.received).unwrap(), Step::Idle);
     w.write_to("conn.log.1", 2);
     w.drain(&mut f);
     w.write(7);
@@ -72,7 +72,7 @@ fn renamed_while_running_and_written_to_for_a_while() {
 
 #[test]
 fn rotated_several_times_between_two_polls() {
-    let mut w = World::new();
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(10);
     w.drain(&mut f);
@@ -88,7 +88,7 @@ fn rotated_several_times_between_two_polls() {
 
 #[test]
 fn copied_and_truncated_while_running() {
-    let mut w = World::new();
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(100);
     w.drain(&mut f);
@@ -108,8 +108,8 @@ fn copied_and_truncated_while_running() {
 }
 
 #[test]
-fn truncated_without_a_copy_is_a_gap_and_goes_on() {
-    let mut w = World::new();
+fn truncation_without_copy_reports_gap() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(100);
     w.drain(&mut f);
@@ -117,13 +117,13 @@ fn truncated_without_a_copy_is_a_gap_and_goes_on() {
     File::create(w.log()).unwrap();
     w.write(3);
     w.drain(&mut f);
-    assert_eq!(w.got, w.written);
+    assert_eq!(w.received, w.written);
     assert!(w.gaps.len() == 1 && w.gaps[0].contains("truncated"), "{:?}", w.gaps);
 }
 
 #[test]
-fn deleted_and_made_again() {
-    let mut w = World::new();
+fn follows_recreated_file() {
+    let mut w = Fixture::new();
     let mut f = w.follower();
     w.write(10);
     w.drain(&mut f);
@@ -136,10 +136,10 @@ fn deleted_and_made_again() {
 }
 
 #[test]
-fn following_may_begin_at_the_end() {
-    let mut w = World::new();
+fn start_at_end_skips_existing_content() {
+    let mut w = Fixture::new();
     w.write(40);
-    let mut f = Follower::new(&w.log(), Start::End);
+    let mut f = Follower::new(&w.log(), FollowStart::End);
     w.drain(&mut f);
     let from = w.written.len();
     w.write(3);
@@ -149,6 +149,6 @@ fn following_may_begin_at_the_end() {
     w.rotate();
     w.write(3);
     w.drain(&mut f);
-    assert_eq!(w.got, &w.written[from..]);
+    assert_eq!(w.received, &w.written[from..]);
     assert!(w.gaps.is_empty());
 }

@@ -1,73 +1,73 @@
 //! In-process cluster nodes on loopback, started as `watchfire node` starts them.
 
 use actors::observe::Directory;
-use admin::adapters::cluster_files::{credentials, write_made};
-use admin::config::{NodeConfig, Tls};
-use cluster::fabric::{Identity, authority};
-use cluster::tcp::Tcp;
-use datapath::client::{Sending, Sent};
+use admin::adapters::cluster_files::{credentials, write_key_pair};
+use admin::config::{NodeConfig, TlsConfig};
+use cluster::tcp::TcpConnector;
+use cluster::transport::{Identity, authority};
+use datapath::client::{SendProgress, SingleLogSender};
 use datapath::message::Durability;
 use detection::rules::RuleSet;
-use flow::tree::{Difference, diff};
+use flow::tree::{TreeDifference, diff};
 use host::ReadError;
-use node::bootstrap::{Fatal, How, Links, Running, detect, start};
-use pipeline::rules::Rules;
-use pipeline::supervision_tree::declared;
+use node::bootstrap::{FatalHandler, Links, RunningNode, StartMode, prepare_pipeline, start};
+use pipeline::rules::ReloadableRules;
+use pipeline::supervision_tree::tree_spec;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
-pub const LONG: Duration = Duration::from_secs(60);
+pub const LONG_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A test cluster's certificate authority and data directories.
-pub struct Cluster {
-    folder: tempfile::TempDir,
-    authority: authority::Made,
+pub struct TestCluster {
+    dir: tempfile::TempDir,
+    authority: authority::CertifiedKeyPem,
     rules: Arc<RuleSet>,
 }
 
 /// A running node.
-pub struct Live {
-    pub running: Running,
+pub struct TestNode {
+    pub running: RunningNode,
     pub address: String,
     /// Resolves to the reason once the supervision tree gives up.
     pub actors: JoinHandle<String>,
 }
 
-impl Cluster {
+impl TestCluster {
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let authority = authority::found("acme", SystemTime::now()).unwrap();
-        std::fs::write(folder.path().join("ca.pem"), &authority.certificate).unwrap();
-        Self { folder, authority, rules: Arc::new(RuleSet::load(true, &[]).0) }
+        let dir = tempfile::tempdir().unwrap();
+        let authority = authority::create("acme", SystemTime::now()).unwrap();
+        std::fs::write(dir.path().join("ca.pem"), &authority.certificate).unwrap();
+        Self { dir, authority, rules: Arc::new(RuleSet::load(true, &[]).0) }
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
-    fn tls(&self, name: &str, identity: &Identity) -> Tls {
-        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
-        let made = authority::issue(&self.authority.key, identity, now, life).unwrap();
+    fn tls(&self, name: &str, identity: &Identity) -> TlsConfig {
+        let (now, lifetime) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
+        let issued = authority::issue(&self.authority.key, identity, now, lifetime).unwrap();
         let (certificate, key) =
             (self.path(&format!("{name}.pem")), self.path(&format!("{name}.k")));
-        write_made(&certificate, &key, &made).unwrap();
-        Tls { authorities: self.path("ca.pem"), certificate, key, renew: None }
+        write_key_pair(&certificate, &key, &issued).unwrap();
+        TlsConfig { authorities: self.path("ca.pem"), certificate, key, renew: None }
     }
 
     pub fn operator(&self) -> Links {
         let tls = self.tls("me", &Identity::operator("acme", "me").unwrap());
-        Links::new(credentials(&tls).unwrap(), Arc::new(Tcp), None, 1)
+        Links::new(credentials(&tls).unwrap(), Arc::new(TcpConnector), None, 1)
     }
 
     /// Starts or restarts a node. A new node without `seeds` bootstraps the cluster and is its only
     /// voter. The region is the first part of the name.
-    pub async fn start(&self, name: &str, seeds: &[&str]) -> Live {
+    pub async fn start(&self, name: &str, seeds: &[&str]) -> TestNode {
         let region = name.split('-').next().unwrap();
         let data = self.path(name);
-        let founds = seeds.is_empty() && !data.exists();
+        let bootstraps = seeds.is_empty() && !data.exists();
         let config = NodeConfig {
             cluster: "acme".into(),
             region: region.into(),
@@ -81,85 +81,92 @@ impl Cluster {
             tls: self.tls(name, &Identity::node("acme", region, name).unwrap()),
             feature_level: None,
             wan_ms: 0,
-            detection: admin::config::Detection { shards: 1, ..Default::default() },
-            threats: Default::default(),
+            detection: admin::config::DetectionConfig { shards: 1, ..Default::default() },
+            findings: Default::default(),
             logs: Vec::new(),
             syslog: Vec::new(),
             nats: Vec::new(),
             traces: None,
             api: Default::default(),
         };
-        let fatal = Fatal::new(|error| panic!("{error}"));
-        let how = if founds { How::Founds } else { How::Joins };
-        let running = start(&config, how, fatal).await.unwrap();
-        let detecting = detect(&config, &running, Arc::new(Rules::fixed(Arc::clone(&self.rules))))
-            .await
-            .unwrap();
+        let fatal = FatalHandler::new(|error| panic!("{error}"));
+        let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };
+        let running = start(&config, mode, fatal).await.unwrap();
+        let detecting = prepare_pipeline(
+            &config,
+            &running,
+            Arc::new(ReloadableRules::fixed(Arc::clone(&self.rules))),
+        )
+        .await
+        .unwrap();
         let actors = tokio::spawn(async { detecting.await.unwrap_err().to_string() });
-        timeout(LONG, running.member.admitted()).await.expect("it is not taken in");
-        let live = Live { address: running.member.me().address.clone(), running, actors };
-        live.whole(LONG).await;
+        timeout(LONG_TIMEOUT, running.member.wait_admitted()).await.expect("it is not taken in");
+        let live = TestNode { address: running.member.me().address.clone(), running, actors };
+        live.wait_until_healthy(LONG_TIMEOUT).await;
         live
     }
 }
 
-impl Live {
+impl TestNode {
     pub fn directory(&self) -> Option<&Directory> {
         self.running.data.directory()
     }
 
     /// Returns the differences between the live and the declared supervision tree.
-    fn differences(&self) -> Vec<Difference> {
+    fn differences(&self) -> Vec<TreeDifference> {
         let tree = self.directory().and_then(|all| all.tree("node"));
         tree.map_or_else(
-            || vec![Difference::Missing("node".into())],
-            |live| diff(&declared(1, true), &live),
+            || vec![TreeDifference::Missing("node".into())],
+            |live| diff(&tree_spec(1, true), &live),
         )
     }
 
     /// Waits until the live tree matches the declared one, and returns the time taken.
-    pub async fn whole(&self, within: Duration) -> Duration {
-        let begun = Instant::now();
+    pub async fn wait_until_healthy(&self, deadline: Duration) -> Duration {
+        let start = Instant::now();
         loop {
             let differences = self.differences();
             if differences.is_empty() {
-                return begun.elapsed();
+                return start.elapsed();
             }
-            assert!(begun.elapsed() < within, "after {within:?}: {differences:?}");
+            assert!(start.elapsed() < deadline, "after {deadline:?}: {differences:?}");
             sleep(Duration::from_millis(1)).await;
         }
     }
 
     /// Shuts the node down as `watchfire node` does.
-    pub async fn end(self) {
+    pub async fn shutdown(self) {
         if !self.actors.is_finished() {
             self.actors.abort();
             let _ = self.actors.await;
         }
-        let Running { member, data, models, steward, .. } = self.running;
+        let RunningNode { member, data, rollout, actor_admin, .. } = self.running;
         member.shutdown().await.unwrap();
-        drop((data, models, steward));
+        drop((data, rollout, actor_admin));
     }
 }
 
 /// Sends a log and waits until a majority of the region has acknowledged all of it.
 pub async fn send(operator: &Links, to: &[String], source: &str, log: &[u8]) -> u64 {
-    let sending = Sending {
-        fabric: operator,
+    let sending = SingleLogSender {
+        transport: operator,
         nodes: to.to_vec(),
         source: source.into(),
         durability: Durability::Region,
-        options: intake::Options { reference_year: 2026, ..intake::Options::default() },
-        patience: Duration::from_secs(60),
+        options: parsers::DecoderOptions {
+            reference_year: 2026,
+            ..parsers::DecoderOptions::default()
+        },
+        timeout: Duration::from_secs(60),
     };
     let mut rest = log;
-    let read = |held: &mut Vec<u8>| -> Result<usize, ReadError> {
-        let (some, others) = rest.split_at(rest.len().min(50_000));
-        held.extend_from_slice(some);
+    let read = |buffer: &mut Vec<u8>| -> Result<usize, ReadError> {
+        let (chunk, others) = rest.split_at(rest.len().min(50_000));
+        buffer.extend_from_slice(chunk);
         rest = others;
-        Ok(some.len())
+        Ok(chunk.len())
     };
-    let mut sent = Sent::default();
+    let mut sent = SendProgress::default();
     sending.send(&mut sent, read, |_, _| ()).await.unwrap();
     sent.counts.events
 }

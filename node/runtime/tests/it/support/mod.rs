@@ -1,13 +1,13 @@
 //! Synthetic reports for tests and the demo. They are seeded, so that golden files are stable.
 
+use domain::entity::Entity;
+use domain::entropy::Rng;
+use domain::event::Position;
+use domain::findings::Indicators;
+use domain::verdict::{Absence, Abstention};
+use domain::*;
 use report::model::*;
 use std::collections::BTreeMap;
-use threat::entity::Entity;
-use threat::entropy::Rng;
-use threat::event::Position;
-use threat::threats::Indicators;
-use threat::verdict::{Absence, Abstention};
-use threat::*;
 
 /// 2019-01-09 00:00:00 UTC.
 const START: i64 = 1_546_992_000_000_000;
@@ -22,34 +22,34 @@ fn indicators(items: &[(&str, u64)]) -> Indicators {
     out
 }
 
-fn contribution(feature: &str, share: f32, seen: f32, base: [f32; 3]) -> Contribution {
+fn contribution(feature: &str, share: f32, observed: f32, base: [f32; 3]) -> Contribution {
     Contribution {
         feature: feature.into(),
         share,
-        observed: text::value(seen).into(),
-        value: Some(seen),
+        observed: text::value(observed).into(),
+        value: Some(observed),
         baseline: Some(base),
         frequency: None,
     }
 }
 
-fn category(feature: &str, share: f32, seen: &str, frequency: f32) -> Contribution {
+fn category(feature: &str, share: f32, observed: &str, frequency: f32) -> Contribution {
     Contribution {
         feature: feature.into(),
         share,
-        observed: seen.into(),
+        observed: observed.into(),
         value: None,
         baseline: None,
         frequency: Some(frequency),
     }
 }
 
-fn voted(detector: DetectorKind, score: f32, tail: f32, threat: bool) -> Vote {
-    Vote { detector, ballot: Ballot::Voted { score, tail, threat } }
+fn voted(detector: DetectorKind, score: f32, tail: f32, is_malicious: bool) -> Vote {
+    Vote { detector, ballot: Ballot::Voted { score, tail, flagged: is_malicious } }
 }
 
 /// Returns a replayable verdict with every kind of evidence.
-pub fn example(t: &Threat, raw: &str, third: Ballot) -> Example {
+pub fn example(t: &Finding, raw: &str, third: Ballot) -> Example {
     let target = t.targets.top().first().map_or("?".to_owned(), |x| x.0.to_string());
     Example {
         time: t.first_seen,
@@ -60,7 +60,7 @@ pub fn example(t: &Threat, raw: &str, third: Ballot) -> Example {
         summary: format!("{} to {target}, no answer", t.entity),
         verdict: Verdict {
             event: 3,
-            threat: true,
+            flagged: true,
             score: t.score,
             severity: t.severity,
             source: VerdictSource::Ml,
@@ -98,16 +98,16 @@ pub fn example(t: &Threat, raw: &str, third: Ballot) -> Example {
 }
 
 /// Returns a finding for `host` with typical values.
-pub fn threat(
-    who: &str,
-    class: ThreatClass,
+pub fn sample_finding(
+    host: &str,
+    class: FindingClass,
     severity: Severity,
     targets: &[(&str, u64)],
-) -> Threat {
-    let entity = Entity::Host(Host::parse(who));
+) -> Finding {
+    let entity = Entity::Host(Host::parse(host));
     let count = targets.iter().map(|t| t.1).sum::<u64>().max(1);
-    Threat {
-        id: ThreatId::of(&entity, class, at(0.0).hour()),
+    Finding {
+        id: FindingId::new(&entity, class, at(0.0).hour()),
         entity,
         class,
         technique: class.technique().map(Into::into),
@@ -128,10 +128,10 @@ const RAW: &str = "1547000095.231\tCnA3ib2VxS6dQ7fT8j\t192.168.1.116\t38422\t198
     \ttcp\tirc\t2.999500\t812000\t0\tS0\t-\t-\t0\tS\t5\t300\t0\t0\t-";
 
 /// Returns a basic report that contains `findings`.
-fn frame(threats: Vec<Threat>, events: u64) -> RunReport {
-    let flagged: u64 = threats.iter().map(|t| t.count).sum();
+fn base_report(findings: Vec<Finding>, events: u64) -> RunReport {
+    let flagged: u64 = findings.iter().map(|t| t.count).sum();
     let mut by_severity = BTreeMap::new();
-    for t in &threats {
+    for t in &findings {
         *by_severity.entry(t.severity).or_insert(0) += t.count;
     }
     RunReport {
@@ -173,26 +173,26 @@ fn frame(threats: Vec<Threat>, events: u64) -> RunReport {
         verdicts: VerdictCounts {
             total: events,
             by_voters: events,
-            threats: flagged,
+            flagged,
             by_severity,
             ..VerdictCounts::default()
         },
-        incidents: detection::incidents::group(&threats, &Default::default()),
-        threats,
+        incidents: detection::incidents::group(&findings, &Default::default()),
+        findings,
         ..RunReport::default()
     }
 }
 
 /// Returns a report with one finding and one incident.
 pub fn one() -> RunReport {
-    let t = threat(
+    let t = sample_finding(
         "192.168.1.116",
-        ThreatClass::CommandAndControl,
+        FindingClass::CommandAndControl,
         Severity::High,
         &[("198.51.100.7:6667/tcp", 60)],
     );
-    let e = example(&t, RAW, Ballot::Abstained(Abstention::NothingToSay));
-    let mut r = frame(vec![t.clone()], 10_403);
+    let e = example(&t, RAW, Ballot::Abstained(Abstention::NotApplicable));
+    let mut r = base_report(vec![t.clone()], 10_403);
     r.examples.insert(t.id, vec![e]);
     charts(&mut r, 60, 1);
     r
@@ -202,38 +202,38 @@ pub fn one() -> RunReport {
 /// voter.
 pub fn mixed() -> RunReport {
     let mut all = vec![
-        threat(
+        sample_finding(
             "192.168.1.116",
-            ThreatClass::DomainGeneration,
+            FindingClass::DomainGeneration,
             Severity::High,
             &[("xkqjzvw.example.org", 900)],
         ),
-        threat(
+        sample_finding(
             "192.168.1.116",
-            ThreatClass::CommandAndControl,
+            FindingClass::CommandAndControl,
             Severity::High,
             &[("198.51.100.7:6667/tcp", 60)],
         ),
     ];
     for i in 0..240 {
         let n = 9 + (240 - i) / 20;
-        all.push(threat(
+        all.push(sample_finding(
             &format!("203.0.113.{i}"),
-            ThreatClass::BruteForce,
+            FindingClass::BruteForce,
             Severity::Medium,
             &[("192.168.1.194:22/tcp", n)],
         ));
     }
     for i in 0..6 {
-        all.push(threat(
+        all.push(sample_finding(
             &format!("192.168.1.{}", 20 + i),
-            ThreatClass::Anomaly,
+            FindingClass::Anomaly,
             Severity::Low,
             &[("192.0.2.80:443/tcp", 2 + i)],
         ));
     }
-    let mut r = frame(all, 10_403);
-    for t in r.threats.clone() {
+    let mut r = base_report(all, 10_403);
+    for t in r.findings.clone() {
         let missing = Ballot::Missing(Absence::Late);
         r.examples.insert(t.id, vec![example(&t, RAW, missing), example(&t, RAW, missing)]);
     }
@@ -264,8 +264,8 @@ pub fn many(findings: usize) -> RunReport {
     let mut rng = Rng::new(5);
     let mut all = BTreeMap::new();
     while all.len() < findings {
-        let class = ThreatClass::ALL[rng.below(10)];
-        let who = if rng.chance(0.1) {
+        let class = FindingClass::ALL[rng.below(10)];
+        let host = if rng.chance(0.1) {
             format!("10.{}.{}.{}", rng.below(4), rng.below(200), rng.below(250))
         } else {
             format!(
@@ -278,14 +278,15 @@ pub fn many(findings: usize) -> RunReport {
         };
         let target = format!("192.168.1.{}:{}/tcp", rng.below(9), [22, 23, 80, 445][rng.below(4)]);
         let severity = Severity::ALL[1 + rng.below(2) + usize::from(rng.chance(0.02)) * 2];
-        let mut t = threat(&who, class, severity, &[(target.as_str(), 1 + rng.below(60) as u64)]);
+        let mut t =
+            sample_finding(&host, class, severity, &[(target.as_str(), 1 + rng.below(60) as u64)]);
         t.score = rng.range(3.0, 7.0) as f32;
         t.first_seen = at(rng.range(0.0, 3_000.0));
         t.last_seen = t.first_seen.plus_secs(rng.exponential(600.0));
         all.insert(t.id, t);
     }
-    let mut r = frame(all.into_values().collect(), 1_204_000);
-    for t in r.threats.clone() {
+    let mut r = base_report(all.into_values().collect(), 1_204_000);
+    for t in r.findings.clone() {
         let e = example(&t, RAW, voted(DetectorKind::Sequence, 4.1, 2.2, false).ballot);
         r.examples.insert(t.id, vec![e.clone(), e.clone(), e]);
     }
@@ -295,7 +296,7 @@ pub fn many(findings: usize) -> RunReport {
 
 /// Returns a report from the learning phase, without findings.
 pub fn learning() -> RunReport {
-    let mut r = frame(Vec::new(), 1_200);
+    let mut r = base_report(Vec::new(), 1_200);
     r.state = RunState::Learning { rows: 1_200, needed: 5_000 };
     r.bundle = None;
     r.verdicts.by_voters = 0;
@@ -310,18 +311,18 @@ fn charts(r: &mut RunReport, buckets: usize, seed: u64) {
     r.timeline = (0..buckets)
         .map(|i| {
             let wave = 60.0 + 40.0 * (i as f64 / 9.0).sin();
-            let mut threats = BTreeMap::new();
+            let mut flagged = BTreeMap::new();
             if i % 9 < 4 && i > buckets / 5 {
-                threats.insert(Severity::Medium, rng.below(14) as u64);
-                threats.insert(Severity::High, rng.below(5) as u64);
-                threats.insert(Severity::Low, rng.below(4) as u64);
+                flagged.insert(Severity::Medium, rng.below(14) as u64);
+                flagged.insert(Severity::High, rng.below(5) as u64);
+                flagged.insert(Severity::Low, rng.below(4) as u64);
             }
             let seconds = 7_200.0 / buckets as f64;
-            Bucket {
+            TimelineBucket {
                 start: at(i as f64 * seconds),
                 seconds,
                 events: (wave + rng.exponential(15.0)) as u64,
-                threats,
+                flagged,
             }
         })
         .collect();
@@ -338,34 +339,34 @@ fn charts(r: &mut RunReport, buckets: usize, seed: u64) {
                 threshold: 3.0,
                 width: 0.25,
                 benign: vec![0; 32],
-                threats: vec![0; 32],
+                flagged: vec![0; 32],
             };
             for _ in 0..9_000 {
                 let tail = rng.exponential(0.43);
                 let i = ((tail / 0.25) as usize).min(31);
-                if tail < 3.4 { h.benign[i] += 1 } else { h.threats[i] += 1 }
+                if tail < 3.4 { h.benign[i] += 1 } else { h.flagged[i] += 1 }
             }
             for _ in 0..1_100 {
-                h.threats[((4.5 + rng.normal()) / 0.25).clamp(12.0, 31.0) as usize] += 1;
+                h.flagged[((4.5 + rng.normal()) / 0.25).clamp(12.0, 31.0) as usize] += 1;
             }
             h
         })
         .to_vec();
     let mut by: BTreeMap<String, (u64, f32)> = BTreeMap::new();
-    for t in &r.threats {
+    for t in &r.findings {
         let e = by.entry(t.entity.to_string()).or_default();
         *e = (e.0 + t.count, e.1.max(t.score));
     }
     r.top_entities = by
         .into_iter()
-        .map(|(entity, (threats, max_score))| EntityReport {
+        .map(|(entity, (flagged, max_score))| EntityReport {
             entity: entity.into(),
             kind: "host".into(),
-            events: threats + threats / 3,
-            threats,
+            events: flagged + flagged / 3,
+            flagged,
             max_score,
         })
         .collect();
-    r.top_entities.sort_by_key(|e| std::cmp::Reverse(e.threats));
+    r.top_entities.sort_by_key(|e| std::cmp::Reverse(e.flagged));
     r.top_entities.truncate(20);
 }

@@ -4,7 +4,7 @@
 //! eight absolute byte differences. The hot loop therefore has an AVX2 version, selected when a
 //! sample is loaded. The sums are integers, so both versions agree exactly.
 
-use super::{EIGHT, LANES};
+use super::{CHUNK_WIDTH, LANES};
 
 /// Number of points per register, one word each.
 const WORDS: usize = 4;
@@ -13,51 +13,58 @@ const WORDS: usize = 4;
 const REGISTERS: usize = LANES / WORDS;
 
 /// The bytes of eight columns for all points in a group, one word per point.
-pub(super) type Eight = [[u64; WORDS]; REGISTERS];
+pub(super) type GroupChunk = [[u64; WORDS]; REGISTERS];
 
 /// One sum for each point of a group.
 pub(super) type Sums = [i16; LANES];
 
 /// The sums of a group and their minimum.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Compared {
+pub(super) struct GroupSums {
     pub sums: Sums,
-    pub least: i16,
+    pub min: i16,
 }
 
 /// A kernel that sums the absolute byte differences between points (`groups x chunks`) and a row,
 /// minus each point's rounding error. 128 columns that differ by 255 still fit in an `i16`.
-pub(super) type Apart = fn(&[Eight], &[u64], &[Sums], &mut [Compared]);
+pub(super) type SadKernel = fn(&[GroupChunk], &[u64], &[Sums], &mut [GroupSums]);
 
 /// Returns the register and word index of a lane. Four registers of words are packed into one
 /// register of sums, starting with the first word of each.
-pub(super) fn place(lane: usize) -> (usize, usize) {
+pub(super) fn lane_position(lane: usize) -> (usize, usize) {
     (lane / 16 * 4 + lane % 4, lane % 16 / 4)
 }
 
 /// Returns the fastest kernel that this CPU supports.
-pub(super) fn fastest() -> Apart {
+pub(super) fn select_kernel() -> SadKernel {
     #[cfg(target_arch = "x86_64")]
     #[expect(unsafe_code, reason = "compilers cannot know the processor; it is four times faster")]
     if std::arch::is_x86_feature_detected!("avx2") {
         // SAFETY: the function's only requirement is AVX2, which was detected above.
-        return |points, row, rounded, found| unsafe { avx2::apart(points, row, rounded, found) };
+        return |points, row, rounding_error, out| unsafe {
+            avx2::sum_abs_diffs(points, row, rounding_error, out)
+        };
     }
-    apart
+    sum_abs_diffs
 }
 
 #[cfg(target_arch = "x86_64")]
 mod avx2 {
-    use super::{Compared, Eight, REGISTERS, Sums, WORDS, less};
+    use super::{GroupChunk, GroupSums, REGISTERS, Sums, WORDS, subtract_rounding};
     use std::arch::x86_64::{
         __m256i, _mm256_add_epi64, _mm256_extract_epi64, _mm256_or_si256, _mm256_sad_epu8,
         _mm256_set1_epi64x, _mm256_setr_epi64x, _mm256_setzero_si256, _mm256_slli_epi64,
     };
 
     #[target_feature(enable = "avx2")]
-    pub(super) fn apart(points: &[Eight], row: &[u64], rounded: &[Sums], found: &mut [Compared]) {
-        let groups = points.chunks_exact(points.len() / rounded.len());
-        for ((group, rounded), found) in groups.zip(rounded).zip(found) {
+    pub(super) fn sum_abs_diffs(
+        points: &[GroupChunk],
+        row: &[u64],
+        rounding_error: &[Sums],
+        out: &mut [GroupSums],
+    ) {
+        let groups = points.chunks_exact(points.len() / rounding_error.len());
+        for ((group, rounding_error), out) in groups.zip(rounding_error).zip(out) {
             let mut sums = [_mm256_setzero_si256(); REGISTERS];
             for (points, &row) in group.iter().zip(row) {
                 let row = _mm256_set1_epi64x(row as i64);
@@ -65,7 +72,7 @@ mod avx2 {
                     *sum = _mm256_add_epi64(*sum, _mm256_sad_epu8(load(words), row));
                 }
             }
-            *found = less(gather(sums), rounded);
+            *out = subtract_rounding(gather(sums), rounding_error);
         }
     }
 
@@ -98,57 +105,64 @@ mod avx2 {
     }
 }
 
-fn apart(points: &[Eight], row: &[u64], rounded: &[Sums], found: &mut [Compared]) {
-    let groups = points.chunks_exact(points.len() / rounded.len());
-    for ((group, rounded), found) in groups.zip(rounded).zip(found) {
+fn sum_abs_diffs(
+    points: &[GroupChunk],
+    row: &[u64],
+    rounding_error: &[Sums],
+    out: &mut [GroupSums],
+) {
+    let groups = points.chunks_exact(points.len() / rounding_error.len());
+    for ((group, rounding_error), out) in groups.zip(rounding_error).zip(out) {
         let sums = std::array::from_fn(|lane| {
-            let (register, word) = place(lane);
+            let (register, word) = lane_position(lane);
             let differences = group.iter().zip(row).map(|(points, row)| {
                 differences(points[register][word].to_le_bytes(), row.to_le_bytes())
             });
             differences.sum()
         });
-        *found = less(sums, rounded);
+        *out = subtract_rounding(sums, rounding_error);
     }
 }
 
 /// Subtracts each point's rounding error from a group's sums.
 #[inline(always)]
-fn less(mut sums: Sums, rounded: &Sums) -> Compared {
-    sums.iter_mut().zip(rounded).for_each(|(sum, rounded)| *sum = sum.saturating_sub(*rounded));
-    Compared { sums, least: sums.iter().fold(i16::MAX, |least, &sum| least.min(sum)) }
+fn subtract_rounding(mut sums: Sums, rounding_error: &Sums) -> GroupSums {
+    sums.iter_mut()
+        .zip(rounding_error)
+        .for_each(|(sum, rounding_error)| *sum = sum.saturating_sub(*rounding_error));
+    GroupSums { sums, min: sums.iter().fold(i16::MAX, |min, &sum| min.min(sum)) }
 }
 
-fn differences(point: [u8; EIGHT], row: [u8; EIGHT]) -> i16 {
-    (0..EIGHT).map(|i| i16::from(point[i].abs_diff(row[i]))).sum()
+fn differences(point: [u8; CHUNK_WIDTH], row: [u8; CHUNK_WIDTH]) -> i16 {
+    (0..CHUNK_WIDTH).map(|i| i16::from(point[i].abs_diff(row[i]))).sum()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::EIGHTS;
+    use super::super::MAX_CHUNKS;
     use super::*;
     use proptest::prelude::*;
 
     proptest! {
         #[test]
-        fn every_way_to_add_gives_the_same_sums(
+        fn simd_and_scalar_kernels_agree(
             words in prop::collection::vec(
                 prop_oneof![any::<u64>(), Just(0), Just(u64::MAX)],
-                EIGHTS * (1 + 3 * LANES),
+                MAX_CHUNKS * (1 + 3 * LANES),
             ),
-            used in 1..=EIGHTS,
-            rounded in prop::collection::vec(prop_oneof![0..400i16, Just(i16::MIN)], 3 * LANES),
+            used in 1..=MAX_CHUNKS,
+            rounding_error in prop::collection::vec(prop_oneof![0..400i16, Just(i16::MIN)], 3 * LANES),
         ) {
-            let (row, words) = words.split_at(EIGHTS);
+            let (row, words) = words.split_at(MAX_CHUNKS);
             let words: Vec<[u64; WORDS]> = words.as_chunks().0.to_vec();
-            let points: Vec<Eight> = words.as_chunks().0.to_vec();
-            let (points, rounded) = (&points[..3 * used], rounded.as_chunks::<LANES>().0);
-            let sums = |apart: Apart| {
-                let mut found = [Compared::default(); 3];
-                apart(points, row, rounded, &mut found);
-                found
+            let points: Vec<GroupChunk> = words.as_chunks().0.to_vec();
+            let (points, rounding_error) = (&points[..3 * used], rounding_error.as_chunks::<LANES>().0);
+            let sums = |kernel: SadKernel| {
+                let mut out = [GroupSums::default(); 3];
+                kernel(points, row, rounding_error, &mut out);
+                out
             };
-            prop_assert_eq!(sums(fastest()), sums(apart));
+            prop_assert_eq!(sums(select_kernel()), sums(sum_abs_diffs));
         }
     }
 }

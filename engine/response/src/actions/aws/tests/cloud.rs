@@ -1,7 +1,7 @@
 //! A mock VPC served by moto on the loopback interface of an isolated network namespace.
 
-use crate::actions::tests::{Namespace, run, wrote};
-use crate::actions::{Reply, Request};
+use crate::actions::tests::{Namespace, run, succeeded};
+use crate::actions::{IoReply, IoRequest};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::io::{BufRead, BufReader, Write};
@@ -10,7 +10,7 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 pub const ENDPOINT: &str = "http://127.0.0.1:5000";
 
 /// Runs a program without the user's AWS configuration, using the Python that has moto installed.
-const BARE: &str = r#"exec env -i HOME=/nonexistent \
+const CLEAN_ENV: &str = r#"exec env -i HOME=/nonexistent \
   PATH="$(dirname "$(readlink -f "$(command -v moto_server)")"):$PATH" \
   AWS_ACCESS_KEY_ID=testing AWS_SECRET_ACCESS_KEY=testing AWS_EC2_METADATA_DISABLED=true \
   MOTO_EC2_LOAD_DEFAULT_AMIS=false PYTHONWARNINGS=ignore "$@""#;
@@ -24,43 +24,43 @@ impl Moto {
     pub fn new() -> Option<Self> {
         let namespace = Namespace::with("moto_server")?;
         run(&namespace.argv(&["ip", "link", "set", "lo", "up"]), "");
-        let argv = namespace.argv(&["sh", "-c", BARE, "sh", "python3", "-c"]);
+        let argv = namespace.argv(&["sh", "-c", CLEAN_ENV, "sh", "python3", "-c"]);
         let mut command = Command::new(&argv[0]);
         command.args(&argv[1..]).arg(include_str!("cloud.py"));
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-        let mut says = BufReader::new(child.stdout.take().unwrap());
-        let is_ready = says.read_line(&mut String::new()).unwrap() > 0;
+        let mut stdout = BufReader::new(child.stdout.take().unwrap());
+        let is_ready = stdout.read_line(&mut String::new()).unwrap() > 0;
         if !is_ready {
             eprintln!("skipped: Python lacks moto's server or awscli");
         }
-        is_ready.then_some(Self { child: RefCell::new((child, says)), namespace })
+        is_ready.then_some(Self { child: RefCell::new((child, stdout)), namespace })
     }
 
     /// Performs a request in a separate process, as a node does.
-    pub fn spawn(&self, request: &Request) -> Reply {
-        let Request::Program { argv, .. } = request else { panic!("{request}") };
+    pub fn spawn(&self, request: &IoRequest) -> IoReply {
+        let IoRequest::Program { argv, .. } = request else { panic!("{request}") };
         assert!(argv.contains(&format!("--endpoint-url={ENDPOINT}")));
-        run(&[self.namespace.argv(&["sh", "-c", BARE, "sh"]), argv.clone()].concat(), "")
+        run(&[self.namespace.argv(&["sh", "-c", CLEAN_ENV, "sh"]), argv.clone()].concat(), "")
     }
 
     /// Performs a request with the preloaded CLI, skipping sleeps.
-    pub fn perform(&self, request: &Request) -> Reply {
-        let Request::Program { argv, .. } = request else { panic!("{request}") };
-        if argv[0] == "sleep" { wrote("") } else { self.cli(&argv[1..]) }
+    pub fn perform(&self, request: &IoRequest) -> IoReply {
+        let IoRequest::Program { argv, .. } = request else { panic!("{request}") };
+        if argv[0] == "sleep" { succeeded("") } else { self.cli(&argv[1..]) }
     }
 
-    fn cli(&self, arguments: &[String]) -> Reply {
+    fn cli(&self, arguments: &[String]) -> IoReply {
         assert!(arguments.contains(&format!("--endpoint-url={ENDPOINT}")));
-        let (child, says) = &mut *self.child.borrow_mut();
+        let (child, stdout) = &mut *self.child.borrow_mut();
         writeln!(child.stdin.as_mut().unwrap(), "{}", json!(arguments)).unwrap();
-        serde_json::from_str(&says.lines().next().unwrap().unwrap()).unwrap()
+        serde_json::from_str(&stdout.lines().next().unwrap().unwrap()).unwrap()
     }
 
     /// Runs `aws ec2 LINE` and returns its output.
     pub fn ec2(&self, line: &str) -> Value {
         let line = format!("--region=eu-central-1 --endpoint-url={ENDPOINT} ec2 {line}");
         let reply = self.cli(&line.split(' ').map(String::from).collect::<Vec<_>>());
-        assert_eq!(reply.refusal(), None, "{line}");
+        assert_eq!(reply.error(), None, "{line}");
         serde_json::from_str(reply.text()).unwrap_or_default()
     }
 
@@ -124,7 +124,7 @@ impl Cloud {
     }
 
     /// Queries each interface.
-    pub fn of_interfaces(&self, query: &str) -> Value {
+    pub fn query_interfaces(&self, query: &str) -> Value {
         self.moto.ec2(&format!(
             "describe-network-interfaces --network-interface-ids {} \
              --query NetworkInterfaces[*].{query}",
@@ -133,17 +133,17 @@ impl Cloud {
     }
 
     /// Queries the ACL.
-    pub fn of_acl(&self, query: &str) -> Value {
+    pub fn query_acl(&self, query: &str) -> Value {
         let line = format!("--network-acl-ids {} --query NetworkAcls[0].{query}", self.acl);
         self.moto.ec2(&format!("describe-network-acls {line}"))
     }
 
     pub fn groups(&self) -> Value {
-        self.of_interfaces("sort(Groups[].GroupId)")
+        self.query_interfaces("sort(Groups[].GroupId)")
     }
 
     /// Returns all state that responses can change.
     pub fn state(&self) -> [Value; 2] {
-        [self.of_interfaces("[sort(Groups[].GroupId),TagSet]"), self.of_acl("[Entries,Tags]")]
+        [self.query_interfaces("[sort(Groups[].GroupId),TagSet]"), self.query_acl("[Entries,Tags]")]
     }
 }

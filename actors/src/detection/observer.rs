@@ -1,0 +1,38 @@
+//! Hooks for observing verdicts without affecting their processing.
+
+use detection::features::FeatureBatch;
+use detection::tally::NewDeviceDigest;
+use domain::Verdict;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// An observer of each batch part and its verdicts.
+///
+/// It runs on the hot path. Implementations must move slow work elsewhere and drop it when their
+/// queue is full.
+pub trait VerdictObserver: Send + Sync {
+    /// Observes the verdicts for `features`, produced `latency` after the batch was read.
+    fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], latency: Duration);
+
+    /// Offers the digest of new devices, which the observer may drain. Called once per record.
+    fn on_digest(&self, _digest: &mut NewDeviceDigest) {}
+}
+
+/// An observer that does nothing.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct NoopObserver;
+
+impl VerdictObserver for NoopObserver {
+    fn on_verdicts(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
+}
+
+/// Calls each observer in order.
+impl<const N: usize> VerdictObserver for [Arc<dyn VerdictObserver>; N] {
+    fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], latency: Duration) {
+        self.iter().for_each(|observer| observer.on_verdicts(features, verdicts, latency));
+    }
+
+    fn on_digest(&self, digest: &mut NewDeviceDigest) {
+        self.iter().for_each(|observer| observer.on_digest(digest));
+    }
+}

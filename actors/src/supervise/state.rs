@@ -1,0 +1,323 @@
+//! The state of a supervisor: its children, its state machine, and the execution of the machine's
+//! actions.
+
+use super::{
+    ActorContext, Child, ChildContext, Error, KILL_TIMEOUT, MAX_CHILDREN, START_TIMEOUT,
+    SupervisorArgs, SupervisorMessage,
+};
+use crate::observe::{ActorFailure, Directory, Observed};
+use domain::entity::hash_bytes;
+use flow::supervision::{
+    ChildFailure, ChildState, ExitReason, Supervision, SupervisionAction, SupervisionInput,
+    SupervisorPolicy,
+};
+use flow::tree::LifecycleStatus;
+use ractor::{ActorCell, ActorRef};
+use serde::Serialize;
+use std::time::Duration;
+
+/// The published status of a supervisor.
+#[derive(Clone, Debug, Serialize)]
+pub struct SupervisorStatus {
+    pub policy: SupervisorPolicy,
+    /// The children, in start order.
+    pub children: Vec<ChildStatus>,
+    /// Restarts within the policy's window, at the time of publication.
+    pub recent_restarts: usize,
+    /// The most recent child failures, oldest first.
+    pub failures: Vec<ChildFailure>,
+    /// Whether the supervisor has escalated.
+    pub escalated: bool,
+}
+
+/// The status of a child within its supervisor.
+#[derive(Clone, Debug, Serialize)]
+pub struct ChildStatus {
+    pub name: String,
+    #[serde(rename = "standing")]
+    pub state: ChildState,
+    /// Unrequested exits under this incarnation of the supervisor.
+    pub exits: u64,
+}
+
+/// The interval between checks of whether a child stopped by an operator may start again.
+const STOPPED_POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The reason for an escalation.
+pub(super) struct Escalation(pub(super) String);
+
+struct Slot {
+    child: Child,
+    path: String,
+    cell: Option<ActorCell>,
+    /// The ticket of the pending restart.
+    ticket: Option<u64>,
+    /// Whether the child was added at runtime. Such a child is removed when it exits permanently.
+    is_dynamic: bool,
+    /// Whether the slot can be reused.
+    is_vacant: bool,
+}
+
+/// The state of a supervisor.
+pub struct SupervisorState {
+    myself: ActorRef<SupervisorMessage>,
+    path: String,
+    context: ActorContext,
+    machine: Supervision,
+    slots: Vec<Slot>,
+    tickets: u64,
+    observed: Observed<SupervisorStatus>,
+}
+
+impl SupervisorState {
+    pub(super) fn new(myself: ActorRef<SupervisorMessage>, arguments: SupervisorArgs) -> Self {
+        let SupervisorArgs { path, policy, children, context } = arguments;
+        let named = children.iter().map(|c| (c.name.clone(), c.restart));
+        let machine = Supervision::new(policy, named, context.seed ^ hash_bytes(path.as_bytes()));
+        let slots = children.into_iter().map(|child| Slot::new(&path, child, false)).collect();
+        let observed =
+            Observed::new(context.clock.clone(), status(&machine, &[], context.clock.now()));
+        let state = Self { myself, path, context, machine, slots, tickets: 0, observed };
+        state.context.directory.attach(&state.path, state.observed.clone());
+        state
+    }
+
+    pub(super) fn path(&self) -> &str {
+        &self.path
+    }
+
+    pub(super) const fn directory(&self) -> &Directory {
+        &self.context.directory
+    }
+
+    pub(super) fn now(&self) -> Duration {
+        self.context.clock.now()
+    }
+
+    pub(super) fn is_root(&self) -> bool {
+        !self.path.contains('/')
+    }
+
+    pub(super) fn publish(&self) {
+        self.observed.publish(status(&self.machine, &self.slots, self.now()));
+    }
+
+    /// Starts all children for the first time.
+    pub(super) async fn start_all(&mut self) -> Result<(), Escalation> {
+        for (index, slot) in self.slots.iter().enumerate() {
+            self.context.directory.declare(&slot.path, index, slot.child.supervisor);
+        }
+        self.start((0..self.slots.len()).collect()).await
+    }
+
+    /// Starts the children whose backoff has elapsed, unless a later restart superseded `ticket`.
+    pub(super) async fn restart_due(&mut self, ticket: u64) -> Result<(), Escalation> {
+        let is_due = |index: &usize| self.slots[*index].ticket == Some(ticket);
+        let indices: Vec<usize> = (0..self.slots.len()).filter(is_due).collect();
+        indices.iter().for_each(|&index| self.slots[index].ticket = None);
+        self.start(indices).await
+    }
+
+    async fn start(&mut self, indices: Vec<usize>) -> Result<(), Escalation> {
+        for index in indices {
+            let slot = &self.slots[index];
+            // A sibling's failed start may have rescheduled this child or stopped it permanently.
+            let down = self.machine.child_state(index) == Some(ChildState::Down);
+            if slot.ticket.is_some() || slot.cell.is_some() || down {
+                continue;
+            }
+            if self.directory().is_stopped(&slot.path) {
+                self.schedule(&[index], STOPPED_POLL_INTERVAL);
+                continue;
+            }
+            match self.start_one(index).await {
+                Ok(cell) => {
+                    self.directory().mark_up(&self.slots[index].path, cell.clone());
+                    self.slots[index].cell = Some(cell);
+                    self.machine.step(
+                        self.now(),
+                        SupervisionInput::ChildStarted(index),
+                        &mut Vec::new(),
+                    );
+                }
+                Err(reason) => self.on_child_exit(index, ExitReason::StartupFailed(reason)).await?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn start_one(&self, index: usize) -> Result<ActorCell, String> {
+        let slot = &self.slots[index];
+        // Two incarnations must never run at once, so wait for the previous one and its descendants
+        // to stop.
+        for cell in self.directory().live_actors(&slot.path) {
+            cell.kill();
+            if cell.wait(Some(KILL_TIMEOUT)).await.is_err() {
+                return Err(format!("its earlier incarnation {} has not ended", cell.get_id()));
+            }
+        }
+        self.directory().declare(&slot.path, index, slot.child.supervisor);
+        let start = (slot.child.start)(ChildContext {
+            supervisor: self.myself.get_cell(),
+            path: slot.path.clone(),
+            context: self.context.clone(),
+        });
+        match tokio::time::timeout(START_TIMEOUT, start).await {
+            Ok(started) => started.map_err(|error| match error {
+                ractor::SpawnErr::StartupFailed(reason) => reason.to_string(),
+                other => other.to_string(),
+            }),
+            Err(_) => Err(format!("no start within {START_TIMEOUT:?}")),
+        }
+    }
+
+    /// Handles the exit of a linked actor. Exits of children that this supervisor stopped itself
+    /// are ignored.
+    pub(super) async fn on_actor_stopped(
+        &mut self,
+        cell: &ActorCell,
+        reason: ExitReason,
+    ) -> Result<(), Escalation> {
+        let is_match =
+            |slot: &Slot| slot.cell.as_ref().is_some_and(|c| c.get_id() == cell.get_id());
+        let Some(index) = self.slots.iter().position(is_match) else { return Ok(()) };
+        self.slots[index].cell = None;
+        self.on_child_exit(index, reason).await
+    }
+
+    async fn on_child_exit(&mut self, index: usize, reason: ExitReason) -> Result<(), Escalation> {
+        let now = self.now();
+        let path = self.slots[index].path.clone();
+        if reason != ExitReason::Normal {
+            tracing::warn!(path, %reason, "child ended");
+            self.directory()
+                .record_failure(&path, ActorFailure { at: now, reason: reason.clone() });
+        }
+        let mut actions = Vec::new();
+        self.machine.step(
+            now,
+            SupervisionInput::ChildExited { child: index, reason },
+            &mut actions,
+        );
+        self.mark_down(index);
+        for action in actions {
+            match action {
+                SupervisionAction::Stop { children } => {
+                    for child in children {
+                        self.stop(child).await;
+                        self.mark_down(child);
+                    }
+                }
+                SupervisionAction::Restart { children, after } => self.schedule(&children, after),
+                SupervisionAction::Escalate { reason } => return Err(Escalation(reason)),
+            }
+        }
+        Ok(())
+    }
+
+    /// Records the status of a child that is not up, or removes it if it is dynamic and permanently
+    /// down.
+    fn mark_down(&mut self, index: usize) {
+        let down = self.machine.child_state(index) == Some(ChildState::Down);
+        let slot = &mut self.slots[index];
+        if down && slot.is_dynamic {
+            slot.is_vacant = true;
+            self.context.directory.remove(&slot.path);
+        } else {
+            let status = if down { LifecycleStatus::Finished } else { LifecycleStatus::Restarting };
+            self.context.directory.mark_down(&slot.path, status);
+        }
+    }
+
+    fn schedule(&mut self, indices: &[usize], after: Duration) {
+        self.tickets += 1;
+        let ticket = self.tickets;
+        indices.iter().for_each(|&index| self.slots[index].ticket = Some(ticket));
+        // The timer needs no cancellation: a message to a stopped supervisor is discarded.
+        drop(self.myself.send_after(after, move || SupervisorMessage::RestartDue { ticket }));
+    }
+
+    /// Drains a child, and kills it if draining times out.
+    async fn stop(&mut self, index: usize) {
+        let slot = &mut self.slots[index];
+        slot.ticket = None;
+        let Some(cell) = slot.cell.take() else { return };
+        let drains = !slot.child.drain_timeout.is_zero();
+        if drains && cell.drain_and_wait(Some(slot.child.drain_timeout)).await.is_ok() {
+            return;
+        }
+        let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
+        if drains || !ended {
+            tracing::warn!(path = slot.path, ended, "child did not drain and was killed");
+        }
+    }
+
+    /// Stops all children in reverse declaration order.
+    pub(super) async fn stop_all(&mut self) {
+        for index in (0..self.slots.len()).rev() {
+            self.stop(index).await;
+            if !self.slots[index].is_vacant {
+                self.directory().mark_down(&self.slots[index].path, LifecycleStatus::Down);
+            }
+        }
+    }
+
+    /// Adds and starts a child. A failed start is handled like any other exit.
+    pub(super) async fn add(
+        &mut self,
+        child: Child,
+    ) -> (Result<(), Error>, Result<(), Escalation>) {
+        if self.find(&child.name).is_some() {
+            return (Err(Error::NameTaken(child.name)), Ok(()));
+        }
+        let free = self.slots.iter().position(|s| s.is_vacant).unwrap_or(self.slots.len());
+        if free >= MAX_CHILDREN {
+            return (Err(Error::TooMany), Ok(()));
+        }
+        self.machine.insert(self.now(), free, child.name.clone(), child.restart);
+        let slot = Slot::new(&self.path, child, true);
+        if free == self.slots.len() {
+            self.slots.push(slot);
+        } else {
+            self.slots[free] = slot;
+        }
+        (Ok(()), self.start(vec![free]).await)
+    }
+
+    /// Drains and removes a child.
+    pub(super) async fn remove(&mut self, name: &str) -> Result<(), Error> {
+        let index = self.find(name).ok_or_else(|| Error::Unknown(name.to_owned()))?;
+        self.machine.retire(index);
+        self.stop(index).await;
+        self.slots[index].is_vacant = true;
+        self.directory().remove(&self.slots[index].path);
+        Ok(())
+    }
+
+    fn find(&self, name: &str) -> Option<usize> {
+        self.slots.iter().position(|s| !s.is_vacant && s.child.name == name)
+    }
+}
+
+impl Slot {
+    fn new(parent: &str, child: Child, is_dynamic: bool) -> Self {
+        let path = format!("{parent}/{}", child.name);
+        Self { child, path, cell: None, ticket: None, is_dynamic, is_vacant: false }
+    }
+}
+
+fn status(machine: &Supervision, slots: &[Slot], now: Duration) -> SupervisorStatus {
+    let present = slots.iter().enumerate().filter(|(_, slot)| !slot.is_vacant);
+    let children = present.map(|(index, slot)| ChildStatus {
+        name: slot.child.name.clone(),
+        state: machine.child_state(index).unwrap_or(ChildState::Down),
+        exits: machine.exits(index),
+    });
+    SupervisorStatus {
+        policy: *machine.policy(),
+        children: children.collect(),
+        recent_restarts: machine.recent_restarts(now),
+        failures: machine.failures().cloned().collect(),
+        escalated: machine.has_escalated(),
+    }
+}

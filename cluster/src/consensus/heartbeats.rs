@@ -1,0 +1,112 @@
+//! Pipelining of heartbeats: the empty appends that carry the commit index and the leader's
+//! liveness.
+//!
+//! openraft 0.9 allows one message in flight per follower and announces each commit separately. The
+//! next entry would wait for that response, so consecutive commands would take two round trips
+//! each. Instead, a heartbeat is sent in the background and answered locally if the result is
+//! already known, because the follower has acknowledged the previous entry under the same vote.
+//! Raft never retracts such an acknowledgment.
+//!
+//! A response also implies that the follower is alive. openraft 0.9 uses that only to report the
+//! time since the last quorum contact, which may therefore be up to [`TRUST_BEATS`] heartbeats too
+//! short.
+
+use super::limits::MAX_HEARTBEATS_IN_FLIGHT;
+use super::types::{NodeId, Types};
+use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse};
+use openraft::{LogId, Vote};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+/// Number of heartbeat intervals for which a response counts as proof of liveness. An idle follower
+/// gets one message per interval.
+pub(super) const TRUST_BEATS: u32 = 2;
+
+/// One follower's acknowledged position and its in-flight heartbeats.
+pub(super) struct HeartbeatPipeline {
+    /// The vote under which `matching` was acknowledged.
+    vote: Option<Vote<NodeId>>,
+    /// The last entry that the follower acknowledged.
+    matching: Option<LogId<NodeId>>,
+    last_ack: LastAck,
+    trust: Duration,
+    in_flight: JoinSet<()>,
+}
+
+/// The send time of the last successful request. After a failure it is not trusted until a
+/// synchronous request succeeds.
+#[derive(Clone, Default)]
+struct LastAck(Arc<Mutex<AckState>>);
+
+#[derive(Clone, Copy, Default)]
+struct AckState {
+    sent_at: Option<Instant>,
+    failed: bool,
+}
+
+impl LastAck {
+    fn state(&self) -> MutexGuard<'_, AckState> {
+        // Nothing panics while holding this lock.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn record(&self, sent_at: Instant, succeeded: bool) {
+        let mut state = self.state();
+        if succeeded {
+            state.sent_at = state.sent_at.max(Some(sent_at));
+        } else {
+            state.failed = true;
+        }
+    }
+}
+
+impl HeartbeatPipeline {
+    pub(super) fn new(heartbeat: Duration) -> Self {
+        let (vote, matching, last_ack) = (None, None, LastAck::default());
+        Self { vote, matching, last_ack, trust: heartbeat * TRUST_BEATS, in_flight: JoinSet::new() }
+    }
+
+    /// Returns whether the response to `rpc` is known in advance.
+    pub(super) fn can_predict(&mut self, rpc: &AppendEntriesRequest<Types>, now: Instant) -> bool {
+        while self.in_flight.try_join_next().is_some() {}
+        let AckState { sent_at, failed } = *self.last_ack.state();
+        rpc.entries.is_empty()
+            && self.vote == Some(rpc.vote)
+            && rpc.prev_log_id <= self.matching
+            && !failed
+            && sent_at.is_some_and(|sent_at| now.duration_since(sent_at) <= self.trust)
+            && self.in_flight.len() < MAX_HEARTBEATS_IN_FLIGHT
+    }
+
+    /// Sends a heartbeat in the background. `sent` resolves to whether it succeeded.
+    pub(super) fn spawn(
+        &mut self,
+        now: Instant,
+        sent: impl Future<Output = bool> + Send + 'static,
+    ) {
+        let last_ack = self.last_ack.clone();
+        self.in_flight.spawn(async move { last_ack.record(now, sent.await) });
+    }
+
+    /// Records the response to a synchronous append whose last entry is `last`.
+    pub(super) fn on_response(
+        &mut self,
+        vote: Vote<NodeId>,
+        last: Option<LogId<NodeId>>,
+        sent_at: Instant,
+        response: Option<&AppendEntriesResponse<NodeId>>,
+    ) {
+        if self.vote != Some(vote) {
+            (self.vote, self.matching) = (Some(vote), None);
+        }
+        let matching = match response {
+            Some(AppendEntriesResponse::Success) => last,
+            Some(AppendEntriesResponse::PartialSuccess(matching)) => *matching,
+            _ => return self.last_ack.record(sent_at, false),
+        };
+        self.matching = self.matching.max(matching);
+        *self.last_ack.state() = AckState { sent_at: Some(sent_at), failed: false };
+    }
+}

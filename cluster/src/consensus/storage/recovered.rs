@@ -1,0 +1,52 @@
+//! Inspects the Raft state that would survive a power loss, to check that promises are durable
+//! before they are sent.
+
+use super::log_disk::LogDisk;
+use super::log_store::LogStore;
+use super::log_writer::WriterMode;
+use super::{FatalHandler, Promise, SimulatedLatency};
+use crate::consensus::limits::SIM_JOURNAL_AREA_BYTES;
+use crate::consensus::types::Vote;
+use redb::StorageBackend;
+use store::journal::Journal;
+use tokio::sync::mpsc;
+
+/// The vote and the last log index that recovery would find.
+#[derive(Clone, Copy, Debug)]
+pub struct RecoveredState {
+    vote: Option<Vote>,
+    last: Option<u64>,
+}
+
+impl RecoveredState {
+    /// Runs recovery on the log and journal. Recovery modifies them, so pass copies.
+    ///
+    /// # Errors
+    /// See [`store::database::Database::with_backend`].
+    pub fn from_backends([log, journal]: [impl StorageBackend; 2]) -> store::Result<Self> {
+        let (alive, _closed) = mpsc::channel(1);
+        let log = LogDisk::with_backend(log, alive)?;
+        let journal = Journal::with_backend(journal, SIM_JOURNAL_AREA_BYTES)?;
+        let latency = SimulatedLatency::default();
+        let fatal = FatalHandler::new(|_| ());
+        let (vote, last) = LogStore::load(log, journal, WriterMode::Task { latency }, fatal)?
+            .vote_and_last_index();
+        Ok(Self { vote, last })
+    }
+
+    /// Returns whether the recovered state honors `promise`.
+    #[must_use]
+    pub fn honors(&self, promise: Promise) -> bool {
+        let term = self.vote.map_or(0, |vote| vote.leader_id.term);
+        match promise {
+            // A later leader may have truncated the log since.
+            Promise::Log { term: promised_term, index } => {
+                term > promised_term || self.last >= Some(index)
+            }
+            Promise::Vote { term: promised_term, candidate } => {
+                let votes = |v: Vote| (term, v.leader_id.node_id) == (promised_term, candidate);
+                term > promised_term || self.vote.is_some_and(votes)
+            }
+        }
+    }
+}

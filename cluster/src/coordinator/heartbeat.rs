@@ -1,0 +1,55 @@
+//! The heartbeat that each node sends to all peers twice per second.
+
+use super::limits::{DEFAULT_CAPACITY, MAX_WORKLOADS};
+use coordination::agreement::Subject;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A node's capacity and load, in one unit such as events per second.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeLoad {
+    pub capacity: u64,
+    /// The load of each workload that the node owns.
+    pub demand: BTreeMap<u32, u64>,
+    /// The event position of each checkpoint that the node holds, for its own workloads or others.
+    pub checkpoints: BTreeMap<u32, u64>,
+}
+
+impl Default for NodeLoad {
+    fn default() -> Self {
+        Self { capacity: DEFAULT_CAPACITY, demand: BTreeMap::new(), checkpoints: BTreeMap::new() }
+    }
+}
+
+impl NodeLoad {
+    /// Truncates the maps to the maximum number of workloads.
+    pub(super) fn bounded(mut self) -> Self {
+        for map in [&mut self.demand, &mut self.checkpoints] {
+            while map.len() > MAX_WORKLOADS {
+                map.pop_last();
+            }
+        }
+        self
+    }
+}
+
+/// A liveness message with the sender's load and failure report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Heartbeat {
+    /// Increases each time the node opens its state.
+    pub incarnation: u64,
+    /// Increases with each heartbeat of this incarnation.
+    pub number: u64,
+    /// Whether the node accepts new workloads.
+    pub ready: bool,
+    pub load: NodeLoad,
+    /// Every subject that the sender considers dead, repeated in each heartbeat.
+    pub dead: BTreeSet<Subject>,
+}
+
+impl Heartbeat {
+    pub(super) fn bounded(mut self) -> Self {
+        self.load = self.load.bounded();
+        self
+    }
+}

@@ -1,0 +1,147 @@
+//! The leader's placement decisions: workload layout, failover, drains, failback and balancing.
+//! They are recomputed from the control log and the heartbeats, so no state has to survive a leader
+//! change.
+
+use super::Coordinator;
+use super::limits::{BALANCE_INTERVAL, FAILBACK_DELAY, QUIET_PERIOD};
+use super::status::MovePreview;
+use coordination::agreement::Subject;
+use coordination::balancer::{self, RegionLatency};
+use coordination::control_log::{Command, ControlLog};
+use coordination::directives::{self, RegionDirective};
+use coordination::failover::{self, FailoverPlan, FailoverPolicy};
+use coordination::failure_detector::Liveness;
+use coordination::placement::ClusterConditions;
+use coordination::spread;
+use domain::Text;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+impl Coordinator {
+    /// Returns the commands of the most urgent kind only; the rest is replanned afterwards. Set
+    /// `confirmed` if a quorum has confirmed the leadership and `log` is up to date.
+    pub fn next_commands(
+        &mut self,
+        now: Duration,
+        log: &ControlLog,
+        confirmed: bool,
+    ) -> Vec<Command> {
+        let plan = self.plan(now, log, &directives::all(log.settings()));
+        self.unplaced = plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect();
+        if !plan.is_empty() {
+            if confirmed {
+                plan.steps.iter().for_each(|step| tracing::info!(leader = self.me, "{step}"));
+            }
+            return plan.commands().collect();
+        }
+        if now.saturating_sub(self.admitted.1) < QUIET_PERIOD {
+            return Vec::new();
+        }
+        let spread = spread::commands(log);
+        if !spread.is_empty() || now.saturating_sub(self.last_balanced) < BALANCE_INTERVAL {
+            return spread;
+        }
+        let moved = self.epochs_seen.iter().map(|(number, (_, at))| (*number, *at)).collect();
+        let conditions = self.conditions(now, log, &directives::all(log.settings()));
+        let round = balancer::plan_round(log, &conditions, &RegionLatency::default(), &moved, now);
+        if confirmed || round.moves.is_empty() {
+            self.last_balanced = now;
+            round.moves.iter().for_each(|step| tracing::info!(leader = self.me, "{step}"));
+        }
+        round.moves.iter().map(balancer::Move::command).collect()
+    }
+
+    /// Returns the moves that setting or clearing a region's directive would cause.
+    pub(crate) fn preview_moves(
+        &self,
+        now: Duration,
+        log: &ControlLog,
+        region: &str,
+        directive: Option<RegionDirective>,
+    ) -> MovePreview {
+        let mut directives = directives::all(log.settings());
+        match directive {
+            Some(directive) => directives.insert(region.into(), directive),
+            None => directives.remove(region),
+        };
+        let plan = self.plan(now, log, &directives);
+        MovePreview {
+            steps: plan.steps.iter().map(Into::into).collect(),
+            unplaced: plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect(),
+        }
+    }
+
+    fn plan(
+        &self,
+        now: Duration,
+        log: &ControlLog,
+        directives: &BTreeMap<Text, RegionDirective>,
+    ) -> FailoverPlan {
+        failover::plan(log, &self.conditions(now, log, directives), FailoverPolicy::default())
+    }
+
+    /// Assembles the cluster conditions from heartbeats and directives.
+    pub(super) fn conditions(
+        &self,
+        now: Duration,
+        log: &ControlLog,
+        directives: &BTreeMap<Text, RegionDirective>,
+    ) -> ClusterConditions {
+        let mut conditions =
+            ClusterConditions { failed: self.failed(now), ..ClusterConditions::default() };
+        directives::apply(directives, &mut conditions);
+        conditions.draining.extend(self.leaving.iter().map(|id| Subject::Node(*id)));
+        let members = log.nodes().members();
+        let recovered =
+            self.recovered_at.iter().filter(|(_, at)| now.saturating_sub(**at) < FAILBACK_DELAY);
+        let recovered = recovered.filter_map(|(id, _)| members.get(id));
+        conditions.recovering.extend(recovered.map(|node| node.region.clone()));
+        let others = self.heartbeats.iter().map(|(id, h)| (*id, h.beat.ready, &h.beat.load));
+        let all = others.chain([(self.me, self.ready, &self.load)]);
+        for (id, ready, load) in all {
+            let Some(node) = members.get(&id) else { continue };
+            if ready {
+                conditions.capacity.insert(id, load.capacity);
+            }
+            if !self.is_alive(id) {
+                // Assign no work to a node that this one cannot hear, even if no quorum considers
+                // it dead.
+                conditions.suspect.insert(id);
+            }
+            let owns = |n: &u32| log.workloads().all().get(n).is_some_and(|w| w.owner == Some(id));
+            let demand = load.demand.iter().filter(|(n, _)| owns(n));
+            conditions.demand.extend(demand.map(|(number, amount)| (*number, *amount)));
+            for (number, position) in &load.checkpoints {
+                let known =
+                    conditions.checkpoints.entry((*number, node.region.clone())).or_default();
+                *known = (*known).max(*position);
+            }
+        }
+        // Give each workload a minimum demand, such that together they fill the smallest node. Idle
+        // workloads then spread evenly, and the last surviving node can still take them all.
+        let workloads = log.workloads().all();
+        let min_capacity = conditions.capacity.values().copied().filter(|c| *c > 0).min();
+        let share = min_capacity.unwrap_or_default() / workloads.len().max(1) as u64;
+        for number in workloads.keys() {
+            let amount = conditions.demand.entry(*number).or_default();
+            *amount = (*amount).max(share);
+        }
+        conditions
+    }
+
+    pub(super) fn balance(&self, now: Duration, log: &ControlLog) -> balancer::BalanceScore {
+        let conditions = self.conditions(now, log, &directives::all(log.settings()));
+        balancer::score(log, &conditions, &RegionLatency::default())
+    }
+
+    /// Returns each peer's liveness and heartbeat age.
+    pub(super) fn peer_liveness(&self, now: Duration) -> BTreeMap<u64, super::PeerLiveness> {
+        let link = |(id, stats): (u64, coordination::failure_detector::PeerStats)| {
+            let heartbeat = self.heartbeats.get(&id);
+            let age = heartbeat.map(|h| now.saturating_sub(h.at).as_millis() as u64);
+            let ready = heartbeat.is_some_and(|h| h.beat.ready) && stats.state == Liveness::Alive;
+            (id, super::PeerLiveness { state: stats.state, heard_ms: age, phi: stats.phi, ready })
+        };
+        self.detector.stats(now).into_iter().map(link).collect()
+    }
+}

@@ -1,0 +1,48 @@
+//! Records operator changes in the node's log and the cluster's audit log.
+
+use super::Inner;
+use coordination::control_log::Command;
+use coordination::control_log::access::AccessControl;
+use coordination::control_log::audit::AuditEntry;
+use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
+use domain::Text;
+use std::sync::atomic::Ordering;
+
+impl Inner {
+    /// Records a performed or denied change and its outcome.
+    pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) {
+        tracing::info!(target: "audit", "audit: {who}: {change}: {outcome}");
+        // Releases without an audit log cannot decode these entries. Once users or tokens exist, no
+        // such node is a member.
+        if self.consensus.read(|log| *log.access() == AccessControl::default()).1 {
+            return;
+        }
+        let (action, detail) = split(change);
+        let detail = format!("{outcome}: {detail}");
+        let end = detail.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - action.len());
+        let (action, detail) = (Text::from(action), Text::from(&detail[..end]));
+        let entry = AuditEntry { at: self.replication.time(), actor: who.into(), action, detail };
+        if let Err(error) = self.command(Command::Note(Box::new(entry))).await {
+            self.failed_audit_entries.fetch_add(1, Ordering::Relaxed);
+            tracing::warn!(who, change, outcome, %error, "an audit entry may not be committed");
+        }
+    }
+}
+
+/// Splits a change into its leading name and the details.
+fn split(change: &str) -> (&str, &str) {
+    let end = change.find(|c: char| !c.is_alphanumeric()).unwrap_or(change.len());
+    let end = change.floor_char_boundary(end.min(MAX_AUDIT_ENTRY_BYTES / 2));
+    (&change[..end], change[end..].trim())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::split;
+
+    #[test]
+    fn split_separates_name_from_details() {
+        assert_eq!(split("SetFlag { name: 1 }"), ("SetFlag", "{ name: 1 }"));
+        assert_eq!(split("Snapshot"), ("Snapshot", ""));
+    }
+}

@@ -1,0 +1,493 @@
+//! Request dispatch and the control lane's handlers, including the leader's membership operations.
+
+use super::authorization::{PeerKind, classify, is_join_request};
+use super::{COMMIT_TIMEOUT, Inner, LocalNode, RETRY_DELAY, permissions};
+use crate::BoxFuture;
+use crate::consensus;
+use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
+use crate::replication::{self, FindingPage, TriageUpdate};
+use crate::rpc::legacy;
+use crate::transport::{Caller, Lane, Permission, Principal, RequestHandler, Resource};
+use coordination::control_log::{Command, CommandReply, CommandRequest, ControlLog, Rejection};
+use coordination::features::FeatureLevel;
+use domain::mutants::{Mutant, is_live};
+use domain::{FindingId, Text};
+use std::collections::{BTreeMap, BTreeSet};
+use tokio::time::{Instant, sleep, timeout};
+
+impl RequestHandler for Inner {
+    fn handle_request<'a>(
+        &'a self,
+        caller: &'a Caller,
+        request: Vec<u8>,
+    ) -> BoxFuture<'a, Vec<u8>> {
+        Box::pin(async move {
+            match caller.lane {
+                Lane::Raft => self.raft_handler.handle_request(caller.node, &request).await,
+                Lane::Control => {
+                    let response = match control::decode(&request) {
+                        // Respond before the client's silence timeout drops the connection.
+                        Ok(decoded) => timeout(COMMIT_TIMEOUT, self.control(caller, decoded))
+                            .await
+                            .unwrap_or_else(|_| {
+                                ControlResponse::Unknown("it took too long".into())
+                            }),
+                        Err(error) => ControlResponse::Refused(format!("{UNDECODABLE}: {error}")),
+                    };
+                    control::encode(&response).unwrap_or_default()
+                }
+                Lane::Data => self.data.handle_request(caller, request).await,
+                Lane::Gossip => self.replication.handle_request(caller, &request).await,
+                Lane::Bulk => self.bulk.handle_request(caller, request).await,
+            }
+        })
+    }
+}
+
+/// The incarnation of a node that has reserved an id but never joined. Real incarnations start at
+/// 1.
+pub(super) const RESERVED_INCARNATION: u64 = 0;
+
+/// The failure of a control request.
+pub(super) enum HandlerError {
+    Refused(String),
+    Consensus(consensus::Error),
+}
+
+impl From<consensus::Error> for HandlerError {
+    fn from(error: consensus::Error) -> Self {
+        Self::Consensus(error)
+    }
+}
+
+impl From<Rejection> for HandlerError {
+    fn from(rejection: Rejection) -> Self {
+        Self::Refused(rejection.to_string())
+    }
+}
+
+fn flags(log: &ControlLog) -> BTreeMap<String, String> {
+    let flags = log.settings().flags().iter();
+    flags.map(|(name, value)| (name.to_string(), value.to_string())).collect()
+}
+
+const fn done((): ()) -> ControlResponse {
+    ControlResponse::Done
+}
+
+/// Describes a response for the audit log.
+fn outcome(response: &ControlResponse) -> String {
+    match response {
+        ControlResponse::Refused(reason) => format!("refused, {reason}"),
+        ControlResponse::Unknown(reason) => format!("outcome unknown, {reason}"),
+        ControlResponse::Reply(CommandReply::Refused(rejection)) => format!("refused, {rejection}"),
+        ControlResponse::Reply(CommandReply::Unchanged) => "it was so already".into(),
+        _ => "done".into(),
+    }
+}
+
+fn findings_response(page: FindingPage) -> ControlResponse {
+    ControlResponse::Threats(Box::new(page))
+}
+
+/// Builds a joining node's identity from its certificate. A node may join only under its own id.
+fn joining_node(
+    caller: &Caller,
+    (id, address, incarnation, is_voter): (u64, String, u64, bool),
+) -> Result<LocalNode, HandlerError> {
+    if id != caller.node {
+        return Err(HandlerError::Refused(format!("node {} cannot arrive as {id}", caller.node)));
+    }
+    match caller.identity.principal.clone() {
+        Principal::Operator { .. } => Err(HandlerError::Refused("an operator is no node".into())),
+        Principal::Node { region, name } => {
+            Ok(LocalNode { id, name, region, address, incarnation, is_voter })
+        }
+    }
+}
+
+impl Inner {
+    async fn control(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
+        let needed = permissions::required(&request);
+        let changes = caller.operator().filter(|_| needed != Permission::Read);
+        let change = changes.map(|name| match &request {
+            ControlRequest::Propose(request) => (name, format!("{:?}", request.command)),
+            request => (name, format!("{request:?}")),
+        });
+        let result = match self.authorize(caller, &request, needed) {
+            Ok(()) => self.dispatch(caller, request).await,
+            Err(reason) => Err(HandlerError::Refused(reason)),
+        };
+        let response = result.unwrap_or_else(|failure| match failure {
+            HandlerError::Refused(reason) => ControlResponse::Refused(reason),
+            HandlerError::Consensus(consensus::Error::NotLeader { .. }) => self.redirect(),
+            HandlerError::Consensus(consensus::Error::Members(reason)) => {
+                ControlResponse::Refused(reason)
+            }
+            HandlerError::Consensus(error) => ControlResponse::Unknown(error.to_string()),
+        });
+        // A redirected request is audited when it reaches the leader.
+        if let Some((name, description)) = change
+            && !matches!(response, ControlResponse::Elsewhere { .. })
+        {
+            self.audit(name, &description, &outcome(&response)).await;
+        }
+        response
+    }
+
+    /// Calls a service of this node, and audits an operator's change.
+    async fn call(
+        &self,
+        service: &str,
+        caller: &Caller,
+        body: &[u8],
+    ) -> Result<Vec<u8>, HandlerError> {
+        let handled = self.services.dispatch(service, caller, body).await;
+        // An unknown outcome keeps its prefix, by which the client recognizes it.
+        let result = handled.result.map_err(|error| error.to_string());
+        if let Some((operator, change)) = caller.operator().zip(handled.change) {
+            self.audit(operator, &change, result.as_ref().err().map_or("done", |it| it)).await;
+        }
+        result.map_err(HandlerError::Refused)
+    }
+
+    /// Checks that the caller may make this request.
+    fn authorize(
+        &self,
+        caller: &Caller,
+        request: &ControlRequest,
+        needed: Permission,
+    ) -> Result<(), String> {
+        let status = self.consensus.read(|log| classify(log, caller)).1?;
+        if status == PeerKind::UnknownNode && !is_join_request(request) {
+            return Err(format!("{} is no member here", caller.identity));
+        }
+        // It carries a whole finding, which is merged into the replicated state.
+        if status == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
+            return Err("only nodes send conditional triage; use the API".into());
+        }
+        // Log shippers lack read access but must be able to discover the nodes.
+        let is_status = matches!(request, ControlRequest::Status { .. });
+        if is_status && caller.authorize(Permission::Write(Resource::Events)).is_ok() {
+            return Ok(());
+        }
+        caller.authorize(needed)
+    }
+
+    async fn dispatch(
+        &self,
+        caller: &Caller,
+        request: ControlRequest,
+    ) -> Result<ControlResponse, HandlerError> {
+        Ok(match request {
+            ControlRequest::Status { digest } => {
+                ControlResponse::Status(Box::new(self.status(digest)))
+            }
+            ControlRequest::Propose(request) => {
+                ControlResponse::Reply(self.propose_for(caller, *request).await?)
+            }
+            ControlRequest::Flags { linearizable }
+                if !linearizable || is_live(Mutant::StaleReadServed) =>
+            {
+                let (applied, flags) = self.consensus.read(flags);
+                ControlResponse::Flags(applied, flags)
+            }
+            ControlRequest::Threats(query) => {
+                findings_response(self.replication.list(&query).await)
+            }
+            ControlRequest::Labelled(query) => {
+                findings_response(self.replication.labelled(&query).await)
+            }
+            ControlRequest::FoundIn { source, start, query } => {
+                findings_response(self.replication.found_in(source, start, &query).await)
+            }
+            ControlRequest::Handle { id, update } => self.apply_triage(id, &update).await,
+            ControlRequest::HandleIf { seen, update } => {
+                self.triage_if_unchanged(seen, update).await?
+            }
+            ControlRequest::Call { service, body } => {
+                ControlResponse::Return(self.call(&service, caller, &body).await?)
+            }
+            ControlRequest::Models(body) => {
+                let (service, body) = legacy::unnest(&body);
+                let body = self.call(service, caller, body).await?;
+                ControlResponse::Models(legacy::nest(service, &body).unwrap_or(body))
+            }
+            ControlRequest::Actors(body) => {
+                ControlResponse::Actors(self.call("actors", caller, &body).await?)
+            }
+            ControlRequest::Profile(theirs) => {
+                let ours = self.profile.name();
+                if theirs != ours {
+                    let other = &caller.identity;
+                    tracing::warn!("{other} has profile {theirs:?}, this node {ours:?}");
+                }
+                ControlResponse::Profile(ours.to_owned())
+            }
+            ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
+            ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
+            ControlRequest::Beat(beat) => self.on_heartbeat(caller, *beat),
+            ControlRequest::Regions => ControlResponse::Regions(Box::new(self.placement_status())),
+            _ if self.consensus.leader_term().is_none() => self.redirect(),
+            ControlRequest::Flags { .. } => {
+                let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, flags).await?;
+                ControlResponse::Flags(read.0, read.1)
+            }
+            ControlRequest::Exceptions
+            | ControlRequest::Access
+            | ControlRequest::Reach
+            | ControlRequest::Audit { .. } => self.read_committed(&request).await?,
+            ControlRequest::Id { address } => {
+                ControlResponse::Id(self.reserve_id(caller, address).await?)
+            }
+            ControlRequest::Arrive { id, address, incarnation, votes: is_voter } => {
+                let node = joining_node(caller, (id, address, incarnation, is_voter))?;
+                let level = self.probe_joining(&node).await?;
+                done(self.admit_node(node, level).await?)
+            }
+            ControlRequest::Promote(name) => done(self.set_voter(&name, true).await?),
+            ControlRequest::Demote(name) => done(self.set_voter(&name, false).await?),
+            ControlRequest::Remove(name) => done(self.remove(&name).await?),
+            ControlRequest::Barred => self.barred(),
+            ControlRequest::LeaderRegions => {
+                ControlResponse::Regions(Box::new(self.placement_status()))
+            }
+            ControlRequest::WouldMove { region, order } => self.preview_moves(&region, order),
+            ControlRequest::Release(released) => self.on_release(caller, &released),
+            ControlRequest::Renew(renewals) => {
+                let (index, decisions) = self.on_renew(caller, renewals).await?;
+                ControlResponse::Renewed(index, decisions)
+            }
+        })
+    }
+
+    /// Serves a linearizable read of the control log.
+    async fn read_committed(
+        &self,
+        request: &ControlRequest,
+    ) -> Result<ControlResponse, HandlerError> {
+        let read = |log: &ControlLog| match request {
+            ControlRequest::Access => {
+                ControlResponse::Access(Box::new(log.access().without_passwords()))
+            }
+            ControlRequest::Reach => ControlResponse::Reach(Box::new(log.region_scopes().clone())),
+            ControlRequest::Audit { after } => {
+                let (before, entries) = log.audit().after(*after);
+                let entries = entries.map(|(n, entry, hash)| (n, entry.clone(), *hash));
+                ControlResponse::Audit(before, entries.collect())
+            }
+            _ => ControlResponse::Exceptions(log.exceptions().all().values().cloned().collect()),
+        };
+        Ok(self.consensus.read_linearizable(COMMIT_TIMEOUT, read).await?.1)
+    }
+
+    pub(super) async fn apply_triage(
+        &self,
+        id: FindingId,
+        update: &TriageUpdate,
+    ) -> ControlResponse {
+        match self.replication.apply_triage(id, update).await {
+            Ok(record) => ControlResponse::Threat(Box::new(record)),
+            Err(replication::Error::Stopped) => {
+                ControlResponse::Unknown("this node is about to end".into())
+            }
+            Err(error) => ControlResponse::Refused(error.to_string()),
+        }
+    }
+
+    /// Proposes a caller's command, unless it is reserved for the leader or barring a voter would
+    /// destroy the quorum.
+    async fn propose_for(
+        &self,
+        caller: &Caller,
+        mut request: CommandRequest,
+    ) -> Result<CommandReply, HandlerError> {
+        if let Some(name) = caller.operator() {
+            permissions::attribute(&mut request.command, name);
+        }
+        if let Command::RaiseLevel(_) = request.command {
+            return Err(HandlerError::Refused("the leader sets the feature level itself".into()));
+        }
+        if let Command::Bar { name, operator: false } = &request.command {
+            let voters = self.consensus.status().voters;
+            let (_, (is_voter, left)) = self.consensus.read(|log| {
+                let (members, barred) = (log.nodes().members(), log.barred().nodes());
+                let name_of = |id: &u64| members.get(id).map(|n| &n.name);
+                let is_voter = voters.iter().any(|id| name_of(id) == Some(name));
+                let is_left = |n: &Text| n != name && !barred.contains(n);
+                (is_voter, voters.iter().filter(|id| name_of(id).is_none_or(is_left)).count())
+            });
+            if is_voter && left <= voters.len() / 2 {
+                return Err(HandlerError::Refused(format!(
+                    "without {name}, {left} of {} voters are left, which agree on nothing; demote \
+                     it first (`watchfire cluster demote {name}`)",
+                    voters.len()
+                )));
+            }
+        }
+        match self.propose(request).await? {
+            // As text, which older nodes and command lines can decode.
+            CommandReply::Refused(rejection @ Rejection::Unsupported(_)) => Err(rejection.into()),
+            reply => Ok(reply),
+        }
+    }
+
+    fn barred(&self) -> ControlResponse {
+        let (_, (nodes, operators)) = self.consensus.read(|log| {
+            let names = |set: &BTreeSet<Text>| set.iter().map(Text::to_string).collect();
+            (names(log.barred().nodes()), names(log.barred().operators()))
+        });
+        ControlResponse::Barred(nodes, operators)
+    }
+
+    /// Returns a redirect to the leader.
+    fn redirect(&self) -> ControlResponse {
+        let status = self.consensus.status();
+        let id = status.leader.filter(|l| *l != self.me.id);
+        let (_, known) = self.consensus.read(|log| {
+            let members = log.nodes().members();
+            id.and_then(|id| members.get(&id)).map(|n| n.address.to_string())
+        });
+        let leader = known.or_else(|| id.and_then(|id| status.members.get(&id).cloned()));
+        ControlResponse::Elsewhere { leader }
+    }
+
+    /// Reserves a never-used id for the name in a node's certificate. An unused reservation is
+    /// returned again, because the first response may have been lost.
+    async fn reserve_id(&self, caller: &Caller, address: String) -> Result<u64, HandlerError> {
+        let Principal::Node { name, region } = &caller.identity.principal else {
+            return Err(HandlerError::Refused("an operator is no node".into()));
+        };
+        let _guard = self.membership_lock.lock().await;
+        let (name, region) = (Text::from(&**name), Text::from(&**region));
+        let free = self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| {
+            let nodes = log.nodes();
+            match nodes.members().iter().find(|(_, n)| n.name == name) {
+                Some((id, n)) if n.incarnation == RESERVED_INCARNATION => Ok((*id, false)),
+                Some((id, _)) => Err(HandlerError::Refused(format!(
+                    "{name} is a member already, with id {id}. If its files are lost, remove it \
+                     first (`watchfire cluster remove {name}`); it then joins as a new node"
+                ))),
+                None => {
+                    let last = nodes.members().keys().next_back().copied().unwrap_or_default();
+                    let free = (last + 1..).find(|id| !nodes.has_left(*id));
+                    Ok((free.unwrap_or(last + 1), true))
+                }
+            }
+        });
+        let (id, new) = free.await?.1?;
+        if new {
+            self.commit(Command::AddRegion { region: region.clone() }).await?;
+            let (address, incarnation) = (Text::from(address), RESERVED_INCARNATION);
+            self.commit(Command::JoinNode { node: id, name, region, address, incarnation }).await?;
+        }
+        Ok(id)
+    }
+
+    /// Returns the feature level of a joining node. Rejects a node that is unreachable at its
+    /// advertised address, because as a voter it would weaken every quorum.
+    async fn probe_joining(&self, node: &LocalNode) -> Result<FeatureLevel, HandlerError> {
+        let deadline = Instant::now() + COMMIT_TIMEOUT / 2;
+        let error = loop {
+            let left = deadline.saturating_duration_since(Instant::now());
+            let error =
+                match control::capabilities(&self.transport, &node.address, node.id, left).await {
+                    Ok(capabilities) => return Ok(capabilities.level),
+                    Err(error) => error,
+                };
+            // The link to a node that just returned may still be in its reconnect backoff.
+            if Instant::now() + RETRY_DELAY > deadline {
+                break error;
+            }
+            sleep(RETRY_DELAY).await;
+        };
+        let reason = format!(
+            "{} does not answer at {}, where others have to reach it: {error}. Is `advertise` in \
+             its configuration right, and the port open?",
+            node.name, node.address
+        );
+        if self.unreachable_log.due().is_some() {
+            tracing::warn!("a node is not taken in: {reason}");
+        }
+        Err(HandlerError::Refused(reason))
+    }
+
+    /// Admits a new or restarted node. Every step is idempotent.
+    pub(super) async fn admit_node(
+        &self,
+        node: LocalNode,
+        level: FeatureLevel,
+    ) -> Result<(), HandlerError> {
+        let _guard = self.membership_lock.lock().await;
+        let (id, region) = (node.id, Text::from(&*node.region));
+        // Also before the first command, so that an old node's retries do not fill the log.
+        self.check_level(&node, level)?;
+        self.commit(Command::AddRegion { region: region.clone() }).await?;
+        // A raise of the level that was still in flight is applied by now.
+        self.check_level(&node, level)?;
+        let (name, address) = (Text::from(&*node.name), Text::from(&*node.address));
+        let incarnation = node.incarnation;
+        self.commit(Command::JoinNode { node: id, name, region, address, incarnation }).await?;
+        let members = self.consensus.status().members;
+        if !members.contains_key(&id) {
+            self.consensus.add_learner(id, node.address).await?;
+        }
+        let mut voters = self.consensus.status().voters;
+        let changed = voters.insert(id) || self.consensus.is_in_joint_consensus();
+        if node.is_voter && changed {
+            self.consensus.change_voters(voters).await?;
+        }
+        self.commit(Command::AdmitNode { node: id }).await
+    }
+
+    async fn commit(&self, command: Command) -> Result<(), HandlerError> {
+        match self.command(command).await? {
+            CommandReply::Refused(rejection) => Err(rejection.into()),
+            _ => Ok(()),
+        }
+    }
+
+    fn find_member(&self, name: &str) -> Result<u64, HandlerError> {
+        let (_, (id, names)) = self.consensus.read(|log| {
+            let members = log.nodes().members();
+            let id = members.iter().find(|(_, n)| *n.name == *name).map(|(id, _)| *id);
+            let names: Vec<String> = members.values().map(|n| n.name.to_string()).collect();
+            (id, names.join(", "))
+        });
+        id.ok_or_else(|| {
+            HandlerError::Refused(format!("no member is named {name}; there are {names}"))
+        })
+    }
+
+    async fn set_voter(&self, name: &str, is_voter: bool) -> Result<(), HandlerError> {
+        let _guard = self.membership_lock.lock().await;
+        let id = self.find_member(name)?;
+        let mut voters: BTreeSet<u64> = self.consensus.status().voters;
+        let changed = if is_voter { voters.insert(id) } else { voters.remove(&id) };
+        if voters.is_empty() {
+            return Err(HandlerError::Refused(format!("{name} is the only voter")));
+        }
+        if changed || self.consensus.is_in_joint_consensus() {
+            self.consensus.change_voters(voters).await?;
+        }
+        Ok(())
+    }
+
+    async fn remove(&self, name: &str) -> Result<(), HandlerError> {
+        let id = self.find_member(name)?;
+        if id == self.me.id {
+            let reason = format!("{name} leads; demote it first, then another node does");
+            return Err(HandlerError::Refused(reason));
+        }
+        if self.consensus.status().voters.contains(&id) {
+            self.set_voter(name, false).await?;
+        }
+        let _empty = self.drain(id).await;
+        let _guard = self.membership_lock.lock().await;
+        self.commit(Command::LeaveNode { node: id }).await?;
+        if self.consensus.status().members.contains_key(&id) {
+            self.consensus.remove_learners(BTreeSet::from([id])).await?;
+        }
+        Ok(())
+    }
+}

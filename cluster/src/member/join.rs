@@ -1,0 +1,103 @@
+//! The membership service: joins the cluster, tracks peer addresses and negotiates the feature
+//! level.
+
+use super::{COMMIT_TIMEOUT, Inner, LOG_INTERVAL, RETRY_DELAY, negotiation, recovery};
+use crate::consensus;
+use crate::control::{self, ControlRequest, ControlResponse};
+use crate::log_throttle::LogThrottle;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// Delay between join attempts.
+const JOIN_RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// Runs until consensus stops.
+pub(super) async fn run(inner: Arc<Inner>) {
+    let joining = async {
+        // Run both at once: the leader can reach a node that moved only after it has announced its
+        // address.
+        tokio::join!(recovery::catch_up(&inner), join_cluster(&inner));
+        compare_profiles(&inner).await;
+        std::future::pending().await
+    };
+    tokio::select! {
+        biased;
+        () = inner.links.track_addresses(&inner) => {}
+        () = negotiation::run(&inner) => {}
+        () = joining => {}
+    }
+}
+
+/// Registers this node, directly if it bootstraps or leads the cluster, otherwise by retrying
+/// through the leader until it is admitted.
+pub(super) async fn join_cluster(inner: &Inner) {
+    let me = inner.me.clone();
+    let is_admitted = |inner: &Inner| {
+        let is_admitted =
+            |n: &coordination::control_log::Node| n.admitted && n.incarnation == me.incarnation;
+        inner.consensus.read(|log| log.nodes().members().get(&me.id).is_some_and(is_admitted)).1
+    };
+    let (id, address, incarnation, votes) =
+        (me.id, me.address.clone(), me.incarnation, me.is_voter);
+    let request = ControlRequest::Arrive { id, address, incarnation, votes };
+    let (mut tries, throttle) = (0, LogThrottle::new(LOG_INTERVAL));
+    while !is_admitted(inner) {
+        if inner.bootstrap || inner.consensus.status().role == consensus::RaftRole::Leader {
+            // The loop condition detects a failure.
+            let _ = inner.admit_node(me.clone(), inner.consensus.level()).await;
+            sleep(RETRY_DELAY).await;
+        } else {
+            let mut addresses = inner.seeds.clone();
+            addresses.extend(inner.consensus.status().members.into_values());
+            addresses.retain(|a| *a != me.address);
+            if addresses.is_empty() {
+                sleep(RETRY_DELAY).await; // With no known peers, this node will become the leader.
+                continue;
+            }
+            // Rotate the addresses, because an unreachable first one may use up the whole timeout.
+            let turn = tries % addresses.len();
+            addresses.rotate_left(turn);
+            tries += 1;
+            let failure =
+                match control::call_leader(&inner.transport, &addresses, &request, COMMIT_TIMEOUT)
+                    .await
+                {
+                    Ok(ControlResponse::Refused(reason) | ControlResponse::Unknown(reason)) => {
+                        reason
+                    }
+                    Ok(_) => String::new(),
+                    Err(error) => error.to_string(),
+                };
+            // The first attempt often coincides with an election, so do not log it.
+            if !failure.is_empty() && tries > 1 && throttle.due().is_some() {
+                tracing::warn!("{} is not taken in yet: {failure}", me.name);
+            }
+            sleep(JOIN_RETRY_DELAY).await;
+        }
+    }
+}
+
+/// Warns if a peer uses another Raft timing profile, which would make elections start too early or
+/// too late. Older releases reject this request.
+async fn compare_profiles(inner: &Inner) {
+    let (ours, me) = (inner.profile.name(), &inner.me);
+    let request = ControlRequest::Profile(ours.to_owned());
+    for (id, address) in inner.consensus.status().members {
+        if id == me.id {
+            continue;
+        }
+        let response =
+            control::call(&inner.transport, &address, &request, COMMIT_TIMEOUT / 2).await;
+        if let Ok(ControlResponse::Profile(theirs)) = response {
+            if theirs != ours {
+                tracing::warn!(
+                    "{} has profile {ours:?}, and the node at {address} {theirs:?}: set the same \
+                     `profile` in the configurations of all nodes",
+                    me.name
+                );
+            }
+            return;
+        }
+    }
+}

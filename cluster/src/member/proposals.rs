@@ -1,0 +1,107 @@
+//! Proposals from this node, with forwarding and retries.
+
+use super::negotiation::UNSUPPORTED;
+use super::{COMMIT_TIMEOUT, Inner, RETRY_DELAY};
+use crate::consensus;
+use crate::control::{self, ControlRequest, ControlResponse};
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
+use domain::entropy::mix64;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+use tokio::time::{Instant, sleep, timeout};
+
+/// This node's identity as a control log client, which makes its retries idempotent.
+pub(super) struct ProposalClient {
+    client: Mutex<Client>,
+    sequence: AtomicU64,
+}
+
+impl ProposalClient {
+    pub(super) const fn new(client: Client) -> Self {
+        Self { client: Mutex::new(client), sequence: AtomicU64::new(0) }
+    }
+}
+
+impl Inner {
+    pub(super) fn new_request(&self, command: Command) -> CommandRequest {
+        let client = *self.proposer.client.lock().unwrap_or_else(PoisonError::into_inner);
+        let sequence = self.proposer.sequence.fetch_add(1, Ordering::Relaxed) + 1;
+        CommandRequest { client, sequence, command }
+    }
+
+    /// Returns whether `reply` shows that this client was evicted, and if so switches to a new one.
+    /// Eviction is routine, because each operator command is a separate client.
+    pub(super) fn renew_if_evicted(&self, reply: &CommandReply) -> bool {
+        let CommandReply::Refused(Rejection::ForgottenClient(evicted)) = reply else {
+            return false;
+        };
+        let mut client = self.proposer.client.lock().unwrap_or_else(PoisonError::into_inner);
+        if *client == *evicted {
+            *client = self.consensus.client(mix64(evicted.nonce));
+        }
+        true
+    }
+
+    /// Commits a command and returns its reply.
+    pub(super) async fn command(&self, command: Command) -> Result<CommandReply, consensus::Error> {
+        let deadline = Instant::now() + COMMIT_TIMEOUT;
+        loop {
+            let reply = self.propose(self.new_request(command.clone())).await?;
+            // An evicted client's request was rejected, so retrying cannot apply it twice.
+            if !self.renew_if_evicted(&reply) || Instant::now() > deadline {
+                return Ok(reply);
+            }
+            sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// Proposes a request locally or through the leader, retrying the same request until the
+    /// timeout.
+    pub(super) async fn propose(
+        &self,
+        request: CommandRequest,
+    ) -> Result<CommandReply, consensus::Error> {
+        let deadline = Instant::now() + COMMIT_TIMEOUT;
+        loop {
+            let left = deadline.saturating_duration_since(Instant::now());
+            if left.is_zero() {
+                return Err(consensus::Error::Timeout);
+            }
+            let attempt = async {
+                match self.check_feature(request.command.feature()).await? {
+                    Some(rejection) => Ok(CommandReply::Refused(rejection)),
+                    None => self.consensus.propose(request.clone(), left).await,
+                }
+            };
+            match timeout(left, attempt).await.unwrap_or(Err(consensus::Error::Timeout)) {
+                Err(consensus::Error::NotLeader { address: Some(leader), .. }) => {
+                    let forwarded = ControlRequest::Propose(Box::new(request.clone()));
+                    let left = deadline.saturating_duration_since(Instant::now());
+                    match timeout(left, control::call(&self.transport, &leader, &forwarded, left))
+                        .await
+                    {
+                        Ok(Ok(ControlResponse::Reply(reply))) => return Ok(reply),
+                        Ok(Ok(ControlResponse::Refused(reason)))
+                            if reason.starts_with(UNSUPPORTED) =>
+                        {
+                            return Ok(CommandReply::Refused(Rejection::Unsupported(
+                                reason.into(),
+                            )));
+                        }
+                        _ => {}
+                    }
+                }
+                Err(consensus::Error::NotLeader { .. }) => {}
+                // Only the leader gets here, so a forwarded command is counted once.
+                Ok(
+                    reply @ CommandReply::Refused(Rejection::Full(..) | Rejection::TooLarge(..)),
+                ) => {
+                    self.over_limit.fetch_add(1, Ordering::Relaxed);
+                    return Ok(reply);
+                }
+                other => return other,
+            }
+            sleep(RETRY_DELAY).await;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! A weak handle to a member, for the rest of the process. It does not block shutdown.
+
+use super::Inner;
+use crate::BoxFuture;
+use crate::consensus::Error;
+use crate::control::NodeStatus;
+use crate::coordinator;
+use coordination::control_log::{Command, CommandReply, ControlLog};
+use coordination::features::Feature;
+use std::sync::Weak;
+use std::sync::atomic::Ordering;
+use tokio::sync::watch;
+
+/// A weak handle for reading the control log and proposing commands.
+#[derive(Clone)]
+pub struct ControlLogReader(pub(super) Weak<Inner>);
+
+impl ControlLogReader {
+    /// Reads the locally applied state. Returns `None` after shutdown.
+    pub fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> Option<R> {
+        Some(self.0.upgrade()?.consensus.read(f).1)
+    }
+
+    /// Returns whether every member is known to support `feature`. Other nodes may learn this
+    /// slightly earlier, so use it to gate sending, never receiving.
+    pub fn supports(&self, feature: Feature) -> bool {
+        self.0.upgrade().is_some_and(|inner| inner.supports(feature))
+    }
+
+    /// Subscribes to the changes that nodes react to, such as members, owners and models. Flags,
+    /// keys and approvals are not signaled.
+    pub fn changes(&self) -> Option<watch::Receiver<u64>> {
+        Some(self.0.upgrade()?.consensus.watched_changes())
+    }
+
+    /// Returns the node's status without the control log's digest.
+    pub fn status(&self) -> Option<NodeStatus> {
+        Some(self.0.upgrade()?.status(false))
+    }
+
+    /// Returns the node's view of regions, workloads and leases.
+    pub fn placement_status(&self) -> Option<coordinator::PlacementStatus> {
+        Some(self.0.upgrade()?.placement_status())
+    }
+
+    /// Returns how many audit entries this node failed to commit since its start.
+    pub fn failed_audit_entries(&self) -> u64 {
+        self.0.upgrade().map_or(0, |inner| inner.failed_audit_entries.load(Ordering::Relaxed))
+    }
+
+    /// Returns how many commands the control log refused at a limit since the last call.
+    pub fn take_commands_over_limit(&self) -> u64 {
+        self.0.upgrade().map_or(0, |inner| inner.over_limit.swap(0, Ordering::Relaxed))
+    }
+
+    /// Returns how many connections this node closed at a limit since its start.
+    pub fn dropped_connections(&self) -> u64 {
+        let server = self.0.upgrade().and_then(|inner| inner.server.get()?.upgrade());
+        server.map(|server| server.stats()).map_or(0, |stats| stats.evicted + stats.over_limit)
+    }
+
+    pub fn is_leader(&self) -> bool {
+        self.leader_term().is_some()
+    }
+
+    /// Returns the term in which this node leads, if any.
+    pub fn leader_term(&self) -> Option<u64> {
+        self.0.upgrade()?.consensus.leader_term()
+    }
+
+    /// Returns the leader's address, if known.
+    pub fn leader_address(&self) -> Option<String> {
+        let inner = self.0.upgrade()?;
+        let status = inner.consensus.status();
+        let id = status.leader?;
+        let lookup = |log: &ControlLog| Some(log.nodes().members().get(&id)?.address.to_string());
+        inner.consensus.read(lookup).1.or_else(|| status.members.get(&id).cloned())
+    }
+
+    /// Proposes a command, forwarding it to the leader if necessary, and returns its reply.
+    ///
+    /// # Errors
+    /// See [`Member::propose`](super::Member::propose). Returns [`Error::Stopped`] after shutdown.
+    pub fn propose(&self, command: Command) -> BoxFuture<'_, Result<CommandReply, Error>> {
+        Box::pin(async move {
+            match self.0.upgrade() {
+                Some(inner) => inner.command(command).await,
+                None => Err(Error::Stopped),
+            }
+        })
+    }
+
+    /// Records a performed or denied change and its outcome in the audit log.
+    pub fn audit<'a>(
+        &'a self,
+        actor: &'a str,
+        change: &'a str,
+        outcome: &'a str,
+    ) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            if let Some(inner) = self.0.upgrade() {
+                inner.audit(actor, change, outcome).await;
+            }
+        })
+    }
+}

@@ -1,0 +1,74 @@
+//! Drives garbage collection: applies committed floors and, on the leader, chooses the next one.
+//! See [`coordination::findings::gc`] for the safety argument.
+
+use super::limits::{MAX_GC_INTERVAL, MIN_GC_INTERVAL};
+use super::peers::ClusterView;
+use super::{Error, Replication};
+use coordination::clock::Stamp;
+use coordination::control_log::Command;
+use coordination::findings::gc::{GcFloor, GcStats};
+use coordination::findings::{FindingReplica, TriageState, TriageStatus};
+use domain::FindingId;
+use domain::lock;
+use std::time::Duration;
+
+impl Replication {
+    /// Applies the floor from the local control log and returns whether it advanced. Removed
+    /// records leave the disk with the next commit.
+    pub(super) fn apply_floor(&self, view: &ClusterView) -> bool {
+        let Some(floor) = &view.floor else { return false };
+        let mut shared = lock(&self.shared);
+        let before = shared.state.gc_stats();
+        let mut removed = self.gc_candidates(&shared.state, floor);
+        if !shared.state.advance_floor(floor, self.id(), &view.members()) {
+            return false;
+        }
+        removed.retain(|(id, _)| shared.state.get(*id).is_none());
+        // Later stamps must lie above the floor, regardless of the local clock.
+        shared.clock.advance_past(floor.at);
+        let GcStats { collected, lifted, .. } = shared.state.gc_stats();
+        let (collected, lifted) = (collected - before.collected, lifted - before.lifted);
+        tracing::info!("{collected} closed threats are collected, {lifted} wait for other nodes");
+        drop(shared);
+        if let Some(observer) = &self.observer {
+            removed.into_iter().for_each(|(id, last)| observer(id, last));
+        }
+        true
+    }
+
+    /// Returns the findings that a new floor might remove, with their last stamps, if there is an
+    /// observer.
+    fn gc_candidates(&self, state: &FindingReplica, floor: &GcFloor) -> Vec<(FindingId, Stamp)> {
+        if self.observer.is_none() || state.floor() >= Some(floor.at) {
+            return Vec::new();
+        }
+        let closed = state.iter().filter(|record| record.status() == TriageStatus::Closed);
+        closed.filter_map(|r| Some((r.id, r.triage().and_then(TriageState::last_stamp)?))).collect()
+    }
+
+    /// Returns the command that raises the floor, if one is due. Call this on the leader after it
+    /// has applied all committed entries.
+    pub fn next_floor_command(&self) -> Option<Command> {
+        let view = self.cluster_view();
+        self.apply_floor(&view);
+        let reachable = lock(&self.links).reachable();
+        let (now, shared) = (self.time(), lock(&self.shared));
+        let floor = shared.state.next_floor(now, self.retention, &view.members(), &reachable)?;
+        Some(Command::RaiseFloor { expected: shared.state.floor(), floor })
+    }
+
+    /// Returns the interval at which to call [`Self::next_floor_command`].
+    pub fn gc_interval(&self) -> Duration {
+        let step = self.retention / coordination::findings::limits::FLOOR_STEPS;
+        step.clamp(MIN_GC_INTERVAL, MAX_GC_INTERVAL)
+    }
+
+    /// Checks that a peer's message was sent under the local floor.
+    pub(super) fn check_floor(
+        theirs: Option<domain::Timestamp>,
+        shared: &super::ReplicaState,
+    ) -> Result<(), Error> {
+        let own = shared.state.floor();
+        if theirs == own { Ok(()) } else { Err(Error::FloorMismatch) }
+    }
+}

@@ -1,0 +1,156 @@
+//! Local writes: findings from this node's detection, and triage updates.
+
+use super::limits::{MAX_PUSH_BYTES, MAX_PUSH_RECORDS};
+use super::wire::{self, GossipRequest};
+use super::{Error, Replication};
+use crate::BoxFuture;
+use coordination::findings::{self, MergeOutcome, ReplicatedFinding, TriageUpdate};
+use domain::FindingId;
+use domain::lock;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, timeout_at};
+
+impl Replication {
+    /// Returns how often a record made here joined an overflow finding since the start.
+    pub fn overflowed(&self) -> u64 {
+        lock(&self.shared).state.overflowed()
+    }
+
+    /// Merges locally created records and returns once they are durable here. Peers receive them
+    /// asynchronously.
+    ///
+    /// # Errors
+    /// Returns [`Error::NotAccepted`] after the accepted records are durable, or
+    /// [`Error::Stopped`].
+    pub fn merge(&self, records: Vec<ReplicatedFinding>) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let (mut no_room, mut refused, mut first) = (0, 0, None);
+            {
+                let mut shared = lock(&self.shared);
+                for record in records {
+                    match shared.state.merge_local(record) {
+                        Ok(MergeOutcome::Full) => no_room += 1,
+                        Ok(_) => {}
+                        Err(error) => {
+                            refused += 1;
+                            first.get_or_insert(error);
+                        }
+                    }
+                }
+            }
+            self.writer.flush().await?;
+            if no_room + refused > 0 {
+                return Err(Error::NotAccepted { no_room, refused, first });
+            }
+            Ok(())
+        })
+    }
+
+    /// Like [`Self::merge`], but also waits until `need` of `peers` have stored the records, and
+    /// returns their ids.
+    ///
+    /// # Errors
+    /// See [`Self::merge`]. Returns [`Error::TooFewReplicas`] if too few peers succeed within the
+    /// timeout.
+    pub fn merge_replicated<'a>(
+        self: &'a Arc<Self>,
+        records: Vec<ReplicatedFinding>,
+        peers: &'a [u64],
+        need: usize,
+        within: Duration,
+    ) -> BoxFuture<'a, Result<Vec<u64>, Error>> {
+        Box::pin(async move {
+            let deadline = Instant::now() + within;
+            let (mut frames, floor) = (Vec::new(), lock(&self.shared).state.floor());
+            for batch in split_batches(&records) {
+                frames.push(wire::encode(&GossipRequest::Records {
+                    floor,
+                    records: batch.to_vec(),
+                })?);
+            }
+            let (known, frames) = (self.peers(), Arc::new(frames));
+            let mut tasks = JoinSet::new();
+            for id in peers.iter().collect::<BTreeSet<_>>() {
+                if let Some(peer) = known.get(id) {
+                    let (this, frames) = (Arc::clone(self), Arc::clone(&frames));
+                    tasks.spawn(this.push_all(*id, peer.address.clone(), frames, within));
+                }
+            }
+            let mut durable = Vec::new();
+            let enough = async {
+                while durable.len() < need
+                    && let Some(done) = tasks.join_next().await
+                {
+                    durable.extend(done.ok().and_then(Result::ok));
+                }
+            };
+            let (local, _) = tokio::join!(self.merge(records), timeout_at(deadline, enough));
+            local?;
+            // Let the remaining pushes finish, since they are still useful.
+            tasks.detach_all();
+            if durable.len() < need {
+                return Err(Error::TooFewReplicas { durable, need, within });
+            }
+            Ok(durable)
+        })
+    }
+
+    /// Pushes the frames to a peer, and returns its id once they are durable there.
+    async fn push_all(
+        self: Arc<Self>,
+        id: u64,
+        address: String,
+        frames: Arc<Vec<Vec<u8>>>,
+        within: Duration,
+    ) -> Result<u64, Error> {
+        for frame in frames.iter() {
+            self.push(id, &address, frame.clone(), within).await?;
+        }
+        Ok(id)
+    }
+
+    /// Applies a triage update and returns the resulting record once it is durable here.
+    ///
+    /// # Errors
+    /// Returns [`Error::ReplicatedFinding`], [`Error::Stopped`] or [`Error::NotAccepted`].
+    pub fn apply_triage<'a>(
+        &'a self,
+        id: FindingId,
+        update: &'a TriageUpdate,
+    ) -> BoxFuture<'a, Result<ReplicatedFinding, Error>> {
+        Box::pin(async move {
+            self.apply_floor(&self.cluster_view());
+            let now = self.time();
+            let record = {
+                let mut shared = lock(&self.shared);
+                let stamp = shared.clock.tick(now);
+                if shared.state.apply_triage(id, update, stamp)? == MergeOutcome::Full {
+                    return Err(Error::NotAccepted { no_room: 1, refused: 0, first: None });
+                }
+                shared.state.get(id).cloned().ok_or(findings::Error::Unknown { id })?
+            };
+            self.writer.flush().await?;
+            Ok(record)
+        })
+    }
+}
+
+/// Splits records into batches within the message limits.
+pub fn split_batches(records: &[ReplicatedFinding]) -> Vec<&[ReplicatedFinding]> {
+    let (mut all, mut from, mut bytes) = (Vec::new(), 0, 0);
+    for (at, record) in records.iter().enumerate() {
+        let size = record.encode().map_or(MAX_PUSH_BYTES, |encoded| encoded.len());
+        if at > from && (bytes + size > MAX_PUSH_BYTES || at - from == MAX_PUSH_RECORDS) {
+            all.push(&records[from..at]);
+            (from, bytes) = (at, 0);
+        }
+        bytes += size;
+    }
+    if from < records.len() {
+        all.push(&records[from..]);
+    }
+    all
+}

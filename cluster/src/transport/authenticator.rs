@@ -1,0 +1,38 @@
+//! The authentication interface of the transport.
+
+use super::error::Error;
+use super::identity::Identity;
+use super::stream::BoxStream;
+use crate::BoxFuture;
+use std::ops::Range;
+use std::time::SystemTime;
+
+/// An authenticated stream and the peer's identity.
+pub type AuthenticatedStream = (BoxStream, Identity);
+
+/// A handshake that authenticates the peer and encrypts the stream.
+///
+/// In production, a [`Transport`](super::Transport) accepts only
+/// [`Credentials`](super::Credentials), which use TLS. Simulations may substitute another
+/// implementation, since most of them test other things.
+pub trait Authenticator: Send + Sync + 'static {
+    /// Returns the local identity.
+    fn identity(&self) -> &Identity;
+
+    /// Returns the validity period of the local credentials, or `None` if they do not expire.
+    fn validity(&self) -> Option<&Range<SystemTime>> {
+        None
+    }
+
+    /// Performs the client side of the handshake.
+    fn client_handshake(
+        &self,
+        stream: BoxStream,
+    ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>>;
+
+    /// Performs the server side of the handshake.
+    fn server_handshake(
+        &self,
+        stream: BoxStream,
+    ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>>;
+}

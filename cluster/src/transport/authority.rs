@@ -1,0 +1,205 @@
+//! The cluster's certificate authority, which issues node and operator certificates.
+
+use super::error::Error;
+use super::identity::Identity;
+use rcgen::{
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
+    Issuer, KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, PublicKeyData, SanType,
+    SignatureAlgorithm,
+};
+use std::time::{Duration, SystemTime};
+
+/// The lifetime of an authority. It is the trust anchor and is replaced by rotation.
+pub const AUTHORITY_LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
+
+/// The default lifetime of a certificate.
+pub const CERTIFICATE_LIFETIME: Duration = Duration::from_secs(90 * 24 * 3600);
+
+/// Certificates are backdated by this much to tolerate clock skew.
+const BACKDATE: Duration = Duration::from_secs(3600);
+
+/// A certificate and its private key, as PEM.
+#[derive(Clone)]
+pub struct CertifiedKeyPem {
+    pub certificate: String,
+    /// The private key in PKCS#8.
+    pub key: String,
+}
+
+impl std::fmt::Debug for CertifiedKeyPem {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Made")
+    }
+}
+
+fn certificate_error(e: &rcgen::Error) -> Error {
+    Error::Certificate(e.to_string())
+}
+
+/// Builds the subject name, which is informational. Only the [`Identity`] URI is used for
+/// authentication.
+fn subject(cluster: &str) -> DistinguishedName {
+    let mut name = DistinguishedName::new();
+    name.push(DnType::OrganizationName, "watchfire");
+    name.push(DnType::CommonName, cluster);
+    name
+}
+
+/// Builds the authority's parameters. They are reproducible, so issuing needs only its key. The key
+/// identifier distinguishes successive authorities of a cluster.
+fn authority_params(cluster: &str, now: SystemTime) -> CertificateParams {
+    let mut params = CertificateParams::default();
+    params.distinguished_name = subject(cluster);
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    params.not_before = (now - BACKDATE).into();
+    params.not_after = (now + AUTHORITY_LIFETIME).into();
+    params
+}
+
+/// Creates a self-signed authority for a cluster.
+///
+/// # Errors
+/// Returns [`Error::Name`] for an invalid cluster name, or [`Error::Certificate`].
+pub fn create(cluster: &str, now: SystemTime) -> Result<CertifiedKeyPem, Error> {
+    Identity::operator(cluster, "any")?;
+    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let certificate =
+        authority_params(cluster, now).self_signed(&key).map_err(|e| certificate_error(&e))?;
+    Ok(CertifiedKeyPem { certificate: certificate.pem(), key: key.serialize_pem() })
+}
+
+/// Generates a key and issues a certificate for `identity` that is valid for `lifetime` from `now`.
+///
+/// # Errors
+/// Returns [`Error::Key`] for an invalid authority key, or [`Error::Certificate`].
+pub fn issue(
+    authority_key: &str,
+    identity: &Identity,
+    now: SystemTime,
+    lifetime: Duration,
+) -> Result<CertifiedKeyPem, Error> {
+    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let certificate = certify(authority_key, identity, &key, (now, lifetime))?;
+    Ok(CertifiedKeyPem { certificate, key: key.serialize_pem() })
+}
+
+/// A locally generated key pair.
+pub struct GeneratedKey {
+    /// The private key, as PKCS#8 PEM.
+    pub key: String,
+    /// The public key, as an uncompressed P-256 point.
+    pub public_key: Vec<u8>,
+}
+
+impl std::fmt::Debug for GeneratedKey {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Pair")
+    }
+}
+
+/// Generates a key pair whose certificate will be issued elsewhere.
+///
+/// # Errors
+/// Returns [`Error::Certificate`] if the host provides no randomness.
+pub fn generate_key() -> Result<GeneratedKey, Error> {
+    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    Ok(GeneratedKey { key: key.serialize_pem(), public_key: key.public_key_raw().to_vec() })
+}
+
+/// The length and first byte of an uncompressed P-256 point (SEC 1, section 2.3.3).
+const POINT: (usize, u8) = (65, 4);
+
+/// Checks the encoding of a public key. A point that is not on the curve passes, but yields a
+/// useless certificate.
+pub(super) fn check_public_key(bytes: &[u8]) -> Result<(), Error> {
+    if bytes.len() == POINT.0 && bytes.first() == Some(&POINT.1) {
+        Ok(())
+    } else {
+        Err(Error::Key("not a point of P-256".into()))
+    }
+}
+
+/// A public key without its private key.
+struct RawPublicKey<'a>(&'a [u8]);
+
+impl PublicKeyData for RawPublicKey<'_> {
+    fn der_bytes(&self) -> &[u8] {
+        self.0
+    }
+
+    fn algorithm(&self) -> &'static SignatureAlgorithm {
+        &PKCS_ECDSA_P256_SHA256
+    }
+}
+
+/// Like [`issue`], but certifies an existing public key and returns only the PEM certificate.
+///
+/// # Errors
+/// See [`issue`]. Also returns [`Error::Key`] for a malformed public key.
+pub fn sign(
+    authority_key: &str,
+    identity: &Identity,
+    public_key: &[u8],
+    valid: (SystemTime, Duration),
+) -> Result<String, Error> {
+    check_public_key(public_key)?;
+    certify(authority_key, identity, &RawPublicKey(public_key), valid)
+}
+
+/// Issues the server certificate of an inviter, valid only for this DNS name.
+pub(super) fn issue_inviter(
+    authority_key: &str,
+    cluster: &str,
+    name: &str,
+    valid: (SystemTime, Duration),
+) -> Result<CertifiedKeyPem, Error> {
+    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let mut params = leaf_params(cluster, name, valid)?;
+    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    let certificate = params
+        .signed_by(&key, &issuer(authority_key, cluster, valid.0)?)
+        .map_err(|e| certificate_error(&e))?;
+    Ok(CertifiedKeyPem { certificate: certificate.pem(), key: key.serialize_pem() })
+}
+
+fn certify(
+    authority_key: &str,
+    identity: &Identity,
+    public_key: &impl PublicKeyData,
+    valid: (SystemTime, Duration),
+) -> Result<String, Error> {
+    let cluster = &identity.cluster;
+    let mut params = leaf_params(cluster, &Identity::server_name(cluster), valid)?;
+    let name = identity.to_string().try_into().map_err(|e| certificate_error(&e))?;
+    params.subject_alt_names.push(SanType::URI(name));
+    params.extended_key_usages =
+        vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    let issuer = issuer(authority_key, cluster, valid.0)?;
+    Ok(params.signed_by(public_key, &issuer).map_err(|e| certificate_error(&e))?.pem())
+}
+
+fn issuer(
+    authority_key: &str,
+    cluster: &str,
+    now: SystemTime,
+) -> Result<Issuer<'static, KeyPair>, Error> {
+    let authority = KeyPair::from_pem(authority_key).map_err(|e| Error::Key(e.to_string()))?;
+    Ok(Issuer::new(authority_params(cluster, now), authority))
+}
+
+/// Builds the parameters common to all leaf certificates.
+fn leaf_params(
+    cluster: &str,
+    dns_name: &str,
+    (now, lifetime): (SystemTime, Duration),
+) -> Result<CertificateParams, Error> {
+    let mut params =
+        CertificateParams::new(vec![dns_name.to_owned()]).map_err(|e| certificate_error(&e))?;
+    params.distinguished_name = subject(cluster);
+    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    params.use_authority_key_identifier_extension = true;
+    params.not_before = (now - BACKDATE).into();
+    params.not_after = (now + lifetime).into();
+    Ok(params)
+}

@@ -1,0 +1,374 @@
+//! The client side of the transport. Connections are opened on demand and reopened after failures.
+
+use super::authenticator::Authenticator;
+use super::error::Error;
+use super::frame::{self, Frame, RESPONSE_BIT};
+use super::hello::{self, Caller, PeerAuthorizer};
+use super::identity::Identity;
+use super::lane::Lane;
+use super::limits::{
+    CONNECT_TIMEOUT, IDLE_TIMEOUT, MAX_FRAME_BYTES, MAX_LINKS, MAX_QUEUED, MAX_RECONNECT_DELAY,
+    MIN_RECONNECT_DELAY, SILENCE_TIMEOUT,
+};
+use super::stream::{BoxStream, Connector};
+use super::tls::Credentials;
+use super::writer;
+use crate::BoxFuture;
+use domain::entropy::Rng;
+use domain::lock;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::pin::pin;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock};
+use std::time::{Duration, SystemTime};
+use tokio::io::ReadHalf;
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until, timeout};
+
+/// Artificial latency toward a region, for emulating several datacenters on one machine. Both sides
+/// apply it, so a round trip takes twice as long.
+pub trait RegionDelay: Send + Sync + 'static {
+    /// Returns the one-way delay to a node in `region`.
+    fn delay_to(&self, region: &str) -> Duration;
+}
+
+/// State shared by all connections of a node.
+pub(super) struct TransportState {
+    node: AtomicU64,
+    credentials: RwLock<Arc<dyn Authenticator>>,
+    connector: Arc<dyn Connector>,
+    delay: Option<Arc<dyn RegionDelay>>,
+    authorizer: OnceLock<Box<dyn PeerAuthorizer>>,
+}
+
+impl TransportState {
+    pub(super) fn rejection_reason(&self, peer: &Caller) -> Option<String> {
+        self.authorizer.get()?.rejection_reason(peer)
+    }
+
+    pub(super) fn credentials(&self) -> Arc<dyn Authenticator> {
+        // Nothing panics while holding this lock.
+        Arc::clone(&self.credentials.read().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    pub(super) fn node(&self) -> u64 {
+        self.node.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn delay(&self, caller: &Caller) -> Duration {
+        let delay = self.delay.as_ref().zip(caller.region());
+        delay.map_or(Duration::ZERO, |(delay, region)| delay.delay_to(region))
+    }
+}
+
+/// The RPC client of a node or operator. Dropping it closes its connections.
+pub struct Transport {
+    shared: Arc<TransportState>,
+    links: Mutex<Links>,
+}
+
+struct Links {
+    /// The request queue of each link, with the time of its last use.
+    queues: BTreeMap<(String, Lane), (mpsc::Sender<QueuedRequest>, Instant)>,
+    tasks: JoinSet<()>,
+    rng: Rng,
+}
+
+/// A queued request and the channel for its response.
+struct QueuedRequest {
+    body: Vec<u8>,
+    /// The expected node id, or 0 for any.
+    expected: u64,
+    reply_tx: oneshot::Sender<Result<Vec<u8>, Error>>,
+}
+
+impl Transport {
+    /// Creates a client with these credentials. `seed` drives the reconnect jitter.
+    pub fn new(
+        credentials: Credentials,
+        connector: Arc<dyn Connector>,
+        delay: Option<Arc<dyn RegionDelay>>,
+        seed: u64,
+    ) -> Self {
+        Self::from_parts(Arc::new(credentials), connector, delay, seed)
+    }
+
+    /// Creates a client that authenticates without TLS, or not at all.
+    #[cfg(any(test, feature = "sim"))]
+    pub fn with_authenticator(
+        authenticator: Arc<dyn Authenticator>,
+        connector: Arc<dyn Connector>,
+        delay: Option<Arc<dyn RegionDelay>>,
+        seed: u64,
+    ) -> Self {
+        Self::from_parts(authenticator, connector, delay, seed)
+    }
+
+    fn from_parts(
+        authenticator: Arc<dyn Authenticator>,
+        connector: Arc<dyn Connector>,
+        delay: Option<Arc<dyn RegionDelay>>,
+        seed: u64,
+    ) -> Self {
+        let credentials = RwLock::new(authenticator);
+        let (node, authorizer) = (AtomicU64::new(0), OnceLock::new());
+        let shared = TransportState { node, credentials, connector, delay, authorizer };
+        let (queues, tasks) = (BTreeMap::new(), JoinSet::new());
+        let links = Links { queues, tasks, rng: Rng::fork(seed, "fabric") };
+        Self { shared: Arc::new(shared), links: Mutex::new(links) }
+    }
+
+    /// Sets this node's id. Connections that announced another id are reopened.
+    pub fn set_node_id(&self, id: u64) {
+        if self.shared.node.swap(id, Ordering::Relaxed) != id {
+            let mut links = lock(&self.links);
+            links.queues.clear();
+        }
+    }
+
+    /// Sets the authorizer for both inbound and outbound peers. Only the first call has an effect.
+    /// Without one, any valid certificate is accepted, which is how operators run.
+    pub fn set_authorizer(&self, authorizer: Box<dyn PeerAuthorizer>) {
+        let _ = self.shared.authorizer.set(authorizer);
+    }
+
+    /// Uses these credentials for new connections; existing ones stay.
+    pub fn rotate(&self, credentials: Credentials) {
+        let mut current = self.shared.credentials.write().unwrap_or_else(PoisonError::into_inner);
+        *current = Arc::new(credentials);
+    }
+
+    /// Returns the local identity.
+    pub fn identity(&self) -> Identity {
+        self.shared.credentials().identity().clone()
+    }
+
+    /// Returns the validity period of the local certificate, or `None` if it does not expire.
+    pub fn validity(&self) -> Option<Range<SystemTime>> {
+        self.shared.credentials().validity().cloned()
+    }
+
+    /// Sends a request to node `expected` (0 for any) at `address` and returns the response.
+    ///
+    /// # Errors
+    /// Returns any [`Error`]. After [`Error::Timeout`] or a connection error, the outcome is
+    /// unknown.
+    pub fn call<'a>(
+        &'a self,
+        address: &'a str,
+        expected: u64,
+        lane: Lane,
+        body: Vec<u8>,
+        within: Duration,
+    ) -> BoxFuture<'a, Result<Vec<u8>, Error>> {
+        Box::pin(async move {
+            frame::check_body(&body, MAX_FRAME_BYTES)?;
+            let queue = self.queue(address, lane)?;
+            let (reply_tx, reply_rx) = oneshot::channel();
+            let exchange = async {
+                let closed = || Error::NotConnected("this node is shutting down".into());
+                queue
+                    .send(QueuedRequest { body, expected, reply_tx })
+                    .await
+                    .map_err(|_| closed())?;
+                reply_rx.await.map_err(|_| closed())?
+            };
+            timeout(within, exchange).await.unwrap_or(Err(Error::Timeout))
+        })
+    }
+
+    pub(super) const fn shared(&self) -> &Arc<TransportState> {
+        &self.shared
+    }
+
+    fn queue(&self, address: &str, lane: Lane) -> Result<mpsc::Sender<QueuedRequest>, Error> {
+        let mut links = lock(&self.links);
+        let (key, now) = ((address.to_owned(), lane), Instant::now());
+        if let Some((queue, used)) = links.queues.get_mut(&key) {
+            *used = now;
+            return Ok(queue.clone());
+        }
+        if links.queues.len() >= MAX_LINKS {
+            // Drop idle links, so that stale addresses do not accumulate. Their tasks end with
+            // their queues.
+            links.queues.retain(|_, (_, used)| now.duration_since(*used) < IDLE_TIMEOUT);
+            while links.tasks.try_join_next().is_some() {}
+        }
+        if links.queues.len() >= MAX_LINKS {
+            return Err(Error::Full(MAX_LINKS));
+        }
+        let (queue, requests) = mpsc::channel(MAX_QUEUED);
+        let rng = Rng::new(links.rng.next_u64());
+        let link = Link { shared: Arc::clone(&self.shared), address: key.0.clone(), lane };
+        links.tasks.spawn(link.run(requests, rng));
+        links.queues.insert(key, (queue.clone(), now));
+        Ok(queue)
+    }
+}
+
+impl std::fmt::Debug for Transport {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Fabric").field(self.shared.credentials().identity()).finish()
+    }
+}
+
+/// The connection task for one address and lane.
+struct Link {
+    shared: Arc<TransportState>,
+    address: String,
+    lane: Lane,
+}
+
+impl Link {
+    async fn run(self, mut queue: mpsc::Receiver<QueuedRequest>, mut rng: Rng) {
+        let mut backoff = MIN_RECONNECT_DELAY;
+        while let Some(first) = queue.recv().await {
+            if first.reply_tx.is_closed() {
+                continue;
+            }
+            match timeout(CONNECT_TIMEOUT, self.connect()).await.unwrap_or(Err(Error::Timeout)) {
+                Ok((stream, caller)) => {
+                    backoff = MIN_RECONNECT_DELAY;
+                    self.serve_connection(stream, &caller, first, &mut queue).await;
+                }
+                Err(error) => {
+                    let reason = error.to_string();
+                    let _ = first.reply_tx.send(Err(error));
+                    let until = Instant::now() + backoff.mul_f64(0.5 + rng.unit() / 2.0);
+                    fail_until(&mut queue, until, &reason).await;
+                    backoff = MAX_RECONNECT_DELAY.min(backoff * 2);
+                }
+            }
+        }
+    }
+
+    async fn connect(&self) -> Result<(BoxStream, Caller), Error> {
+        let credentials = self.shared.credentials();
+        let stream = self.shared.connector.connect(&self.address).await?;
+        let (mut stream, identity) = credentials.client_handshake(stream).await?;
+        hello::send(&mut stream, self.lane, self.shared.node()).await?;
+        let peer_hello = hello::receive(&mut stream).await?;
+        Ok((stream, Caller { identity, node: peer_hello.node, lane: self.lane }))
+    }
+
+    /// Sends requests and routes responses until the connection ends, then fails the pending
+    /// requests.
+    async fn serve_connection(
+        &self,
+        stream: BoxStream,
+        caller: &Caller,
+        first: QueuedRequest,
+        queue: &mut mpsc::Receiver<QueuedRequest>,
+    ) {
+        let (read_half, write_half) = tokio::io::split(stream);
+        let pending = Arc::new(Mutex::new(PendingRequests::default()));
+        let mut tasks = JoinSet::new();
+        tasks.spawn(route_responses(read_half, Arc::clone(&pending)));
+        let (frames, outgoing) = mpsc::channel(MAX_QUEUED);
+        tasks.spawn(writer::run(write_half, outgoing, self.shared.delay(caller)));
+        let (mut next, mut number, mut last) = (Some(first), 0, Instant::now());
+        let mut liveness_check = pin!(sleep_until(last + SILENCE_TIMEOUT));
+        loop {
+            if let Some(QueuedRequest { body, expected, reply_tx }) = next.take() {
+                if expected != 0 && expected != caller.node {
+                    let _ = reply_tx.send(Err(Error::OtherNode { found: caller.node, expected }));
+                    // The peer may have vanished silently and been replaced, so reconnect if the
+                    // connection is stale.
+                    if last.elapsed() > SILENCE_TIMEOUT {
+                        break;
+                    }
+                } else if let Some(reason) = self.shared.rejection_reason(caller) {
+                    let _ = reply_tx.send(Err(Error::PeerRejected(reason)));
+                } else {
+                    (number, last) = (number + 1, Instant::now());
+                    lock(&pending).insert(number, reply_tx);
+                    if frames.send((last, Frame { number, body })).await.is_err() {
+                        break;
+                    }
+                }
+            }
+            tokio::select! {
+                // Check for a closed connection first, so that a busy queue cannot hide it.
+                biased;
+                _ = tasks.join_next() => break,
+                () = &mut liveness_check => {
+                    let now = Instant::now();
+                    let deadline = lock(&pending).silence_deadline(now);
+                    if deadline <= now || now.duration_since(last) > IDLE_TIMEOUT {
+                        break;
+                    }
+                    liveness_check.as_mut().reset(deadline);
+                }
+                request = queue.recv() => match request {
+                    Some(request) => next = Some(request),
+                    None => break,
+                },
+            }
+        }
+        lock(&pending).fail_all();
+    }
+}
+
+/// Fails all requests until the reconnect backoff ends.
+async fn fail_until(queue: &mut mpsc::Receiver<QueuedRequest>, until: Instant, reason: &str) {
+    loop {
+        tokio::select! {
+            biased;
+            () = sleep_until(until) => return,
+            request = queue.recv() => match request {
+                Some(request) => drop(request.reply_tx.send(Err(Error::NotConnected(reason.into())))),
+                None => return,
+            },
+        }
+    }
+}
+
+/// The pending requests of one connection, by frame number.
+#[derive(Default)]
+struct PendingRequests {
+    senders: BTreeMap<u64, oneshot::Sender<Result<Vec<u8>, Error>>>,
+    /// The time since which requests have been pending without any response.
+    silent_since: Option<Instant>,
+}
+
+impl PendingRequests {
+    fn insert(&mut self, number: u64, reply_tx: oneshot::Sender<Result<Vec<u8>, Error>>) {
+        self.silent_since.get_or_insert_with(Instant::now);
+        self.senders.insert(number, reply_tx);
+    }
+
+    fn take(&mut self, number: u64) -> Option<oneshot::Sender<Result<Vec<u8>, Error>>> {
+        let reply_tx = self.senders.remove(&number);
+        self.silent_since = (!self.senders.is_empty()).then(Instant::now);
+        reply_tx
+    }
+
+    /// Returns the earliest time at which the connection counts as dead, and drops abandoned
+    /// requests.
+    fn silence_deadline(&mut self, now: Instant) -> Instant {
+        self.senders.retain(|_, reply_tx| !reply_tx.is_closed());
+        self.silent_since.unwrap_or(now) + SILENCE_TIMEOUT
+    }
+
+    fn fail_all(&mut self) {
+        for (_, reply_tx) in std::mem::take(&mut self.senders) {
+            let _ = reply_tx.send(Err(Error::NotConnected(super::CONNECTION_ENDED.into())));
+        }
+    }
+}
+
+/// Routes responses until the connection ends or delivers a frame that is not a response.
+async fn route_responses(mut read_half: ReadHalf<BoxStream>, pending: Arc<Mutex<PendingRequests>>) {
+    while let Ok(Some(Frame { number, body })) = frame::read(&mut read_half, MAX_FRAME_BYTES).await
+    {
+        if number & RESPONSE_BIT == 0 {
+            return;
+        }
+        // The caller may have given up.
+        if let Some(reply_tx) = lock(&pending).take(number & !RESPONSE_BIT) {
+            let _ = reply_tx.send(Ok(body));
+        }
+    }
+}

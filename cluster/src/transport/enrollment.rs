@@ -1,0 +1,352 @@
+//! Token-based enrollment, by which a new node without credentials obtains its certificate over the
+//! network.
+//!
+//! The machine with the authority's key invites one node by name ([`Inviter`]), and the token is
+//! passed out of band. The new node generates a key, connects to the token's address, trusts only
+//! the authority whose hash the token pins, and sends the token's secret with its public key
+//! ([`enroll`]). The certificate always bears the invited name. The first key that presents the
+//! secret claims the invitation; that key may retry, because a response can be lost.
+
+mod tls;
+mod token;
+
+use super::authority;
+use super::error::Error as LinkError;
+use super::frame;
+use super::identity::{Identity, Principal};
+use super::limits::ACCEPT_RETRY_DELAY;
+use super::stream::{BoxStream, Connector, Listener};
+use crate::BoxFuture;
+use domain::codec;
+use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, SystemTime};
+use tls::Client;
+pub use token::{JoinSecret, JoinToken};
+use tokio::io::AsyncWriteExt as _;
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::{sleep, timeout};
+use tokio_rustls::TlsAcceptor;
+use tokio_rustls::client::TlsStream;
+
+/// The version of the message encoding.
+const FORMAT: u8 = 1;
+
+/// The lifetime of the inviter's certificate, which outlasts any invitation.
+const INVITER_LIFETIME: Duration = Duration::from_secs(2 * 24 * 3600);
+
+/// Maximum request size. A secret and a public key take about 100 bytes.
+const MAX_REQUEST_BYTES: usize = 512;
+
+/// Maximum response size: a certificate, up to two authorities and a few addresses.
+const MAX_RESPONSE_BYTES: usize = 64 << 10;
+
+/// The timeout of one connection, from the first byte to the final confirmation.
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Maximum concurrent connections. The oldest is evicted, so idle connections cannot lock out the
+/// new node.
+const MAX_CONNECTIONS: usize = 16;
+
+/// Wrong secrets after which the invitation ends. Typos are caught by the token's checksum, and
+/// guessing 128 bits takes far more attempts.
+const MAX_WRONG_SECRETS: u32 = 5;
+
+/// An enrollment failure on either side.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The token is truncated or altered.
+    #[error("the token is incomplete: copy all of what `watchfire ca invite` printed")]
+    Garbled,
+    /// The token has an unknown version.
+    #[error("the token has version {0}, unknown to this build: use the same build on both sides")]
+    Version(u8),
+    /// The inviter did not respond.
+    #[error(
+        "{address} does not answer: {reason}. `watchfire ca invite` has to run there, within reach \
+         of this machine, until this node has its certificate"
+    )]
+    Unreachable { address: String, reason: String },
+    /// The server is not the authority that the token pins.
+    #[error(
+        "{address} is not the authority that the token names, and the token was not sent to it: \
+         {reason}"
+    )]
+    NotTheAuthority { address: String, reason: String },
+    /// The inviter rejected the token.
+    #[error("the token was refused: {0}")]
+    Refused(TokenRejection),
+    /// Too many wrong secrets were presented.
+    #[error(
+        "{MAX_WRONG_SECRETS} wrong tokens were tried: somebody else tries to join. The invitation has ended; \
+         make a new one that only the new node can reach"
+    )]
+    Guessed,
+    /// A certificate, key or frame is invalid.
+    #[error(transparent)]
+    Link(#[from] LinkError),
+    /// The TLS setup failed.
+    #[error("tls: {0}")]
+    Tls(#[from] rustls::Error),
+    /// A message could not be encoded or decoded.
+    #[error("not a message: {0}")]
+    Codec(#[from] codec::Error),
+    /// The connection closed or failed.
+    #[error("connection: {0}")]
+    Io(#[from] std::io::Error),
+}
+
+/// The reason why an inviter rejected a token.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum TokenRejection {
+    /// The secret belongs to another invitation.
+    #[error("it belongs to another invitation; copy the token that the running one has printed")]
+    Wrong,
+    /// Another key has claimed the invitation.
+    #[error("it has been used already; make a new one with `watchfire ca invite`")]
+    Used,
+}
+
+/// The configuration that a new node receives with its certificate.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JoinSettings {
+    pub seeds: Vec<String>,
+    /// Whether the node should become a voter.
+    pub votes: bool,
+    /// The name of the Raft timing profile.
+    pub profile: String,
+}
+
+/// The credentials and configuration for a new node.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Enrollment {
+    /// The trusted authorities, as PEM.
+    pub authorities: String,
+    /// The node's certificate, as PEM.
+    pub certificate: String,
+    pub settings: JoinSettings,
+}
+
+#[derive(Serialize, Deserialize)]
+struct EnrollRequest {
+    secret: JoinSecret,
+    public_key: Vec<u8>,
+}
+
+#[derive(Serialize, Deserialize)]
+enum EnrollResponse {
+    Welcome(Box<Enrollment>),
+    Refused(TokenRejection),
+}
+
+/// The parameters of an invitation.
+pub struct Invitation {
+    /// The trusted authorities as PEM, with the signing one first.
+    pub authorities: String,
+    /// The signing authority's key, as PEM.
+    pub authority_key: String,
+    /// The identity of the new node.
+    pub identity: Identity,
+    /// The lifetime of the node's certificate.
+    pub lifetime: Duration,
+    pub settings: JoinSettings,
+}
+
+/// The progress of an invitation.
+#[derive(Default)]
+struct InvitationState {
+    /// The public key that claimed the invitation.
+    claimed_by: Option<Vec<u8>>,
+    wrong_secrets: u32,
+}
+
+/// The server that enrolls one node.
+pub struct Inviter {
+    invitation: Invitation,
+    secret: JoinSecret,
+    pin: [u8; 32],
+    acceptor: TlsAcceptor,
+    state: Mutex<InvitationState>,
+}
+
+impl Inviter {
+    /// Creates an inviter. `secret` must be unpredictable.
+    ///
+    /// # Errors
+    /// Returns [`Error::Link`] if the certificates or keys are invalid or do not match.
+    pub fn new(invitation: Invitation, secret: JoinSecret, now: SystemTime) -> Result<Self, Error> {
+        if !matches!(invitation.identity.principal, Principal::Node { .. }) {
+            return Err(LinkError::NotANode(invitation.identity.to_string()).into());
+        }
+        let issued = authority::issue_inviter(
+            &invitation.authority_key,
+            &invitation.identity.cluster,
+            tls::INVITER_NAME,
+            (now, INVITER_LIFETIME),
+        )?;
+        let (acceptor, pin) = tls::acceptor(&invitation.authorities, &issued, now)?;
+        Ok(Self { invitation, secret, pin, acceptor, state: Mutex::default() })
+    }
+
+    /// Returns the token for a node that reaches this inviter at `address`.
+    pub fn token(&self, address: &str, expires: SystemTime) -> JoinToken {
+        let since = expires.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        let (pin, secret) = (self.pin, self.secret);
+        JoinToken { address: address.to_owned(), expires: since.as_secs(), pin, secret }
+    }
+
+    /// Serves connections until the node confirms that it has stored its credentials.
+    ///
+    /// # Errors
+    /// Returns [`Error::Guessed`] after too many wrong secrets. Other errors end only their
+    /// connection.
+    pub fn run(
+        self: Arc<Self>,
+        mut listener: Box<dyn Listener>,
+        now: fn() -> SystemTime,
+    ) -> BoxFuture<'static, Result<(), Error>> {
+        Box::pin(async move {
+            let mut connections = JoinSet::new();
+            let mut running: VecDeque<AbortHandle> = VecDeque::new();
+            loop {
+                tokio::select! {
+                    stream = listener.accept() => {
+                        let Ok(stream) = stream else {
+                            sleep(ACCEPT_RETRY_DELAY).await;
+                            continue;
+                        };
+                        running.retain(|task| !task.is_finished());
+                        if running.len() >= MAX_CONNECTIONS && let Some(oldest) = running.pop_front() {
+                            oldest.abort();
+                        }
+                        let inviter = Arc::clone(&self);
+                        running.push_back(connections.spawn(async move {
+                            timeout(CONNECTION_TIMEOUT, inviter.serve(stream, now())).await
+                        }));
+                    }
+                    Some(ended) = connections.join_next() => {
+                        if self.state().wrong_secrets >= MAX_WRONG_SECRETS {
+                            return Err(Error::Guessed);
+                        }
+                        match ended {
+                            Ok(Ok(Ok(true))) => return Ok(()),
+                            Ok(Ok(Err(error))) => tracing::info!("not the new node: {error}"),
+                            _ => {}
+                        }
+                    }
+                }
+            }
+        })
+    }
+
+    /// Serves one connection. Returns whether the node confirmed storing its credentials.
+    async fn serve(&self, stream: BoxStream, now: SystemTime) -> Result<bool, Error> {
+        let mut stream = self.acceptor.accept(stream).await?;
+        let ended = || LinkError::Io(std::io::ErrorKind::UnexpectedEof.into());
+        let bytes = frame::read_bytes(&mut stream, MAX_REQUEST_BYTES).await?.ok_or_else(ended)?;
+        let request: EnrollRequest = codec::decode(FORMAT, &bytes)?;
+        let Invitation { authorities, authority_key, identity, lifetime, settings } =
+            &self.invitation;
+        // Validate the key first, so that a malformed one cannot claim the invitation.
+        authority::check_public_key(&request.public_key)?;
+        let response = match self.admit(&request) {
+            Ok(()) => EnrollResponse::Welcome(Box::new(Enrollment {
+                authorities: authorities.clone(),
+                certificate: authority::sign(
+                    authority_key,
+                    identity,
+                    &request.public_key,
+                    (now, *lifetime),
+                )?,
+                settings: settings.clone(),
+            })),
+            Err(rejection) => EnrollResponse::Refused(rejection),
+        };
+        let bytes = codec::encode(FORMAT, &response)?;
+        frame::write_bytes(&mut stream, &bytes, MAX_RESPONSE_BYTES).await?;
+        stream.flush().await?;
+        if matches!(response, EnrollResponse::Refused(_)) {
+            stream.shutdown().await?;
+            return Ok(false);
+        }
+        // An empty frame is the confirmation.
+        Ok(frame::read_bytes(&mut stream, 0).await?.is_some())
+    }
+
+    fn admit(&self, request: &EnrollRequest) -> Result<(), TokenRejection> {
+        let mut state = self.state();
+        // Check the secret first, so that a client without it learns nothing else.
+        if state.wrong_secrets >= MAX_WRONG_SECRETS || !self.secret.ct_eq(&request.secret) {
+            state.wrong_secrets = state.wrong_secrets.saturating_add(1);
+            return Err(TokenRejection::Wrong);
+        }
+        let claimed_by = state.claimed_by.get_or_insert_with(|| request.public_key.clone());
+        if *claimed_by == request.public_key { Ok(()) } else { Err(TokenRejection::Used) }
+    }
+
+    fn state(&self) -> MutexGuard<'_, InvitationState> {
+        // Nothing panics while holding this lock.
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl std::fmt::Debug for Inviter {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Inviter").field(&self.invitation.identity).finish()
+    }
+}
+
+/// An enrollment connection that stays open until the node has stored its credentials.
+pub struct PendingEnrollment(TlsStream<BoxStream>);
+
+impl PendingEnrollment {
+    /// Confirms that the credentials are stored. Delivery is best effort.
+    pub fn confirm(mut self) -> BoxFuture<'static, ()> {
+        Box::pin(async move {
+            let send = async {
+                frame::write_bytes(&mut self.0, &[], 0).await?;
+                self.0.flush().await?;
+                Ok::<(), LinkError>(self.0.shutdown().await?)
+            };
+            let _ = timeout(CONNECTION_TIMEOUT, send).await;
+        })
+    }
+}
+
+/// Requests a certificate for this node's public key.
+///
+/// # Errors
+/// Returns any client-side [`Error`]. Retrying with the same key is safe.
+pub fn enroll<'a>(
+    network: &'a dyn Connector,
+    token: &'a JoinToken,
+    public_key: &'a [u8],
+) -> BoxFuture<'a, Result<(Enrollment, PendingEnrollment), Error>> {
+    Box::pin(async move {
+        let address = &token.address;
+        let unreachable = |reason: String| Error::Unreachable { address: address.clone(), reason };
+        let exchange = async {
+            let stream = network.connect(address).await.map_err(|e| unreachable(e.to_string()))?;
+            let Client { connector, name } = tls::client(token.pin)?;
+            let mut stream = connector.connect(name, stream).await.map_err(|e| {
+                Error::NotTheAuthority { address: address.clone(), reason: e.to_string() }
+            })?;
+            let request = EnrollRequest { secret: token.secret, public_key: public_key.to_vec() };
+            frame::write_bytes(&mut stream, &codec::encode(FORMAT, &request)?, MAX_REQUEST_BYTES)
+                .await?;
+            stream.flush().await?;
+            let bytes = frame::read_bytes(&mut stream, MAX_RESPONSE_BYTES).await?;
+            let bytes = bytes.ok_or_else(|| unreachable("it ended the connection".into()))?;
+            match codec::decode(FORMAT, &bytes)? {
+                EnrollResponse::Welcome(enrollment) => Ok((*enrollment, PendingEnrollment(stream))),
+                EnrollResponse::Refused(rejection) => Err(Error::Refused(rejection)),
+            }
+        };
+        let late = || Err(unreachable("no answer in time".into()));
+        timeout(CONNECTION_TIMEOUT, exchange).await.unwrap_or_else(|_| late())
+    })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,117 @@
+//! The hello exchange: the first frame that each side sends after the TLS handshake.
+
+use super::error::Error;
+use super::frame;
+use super::identity::{Identity, Principal};
+use super::lane::Lane;
+use super::limits::MAX_HELLO_BYTES;
+use super::stream::Stream;
+use coordination::roles::Permission;
+use domain::codec;
+use serde::{Deserialize, Serialize};
+use tokio::io::AsyncWriteExt;
+
+/// The protocol version. Nodes reject any other, so for rolling upgrades a new release must also
+/// support the old one.
+const PROTOCOL: u16 = 1;
+
+/// The format tag of a hello.
+const FORMAT: u8 = 1;
+
+/// The format tag of a rejection text sent instead of a hello.
+const REJECTION_FORMAT: u8 = 2;
+
+/// Maximum length of a rejection text, so that it fits within the hello limit.
+const MAX_REJECTION_BYTES: usize = MAX_HELLO_BYTES - 64;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Hello {
+    protocol: u16,
+    pub lane: Lane,
+    /// The node id, or 0 for operators and for nodes without an id.
+    pub node: u64,
+}
+
+/// The authenticated peer of a connection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Caller {
+    /// The identity from its certificate.
+    pub identity: Identity,
+    /// The node id that it claims, or 0 for none.
+    pub node: u64,
+    pub lane: Lane,
+}
+
+impl Caller {
+    /// Returns the peer's region if it is a node.
+    pub fn region(&self) -> Option<&str> {
+        match &self.identity.principal {
+            Principal::Node { region, .. } => Some(region),
+            Principal::Operator { .. } => None,
+        }
+    }
+
+    /// Checks that an operator's role grants `permission`. Nodes have no role and always pass;
+    /// their requests are checked individually.
+    ///
+    /// # Errors
+    /// Returns a message that names the missing permission.
+    pub fn authorize(&self, permission: Permission) -> Result<(), String> {
+        match &self.identity.principal {
+            Principal::Operator { name, role } if !role.allows(permission) => {
+                Err(format!("{name} is {role} here, and that needs {permission}"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the operator name under which changes are recorded, or `None` for a node.
+    pub fn operator(&self) -> Option<&str> {
+        match &self.identity.principal {
+            Principal::Operator { name, .. } => Some(name),
+            Principal::Node { .. } => None,
+        }
+    }
+}
+
+/// A policy that rejects peers that have a valid certificate but are barred or claim another node's
+/// id.
+pub trait PeerAuthorizer: Send + Sync + 'static {
+    /// Returns the reason for rejecting the peer, if any. It is called for the hello and again for
+    /// each request, so that committed changes apply immediately.
+    fn rejection_reason(&self, peer: &Caller) -> Option<String>;
+}
+
+/// Sends a rejection instead of a hello.
+pub(super) async fn reject(to: &mut impl Stream, reason: &str) -> Result<(), Error> {
+    let mut end = reason.len().min(MAX_REJECTION_BYTES);
+    while !reason.is_char_boundary(end) {
+        end -= 1;
+    }
+    frame::write_bytes(to, &codec::encode(REJECTION_FORMAT, &&reason[..end])?, MAX_HELLO_BYTES)
+        .await?;
+    Ok(to.flush().await?)
+}
+
+/// Sends the local hello.
+pub(super) async fn send(to: &mut impl Stream, lane: Lane, node: u64) -> Result<(), Error> {
+    let hello = codec::encode(FORMAT, &Hello { protocol: PROTOCOL, lane, node })?;
+    frame::write_bytes(to, &hello, MAX_HELLO_BYTES).await?;
+    Ok(to.flush().await?)
+}
+
+/// Receives the peer's hello or rejection.
+pub(super) async fn receive(from: &mut impl Stream) -> Result<Hello, Error> {
+    let ended = || Error::Io(std::io::ErrorKind::UnexpectedEof.into());
+    let bytes = frame::read_bytes(from, MAX_HELLO_BYTES).await?.ok_or_else(ended)?;
+    let hello: Hello = match codec::decode(FORMAT, &bytes) {
+        Err(codec::Error::Version { found: REJECTION_FORMAT, .. }) => {
+            return Err(Error::Refused(codec::decode(REJECTION_FORMAT, &bytes)?));
+        }
+        decoded => decoded?,
+    };
+    if hello.protocol != PROTOCOL {
+        return Err(Error::Protocol { found: hello.protocol, expected: PROTOCOL });
+    }
+    Ok(hello)
+}

@@ -1,0 +1,174 @@
+//! Certificate identities, as [SPIFFE](https://spiffe.io/docs/latest/spiffe-specs/spiffe-id/)-style
+//! URIs:
+//!
+//! - `spiffe://CLUSTER/node/REGION/NAME` for a node;
+//! - `spiffe://CLUSTER/operator/NAME` for an administrator;
+//! - `spiffe://CLUSTER/operator/NAME/ROLE` for any other operator.
+
+use super::error::Error;
+use coordination::roles::Role;
+use rustls::pki_types::CertificateDer;
+use std::fmt;
+use std::str::FromStr;
+
+/// Maximum length of each URI segment, which is that of a DNS label.
+const MAX_LABEL_BYTES: usize = 63;
+
+/// A principal and the cluster that it belongs to.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Identity {
+    /// Peers from other clusters are rejected before anything is decoded.
+    pub cluster: String,
+    pub principal: Principal,
+}
+
+/// The holder of a certificate.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Principal {
+    Node {
+        region: String,
+        /// Unique within the cluster.
+        name: String,
+    },
+    /// A user or program. It may use only [`Lane::Control`](super::Lane::Control) and the data
+    /// lane.
+    Operator { name: String, role: Role },
+}
+
+impl Identity {
+    /// Creates a node identity.
+    ///
+    /// # Errors
+    /// Returns [`Error::Name`] unless all parts are lowercase DNS labels.
+    pub fn node(cluster: &str, region: &str, name: &str) -> Result<Self, Error> {
+        format!("spiffe://{cluster}/node/{region}/{name}").parse()
+    }
+
+    /// Creates an administrator identity.
+    ///
+    /// # Errors
+    /// See [`Self::node`].
+    pub fn operator(cluster: &str, name: &str) -> Result<Self, Error> {
+        Self::operator_as(cluster, name, Role::Admin)
+    }
+
+    /// Creates an operator identity with a role.
+    ///
+    /// # Errors
+    /// See [`Self::node`].
+    pub fn operator_as(cluster: &str, name: &str, role: Role) -> Result<Self, Error> {
+        format!("spiffe://{cluster}/operator/{name}/{role}").parse()
+    }
+
+    /// Returns the CLI command that issues a certificate for this identity.
+    pub fn issue_command(&self) -> String {
+        match &self.principal {
+            Principal::Node { region, name } => {
+                format!("watchfire ca issue {name} --region {region}")
+            }
+            Principal::Operator { name, role } => {
+                format!("watchfire ca issue {name} --operator --role {role}")
+            }
+        }
+    }
+
+    /// Extracts the identity from a certificate, which must have exactly one URI name.
+    ///
+    /// # Errors
+    /// Returns [`Error::Certificate`] or [`Error::Name`].
+    pub fn from_certificate(certificate: &CertificateDer<'_>) -> Result<Self, Error> {
+        let parsed = webpki::EndEntityCert::try_from(certificate)
+            .map_err(|e| Error::Certificate(e.to_string()))?;
+        let mut names = parsed.valid_uri_names();
+        match (names.next(), names.next()) {
+            (Some(name), None) => name.parse(),
+            _ => Err(Error::Certificate("it does not have exactly one name".into())),
+        }
+    }
+
+    /// Returns the DNS name that all certificates of a cluster share, and that clients verify.
+    pub(super) fn server_name(cluster: &str) -> String {
+        format!("{cluster}.watchfire.internal")
+    }
+}
+
+impl fmt::Display for Identity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "spiffe://{}/", self.cluster)?;
+        match &self.principal {
+            Principal::Node { region, name } => write!(f, "node/{region}/{name}"),
+            // Omit the role, so that older nodes can parse the name.
+            Principal::Operator { name, role: Role::Admin } => write!(f, "operator/{name}"),
+            Principal::Operator { name, role } => write!(f, "operator/{name}/{role}"),
+        }
+    }
+}
+
+impl FromStr for Identity {
+    type Err = Error;
+
+    fn from_str(text: &str) -> Result<Self, Error> {
+        let bad = || Error::Name(text.chars().take(4 * MAX_LABEL_BYTES).collect());
+        let rest = text.strip_prefix("spiffe://").ok_or_else(bad)?;
+        let parts: Vec<&str> = rest.split('/').collect();
+        if !parts.iter().all(|p| is_label(p)) {
+            return Err(bad());
+        }
+        let principal = match parts[1..] {
+            ["node", region, name] => Principal::Node { region: region.into(), name: name.into() },
+            ["operator", name] => Principal::Operator { name: name.into(), role: Role::Admin },
+            ["operator", name, role] => {
+                Principal::Operator { name: name.into(), role: role.parse().map_err(|_| bad())? }
+            }
+            _ => return Err(bad()),
+        };
+        Ok(Self { cluster: parts[0].into(), principal })
+    }
+}
+
+/// Returns whether `part` is a DNS label of lowercase letters, digits and inner hyphens.
+fn is_label(part: &str) -> bool {
+    let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
+    let ends = !part.starts_with('-') && !part.ends_with('-');
+    (1..=MAX_LABEL_BYTES).contains(&part.len()) && part.bytes().all(is_allowed) && ends
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    #[test]
+    fn valid_names_round_trip_and_invalid_ones_fail() {
+        let ann = "spiffe://a1/operator/ann/analyst";
+        for name in ["spiffe://acme/node/eu/eu-1", "spiffe://a1/operator/laptop", ann] {
+            assert_eq!(name.parse::<Identity>().unwrap().to_string(), name);
+        }
+        let long = format!("spiffe://{}/operator/x", "c".repeat(MAX_LABEL_BYTES + 1));
+        for bad in [
+            "",
+            "spiffe://",
+            "spiffe://a",
+            "spiffe://a/node/eu",
+            "spiffe://a/node/eu/n/more",
+            "spiffe://a/node/EU/n",
+            "spiffe://a/node/-eu/n",
+            "spiffe://a//eu/n",
+            "https://a/node/e/n",
+            "spiffe://a/robot/n",
+            "spiffe://a/operator/n/root",
+            "spiffe://a/node/e u/n",
+            &long,
+        ] {
+            assert!(bad.parse::<Identity>().is_err(), "{bad}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn parsing_arbitrary_text_does_not_panic(text in ".*") {
+            let _ = text.parse::<Identity>();
+            let _ = Identity::from_certificate(&CertificateDer::from(text.as_bytes()));
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! The server side of the transport.
+
+use super::client::{Transport, TransportState};
+use super::error::Error;
+use super::frame::{self, Frame, RESPONSE_BIT};
+use super::hello::{self, Caller};
+use super::identity::{Identity, Principal};
+use super::lane::Lane;
+use super::limits::{
+    ACCEPT_RETRY_DELAY, HELLO_TIMEOUT, LOG_INTERVAL, MAX_CONNECTIONS, MAX_FRAME_BYTES,
+    MAX_HALF_OPEN, MAX_IN_FLIGHT, MAX_QUEUED, SERVER_IDLE_TIMEOUT,
+};
+use super::stream::{BoxStream, Listener};
+use super::writer;
+use crate::BoxFuture;
+use crate::log_throttle::LogThrottle;
+use domain::lock;
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
+use tokio::sync::{Semaphore, mpsc};
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::{Instant, sleep, timeout};
+
+/// A handler of requests from nodes and operators.
+pub trait RequestHandler: Send + Sync + 'static {
+    /// Returns the response to a request from an authenticated peer.
+    fn handle_request<'a>(&'a self, caller: &'a Caller, request: Vec<u8>)
+    -> BoxFuture<'a, Vec<u8>>;
+}
+
+/// Connection counters since the server started.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ServerStats {
+    /// Accepted connections.
+    pub accepted: u64,
+    /// Connections that completed the hello exchange.
+    pub established: u64,
+    /// Connections whose handshake or hello failed or timed out.
+    pub handshake_failed: u64,
+    /// Hellos and requests that the authorizer rejected.
+    pub unauthorized: u64,
+    /// Half-open connections evicted to make room for newer ones.
+    pub evicted: u64,
+    /// Authenticated connections dropped at the connection limit.
+    pub over_limit: u64,
+    /// Failed calls to accept.
+    pub accept_errors: u64,
+}
+
+#[derive(Debug, Default)]
+struct Counters {
+    accepted: AtomicU64,
+    established: AtomicU64,
+    handshake_failed: AtomicU64,
+    unauthorized: AtomicU64,
+    evicted: AtomicU64,
+    over_limit: AtomicU64,
+    accept_errors: AtomicU64,
+}
+
+fn increment(counter: &AtomicU64) {
+    counter.fetch_add(1, Ordering::Relaxed);
+}
+
+/// A running transport server. Dropping it closes all its connections.
+#[derive(Debug)]
+pub struct TransportServer {
+    inner: Arc<Inner>,
+    /// The accept loop, which owns the connection tasks.
+    _task: JoinSet<()>,
+}
+
+struct Inner {
+    shared: Arc<TransportState>,
+    handler: Arc<dyn RequestHandler>,
+    counters: Counters,
+    /// Throttles log messages about rejected certificates.
+    certificate_log: LogThrottle,
+    slots: Arc<Semaphore>,
+    /// Connections that are still in the handshake, oldest first.
+    half_open: Mutex<VecDeque<(u64, AbortHandle)>>,
+    /// The connection of each node and lane. A new one replaces the old, which the peer has
+    /// abandoned.
+    nodes: Mutex<BTreeMap<(Identity, Lane), (u64, AbortHandle)>>,
+}
+
+impl std::fmt::Debug for Inner {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Inner").field(&self.counters).finish()
+    }
+}
+
+impl TransportServer {
+    /// Starts serving connections from `listener`.
+    pub fn start(
+        transport: &Transport,
+        listener: Box<dyn Listener>,
+        handler: Arc<dyn RequestHandler>,
+    ) -> Self {
+        let inner = Arc::new(Inner {
+            shared: Arc::clone(transport.shared()),
+            handler,
+            counters: Counters::default(),
+            certificate_log: LogThrottle::new(LOG_INTERVAL),
+            slots: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
+            half_open: Mutex::default(),
+            nodes: Mutex::default(),
+        });
+        let mut task = JoinSet::new();
+        task.spawn(accept(Arc::clone(&inner), listener));
+        Self { inner, _task: task }
+    }
+
+    pub fn stats(&self) -> ServerStats {
+        let read = |c: &AtomicU64| c.load(Ordering::Relaxed);
+        let c = &self.inner.counters;
+        ServerStats {
+            accepted: read(&c.accepted),
+            established: read(&c.established),
+            handshake_failed: read(&c.handshake_failed),
+            unauthorized: read(&c.unauthorized),
+            evicted: read(&c.evicted),
+            over_limit: read(&c.over_limit),
+            accept_errors: read(&c.accept_errors),
+        }
+    }
+}
+
+async fn accept(inner: Arc<Inner>, mut listener: Box<dyn Listener>) {
+    let mut connections = JoinSet::new();
+    let mut number = 0;
+    loop {
+        while connections.try_join_next().is_some() {}
+        let Ok(stream) = listener.accept().await else {
+            increment(&inner.counters.accept_errors);
+            sleep(ACCEPT_RETRY_DELAY).await;
+            continue;
+        };
+        increment(&inner.counters.accepted);
+        number += 1;
+        let mut half_open = lock(&inner.half_open);
+        if half_open.len() >= MAX_HALF_OPEN
+            && let Some((_, oldest)) = half_open.pop_front()
+        {
+            oldest.abort();
+            increment(&inner.counters.evicted);
+        }
+        let task = connections.spawn(Arc::clone(&inner).connection(number, stream));
+        half_open.push_back((number, task));
+    }
+}
+
+impl Inner {
+    async fn connection(self: Arc<Self>, number: u64, stream: BoxStream) {
+        let outcome = timeout(HELLO_TIMEOUT, self.handshake(stream)).await;
+        let task = {
+            let mut half_open = lock(&self.half_open);
+            let at = half_open.iter().position(|(n, _)| *n == number);
+            at.and_then(|at| half_open.remove(at))
+        };
+        if matches!(outcome, Ok(Err(Error::Refused(_)))) {
+            increment(&self.counters.unauthorized);
+            return;
+        }
+        if let Ok(Err(error)) = &outcome
+            && error.is_certificate_error()
+            && let Some(suppressed) = self.certificate_log.due()
+        {
+            tracing::warn!("a connection was turned away: {error} ({suppressed} before this one)");
+        }
+        let (Ok(Ok((stream, caller))), Some((_, task))) = (outcome, task) else {
+            increment(&self.counters.handshake_failed);
+            return;
+        };
+        let Ok(_slot) = Arc::clone(&self.slots).try_acquire_owned() else {
+            increment(&self.counters.over_limit);
+            return;
+        };
+        increment(&self.counters.established);
+        let key = (caller.identity.clone(), caller.lane);
+        if matches!(caller.identity.principal, Principal::Node { .. })
+            && let Some((_, previous)) = lock(&self.nodes).insert(key.clone(), (number, task))
+        {
+            previous.abort();
+        }
+        self.serve_requests(stream, caller).await;
+        let mut nodes = lock(&self.nodes);
+        if nodes.get(&key).is_some_and(|(n, _)| *n == number) {
+            nodes.remove(&key);
+        }
+    }
+
+    async fn handshake(&self, stream: BoxStream) -> Result<(BoxStream, Caller), Error> {
+        let credentials = self.shared.credentials();
+        let (mut stream, identity) = credentials.server_handshake(stream).await?;
+        let peer_hello = hello::receive(&mut stream).await?;
+        let caller = Caller { identity, node: peer_hello.node, lane: peer_hello.lane };
+        if caller.region().is_none() && !caller.lane.allows_operators() {
+            return Err(Error::NotANode(caller.identity.to_string()));
+        }
+        if let Some(reason) = self.shared.rejection_reason(&caller) {
+            hello::reject(&mut stream, &reason).await?;
+            return Err(Error::Refused(reason));
+        }
+        hello::send(&mut stream, peer_hello.lane, self.shared.node()).await?;
+        Ok((stream, caller))
+    }
+
+    /// Serves requests concurrently and in any order until the connection ends.
+    async fn serve_requests(&self, stream: BoxStream, caller: Caller) {
+        let (mut read_half, write_half) = tokio::io::split(stream);
+        let (frames, outgoing) = mpsc::channel(MAX_QUEUED);
+        let mut tasks = JoinSet::new();
+        tasks.spawn(writer::run(write_half, outgoing, self.shared.delay(&caller)));
+        let caller = Arc::new(caller);
+        let busy = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
+        // Any error ends the connection, because the frame boundary is lost.
+        loop {
+            let read =
+                timeout(SERVER_IDLE_TIMEOUT, frame::read(&mut read_half, MAX_FRAME_BYTES)).await;
+            let Ok(Ok(Some(Frame { number, body }))) = read else { return };
+            let Ok(permit) = Arc::clone(&busy).acquire_owned().await else { return };
+            if number & RESPONSE_BIT != 0 || frames.is_closed() {
+                return;
+            }
+            // The peer learns the reason when it reconnects.
+            if self.shared.rejection_reason(&caller).is_some() {
+                increment(&self.counters.unauthorized);
+                return;
+            }
+            while tasks.try_join_next().is_some() {}
+            let (handler, caller) = (Arc::clone(&self.handler), Arc::clone(&caller));
+            let frames = frames.clone();
+            tasks.spawn(async move {
+                let body = handler.handle_request(&caller, body).await;
+                // An oversized response is dropped, and the caller sees a timeout.
+                if frame::check_body(&body, MAX_FRAME_BYTES).is_ok() {
+                    let frame = Frame { number: number | RESPONSE_BIT, body };
+                    let _ = frames.send((Instant::now(), frame)).await;
+                }
+                drop(permit);
+            });
+        }
+    }
+}

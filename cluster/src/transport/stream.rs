@@ -1,0 +1,26 @@
+//! The byte streams under the transport: sockets in production, memory in tests and simulations.
+
+use crate::BoxFuture;
+use std::io;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+/// A bidirectional byte stream.
+pub trait Stream: AsyncRead + AsyncWrite + Unpin + Send + 'static {}
+
+impl<S: AsyncRead + AsyncWrite + Unpin + Send + 'static> Stream for S {}
+
+/// A boxed [`Stream`].
+pub type BoxStream = Box<dyn Stream>;
+
+/// A source of outbound connections.
+pub trait Connector: Send + Sync + 'static {
+    /// Connects to `host:port`.
+    fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>>;
+}
+
+/// A source of inbound connections.
+pub trait Listener: Send + 'static {
+    /// Accepts the next connection. An error affects only one connection, so the next call may
+    /// succeed.
+    fn accept(&mut self) -> BoxFuture<'_, io::Result<BoxStream>>;
+}

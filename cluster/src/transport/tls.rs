@@ -1,0 +1,230 @@
+//! Mutual TLS 1.3. Session resumption is disabled, because a resumed session could outlive its
+//! certificate.
+
+use super::authenticator::{AuthenticatedStream, Authenticator};
+use super::error::Error;
+use super::identity::Identity;
+use super::stream::BoxStream;
+use super::validity::validity;
+use crate::BoxFuture;
+use domain::mutants::{Mutant, is_live};
+use rustls::CertificateError::{BadSignature, UnknownIssuer};
+use rustls::client::Resumption;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
+use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use std::ops::Range;
+use std::sync::Arc;
+use std::time::SystemTime;
+use tokio_rustls::{TlsAcceptor, TlsConnector};
+
+const ALPN: &[u8] = b"watchfire/1";
+
+/// The local certificate and key, and the trusted authorities.
+#[derive(Clone)]
+pub struct Credentials {
+    identity: Identity,
+    valid: Range<SystemTime>,
+    acceptor: TlsAcceptor,
+    connector: TlsConnector,
+    server_name: ServerName<'static>,
+}
+
+impl std::fmt::Debug for Credentials {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Credentials").field(&self.identity).finish()
+    }
+}
+
+fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, Error> {
+    CertificateDer::pem_slice_iter(pem.as_bytes())
+        .collect::<Result<_, _>>()
+        .map_err(|e| Error::Certificate(e.to_string()))
+}
+
+fn root_store(authorities: &str) -> Result<Arc<RootCertStore>, Error> {
+    let mut roots = RootCertStore::empty();
+    for authority in certificates(authorities)? {
+        roots.add(authority)?;
+    }
+    Ok(Arc::new(roots))
+}
+
+/// Checks that nodes trusting `authorities` would accept `certificate` at time `now`. Both are PEM.
+///
+/// # Errors
+/// Returns [`Error::Certificate`] with the reason for the rejection.
+pub fn verify_certificate(
+    authorities: &str,
+    certificate: &str,
+    now: SystemTime,
+) -> Result<(), Error> {
+    let bad = |reason: &str| Error::Certificate(reason.into());
+    let chain = certificates(certificate)?;
+    let (leaf, intermediates) = chain.split_first().ok_or_else(|| bad("the file has none"))?;
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let verifier = WebPkiClientVerifier::builder_with_provider(root_store(authorities)?, provider);
+    let verifier = verifier.build().map_err(|e| bad(&e.to_string()))?;
+    let since = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    match verifier.verify_client_cert(leaf, intermediates, UnixTime::since_unix_epoch(since)) {
+        Ok(_) => Ok(()),
+        // Successive authorities of a cluster share a name, so a wrong one may fail as a bad
+        // signature.
+        Err(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
+            Err(bad("another authority has signed it"))
+        }
+        Err(error) => Err(bad(&error.to_string())),
+    }
+}
+
+impl Credentials {
+    /// Parses the trusted authorities (several during a rotation), the local certificate and its
+    /// key from PEM.
+    ///
+    /// # Errors
+    /// Returns [`Error::Certificate`], [`Error::Key`], [`Error::Name`] or [`Error::Tls`].
+    pub fn from_pem(authorities: &str, certificate: &str, key: &str) -> Result<Self, Error> {
+        let roots = root_store(authorities)?;
+        let chain = certificates(certificate)?;
+        let leaf = chain.first().ok_or_else(|| Error::Certificate("the file has none".into()))?;
+        let named = (Identity::from_certificate(leaf)?, validity(leaf)?);
+        let key =
+            PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|e| Error::Key(e.to_string()))?;
+        Self::new(named, roots, chain, key)
+    }
+
+    fn new(
+        (identity, valid): (Identity, Range<SystemTime>),
+        roots: Arc<RootCertStore>,
+        chain: Vec<CertificateDer<'static>>,
+        key: PrivateKeyDer<'static>,
+    ) -> Result<Self, Error> {
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let versions = &[&rustls::version::TLS13];
+        let verifier =
+            WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
+        let verifier = if is_live(Mutant::NoCertificateAccepted) {
+            verifier.allow_unauthenticated()
+        } else {
+            verifier
+        };
+        let verifier = verifier.build().map_err(|e| Error::Certificate(e.to_string()))?;
+        let mut server = ServerConfig::builder_with_provider(Arc::clone(&provider))
+            .with_protocol_versions(versions)?
+            .with_client_cert_verifier(verifier)
+            .with_single_cert(chain.clone(), key.clone_key())?;
+        server.alpn_protocols = vec![ALPN.to_vec()];
+        server.session_storage = Arc::new(NoServerSessionStorage {});
+        server.send_tls13_tickets = 0;
+        let mut client = ClientConfig::builder_with_provider(provider)
+            .with_protocol_versions(versions)?
+            .with_root_certificates(roots)
+            .with_client_auth_cert(chain, key)?;
+        client.alpn_protocols = vec![ALPN.to_vec()];
+        client.resumption = Resumption::disabled();
+        let server_name = ServerName::try_from(Identity::server_name(&identity.cluster))
+            .map_err(|e| Error::Certificate(e.to_string()))?;
+        Ok(Self {
+            identity,
+            valid,
+            acceptor: TlsAcceptor::from(Arc::new(server)),
+            connector: TlsConnector::from(Arc::new(client)),
+            server_name,
+        })
+    }
+
+    /// Makes the client accept servers of `cluster`, to simulate a node that connects to a foreign
+    /// cluster.
+    ///
+    /// # Errors
+    /// Returns [`Error::Certificate`] for an invalid name.
+    #[cfg(feature = "sim")]
+    pub fn targeting_cluster(mut self, cluster: &str) -> Result<Self, Error> {
+        self.server_name = ServerName::try_from(Identity::server_name(cluster))
+            .map_err(|e| Error::Certificate(e.to_string()))?;
+        self.identity.cluster = cluster.into();
+        Ok(self)
+    }
+
+    /// Makes the client present no certificate.
+    ///
+    /// # Errors
+    /// Returns [`Error::Certificate`] or [`Error::Tls`].
+    #[cfg(feature = "sim")]
+    pub fn without_certificate(mut self, authorities: &str) -> Result<Self, Error> {
+        let mut roots = RootCertStore::empty();
+        for authority in CertificateDer::pem_slice_iter(authorities.as_bytes()) {
+            roots.add(authority.map_err(|e| Error::Certificate(e.to_string()))?)?;
+        }
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let mut client = ClientConfig::builder_with_provider(provider)
+            .with_protocol_versions(&[&rustls::version::TLS13])?
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        client.alpn_protocols = vec![ALPN.to_vec()];
+        client.resumption = Resumption::disabled();
+        self.connector = TlsConnector::from(Arc::new(client));
+        Ok(self)
+    }
+
+    pub const fn identity(&self) -> &Identity {
+        &self.identity
+    }
+
+    /// Returns the validity period of the local certificate.
+    pub const fn validity(&self) -> &Range<SystemTime> {
+        &self.valid
+    }
+
+    /// Returns the peer's identity after the handshake, and rejects other clusters.
+    fn peer_identity(
+        &self,
+        certificates: Option<&[CertificateDer<'_>]>,
+    ) -> Result<Identity, Error> {
+        if certificates.is_none() && is_live(Mutant::NoCertificateAccepted) {
+            return Identity::operator(&self.identity.cluster, "anybody");
+        }
+        let none = || Error::Certificate("the other side has shown none".into());
+        let identity =
+            Identity::from_certificate(certificates.and_then(<[_]>::first).ok_or_else(none)?)?;
+        let other = identity.cluster != self.identity.cluster;
+        if other && !is_live(Mutant::OtherClusterAccepted) {
+            let expected = self.identity.cluster.clone();
+            return Err(Error::OtherCluster { found: identity.to_string(), expected });
+        }
+        Ok(identity)
+    }
+}
+
+impl Authenticator for Credentials {
+    fn identity(&self) -> &Identity {
+        &self.identity
+    }
+
+    fn validity(&self) -> Option<&Range<SystemTime>> {
+        Some(&self.valid)
+    }
+
+    fn client_handshake(
+        &self,
+        stream: BoxStream,
+    ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>> {
+        Box::pin(async move {
+            let stream = self.connector.connect(self.server_name.clone(), stream).await?;
+            let identity = self.peer_identity(stream.get_ref().1.peer_certificates())?;
+            Ok((Box::new(stream) as BoxStream, identity))
+        })
+    }
+
+    fn server_handshake(
+        &self,
+        stream: BoxStream,
+    ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>> {
+        Box::pin(async move {
+            let stream = self.acceptor.accept(stream).await?;
+            let identity = self.peer_identity(stream.get_ref().1.peer_certificates())?;
+            Ok((Box::new(stream) as BoxStream, identity))
+        })
+    }
+}

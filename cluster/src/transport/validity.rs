@@ -1,0 +1,48 @@
+//! Extracts the validity period of a certificate.
+
+use super::error::Error;
+use rustls::pki_types::{CertificateDer, UnixTime};
+use std::ops::Range;
+use std::time::{Duration, SystemTime};
+use webpki::{EndEntityCert, Error as Refusal, KeyUsage};
+
+/// Returns a certificate's validity period. webpki exposes these times only in its errors, and
+/// checks them before the issuer, so this verifies the certificate at the earliest and latest
+/// possible times.
+pub(super) fn validity(certificate: &CertificateDer<'_>) -> Result<Range<SystemTime>, Error> {
+    let bad = |error: Refusal| Error::Certificate(error.to_string());
+    let parsed = EndEntityCert::try_from(certificate).map_err(bad)?;
+    let error_at = |seconds| {
+        let time = UnixTime::since_unix_epoch(Duration::from_secs(seconds));
+        parsed.verify_for_usage(&[], &[], &[], time, KeyUsage::client_auth(), None, None).err()
+    };
+    let at = |time: UnixTime| SystemTime::UNIX_EPOCH + Duration::from_secs(time.as_secs());
+    match (error_at(0), error_at(u64::MAX)) {
+        (
+            Some(Refusal::CertNotValidYet { not_before, .. }),
+            Some(Refusal::CertExpired { not_after, .. }),
+        ) => Ok(at(not_before)..at(not_after)),
+        _ => Err(Error::Certificate("it does not say from when until when it is valid".into())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::transport::{Credentials, Identity, authority};
+
+    #[test]
+    fn validity_matches_issued_lifetime() {
+        let now = SystemTime::UNIX_EPOCH + Duration::from_secs(1_800_000_000);
+        let ca = authority::create("acme", now).unwrap();
+        let node = Identity::node("acme", "eu", "eu-1").unwrap();
+        for days in [1, 90, 3_650] {
+            let lifetime = Duration::from_secs(days * 24 * 3_600);
+            let issued = authority::issue(&ca.key, &node, now, lifetime).unwrap();
+            let credentials =
+                Credentials::from_pem(&ca.certificate, &issued.certificate, &issued.key);
+            let valid = credentials.unwrap().validity().clone();
+            assert!(valid.start < now && valid.end == now + lifetime, "{valid:?}");
+        }
+    }
+}

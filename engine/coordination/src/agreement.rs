@@ -1,0 +1,235 @@
+//! Quorum-based failure agreement. A node or region counts as failed only when a majority of the
+//! voters reports it, so one faulty node cannot evict healthy ones, and the minority side of a
+//! partition evicts no one.
+//!
+//! A voter can be a region or a node; the `cluster` crate uses the Raft voters. Each voter
+//! periodically reports every subject that it considers dead. Reports expire unless repeated, so
+//! stale information never causes an eviction.
+//!
+//! A voter can be unhealthy in two ways. A *deaf* voter reports but cannot hear a majority, for
+//! example because its inbound links are broken. Its reports are ignored, and it counts as failed
+//! because it cannot renew a lease. A *silent* voter does not report. It adds nothing to any count,
+//! and fails only through the reports of others.
+
+use crate::control_log::Nodes;
+use crate::control_log::limits::{MAX_NODES, MAX_REGIONS};
+use domain::Text;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// Maximum number of voters. It allows one per region, and Raft has far fewer.
+pub const MAX_VOTERS: usize = MAX_REGIONS;
+
+/// Maximum number of subjects in one report: every node and every region.
+pub const MAX_SUBJECTS: usize = MAX_NODES + MAX_REGIONS;
+
+/// Lifetime of a report. It spans six reports at 500 ms, so losing a few does not change the set of
+/// failed subjects.
+pub const REPORT_TTL: Duration = Duration::from_secs(3);
+
+/// A failure domain. Subjects can fail, and they vote on failures.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Subject {
+    Region(Text),
+    Node(u64),
+}
+
+impl std::fmt::Display for Subject {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Region(name) => write!(f, "region {name}"),
+            Self::Node(id) => write!(f, "node {id}"),
+        }
+    }
+}
+
+/// A voter's list of the subjects that it considers dead.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailureReport {
+    pub voter: Subject,
+    /// An `(epoch, counter)` pair that increases with each report, even across restarts and
+    /// coordinator changes, so that a late report cannot replace a newer one.
+    pub number: (u64, u64),
+    /// Never includes the voter itself.
+    pub dead: BTreeSet<Subject>,
+}
+
+/// The reason why a report or a voter set was rejected.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    /// The sender is not a voter.
+    #[error("{0} has no vote")]
+    NotAVoter(Subject),
+    /// The report is not newer than the voter's previous one.
+    #[error("report {given:?} of {voter} is not newer than {known:?}")]
+    Stale { voter: Subject, given: (u64, u64), known: (u64, u64) },
+    /// The report lists more than [`MAX_SUBJECTS`] subjects.
+    #[error("a report names {0} as dead; {MAX_SUBJECTS} is the limit")]
+    TooMany(usize),
+    /// The voter set exceeds [`MAX_VOTERS`].
+    #[error("there are {0} voters; {MAX_VOTERS} is the limit")]
+    Voters(usize),
+}
+
+/// A tally of the current reports, for operators.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VoteTally {
+    /// Number of reports needed for a quorum.
+    pub majority: usize,
+    /// Number of voters that are neither deaf nor silent.
+    pub sound: usize,
+    /// Number of non-deaf voters that report each subject as dead.
+    #[serde(rename = "said")]
+    pub dead_votes: BTreeMap<Subject, usize>,
+    /// Voters that cannot hear a majority.
+    pub deaf: BTreeSet<Subject>,
+    /// Voters without an unexpired report.
+    pub silent: BTreeSet<Subject>,
+    /// Subjects that count as failed.
+    pub failed: BTreeSet<Subject>,
+}
+
+/// The latest report of each voter. Without reports, nothing counts as failed.
+#[derive(Clone, Debug, Default)]
+pub struct FailureAgreement {
+    voters: BTreeSet<Subject>,
+    /// Arrival time and report, by voter.
+    reports: BTreeMap<Subject, (Duration, FailureReport)>,
+    rejected: u64,
+}
+
+impl FailureAgreement {
+    /// Creates an agreement without reports.
+    ///
+    /// # Errors
+    /// Returns [`Error::Voters`] if there are too many voters.
+    pub fn new(voters: BTreeSet<Subject>) -> Result<Self, Error> {
+        check_voters(&voters)?;
+        Ok(Self { voters, reports: BTreeMap::new(), rejected: 0 })
+    }
+
+    /// Replaces the voter set, keeping the reports of the voters that remain.
+    ///
+    /// # Errors
+    /// Returns [`Error::Voters`] and changes nothing if there are too many voters.
+    pub fn set_voters(&mut self, voters: BTreeSet<Subject>) -> Result<(), Error> {
+        check_voters(&voters)?;
+        self.reports.retain(|voter, _| voters.contains(voter));
+        self.voters = voters;
+        Ok(())
+    }
+
+    pub const fn voters(&self) -> &BTreeSet<Subject> {
+        &self.voters
+    }
+
+    /// Records a report, replacing the voter's previous one.
+    ///
+    /// # Errors
+    /// Fails if the report is invalid or stale. It is then only counted as rejected.
+    pub fn record(&mut self, now: Duration, report: FailureReport) -> Result<(), Error> {
+        let rejection = self.rejection(&report);
+        if let Some(error) = rejection {
+            self.rejected += 1;
+            return Err(error);
+        }
+        self.reports.insert(report.voter.clone(), (now, report));
+        Ok(())
+    }
+
+    /// Returns the number of rejected reports.
+    pub const fn rejected(&self) -> u64 {
+        self.rejected
+    }
+
+    /// Returns the failed subjects: those that a majority of all voters reports as dead, plus the
+    /// deaf voters. The set is empty unless a majority is neither deaf nor silent.
+    pub fn failed(&self, now: Duration) -> BTreeSet<Subject> {
+        self.tally(now).failed
+    }
+
+    /// Returns the failed subjects along with the tally behind them.
+    pub fn tally(&self, now: Duration) -> VoteTally {
+        let mut tally = VoteTally { majority: self.majority(), ..VoteTally::default() };
+        for voter in &self.voters {
+            match self.fresh_report(now, voter) {
+                None => drop(tally.silent.insert(voter.clone())),
+                Some(report) if self.is_deaf(report) => drop(tally.deaf.insert(voter.clone())),
+                Some(report) => {
+                    tally.sound += 1;
+                    for subject in report.dead.iter().filter(|s| *s != voter) {
+                        *tally.dead_votes.entry(subject.clone()).or_default() += 1;
+                    }
+                }
+            }
+        }
+        let agreed = tally.dead_votes.iter().filter(|(_, n)| **n >= tally.majority);
+        tally.failed = agreed.map(|(subject, _)| subject.clone()).collect();
+        if tally.sound >= tally.majority {
+            tally.failed.extend(tally.deaf.iter().cloned());
+        }
+        tally
+    }
+
+    /// Returns whether a majority of the voters is neither deaf nor silent.
+    pub fn has_healthy_quorum(&self, now: Duration) -> bool {
+        let reports = self.voters.iter().filter_map(|voter| self.fresh_report(now, voter));
+        reports.filter(|report| !self.is_deaf(report)).count() >= self.majority()
+    }
+
+    fn majority(&self) -> usize {
+        self.voters.len() / 2 + 1
+    }
+
+    fn rejection(&self, report: &FailureReport) -> Option<Error> {
+        if !self.voters.contains(&report.voter) {
+            return Some(Error::NotAVoter(report.voter.clone()));
+        }
+        if report.dead.len() > MAX_SUBJECTS {
+            return Some(Error::TooMany(report.dead.len()));
+        }
+        let known = self.reports.get(&report.voter).map(|(_, r)| r.number);
+        let known = known.filter(|known| report.number <= *known)?;
+        Some(Error::Stale { voter: report.voter.clone(), given: report.number, known })
+    }
+
+    /// Returns the voter's report unless it has expired.
+    fn fresh_report(&self, now: Duration, voter: &Subject) -> Option<&FailureReport> {
+        let (at, report) = self.reports.get(voter)?;
+        (now.saturating_sub(*at) < REPORT_TTL).then_some(report)
+    }
+
+    /// Returns whether the voter hears fewer than a majority, counting itself.
+    fn is_deaf(&self, report: &FailureReport) -> bool {
+        let hears = |v: &&Subject| **v == report.voter || !report.dead.contains(*v);
+        self.voters.iter().filter(hears).count() < self.majority()
+    }
+}
+
+fn check_voters(voters: &BTreeSet<Subject>) -> Result<(), Error> {
+    if voters.len() > MAX_VOTERS { Err(Error::Voters(voters.len())) } else { Ok(()) }
+}
+
+/// Converts dead nodes to report subjects, adding each region whose admitted nodes are all dead. A
+/// region without admitted nodes is empty, not dead.
+pub fn dead_subjects(nodes: &Nodes, dead: &BTreeSet<u64>) -> BTreeSet<Subject> {
+    let mut subjects = BTreeSet::new();
+    if dead.is_empty() {
+        return subjects;
+    }
+    for region in nodes.regions() {
+        let mut members =
+            nodes.members().iter().filter(|(_, n)| n.admitted && n.region == *region).peekable();
+        if members.peek().is_some() && members.all(|(id, _)| dead.contains(id)) {
+            subjects.insert(Subject::Region(region.clone()));
+        }
+    }
+    let present = dead.iter().filter(|id| nodes.members().contains_key(id));
+    subjects.extend(present.map(|id| Subject::Node(*id)));
+    subjects
+}
+
+#[cfg(test)]
+mod tests;

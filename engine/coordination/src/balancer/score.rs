@@ -1,0 +1,130 @@
+//! The balance score, and its incremental update for a single move.
+
+use super::{Move, RegionLatency};
+use crate::placement::{NodeHealth, Placement};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt::{self, Display, Formatter};
+
+/// The balance of a cluster. Each fraction is between 0 and 1.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct BalanceScore {
+    /// Fraction of all demand that has a healthy owner.
+    pub served: f64,
+    /// Fraction of the served demand that is within the latency bound of its home.
+    pub quick: f64,
+    /// Fraction of the served demand that would stay in place under equal utilization.
+    pub even: f64,
+}
+
+impl BalanceScore {
+    /// Returns the product of the three fractions.
+    pub fn value(&self) -> f64 {
+        self.served * self.quick * self.even
+    }
+}
+
+impl Display for BalanceScore {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let Self { served, quick, even } = self;
+        write!(f, "{:.3} (served {served:.3}, quick {quick:.3}, even {even:.3})", self.value())
+    }
+}
+
+/// The running sums from which the score is computed.
+#[derive(Clone, Debug)]
+pub(super) struct ScoreSums {
+    demand: f64,
+    served: f64,
+    quick: f64,
+    /// The fair load of each healthy node.
+    fair: BTreeMap<u64, f64>,
+    /// Total absolute deviation from the fair loads.
+    imbalance: f64,
+}
+
+impl ScoreSums {
+    pub(super) fn new(placement: &Placement<'_>, latency: &RegionLatency) -> Self {
+        let (mut demand, mut served, mut quick) = (0, 0, 0);
+        for (number, workload) in placement.log.workloads().all() {
+            let load = u128::from(placement.conditions.demand(*number));
+            demand += load;
+            let Some(owner) = workload.owner.filter(|o| is_healthy(placement, *o)) else {
+                continue;
+            };
+            served += load;
+            let near =
+                placement.region(owner).is_some_and(|r| latency.is_within_bound(&workload.home, r));
+            quick += if near { load } else { 0 };
+        }
+        let (demand, served, quick) = (demand as f64, served as f64, quick as f64);
+        let nodes: Vec<u64> = placement.log.nodes().members().keys().copied().collect();
+        let nodes: Vec<u64> = nodes.into_iter().filter(|n| is_healthy(placement, *n)).collect();
+        let capacity: u128 = nodes.iter().map(|n| u128::from(placement.capacity(*n))).sum();
+        // If no capacity is known, all load counts as misplaced.
+        let fill = if capacity > 0 { served / capacity as f64 } else { 0.0 };
+        let fair: BTreeMap<_, _> =
+            nodes.into_iter().map(|n| (n, fill * placement.capacity(n) as f64)).collect();
+        let imbalance = fair.iter().map(|(n, fair)| (placement.load(*n) as f64 - fair).abs()).sum();
+        Self { demand, served, quick, fair, imbalance }
+    }
+
+    pub(super) fn score(&self) -> BalanceScore {
+        let share = |part: f64, all: f64| if all > 0.0 { part / all } else { 1.0 };
+        BalanceScore {
+            served: share(self.served, self.demand),
+            quick: share(self.quick, self.served),
+            even: (1.0 - self.imbalance / (2.0 * self.served.max(1.0))).clamp(0.0, 1.0),
+        }
+    }
+
+    /// Returns the score gain of a move.
+    pub(super) fn gain(
+        &self,
+        placement: &Placement<'_>,
+        latency: &RegionLatency,
+        step: &Move,
+    ) -> f64 {
+        let demand = placement.conditions.demand(step.workload) as f64;
+        let imbalance = |node: u64, more: f64| {
+            let fair = self.fair.get(&node).copied().unwrap_or_default();
+            let load = placement.load(node) as f64;
+            (load + more - fair).abs() - (load - fair).abs()
+        };
+        let moved = Self {
+            imbalance: self.imbalance + imbalance(step.from, -demand) + imbalance(step.to, demand),
+            quick: self.quick + quick_demand_delta(placement, latency, step),
+            fair: BTreeMap::new(),
+            ..*self
+        };
+        moved.score().value() - self.score().value()
+    }
+
+    /// Updates the sums for a move that `placement` already reflects.
+    pub(super) fn after(
+        self,
+        placement: &Placement<'_>,
+        latency: &RegionLatency,
+        step: &Move,
+    ) -> Self {
+        let quick = self.quick + quick_demand_delta(placement, latency, step);
+        let imbalance =
+            self.fair.iter().map(|(n, fair)| (placement.load(*n) as f64 - fair).abs()).sum();
+        Self { quick, imbalance, ..self }
+    }
+}
+
+fn is_healthy(placement: &Placement<'_>, node: u64) -> bool {
+    placement.health(node) == NodeHealth::Healthy
+}
+
+/// Returns the change in the demand within the latency bound that a move causes.
+fn quick_demand_delta(placement: &Placement<'_>, latency: &RegionLatency, step: &Move) -> f64 {
+    let Some(workload) = placement.log.workloads().all().get(&step.workload) else { return 0.0 };
+    let quick = |node| {
+        let near =
+            placement.region(node).is_some_and(|r| latency.is_within_bound(&workload.home, r));
+        f64::from(u8::from(near))
+    };
+    (quick(step.to) - quick(step.from)) * placement.conditions.demand(step.workload) as f64
+}

@@ -1,0 +1,556 @@
+//! The control log: the deterministic state machine that Raft replicates. The same requests in the
+//! same order produce the same state and replies on every node. It has no clock and no I/O;
+//! commands that need the time carry it.
+//!
+//! Playbooks and bundles appear only as content hashes. Epochs are fencing tokens. One counter
+//! serves all workload assignments and bundle activations, so no epoch is issued twice.
+
+pub mod access;
+mod approvals;
+pub mod audit;
+mod barred;
+mod bundles;
+mod clients;
+mod command;
+mod documents;
+mod exceptions;
+pub mod limits;
+mod nodes;
+mod playbooks;
+mod reply;
+mod runs;
+mod scopes;
+mod settings;
+mod workloads;
+
+pub use access::AccessControl;
+pub use approvals::{Approval, ApprovalId, ApprovalState, Approvals};
+pub use audit::AuditLog;
+pub use barred::BarredNames;
+pub use bundles::{BundleRecord, BundleStage, Bundles};
+pub use command::{Client, Command, CommandRequest, Hash};
+pub use documents::{Document, Documents};
+pub use exceptions::Exceptions;
+pub use nodes::{Node, Nodes};
+pub use playbooks::{PlaybookVersions, Playbooks};
+pub use reply::{CommandReply, ObjectKind, Rejection};
+pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
+pub use scopes::RegionScopes;
+pub use settings::ClusterSettings;
+pub use workloads::{Workload, Workloads};
+
+use crate::features::{Feature, FeatureLevel};
+use access::{AuthenticatedCaller, TokenId, TokenKind};
+use clients::ReplyCache;
+use domain::mutants::{Mutant, is_live};
+use domain::{Timestamp, codec};
+use reply::ApplyResult;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// Snapshot format with a recorded feature level.
+const FORMAT_WITH_LEVEL: u8 = 7;
+
+/// Snapshot format with playbook runs.
+const FORMAT_WITH_RUNS: u8 = 6;
+
+/// Snapshot format with region scopes.
+const FORMAT_WITH_SCOPES: u8 = 5;
+
+/// Snapshot format for all other states. Older releases can read it.
+const FORMAT_BASE: u8 = 4;
+
+/// Older formats that are still readable. Format 1 lacks barred names, 2 lacks exceptions, and 3
+/// lacks users and documents.
+const LEGACY_FORMATS: [u8; 3] = [1, 2, 3];
+
+/// The fields of format 1, in order.
+type LegacySnapshot =
+    (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Approvals, ReplyCache));
+
+/// A failure to encode or decode a snapshot.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The snapshot is too large, corrupt or of an unsupported version.
+    #[error("a snapshot of the control log: {0}")]
+    Codec(#[from] codec::Error),
+}
+
+/// The replicated state as of one log index.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ControlLog {
+    applied: u64,
+    /// The most recently issued epoch.
+    epoch: u64,
+    nodes: Nodes,
+    workloads: Workloads,
+    bundles: Bundles,
+    playbooks: Playbooks,
+    settings: ClusterSettings,
+    approvals: Approvals,
+    clients: ReplyCache,
+    barred: BarredNames,
+    exceptions: Exceptions,
+    access: AccessControl,
+    audit: AuditLog,
+    documents: Documents,
+    /// Appended to the snapshot only when needed; see `encode_snapshot`.
+    #[serde(skip)]
+    reach: RegionScopes,
+    /// Appended to the snapshot like `reach`.
+    #[serde(skip)]
+    runs: Runs,
+    /// The recorded feature level; none until all members negotiate features.
+    #[serde(skip)]
+    level: Option<FeatureLevel>,
+}
+
+impl ControlLog {
+    /// Applies a request at log position `index`, which several requests may share. Idempotent: a
+    /// repeated request only advances `applied` and gets its original reply.
+    pub fn apply(&mut self, index: u64, request: &CommandRequest) -> CommandReply {
+        self.applied = self.applied.max(index);
+        let (client, sequence) = (request.client, request.sequence);
+        if let Some(reply) = self.clients.lookup(index, client, sequence) {
+            return reply;
+        }
+        let reply = self.execute(index, &request.command).unwrap_or_else(CommandReply::Refused);
+        self.clients.insert(index, client, sequence, reply.clone());
+        reply
+    }
+
+    /// Returns the last applied log index.
+    pub const fn applied(&self) -> u64 {
+        self.applied
+    }
+
+    /// Returns the most recently issued epoch of any kind.
+    pub const fn epoch(&self) -> u64 {
+        self.epoch
+    }
+
+    pub const fn nodes(&self) -> &Nodes {
+        &self.nodes
+    }
+
+    pub const fn workloads(&self) -> &Workloads {
+        &self.workloads
+    }
+
+    pub const fn bundles(&self) -> &Bundles {
+        &self.bundles
+    }
+
+    pub const fn playbooks(&self) -> &Playbooks {
+        &self.playbooks
+    }
+
+    pub const fn settings(&self) -> &ClusterSettings {
+        &self.settings
+    }
+
+    pub const fn approvals(&self) -> &Approvals {
+        &self.approvals
+    }
+
+    pub const fn barred(&self) -> &BarredNames {
+        &self.barred
+    }
+
+    pub const fn exceptions(&self) -> &Exceptions {
+        &self.exceptions
+    }
+
+    pub const fn access(&self) -> &AccessControl {
+        &self.access
+    }
+
+    pub const fn region_scopes(&self) -> &RegionScopes {
+        &self.reach
+    }
+
+    /// Authenticates a session or API key. Returns `None` if it is unknown or expired, or if the
+    /// user is locked.
+    pub fn authenticate(&self, id: &TokenId, now: Timestamp) -> Option<AuthenticatedCaller> {
+        let caller = self.access.authenticate(id, now)?;
+        let regions = match caller.kind {
+            Some(TokenKind::Session) => self.reach.for_user(&caller.name),
+            _ => self.reach.for_token(id),
+        };
+        Some(AuthenticatedCaller { regions, ..caller })
+    }
+
+    pub const fn audit(&self) -> &AuditLog {
+        &self.audit
+    }
+
+    pub const fn documents(&self) -> &Documents {
+        &self.documents
+    }
+
+    pub const fn runs(&self) -> &Runs {
+        &self.runs
+    }
+
+    /// Returns the feature level that every member is known to support. Older releases record no
+    /// level, so theirs is inferred from the features that the log already uses.
+    pub fn level(&self) -> FeatureLevel {
+        let is_legacy = || self.needs_format_4() || self.exceptions != Exceptions::default();
+        self.level
+            .unwrap_or_else(|| if is_legacy() { FeatureLevel::LEGACY } else { FeatureLevel::BASE })
+    }
+
+    /// Returns whether every member is known to support `feature`.
+    pub fn supports(&self, feature: Feature) -> bool {
+        self.level() >= feature.level()
+    }
+
+    fn needs_format_4(&self) -> bool {
+        self.documents != Documents::default()
+            || self.access != AccessControl::default()
+            || self.audit != AuditLog::default()
+            || self.runs != Runs::default()
+    }
+
+    /// Returns the number of clients with cached replies.
+    pub fn client_count(&self) -> usize {
+        self.clients.len()
+    }
+
+    /// Encodes the state as a snapshot.
+    ///
+    /// # Errors
+    /// Returns [`Error::Codec`] if the state is too large, which the limits prevent.
+    pub fn encode(&self) -> Result<Vec<u8>, Error> {
+        if is_live(Mutant::SnapshotForgetsReplies) {
+            let without = Self { clients: ReplyCache::default(), ..self.clone() };
+            return without.encode_snapshot();
+        }
+        if is_live(Mutant::SnapshotForgetsIndex) {
+            let earlier = Self { applied: self.applied.saturating_sub(1), ..self.clone() };
+            return earlier.encode_snapshot();
+        }
+        self.encode_snapshot()
+    }
+
+    fn encode_snapshot(&self) -> Result<Vec<u8>, Error> {
+        Ok(if self.level.is_some() {
+            codec::encode(FORMAT_WITH_LEVEL, &(self, &self.reach, &self.runs, self.level))?
+        } else if self.runs != Runs::default() {
+            codec::encode(FORMAT_WITH_RUNS, &(self, &self.reach, &self.runs))?
+        } else if self.reach != RegionScopes::default() {
+            codec::encode(FORMAT_WITH_SCOPES, &(self, &self.reach))?
+        } else {
+            codec::encode(FORMAT_BASE, self)?
+        })
+    }
+
+    /// Decodes a snapshot written by [`Self::encode`], in the current or any older format.
+    ///
+    /// # Errors
+    /// Returns [`Error::Codec`] if the bytes are not a valid snapshot.
+    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        let current = |(log, reach, runs, level)| Self { reach, runs, level, ..log };
+        match codec::decode(FORMAT_WITH_LEVEL, bytes).map(current) {
+            Err(codec::Error::Version { found: FORMAT_WITH_RUNS, .. }) => {
+                let (log, reach, runs): (Self, RegionScopes, Runs) =
+                    codec::decode(FORMAT_WITH_RUNS, bytes)?;
+                Ok(Self { reach, runs, ..log })
+            }
+            Err(codec::Error::Version { found: FORMAT_WITH_SCOPES, .. }) => {
+                let (log, reach): (Self, RegionScopes) = codec::decode(FORMAT_WITH_SCOPES, bytes)?;
+                Ok(Self { reach, ..log })
+            }
+            Err(codec::Error::Version { found: FORMAT_BASE, .. }) => {
+                Ok(codec::decode(FORMAT_BASE, bytes)?)
+            }
+            Err(codec::Error::Version { found, .. }) if LEGACY_FORMATS.contains(&found) => {
+                let (legacy, barred, exceptions) = match found {
+                    1 => (
+                        codec::decode(found, bytes)?,
+                        BarredNames::default(),
+                        Exceptions::default(),
+                    ),
+                    2 => {
+                        let (legacy, barred) = codec::decode(found, bytes)?;
+                        (legacy, barred, Exceptions::default())
+                    }
+                    _ => codec::decode(found, bytes)?,
+                };
+                Ok(Self::from_legacy(legacy, barred, exceptions))
+            }
+            decoded => Ok(decoded?),
+        }
+    }
+
+    fn from_legacy(legacy: LegacySnapshot, barred: BarredNames, exceptions: Exceptions) -> Self {
+        let (applied, epoch, nodes, workloads, bundles, rest) = legacy;
+        let (playbooks, settings, approvals, clients) = rest;
+        Self {
+            applied,
+            epoch,
+            nodes,
+            workloads,
+            bundles,
+            playbooks,
+            settings,
+            approvals,
+            clients,
+            barred,
+            exceptions,
+            access: AccessControl::default(),
+            audit: AuditLog::default(),
+            documents: Documents::default(),
+            reach: RegionScopes::default(),
+            runs: Runs::default(),
+            level: None,
+        }
+    }
+
+    /// Returns the BLAKE3 hash of the state, which is equal on nodes that applied the same entries.
+    /// It hashes the oldest format that can represent the state, so different releases agree until
+    /// a newer feature is used.
+    ///
+    /// # Errors
+    /// See [`Self::encode`].
+    pub fn digest(&self) -> Result<[u8; 32], Error> {
+        let is_new = self.level.is_some() || self.needs_format_4();
+        let legacy = (
+            (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
+            (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),
+        );
+        let bytes = if is_new {
+            self.encode_snapshot()?
+        } else if self.exceptions != Exceptions::default() {
+            codec::encode(3, &(legacy, &self.exceptions))?
+        } else {
+            codec::encode(2, &legacy)?
+        };
+        Ok(*blake3::hash(&bytes).as_bytes())
+    }
+
+    fn execute(&mut self, index: u64, command: &Command) -> ApplyResult {
+        match command {
+            Command::AddRegion { region } => self.nodes.add_region(region),
+            Command::RemoveRegion { region } => self.remove_region(region),
+            Command::JoinNode { name, .. } if self.barred.nodes().contains(name) => {
+                Err(Rejection::Barred(name.clone()))
+            }
+            Command::JoinNode { node, name, region, address, incarnation } => self.nodes.join(
+                *node,
+                Node {
+                    name: name.clone(),
+                    region: region.clone(),
+                    address: address.clone(),
+                    incarnation: *incarnation,
+                    admitted: false,
+                },
+            ),
+            Command::AdmitNode { node } => self.nodes.admit(*node),
+            Command::LeaveNode { node } => self.leave(*node),
+            Command::DefineWorkload { .. }
+            | Command::PlaceWorkload { .. }
+            | Command::RehomeWorkload { .. }
+            | Command::AssignWorkload { .. }
+            | Command::RemoveWorkload { .. } => self.on_workload(command),
+            Command::PublishPlaybook { name, version, hash } => {
+                self.playbooks.publish(name, *version, *hash)
+            }
+            Command::ActivatePlaybook { name, version } => self.playbooks.activate(name, *version),
+            Command::WithdrawPlaybook { name } => self.playbooks.withdraw(name),
+            Command::SetFlag { name, value } => self.settings.set_flag(name, value.as_ref()),
+            Command::RaiseFloor { expected, floor } => self.settings.raise_floor(*expected, floor),
+            Command::WrapKey { key, node, wrapped } => {
+                self.settings.wrap_key(key, *node, wrapped, &self.nodes)
+            }
+            Command::DropKey { key } => self.settings.drop_key(key),
+            Command::Bar { name, operator } => self.barred.bar(name, *operator),
+            Command::Unbar { name, operator } => self.barred.unbar(name, *operator),
+            Command::AddException(exception) => self.exceptions.add(index, exception),
+            Command::RemoveException(id) => self.exceptions.remove(index, *id),
+            Command::PutPerson { .. }
+            | Command::RemovePerson(_)
+            | Command::SetPassword { .. }
+            | Command::AddPass { .. }
+            | Command::EndPass(_)
+            | Command::UseLink { .. }
+            | Command::PutPersonIn { .. }
+            | Command::AddPassIn { .. } => {
+                let reply = self.on_access(command);
+                self.reach.prune(&self.access);
+                reply
+            }
+            Command::Note(entry) => self.audit.append(entry),
+            Command::PutDocument { name, expected, hash, by } => {
+                self.documents.put(index, name, *expected, *hash, by)
+            }
+            Command::PutRun { id, expected, state, outcome, lasts } => {
+                let run = RunRecord { version: index, state: state.clone(), ended: None };
+                self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)))
+            }
+            Command::RaiseLevel(level) => Ok(self.raise_level(*level)),
+            Command::RequestApproval { .. }
+            | Command::Decide { .. }
+            | Command::ExpireApproval { .. } => self.on_approval(index, command),
+            Command::RegisterBundle { .. }
+            | Command::ShadowBundle { .. }
+            | Command::ReadyBundle { .. }
+            | Command::CanaryBundle { .. }
+            | Command::ActivateBundle { .. }
+            | Command::RollbackBundle { .. }
+            | Command::RetireBundle { .. } => self.on_bundle(index, command),
+        }
+    }
+
+    fn raise_level(&mut self, level: FeatureLevel) -> CommandReply {
+        if level <= self.level() {
+            return CommandReply::Unchanged;
+        }
+        self.level = Some(level);
+        CommandReply::Done
+    }
+
+    fn on_workload(&mut self, command: &Command) -> ApplyResult {
+        let (workloads, nodes) = (&mut self.workloads, &self.nodes);
+        match command {
+            Command::DefineWorkload { workload, shards, home, failover } => {
+                let (shards, home, failover) = (shards.clone(), home.clone(), failover.clone());
+                let new = Workload { shards, home, failover, owner: None, epoch: 0 };
+                workloads.define(*workload, new, nodes)
+            }
+            Command::PlaceWorkload { workload, home, failover } => {
+                workloads.place(*workload, home, failover, nodes)
+            }
+            Command::RehomeWorkload {
+                workload,
+                home,
+                failover,
+                expected_home,
+                expected_failover,
+                expected_epoch,
+            } => {
+                workloads.check(*workload, expected_home, expected_failover, *expected_epoch)?;
+                workloads.place(*workload, home, failover, nodes)
+            }
+            Command::AssignWorkload { workload, owner, expected_epoch } => {
+                workloads.assign(*workload, *owner, *expected_epoch, nodes, &mut self.epoch)
+            }
+            Command::RemoveWorkload { workload, expected_epoch } => {
+                workloads.remove(*workload, *expected_epoch)
+            }
+            _ => Ok(CommandReply::Unchanged),
+        }
+    }
+
+    fn on_access(&mut self, command: &Command) -> ApplyResult {
+        let (access, reach) = (&mut self.access, &mut self.reach);
+        match command {
+            Command::PutPerson { name, role, locked, now } => {
+                access.put_user(name, *role, *locked, *now)
+            }
+            Command::RemovePerson(name) => access.remove_user(name),
+            Command::SetPassword { name, hash, keep } => access.set_password(name, hash, *keep),
+            Command::AddPass { id, pass } => access.add_token(*id, pass),
+            Command::EndPass(id) => access.revoke(*id),
+            Command::UseLink { link, session, now, until } => {
+                let regions = reach.for_token(link);
+                let name = access.tokens().get(link).map(|pass| pass.name.clone());
+                let new = name.filter(|name| !access.users().contains_key(name));
+                let reply = access.redeem_link(*link, *session, *now, *until)?;
+                // An existing user keeps their region scope, like their role.
+                new.map(|name| reach.set_user(&name, &regions));
+                Ok(reply)
+            }
+            Command::PutPersonIn { name, role, regions, locked, now } => {
+                RegionScopes::check(regions, &self.nodes)?;
+                let is_locked = access.users().get(name).is_some_and(|person| person.locked);
+                let reply = access.put_user(name, *role, locked.unwrap_or(is_locked), *now)?;
+                Ok(if reach.set_user(name, regions) { CommandReply::Done } else { reply })
+            }
+            Command::AddPassIn { id, pass, regions } => {
+                RegionScopes::check(regions, &self.nodes)?;
+                let reply = access.add_token(*id, pass)?;
+                reach.set_token(*id, regions);
+                Ok(reply)
+            }
+            _ => Ok(CommandReply::Unchanged),
+        }
+    }
+
+    fn on_bundle(&mut self, index: u64, command: &Command) -> ApplyResult {
+        let (bundles, epoch) = (&mut self.bundles, &mut self.epoch);
+        match command {
+            Command::RegisterBundle { hash, evidence } => bundles.register(index, *hash, evidence),
+            Command::ShadowBundle { version, evidence } => {
+                bundles.shadow(index, *version, evidence)
+            }
+            Command::ReadyBundle { version, node, evidence } => {
+                bundles.mark_ready(*version, *node, evidence, &self.nodes)
+            }
+            Command::CanaryBundle { version, region, evidence } => {
+                bundles.canary(index, *version, region, evidence, &self.nodes)
+            }
+            Command::ActivateBundle { version, expected_epoch, evidence } => {
+                bundles.activate(index, *version, *expected_epoch, evidence, epoch)
+            }
+            Command::RollbackBundle { version, expected_epoch, evidence } => {
+                bundles.rollback(index, *version, *expected_epoch, evidence, epoch)
+            }
+            Command::RetireBundle { version } => bundles.retire(*version),
+            _ => Ok(CommandReply::Unchanged),
+        }
+    }
+
+    fn on_approval(&mut self, index: u64, command: &Command) -> ApplyResult {
+        match command {
+            Command::RequestApproval { id, subject, requester, quorum, expires, now } => {
+                let new = Approval {
+                    subject: subject.clone(),
+                    requester: requester.clone(),
+                    quorum: *quorum,
+                    expires: *expires,
+                    approvers: BTreeSet::new(),
+                    state: ApprovalState::Open { missing: *quorum },
+                    request_index: index,
+                };
+                self.approvals.request(*id, new, *now)
+            }
+            Command::Decide { id, person, approve, now } => {
+                self.approvals.decide(*id, person, *approve, *now)
+            }
+            Command::ExpireApproval { id, now } => self.approvals.expire(*id, *now),
+            _ => Ok(CommandReply::Unchanged),
+        }
+    }
+
+    fn remove_region(&mut self, region: &domain::Text) -> ApplyResult {
+        let workload =
+            self.workloads.placed_in(region).map(|w| (ObjectKind::Workload, u64::from(w)));
+        let bundle = self.bundles.canary_in(region).map(|b| (ObjectKind::Bundle, b));
+        if let Some((noun, number)) = workload.or(bundle) {
+            let number = number.to_string().into();
+            return Err(Rejection::InUse(ObjectKind::Region, region.clone(), noun, number));
+        }
+        self.nodes.remove_region(region)
+    }
+
+    fn leave(&mut self, node: u64) -> ApplyResult {
+        if let Some(workload) = self.workloads.owned_by(node) {
+            let (node, workload) = (node.to_string().into(), workload.to_string().into());
+            return Err(Rejection::InUse(ObjectKind::Node, node, ObjectKind::Workload, workload));
+        }
+        let reply = self.nodes.leave(node)?;
+        self.bundles.node_left(node);
+        self.settings.node_left(node);
+        Ok(reply)
+    }
+}
+
+#[cfg(test)]
+mod access_tests;
+#[cfg(test)]
+mod identity_tests;
+#[cfg(test)]
+mod property_tests;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,251 @@
+//! Users, their roles and their access tokens.
+//!
+//! A token is a secret of 32 random bytes. Only its hash is stored, so reading this state does not
+//! allow impersonation. A sign-in link is a single-use token that is exchanged for a session.
+
+use super::limits::{
+    MAX_API_KEYS, MAX_PASSWORD_HASH_BYTES, MAX_SESSIONS_PER_USER, MAX_SIGN_IN_LINKS, MAX_USERS,
+};
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
+    unknown,
+};
+use crate::roles::Role;
+use domain::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+/// The BLAKE3 hash of a token's secret.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct TokenId(pub [u8; 32]);
+
+impl TokenId {
+    pub fn from_secret(secret: &[u8]) -> Self {
+        Self(*blake3::hash(secret).as_bytes())
+    }
+}
+
+impl fmt::Display for TokenId {
+    /// Writes the first twelve hex digits, the short form that users see.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0[..6].iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    }
+}
+
+impl fmt::Debug for TokenId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "PassId({self})")
+    }
+}
+
+/// The type of an access token.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TokenKind {
+    /// A single-use sign-in link.
+    Link,
+    /// A user's browser session.
+    Session,
+    /// An API key.
+    Key,
+}
+
+/// The identity and role that a token's secret grants.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccessToken {
+    pub kind: TokenKind,
+    /// The user name, or the name of the API key.
+    pub name: Text,
+    /// The granted role. Sessions use the user's current role instead.
+    pub role: Role,
+    /// The issuer.
+    pub by: Text,
+    pub since: Timestamp,
+    pub until: Timestamp,
+}
+
+/// A user account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct User {
+    pub role: Role,
+    /// Whether sign-in is blocked.
+    pub locked: bool,
+    /// The password hash with its parameters, if a password is set.
+    pub password: Option<Text>,
+    /// The creation time.
+    pub since: Timestamp,
+}
+
+/// An authenticated caller.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AuthenticatedCaller {
+    pub name: Text,
+    pub role: Role,
+    /// The type of token presented, or `None` for an OIDC token, which is not stored here.
+    pub kind: Option<TokenKind>,
+    /// The regions in which the caller may make changes. Empty means all.
+    pub regions: BTreeSet<Text>,
+}
+
+/// The users and tokens that may access the API.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccessControl {
+    people: BTreeMap<Text, User>,
+    passes: BTreeMap<TokenId, AccessToken>,
+}
+
+impl AccessControl {
+    pub const fn users(&self) -> &BTreeMap<Text, User> {
+        &self.people
+    }
+
+    pub const fn tokens(&self) -> &BTreeMap<TokenId, AccessToken> {
+        &self.passes
+    }
+
+    /// Returns a copy with the password hashes redacted.
+    #[must_use]
+    pub fn without_passwords(&self) -> Self {
+        let mut access = self.clone();
+        for user in access.people.values_mut() {
+            user.password = user.password.as_ref().map(|_| Text::default());
+        }
+        access
+    }
+
+    /// Authenticates a session or API key. Returns `None` for an expired token, a locked user or a
+    /// sign-in link. The result has no region scope; the control log adds it.
+    pub(super) fn authenticate(&self, id: &TokenId, now: Timestamp) -> Option<AuthenticatedCaller> {
+        let token = self.passes.get(id).filter(|token| now < token.until)?;
+        let role = match token.kind {
+            TokenKind::Link => return None,
+            TokenKind::Key => token.role,
+            TokenKind::Session => self.people.get(&token.name).filter(|user| !user.locked)?.role,
+        };
+        let (name, regions) = (token.name.clone(), BTreeSet::new());
+        Some(AuthenticatedCaller { name, role, kind: Some(token.kind), regions })
+    }
+
+    /// Creates a user, or updates their role and lock.
+    pub(super) fn put_user(
+        &mut self,
+        name: &Text,
+        role: Role,
+        locked: bool,
+        now: Timestamp,
+    ) -> ApplyResult {
+        check_name(ObjectKind::Person, name)?;
+        if let Some(user) = self.people.get_mut(name) {
+            let before = (user.role, user.locked);
+            (user.role, user.locked) = (role, locked);
+            let same = before == (role, locked);
+            return Ok(if same { CommandReply::Unchanged } else { CommandReply::Done });
+        }
+        check_capacity(ObjectKind::Person, self.people.len(), MAX_USERS)?;
+        self.people.insert(name.clone(), User { role, locked, password: None, since: now });
+        Ok(CommandReply::Done)
+    }
+
+    /// Removes a user with their links and sessions. API keys remain.
+    pub(super) fn remove_user(&mut self, name: &Text) -> ApplyResult {
+        self.people.remove(name).ok_or_else(|| unknown(ObjectKind::Person, name))?;
+        self.passes.retain(|_, token| token.kind == TokenKind::Key || token.name != *name);
+        Ok(CommandReply::Done)
+    }
+
+    /// Sets a user's password and revokes all their sessions except `keep`.
+    pub(super) fn set_password(
+        &mut self,
+        name: &Text,
+        hash: &Text,
+        keep: Option<TokenId>,
+    ) -> ApplyResult {
+        check_size(ObjectKind::Password, hash.len(), MAX_PASSWORD_HASH_BYTES)?;
+        let user = self.people.get_mut(name).ok_or_else(|| unknown(ObjectKind::Person, name))?;
+        user.password = Some(hash.clone());
+        self.passes.retain(|id, token| {
+            token.kind != TokenKind::Session || token.name != *name || Some(*id) == keep
+        });
+        Ok(CommandReply::Done)
+    }
+
+    /// Adds a token and prunes the expired ones.
+    pub(super) fn add_token(&mut self, id: TokenId, token: &AccessToken) -> ApplyResult {
+        check_name(ObjectKind::Pass, &token.name)?;
+        check_size(ObjectKind::Pass, token.by.len(), super::limits::MAX_NAME_BYTES)?;
+        if token.until <= token.since {
+            return Err(Rejection::AlreadyExpired);
+        }
+        if self.passes.contains_key(&id) {
+            return Err(Rejection::Exists(ObjectKind::Pass, id.to_string().into()));
+        }
+        let is_live = |existing: &&AccessToken| token.since < existing.until;
+        let count = |kind| {
+            self.passes.values().filter(is_live).filter(|existing| existing.kind == kind).count()
+        };
+        match token.kind {
+            TokenKind::Link => {
+                check_capacity(ObjectKind::Pass, count(TokenKind::Link), MAX_SIGN_IN_LINKS)?
+            }
+            TokenKind::Key => {
+                check_capacity(ObjectKind::Pass, count(TokenKind::Key), MAX_API_KEYS)?
+            }
+            TokenKind::Session if self.people.get(&token.name).is_none_or(|user| user.locked) => {
+                return Err(unknown(ObjectKind::Person, &token.name));
+            }
+            TokenKind::Session => self.evict_oldest_sessions(&token.name),
+        }
+        self.passes.retain(|_, existing| token.since < existing.until);
+        self.passes.insert(id, token.clone());
+        Ok(CommandReply::Done)
+    }
+
+    /// Revokes a user's oldest sessions to make room for one more.
+    fn evict_oldest_sessions(&mut self, name: &Text) {
+        let own = |(_, token): &(&TokenId, &AccessToken)| {
+            token.kind == TokenKind::Session && token.name == *name
+        };
+        let mut own: Vec<_> =
+            self.passes.iter().filter(own).map(|(id, p)| (p.since, *id)).collect();
+        own.sort_unstable();
+        for (_, id) in own.iter().take((own.len() + 1).saturating_sub(MAX_SESSIONS_PER_USER)) {
+            self.passes.remove(id);
+        }
+    }
+
+    /// Redeems a sign-in link for a session, creating the user if necessary.
+    pub(super) fn redeem_link(
+        &mut self,
+        link: TokenId,
+        session: TokenId,
+        now: Timestamp,
+        until: Timestamp,
+    ) -> ApplyResult {
+        let open = self.passes.get(&link).filter(|p| p.kind == TokenKind::Link && now < p.until);
+        let Some(AccessToken { name, role, by, .. }) = open.cloned() else {
+            return Err(Rejection::LinkUsed);
+        };
+        // Validate first: a rejected command must not change the state.
+        if until <= now {
+            return Err(Rejection::AlreadyExpired);
+        }
+        if self.passes.contains_key(&session) {
+            return Err(Rejection::Exists(ObjectKind::Pass, session.to_string().into()));
+        }
+        if !self.people.contains_key(&name) {
+            self.put_user(&name, role, false, now)?;
+        }
+        let new = AccessToken { kind: TokenKind::Session, name, role, by, since: now, until };
+        self.add_token(session, &new)?;
+        // Revoke the user's other links too: they are unneeded and may have been logged.
+        self.passes.retain(|_, token| token.kind != TokenKind::Link || token.name != new.name);
+        Ok(CommandReply::Done)
+    }
+
+    /// Revokes a link, session or API key.
+    pub(super) fn revoke(&mut self, id: TokenId) -> ApplyResult {
+        let existed = self.passes.remove(&id).is_some();
+        Ok(if existed { CommandReply::Done } else { CommandReply::Unchanged })
+    }
+}

@@ -1,0 +1,287 @@
+//! The lifecycle of a model bundle: registered, shadow, ready on nodes, canary, active, and
+//! rollback.
+
+use super::command::Hash;
+use super::limits::{MAX_BUNDLES, MAX_EVIDENCE_BYTES, MAX_ROLLBACK_DEPTH};
+use super::nodes::Nodes;
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_size, unknown,
+};
+use super::workloads::check_epoch;
+use domain::Text;
+use domain::mutants::{Mutant, is_live};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The rollout stage of a bundle.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BundleStage {
+    /// Registered but not in use.
+    Registered,
+    /// Nodes score events with it, but the results have no effect.
+    Shadow,
+    /// In use in this region only.
+    Canary(Text),
+    /// In use in all regions.
+    Active,
+    /// Previously active, then superseded.
+    Former,
+    RolledBack,
+}
+
+/// The rollout record of a model bundle.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BundleRecord {
+    /// The content hash.
+    pub hash: Hash,
+    pub stage: BundleStage,
+    /// The nodes that have loaded the bundle, with their self-test results.
+    pub ready: BTreeMap<u64, Text>,
+    /// The stage history as `(log index, stage, evidence)`. Only the latest visit to each stage is
+    /// retained, which bounds the list.
+    pub steps: Vec<(u64, BundleStage, Text)>,
+}
+
+impl BundleRecord {
+    /// Returns the log index of the last stage change. Earlier measurements do not apply to the
+    /// current stage.
+    pub fn since(&self) -> u64 {
+        self.steps.last().map_or(0, |(index, ..)| *index)
+    }
+
+    fn enter_stage(&mut self, index: u64, stage: BundleStage, evidence: &Text) {
+        let kind = std::mem::discriminant(&stage);
+        self.steps.retain(|(_, s, _)| std::mem::discriminant(s) != kind);
+        self.steps.push((index, stage.clone(), evidence.clone()));
+        self.stage = stage;
+    }
+}
+
+/// All bundles, by version.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Bundles {
+    all: BTreeMap<u64, BundleRecord>,
+    /// The most recently assigned version.
+    newest: u64,
+    active: Option<u64>,
+    /// Previously active versions, most recent last.
+    former: Vec<u64>,
+    /// The epoch of the last activation or rollback.
+    epoch: u64,
+}
+
+impl Bundles {
+    pub const fn all(&self) -> &BTreeMap<u64, BundleRecord> {
+        &self.all
+    }
+
+    /// Returns the version that is active in all regions.
+    pub const fn active(&self) -> Option<u64> {
+        self.active
+    }
+
+    /// Returns the version that a rollback of the active bundle would restore.
+    pub fn previous(&self) -> Option<u64> {
+        self.former.last().copied()
+    }
+
+    /// Returns the epoch of the last activation or rollback, or 0 if there was none.
+    pub const fn epoch(&self) -> u64 {
+        self.epoch
+    }
+
+    /// Returns the version that a region uses: its canary if it has one, otherwise the active
+    /// version.
+    pub fn used_in(&self, region: &str) -> Option<u64> {
+        let is_canary_here =
+            |b: &BundleRecord| matches!(&b.stage, BundleStage::Canary(r) if r == region);
+        self.all.iter().find(|(_, b)| is_canary_here(b)).map(|(v, _)| *v).or(self.active)
+    }
+
+    /// Returns the region's canary version.
+    pub(super) fn canary_in(&self, region: &Text) -> Option<u64> {
+        self.all
+            .iter()
+            .find(|(_, b)| b.stage == BundleStage::Canary(region.clone()))
+            .map(|(v, _)| *v)
+    }
+
+    fn get(&mut self, version: u64) -> Result<&mut BundleRecord, Rejection> {
+        self.all.get_mut(&version).ok_or_else(|| unknown(ObjectKind::Bundle, version))
+    }
+
+    pub(super) fn register(&mut self, index: u64, hash: Hash, evidence: &Text) -> ApplyResult {
+        check_evidence(evidence)?;
+        if let Some((version, _)) = self.all.iter().find(|(_, b)| b.hash == hash) {
+            return Ok(CommandReply::Version(*version));
+        }
+        check_capacity(ObjectKind::Bundle, self.all.len(), MAX_BUNDLES)?;
+        self.newest = self.newest.saturating_add(1);
+        let (ready, steps) = (BTreeMap::new(), Vec::new());
+        let mut bundle = BundleRecord { hash, stage: BundleStage::Registered, ready, steps };
+        bundle.enter_stage(index, BundleStage::Registered, evidence);
+        self.all.insert(self.newest, bundle);
+        Ok(CommandReply::Version(self.newest))
+    }
+
+    pub(super) fn shadow(&mut self, index: u64, version: u64, evidence: &Text) -> ApplyResult {
+        check_evidence(evidence)?;
+        let bundle = self.get(version)?;
+        match bundle.stage {
+            BundleStage::Shadow => Ok(CommandReply::Unchanged),
+            BundleStage::Registered | BundleStage::RolledBack => {
+                bundle.enter_stage(index, BundleStage::Shadow, evidence);
+                Ok(CommandReply::Done)
+            }
+            _ => Err(Rejection::Stage { version, stage: bundle.stage.clone() }),
+        }
+    }
+
+    pub(super) fn mark_ready(
+        &mut self,
+        version: u64,
+        node: u64,
+        evidence: &Text,
+        nodes: &Nodes,
+    ) -> ApplyResult {
+        check_evidence(evidence)?;
+        nodes.get(node)?;
+        let bundle = self.get(version)?;
+        if matches!(bundle.stage, BundleStage::Registered | BundleStage::RolledBack) {
+            return Err(Rejection::Stage { version, stage: bundle.stage.clone() });
+        }
+        let before = bundle.ready.insert(node, evidence.clone());
+        Ok(if before.as_ref() == Some(evidence) {
+            CommandReply::Unchanged
+        } else {
+            CommandReply::Done
+        })
+    }
+
+    pub(super) fn canary(
+        &mut self,
+        index: u64,
+        version: u64,
+        region: &Text,
+        evidence: &Text,
+        nodes: &Nodes,
+    ) -> ApplyResult {
+        check_evidence(evidence)?;
+        nodes.check_region(region)?;
+        let is_canary = |b: &BundleRecord| matches!(b.stage, BundleStage::Canary(_));
+        let busy = self.all.iter().find(|(v, b)| **v != version && is_canary(b)).map(|(v, _)| *v);
+        let bundle = self.get(version)?;
+        match &bundle.stage {
+            BundleStage::Canary(in_region) if in_region == region => {
+                return Ok(CommandReply::Unchanged);
+            }
+            BundleStage::Shadow => {}
+            stage => return Err(Rejection::Stage { version, stage: stage.clone() }),
+        }
+        if let Some(other) = busy {
+            return Err(Rejection::CanaryBusy(other));
+        }
+        let in_region = |node: &u64| nodes.members().get(node).is_some_and(|n| n.region == *region);
+        if !bundle.ready.keys().any(in_region) {
+            return Err(Rejection::NotReady { version, region: region.clone() });
+        }
+        bundle.enter_stage(index, BundleStage::Canary(region.clone()), evidence);
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn activate(
+        &mut self,
+        index: u64,
+        version: u64,
+        expected: u64,
+        evidence: &Text,
+        epoch: &mut u64,
+    ) -> ApplyResult {
+        check_evidence(evidence)?;
+        check_epoch(expected, self.epoch)?;
+        let bundle = self.get(version)?;
+        if !matches!(bundle.stage, BundleStage::Canary(_)) {
+            return Err(Rejection::Stage { version, stage: bundle.stage.clone() });
+        }
+        bundle.enter_stage(index, BundleStage::Active, evidence);
+        let evidence = Text::from(format!("bundle {version} took its place"));
+        if let Some(before) = self.active.replace(version) {
+            self.get(before)?.enter_stage(index, BundleStage::Former, &evidence);
+            self.former.push(before);
+            if self.former.len() > MAX_ROLLBACK_DEPTH {
+                self.former.remove(0);
+            }
+        }
+        Ok(self.next_epoch(epoch))
+    }
+
+    pub(super) fn rollback(
+        &mut self,
+        index: u64,
+        version: u64,
+        expected: u64,
+        evidence: &Text,
+        epoch: &mut u64,
+    ) -> ApplyResult {
+        check_evidence(evidence)?;
+        check_epoch(expected, self.epoch)?;
+        let bundle = self.get(version)?;
+        match bundle.stage {
+            BundleStage::RolledBack => Ok(CommandReply::Unchanged),
+            BundleStage::Shadow | BundleStage::Canary(_) => {
+                bundle.enter_stage(index, BundleStage::RolledBack, evidence);
+                Ok(CommandReply::Done)
+            }
+            BundleStage::Active => {
+                let back = Text::from(format!("bundle {version} was taken back"));
+                // Without a previous bundle, nodes fall back to their locally trained models.
+                self.active = self.former.pop();
+                if let Some(before) = self.active {
+                    self.get(before)?.enter_stage(index, BundleStage::Active, &back);
+                }
+                self.get(version)?.enter_stage(index, BundleStage::RolledBack, evidence);
+                Ok(self.next_epoch(epoch))
+            }
+            BundleStage::Registered | BundleStage::Former => {
+                Err(Rejection::Stage { version, stage: bundle.stage.clone() })
+            }
+        }
+    }
+
+    /// Returns whether a bundle is neither in use nor a rollback target.
+    pub fn is_retirable(&self, version: u64) -> bool {
+        let is_used = |it: &BundleRecord| {
+            matches!(it.stage, BundleStage::Shadow | BundleStage::Canary(_) | BundleStage::Active)
+        };
+        !self.former.contains(&version) && !self.all.get(&version).is_some_and(is_used)
+    }
+
+    pub(super) fn retire(&mut self, version: u64) -> ApplyResult {
+        let is_retirable = self.is_retirable(version);
+        let bundle = self.get(version)?;
+        if !is_retirable {
+            return Err(Rejection::Stage { version, stage: bundle.stage.clone() });
+        }
+        self.all.remove(&version);
+        Ok(CommandReply::Done)
+    }
+
+    /// Clears the readiness of a departed node.
+    pub(super) fn node_left(&mut self, node: u64) {
+        for bundle in self.all.values_mut() {
+            bundle.ready.remove(&node);
+        }
+    }
+
+    fn next_epoch(&mut self, epoch: &mut u64) -> CommandReply {
+        if !is_live(Mutant::ActivationKeepsEpoch) {
+            *epoch = epoch.saturating_add(1);
+        }
+        self.epoch = *epoch;
+        CommandReply::Epoch(*epoch)
+    }
+}
+
+fn check_evidence(evidence: &Text) -> Result<(), Rejection> {
+    check_size(ObjectKind::Evidence, evidence.len(), MAX_EVIDENCE_BYTES)
+}

@@ -1,0 +1,74 @@
+//! A per-client reply cache that makes retried commands idempotent (Ongaro, "Consensus: bridging
+//! theory and practice", 2014, section 6.3).
+
+use super::command::Client;
+use super::limits::{MAX_CLIENTS, MAX_REPLIES_PER_CLIENT};
+use super::reply::{CommandReply, Rejection};
+use domain::mutants::{Mutant, is_live};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct ClientSession {
+    replies: BTreeMap<u64, CommandReply>,
+    /// Replies up to and including this sequence number have been evicted.
+    forgotten: Option<u64>,
+    /// The log index of the client's last new request.
+    last: u64,
+}
+
+/// Cached replies by client.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct ReplyCache {
+    all: BTreeMap<Client, ClientSession>,
+    /// The greatest `opened` index of any evicted client.
+    forgotten: Option<u64>,
+}
+
+impl ReplyCache {
+    pub(super) fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    /// Returns the cached reply, or a rejection if the request cannot be applied safely. Returns
+    /// `None` for a new request.
+    pub(super) fn lookup(&self, index: u64, client: Client, sequence: u64) -> Option<CommandReply> {
+        if is_live(Mutant::RetryDoneTwice) {
+            return None;
+        }
+        if let Some(session) = self.all.get(&client) {
+            let forgotten = session.forgotten.is_some_and(|f| sequence <= f);
+            let reply = session.replies.get(&sequence).cloned();
+            return reply
+                .or(forgotten.then_some(CommandReply::Refused(Rejection::Forgotten { sequence })));
+        }
+        if client.opened > index {
+            return Some(CommandReply::Refused(Rejection::FutureClient(client)));
+        }
+        let older = self.forgotten.is_some_and(|f| client.opened <= f);
+        older.then_some(CommandReply::Refused(Rejection::ForgottenClient(client)))
+    }
+
+    pub(super) fn insert(
+        &mut self,
+        index: u64,
+        client: Client,
+        sequence: u64,
+        reply: CommandReply,
+    ) {
+        if !self.all.contains_key(&client) && self.all.len() >= MAX_CLIENTS {
+            let idlest =
+                self.all.iter().min_by_key(|(c, session)| (session.last, **c)).map(|(c, _)| *c);
+            if let Some(idlest) = idlest {
+                self.all.remove(&idlest);
+                self.forgotten = self.forgotten.max(Some(idlest.opened));
+            }
+        }
+        let session = self.all.entry(client).or_default();
+        session.last = index;
+        session.replies.insert(sequence, reply);
+        if session.replies.len() > MAX_REPLIES_PER_CLIENT {
+            session.forgotten = session.replies.pop_first().map(|(s, _)| s).max(session.forgotten);
+        }
+    }
+}

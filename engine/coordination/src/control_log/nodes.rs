@@ -1,0 +1,142 @@
+//! Cluster membership: regions and nodes.
+
+use super::limits::{MAX_ADDRESS_BYTES, MAX_DEPARTED_NODES, MAX_NODES, MAX_REGIONS};
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
+    unknown,
+};
+use domain::Text;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A member of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Node {
+    /// Unique among current members.
+    pub name: Text,
+    pub region: Text,
+    /// The listen address.
+    pub address: Text,
+    /// Increases each time the node opens its state. Messages from earlier incarnations are
+    /// rejected.
+    pub incarnation: u64,
+    /// Whether the node may own workloads.
+    pub admitted: bool,
+}
+
+/// The regions, the current members and the ids of departed nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Nodes {
+    regions: BTreeSet<Text>,
+    present: BTreeMap<u64, Node>,
+    left: BTreeSet<u64>,
+    /// Every non-member id up to and including this one counts as departed.
+    left_below: Option<u64>,
+}
+
+impl Nodes {
+    pub const fn regions(&self) -> &BTreeSet<Text> {
+        &self.regions
+    }
+
+    /// Returns the current members by id.
+    pub const fn members(&self) -> &BTreeMap<u64, Node> {
+        &self.present
+    }
+
+    /// Returns whether the id belongs to a departed node.
+    pub fn has_left(&self, node: u64) -> bool {
+        let below = self.left_below.is_some_and(|b| node <= b);
+        self.left.contains(&node) || (below && !self.present.contains_key(&node))
+    }
+
+    pub(super) fn get(&self, node: u64) -> Result<&Node, Rejection> {
+        self.present.get(&node).ok_or_else(|| unknown(ObjectKind::Node, node))
+    }
+
+    pub(super) fn check_region(&self, region: &Text) -> Result<(), Rejection> {
+        if self.regions.contains(region) {
+            Ok(())
+        } else {
+            Err(unknown(ObjectKind::Region, region))
+        }
+    }
+
+    pub(super) fn add_region(&mut self, region: &Text) -> ApplyResult {
+        check_name(ObjectKind::Region, region)?;
+        if self.regions.contains(region) {
+            return Ok(CommandReply::Unchanged);
+        }
+        check_capacity(ObjectKind::Region, self.regions.len(), MAX_REGIONS)?;
+        self.regions.insert(region.clone());
+        Ok(CommandReply::Done)
+    }
+
+    /// The caller must have checked that no workload uses the region.
+    pub(super) fn remove_region(&mut self, region: &Text) -> ApplyResult {
+        self.check_region(region)?;
+        if let Some((id, _)) = self.present.iter().find(|(_, n)| n.region == *region) {
+            let id = Text::from(id.to_string());
+            return Err(Rejection::InUse(ObjectKind::Region, region.clone(), ObjectKind::Node, id));
+        }
+        self.regions.remove(region);
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn join(&mut self, id: u64, node: Node) -> ApplyResult {
+        check_name(ObjectKind::Node, &node.name)?;
+        check_size(ObjectKind::Address, node.address.len(), MAX_ADDRESS_BYTES)?;
+        self.check_region(&node.region)?;
+        if self.has_left(id) {
+            return Err(Rejection::NodeLeft(id));
+        }
+        let same_name = |(other, n): (&u64, &Node)| *other != id && n.name == node.name;
+        if self.present.iter().any(same_name) {
+            return Err(Rejection::Exists(ObjectKind::Node, node.name));
+        }
+        match self.present.get_mut(&id) {
+            Some(existing) if existing.name != node.name || existing.region != node.region => {
+                Err(Rejection::Exists(ObjectKind::Node, id.to_string().into()))
+            }
+            Some(existing) if existing.incarnation < node.incarnation => {
+                *existing = Node { admitted: existing.admitted, ..node };
+                Ok(CommandReply::Done)
+            }
+            Some(existing)
+                if *existing == (Node { admitted: existing.admitted, ..node.clone() }) =>
+            {
+                Ok(CommandReply::Unchanged)
+            }
+            Some(existing) => Err(Rejection::StaleIncarnation {
+                given: node.incarnation,
+                known: existing.incarnation,
+            }),
+            None => {
+                check_capacity(ObjectKind::Node, self.present.len(), MAX_NODES)?;
+                self.present.insert(id, node);
+                Ok(CommandReply::Done)
+            }
+        }
+    }
+
+    pub(super) fn admit(&mut self, node: u64) -> ApplyResult {
+        let existing =
+            self.present.get_mut(&node).ok_or_else(|| unknown(ObjectKind::Node, node))?;
+        let was_admitted = std::mem::replace(&mut existing.admitted, true);
+        Ok(if was_admitted { CommandReply::Unchanged } else { CommandReply::Done })
+    }
+
+    /// The caller must have checked that the node owns no workloads.
+    pub(super) fn leave(&mut self, node: u64) -> ApplyResult {
+        if self.has_left(node) {
+            return Ok(CommandReply::Unchanged);
+        }
+        self.get(node)?;
+        self.present.remove(&node);
+        self.left.insert(node);
+        if self.left.len() > MAX_DEPARTED_NODES {
+            self.left_below = self.left.pop_first().max(self.left_below);
+        }
+        Ok(CommandReply::Done)
+    }
+}

@@ -1,0 +1,73 @@
+//! Response playbook versions, as hashes. Their content is stored elsewhere.
+
+use super::command::Hash;
+use super::limits::{MAX_PLAYBOOK_VERSIONS, MAX_PLAYBOOKS};
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, truncate_name,
+    unknown,
+};
+use domain::Text;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The published versions of one playbook.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PlaybookVersions {
+    /// The content hash of each retained version.
+    pub versions: BTreeMap<u64, Hash>,
+    /// The version that runs.
+    pub active: Option<u64>,
+}
+
+/// All playbooks, by name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Playbooks(BTreeMap<Text, PlaybookVersions>);
+
+impl Playbooks {
+    pub const fn all(&self) -> &BTreeMap<Text, PlaybookVersions> {
+        &self.0
+    }
+
+    pub(super) fn publish(&mut self, name: &Text, version: u64, hash: Hash) -> ApplyResult {
+        check_name(ObjectKind::Playbook, name)?;
+        if !self.0.contains_key(name) {
+            check_capacity(ObjectKind::Playbook, self.0.len(), MAX_PLAYBOOKS)?;
+        }
+        let playbook = self.0.entry(name.clone()).or_default();
+        match playbook.versions.get(&version) {
+            Some(existing) if *existing == hash => return Ok(CommandReply::Unchanged),
+            Some(_) => {
+                return Err(Rejection::Exists(
+                    ObjectKind::PlaybookVersion,
+                    truncate_name(format!("{version} of {name}")),
+                ));
+            }
+            None => {}
+        }
+        if let Some((&newest, _)) = playbook.versions.last_key_value().filter(|l| *l.0 > version) {
+            return Err(Rejection::OldVersion { given: version, newest });
+        }
+        playbook.versions.insert(version, hash);
+        if playbook.versions.len() > MAX_PLAYBOOK_VERSIONS {
+            let oldest = playbook.versions.keys().find(|v| playbook.active != Some(**v)).copied();
+            oldest.and_then(|v| playbook.versions.remove(&v));
+        }
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn activate(&mut self, name: &Text, version: u64) -> ApplyResult {
+        let playbook = self.0.get_mut(name).ok_or_else(|| unknown(ObjectKind::Playbook, name))?;
+        if !playbook.versions.contains_key(&version) {
+            return Err(unknown(ObjectKind::PlaybookVersion, format!("{version} of {name}")));
+        }
+        let before = playbook.active.replace(version);
+        Ok(if before == Some(version) { CommandReply::Unchanged } else { CommandReply::Done })
+    }
+
+    pub(super) fn withdraw(&mut self, name: &Text) -> ApplyResult {
+        match self.0.remove(name) {
+            Some(_) => Ok(CommandReply::Done),
+            None => Err(unknown(ObjectKind::Playbook, name)),
+        }
+    }
+}

@@ -1,0 +1,229 @@
+//! The control log's replies to commands.
+
+use super::approvals::ApprovalState;
+use super::bundles::BundleStage;
+use super::command::Client;
+use domain::Text;
+use serde::{Deserialize, Serialize};
+
+/// The reply to a request, identical on every node. A retry gets the original reply.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CommandReply {
+    /// The command was applied.
+    Done,
+    /// The state already matched the command.
+    Unchanged,
+    /// The command was applied under this epoch, which external effects carry as a fencing token.
+    Epoch(u64),
+    /// The version assigned to a bundle, document or run.
+    Version(u64),
+    /// The approval's resulting state.
+    Approval(ApprovalState),
+    /// The command was rejected and changed nothing.
+    Refused(Rejection),
+}
+
+impl CommandReply {
+    pub const fn rejection(&self) -> Option<&Rejection> {
+        if let Self::Refused(r) = self { Some(r) } else { None }
+    }
+}
+
+/// The kind of object that a rejection refers to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ObjectKind {
+    Region,
+    Node,
+    Address,
+    Workload,
+    Shard,
+    Bundle,
+    Evidence,
+    Playbook,
+    PlaybookVersion,
+    Flag,
+    Key,
+    Approval,
+    Person,
+    /// The description of an approval.
+    Subject,
+    Quorum,
+    Exception,
+    /// A sign-in link, session or API key.
+    Pass,
+    Password,
+    Entry,
+    Document,
+    Run,
+}
+
+impl std::fmt::Display for ObjectKind {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::Region => "region",
+            Self::Node => "node",
+            Self::Address => "address",
+            Self::Workload => "workload",
+            Self::Shard => "shard",
+            Self::Bundle => "bundle",
+            Self::Evidence => "evidence",
+            Self::Playbook => "playbook",
+            Self::PlaybookVersion => "playbook version",
+            Self::Flag => "flag",
+            Self::Key => "key",
+            Self::Approval => "approval",
+            Self::Person => "person",
+            Self::Subject => "subject",
+            Self::Quorum => "quorum",
+            Self::Exception => "exception",
+            Self::Pass => "link, session or key",
+            Self::Password => "password",
+            Self::Entry => "audit entry",
+            Self::Document => "document",
+            Self::Run => "run",
+        })
+    }
+}
+
+/// The reason why a command was rejected. A rejected command changes nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum Rejection {
+    #[error("there is no {0} {1}")]
+    Unknown(ObjectKind, Text),
+    #[error("{0} {1} already exists with other content")]
+    Exists(ObjectKind, Text),
+    #[error("the {0} is empty")]
+    Empty(ObjectKind),
+    /// A text's length in bytes, or a number, exceeds its limit.
+    #[error("{0}: {1} is over the limit of {2}")]
+    TooLarge(ObjectKind, u64, u64),
+    /// The collection is at its limit.
+    #[error("the limit of {1} is reached: {what}", what = describe_full(*.0, *.1))]
+    Full(ObjectKind, u64),
+    /// A concurrent change won. Reread the state and retry.
+    #[error("stale epoch: expected {expected}, the current one is {current}")]
+    StaleEpoch { expected: u64, current: u64 },
+    /// The request comes from an earlier incarnation of the node.
+    #[error("incarnation {given} of the node is not newer than {known}")]
+    StaleIncarnation { given: u64, known: u64 },
+    /// The id belongs to a departed node. A returning node needs a new id.
+    #[error("node id {0} was used before")]
+    NodeLeft(u64),
+    #[error("node {0} is not admitted")]
+    NotAdmitted(u64),
+    #[error("{0} {1} is in use by {2} {3}")]
+    InUse(ObjectKind, Text, ObjectKind, Text),
+    #[error("node {0} is in neither region of the workload")]
+    OutsideRegions(u64),
+    #[error("shard {shard} belongs to workload {workload}")]
+    ShardTaken { shard: u32, workload: u32 },
+    /// The bundle's current stage does not allow this transition.
+    #[error("this step is not possible while bundle {version} is {stage:?}")]
+    Stage { version: u64, stage: BundleStage },
+    /// Another bundle is already in the canary stage.
+    #[error("bundle {0} is in its canary region already")]
+    CanaryBusy(u64),
+    #[error("no node of region {region} is ready with bundle {version}")]
+    NotReady { version: u64, region: Text },
+    #[error("version {given} is not greater than {newest}")]
+    OldVersion { given: u64, newest: u64 },
+    /// The approval is already closed.
+    #[error("the approval is {0:?}")]
+    Decided(ApprovalState),
+    #[error("the requester cannot approve it")]
+    OwnRequest,
+    #[error("it expires before it starts")]
+    AlreadyExpired,
+    /// The cached reply has been evicted. The request may have been applied earlier, but this
+    /// attempt was not.
+    #[error("request {sequence} is too old: its outcome is no longer known")]
+    Forgotten { sequence: u64 },
+    /// The client is unknown and no newer than an evicted client.
+    #[error("client {0:?} has expired: open a new one")]
+    ForgottenClient(Client),
+    /// The client's `opened` index is ahead of the log.
+    #[error("client {0:?} is from the future")]
+    FutureClient(Client),
+    /// A concurrent change moved the workload. Reread the state and retry.
+    #[error("its home region is {home} by now, with {failover} as failover region")]
+    Placed { home: Text, failover: Text },
+    #[error("{0} is barred; `watchfire cluster unbar {0}` restores its access")]
+    Barred(Text),
+    /// The object is reserved for the cluster's own use.
+    #[error("{0} {1} is set by the cluster itself")]
+    Own(ObjectKind, Text),
+    /// A concurrent change won. Reread the state and retry.
+    #[error("{0} {1} was changed in between")]
+    Overtaken(ObjectKind, Text),
+    /// The exception is invalid.
+    #[error(transparent)]
+    Exception(domain::exception::Error),
+    /// The sign-in link is used or expired.
+    #[error("the link was used before, or its time is over; ask for a new one")]
+    LinkUsed,
+    /// Some members lack a feature that the command needs, so it was never proposed. Older nodes
+    /// cannot decode this variant: it is neither stored nor sent.
+    #[error("{0}")]
+    Unsupported(Text),
+}
+
+/// Describes a full collection, with advice. Replies are replicated state, so links and keys share
+/// one kind and are distinguished by their limits.
+fn describe_full(kind: ObjectKind, limit: u64) -> String {
+    match kind {
+        ObjectKind::Pass if limit == super::limits::MAX_API_KEYS as u64 => {
+            "API keys. Revoke unused ones with `watchfire access revoke`; many shippers can share \
+             one key"
+        }
+        ObjectKind::Pass => "unused sign-in links. Revoke some with `watchfire access revoke`",
+        ObjectKind::Run => {
+            "unfinished playbook runs. Answer or stop some; `watchfire respond list` shows them"
+        }
+        _ => return kind.to_string(),
+    }
+    .to_owned()
+}
+
+/// The result of applying one command.
+pub(super) type ApplyResult = Result<CommandReply, Rejection>;
+
+/// Rejects an empty or oversized name.
+pub(super) fn check_name(kind: ObjectKind, name: &str) -> Result<(), Rejection> {
+    if name.is_empty() {
+        return Err(Rejection::Empty(kind));
+    }
+    check_size(kind, name.len(), super::limits::MAX_NAME_BYTES)
+}
+
+/// Rejects a size above `limit`.
+pub(super) const fn check_size(
+    kind: ObjectKind,
+    found: usize,
+    limit: usize,
+) -> Result<(), Rejection> {
+    if found > limit { Err(Rejection::TooLarge(kind, found as u64, limit as u64)) } else { Ok(()) }
+}
+
+/// Rejects an insertion into a collection that is already at `limit`.
+pub(super) const fn check_capacity(
+    kind: ObjectKind,
+    len: usize,
+    limit: usize,
+) -> Result<(), Rejection> {
+    if len >= limit { Err(Rejection::Full(kind, limit as u64)) } else { Ok(()) }
+}
+
+/// Builds the rejection for a missing object.
+pub(super) fn unknown(kind: ObjectKind, name: impl ToString) -> Rejection {
+    Rejection::Unknown(kind, truncate_name(name))
+}
+
+/// Truncates a name to the name limit, because rejections are cached in the replicated state.
+pub(super) fn truncate_name(name: impl ToString) -> Text {
+    let name = name.to_string();
+    let mut end = name.len().min(super::limits::MAX_NAME_BYTES);
+    while !name.is_char_boundary(end) {
+        end -= 1;
+    }
+    Text::from(&name[..end])
+}

@@ -1,0 +1,112 @@
+//! Cluster flags, and keys wrapped for individual nodes.
+
+use super::limits::{MAX_FLAG_BYTES, MAX_FLAGS, MAX_KEYS, MAX_WRAPPED_KEY_BYTES};
+use super::nodes::Nodes;
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
+    unknown,
+};
+use crate::findings::gc::GcFloor;
+use domain::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Flags and wrapped keys.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClusterSettings {
+    flags: BTreeMap<Text, Text>,
+    keys: BTreeMap<Text, BTreeMap<u64, Vec<u8>>>,
+}
+
+impl ClusterSettings {
+    pub const fn flags(&self) -> &BTreeMap<Text, Text> {
+        &self.flags
+    }
+
+    /// Returns a key as wrapped for `node`.
+    pub fn wrapped(&self, key: &str, node: u64) -> Option<&[u8]> {
+        self.keys.get(key)?.get(&node).map(Vec::as_slice)
+    }
+
+    pub(super) fn set_flag(&mut self, name: &Text, value: Option<&Text>) -> ApplyResult {
+        check_name(ObjectKind::Flag, name)?;
+        if **name == *GcFloor::FLAG {
+            return Err(Rejection::Own(ObjectKind::Flag, name.clone()));
+        }
+        self.put_flag(name, value)
+    }
+
+    /// Raises the floor by compare-and-swap. Each floor builds on the one that its proposer saw, so
+    /// a member that was away for one floor stays away for the next until it catches up.
+    pub(super) fn raise_floor(
+        &mut self,
+        expected: Option<Timestamp>,
+        floor: &GcFloor,
+    ) -> ApplyResult {
+        let name = Text::from(GcFloor::FLAG);
+        let current = GcFloor::from_settings(self).map(|current| current.at);
+        if current != expected || current >= Some(floor.at) {
+            return Err(Rejection::Overtaken(ObjectKind::Flag, name));
+        }
+        self.put_flag(&name, Some(&floor.to_flag_value()))
+    }
+
+    fn put_flag(&mut self, name: &Text, value: Option<&Text>) -> ApplyResult {
+        let Some(value) = value else {
+            let previous = self.flags.remove(name);
+            return Ok(if previous.is_some() {
+                CommandReply::Done
+            } else {
+                CommandReply::Unchanged
+            });
+        };
+        check_size(ObjectKind::Flag, value.len(), MAX_FLAG_BYTES)?;
+        if !self.flags.contains_key(name) {
+            check_capacity(ObjectKind::Flag, self.flags.len(), MAX_FLAGS)?;
+        }
+        let before = self.flags.insert(name.clone(), value.clone());
+        Ok(if before.as_ref() == Some(value) {
+            CommandReply::Unchanged
+        } else {
+            CommandReply::Done
+        })
+    }
+
+    pub(super) fn wrap_key(
+        &mut self,
+        key: &Text,
+        node: u64,
+        wrapped: &[u8],
+        nodes: &Nodes,
+    ) -> ApplyResult {
+        check_name(ObjectKind::Key, key)?;
+        nodes.get(node)?;
+        if wrapped.is_empty() {
+            return Err(Rejection::Empty(ObjectKind::Key));
+        }
+        check_size(ObjectKind::Key, wrapped.len(), MAX_WRAPPED_KEY_BYTES)?;
+        if !self.keys.contains_key(key) {
+            check_capacity(ObjectKind::Key, self.keys.len(), MAX_KEYS)?;
+        }
+        let before = self.keys.entry(key.clone()).or_default().insert(node, wrapped.to_vec());
+        Ok(if before.as_deref() == Some(wrapped) {
+            CommandReply::Unchanged
+        } else {
+            CommandReply::Done
+        })
+    }
+
+    pub(super) fn drop_key(&mut self, key: &Text) -> ApplyResult {
+        match self.keys.remove(key) {
+            Some(_) => Ok(CommandReply::Done),
+            None => Err(unknown(ObjectKind::Key, key)),
+        }
+    }
+
+    /// Drops the keys wrapped for a departed node.
+    pub(super) fn node_left(&mut self, node: u64) {
+        for wrapped in self.keys.values_mut() {
+            wrapped.remove(&node);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! Workload ownership: the mapping of shards to nodes and epochs.
+
+use super::limits::{MAX_SHARDS, MAX_WORKLOADS};
+use super::nodes::Nodes;
+use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, unknown};
+use domain::Text;
+use domain::mutants::{Mutant, is_live};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A set of shards that move together.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Workload {
+    /// Disjoint from the shards of every other workload.
+    pub shards: BTreeSet<u32>,
+    /// The preferred region.
+    pub home: Text,
+    /// The region that takes over when the home region fails.
+    pub failover: Text,
+    pub owner: Option<u64>,
+    /// The fencing token of the current assignment. It increases across all workloads and is never
+    /// reused. External effects carry it, and receivers reject lower ones.
+    pub epoch: u64,
+}
+
+/// All workloads, by number.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Workloads {
+    all: BTreeMap<u32, Workload>,
+    /// The workload of each shard.
+    shards: BTreeMap<u32, u32>,
+}
+
+impl Workloads {
+    pub const fn all(&self) -> &BTreeMap<u32, Workload> {
+        &self.all
+    }
+
+    /// Returns the workload that contains `shard`.
+    pub fn for_shard(&self, shard: u32) -> Option<&Workload> {
+        self.all.get(self.shards.get(&shard)?)
+    }
+
+    /// Returns any workload that the node owns.
+    pub(super) fn owned_by(&self, node: u64) -> Option<u32> {
+        self.all.iter().find(|(_, w)| w.owner == Some(node)).map(|(n, _)| *n)
+    }
+
+    /// Returns any workload with this home or failover region.
+    pub(super) fn placed_in(&self, region: &Text) -> Option<u32> {
+        let here = |w: &Workload| w.home == *region || w.failover == *region;
+        self.all.iter().find(|(_, w)| here(w)).map(|(n, _)| *n)
+    }
+
+    pub(super) fn define(&mut self, number: u32, new: Workload, nodes: &Nodes) -> ApplyResult {
+        nodes.check_region(&new.home)?;
+        nodes.check_region(&new.failover)?;
+        if new.shards.is_empty() {
+            return Err(Rejection::Empty(ObjectKind::Shard));
+        }
+        if let Some(&shard) = new.shards.last().filter(|s| **s >= MAX_SHARDS) {
+            return Err(Rejection::TooLarge(
+                ObjectKind::Shard,
+                shard.into(),
+                u64::from(MAX_SHARDS) - 1,
+            ));
+        }
+        if let Some(current) = self.all.get(&number) {
+            let same = current.shards == new.shards
+                && current.home == new.home
+                && current.failover == new.failover;
+            let exists = Rejection::Exists(ObjectKind::Workload, number.to_string().into());
+            return if same { Ok(CommandReply::Unchanged) } else { Err(exists) };
+        }
+        let taken = |s: &u32| self.shards.get(s).map(|w| (*s, *w));
+        if let Some((shard, workload)) = new.shards.iter().find_map(taken) {
+            return Err(Rejection::ShardTaken { shard, workload });
+        }
+        check_capacity(ObjectKind::Workload, self.all.len(), MAX_WORKLOADS)?;
+        self.shards.extend(new.shards.iter().map(|s| (*s, number)));
+        self.all.insert(number, new);
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn place(
+        &mut self,
+        number: u32,
+        home: &Text,
+        failover: &Text,
+        nodes: &Nodes,
+    ) -> ApplyResult {
+        nodes.check_region(home)?;
+        nodes.check_region(failover)?;
+        let current =
+            self.all.get_mut(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
+        if current.home == *home && current.failover == *failover {
+            return Ok(CommandReply::Unchanged);
+        }
+        (current.home, current.failover) = (home.clone(), failover.clone());
+        Ok(CommandReply::Done)
+    }
+
+    /// Rejects a command that is based on a stale placement.
+    pub(super) fn check(
+        &self,
+        number: u32,
+        home: &Text,
+        failover: &Text,
+        epoch: u64,
+    ) -> Result<(), Rejection> {
+        let current = self.all.get(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
+        check_epoch(epoch, current.epoch)?;
+        if current.home != *home || current.failover != *failover {
+            let (home, failover) = (current.home.clone(), current.failover.clone());
+            return Err(Rejection::Placed { home, failover });
+        }
+        Ok(())
+    }
+
+    /// Assigns a workload under the next value of the global `epoch` counter.
+    pub(super) fn assign(
+        &mut self,
+        number: u32,
+        owner: Option<u64>,
+        expected: u64,
+        nodes: &Nodes,
+        epoch: &mut u64,
+    ) -> ApplyResult {
+        let current =
+            self.all.get_mut(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
+        check_epoch(expected, current.epoch)?;
+        if let Some(id) = owner {
+            let node = nodes.get(id)?;
+            if !node.admitted {
+                return Err(Rejection::NotAdmitted(id));
+            }
+            if node.region != current.home && node.region != current.failover {
+                return Err(Rejection::OutsideRegions(id));
+            }
+        }
+        if !is_live(Mutant::AssignmentKeepsEpoch) {
+            *epoch = epoch.saturating_add(1);
+        }
+        (current.owner, current.epoch) = (owner, *epoch);
+        Ok(CommandReply::Epoch(*epoch))
+    }
+
+    pub(super) fn remove(&mut self, number: u32, expected: u64) -> ApplyResult {
+        let current = self.all.get(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
+        check_epoch(expected, current.epoch)?;
+        if let Some(owner) = current.owner {
+            let (number, owner) = (number.to_string().into(), owner.to_string().into());
+            return Err(Rejection::InUse(ObjectKind::Workload, number, ObjectKind::Node, owner));
+        }
+        self.all.remove(&number);
+        self.shards.retain(|_, w| *w != number);
+        Ok(CommandReply::Done)
+    }
+}
+
+/// Rejects a command that is based on a stale epoch.
+pub(super) const fn check_epoch(expected: u64, current: u64) -> Result<(), Rejection> {
+    if expected == current { Ok(()) } else { Err(Rejection::StaleEpoch { expected, current }) }
+}

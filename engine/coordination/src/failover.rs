@@ -1,0 +1,219 @@
+//! Failover planning: reassigns the workloads of failed and draining nodes, and moves workloads
+//! back home. The result is a plan of commands that can be reviewed before it runs.
+//!
+//! Each command carries the expected epoch, so the control log rejects a stale plan. Planning runs
+//! to a fixed point: after the plan is applied, the same conditions yield an empty plan. Healthy
+//! placements are never touched.
+
+mod plan;
+
+pub use plan::{FailoverPlan, FailoverStep, MoveReason};
+
+use crate::control_log::{ControlLog, Workload};
+use crate::placement::{ClusterConditions, NodeHealth, Placement, health};
+use domain::Text;
+use domain::mutants::{Mutant, is_live};
+use std::collections::BTreeMap;
+
+/// Maximum utilization, in percent, up to which a node takes over orphaned workloads.
+pub const MAX_FILL: u64 = 100;
+
+/// Maximum utilization, in percent, for moving a workload that has a healthy owner. The gap to
+/// [`MAX_FILL`] is hysteresis against oscillation.
+pub const MAX_FAILBACK_FILL: u64 = 80;
+
+/// The kinds of moves that a plan may contain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FailoverPolicy {
+    /// Whether a workload may go to any region when neither of its own can take it. It has no
+    /// checkpoint there, and that region becomes its failover region.
+    pub any_region: bool,
+    /// Whether workloads return home once their home region can take them.
+    pub failback: bool,
+}
+
+impl Default for FailoverPolicy {
+    /// Favors availability: any region is allowed, and failback is on.
+    fn default() -> Self {
+        Self { any_region: true, failback: true }
+    }
+}
+
+/// Plans the moves that the current conditions require, and no others.
+pub fn plan(
+    log: &ControlLog,
+    conditions: &ClusterConditions,
+    policy: FailoverPolicy,
+) -> FailoverPlan {
+    if is_settled(log, conditions) {
+        return FailoverPlan::default();
+    }
+    let mut planner = Planner {
+        placement: Placement::new(log, conditions),
+        policy,
+        assignments: BTreeMap::new(),
+        unplaced: BTreeMap::new(),
+    };
+    // Moves free up capacity for other moves. Each round after the first puts at least one workload
+    // in its final place, which bounds the number of rounds.
+    for _ in 0..=2 * log.workloads().all().len() {
+        let orphans = planner.place_orphans();
+        let home = planner.fail_back();
+        if !orphans && !home {
+            break;
+        }
+    }
+    planner.finish()
+}
+
+/// Returns whether every workload has a healthy owner in its home region. This is the fast path: it
+/// usually holds, and the leader checks it constantly.
+fn is_settled(log: &ControlLog, conditions: &ClusterConditions) -> bool {
+    let present = log.nodes().members().iter();
+    let healthy =
+        present.filter(|(id, n)| health(conditions, **id, &n.region) == NodeHealth::Healthy);
+    let regions: BTreeMap<u64, &Text> = healthy.map(|(id, node)| (*id, &node.region)).collect();
+    let mut all = log.workloads().all().values();
+    all.all(|w| w.owner.is_some_and(|owner| regions.get(&owner) == Some(&&w.home)))
+}
+
+/// The planned assignment of a workload.
+#[derive(Clone, Debug)]
+struct Assignment {
+    owner: u64,
+    /// A new failover region, if the owner is in neither of the workload's regions.
+    failover: Option<Text>,
+    reason: MoveReason,
+    fill: u64,
+}
+
+struct Planner<'a> {
+    placement: Placement<'a>,
+    policy: FailoverPolicy,
+    /// Planned assignments by workload.
+    assignments: BTreeMap<u32, Assignment>,
+    /// Workloads that no node can take, with the reason why they should move.
+    unplaced: BTreeMap<u32, MoveReason>,
+}
+
+impl Planner<'_> {
+    fn owner(&self, number: u32, workload: &Workload) -> Option<u64> {
+        self.assignments.get(&number).map(|assignment| assignment.owner).or(workload.owner)
+    }
+
+    /// Assigns each workload without a healthy owner to the best node with room. Returns whether
+    /// any moved.
+    fn place_orphans(&mut self) -> bool {
+        let mut moved = false;
+        let health = |number, workload: &Workload| {
+            self.owner(number, workload).map(|owner| self.placement.health(owner))
+        };
+        let orphans =
+            self.placement.largest_first(|n, w| health(n, w) != Some(NodeHealth::Healthy));
+        for (number, workload) in orphans {
+            let reason = match self.owner(number, workload).map(|o| self.placement.health(o)) {
+                Some(NodeHealth::Healthy) => continue,
+                Some(NodeHealth::Failed(_)) if is_live(Mutant::FailedNodesKeepWork) => continue,
+                Some(NodeHealth::Failed(subject)) => MoveReason::Failed(subject),
+                Some(NodeHealth::Draining(subject)) => MoveReason::Draining(subject),
+                Some(NodeHealth::Gone) => MoveReason::Gone,
+                None => MoveReason::NoOwner,
+            };
+            let Some((node, fill, failover)) = self.pick_owner(number, workload) else {
+                self.unplaced.insert(number, reason);
+                continue;
+            };
+            self.unplaced.remove(&number);
+            self.placement.apply_move(number, workload.owner, node);
+            self.assignments.insert(number, Assignment { owner: node, failover, reason, fill });
+            moved = true;
+        }
+        moved
+    }
+
+    /// Picks the node to take over. Regions that have the workload's state come first, home before
+    /// failover, so that one node's failure does not move work to another continent. Lagging
+    /// regions come next, and then any region if the policy allows it.
+    fn pick_owner(&self, number: u32, workload: &Workload) -> Option<(u64, u64, Option<Text>)> {
+        let conditions = self.placement.conditions;
+        let demand = conditions.demand(number);
+        let pair = [&workload.home, &workload.failover];
+        let (with, without): (Vec<_>, Vec<_>) =
+            pair.into_iter().partition(|region| conditions.has_state(number, region));
+        let own = with.into_iter().chain(without);
+        let least = |region: &Text| self.placement.least_full(Some(region), demand, MAX_FILL);
+        if let Some((node, fill)) = own.into_iter().find_map(least) {
+            return Some((node, fill, None));
+        }
+        let (node, fill) =
+            self.placement.least_full(None, demand, MAX_FILL).filter(|_| self.policy.any_region)?;
+        Some((node, fill, self.placement.region(node).cloned()))
+    }
+
+    /// Moves workloads back to a fully recovered home region that has their state and room. Returns
+    /// whether any moved.
+    fn fail_back(&mut self) -> bool {
+        let mut moved = false;
+        if !self.policy.failback {
+            return false;
+        }
+        let is_away = |number, workload: &Workload| {
+            let owner = self.owner(number, workload);
+            owner.is_some_and(|owner| self.placement.region(owner) != Some(&workload.home))
+        };
+        for (number, workload) in self.placement.largest_first(is_away) {
+            let Some(owner) = self.owner(number, workload) else { continue };
+            if self.placement.health(owner) != NodeHealth::Healthy
+                || self.placement.conditions.recovering.contains(&workload.home)
+                || !self.placement.conditions.has_state(number, &workload.home)
+            {
+                continue;
+            }
+            let demand = self.placement.conditions.demand(number);
+            let found = self.placement.least_full(Some(&workload.home), demand, MAX_FAILBACK_FILL);
+            let Some((node, fill)) = found else { continue };
+            self.placement.apply_move(number, Some(owner), node);
+            let reason = self
+                .assignments
+                .remove(&number)
+                .map_or(MoveReason::Home, |assignment| assignment.reason);
+            self.assignments
+                .insert(number, Assignment { owner: node, failover: None, reason, fill });
+            moved = true;
+        }
+        moved
+    }
+
+    fn finish(self) -> FailoverPlan {
+        let all = self.placement.log.workloads().all();
+        let step = |(number, assignment): (&u32, &Assignment)| {
+            let workload = all.get(number)?;
+            let name = |id: u64| Some((id, self.placement.region(id).cloned().unwrap_or_default()));
+            Some(FailoverStep {
+                workload: *number,
+                from: workload.owner.and_then(name),
+                to: name(assignment.owner)?,
+                expected_epoch: workload.epoch,
+                new_regions: assignment
+                    .failover
+                    .clone()
+                    .map(|failover| (workload.home.clone(), failover)),
+                reason: assignment.reason.clone(),
+                fill: assignment.fill,
+                checkpoint_lag: self
+                    .placement
+                    .region(assignment.owner)
+                    .map_or(0, |region| self.placement.conditions.checkpoint_lag(*number, region)),
+            })
+        };
+        FailoverPlan {
+            steps: self.assignments.iter().filter_map(step).collect(),
+            unplaced: self.unplaced,
+        }
+    }
+}
+
+#[cfg(test)]
+mod property_tests;
+#[cfg(test)]
+mod tests;

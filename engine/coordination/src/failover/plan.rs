@@ -1,0 +1,124 @@
+//! Failover plans and their display format.
+
+use crate::agreement::Subject;
+use crate::control_log::Command;
+use domain::Text;
+use std::collections::BTreeMap;
+use std::fmt::{self, Display, Formatter};
+
+/// The reason for moving a workload.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum MoveReason {
+    /// The owner or its whole region has failed.
+    Failed(Subject),
+    /// The owner or its whole region is being drained.
+    Draining(Subject),
+    /// The owner has left the cluster.
+    Gone,
+    NoOwner,
+    /// The home region can take the workload again.
+    Home,
+}
+
+impl Display for MoveReason {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Failed(subject) => write!(f, "{subject} has failed"),
+            Self::Draining(subject) => write!(f, "{subject} is being drained"),
+            Self::Gone => f.write_str("its owner has left the cluster"),
+            Self::NoOwner => f.write_str("it has no owner"),
+            Self::Home => f.write_str("its home region is available again"),
+        }
+    }
+}
+
+/// The move of one workload.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailoverStep {
+    pub workload: u32,
+    /// The current owner and its region.
+    pub from: Option<(u64, Text)>,
+    /// The new owner and its region.
+    pub to: (u64, Text),
+    /// The epoch at planning time. The control log rejects the move if it has changed.
+    pub expected_epoch: u64,
+    /// The home and failover regions to set first, if the new owner is in neither current one.
+    pub new_regions: Option<(Text, Text)>,
+    pub reason: MoveReason,
+    /// The new owner's utilization in percent, at this point of the planning.
+    pub fill: u64,
+    /// Number of events by which the new region's checkpoint lags the newest one. They are reread,
+    /// or lost if the source has discarded them.
+    pub checkpoint_lag: u64,
+}
+
+impl FailoverStep {
+    /// Returns the control log commands, in order.
+    pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
+        let workload = self.workload;
+        let place = self.new_regions.clone().map(|(home, failover)| Command::PlaceWorkload {
+            workload,
+            home,
+            failover,
+        });
+        let expected_epoch = self.expected_epoch;
+        let owner = Some(self.to.0);
+        place.into_iter().chain([Command::AssignWorkload { workload, owner, expected_epoch }])
+    }
+}
+
+impl Display for FailoverStep {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "workload {}: ", self.workload)?;
+        match &self.from {
+            Some((node, region)) if !region.is_empty() => write!(f, "node {node} ({region})")?,
+            Some((node, _)) => write!(f, "node {node}")?,
+            None => f.write_str("nobody")?,
+        }
+        let (node, region) = &self.to;
+        write!(f, " -> node {node} ({region}), {}% full; {}", self.fill, self.reason)?;
+        if let Some((_, failover)) = &self.new_regions {
+            write!(f, "; {failover} becomes its failover region")?;
+        }
+        if self.checkpoint_lag > 0 {
+            write!(f, "; checkpoint {} events behind", self.checkpoint_lag)?;
+        }
+        write!(f, " (epoch {})", self.expected_epoch)
+    }
+}
+
+/// The moves that failover requires.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FailoverPlan {
+    /// At most one per workload.
+    pub steps: Vec<FailoverStep>,
+    /// Workloads that should move but fit nowhere, for display to operators.
+    pub unplaced: BTreeMap<u32, MoveReason>,
+}
+
+impl FailoverPlan {
+    /// Returns whether the plan has no moves, either because none is needed or none is possible.
+    pub const fn is_empty(&self) -> bool {
+        self.steps.is_empty()
+    }
+
+    /// Returns the control log commands, in order.
+    pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
+        self.steps.iter().flat_map(FailoverStep::commands)
+    }
+}
+
+impl Display for FailoverPlan {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if self.steps.is_empty() && self.unplaced.is_empty() {
+            return writeln!(f, "nothing has to move");
+        }
+        for step in &self.steps {
+            writeln!(f, "{step}")?;
+        }
+        for (workload, reason) in &self.unplaced {
+            writeln!(f, "workload {workload}: stays, no node can take it; {reason}")?;
+        }
+        Ok(())
+    }
+}

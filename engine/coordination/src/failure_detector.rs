@@ -1,0 +1,242 @@
+//! A phi accrual failure detector (Hayashibara, Défago, Yared, Katayama: "The phi accrual failure
+//! detector", SRDS 2004). It adds three things for production use: tolerance of lost heartbeats,
+//! flap damping, and compensation for pauses of the observer itself.
+//!
+//! One observer's suspicion never evicts a node; that takes a quorum.
+
+mod limits;
+mod peer;
+mod window;
+
+pub use limits::*;
+
+use peer::Peer;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// The observed liveness of a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Liveness {
+    /// Heartbeats arrive as usual.
+    Alive,
+    /// Heartbeats are late. The peer keeps its workloads but gets no new ones.
+    Suspect,
+    /// The peer has been silent for too long, and has not yet been stable for long enough to
+    /// recover.
+    Dead,
+}
+
+/// Failure detector thresholds.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FailureDetectorConfig {
+    /// The heartbeat interval.
+    pub period: Duration,
+    /// Extra silence that is tolerated. A few consecutive lost heartbeats are normal, and the
+    /// paper's normal distribution has no tail for them.
+    pub pause: Duration,
+    /// Lower bound on the standard deviation of the intervals. Without it, a millisecond of delay
+    /// on a perfectly regular link would count as a failure.
+    pub min_deviation: Duration,
+    /// The phi at which a peer becomes suspect. A typical link yields one false suspicion in 10^phi
+    /// heartbeats.
+    pub suspect: f64,
+    /// The phi at which a peer is declared dead.
+    pub dead: f64,
+    /// The silence after which a peer is dead regardless of its history, so that slowly growing
+    /// intervals cannot train the detector to wait forever.
+    pub silence: Duration,
+}
+
+impl Default for FailureDetectorConfig {
+    /// For 500 ms heartbeats on a good link, a peer is suspect after about 2.0 s and dead after
+    /// about 2.3 s. With 10% loss it takes slightly longer.
+    fn default() -> Self {
+        Self {
+            period: Duration::from_millis(500),
+            pause: Duration::from_secs(1),
+            min_deviation: Duration::from_millis(150),
+            suspect: 3.0,
+            dead: 8.0,
+            silence: Duration::from_secs(5),
+        }
+    }
+}
+
+/// A change in a peer's liveness.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LivenessChange {
+    pub peer: u64,
+    pub from: Liveness,
+    pub to: Liveness,
+    /// The suspicion level at the time of the change.
+    pub phi: f64,
+}
+
+/// The detector's statistics for one peer, for operators.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PeerStats {
+    pub state: Liveness,
+    pub phi: f64,
+    /// The mean heartbeat interval.
+    pub mean: Duration,
+    /// The standard deviation of the intervals.
+    pub deviation: Duration,
+    /// Number of recent transitions out of the alive state.
+    pub falls: u32,
+    /// Consecutive heartbeats still needed to recover; 0 for a live peer.
+    pub owes: u32,
+}
+
+/// A failure to start watching a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    #[error("{MAX_PEERS} peers are watched already, which is the limit")]
+    Full,
+}
+
+/// One observer's failure detector for all its peers.
+#[derive(Clone, Debug)]
+pub struct FailureDetector {
+    config: FailureDetectorConfig,
+    peers: BTreeMap<u64, Peer>,
+    /// The time of the last call.
+    last_run: Option<Duration>,
+    /// The observer's running time, excluding pauses. Silence is measured on this clock, because a
+    /// paused observer cannot receive heartbeats.
+    uptime: Duration,
+    pauses: u64,
+    unknown_heartbeats: u64,
+}
+
+impl FailureDetector {
+    pub const fn new(config: FailureDetectorConfig) -> Self {
+        Self {
+            config,
+            peers: BTreeMap::new(),
+            last_run: None,
+            uptime: Duration::ZERO,
+            pauses: 0,
+            unknown_heartbeats: 0,
+        }
+    }
+
+    /// Starts watching a peer, which has [`GRACE_PERIOD`] until its first heartbeat is due.
+    ///
+    /// # Errors
+    /// Returns [`Error::Full`] if [`MAX_PEERS`] peers are already watched.
+    pub fn watch(&mut self, now: Duration, peer: u64) -> Result<(), Error> {
+        self.advance(now);
+        if !self.peers.contains_key(&peer) {
+            if self.peers.len() >= MAX_PEERS {
+                return Err(Error::Full);
+            }
+            self.peers.insert(peer, Peer::new(self.uptime));
+        }
+        Ok(())
+    }
+
+    pub fn unwatch(&mut self, peer: u64) {
+        self.peers.remove(&peer);
+    }
+
+    /// Records a heartbeat. One from an unwatched peer is only counted.
+    pub fn heartbeat(&mut self, now: Duration, peer: u64, changes: &mut Vec<LivenessChange>) {
+        self.advance(now);
+        let (uptime, config) = (self.uptime, &self.config);
+        let Some(entry) = self.peers.get_mut(&peer) else {
+            self.unknown_heartbeats += 1;
+            return;
+        };
+        let from = entry.state;
+        // A live peer stays alive and produces no change, so its phi is not needed.
+        let phi = if from == Liveness::Alive { 0.0 } else { entry.phi(uptime, config) };
+        entry.heartbeat(uptime, config);
+        push_change(peer, from, entry.state, phi, changes);
+    }
+
+    /// Advances time. Call this at least every [`TICK_INTERVAL`]: the observer detects its own
+    /// pauses from the gaps between calls.
+    pub fn tick(&mut self, now: Duration, changes: &mut Vec<LivenessChange>) {
+        self.advance(now);
+        for (peer, entry) in &mut self.peers {
+            if entry.is_on_time(self.uptime, &self.config) {
+                continue;
+            }
+            let (from, phi) = (entry.state, entry.phi(self.uptime, &self.config));
+            entry.tick(self.uptime, phi, &self.config);
+            push_change(*peer, from, entry.state, phi, changes);
+        }
+    }
+
+    /// Returns a peer's suspicion level: `-log10` of the probability that a heartbeat is at least
+    /// this late.
+    pub fn phi(&self, now: Duration, peer: u64) -> Option<f64> {
+        self.peers.get(&peer).map(|p| p.phi(self.uptime_at(now), &self.config))
+    }
+
+    pub fn state(&self, peer: u64) -> Option<Liveness> {
+        self.peers.get(&peer).map(|p| p.state)
+    }
+
+    pub fn dead(&self) -> impl Iterator<Item = u64> + '_ {
+        self.peers.iter().filter(|(_, p)| p.state == Liveness::Dead).map(|(id, _)| *id)
+    }
+
+    pub fn peers(&self) -> impl Iterator<Item = u64> + '_ {
+        self.peers.keys().copied()
+    }
+
+    /// Returns the statistics of all peers.
+    pub fn stats(&self, now: Duration) -> BTreeMap<u64, PeerStats> {
+        let uptime = self.uptime_at(now);
+        self.peers.iter().map(|(id, p)| (*id, p.stats(uptime, &self.config))).collect()
+    }
+
+    /// Returns the number of detected observer pauses.
+    pub const fn pauses(&self) -> u64 {
+        self.pauses
+    }
+
+    /// Returns the number of heartbeats from unwatched peers.
+    pub const fn unknown_heartbeats(&self) -> u64 {
+        self.unknown_heartbeats
+    }
+
+    /// Returns the observer's running time at `now`, excluding pauses.
+    fn uptime_at(&self, now: Duration) -> Duration {
+        let gap = self.last_run.map_or(Duration::ZERO, |last_run| now.saturating_sub(last_run));
+        self.uptime + if gap > PAUSE_THRESHOLD { Duration::ZERO } else { gap }
+    }
+
+    /// Advances the observer's clock. After a pause, every peer gets a new grace period, because
+    /// its heartbeats may be buffered or its connection may need to be reestablished.
+    fn advance(&mut self, now: Duration) {
+        let stopped =
+            self.last_run.is_some_and(|last_run| now.saturating_sub(last_run) > PAUSE_THRESHOLD);
+        self.uptime = self.uptime_at(now);
+        self.last_run = self.last_run.max(Some(now));
+        if stopped {
+            self.pauses += 1;
+            self.peers.values_mut().for_each(|p| p.grant_grace(self.uptime));
+        }
+    }
+}
+
+fn push_change(
+    peer: u64,
+    from: Liveness,
+    to: Liveness,
+    phi: f64,
+    changes: &mut Vec<LivenessChange>,
+) {
+    if from != to {
+        changes.push(LivenessChange { peer, from, to, phi });
+    }
+}
+
+#[cfg(test)]
+mod measured_tests;
+#[cfg(test)]
+mod tests;

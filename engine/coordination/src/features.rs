@@ -1,0 +1,200 @@
+//! Feature negotiation for rolling upgrades.
+//!
+//! Each release has a feature level and understands everything up to it. The cluster's level is
+//! the lowest level of its members. The leader records it in the control log when it rises, so it
+//! stays known while members are down, and it never falls.
+//!
+//! The matches here have no wildcard arms on purpose: a new command, role or kind of credential
+//! does not compile until it declares the feature that a node needs to decode it.
+
+use crate::control_log::Command;
+use crate::control_log::access::{AccessToken, TokenKind};
+use crate::roles::Role;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// The formats and commands that a node understands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct FeatureLevel(pub u32);
+
+impl FeatureLevel {
+    /// The first release.
+    pub const BASE: Self = Self(1);
+    /// The last release that does not advertise its level.
+    pub const LEGACY: Self = Self(2);
+    /// This build. Raise it with the first new feature after a release.
+    pub const CURRENT: Self = Self(3);
+}
+
+impl fmt::Display for FeatureLevel {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+/// A capability that every member must support before any member uses it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// Everything in the first release.
+    Base,
+    /// Cluster-wide exceptions.
+    Exceptions,
+    /// Users, API keys and the audit log.
+    Access,
+    /// Cluster-wide rules, indicators and notification channels.
+    Documents,
+    /// Playbook runs.
+    Runs,
+    /// The recorded feature level.
+    Negotiation,
+    /// The role `shipper`.
+    ShipperRole,
+}
+
+impl Feature {
+    /// Returns the level that introduced the feature.
+    pub const fn level(self) -> FeatureLevel {
+        FeatureLevel(match self {
+            Self::Base => 1,
+            Self::Exceptions | Self::Access | Self::Documents | Self::Runs => 2,
+            Self::Negotiation | Self::ShipperRole => 3,
+        })
+    }
+
+    const fn or_newer(self, other: Self) -> Self {
+        if other.level().0 > self.level().0 { other } else { self }
+    }
+}
+
+impl fmt::Display for Feature {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Base => "the control log",
+            Self::Exceptions => "exceptions",
+            Self::Access => "users and API keys",
+            Self::Documents => "cluster-wide rules, indicators and notification channels",
+            Self::Runs => "playbook runs",
+            Self::Negotiation => "feature negotiation",
+            Self::ShipperRole => "the role shipper",
+        })
+    }
+}
+
+impl Command {
+    /// Returns the newest feature that a node needs to decode and apply this command.
+    pub fn feature(&self) -> Feature {
+        match self {
+            Self::AddRegion { .. }
+            | Self::RemoveRegion { .. }
+            | Self::JoinNode { .. }
+            | Self::AdmitNode { .. }
+            | Self::LeaveNode { .. }
+            | Self::DefineWorkload { .. }
+            | Self::PlaceWorkload { .. }
+            | Self::AssignWorkload { .. }
+            | Self::RemoveWorkload { .. }
+            | Self::RehomeWorkload { .. }
+            | Self::RegisterBundle { .. }
+            | Self::ShadowBundle { .. }
+            | Self::ReadyBundle { .. }
+            | Self::CanaryBundle { .. }
+            | Self::ActivateBundle { .. }
+            | Self::RollbackBundle { .. }
+            | Self::RetireBundle { .. }
+            | Self::PublishPlaybook { .. }
+            | Self::ActivatePlaybook { .. }
+            | Self::WithdrawPlaybook { .. }
+            | Self::SetFlag { .. }
+            | Self::WrapKey { .. }
+            | Self::DropKey { .. }
+            | Self::RequestApproval { .. }
+            | Self::Decide { .. }
+            | Self::ExpireApproval { .. }
+            | Self::Bar { .. }
+            | Self::Unbar { .. }
+            | Self::RaiseFloor { .. } => Feature::Base,
+            Self::AddException(_) | Self::RemoveException(_) => Feature::Exceptions,
+            Self::PutPerson { role, .. } | Self::PutPersonIn { role, .. } => role_feature(*role),
+            Self::AddPass { pass: token, .. } | Self::AddPassIn { pass: token, .. } => {
+                token_feature(token)
+            }
+            Self::RemovePerson(_)
+            | Self::SetPassword { .. }
+            | Self::EndPass(_)
+            | Self::UseLink { .. }
+            | Self::Note(_) => Feature::Access,
+            Self::PutDocument { .. } => Feature::Documents,
+            Self::PutRun { .. } => Feature::Runs,
+            Self::RaiseLevel(_) => Feature::Negotiation,
+        }
+    }
+}
+
+const fn role_feature(role: Role) -> Feature {
+    match role {
+        Role::Viewer
+        | Role::Auditor
+        | Role::Analyst
+        | Role::Responder
+        | Role::DetectionEngineer
+        | Role::MlEngineer
+        | Role::PlatformOperator
+        | Role::ChaosOperator
+        | Role::Admin => Feature::Access,
+        Role::Shipper => Feature::ShipperRole,
+    }
+}
+
+const fn token_feature(token: &AccessToken) -> Feature {
+    let kind = match token.kind {
+        TokenKind::Link | TokenKind::Session | TokenKind::Key => Feature::Access,
+    };
+    kind.or_newer(role_feature(token.role))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::control_log::{CommandReply, ControlLog};
+    use crate::test_bench::Bench;
+    use domain::Timestamp;
+
+    fn put_user(role: Role) -> Command {
+        let now = Timestamp::from_micros(1);
+        Command::PutPerson { name: "ann".into(), role, locked: false, now }
+    }
+
+    #[test]
+    fn new_role_needs_a_newer_level_than_its_command() {
+        assert_eq!(put_user(Role::Admin).feature().level(), FeatureLevel::LEGACY);
+        assert!(put_user(Role::Shipper).feature().level() > FeatureLevel::LEGACY);
+    }
+
+    #[test]
+    fn level_of_a_legacy_log_is_inferred_from_its_contents() {
+        let mut bench = Bench::with_nodes(&[(1, "eu")]);
+        assert_eq!(bench.log.level(), FeatureLevel::BASE);
+        bench.run(put_user(Role::Admin));
+        assert_eq!(bench.log.level(), FeatureLevel::LEGACY);
+        assert!(bench.log.supports(Feature::Runs) && !bench.log.supports(Feature::ShipperRole));
+    }
+
+    #[test]
+    fn recorded_level_never_falls() {
+        let mut bench = Bench::default();
+        assert_eq!(bench.run(Command::RaiseLevel(FeatureLevel::CURRENT)), CommandReply::Done);
+        assert_eq!(bench.run(Command::RaiseLevel(FeatureLevel::LEGACY)), CommandReply::Unchanged);
+        assert_eq!(bench.log.level(), FeatureLevel::CURRENT);
+    }
+
+    #[test]
+    fn snapshot_format_changes_only_when_a_level_is_recorded() {
+        let mut bench = Bench::with_nodes(&[(1, "eu")]);
+        assert_eq!(bench.log.encode().unwrap()[0], 4, "the format of level 2");
+        bench.run(Command::RaiseLevel(FeatureLevel::CURRENT));
+        let snapshot = bench.log.encode().unwrap();
+        assert_eq!(snapshot[0], 7);
+        assert_eq!(ControlLog::decode(&snapshot).unwrap(), bench.log);
+    }
+}

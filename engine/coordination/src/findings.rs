@@ -1,0 +1,379 @@
+//! The replicated findings: a map of small, independent records, each a join-semilattice.
+//!
+//! This is a state-based CRDT (Shapiro, Preguiça, Baquero, Zawirski: "Conflict-free replicated data
+//! types", 2011). Nodes exchange whole records and merge them, so messages may be lost, duplicated
+//! or reordered, and regions may be partitioned for days. Nothing depends on exactly-once or
+//! in-order delivery.
+
+pub mod gc;
+pub mod limits;
+mod record;
+mod sample;
+mod triage;
+
+pub use record::{Error, ReplicatedFinding, SourceCount};
+pub use sample::{SAMPLE_SIZE, TextSample};
+pub use triage::{LwwRegister, TriageState, TriageStatus, TriageUpdate};
+
+use crate::clock::{HybridClock, Stamp};
+use crate::digest::{self, BucketId, DigestKey, Digests};
+use domain::mutants::{Mutant, is_live};
+use domain::quota::{Quota, QuotaHolder};
+use domain::{FindingId, Timestamp};
+use gc::{GcState, is_below_floor};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The capacity of a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReplicaLimits {
+    pub records: usize,
+    /// Total encoded size of all records.
+    pub bytes: usize,
+    /// Number of tombstones for collected findings.
+    pub tombstones: usize,
+}
+
+impl Default for ReplicaLimits {
+    fn default() -> Self {
+        Self {
+            records: limits::MAX_RECORDS,
+            bytes: limits::MAX_BYTES,
+            tombstones: limits::MAX_TOMBSTONES,
+        }
+    }
+}
+
+/// One node's replica of the findings of the whole cluster.
+#[derive(Clone, Debug)]
+pub struct FindingReplica {
+    key: DigestKey,
+    limits: ReplicaLimits,
+    /// Boxed because startup inserts records in order, which leaves B-tree nodes half empty.
+    /// Unboxed, a million records took 140 MB more.
+    records: BTreeMap<FindingId, Box<StoredRecord>>,
+    digests: Digests,
+    bytes: usize,
+    dropped: u64,
+    quota: Quota,
+    overflowed: u64,
+    /// Local changes that have not been pushed to peers.
+    unsent: BTreeSet<FindingId>,
+    /// Local and remote changes that have not been persisted.
+    dirty: BTreeSet<FindingId>,
+    gc: GcState,
+}
+
+/// A record with its cached hash, so that an update need not re-encode the old value.
+#[derive(Clone, Debug)]
+struct StoredRecord {
+    record: ReplicatedFinding,
+    hash: u64,
+    /// The encoded size.
+    bytes: u32,
+    /// The local sequence number of the last change.
+    sequence: u64,
+}
+
+impl StoredRecord {
+    /// Returns the quota holder of this record, and its size in typical records.
+    fn charge(&self) -> (QuotaHolder, usize) {
+        (
+            self.record.holder(),
+            (self.bytes as usize).div_ceil(limits::MAX_BYTES / limits::MAX_RECORDS),
+        )
+    }
+}
+
+/// The outcome of merging a record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MergeOutcome {
+    /// The finding was unknown.
+    New,
+    /// The record changed an existing finding.
+    Updated,
+    /// The record added nothing.
+    Unchanged,
+    /// The record was dropped because the replica is full; see [`FindingReplica::dropped`].
+    Full,
+    /// The record was dropped because it is closed and below the floor; see [`gc`].
+    BelowFloor,
+}
+
+impl FindingReplica {
+    /// Creates an empty replica whose digests use `key`.
+    pub fn new(key: DigestKey) -> Self {
+        Self::with_limits(key, ReplicaLimits::default())
+    }
+
+    /// Creates an empty replica with custom limits.
+    pub fn with_limits(key: DigestKey, limits: ReplicaLimits) -> Self {
+        let (unsent, dirty) = (BTreeSet::new(), BTreeSet::new());
+        let (records, digests) = (BTreeMap::new(), Digests::default());
+        let (bytes, dropped, gc) = (0, 0, GcState::default());
+        let (quota, overflowed) = (Quota::new(limits.records), 0);
+        Self { key, limits, records, digests, bytes, dropped, quota, overflowed, unsent, dirty, gc }
+    }
+
+    /// Merges a locally created record and queues it for the peers. In a crowded replica, a new
+    /// record whose class or sender has exhausted its quota merges into the overflow finding of its
+    /// class and hour instead. Records from peers passed that check at their origin, and repeating
+    /// it would prevent convergence.
+    ///
+    /// # Errors
+    /// Returns an [`Error`] and changes nothing if the record is invalid or does not match its id.
+    pub fn merge_local(&mut self, mut record: ReplicatedFinding) -> Result<MergeOutcome, Error> {
+        let existing = self.get(record.id);
+        record.validate(existing)?;
+        if existing.is_none() && !self.quota.admits(record.holder()) {
+            self.overflowed += 1;
+            record.entity = domain::entity::Entity::crowd(None);
+            record.id = FindingId::new(&record.entity, record.class, record.first_seen.hour());
+        }
+        let id = record.id;
+        let outcome = self.join(record.into(), None)?;
+        if matches!(outcome, MergeOutcome::New | MergeOutcome::Updated) {
+            self.unsent.insert(id);
+            self.dirty.insert(id);
+        }
+        Ok(outcome)
+    }
+
+    /// Merges a record from a peer at wall time `now`. The record is not forwarded, because its
+    /// author pushes it to all peers.
+    ///
+    /// # Errors
+    /// Returns an [`Error`] and changes nothing if the record is invalid or its stamps are too far
+    /// in the future.
+    pub fn merge_remote<'a>(
+        &mut self,
+        record: impl Into<Cow<'a, ReplicatedFinding>>,
+        clock: &mut HybridClock,
+        now: Timestamp,
+    ) -> Result<MergeOutcome, Error> {
+        let record = record.into();
+        // Validate first: a forged record must not advance the clock.
+        record.validate(self.get(record.id))?;
+        if let Some(last) = record.triage().and_then(TriageState::last_stamp) {
+            clock.observe(now, last)?;
+        }
+        let id = record.id;
+        let outcome = self.join(record, None)?;
+        if matches!(outcome, MergeOutcome::New | MergeOutcome::Updated) {
+            self.dirty.insert(id);
+        }
+        Ok(outcome)
+    }
+
+    /// Merges a record loaded from disk with its sequence number, without queuing it to be sent or
+    /// persisted.
+    ///
+    /// # Errors
+    /// See [`Self::merge_local`].
+    pub fn restore(
+        &mut self,
+        record: ReplicatedFinding,
+        sequence: u64,
+    ) -> Result<MergeOutcome, Error> {
+        record.validate(self.get(record.id))?;
+        self.join(record.into(), Some(sequence))
+    }
+
+    /// Applies a triage update to a finding. `stamp` must be fresh from this node's clock.
+    ///
+    /// # Errors
+    /// Returns [`Error::Unknown`] or [`Error::Invalid`] and changes nothing.
+    pub fn apply_triage(
+        &mut self,
+        id: FindingId,
+        update: &TriageUpdate,
+        stamp: Stamp,
+    ) -> Result<MergeOutcome, Error> {
+        let mut record = self.get(id).ok_or(Error::Unknown { id })?.clone();
+        let mut triage = TriageState::default();
+        triage.apply(update, stamp);
+        record.merge_triage(&triage);
+        self.merge_local(record)
+    }
+
+    /// Merges a validated record.
+    fn join(
+        &mut self,
+        record: Cow<'_, ReplicatedFinding>,
+        sequence: Option<u64>,
+    ) -> Result<MergeOutcome, Error> {
+        if self.floor().is_some_and(|floor| is_below_floor(&record, floor)) {
+            self.gc.stats.below += 1;
+            return Ok(MergeOutcome::BelowFloor);
+        }
+        let sequence = sequence.unwrap_or(self.gc.sequence + 1);
+        let (id, records) = (record.id, self.records.len());
+        let (outcome, before, after) = match self.records.get_mut(&id) {
+            None => {
+                let (record, closed) = self.close_again(record);
+                let (hash, bytes) = hash(&self.key, &record)?;
+                let full = self.bytes + bytes as usize > self.limits.bytes;
+                if records >= self.limits.records || full {
+                    self.dropped += 1;
+                    return Ok(MergeOutcome::Full);
+                }
+                self.bytes += bytes as usize;
+                let record = record.into_owned();
+                self.insert(StoredRecord { record, hash, bytes, sequence });
+                self.on_reinserted(id, closed);
+                (MergeOutcome::New, 0, hash)
+            }
+            // Fast path: most records arrive from several nodes.
+            Some(stored) if stored.record == *record && !is_live(Mutant::CountsAreAdded) => {
+                return Ok(MergeOutcome::Unchanged);
+            }
+            Some(stored) => {
+                let mut joined = stored.record.clone();
+                if !joined.join(&record)? {
+                    return Ok(MergeOutcome::Unchanged);
+                }
+                let (after, bytes) = hash(&self.key, &joined)?;
+                let total = self.bytes - stored.bytes as usize + bytes as usize;
+                if total > self.limits.bytes + self.limits.bytes / limits::HEADROOM_DIVISOR {
+                    self.dropped += 1;
+                    return Ok(MergeOutcome::Full);
+                }
+                self.bytes = total;
+                let (holder, units) = stored.charge();
+                self.quota.release(holder, units);
+                stored.bytes = bytes;
+                let before = std::mem::replace(&mut stored.hash, after);
+                (stored.record, stored.sequence) = (joined, sequence);
+                let (holder, units) = stored.charge();
+                self.quota.charge(holder, units);
+                (MergeOutcome::Updated, before, after)
+            }
+        };
+        self.gc.sequence = self.gc.sequence.max(sequence);
+        let before = if is_live(Mutant::DigestsForgetTheOld) { 0 } else { before };
+        self.digests.toggle(BucketId::from_id(id), before ^ after);
+        Ok(outcome)
+    }
+
+    fn insert(&mut self, stored: StoredRecord) {
+        let (holder, units) = stored.charge();
+        self.quota.charge(holder, units);
+        self.records.insert(stored.record.id, Box::new(stored));
+    }
+
+    /// Returns the number of records merged into overflow findings; see [`Self::merge_local`].
+    pub const fn overflowed(&self) -> u64 {
+        self.overflowed
+    }
+
+    /// Returns the number of records and updates dropped for lack of room. A record that arrives
+    /// again is counted again.
+    pub const fn dropped(&self) -> u64 {
+        self.dropped
+    }
+
+    /// Returns whether there is no room for another record of average size.
+    pub fn is_full(&self) -> bool {
+        let average = self.bytes.checked_div(self.records.len()).unwrap_or_default();
+        self.records.len() >= self.limits.records || self.bytes + average > self.limits.bytes
+    }
+
+    pub const fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// Returns a record and its encoded size.
+    pub(crate) fn get_with_size(&self, id: FindingId) -> Option<(&ReplicatedFinding, usize)> {
+        self.records.get(&id).map(|stored| (&stored.record, stored.bytes as usize))
+    }
+
+    /// Returns the records with ids in `from..=to`.
+    pub fn range(
+        &self,
+        from: FindingId,
+        to: FindingId,
+    ) -> impl Iterator<Item = &ReplicatedFinding> {
+        // `BTreeMap::range` panics on a reversed range.
+        let range = (from <= to).then(|| self.records.range(from..=to));
+        range.into_iter().flatten().map(|(_, stored)| &stored.record)
+    }
+
+    pub fn get(&self, id: FindingId) -> Option<&ReplicatedFinding> {
+        self.records.get(&id).map(|stored| &stored.record)
+    }
+
+    /// Iterates over the records in id order.
+    pub fn iter(&self) -> impl Iterator<Item = &ReplicatedFinding> {
+        self.records.values().map(|stored| &stored.record)
+    }
+
+    pub fn len(&self) -> usize {
+        self.records.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty()
+    }
+
+    pub const fn digests(&self) -> &Digests {
+        &self.digests
+    }
+
+    pub fn hash(&self, id: FindingId) -> Option<u64> {
+        self.records.get(&id).map(|stored| stored.hash)
+    }
+
+    /// Returns the ids and hashes of a bucket's records, in id order.
+    pub fn bucket(&self, bucket_id: BucketId) -> impl Iterator<Item = (FindingId, u64)> {
+        self.records
+            .range(bucket_id.first()..=bucket_id.last())
+            .map(|(&id, stored)| (id, stored.hash))
+    }
+
+    /// Dequeues locally changed records to push to peers: at most `max_records`, and at most
+    /// `bytes` unless the first alone is larger. Anti-entropy repairs lost pushes.
+    pub fn take_unsent(&mut self, max_records: usize, bytes: usize) -> Vec<ReplicatedFinding> {
+        let (mut batch, mut size) = (Vec::new(), 0);
+        while batch.len() < max_records
+            && let Some(id) = self.unsent.first().copied()
+        {
+            if let Some((record, record_size)) = self.get_with_size(id) {
+                size += record_size;
+                if !batch.is_empty() && size > bytes {
+                    break;
+                }
+                batch.push(record.clone());
+            }
+            self.unsent.pop_first();
+        }
+        batch
+    }
+
+    /// Dequeues all unpersisted records, passing each to `store` with its sequence number.
+    pub fn take_dirty(&mut self, mut store: impl FnMut(&ReplicatedFinding, u64)) {
+        for id in std::mem::take(&mut self.dirty) {
+            if let Some(stored) = self.records.get(&id) {
+                store(&stored.record, stored.sequence);
+            }
+        }
+    }
+
+    /// Returns the number of records waiting to be persisted.
+    pub fn dirty(&self) -> usize {
+        self.dirty.len()
+    }
+
+    /// Returns the number of records waiting to be pushed.
+    pub fn unsent(&self) -> usize {
+        self.unsent.len()
+    }
+}
+
+/// Returns a record's hash and encoded size. The size fits in `u32` because texts are limited.
+fn hash(key: &DigestKey, record: &ReplicatedFinding) -> Result<(u64, u32), Error> {
+    let bytes = record.encode()?;
+    Ok((digest::hash_record(key, &bytes), bytes.len() as u32))
+}
+
+#[cfg(test)]
+mod tests;

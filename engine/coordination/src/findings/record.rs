@@ -1,0 +1,354 @@
+//! The CRDT for one finding. Every field has a join, so the result does not depend on the merge
+//! order.
+
+use super::limits::{MAX_ASSIGNEE_BYTES, MAX_ENTITY_BYTES, MAX_TEXT_BYTES};
+use super::sample::{TextSample, truncate};
+use super::triage::{TriageState, TriageStatus};
+use crate::clock::{Stamp, StampTooFarAhead};
+use domain::entity::Entity;
+use domain::findings::Indicators;
+use domain::mutants::{Mutant, is_live};
+use domain::quota::QuotaHolder;
+use domain::{
+    Classification, DetectorKind, Finding, FindingClass, FindingId, Severity, Text, Timestamp,
+    codec,
+};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// The version of the record encoding.
+const FORMAT: u8 = 1;
+
+/// Maximum number of (source, segment) counters per finding. A log has one segment for each of the
+/// 64 workloads that its events belong to: a host's finding uses one, and an account's up to one
+/// per host. Excess counters are dropped, but the record is not.
+pub const MAX_COUNTS: usize = 256;
+
+/// The reason why a record or an update was rejected.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The id does not match the record's entity, class and hour.
+    #[error("record {id} is of another threat than its id says")]
+    IdMismatch { id: FindingId },
+    /// A field has a value that no correct node writes.
+    #[error("record {id}: {reason}")]
+    Invalid { id: FindingId, reason: &'static str },
+    /// The finding is not in this replica.
+    #[error("no threat {id} is known here")]
+    Unknown { id: FindingId },
+    /// A triage stamp is too far in the future.
+    #[error(transparent)]
+    Ahead(#[from] StampTooFarAhead),
+    /// Encoding or decoding failed.
+    #[error(transparent)]
+    Codec(#[from] codec::Error),
+}
+
+/// The number of verdicts that one log contributed to a finding. Counts are tied to offsets, so
+/// rereading a log never counts an event twice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct SourceCount {
+    /// The cluster-wide source id.
+    pub source: u64,
+    /// The part of the source: one file of a followed log, or a subset of its events.
+    pub segment: u64,
+    /// The byte offset reached.
+    pub offset: u64,
+    /// Number of verdicts up to `offset`.
+    pub verdicts: u64,
+}
+
+/// The replicated state of one finding.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ReplicatedFinding {
+    /// Derived from the entity, class and hour.
+    pub id: FindingId,
+    pub entity: Entity,
+    pub class: FindingClass,
+    /// The lexicographically greatest ATT&CK technique reported. Any order works if all nodes use
+    /// the same one.
+    pub technique: Option<Text>,
+    /// The highest severity of any verdict.
+    pub severity: Severity,
+    /// The highest score of any verdict; never negative.
+    pub score: f32,
+    /// Event time of the first verdict.
+    pub first_seen: Timestamp,
+    /// Event time of the last verdict.
+    pub last_seen: Timestamp,
+    /// A bit set of the detectors that flagged any event, by catalog number.
+    pub voters: u16,
+    /// The victims or counterparts.
+    pub targets: TextSample,
+    pub rules: TextSample,
+    /// Sorted by source and segment.
+    counts: Vec<SourceCount>,
+    /// Boxed and optional, because most findings are never triaged.
+    #[serde(rename = "handling")]
+    triage: Option<Box<TriageState>>,
+}
+
+impl From<ReplicatedFinding> for Cow<'_, ReplicatedFinding> {
+    fn from(record: ReplicatedFinding) -> Self {
+        Cow::Owned(record)
+    }
+}
+
+impl<'a> From<&'a ReplicatedFinding> for Cow<'a, ReplicatedFinding> {
+    fn from(record: &'a ReplicatedFinding) -> Self {
+        Cow::Borrowed(record)
+    }
+}
+
+/// Returns a detector's bit in [`ReplicatedFinding::voters`].
+pub const fn detector_bit(detector: DetectorKind) -> u16 {
+    1 << detector as u16
+}
+
+impl ReplicatedFinding {
+    /// Creates the record of a finding whose verdicts all came from one log, up to `count.offset`.
+    pub fn from_finding(finding: &Finding, count: SourceCount) -> Self {
+        let all = |indicators: &Indicators| {
+            let mut sample = TextSample::default();
+            indicators.counts.keys().for_each(|text| {
+                sample.add(&truncate(text));
+            });
+            sample
+        };
+        let voted = finding.voters.iter().filter(|v| *v.1 > 0);
+        Self {
+            id: finding.id,
+            entity: finding.entity.clone(),
+            class: finding.class,
+            technique: finding.technique.as_ref().map(truncate),
+            severity: finding.severity,
+            score: if finding.score > 0.0 { finding.score } else { 0.0 },
+            first_seen: finding.first_seen,
+            last_seen: finding.last_seen,
+            voters: voted.fold(0, |bits, v| bits | detector_bit(*v.0)),
+            targets: all(&finding.targets),
+            rules: all(&finding.rules),
+            counts: vec![count],
+            triage: None,
+        }
+    }
+
+    /// Converts the record to the form that incidents use. Records have no counts per target, rule
+    /// or detector, so each counts once.
+    pub fn to_finding(&self) -> Finding {
+        let all = |sample: &TextSample| Indicators {
+            counts: sample.iter().map(|text| (text.clone(), 1)).collect(),
+            overflow: sample.distinct().saturating_sub(sample.iter().count() as u64),
+        };
+        let voted = DetectorKind::ALL.into_iter().filter(|d| self.voters & detector_bit(*d) != 0);
+        Finding {
+            id: self.id,
+            entity: self.entity.clone(),
+            class: self.class,
+            technique: self.technique.clone(),
+            severity: self.effective_severity(),
+            score: self.score,
+            first_seen: self.first_seen,
+            last_seen: self.last_seen,
+            count: self.verdicts(),
+            targets: all(&self.targets),
+            rules: all(&self.rules),
+            voters: voted.map(|detector| (detector, 1)).collect(),
+            missing: BTreeMap::new(),
+            labels: Indicators::default(),
+        }
+    }
+
+    /// Returns the total number of verdicts from all logs.
+    pub fn verdicts(&self) -> u64 {
+        self.counts.iter().fold(0, |sum, c| sum.saturating_add(c.verdicts))
+    }
+
+    /// Returns the quota holder, which is based on the record's first source.
+    pub(super) fn holder(&self) -> QuotaHolder {
+        QuotaHolder::new(
+            self.counts.first().map_or(0, |count| count.source),
+            self.class,
+            self.severity,
+        )
+    }
+
+    /// Returns the counters, sorted by source and segment.
+    pub fn counts(&self) -> &[SourceCount] {
+        &self.counts
+    }
+
+    pub fn triage(&self) -> Option<&TriageState> {
+        self.triage.as_deref()
+    }
+
+    pub fn status(&self) -> TriageStatus {
+        self.triage().and_then(|h| h.status.get()).copied().unwrap_or(TriageStatus::Open)
+    }
+
+    pub fn classification(&self) -> Option<Classification> {
+        self.triage()?.classification.get().copied().flatten()
+    }
+
+    /// Returns the analyst's severity override, or else the severity of the verdicts.
+    pub fn effective_severity(&self) -> Severity {
+        let overridden = self.triage().and_then(|h| h.severity.get()).copied().flatten();
+        overridden.unwrap_or(self.severity)
+    }
+
+    /// Merges triage state and returns whether anything changed.
+    pub fn merge_triage(&mut self, triage: &TriageState) -> bool {
+        // Never store an empty state: it must hash the same as `None`.
+        *triage != TriageState::default() && self.triage.get_or_insert_default().join(triage)
+    }
+
+    /// Closes the finding with the given stamp.
+    pub(super) fn close(&mut self, stamp: Stamp) {
+        self.triage.get_or_insert_default().status.set(TriageStatus::Closed, stamp);
+    }
+
+    /// Restamps the status to just after `floor`.
+    pub(super) fn lift(&mut self, floor: Timestamp) {
+        if let Some(triage) = &mut self.triage {
+            triage.lift(floor);
+        }
+    }
+
+    /// Returns the fields from which the id is derived.
+    fn id_inputs(&self) -> (&Entity, FindingClass, i64) {
+        (&self.entity, self.class, self.first_seen.hour())
+    }
+
+    /// Validates an untrusted record. `existing` is an already validated record with the same id.
+    pub(super) fn validate(&self, existing: Option<&Self>) -> Result<(), Error> {
+        let id = self.id;
+        // Comparing the id's inputs is cheaper than hashing them.
+        let (entity, class, hour) = self.id_inputs();
+        let same = existing.is_some_and(|existing| existing.id_inputs() == (entity, class, hour));
+        if !same && FindingId::new(entity, class, hour) != id {
+            return Err(Error::IdMismatch { id });
+        }
+        let reason = if !(self.score.is_finite() && self.score.is_sign_positive()) {
+            "the score is no amount"
+        } else if self.last_seen < self.first_seen
+            || self.last_seen.hour() != self.first_seen.hour()
+        {
+            "it ends before it begins, or in another hour"
+        } else if self.counts.len() > MAX_COUNTS
+            || !self.counts.is_sorted_by(|a, b| log_key(a) < log_key(b))
+        {
+            "its counts are out of order"
+        } else if !(self.targets.is_valid() && self.rules.is_valid()) {
+            "a sample is none"
+        } else if self.entity.with_text(str::len) > MAX_ENTITY_BYTES
+            || self.technique.as_ref().is_some_and(|t| t.len() > MAX_TEXT_BYTES)
+        {
+            "a name is too long"
+        } else if self.triage().is_some_and(|h| *h == TriageState::default()) {
+            "it was handled by nobody"
+        } else if self.triage().and_then(|h| h.assignee.get()).is_some_and(is_too_long) {
+            "the name of who works on it is too long"
+        } else {
+            return Ok(());
+        };
+        Err(Error::Invalid { id, reason })
+    }
+
+    /// Merges another record of the same finding and returns whether anything changed.
+    ///
+    /// # Errors
+    /// Returns [`Error::IdMismatch`] and changes nothing if the ids differ.
+    pub fn join(&mut self, other: &Self) -> Result<bool, Error> {
+        if self.id != other.id {
+            return Err(Error::IdMismatch { id: other.id });
+        }
+        let mut changed = merge_max(&mut self.technique, &other.technique);
+        changed |= merge_max(&mut self.severity, &other.severity);
+        changed |= merge_max(&mut self.last_seen, &other.last_seen);
+        if other.first_seen < self.first_seen {
+            (self.first_seen, changed) = (other.first_seen, true);
+        }
+        if other.score > self.score {
+            (self.score, changed) = (other.score, true);
+        }
+        let voters = self.voters | other.voters;
+        changed |= std::mem::replace(&mut self.voters, voters) != voters;
+        changed |= self.targets.join(&other.targets);
+        changed |= self.rules.join(&other.rules);
+        changed |= other.counts.iter().fold(false, |any, count| {
+            let existing =
+                self.counts.iter_mut().find(|existing| log_key(existing) == log_key(count));
+            if let Some(existing) = existing.filter(|_| is_live(Mutant::CountsAreAdded)) {
+                existing.verdicts += count.verdicts;
+                return true;
+            }
+            self.merge_count(*count) | any
+        });
+        if let Some(theirs) = &other.triage {
+            changed |= self.merge_triage(theirs);
+        }
+        Ok(changed)
+    }
+
+    /// Merges a log's counter if it is further ahead than the current one, and returns whether it
+    /// did.
+    pub fn merge_count(&mut self, count: SourceCount) -> bool {
+        match self.counts.binary_search_by(|c| log_key(c).cmp(&log_key(&count))) {
+            Ok(at) => {
+                let existing = &mut self.counts[at];
+                let farther = (count.offset, count.verdicts) > (existing.offset, existing.verdicts);
+                if farther {
+                    *existing = count;
+                }
+                farther
+            }
+            // Evict the greatest keys, so that the result does not depend on the merge order.
+            Err(at) if at < MAX_COUNTS => {
+                self.counts.truncate(MAX_COUNTS - 1);
+                self.counts.reserve_exact(1);
+                self.counts.insert(at, count);
+                true
+            }
+            Err(_) => false,
+        }
+    }
+
+    /// Returns the canonical encoding, which is equal for equal records.
+    ///
+    /// # Errors
+    /// Returns [`Error::Codec`] if encoding fails.
+    pub fn encode(&self) -> Result<Vec<u8>, Error> {
+        // Most records are smaller. Growing the buffer incrementally would dominate the cost.
+        let mut bytes = Vec::with_capacity(256);
+        codec::encode_into(FORMAT, self, &mut bytes)?;
+        Ok(bytes)
+    }
+
+    /// Decodes and validates a record.
+    ///
+    /// # Errors
+    /// Returns an [`Error`] if the bytes are corrupt or the record is invalid.
+    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        let record: Self = codec::decode(FORMAT, bytes)?;
+        record.validate(None)?;
+        Ok(record)
+    }
+}
+
+fn is_too_long(assignee: &Option<Text>) -> bool {
+    assignee.as_ref().is_some_and(|name| name.len() > MAX_ASSIGNEE_BYTES)
+}
+
+/// Returns the key of the log that a counter belongs to.
+const fn log_key(count: &SourceCount) -> (u64, u64) {
+    (count.source, count.segment)
+}
+
+fn merge_max<T: Ord + Clone>(mine: &mut T, theirs: &T) -> bool {
+    let greater = *theirs > *mine;
+    if greater {
+        mine.clone_from(theirs);
+    }
+    greater
+}

@@ -1,0 +1,133 @@
+//! The triage state of a finding: status, assignee, classification and severity, as
+//! last-writer-wins registers.
+
+use crate::clock::{self, Stamp};
+use crdts::{CvRDT, LWWReg};
+use domain::mutants::{Mutant, is_live};
+use domain::{Classification, Severity, Text, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// The triage status of a finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TriageStatus {
+    /// Not yet triaged.
+    Open,
+    /// Under investigation.
+    InProgress,
+    /// No further action is needed.
+    Closed,
+}
+
+/// A last-writer-wins register that is empty until the first write.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LwwRegister<V>(Option<LWWReg<V, Stamp>>);
+
+impl<V> Default for LwwRegister<V> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<V: Clone + PartialEq> LwwRegister<V> {
+    /// Writes a value if `stamp` is newer than the current one, and returns whether it did.
+    pub fn set(&mut self, value: V, stamp: Stamp) -> bool {
+        self.join(&Self(Some(LWWReg { val: value, marker: stamp })))
+    }
+
+    pub fn get(&self) -> Option<&V> {
+        self.0.as_ref().map(|r| &r.val)
+    }
+
+    /// Returns the stamp of the last write.
+    pub fn stamp(&self) -> Option<Stamp> {
+        self.0.as_ref().map(|r| r.marker)
+    }
+
+    /// Adopts the other register's value if it is newer, and returns whether it did.
+    ///
+    /// Stamps are unique ([`crate::clock`]), so equal stamps imply equal values.
+    pub fn join(&mut self, other: &Self) -> bool {
+        match (&mut self.0, &other.0) {
+            (_, None) => false,
+            (none @ None, Some(_)) => {
+                none.clone_from(&other.0);
+                true
+            }
+            (Some(mine), Some(theirs)) => {
+                let newer = theirs.marker > mine.marker;
+                mine.merge(theirs.clone());
+                newer
+            }
+        }
+    }
+}
+
+/// An analyst's changes to a finding. `None` leaves a field unchanged, and `Some(None)` clears it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TriageUpdate {
+    pub status: Option<TriageStatus>,
+    pub assignee: Option<Option<Text>>,
+    pub classification: Option<Option<Classification>>,
+    /// Overrides the severity of the verdicts.
+    pub severity: Option<Option<Severity>>,
+}
+
+/// The status, assignee, classification and severity that analysts have set.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct TriageState {
+    pub status: LwwRegister<TriageStatus>,
+    /// Holds `None` after the finding is unassigned.
+    pub assignee: LwwRegister<Option<Text>>,
+    pub classification: LwwRegister<Option<Classification>>,
+    /// Overrides the severity of the verdicts.
+    pub severity: LwwRegister<Option<Severity>>,
+}
+
+impl TriageState {
+    /// Applies an update, writing all its fields with `stamp`.
+    pub fn apply(&mut self, update: &TriageUpdate, stamp: Stamp) {
+        if let Some(status) = update.status {
+            self.status.set(status, stamp);
+        }
+        if let Some(assignee) = &update.assignee {
+            self.assignee.set(assignee.clone(), stamp);
+        }
+        if let Some(classification) = update.classification {
+            self.classification.set(classification, stamp);
+        }
+        if let Some(severity) = update.severity {
+            self.severity.set(severity, stamp);
+        }
+    }
+
+    /// Merges another state and returns whether anything changed.
+    pub fn join(&mut self, other: &Self) -> bool {
+        self.status.join(&other.status)
+            | (!is_live(Mutant::FieldNotJoined) && self.assignee.join(&other.assignee))
+            | self.classification.join(&other.classification)
+            | self.severity.join(&other.severity)
+    }
+
+    /// Restamps an older status to just after `floor`. The result is the same on all nodes, and its
+    /// counter is one that no clock issues, so the stamp stays unique.
+    pub(super) fn lift(&mut self, floor: Timestamp) {
+        if let (Some(status), Some(stamp)) = (self.status.get().copied(), self.status.stamp()) {
+            let wall = clock::lifted(floor);
+            self.status.set(status, Stamp { wall, counter: u32::MAX, ..stamp });
+        }
+    }
+
+    /// Returns the latest stamp of any register.
+    pub fn last_stamp(&self) -> Option<Stamp> {
+        [
+            self.status.stamp(),
+            self.assignee.stamp(),
+            self.classification.stamp(),
+            self.severity.stamp(),
+        ]
+        .into_iter()
+        .flatten()
+        .max()
+    }
+}

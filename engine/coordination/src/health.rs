@@ -1,0 +1,189 @@
+//! Early warnings about a node: an expiring certificate, clock skew and low disk space.
+
+use crate::clock::MAX_SKEW_SECS;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+const HOUR: Duration = Duration::from_secs(3_600);
+const DAY: Duration = Duration::from_secs(24 * 3_600);
+
+/// A certificate triggers a warning when it has less than this left, and also less than a third of
+/// its lifetime, because some are valid for only a week.
+pub const CERTIFICATE_WARNING_PERIOD: Duration = Duration::from_secs(30 * 24 * 3_600);
+
+/// Clock skew in seconds that triggers a warning. Leases never compare clocks, but triage updates
+/// are ordered by wall time, and from half of [`MAX_SKEW_SECS`] a node relies on its peers' clocks
+/// instead. An unsynchronized clock drifts a few seconds per day, so warning at a sixth of that
+/// leaves days to fix it.
+pub const CLOCK_SKEW_WARNING_SECS: f64 = MAX_SKEW_SECS / 12.0;
+
+/// Less free space triggers a warning, because a full disk stops the node. This is twice the
+/// largest burst of writes: a bundle and a checkpoint of up to 256 MiB each, and up to 512 MiB of
+/// findings after an outage.
+pub const MIN_FREE_BYTES: u64 = 2 << 30;
+
+/// The subject of a warning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Concern {
+    /// The node's certificate expires soon.
+    Certificate,
+    /// Certificate renewal is failing.
+    Renewal,
+    /// The wall clock is skewed.
+    Clock,
+    /// The data disk is nearly full.
+    Disk,
+}
+
+impl Concern {
+    /// Returns the interval at which a persistent warning is repeated.
+    const fn repeat_interval(self) -> Duration {
+        match self {
+            Self::Certificate => DAY,
+            Self::Renewal | Self::Clock | Self::Disk => HOUR,
+        }
+    }
+}
+
+/// The health measurements of a node.
+#[derive(Clone, Debug, Default)]
+pub struct Vitals {
+    /// The certificate's remaining and total lifetime, or `None` if it does not expire.
+    pub certificate: Option<(Duration, Duration)>,
+    /// The error that prevents an overdue certificate renewal.
+    pub renewal_error: Option<String>,
+    /// Seconds by which the wall clock is ahead of the cluster median; negative if behind.
+    pub clock_ahead: f64,
+    /// Free bytes on the data disk, if the host reports them.
+    pub free_bytes: Option<u64>,
+}
+
+/// Human-readable warnings by subject.
+pub type Warnings = BTreeMap<Concern, String>;
+
+impl Vitals {
+    /// Returns the warnings that currently apply.
+    pub fn warnings(&self) -> Warnings {
+        let ends = |(left, lifetime): &(Duration, Duration)| {
+            *left < CERTIFICATE_WARNING_PERIOD.min(*lifetime / 3)
+        };
+        let certificate = self.certificate.filter(ends).map(|(left, _)| {
+            let ends = match left.as_secs() / DAY.as_secs() {
+                0 if left.is_zero() => "has ended".to_owned(),
+                days => format!("ends in {days} days"),
+            };
+            format!(
+                "the certificate of this node {ends}, and no other node listens to it then: issue \
+                 a new one (`watchfire ca issue`), copy it to the node and send SIGHUP"
+            )
+        });
+        let renewal = self.renewal_error.as_ref().map(|reason| {
+            format!("the certificate of this node is not renewed, and it asks again: {reason}")
+        });
+        let skew = self.clock_ahead.abs();
+        let clock = (skew > CLOCK_SKEW_WARNING_SECS).then(|| {
+            let side = if self.clock_ahead > 0.0 { "ahead of" } else { "behind" };
+            format!(
+                "the clock of this machine is {skew:.0} s {side} those of most nodes: have NTP set \
+                 it, since of two changes of a threat the later one counts"
+            )
+        });
+        let disk = self.free_bytes.filter(|free_bytes| *free_bytes < MIN_FREE_BYTES).map(|free_bytes| {
+            format!(
+                "{} MiB are free on the disk with the data of this node, and a full disk ends it: \
+                 make room",
+                free_bytes >> 20
+            )
+        });
+        let all = [
+            (Concern::Certificate, certificate),
+            (Concern::Renewal, renewal),
+            (Concern::Clock, clock),
+            (Concern::Disk, disk),
+        ];
+        all.into_iter().filter_map(|(concern, text)| Some((concern, text?))).collect()
+    }
+}
+
+/// A rate limiter that tracks when each warning was last emitted.
+#[derive(Debug, Default)]
+pub struct WarningThrottle(BTreeMap<Concern, Duration>);
+
+impl WarningThrottle {
+    /// Returns the warnings that are due at monotonic time `now` and marks them as emitted.
+    pub fn due(&mut self, mut warnings: Warnings, now: Duration) -> Warnings {
+        warnings.retain(|concern, _| {
+            let due =
+                self.0.get(concern).is_none_or(|last| now >= *last + concern.repeat_interval());
+            if due {
+                self.0.insert(*concern, now);
+            }
+            due
+        });
+        warnings
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LIFETIME: Duration = Duration::from_secs(90 * 24 * 3_600);
+
+    const GOOD: Vitals = Vitals {
+        certificate: Some((CERTIFICATE_WARNING_PERIOD, LIFETIME)),
+        renewal_error: None,
+        clock_ahead: 4.9,
+        free_bytes: Some(MIN_FREE_BYTES),
+    };
+
+    fn only(vitals: Vitals, concern: Concern) -> String {
+        let warnings = vitals.warnings();
+        assert_eq!(warnings.keys().collect::<Vec<_>>(), [&concern]);
+        warnings[&concern].clone()
+    }
+
+    #[test]
+    fn each_warning_fires_at_its_threshold() {
+        assert_eq!(GOOD.warnings(), Warnings::new());
+        let short = Vitals { certificate: Some((3 * DAY, 7 * DAY)), ..GOOD };
+        assert_eq!(short.warnings(), Warnings::new(), "it has just been issued");
+        assert_eq!(
+            Vitals::default().warnings(),
+            Warnings::new(),
+            "what is not known is no trouble"
+        );
+        let certificate = Some((CERTIFICATE_WARNING_PERIOD - HOUR, LIFETIME));
+        let message = only(Vitals { certificate, ..GOOD }, Concern::Certificate);
+        assert!(message.contains("ends in 29 days"), "{message}");
+        let renewal_error = Some("nobody answers".into());
+        let message = only(Vitals { renewal_error, ..GOOD }, Concern::Renewal);
+        assert!(message.ends_with("nobody answers"), "{message}");
+        let message = only(Vitals { clock_ahead: 5.6, ..GOOD }, Concern::Clock);
+        assert!(message.contains("6 s ahead of"), "{message}");
+        let message = only(Vitals { clock_ahead: -3_600.0, ..GOOD }, Concern::Clock);
+        assert!(message.contains("3600 s behind"), "{message}");
+        let message = only(Vitals { free_bytes: Some(MIN_FREE_BYTES - 1), ..GOOD }, Concern::Disk);
+        assert!(message.starts_with("2047 MiB are free"), "{message}");
+    }
+
+    #[test]
+    fn persistent_warnings_are_throttled() {
+        let bad = Vitals {
+            certificate: Some((DAY, LIFETIME)),
+            renewal_error: Some("nobody answers".into()),
+            clock_ahead: 60.0,
+            free_bytes: Some(0),
+        };
+        let mut throttle = WarningThrottle::default();
+        let mut counts = BTreeMap::new();
+        for minute in 0..2 * 24 * 60 {
+            for (concern, _) in throttle.due(bad.warnings(), Duration::from_secs(minute * 60)) {
+                *counts.entry(concern).or_insert(0) += 1;
+            }
+        }
+        let hourly = [Concern::Renewal, Concern::Clock, Concern::Disk].map(|c| (c, 48));
+        let counted = [(Concern::Certificate, 2)].into_iter().chain(hourly);
+        assert_eq!(counts, counted.collect());
+    }
+}

@@ -1,0 +1,83 @@
+//! Fencing: rejects effects from former owners.
+
+use crate::control_log::Workloads;
+use crate::control_log::limits::MAX_WORKLOADS;
+use domain::mutants::{Mutant, is_live};
+use std::collections::BTreeMap;
+
+/// Maximum number of tracked workloads: all that can exist, and as many removed ones.
+pub const MAX_FENCED: usize = 2 * MAX_WORKLOADS;
+
+/// The reason why the fence rejected an effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum FenceError {
+    /// A later owner exists.
+    #[error("stale epoch {given} of workload {workload}: the current one is {known}")]
+    Stale {
+        workload: u32,
+        /// The effect's epoch.
+        given: u64,
+        /// The greatest epoch seen.
+        known: u64,
+    },
+    /// The workload is unknown and cannot be tracked. The fence fails closed.
+    #[error("workload {0} is not known, and {MAX_FENCED} others are")]
+    Full(u32),
+}
+
+/// The greatest epoch per workload that one receiver of effects has seen.
+#[derive(Clone, Debug, Default)]
+pub struct Fence {
+    epochs: BTreeMap<u32, u64>,
+    rejected: u64,
+}
+
+impl Fence {
+    /// Admits or rejects an effect. Once an epoch is admitted, all earlier ones are rejected.
+    ///
+    /// # Errors
+    /// Returns a [`FenceError`] and counts the rejection.
+    pub fn admit(&mut self, workload: u32, epoch: u64) -> Result<(), FenceError> {
+        let result = self.check(workload, epoch);
+        match result {
+            Ok(()) => drop(self.epochs.insert(workload, epoch)),
+            Err(_) => self.rejected += 1,
+        }
+        result
+    }
+
+    /// Updates the epochs from the control log, so that a former owner is rejected even before its
+    /// successor acts. Removed workloads stay fenced while there is room; the lowest epoch is
+    /// evicted first.
+    pub fn observe(&mut self, log: &Workloads) {
+        for (workload, known) in log.all() {
+            let epoch = self.epochs.entry(*workload).or_default();
+            *epoch = known.epoch.max(*epoch);
+        }
+        while self.epochs.len() > MAX_FENCED {
+            let removed = self.epochs.iter().filter(|(w, _)| !log.all().contains_key(w));
+            let Some(oldest) = removed.min_by_key(|(_, e)| **e).map(|(w, _)| *w) else { return };
+            self.epochs.remove(&oldest);
+        }
+    }
+
+    /// Returns the greatest epoch seen for each workload.
+    pub const fn epochs(&self) -> &BTreeMap<u32, u64> {
+        &self.epochs
+    }
+
+    /// Returns the number of rejected effects.
+    pub const fn rejected(&self) -> u64 {
+        self.rejected
+    }
+
+    fn check(&self, workload: u32, epoch: u64) -> Result<(), FenceError> {
+        match self.epochs.get(&workload) {
+            Some(&known) if epoch < known && !is_live(Mutant::FenceLetsAllThrough) => {
+                Err(FenceError::Stale { workload, given: epoch, known })
+            }
+            None if self.epochs.len() >= MAX_FENCED => Err(FenceError::Full(workload)),
+            _ => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,167 @@
+//! The placement model shared by failover and the balancer: node eligibility, utilization, and the
+//! regions that have a workload's state.
+
+use crate::agreement::Subject;
+use crate::control_log::{ControlLog, Workload};
+use domain::Text;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of events by which a region's checkpoint may lag and still count as having the
+/// state. This is about one second at a node's target rate, which is reread faster than the move
+/// takes.
+pub const MAX_CHECKPOINT_LAG: u64 = 10_000;
+
+/// The load assumed for an unmeasured workload.
+pub const DEFAULT_DEMAND: u64 = 1;
+
+/// The observed cluster state that is not in the control log. Demand and capacity share one unit,
+/// such as events per second.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ClusterConditions {
+    /// Subjects that a quorum considers failed.
+    pub failed: BTreeSet<Subject>,
+    /// Subjects that an operator is draining.
+    pub draining: BTreeSet<Subject>,
+    /// Nodes with late heartbeats. They keep their workloads but get no new ones.
+    pub suspect: BTreeSet<u64>,
+    /// Regions whose nodes are still returning. Failback waits, or the first node would get all the
+    /// work.
+    pub recovering: BTreeSet<Text>,
+    /// Capacity by node. A node without an entry gets no work.
+    pub capacity: BTreeMap<u64, u64>,
+    /// Load by workload; [`DEFAULT_DEMAND`] if absent.
+    pub demand: BTreeMap<u32, u64>,
+    /// The checkpoint's event position, by workload and region.
+    pub checkpoints: BTreeMap<(u32, Text), u64>,
+}
+
+impl ClusterConditions {
+    /// Returns the workload's load, which is at least 1.
+    pub fn demand(&self, workload: u32) -> u64 {
+        self.demand.get(&workload).copied().unwrap_or(DEFAULT_DEMAND).max(1)
+    }
+
+    /// Returns the number of events by which the region's checkpoint lags the newest one.
+    pub fn checkpoint_lag(&self, workload: u32, region: &Text) -> u64 {
+        let mine = (workload, Text::default())..;
+        let known = self.checkpoints.range(mine).take_while(|((w, _), _)| *w == workload);
+        let newest = known.map(|(_, position)| *position).max().unwrap_or_default();
+        let here = self.checkpoints.get(&(workload, region.clone())).copied().unwrap_or_default();
+        newest.saturating_sub(here)
+    }
+
+    /// Returns whether the region's checkpoint is recent enough to resume from.
+    pub fn has_state(&self, workload: u32, region: &Text) -> bool {
+        self.checkpoint_lag(workload, region) <= MAX_CHECKPOINT_LAG
+    }
+}
+
+/// A node's eligibility to keep its workloads.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum NodeHealth {
+    Healthy,
+    Failed(Subject),
+    Draining(Subject),
+    Gone,
+}
+
+/// Node loads according to the control log, updated as moves are planned.
+#[derive(Clone, Debug)]
+pub(crate) struct Placement<'a> {
+    pub(crate) log: &'a ControlLog,
+    pub(crate) conditions: &'a ClusterConditions,
+    loads: BTreeMap<u64, u64>,
+    healths: BTreeMap<u64, NodeHealth>,
+}
+
+impl<'a> Placement<'a> {
+    pub(crate) fn new(log: &'a ControlLog, conditions: &'a ClusterConditions) -> Self {
+        let mut loads = BTreeMap::new();
+        for (number, workload) in log.workloads().all() {
+            if let Some(owner) = workload.owner {
+                *loads.entry(owner).or_default() += conditions.demand(*number);
+            }
+        }
+        let present = log.nodes().members().iter();
+        let healths = present.map(|(id, node)| (*id, health(conditions, *id, &node.region)));
+        Self { log, conditions, loads, healths: healths.collect() }
+    }
+
+    pub(crate) fn health(&self, node: u64) -> NodeHealth {
+        self.healths.get(&node).cloned().unwrap_or(NodeHealth::Gone)
+    }
+
+    /// Returns the nodes that may receive work, optionally limited to one region.
+    pub(crate) fn candidates(&self, region: Option<&Text>) -> impl Iterator<Item = u64> + '_ {
+        let region = region.cloned();
+        let here = move |r: &Text| region.as_ref().is_none_or(|region| r == region);
+        let nodes = self.log.nodes().members().iter();
+        let eligible = nodes.filter(move |(_, n)| n.admitted && here(&n.region)).map(|(id, _)| *id);
+        eligible
+            .filter(|id| self.capacity(*id) > 0 && !self.conditions.suspect.contains(id))
+            .filter(|id| self.health(*id) == NodeHealth::Healthy)
+    }
+
+    pub(crate) fn capacity(&self, node: u64) -> u64 {
+        self.conditions.capacity.get(&node).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn load(&self, node: u64) -> u64 {
+        self.loads.get(&node).copied().unwrap_or_default()
+    }
+
+    /// Returns the node's utilization in percent with `more` added. It rounds up, so 100 is still
+    /// within capacity.
+    pub(crate) fn fill_with(&self, node: u64, more: u64) -> u64 {
+        let (load, capacity) = (u128::from(self.load(node)), u128::from(self.capacity(node)));
+        let percent = (load + u128::from(more)) * 100;
+        u64::try_from(percent.div_ceil(capacity.max(1))).unwrap_or(u64::MAX)
+    }
+
+    /// Returns the node with the lowest utilization after adding `demand`, and that utilization, if
+    /// it is at most `max_fill` percent.
+    pub(crate) fn least_full(
+        &self,
+        region: Option<&Text>,
+        demand: u64,
+        max_fill: u64,
+    ) -> Option<(u64, u64)> {
+        let filled = self.candidates(region).map(|id| (self.fill_with(id, demand), id));
+        let (fill, node) = filled.filter(|(fill, _)| *fill <= max_fill).min()?;
+        Some((node, fill))
+    }
+
+    pub(crate) fn apply_move(&mut self, number: u32, from: Option<u64>, to: u64) {
+        let demand = self.conditions.demand(number);
+        if let Some(load) = from.and_then(|id| self.loads.get_mut(&id)) {
+            *load = load.saturating_sub(demand);
+        }
+        *self.loads.entry(to).or_default() += demand;
+    }
+
+    pub(crate) fn region(&self, node: u64) -> Option<&'a Text> {
+        self.log.nodes().members().get(&node).map(|n| &n.region)
+    }
+
+    /// Returns the matching workloads by descending demand, so that large ones are placed while
+    /// there is room.
+    pub(crate) fn largest_first(
+        &self,
+        fits: impl Fn(u32, &Workload) -> bool,
+    ) -> Vec<(u32, &'a Workload)> {
+        let all = self.log.workloads().all().iter().map(|(n, w)| (*n, w));
+        let mut matching: Vec<_> = all.filter(|(n, w)| fits(*n, w)).collect();
+        matching.sort_by_key(|(n, _)| (std::cmp::Reverse(self.conditions.demand(*n)), *n));
+        matching
+    }
+}
+
+/// Returns whether a node in `region` may keep its workloads.
+pub(crate) fn health(conditions: &ClusterConditions, node: u64, region: &Text) -> NodeHealth {
+    let subjects = [Subject::Node(node), Subject::Region(region.clone())];
+    let among = |set: &BTreeSet<Subject>| subjects.iter().find(|s| set.contains(*s)).cloned();
+    if let Some(subject) = among(&conditions.failed) {
+        return NodeHealth::Failed(subject);
+    }
+    among(&conditions.draining).map_or(NodeHealth::Healthy, NodeHealth::Draining)
+}

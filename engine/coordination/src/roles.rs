@@ -1,0 +1,197 @@
+//! Role-based access control (RBAC). An operator's role is in their certificate; a certificate
+//! without a role grants `admin`. The roles of users and API keys are in the control log.
+
+use crate::control_log::RESPONSES_STOPPED_FLAG;
+use crate::directives;
+use crate::rollout::{LEARNING_FLAG_PREFIX, is_auto_flag};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
+
+/// A class of objects that a role may modify. The lowercased variant name is the public permission
+/// name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Resource {
+    /// Log ingestion.
+    Events,
+    /// Finding triage and labels.
+    Threats,
+    /// Approvals of response actions.
+    Approvals,
+    /// Response playbooks, rules and indicator lists.
+    Playbooks,
+    /// Model bundles.
+    Bundles,
+    /// Regions and workloads.
+    Regions,
+    /// Cluster membership and barred names.
+    Members,
+    Flags,
+    /// Keys, and state that the nodes manage themselves.
+    Keys,
+    /// Users, API keys and their roles.
+    People,
+}
+
+impl Resource {
+    /// Returns the resource that a flag controls. Some flags steer regions, models or responses.
+    pub fn for_flag(name: &str) -> Self {
+        match name {
+            _ if directives::is_flag(name) => Self::Regions,
+            _ if is_auto_flag(name) || name.starts_with(LEARNING_FLAG_PREFIX) => Self::Bundles,
+            RESPONSES_STOPPED_FLAG => Self::Approvals,
+            _ => Self::Flags,
+        }
+    }
+}
+
+/// The permission that a request requires, written as `resource:action`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Permission {
+    /// Read access to everything.
+    Read,
+    /// Write access to the caller's own account, such as the password.
+    Own,
+    /// Write access to one resource.
+    Write(Resource),
+}
+
+impl fmt::Display for Permission {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Read => f.write_str("*:read"),
+            Self::Own => f.write_str("me:write"),
+            Self::Write(resource) => {
+                write!(f, "{}:write", format!("{resource:?}").to_lowercase())
+            }
+        }
+    }
+}
+
+impl FromStr for Permission {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let all = Role::Admin.writes().iter().map(|resource| Self::Write(*resource));
+        let found =
+            all.chain([Self::Read, Self::Own]).find(|permission| permission.to_string() == text);
+        found.ok_or_else(|| format!("{text:?} is no permission"))
+    }
+}
+
+/// The role of an operator, user or API key.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
+#[serde(rename_all = "kebab-case")]
+pub enum Role {
+    /// Has read-only access.
+    Viewer,
+    /// Has read-only access, for audits.
+    Auditor,
+    /// Triages findings.
+    Analyst,
+    /// Triages findings and approves responses.
+    Responder,
+    /// Writes rules and playbooks.
+    DetectionEngineer,
+    /// Deploys model bundles.
+    MlEngineer,
+    /// Operates the cluster and ingests logs.
+    PlatformOperator,
+    /// Drains regions and fails them over.
+    ChaosOperator,
+    /// Has all permissions.
+    #[default]
+    Admin,
+    /// Ingests logs only, without read access.
+    Shipper,
+}
+
+impl Role {
+    /// Every role with its name and the resources that it may modify.
+    pub const ALL: [(Self, &'static str, &'static [Resource]); 10] = {
+        use Resource::{
+            Approvals, Bundles, Events, Flags, Keys, Members, People, Playbooks, Regions, Threats,
+        };
+        [
+            (Self::Viewer, "viewer", &[]),
+            (Self::Auditor, "auditor", &[]),
+            (Self::Analyst, "analyst", &[Threats]),
+            (Self::Responder, "responder", &[Threats, Approvals]),
+            (Self::DetectionEngineer, "detection-engineer", &[Threats, Playbooks]),
+            (Self::MlEngineer, "ml-engineer", &[Bundles]),
+            (Self::PlatformOperator, "platform-operator", &[Events, Regions, Members, Flags]),
+            (Self::ChaosOperator, "chaos-operator", &[Regions]),
+            (
+                Self::Admin,
+                "admin",
+                &[
+                    Events, Threats, Approvals, Playbooks, Bundles, Regions, Members, Flags, Keys,
+                    People,
+                ],
+            ),
+            (Self::Shipper, "shipper", &[Events]),
+        ]
+    };
+
+    /// Returns the name used in certificates.
+    pub fn name(self) -> &'static str {
+        Self::ALL.iter().find(|(role, ..)| *role == self).map_or("", |(_, name, _)| name)
+    }
+
+    /// Returns the resources that the role may modify.
+    pub fn writes(self) -> &'static [Resource] {
+        Self::ALL.iter().find(|(role, ..)| *role == self).map_or(&[], |(.., writes)| writes)
+    }
+
+    /// Returns whether the role grants `permission`.
+    pub fn allows(self, permission: Permission) -> bool {
+        match permission {
+            Permission::Read | Permission::Own => self != Self::Shipper,
+            Permission::Write(resource) => self.writes().contains(&resource),
+        }
+    }
+}
+
+impl fmt::Display for Role {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+impl FromStr for Role {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let found = Self::ALL.iter().find(|(_, name, _)| *name == text);
+        found.map(|(role, ..)| *role).ok_or_else(|| {
+            let names: Vec<&str> = Self::ALL.iter().map(|(_, name, _)| *name).collect();
+            format!("{text:?} is no role; there are {}", names.join(", "))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn roles_round_trip_and_grant_only_listed_permissions() {
+        for (role, name, writes) in Role::ALL {
+            assert_eq!(name.parse(), Ok(role));
+            assert_eq!(role.allows(Permission::Read), role != Role::Shipper);
+            assert_eq!(role.allows(Permission::Own), role != Role::Shipper);
+            for resource in Role::ALL[8].2 {
+                assert_eq!(role.allows(Permission::Write(*resource)), writes.contains(resource));
+            }
+        }
+        assert!("root".parse::<Role>().unwrap_err().contains("analyst"));
+        for permission in [Permission::Read, Permission::Own, Permission::Write(Resource::People)] {
+            assert_eq!(permission.to_string().parse(), Ok(permission));
+        }
+        assert_eq!(Permission::Write(Resource::Threats).to_string(), "threats:write");
+        assert!("threats:read".parse::<Permission>().is_err());
+    }
+}

@@ -1,0 +1,195 @@
+//! Measurements of a candidate bundle, and the regression test applied to them.
+
+use super::limits::{
+    BUDGET_FACTOR, MAX_EXTRA_LATE_RATE, MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_BATCHES,
+    MIN_ROWS, MIN_TOLERATED_ALARM_RATE, NEW_TO_GONE_RATIO, SLOW_MICROS, Z_SCORE,
+};
+use serde::{Deserialize, Serialize};
+
+/// The thresholds of the regression test.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct RolloutConfig {
+    /// The false positive budget, as a fraction of benign events.
+    pub budget: f64,
+}
+
+/// Results of scoring the same rows with the candidate and the baseline, on one thread.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PairedCounts {
+    pub rows: u64,
+    /// Alarms raised by both.
+    pub both: u64,
+    /// Alarms raised only by the candidate.
+    pub new: u64,
+    /// Alarms raised only by the baseline.
+    pub gone: u64,
+    /// Rows with missing votes under the candidate.
+    pub lacking: u64,
+    /// Rows with missing votes under the baseline.
+    pub lacked: u64,
+    /// The candidate's scoring time in microseconds.
+    pub micros: u64,
+    /// The baseline's scoring time in microseconds.
+    pub took: u64,
+}
+
+impl PairedCounts {
+    pub fn add(&mut self, other: &Self) {
+        let sum = |a: &mut u64, b: u64| *a = a.saturating_add(b);
+        sum(&mut self.rows, other.rows);
+        sum(&mut self.both, other.both);
+        sum(&mut self.new, other.new);
+        sum(&mut self.gone, other.gone);
+        sum(&mut self.lacking, other.lacking);
+        sum(&mut self.lacked, other.lacked);
+        sum(&mut self.micros, other.micros);
+        sum(&mut self.took, other.took);
+    }
+
+    /// Formats the counts as JSON object fields, for the evidence of a step.
+    pub fn to_json_fields(&self) -> String {
+        let Self { rows, both, new, gone, lacking, lacked, .. } = self;
+        let each = |micros: u64| micros / (*rows).max(1);
+        format!(
+            "\"rows\":{rows},\"both\":{both},\"new\":{new},\"gone\":{gone},\"lacking\":{lacking},\
+             \"lacked\":{lacked},\"micros\":{},\"took\":{}",
+            each(self.micros),
+            each(self.took)
+        )
+    }
+}
+
+/// Counts of production verdicts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LiveCounts {
+    pub rows: u64,
+    /// Rows that the models flagged.
+    pub alarms: u64,
+    /// Batches or partial batches.
+    pub batches: u64,
+    /// Batches whose verdicts were late.
+    pub late: u64,
+}
+
+impl LiveCounts {
+    pub fn add(&mut self, other: &Self) {
+        self.rows = self.rows.saturating_add(other.rows);
+        self.alarms = self.alarms.saturating_add(other.alarms);
+        self.batches = self.batches.saturating_add(other.batches);
+        self.late = self.late.saturating_add(other.late);
+    }
+}
+
+/// One node's measurements of a bundle since its last stage change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrialReport {
+    pub version: u64,
+    /// The log index of the last stage change that the node has applied.
+    pub since: u64,
+    /// Whether the node currently uses the bundle.
+    pub uses: bool,
+    /// The comparison with the baseline.
+    pub pairs: PairedCounts,
+    /// Verdicts produced with this bundle.
+    pub with: LiveCounts,
+    /// Verdicts produced with another bundle.
+    pub without: LiveCounts,
+}
+
+/// The combined measurements of one region's nodes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RegionTotals {
+    pub nodes: usize,
+    /// Number of nodes that use the bundle.
+    pub using: usize,
+    /// The comparison with the baseline.
+    pub pairs: PairedCounts,
+    /// Verdicts produced with this bundle.
+    pub with: LiveCounts,
+    /// Verdicts produced with another bundle.
+    pub without: LiveCounts,
+}
+
+impl RegionTotals {
+    /// Counts a node, and adds its report if it sent one.
+    pub fn add(&mut self, report: Option<&TrialReport>) {
+        self.nodes += 1;
+        if let Some(report) = report {
+            self.using += usize::from(report.uses);
+            self.pairs.add(&report.pairs);
+            self.with.add(&report.with);
+            self.without.add(&report.without);
+        }
+    }
+}
+
+/// Returns the Wilson score interval of a proportion (Wilson: "Probable inference, the law of
+/// succession, and statistical inference", JASA 1927). It remains valid for proportions of 0 and 1.
+fn wilson_interval(hits: u64, total: u64) -> (f64, f64) {
+    if total == 0 {
+        return (0.0, 1.0);
+    }
+    let (n, z2) = (total as f64, Z_SCORE * Z_SCORE);
+    let p = (hits as f64 / n).min(1.0);
+    let middle = (p + z2 / (2.0 * n)) / (1.0 + z2 / n);
+    let half = Z_SCORE / (1.0 + z2 / n) * (p * (1.0 - p) / n + z2 / (4.0 * n * n)).sqrt();
+    (middle - half, middle + half)
+}
+
+fn lower_bound(hits: u64, total: u64) -> f64 {
+    wilson_interval(hits, total).0
+}
+
+fn upper_bound(hits: u64, total: u64) -> f64 {
+    wilson_interval(hits, total).1
+}
+
+/// Returns the evidence of a significant regression in a region, as JSON object fields. For a
+/// canary region, `live` holds its production verdicts and those of all other regions.
+pub fn find_regression(
+    config: &RolloutConfig,
+    pairs: &PairedCounts,
+    live: Option<(&LiveCounts, &LiveCounts)>,
+) -> Option<String> {
+    let accepted = MIN_TOLERATED_ALARM_RATE.max(config.budget * BUDGET_FACTOR);
+    let paired_evidence =
+        |reason: &str| Some(format!("\"why\":\"{reason}\",{}", pairs.to_json_fields()));
+    let &PairedCounts { rows, new, gone, lacking, lacked, micros, took, .. } = pairs;
+    if rows >= MIN_ROWS {
+        if lower_bound(new, rows) > accepted && new > gone.saturating_mul(NEW_TO_GONE_RATIO) {
+            return paired_evidence("new alarms");
+        }
+        if lower_bound(lacking, rows) > MAX_EXTRA_MISSING_RATE + upper_bound(lacked, rows) {
+            return paired_evidence("votes are missing");
+        }
+        // There may be no baseline, in which case its time is zero.
+        let before = took.max(rows.saturating_mul(SLOW_MICROS) / MAX_SLOWDOWN);
+        if micros > before.saturating_mul(MAX_SLOWDOWN) {
+            return paired_evidence("scoring is slow");
+        }
+    }
+    let (own, others) = live?;
+    let live_evidence = |reason: &str| {
+        let LiveCounts { rows, alarms, batches, late } = own;
+        let numbers =
+            format!("\"judged\":{rows},\"alarms\":{alarms},\"batches\":{batches},\"late\":{late}");
+        Some(format!("\"why\":\"{reason}\",{numbers}"))
+    };
+    // An attack on this region alone raises the alarms of both bundles, so compare with other
+    // regions only when there are too few paired rows.
+    if rows < MIN_ROWS && own.rows >= MIN_ROWS {
+        let elsewhere =
+            if others.rows >= MIN_ROWS { upper_bound(others.alarms, others.rows) } else { 0.0 };
+        if lower_bound(own.alarms, own.rows) > accepted.max(2.0 * elsewhere) {
+            return live_evidence("more alarms than other regions");
+        }
+    }
+    let both = own.batches >= MIN_BATCHES && others.batches >= MIN_BATCHES;
+    if both
+        && lower_bound(own.late, own.batches)
+            > MAX_EXTRA_LATE_RATE + upper_bound(others.late, others.batches)
+    {
+        return live_evidence("verdicts are late");
+    }
+    None
+}

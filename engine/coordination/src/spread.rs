@@ -1,0 +1,229 @@
+//! Defines the cluster's workloads and assigns their home and failover regions.
+//!
+//! There are [`WORKLOADS`] workloads with equal, contiguous shard ranges. A region is *open* if it
+//! has an admitted node. A region receives an equal share of the workloads when it opens. Homes are
+//! not rebalanced afterwards, so manual placements persist. A workload's failover region is another
+//! open region, varied within each home region so that its load spreads out on failure. A workload
+//! keeps its home even if that region closes: failover places it elsewhere, and the region may
+//! return.
+
+use crate::control_log::{Command, ControlLog, Workload};
+use domain::Text;
+use std::collections::BTreeMap;
+
+/// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
+/// number. It gives each node of the largest cluster one shard. With a million entities, a shard
+/// holds about 4,000, or one megabyte of state, which moves quickly.
+pub const SHARDS: u32 = 256;
+
+/// Number of workloads. Up to about twenty nodes, each gets several, so load moves in steps of a
+/// few percent. All of a node's lease renewals still fit in one small message.
+pub const WORKLOADS: u32 = 64;
+
+const SHARDS_PER_WORKLOAD: u32 = SHARDS / WORKLOADS;
+
+/// Returns the commands that establish the layout, or none if it already holds.
+pub fn commands(log: &ControlLog) -> Vec<Command> {
+    let nodes = log.nodes();
+    let is_open = |r: &&Text| nodes.members().values().any(|n| n.admitted && n.region == **r);
+    let open: Vec<&Text> = nodes.regions().iter().filter(is_open).collect();
+    if open.is_empty() {
+        return Vec::new();
+    }
+    if is_settled(log, &open) {
+        return Vec::new();
+    }
+    let current = log.workloads().all();
+    let mut homes: BTreeMap<u32, &Text> = current.iter().map(|(n, w)| (*n, &w.home)).collect();
+    let missing = (0..WORKLOADS)
+        .filter(|n| !current.contains_key(n) && free_shards(log, *n).next().is_some());
+    for number in missing.collect::<Vec<_>>() {
+        homes.insert(number, least_loaded(&homes, &open));
+    }
+    for region in &open {
+        if !homes.values().any(|home| home == region) {
+            assign_share(&mut homes, region, open.len());
+        }
+    }
+    let command = |(number, home): (&u32, &&Text)| match current.get(number) {
+        Some(workload) => rehome(*number, workload, home, &open),
+        None => Some(Command::DefineWorkload {
+            workload: *number,
+            shards: free_shards(log, *number).collect(),
+            home: (*home).clone(),
+            failover: pick_failover(*number, home, &open).clone(),
+        }),
+    };
+    homes.iter().filter_map(command).collect()
+}
+
+/// Returns whether the layout holds. This is the fast path: it usually does, and the leader checks
+/// it constantly.
+fn is_settled(log: &ControlLog, open: &[&Text]) -> bool {
+    let all = log.workloads().all();
+    let is_home = |region: &&Text| all.values().any(|workload| workload.home == **region);
+    all.range(..WORKLOADS).count() == WORKLOADS as usize
+        && open.iter().all(is_home)
+        && (open.len() < 2 || all.values().all(|workload| workload.failover != workload.home))
+}
+
+/// Returns a workload's default shards, minus those that an operator assigned elsewhere.
+fn free_shards(log: &ControlLog, number: u32) -> impl Iterator<Item = u32> + '_ {
+    let shards = number * SHARDS_PER_WORKLOAD..(number + 1) * SHARDS_PER_WORKLOAD;
+    shards.filter(|shard| log.workloads().for_shard(*shard).is_none())
+}
+
+fn count(homes: &BTreeMap<u32, &Text>, region: &Text) -> usize {
+    homes.values().filter(|home| **home == region).count()
+}
+
+/// Returns the open region that is home to the fewest workloads.
+fn least_loaded<'a>(homes: &BTreeMap<u32, &Text>, open: &[&'a Text]) -> &'a Text {
+    let mut least = open[0];
+    for region in open {
+        if count(homes, region) < count(homes, least) {
+            least = region;
+        }
+    }
+    least
+}
+
+/// Gives a newly opened region its share, taking each workload from the region with the most.
+fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open: usize) {
+    for _ in 0..homes.len() / open {
+        let home_count = |number: &u32| count(homes, homes[number]);
+        let Some(donor) = homes.keys().rev().copied().max_by_key(home_count) else { return };
+        homes.insert(donor, region);
+    }
+}
+
+/// Picks another open region, or `home` if there is none.
+fn pick_failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text {
+    let others: Vec<&Text> = open.iter().copied().filter(|r| *r != home).collect();
+    // Use the workload number: its rank within the home region would shift whenever another
+    // workload moves.
+    let at = (number / open.len() as u32) as usize % others.len().max(1);
+    others.get(at).copied().unwrap_or(home)
+}
+
+/// Returns a command if the home has changed, or if the failover region equals the home although
+/// other regions are open.
+fn rehome(number: u32, current: &Workload, home: &Text, open: &[&Text]) -> Option<Command> {
+    let moved = current.home != *home;
+    let alone = current.failover == *home && open.len() > 1;
+    // The old home has the state, so it makes the best failover region.
+    let stays = moved && open.contains(&&current.home);
+    let failover = match (moved || alone, stays) {
+        (false, _) => return None,
+        (true, true) => &current.home,
+        (true, false) => pick_failover(number, home, open),
+    };
+    Some(Command::RehomeWorkload {
+        workload: number,
+        home: home.clone(),
+        failover: failover.clone(),
+        expected_home: current.home.clone(),
+        expected_failover: current.failover.clone(),
+        expected_epoch: current.epoch,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_bench::Bench;
+
+    fn apply(bench: &mut Bench) -> usize {
+        let commands = commands(&bench.log);
+        let count = commands.len();
+        commands.into_iter().for_each(|c| drop(bench.run(c)));
+        assert_eq!(super::commands(&bench.log), [], "the rule does not hold after it was applied");
+        count
+    }
+
+    fn homes(bench: &Bench) -> BTreeMap<&str, usize> {
+        let mut homes = BTreeMap::new();
+        for workload in bench.log.workloads().all().values() {
+            *homes.entry(&*workload.home).or_default() += 1;
+        }
+        homes
+    }
+
+    fn join(bench: &mut Bench, node: u64, region: &str) {
+        bench.run(Command::AddRegion { region: region.into() });
+        let (name, address) = (format!("n{node}").into(), "h:1".into());
+        let region = region.into();
+        bench.run(Command::JoinNode { node, name, region, address, incarnation: 1 });
+        bench.run(Command::AdmitNode { node });
+    }
+
+    #[test]
+    fn layout_covers_all_shards_evenly() {
+        let mut bench = Bench::with_nodes(&[(1, "a"), (2, "b"), (3, "b"), (4, "c")]);
+        assert_eq!(apply(&mut bench), WORKLOADS as usize);
+        assert!((0..SHARDS).all(|s| bench.log.workloads().for_shard(s).is_some()));
+        assert_eq!(bench.log.workloads().for_shard(SHARDS), None);
+        assert_eq!(homes(&bench), [("a", 22), ("b", 21), ("c", 21)].into());
+        // One region's workloads fail over to both others in roughly equal parts.
+        let of_a = bench.log.workloads().all().values().filter(|w| w.home == "a");
+        let to_b = of_a.clone().filter(|w| w.failover == "b").count();
+        assert!((8..=14).contains(&to_b), "{to_b} of 22");
+        assert!(of_a.clone().all(|w| w.failover != "a"));
+    }
+
+    #[test]
+    fn new_region_gets_its_share_with_minimal_moves() {
+        let mut bench = Bench::with_nodes(&[(1, "a")]);
+        apply(&mut bench);
+        assert_eq!(homes(&bench), [("a", 64)].into());
+        join(&mut bench, 2, "b");
+        // 32 workloads change their home, and the rest get a failover region.
+        assert_eq!(apply(&mut bench), 64);
+        join(&mut bench, 3, "c");
+        assert_eq!(apply(&mut bench), 21);
+        assert_eq!(homes(&bench), [("a", 22), ("b", 21), ("c", 21)].into());
+        assert!(bench.log.workloads().all().values().all(|w| w.failover != w.home));
+        // Adding a node to an open region changes nothing.
+        join(&mut bench, 4, "c");
+        assert_eq!(apply(&mut bench), 0);
+    }
+
+    #[test]
+    fn manual_placement_is_preserved() {
+        let mut bench = Bench::with_nodes(&[(1, "a"), (2, "b"), (3, "c")]);
+        bench.run(Command::DefineWorkload {
+            workload: 900,
+            shards: [5].into(),
+            home: "c".into(),
+            failover: "c".into(),
+        });
+        apply(&mut bench);
+        let current = &bench.log.workloads().all()[&900];
+        assert_eq!((current.home.as_str(), current.failover.as_str()), ("c", "a"));
+        assert_eq!(bench.log.workloads().for_shard(5).unwrap().home, "c");
+        assert!((0..SHARDS).all(|s| bench.log.workloads().for_shard(s).is_some()));
+        for workload in 0..10 {
+            if bench.log.workloads().all().contains_key(&workload) {
+                let (home, failover) = ("b".into(), "a".into());
+                bench.run(Command::PlaceWorkload { workload, home, failover });
+            }
+        }
+        assert_eq!(apply(&mut bench), 0);
+    }
+
+    #[test]
+    fn concurrent_plans_apply_once() {
+        let mut bench = Bench::with_nodes(&[(1, "a")]);
+        apply(&mut bench);
+        join(&mut bench, 2, "b");
+        let plan = commands(&bench.log);
+        apply(&mut bench);
+        let before = bench.log.workloads().clone();
+        for (n, command) in (10_000..).zip(plan) {
+            let client = crate::control_log::Client { opened: 0, nonce: 9 };
+            let request = crate::control_log::CommandRequest { client, sequence: n, command };
+            assert!(bench.log.apply(n, &request).rejection().is_some());
+        }
+        assert_eq!(*bench.log.workloads(), before);
+    }
+}

@@ -1,0 +1,536 @@
+//! Aggregates flagged verdicts into findings: one per entity, class and event-time hour, with
+//! counts.
+//!
+//! A flood becomes one finding about its target, not one per source. When the table is under
+//! pressure, the class and sender that fill it share one overflow finding per hour.
+
+use crate::ensemble::{MIN_RULE_SEVERITY, REPEAT_LIMIT};
+use domain::entity::Entity;
+use domain::findings::Indicators;
+use domain::limits::MAX_FINDING_RULES;
+use domain::quota::{Quota, QuotaHolder};
+use domain::{
+    Ballot, Body, DetectorKind, Event, Finding, FindingClass, FindingId, Host, RuleHit, Severity,
+    SourceId, Text, Timestamp, Verdict,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// Maximum number of open findings, so that a flood of forged sources cannot exhaust memory. At
+/// about 1 KiB each, this is 100 MB. Events that do not fit are counted and still recorded in the
+/// ledger.
+pub const MAX_OPEN_FINDINGS: usize = 100_000;
+
+/// Maximum number of external sources with their own finding against one target, per class,
+/// severity and hour. An exposed SSH server sees a few hundred, and more cannot be triaged
+/// individually.
+pub const MAX_SOURCES_PER_TARGET: usize = 256;
+
+/// Window fields that count the sources of a destination's connections. A rule that matches on one
+/// describes the target, and the source of the event may be forged.
+const TARGET_FIELDS: [&str; 2] = ["window.dst.sources_10m", "window.dst.failed_sources_10m"];
+
+/// The sender that restored findings are charged to.
+const RESTORED: u64 = u64::MAX;
+
+/// Number of event-time hours after which a finding's hour has expired and the finding can close.
+pub const CLOSE_AFTER_HOURS: i64 = 2;
+
+/// Time for which an expired finding must stay unchanged before it closes. A source that was
+/// disconnected, or is in another time zone, reports hours that have expired for all others.
+/// Without this delay, its finding would close and reopen with every event. A source with a
+/// constant lag delivers an hour of events within one hour.
+pub const CLOSE_AFTER_QUIET: Duration = Duration::from_secs(2 * 3_600);
+
+/// Maximum stored length of a domain. Valid names have at most 255 bytes, and invalid queries must
+/// not bloat a finding.
+const MAX_DOMAIN_BYTES: usize = 1_024;
+
+/// The hash of a target, with the class, severity and hour of the attacks on it.
+type AttackKey = (u64, FindingClass, Severity, i64);
+
+/// An open finding and the quota that it is charged to.
+#[derive(Debug)]
+struct OpenFinding {
+    finding: Finding,
+    holder: QuotaHolder,
+    attack: Option<AttackKey>,
+}
+
+/// Counts of events that a [`FindingAggregator`] could not record in full since it started.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct AggregationLosses {
+    /// Events merged into an overflow finding because their class or sender had used its share.
+    pub merged: u64,
+    /// Events that got no finding because the table was full.
+    pub refused: u64,
+}
+
+/// A node's open findings.
+#[derive(Debug)]
+pub struct FindingAggregator {
+    open: BTreeMap<FindingId, OpenFinding>,
+    changed: BTreeSet<FindingId>,
+    /// The time of each open finding's last change.
+    changed_at: BTreeMap<FindingId, Duration>,
+    quota: Quota,
+    /// The number of open findings of external sources, by attack.
+    attackers: BTreeMap<AttackKey, usize>,
+    losses: AggregationLosses,
+}
+
+impl Default for FindingAggregator {
+    fn default() -> Self {
+        Self {
+            open: BTreeMap::new(),
+            changed: BTreeSet::new(),
+            changed_at: BTreeMap::new(),
+            quota: Quota::new(MAX_OPEN_FINDINGS),
+            attackers: BTreeMap::new(),
+            losses: AggregationLosses::default(),
+        }
+    }
+}
+
+/// The outcome of adding a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AggregateOutcome {
+    /// The verdict opened a new finding.
+    New(FindingId),
+    /// The verdict updated an open finding.
+    Updated(FindingId),
+    /// The table was full, so the verdict was only counted.
+    Rejected,
+}
+
+impl FindingAggregator {
+    /// Restores findings from a checkpoint.
+    pub fn restore(&mut self, findings: impl IntoIterator<Item = Finding>) {
+        for finding in findings {
+            let holder = QuotaHolder::new(RESTORED, finding.class, finding.severity);
+            self.insert(OpenFinding { finding, holder, attack: None });
+        }
+    }
+
+    /// Adds a flagged verdict. `repeats` is the number of earlier similar events from the same
+    /// entity.
+    pub fn add(
+        &mut self,
+        source: SourceId,
+        event: &Event,
+        verdict: &Verdict,
+        repeats: u32,
+    ) -> AggregateOutcome {
+        let ((class, technique), hour) = (classify(verdict), event.time.hour());
+        let mut entity = entity_for_class(event, class);
+        let mut id = FindingId::new(&entity, class, hour);
+        let holder = QuotaHolder::new(source.0.into(), class, verdict.severity);
+        let mut attack = None;
+        if !self.open.contains_key(&id) {
+            if let Some(target) = external_target(event, &entity) {
+                let key = (target.hash64(), class, verdict.severity, hour);
+                let is_flood = (is_about_target(verdict) && repeats < REPEAT_LIMIT)
+                    || self.attackers.get(&key).is_some_and(|n| *n >= MAX_SOURCES_PER_TARGET);
+                if is_flood {
+                    entity = Entity::crowd(Some(target));
+                    id = FindingId::new(&entity, class, hour);
+                } else {
+                    attack = Some(key);
+                }
+            }
+            if !self.quota.admits(holder) && !self.open.contains_key(&id) {
+                self.losses.merged += 1;
+                (entity, attack) = (Entity::crowd(None), None);
+                id = FindingId::new(&entity, class, hour);
+            }
+        }
+        let exists = self.open.contains_key(&id);
+        if !exists && self.open.len() < MAX_OPEN_FINDINGS {
+            let finding = new_finding(id, entity, class, technique, event.time);
+            self.insert(OpenFinding { finding, holder, attack });
+        }
+        let Some(open) = self.open.get_mut(&id) else {
+            self.losses.refused += 1;
+            return AggregateOutcome::Rejected;
+        };
+        update_finding(&mut open.finding, event, verdict);
+        self.changed.insert(id);
+        if exists { AggregateOutcome::Updated(id) } else { AggregateOutcome::New(id) }
+    }
+
+    fn insert(&mut self, open: OpenFinding) {
+        self.quota.charge(open.holder, 1);
+        if let Some(attack) = open.attack {
+            *self.attackers.entry(attack).or_default() += 1;
+        }
+        self.open.insert(open.finding.id, open);
+    }
+
+    fn remove(&mut self, id: FindingId) -> Option<Finding> {
+        self.changed_at.remove(&id);
+        let OpenFinding { finding, holder, attack } = self.open.remove(&id)?;
+        self.quota.release(holder, 1);
+        if let Some(attack) = attack
+            && let Some(count @ 2..) = self.attackers.remove(&attack)
+        {
+            self.attackers.insert(attack, count - 1);
+        }
+        Some(finding)
+    }
+
+    /// Returns the findings that changed since the last call, and records `now` as their change
+    /// time.
+    pub fn take_changed(&mut self, now: Duration) -> Vec<Finding> {
+        let changed = std::mem::take(&mut self.changed);
+        self.changed_at.extend(changed.iter().map(|id| (*id, now)));
+        changed.into_iter().filter_map(|id| self.get(id).cloned()).collect()
+    }
+
+    /// Closes and returns the findings that have expired at event time `latest` and have been
+    /// unchanged for [`CLOSE_AFTER_QUIET`]. `now` is monotonic time since startup. The quiet period
+    /// is skipped once the table is 10% full.
+    pub fn close(&mut self, latest: Timestamp, now: Duration) -> Vec<Finding> {
+        let crowded = self.open.len() >= MAX_OPEN_FINDINGS / 10;
+        let quiet = |id| {
+            let changed_at = self.changed_at.get(id).copied().unwrap_or_default();
+            let quiet = now.saturating_sub(changed_at) >= CLOSE_AFTER_QUIET;
+            (quiet || crowded) && !self.changed.contains(id)
+        };
+        let expired =
+            self.open.iter().filter(|(id, open)| is_expired(&open.finding, latest) && quiet(id));
+        let expired: Vec<FindingId> = expired.map(|(id, _)| *id).collect();
+        expired.into_iter().filter_map(|id| self.remove(id)).collect()
+    }
+
+    /// Returns the open findings.
+    pub fn open_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.open.values().map(|open| &open.finding)
+    }
+
+    pub fn open_count(&self) -> usize {
+        self.open.len()
+    }
+
+    pub fn get(&self, id: FindingId) -> Option<&Finding> {
+        self.open.get(&id).map(|open| &open.finding)
+    }
+
+    pub const fn losses(&self) -> AggregationLosses {
+        self.losses
+    }
+}
+
+/// Returns the target of an event that is blamed on an external address.
+fn external_target<'e>(event: &'e Event, entity: &Entity) -> Option<&'e Host> {
+    let is_external = matches!(entity, Entity::Host(host @ Host::Ip(_)) if !host.is_internal());
+    // Sites with public addresses mark their own hosts in the flow.
+    let is_local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
+    let target = event.dst.as_ref().filter(|_| is_external && !is_local && event.src.is_some())?;
+    // A name from a log must not make the entity too long to be replicated.
+    Some(&target.host)
+        .filter(|host| !matches!(host, Host::Name(name) if name.len() > MAX_DOMAIN_BYTES))
+}
+
+/// Returns `true` if all rules that flag `verdict` describe the target and not the source.
+fn is_about_target(verdict: &Verdict) -> bool {
+    let counts_sources =
+        |hit: &RuleHit| hit.fields.iter().any(|(name, _)| TARGET_FIELDS.contains(&name.as_str()));
+    let mut decisive =
+        verdict.rules.iter().filter(|hit| hit.severity >= MIN_RULE_SEVERITY).peekable();
+    decisive.peek().is_some() && decisive.all(counts_sources)
+}
+
+/// Returns `true` if a finding's hour has expired at event time `now`.
+pub fn is_expired(finding: &Finding, now: Timestamp) -> bool {
+    finding.last_seen.hour() < now.hour() - CLOSE_AFTER_HOURS
+}
+
+/// Returns the finding class and ATT&CK technique of a verdict. Rules of at least medium severity
+/// take precedence, then rules with a known technique, then higher severity. Without a rule hit,
+/// the class is insider misuse or anomaly, depending on the voters.
+pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
+    let most_severe = verdict.rules.iter().max_by_key(|h| {
+        let named = h.technique.as_deref().and_then(FindingClass::from_technique).is_some();
+        (h.severity >= Severity::Medium, named, h.severity)
+    });
+    match most_severe {
+        None => {
+            let flagged_by_users = verdict.votes.iter().any(|v| {
+                v.detector == DetectorKind::Users
+                    && matches!(v.ballot, Ballot::Voted { flagged: true, .. })
+            });
+            let class =
+                if flagged_by_users { FindingClass::InsiderMisuse } else { FindingClass::Anomaly };
+            (class, class.technique().map(Text::from))
+        }
+        Some(hit) => {
+            let class = hit
+                .technique
+                .as_deref()
+                .and_then(FindingClass::from_technique)
+                .unwrap_or(FindingClass::Signature);
+            let technique = hit.technique.clone().or_else(|| class.technique().map(Text::from));
+            (class, technique)
+        }
+    }
+}
+
+/// Returns the entity that a verdict's finding is about.
+pub fn finding_entity(event: &Event, verdict: &Verdict) -> Entity {
+    entity_for_class(event, classify(verdict).0)
+}
+
+/// Returns the account for insider misuse, and otherwise the event's actor.
+fn entity_for_class(event: &Event, class: FindingClass) -> Entity {
+    match (&event.user, class) {
+        (Some(user), FindingClass::InsiderMisuse) => Entity::User(user.clone()),
+        _ => event.actor(),
+    }
+}
+
+fn new_finding(
+    id: FindingId,
+    entity: Entity,
+    class: FindingClass,
+    technique: Option<Text>,
+    time: Timestamp,
+) -> Finding {
+    Finding {
+        id,
+        entity,
+        class,
+        technique,
+        severity: Severity::Informational,
+        score: 0.0,
+        first_seen: time,
+        last_seen: time,
+        count: 0,
+        targets: Indicators::default(),
+        rules: Indicators::default(),
+        voters: BTreeMap::new(),
+        missing: BTreeMap::new(),
+        labels: Indicators::default(),
+    }
+}
+
+fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
+    if verdict.severity > finding.severity && finding.count > 0 {
+        // The technique follows the most severe event, not the first one.
+        finding.technique = classify(verdict).1.or(finding.technique.take());
+    }
+    finding.severity = finding.severity.max(verdict.severity);
+    finding.score = finding.score.max(verdict.score);
+    finding.first_seen = finding.first_seen.min(event.time);
+    finding.last_seen = finding.last_seen.max(event.time);
+    finding.count += 1;
+    if let Some(target) = event_target(event) {
+        finding.targets.add(&target, 1);
+    }
+    for hit in &verdict.rules {
+        finding.rules.add_within(MAX_FINDING_RULES, &hit.title, 1);
+    }
+    for vote in &verdict.votes {
+        match vote.ballot {
+            Ballot::Voted { flagged: true, .. } => {
+                *finding.voters.entry(vote.detector).or_default() += 1;
+            }
+            Ballot::Missing(_) => *finding.missing.entry(vote.detector).or_default() += 1,
+            _ => {}
+        }
+    }
+    if let Some(label) = &event.label {
+        finding.labels.add(label, 1);
+    }
+}
+
+/// Returns an event's target: `host:port/protocol`, a host, or a queried domain.
+pub fn event_target(event: &Event) -> Option<String> {
+    if let Body::Dns(dns) = &event.body {
+        let domain = crate::features::rows::registered_domain(dns.query.as_deref()?);
+        return Some(domain[..domain.floor_char_boundary(MAX_DOMAIN_BYTES)].to_owned());
+    }
+    let dst = event.dst.as_ref()?;
+    let protocol = match &event.body {
+        Body::Flow(flow) => flow.protocol.name(),
+        _ => "tcp",
+    };
+    Some(match (dst.port, &dst.host) {
+        (None, host) => host.to_string(),
+        (Some(port), host @ domain::Host::Ip(std::net::IpAddr::V6(_))) => {
+            format!("[{host}]:{port}/{protocol}")
+        }
+        (Some(port), host) => format!("{host}:{port}/{protocol}"),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::event::{Flow, Origin};
+    use domain::verdict::Absence;
+    use domain::{Endpoint, VerdictSource, Vote};
+
+    fn event(secs: f64, src: &str) -> Event {
+        let mut e = Event::new(
+            Timestamp::from_secs_f64(secs).unwrap(),
+            Origin::new("zeek", "conn"),
+            Body::Flow(Flow::default()),
+        );
+        e.src = Some(Endpoint { host: Host::parse(src), port: Some(1) });
+        e.dst = Some(Endpoint { host: Host::parse("fd00::1"), port: Some(22) });
+        e
+    }
+
+    fn verdict(hits: &[(&str, Severity)]) -> Verdict {
+        Verdict {
+            event: 0,
+            flagged: true,
+            score: 1.0,
+            severity: Severity::High,
+            source: VerdictSource::Rules,
+            votes: [DetectorKind::Forest, DetectorKind::Sequence, DetectorKind::Bayes]
+                .map(|detector| Vote { detector, ballot: Ballot::Missing(Absence::Down) }),
+            rules: hits
+                .iter()
+                .map(|(technique, severity)| RuleHit {
+                    id: (*technique).into(),
+                    title: (*technique).into(),
+                    severity: *severity,
+                    technique: (!technique.is_empty()).then(|| (*technique).into()),
+                    fields: Vec::new(),
+                    correlation: false,
+                })
+                .collect(),
+            bundle: 0,
+            inputs: 0,
+        }
+    }
+
+    fn add(
+        aggregator: &mut FindingAggregator,
+        event: &Event,
+        verdict: &Verdict,
+    ) -> AggregateOutcome {
+        aggregator.add(SourceId(0), event, verdict, 0)
+    }
+
+    /// Returns the address `n` of the network `first`.0.0.0/8.
+    fn address(first: u32, n: usize) -> String {
+        std::net::Ipv4Addr::from_bits((first << 24) + n as u32).to_string()
+    }
+
+    fn entity_of_new(aggregator: &FindingAggregator, outcome: AggregateOutcome) -> String {
+        let AggregateOutcome::New(id) = outcome else { panic!("no new finding: {outcome:?}") };
+        aggregator.get(id).unwrap().entity.to_string()
+    }
+
+    #[test]
+    fn target_rule_names_only_persistent_sources() {
+        let (mut aggregator, mut probed) =
+            (FindingAggregator::default(), verdict(&[("T1595", Severity::Medium)]));
+        probed.rules[0].fields.push((TARGET_FIELDS[1].into(), "20".into()));
+        (0..1_000).for_each(|n| _ = add(&mut aggregator, &event(0.0, &address(60, n)), &probed));
+        let found: Vec<_> =
+            aggregator.open_findings().map(|t| (t.entity.to_string(), t.count)).collect();
+        assert_eq!(found, [("many sources against fd00::1".to_owned(), 1_000)]);
+        let persistent =
+            aggregator.add(SourceId(0), &event(0.0, "45.0.0.1"), &probed, REPEAT_LIMIT);
+        assert_eq!(entity_of_new(&aggregator, persistent), "45.0.0.1");
+    }
+
+    #[test]
+    fn flood_does_not_absorb_more_severe_attacker() {
+        let (mut aggregator, mut guess) =
+            (FindingAggregator::default(), verdict(&[("T1110", Severity::Medium)]));
+        (0..1_000).for_each(|n| _ = add(&mut aggregator, &event(0.0, &address(60, n)), &guess));
+        assert_eq!(aggregator.open_count(), MAX_SOURCES_PER_TARGET + 1);
+        guess.severity = Severity::Critical;
+        let severe = add(&mut aggregator, &event(0.0, "45.0.0.1"), &guess);
+        assert_eq!(entity_of_new(&aggregator, severe), "45.0.0.1");
+        aggregator.take_changed(Duration::ZERO);
+        aggregator.close(Timestamp::from_secs_f64(86_400.0).unwrap(), Duration::MAX);
+        assert!(aggregator.attackers.is_empty());
+    }
+
+    #[test]
+    fn class_over_quota_overflows_and_leaves_room() {
+        let (mut aggregator, scan) =
+            (FindingAggregator::default(), verdict(&[("T1046", Severity::High)]));
+        for n in 0..MAX_OPEN_FINDINGS + 100 {
+            add(&mut aggregator, &event(0.0, &address(10, n)), &scan);
+        }
+        assert_eq!(aggregator.losses(), AggregationLosses { merged: 25_100, refused: 0 });
+        assert_eq!(aggregator.open_findings().find(|t| t.entity.is_crowd()).unwrap().count, 25_100);
+        let guess = verdict(&[("T1110", Severity::High)]);
+        let other_class = add(&mut aggregator, &event(0.0, "45.0.0.1"), &guess);
+        assert_eq!(entity_of_new(&aggregator, other_class), "45.0.0.1");
+        let other_sender = aggregator.add(SourceId(1), &event(0.0, "45.0.0.2"), &scan, 0);
+        assert_eq!(entity_of_new(&aggregator, other_sender), "45.0.0.2");
+    }
+
+    #[test]
+    fn one_hour_of_verdicts_is_one_finding() {
+        let mut aggregator = FindingAggregator::default();
+        let scan = verdict(&[("T1046", Severity::High)]);
+        for i in 0..500 {
+            add(&mut aggregator, &event(f64::from(i), "10.0.0.1"), &scan);
+        }
+        add(&mut aggregator, &event(4_000.0, "10.0.0.1"), &scan);
+        add(&mut aggregator, &event(10.0, "10.0.0.2"), &scan);
+        let mut counts: Vec<u64> = aggregator.open_findings().map(|t| t.count).collect();
+        counts.sort_unstable();
+        assert_eq!(counts, [1, 1, 500]);
+        let first = aggregator.open_findings().find(|t| t.count == 500).unwrap();
+        assert_eq!(
+            first.targets.top()[0],
+            (&Text::from("[fd00::1]:22/tcp".replace("tcp", "unknown_transport")), 500)
+        );
+        assert_eq!(first.missing[&DetectorKind::Forest], 500);
+    }
+
+    #[test]
+    fn finding_closes_when_expired_and_quiet() {
+        let mut aggregator = FindingAggregator::default();
+        let hour = |n: f64| Timestamp::from_secs_f64(n * 3_600.0).unwrap();
+        let tenth = |n: u32| CLOSE_AFTER_QUIET / 10 * n;
+        add(&mut aggregator, &event(0.0, "10.0.0.1"), &verdict(&[]));
+        assert_eq!(aggregator.take_changed(tenth(1)).len(), 1);
+        assert!(aggregator.take_changed(tenth(2)).is_empty());
+        assert!(aggregator.close(hour(1.0), tenth(60)).is_empty());
+        // Another source is hours ahead, while this one is still reporting older events.
+        assert!(aggregator.close(hour(4.0), tenth(10)).is_empty());
+        add(&mut aggregator, &event(60.0, "10.0.0.1"), &verdict(&[]));
+        assert!(aggregator.close(hour(4.0), tenth(11)).is_empty());
+        assert_eq!(aggregator.take_changed(tenth(11)).len(), 1);
+        assert!(aggregator.close(hour(4.0), tenth(20)).is_empty());
+        let closed = aggregator.close(hour(4.0), tenth(21));
+        assert_eq!(closed.iter().map(|finding| finding.count).collect::<Vec<_>>(), [2]);
+        assert_eq!(aggregator.open_findings().count(), 0);
+    }
+
+    #[test]
+    fn users_vote_classifies_as_insider_misuse() {
+        let mut flagged = verdict(&[]);
+        flagged.votes[1].detector = DetectorKind::Users;
+        assert_eq!(classify(&flagged).0, FindingClass::Anomaly);
+        flagged.votes[1].ballot = Ballot::Voted { score: 9.0, tail: 6.0, flagged: true };
+        assert_eq!(classify(&flagged), (FindingClass::InsiderMisuse, Some("T1078".into())));
+        flagged.rules = verdict(&[("T1110", Severity::Medium)]).rules;
+        assert_eq!(classify(&flagged).0, FindingClass::BruteForce);
+    }
+
+    #[test]
+    fn most_severe_rule_with_technique_sets_class() {
+        let class = |hits: &[(&str, Severity)]| classify(&verdict(hits)).0;
+        assert_eq!(class(&[]), FindingClass::Anomaly);
+        assert_eq!(class(&[("", Severity::High)]), FindingClass::Signature);
+        assert_eq!(
+            class(&[("", Severity::Critical), ("T1110.001", Severity::Medium)]),
+            FindingClass::BruteForce
+        );
+        assert_eq!(
+            class(&[("T1110", Severity::Low), ("", Severity::Medium)]),
+            FindingClass::Signature
+        );
+    }
+}

@@ -1,0 +1,260 @@
+//! Encoding of one numeric column: the mean of a value's z-score and its rank among benign values.
+//!
+//! The z-score alone compresses the bulk of a skewed column, and the rank alone makes all values
+//! above the benign maximum equal. Their mean keeps both kinds of information. Both are monotonic,
+//! so the mean is too, and under Manhattan distance it is equivalent to two separate columns.
+
+use super::{ln_from_one, signed_log};
+use serde::{Deserialize, Serialize};
+
+/// Z-scores are clipped at this value: large enough to separate outliers, small enough that one
+/// extreme column does not dominate.
+pub const CLIP: f32 = 20.0;
+
+/// Floor on the standard deviation of the signed logarithm, equal to 1% of a value. Without it,
+/// noise in a nearly constant column would be amplified into signal.
+pub const DEVIATION_FLOOR: f32 = 0.01;
+
+/// The training quantiles returned by [`Encoder::baseline`](super::Encoder::baseline).
+pub const BASELINE: [f64; 3] = [0.05, 0.50, 0.95];
+
+/// Maximum number of equal-frequency knots for the rank, which is interpolated linearly between
+/// them. A power of two allows a branchless search.
+const KNOTS: usize = 64;
+
+/// Rank score of the training minimum and maximum and of all values beyond them: the normal score
+/// of one row in 700. Ties at either end all get this score, so any nonzero value is far from zero
+/// in a mostly zero column.
+const RANK_END: f64 = 3.0;
+
+/// Number of bisection steps for decoding, enough for full `f32` precision.
+const BISECTION_STEPS: usize = 48;
+
+/// The encoder of one numeric column.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "NumericStats", into = "NumericStats")]
+pub(super) struct NumericEncoder {
+    pub(super) stored: NumericStats,
+    /// 1/deviation, or 0 for a constant column.
+    scale: f32,
+    /// The precomputed encoding of 0, which accounts for half of all values.
+    zero: f32,
+    /// The rank lookup table, or `None` for a constant column.
+    ranks: Option<Box<RankTable>>,
+}
+
+/// The serialized statistics of a numeric column.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct NumericStats {
+    /// Mean of the signed logs.
+    pub(super) mean: f32,
+    /// Standard deviation of the signed logs, at least [`DEVIATION_FLOOR`]. It is 0 for a constant
+    /// column.
+    pub(super) deviation: f32,
+    /// The [`BASELINE`] quantiles in the feature's native unit.
+    pub(super) quantiles: [f32; 3],
+    /// `(z-score, rank)` of selected training values, ascending in both. Empty for a constant
+    /// column.
+    knots: Vec<(f32, f32)>,
+}
+
+impl From<NumericStats> for NumericEncoder {
+    fn from(stored: NumericStats) -> Self {
+        let scale = if stored.deviation > 0.0 { 1.0 / stored.deviation } else { 0.0 };
+        let ranks =
+            (!stored.knots.is_empty()).then(|| Box::new(RankTable::from_knots(&stored.knots)));
+        let mut code = Self { scale, zero: 0.0, ranks, stored };
+        code.zero = code.code(code.z_score(0.0));
+        code
+    }
+}
+
+impl From<NumericEncoder> for NumericStats {
+    fn from(code: NumericEncoder) -> Self {
+        code.stored
+    }
+}
+
+/// A piecewise-linear map from z-score to rank, laid out for branchless search.
+#[derive(Clone, Debug, PartialEq)]
+struct RankTable {
+    /// Ascending knot positions, padded with infinity.
+    positions: [f32; KNOTS],
+    /// `(start, rank at start, slope)` of the segment that ends at each knot, plus one after the
+    /// last.
+    lines: [(f32, f32, f32); KNOTS + 1],
+}
+
+impl RankTable {
+    /// Builds the table from 1 to [`KNOTS`] knots.
+    fn from_knots(knots: &[(f32, f32)]) -> Self {
+        let last = knots.last().map_or(0.0, |k| k.1);
+        let mut ranks =
+            Self { positions: [f32::INFINITY; KNOTS], lines: [(0.0, last, 0.0); KNOTS + 1] };
+        for (i, &(position, rank)) in knots.iter().enumerate().take(KNOTS) {
+            ranks.positions[i] = position;
+            ranks.lines[i] = match i.checked_sub(1).map(|before| knots[before]) {
+                None => (position, rank, 0.0),
+                Some((from, low)) => (from, low, (rank - low) / (position - from)),
+            };
+        }
+        ranks
+    }
+
+    #[inline]
+    fn at(&self, position: f32) -> f32 {
+        let mut at = 0;
+        let mut step = KNOTS / 2;
+        while step > 0 {
+            at +=
+                std::hint::select_unpredictable(self.positions[at + step - 1] < position, step, 0);
+            step /= 2;
+        }
+        // The loop never tests the last knot.
+        at += usize::from(self.positions[at] < position);
+        let (from, low, slope) = self.lines[at];
+        low + slope * (position - from)
+    }
+}
+
+impl NumericEncoder {
+    pub(super) fn fit(mut values: Vec<f32>) -> Self {
+        let stored =
+            NumericStats { mean: 0.0, deviation: 0.0, quantiles: [0.0; 3], knots: Vec::new() };
+        values.iter_mut().for_each(|v| *v = finite(*v));
+        let Some(&first) = values.first() else { return Self::from(stored) };
+        let n = values.len() as f64;
+        let mean = values.iter().map(|&v| signed_log(v)).sum::<f64>() / n;
+        let variance = values.iter().map(|&v| (signed_log(v) - mean).powi(2)).sum::<f64>() / n;
+        let constant = values.iter().all(|&v| v == first);
+        let deviation = if constant { 0.0 } else { (variance.sqrt() as f32).max(DEVIATION_FLOOR) };
+        values.sort_unstable_by(f32::total_cmp);
+        let quantiles = BASELINE.map(|q| values[((n - 1.0) * q).round() as usize]);
+        let stored = NumericStats { mean: mean as f32, deviation, quantiles, ..stored };
+        let code = Self::from(stored.clone());
+        if constant {
+            code
+        } else {
+            Self::from(NumericStats { knots: code.knots(&values), ..stored })
+        }
+    }
+
+    /// Returns `true` if a deserialized column satisfies its invariants.
+    pub(super) fn is_valid(&self) -> bool {
+        let NumericStats { mean, deviation, quantiles, knots } = &self.stored;
+        let finite = mean.is_finite() && quantiles.iter().all(|q| q.is_finite());
+        let ranks = knots.iter().all(|k| k.0.is_finite() && k.1.is_finite());
+        let ascending = knots.is_sorted_by(|a, b| a.0 < b.0 && a.1 <= b.1);
+        finite
+            && ranks
+            && ascending
+            && knots.len() <= KNOTS
+            && *deviation >= 0.0
+            && (*deviation == 0.0) == knots.is_empty()
+    }
+
+    /// Computes the rank knots of sorted values as normal scores, centred on their mean over the
+    /// rows.
+    fn knots(&self, sorted: &[f32]) -> Vec<(f32, f32)> {
+        let n = sorted.len();
+        let mut knots: Vec<(f32, f32)> = Vec::with_capacity(KNOTS);
+        let mut last = None;
+        for i in 0..KNOTS {
+            let value = sorted[(n - 1) * i / (KNOTS - 1)];
+            // Two values may be too close for their z-scores to differ.
+            let position = self.z_score(value);
+            if last.is_some_and(|l| position <= l) {
+                continue;
+            }
+            last = Some(position);
+            let below = sorted.partition_point(|&v| v < value);
+            let upto = sorted.partition_point(|&v| v <= value);
+            let share = (below + upto) as f64 / (2 * n) as f64;
+            let score = match (below, upto) {
+                (0, _) => -RANK_END,
+                (_, upto) if upto == n => RANK_END,
+                _ => normal_score(share).clamp(-RANK_END, RANK_END),
+            };
+            knots.push((position, score as f32));
+        }
+        let raw = RankTable::from_knots(&knots);
+        let ranks = sorted.iter().map(|&v| f64::from(raw.at(self.z_score(v))));
+        let mean = (ranks.sum::<f64>() / n as f64) as f32;
+        knots.iter_mut().for_each(|k| k.1 -= mean);
+        knots
+    }
+
+    fn z_score(&self, x: f32) -> f32 {
+        ((signed_log(x) as f32 - self.stored.mean) * self.scale).clamp(-CLIP, CLIP)
+    }
+
+    #[inline]
+    fn code(&self, position: f32) -> f32 {
+        (position + self.ranks.as_ref().map_or(0.0, |ranks| ranks.at(position))) / 2.0
+    }
+
+    #[inline]
+    pub(super) fn encode(&self, x: f32) -> f32 {
+        if x.to_bits() == 0 {
+            return self.zero;
+        }
+        self.code(self.z_score(finite(x)))
+    }
+
+    /// Returns the value whose encoding is nearest to `code`.
+    pub(super) fn decode(&self, code: f32) -> f32 {
+        let value_at = |position: f64| {
+            let log = f64::from(self.stored.mean) + position * f64::from(self.stored.deviation);
+            let value_at = log.abs().exp_m1().min(f64::from(f32::MAX));
+            if log < 0.0 { -value_at as f32 } else { value_at as f32 }
+        };
+        if self.ranks.is_none() {
+            return value_at(0.0);
+        }
+        let (mut low, mut high) = (f64::from(-CLIP), f64::from(CLIP));
+        for _ in 0..BISECTION_STEPS {
+            let middle = (low + high) / 2.0;
+            if self.code(middle as f32) < code { low = middle } else { high = middle }
+        }
+        value_at(high)
+    }
+}
+
+/// Maps NaN to 0 and infinities to the largest finite values.
+fn finite(x: f32) -> f32 {
+    if x.is_nan() { 0.0 } else { x.clamp(f32::MIN, f32::MAX) }
+}
+
+/// Returns the standard normal quantile of `share` in (0, 1) to within 4.5e-4, using only basic
+/// operations (Abramowitz and Stegun, "Handbook of Mathematical Functions", 26.2.23).
+fn normal_score(share: f64) -> f64 {
+    let tail = share.min(1.0 - share);
+    let t = (2.0 * ln_from_one(1.0 / tail)).sqrt();
+    let above = 2.515_517 + t * (0.802_853 + t * 0.010_328);
+    let below = 1.0 + t * (1.432_788 + t * (0.189_269 + t * 0.001_308));
+    let z = t - above / below;
+    if share < 0.5 { -z } else { z }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn normal_score_matches_tables() {
+        for (share, z) in [(0.5, 0.0), (0.841_344_7, 1.0), (0.025, -1.959_964), (0.998_65, 3.0)] {
+            assert!((normal_score(share) - z).abs() < 5e-4, "{share}: {}", normal_score(share));
+        }
+    }
+
+    #[test]
+    fn sparse_column_separates_zero_and_stays_monotonic() {
+        let values: Vec<f32> = (0..1_000).map(|i| if i < 970 { 0.0 } else { i as f32 }).collect();
+        let code = NumericEncoder::fit(values);
+        let at = [0.0, 5.0, 975.0, 999.0, 1e6, 1e9].map(|x| code.encode(x));
+        assert!(at.is_sorted_by(|a, b| a < b), "{at:?}");
+        // The value is only halfway up the log range, but ranks above 97% of the rows.
+        assert!(at[2] - at[0] > 4.0, "{at:?}");
+        assert!(NumericEncoder::fit(vec![3.0; 9]).encode(8.0) == 0.0);
+    }
+}

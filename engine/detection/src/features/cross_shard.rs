@@ -1,0 +1,362 @@
+//! State that no single shard can see, such as the sources that contact a destination or an
+//! account's activity from many sources. Each node has one instance, updated before events are
+//! dispatched to shards, so its values do not depend on the shard count.
+//!
+//! This module also determines which events are late.
+
+mod checkpoint;
+mod lateness;
+mod logons;
+
+use super::account::{AccountState, SiteNovelty};
+use super::habits::Habits;
+use super::population::{HostProfile, Prevalence, SiteHosts};
+use super::processes;
+use super::rows;
+use super::sketch::{DistinctSketch, RotatingWindow};
+use super::source_state::TEN_MINUTES;
+use super::state::group_bit;
+use super::table::{StateTable, Table, TableLosses};
+use super::timelines::{TIMELINES, Timelines, WINDOW_SKEW};
+use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::tally::RiskLevel;
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
+use domain::event::{AuthOutcome, Authentication, Dns, Flow, Process};
+use domain::{Body, Event, EventBatch, SourceId};
+use lateness::LatenessTracker;
+pub(super) use logons::{FailureReports, LogonSource};
+use serde::{Deserialize, Serialize};
+
+/// Capacity of each table: one hour of destinations, accounts or logon sources at a large site. At
+/// about 250 bytes per entry, those three take 50 MB.
+const TABLE_CAPACITY: usize = 65_536;
+
+/// Arbitrary prevalence key for the set of all hosts that start programs.
+const ANY_PROGRAM: u64 = 0x70_726f_6772_616d;
+
+/// The key of the site, which has one entry per timeline.
+const SITE: u64 = 0;
+
+const DESTINATIONS: Timelines<DestinationState> =
+    Timelines { time: |it| it.sources.started_at(), skew: WINDOW_SKEW };
+const ACCOUNTS: Timelines<AccountState> =
+    Timelines { time: AccountState::started_at, skew: WINDOW_SKEW };
+const LOGON_SOURCES: Timelines<LogonSource> =
+    Timelines { time: |it| it.failures.started_at(), skew: WINDOW_SKEW };
+
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct DestinationState {
+    sources: RotatingWindow<DistinctSketch<4>>,
+    failed: RotatingWindow<DistinctSketch<4>>,
+    failed_logons: RotatingWindow<DistinctSketch<4>>,
+}
+
+/// The cross-shard features of one event.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct EventContext {
+    /// Whether the event ended over a minute before the newest event from its sending host started.
+    pub late: bool,
+    /// The tenant that the state created by this event is charged to.
+    pub tenant: u8,
+    /// The `dst.*`, `auth.*` and population fields. All others are 0.
+    pub window: WindowValues,
+}
+
+/// The node-wide feature state, shared by all shards.
+pub struct CrossShardState {
+    destinations: StateTable<DestinationState>,
+    accounts: StateTable<AccountState>,
+    habits: StateTable<Habits>,
+    novelty: SiteNovelty,
+    /// Mask of the entity groups that changed `novelty` since the last checkpoint.
+    novelty_groups: u64,
+    logon_sources: StateTable<LogonSource>,
+    failure_reports: StateTable<FailureReports>,
+    sites: StateTable<SiteHosts>,
+    /// Keyed by domain, external host or program.
+    prevalences: StateTable<Prevalence>,
+    /// Keyed by internal host.
+    host_profiles: StateTable<HostProfile>,
+    lateness: LatenessTracker,
+    /// The tenant that the tables charge new entries to.
+    tenant: u8,
+}
+
+impl Default for CrossShardState {
+    fn default() -> Self {
+        Self {
+            destinations: StateTable::new(TABLE_CAPACITY),
+            accounts: StateTable::new(TABLE_CAPACITY),
+            habits: StateTable::new(TABLE_CAPACITY),
+            novelty: SiteNovelty::default(),
+            novelty_groups: 0,
+            logon_sources: StateTable::new(TABLE_CAPACITY),
+            failure_reports: StateTable::new(TABLE_CAPACITY),
+            sites: StateTable::new(TIMELINES),
+            prevalences: StateTable::new(TABLE_CAPACITY),
+            host_profiles: StateTable::new(TABLE_CAPACITY),
+            lateness: LatenessTracker::default(),
+            tenant: 0,
+        }
+    }
+}
+
+/// Returns the tenant of an event: a hash of its source, its class, and whether it comes from
+/// inside. Forged external addresses then compete with each other, not with the site's hosts.
+fn tenant(source: SourceId, event: &Event) -> u8 {
+    let inside = event.src.as_ref().is_none_or(|src| src.host.is_internal());
+    let log = mix64(u64::from(source.0)).wrapping_add(event.class() as u64);
+    (log << 1) as u8 | u8::from(inside)
+}
+
+impl CrossShardState {
+    /// Processes a batch in event order and returns one context per event.
+    pub fn observe(&mut self, batch: &EventBatch) -> Vec<EventContext> {
+        batch.events.iter().map(|event| self.observe_event(batch.source, event)).collect()
+    }
+
+    fn observe_event(&mut self, source: SourceId, event: &Event) -> EventContext {
+        let (late, tenant) = (self.lateness.is_late(source, event), tenant(source, event));
+        if std::mem::replace(&mut self.tenant, tenant) != tenant {
+            self.tables().into_iter().for_each(|table| table.set_tenant(tenant));
+        }
+        let mut window = WindowValues::default();
+        let owner = group_bit(event.entity_id());
+        self.update_destination(event, owner, &mut window);
+        if let Body::Authentication(auth) = &event.body {
+            self.update_account(event, auth, owner, late, &mut window);
+            self.update_logon_source(source, event, auth, owner, &mut window);
+        }
+        self.update_population(event, owner, &mut window);
+        if let Some(process) = event.process() {
+            self.update_process(event, &process, owner, &mut window);
+        }
+        EventContext { late, tenant, window }
+    }
+
+    fn tables(&mut self) -> [&mut dyn Table; 7] {
+        [
+            &mut self.destinations,
+            &mut self.accounts,
+            &mut self.habits,
+            &mut self.logon_sources,
+            &mut self.failure_reports,
+            &mut self.prevalences,
+            &mut self.host_profiles,
+        ]
+    }
+
+    /// Returns the state that the node-wide tables have discarded since the last call.
+    pub fn take_losses(&mut self) -> TableLosses {
+        self.tables().into_iter().map(Table::take_losses).sum()
+    }
+
+    fn host_profile(&mut self, host: u64, owner: u64, event: &Event) -> &mut HostProfile {
+        HostProfile::TIMELINES.touch(&mut self.host_profiles, (host, owner), event)
+    }
+
+    fn prevalence_mut(&mut self, key: u64, owner: u64, event: &Event) -> &mut Prevalence {
+        Prevalence::TIMELINES.touch(&mut self.prevalences, (key, owner), event)
+    }
+
+    /// Returns the site at the time of `event`, after adding `host` to it.
+    fn site(&mut self, host: Option<u64>, owner: u64, event: &Event) -> SiteHosts {
+        let Some(host) = host else {
+            return SiteHosts::TIMELINES
+                .get(&mut self.sites, SITE, event)
+                .copied()
+                .unwrap_or_default();
+        };
+        let site = SiteHosts::TIMELINES.touch(&mut self.sites, (SITE, owner), event);
+        site.add(host, event.time);
+        *site
+    }
+
+    /// Updates the population statistics and sets the fields that compare a host with its baseline.
+    fn update_population(&mut self, event: &Event, owner: u64, window: &mut WindowValues) {
+        let (Some(src), Some(dst)) = (&event.src, &event.dst) else { return };
+        let from = src.host.hash64();
+        // Some sites use public addresses internally, which their sensor marks as local.
+        let is_local = match &event.body {
+            Body::Flow(flow) => src.host.is_internal() || flow.local_orig == Some(true),
+            _ => src.host.is_internal() || self.host_profiles.contains(from),
+        };
+        match &event.body {
+            Body::Flow(flow) => {
+                let inside = dst.host.is_internal() || flow.local_resp == Some(true);
+                // A closed port does not make the host a server.
+                if inside && !flow.state.is_failed() && flow.received().unwrap_or(0) > 0 {
+                    self.host_profile(dst.host.hash64(), owner, event)
+                        .record_client(from, is_local, dst, event.time);
+                }
+                if is_local {
+                    self.update_flow(event, flow, (from, inside), owner, window);
+                }
+            }
+            Body::Dns(dns) if is_local => self.update_dns(event, dns, from, owner, window),
+            _ => {}
+        }
+        let profile = HostProfile::TIMELINES.get(&mut self.host_profiles, from, event);
+        let Some(profile) = profile.filter(|_| is_local) else { return };
+        window.set(W::SrcRole, f32::from(profile.role() as u8));
+        window.set(W::SrcUsualFailures, f32::from(u8::from(profile.has_usual_failures())));
+    }
+
+    /// Records a process start and sets its novelty and prevalence.
+    fn update_process(
+        &mut self,
+        event: &Event,
+        process: &Process,
+        owner: u64,
+        window: &mut WindowValues,
+    ) {
+        let (host, program) = (event.entity_id().0, processes::program_hash(process));
+        let new = self.host_profile(host, owner, event).record_process(program, event.time);
+        window.set(W::ProcessNewOnHost, f32::from(u8::from(new)));
+        let all = self.prevalence_mut(ANY_PROGRAM, owner, event);
+        all.add(host, event.time);
+        let all = all.host_count();
+        let prevalence = self.prevalence_mut(mix64(program ^ ANY_PROGRAM), owner, event);
+        prevalence.add(host, event.time);
+        window.set(W::ProcessFollowers, prevalence.share_of(all));
+    }
+
+    /// Records a connection from an internal host.
+    fn update_flow(
+        &mut self,
+        event: &Event,
+        flow: &Flow,
+        (from, inside): (u64, bool),
+        owner: u64,
+        window: &mut WindowValues,
+    ) {
+        let Some(dst) = &event.dst else { return };
+        let to = dst.host.hash64();
+        let site = self.site((flow.received().unwrap_or(0) > 0).then_some(from), owner, event);
+        if !inside {
+            let prevalence = self.prevalence_mut(to, owner, event);
+            prevalence.add(from, event.time);
+            window.set(W::DstFollowers, prevalence.share(&site));
+        }
+        self.host_profile(from, owner, event)
+            .record_connection(to, inside, flow, event.time, &site);
+    }
+
+    /// Records a DNS query from an internal host.
+    fn update_dns(
+        &mut self,
+        event: &Event,
+        dns: &Dns,
+        from: u64,
+        owner: u64,
+        window: &mut WindowValues,
+    ) {
+        let Some(query) = &dns.query else { return };
+        let site = self.site(Some(from), owner, event);
+        let prevalence =
+            self.prevalence_mut(mix64(hash_bytes(rows::zone(query).as_bytes())), owner, event);
+        window.set(W::DnsRelayed, f32::from(u8::from(prevalence.is_forwarder(from, event.time))));
+        prevalence.add(from, event.time);
+        if let Some(server) = &event.dst {
+            prevalence.record_resolver(server.host.hash64(), event.time);
+        }
+        window.set(W::DnsFollowers, prevalence.share(&site));
+    }
+
+    /// Clears the state of `source`, whose ID is being reused.
+    pub fn reset_source(&mut self, source: SourceId) {
+        self.lateness.reset_source(source);
+    }
+
+    /// Returns the number of late events from `source`.
+    pub fn late_count(&self, source: SourceId) -> u64 {
+        self.lateness.count(source)
+    }
+
+    fn update_destination(&mut self, event: &Event, owner: u64, window: &mut WindowValues) {
+        let (Some(dst), Some(src)) = (&event.dst, &event.src) else { return };
+        let state = DESTINATIONS.touch(&mut self.destinations, (dst.host.hash64(), owner), event);
+        let source = src.host.hash64();
+        state.sources.advance(event.time, TEN_MINUTES);
+        state.sources.now.add(source);
+        state.failed.advance(event.time, TEN_MINUTES);
+        state.failed_logons.advance(event.time, TEN_MINUTES);
+        match &event.body {
+            Body::Flow(flow) if flow.state.is_failed() => {
+                state.failed.now.add(source);
+            }
+            Body::Authentication(auth) if auth.outcome == AuthOutcome::Failure => {
+                state.failed_logons.now.add(source);
+            }
+            _ => {}
+        }
+        window.set(W::DstSources10m, state.sources.estimate());
+        window.set(W::DstFailedSources10m, state.failed.estimate());
+        window.set(W::AuthFailedSourcesDst10m, state.failed_logons.estimate());
+    }
+
+    fn update_account(
+        &mut self,
+        event: &Event,
+        auth: &Authentication,
+        owner: u64,
+        late: bool,
+        window: &mut WindowValues,
+    ) {
+        let Some(user) = &event.user else { return };
+        let key = hash_bytes(user.as_bytes());
+        ACCOUNTS.touch(&mut self.accounts, (key, owner), event).count(event, auth, window);
+        // All timelines share one profile, because every usual host would look new to an empty one.
+        let state = self.accounts.touch_by(key, owner);
+        state.observe(event, auth, late, &mut self.novelty, window);
+        self.novelty_groups |= owner;
+        let mut row = rows::FeatureRow::default();
+        rows::identity(event, auth, &mut row);
+        if let [account @ 1..=u64::MAX, ref values @ ..] = row.categories[..] {
+            let is_low_risk = RiskLevel::from_risk(state.risk(event.time)) == RiskLevel::Low;
+            let trains = is_low_risk && !late && auth.outcome == AuthOutcome::Success;
+            let habits = self.habits.touch_by(account, owner).observe(values, event.time, trains);
+            window.set(W::AuthHabits, f32::from(habits));
+        }
+    }
+
+    fn update_logon_source(
+        &mut self,
+        log: SourceId,
+        event: &Event,
+        auth: &Authentication,
+        owner: u64,
+        window: &mut WindowValues,
+    ) {
+        let Some(src) = &event.src else { return };
+        let from = src.host.hash64();
+        let key = LOGON_SOURCES.select(&mut self.logon_sources, (mix64(from), owner), event);
+        let state = self.logon_sources.touch_by(key, owner);
+        state.observe(event);
+        if auth.outcome == AuthOutcome::Failure {
+            state.record_failure(self.failure_reports.touch_by(key, owner), log, event, auth);
+        }
+        let failures = state.failures.total();
+        window.set(W::AuthFailuresSrc10m, failures);
+        window.set(W::AuthFailuresSrc1h, state.failures_long());
+        window.set(W::AuthUsersSrc10m, state.users.estimate());
+        let is_local = src.host.is_internal() || self.host_profiles.contains(from);
+        if auth.outcome == AuthOutcome::Success && is_local {
+            let account = event.user.as_ref().map(|user| hash_bytes(user.as_bytes()));
+            let to = event.dst.as_ref().map(|dst| dst.host.hash64());
+            // Without a network sensor, hosts are discovered through logons.
+            let site = self.site(to, owner, event);
+            self.host_profile(from, owner, event).record_logon(account, to, event.time, &site);
+        }
+        if let Some(profile) = HostProfile::TIMELINES.get(&mut self.host_profiles, from, event) {
+            window.set(W::AuthSuccessRatioSrc10m, profile.logon_success_ratio(failures));
+        }
+        if auth.outcome == AuthOutcome::Success {
+            // On a shared machine, other users' failures do not count against this account.
+            let own = window.get(W::AuthFailuresUser10m);
+            let counted = if event.user.is_some() { failures.min(own) } else { failures };
+            window.set(W::AuthSuccessesAfterFailures, counted);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Checkpointing and restoring cross-shard state.
+//!
+//! Entities from several workloads update this state, and workloads can move to different nodes, so
+//! a restored entry may meet local state. Distinct-count sketches are merged by union, and of two
+//! profiles the one with more observations wins. Nothing is counted twice.
+
+use super::{CrossShardState, DestinationState};
+use crate::features::account::{AccountState, SiteNovelty};
+use crate::features::habits::Habits;
+use crate::features::population::{HostProfile, Prevalence, SiteHosts};
+use crate::features::source_state::TEN_MINUTES;
+use crate::features::state::{Error, StateEntry, StateKind, decode_entry, encode_entry};
+
+impl CrossShardState {
+    /// Returns the entries that changed since the last call, each with the groups of the entities
+    /// that changed it. Call this at a batch boundary. The first call enables change tracking and
+    /// returns nothing.
+    pub fn take_changed(&mut self) -> Vec<StateEntry> {
+        let mut all = Vec::new();
+        self.destinations.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.accounts.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.habits.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.logon_sources.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.failure_reports.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        let groups = std::mem::take(&mut self.novelty_groups);
+        if groups != 0 {
+            all.push(encode_entry(0, groups, &self.novelty));
+        }
+        self.sites.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.prevalences.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.host_profiles.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        all
+    }
+
+    /// Merges an entry into the local state.
+    ///
+    /// # Errors
+    /// Fails without changing anything if the entry is invalid.
+    pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
+        let key = entry.key;
+        match entry.kind()? {
+            StateKind::Destination => {
+                let remote: DestinationState = decode_entry(entry)?;
+                let local = self.destinations.touch(key);
+                *local = local.merged(&remote);
+            }
+            StateKind::Account => {
+                let remote: AccountState = decode_entry(entry)?;
+                let local = self.accounts.touch(key);
+                if remote.progress() >= local.progress() {
+                    *local = remote;
+                }
+            }
+            StateKind::Habits => {
+                let remote: Habits = decode_entry(entry)?;
+                let local = self.habits.touch(key);
+                if remote.seen >= local.seen {
+                    *local = remote;
+                }
+            }
+            // This state belongs to one entity, which only one node analyzes at a time.
+            StateKind::LogonSource => *self.logon_sources.touch(key) = decode_entry(entry)?,
+            StateKind::FailureReports => *self.failure_reports.touch(key) = decode_entry(entry)?,
+            StateKind::Novelty => {
+                let remote: SiteNovelty = decode_entry(entry)?;
+                if remote.progress() >= self.novelty.progress() {
+                    self.novelty = remote;
+                }
+            }
+            StateKind::Site => {
+                let remote: SiteHosts = decode_entry(entry)?;
+                let local = self.sites.touch(key);
+                *local = local.merged(&remote);
+            }
+            StateKind::Prevalence => {
+                let remote: Prevalence = decode_entry(entry)?;
+                let local = self.prevalences.touch(key);
+                *local = local.merged(&remote);
+            }
+            StateKind::HostProfile => {
+                let remote: HostProfile = decode_entry(entry)?;
+                let local = self.host_profiles.touch(key);
+                *local = local.merged(&remote);
+            }
+            kind => return Err(Error::WrongTable(kind)),
+        }
+        Ok(())
+    }
+}
+
+impl DestinationState {
+    fn merged(&self, other: &Self) -> Self {
+        Self {
+            sources: self.sources.merged(other.sources, TEN_MINUTES),
+            failed: self.failed.merged(other.failed, TEN_MINUTES),
+            failed_logons: self.failed_logons.merged(other.failed_logons, TEN_MINUTES),
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! Per-source logon state, with deduplication of failures that several logs report.
+
+use crate::features::sketch::{DistinctSketch, RotatingWindow};
+use crate::features::source_state::{HOUR, TEN_MINUTES};
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
+use domain::event::Authentication;
+use domain::{Event, SourceId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// Reports within this many seconds describe the same attempts. Both sshd and PAM log each attempt,
+/// and a network sensor sees it too.
+const DEDUP_SECONDS: f64 = 1.0;
+
+/// Number of reporters tracked within that interval. Further ones share the last slot.
+const MAX_REPORTERS: usize = 6;
+
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(in crate::features) struct LogonSource {
+    pub(super) failures: RotatingWindow<u32>,
+    failures_long: RotatingWindow<u32>,
+    /// Start of the current deduplication interval.
+    last_failure: Timestamp,
+    pub(super) users: RotatingWindow<DistinctSketch<2>>,
+}
+
+/// The failures reported for one source within [`DEDUP_SECONDS`].
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(in crate::features) struct FailureReports {
+    /// `(reporter, failures)` pairs.
+    by: [(u32, u32); MAX_REPORTERS],
+    /// The highest count from any one reporter.
+    #[serde(rename = "most")]
+    max: u32,
+}
+
+impl FailureReports {
+    /// Adds `attempts` from `reporter` and returns how many are new. Each reporter logs an attempt
+    /// once, so the true count is the maximum over reporters.
+    fn new_attempts(&mut self, reporter: u32, attempts: u32) -> u32 {
+        let slot = self.by.iter().position(|(id, count)| *id == reporter || *count == 0);
+        let (id, count) = &mut self.by[slot.unwrap_or(MAX_REPORTERS - 1)];
+        *id = reporter;
+        *count = count.saturating_add(attempts);
+        let new = count.saturating_sub(self.max);
+        self.max += new;
+        new
+    }
+}
+
+impl LogonSource {
+    pub(super) fn observe(&mut self, event: &Event) {
+        self.failures.advance(event.time, TEN_MINUTES);
+        self.failures_long.advance(event.time, HOUR);
+        self.users.advance(event.time, TEN_MINUTES);
+        if let Some(user) = &event.user {
+            self.users.now.add(hash_bytes(user.as_bytes()));
+        }
+    }
+
+    /// Records a reported failure. The windows must already be advanced.
+    pub(super) fn record_failure(
+        &mut self,
+        reports: &mut FailureReports,
+        log: SourceId,
+        event: &Event,
+        auth: &Authentication,
+    ) {
+        if event.time.since(self.last_failure).abs() >= DEDUP_SECONDS {
+            (self.last_failure, *reports) = (event.time, FailureReports::default());
+        }
+        let new = reports.new_attempts(reporter_id(log, event, auth), auth.attempts.max(1));
+        for failures in [&mut self.failures, &mut self.failures_long] {
+            failures.now = failures.now.saturating_add(new);
+        }
+    }
+
+    /// Returns the number of failures in the one-hour window.
+    pub(super) fn failures_long(&self) -> f32 {
+        self.failures_long.total()
+    }
+}
+
+/// Identifies the reporter of a failure by its log and message type.
+fn reporter_id(log: SourceId, event: &Event, auth: &Authentication) -> u32 {
+    let port = event.src.as_ref().is_some_and(|src| src.port.is_some());
+    let kind = u64::from(port) | u64::from(auth.invalid_user) << 1;
+    let texts = [Some(&event.origin.product), auth.service.as_ref(), auth.method.as_ref()];
+    let all = texts.into_iter().fold(mix64(u64::from(log.0) << 2 | kind), |all, text| {
+        mix64(all ^ text.map_or(0, |text| hash_bytes(text.as_bytes())))
+    });
+    (all >> 32) as u32
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::features::cross_shard::CrossShardState;
+    use crate::rules::window_fields::WindowField;
+    use domain::event::{AuthOutcome, Authentication, Origin};
+    use domain::{Body, Endpoint, Event, EventBatch, Host, Timestamp};
+
+    /// Builds a failed logon from one source, as one message type reports it.
+    fn failure(at: f64, method: Option<&str>) -> Event {
+        let time = Timestamp::from_micros(1_700_000_000_000_000).plus_secs(at);
+        let body = Authentication {
+            outcome: AuthOutcome::Failure,
+            service: Some("sshd".into()),
+            method: method.map(Into::into),
+            attempts: 1,
+            ..Authentication::default()
+        };
+        let mut event =
+            Event::new(time, Origin::new("linux", "sshd"), Body::Authentication(Box::new(body)));
+        event.src = Some(Endpoint { host: Host::parse("203.0.113.7"), port: None });
+        event
+    }
+
+    fn counted(events: Vec<Event>) -> f32 {
+        let contexts =
+            CrossShardState::default().observe(&EventBatch { events, ..Default::default() });
+        contexts.last().unwrap().window.get(WindowField::AuthFailuresSrc10m)
+    }
+
+    #[test]
+    fn attempt_with_several_reports_counts_once() {
+        let reports = |at| [failure(at, None), failure(at + 0.1, Some("password"))];
+        assert_eq!(counted([reports(0.0), reports(5.0), reports(9.0)].concat()), 3.0);
+    }
+
+    #[test]
+    fn rapid_attempts_are_all_counted() {
+        let each = |n: u32| failure(f64::from(n) / 30.0, Some("password"));
+        assert_eq!(counted((0..90).map(each).collect()), 90.0);
+        let both = |n: u32| [failure(f64::from(n) / 30.0, None), each(n)];
+        assert_eq!(counted((0..90).flat_map(both).collect()), 90.0);
+    }
+}

@@ -1,0 +1,58 @@
+//! Checkpointing and restoring a shard's state.
+
+use super::Featurizer;
+use crate::features::source_state::SourceState;
+use crate::features::state::{Error, StateEntry, StateKind, decode_entry, encode_entry};
+
+impl Featurizer {
+    /// Returns the entries that changed since the last call, each owned by its entity. Call this at
+    /// a batch boundary. The first call enables change tracking and returns nothing.
+    pub fn take_changed(&mut self) -> Vec<StateEntry> {
+        let mut all = Vec::new();
+        self.hot.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        // An entity that became hot again is emitted from the hot table.
+        let hot = &self.hot;
+        self.compact.take_changed(|key, owner, s| {
+            if !hot.contains(key) {
+                all.push(encode_entry(key, owner, s));
+            }
+        });
+        self.pairs.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.ports_on_host.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.subdomains.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.agents.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.repeats.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        all
+    }
+
+    /// Restores an entry, replacing any local state for its key. Pass entries oldest first, so that
+    /// the oldest are evicted on overflow.
+    ///
+    /// # Errors
+    /// Fails without changing anything if the entry is invalid.
+    pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
+        let key = entry.key;
+        match entry.kind()? {
+            StateKind::Source => {
+                let source: SourceState = decode_entry(entry)?;
+                *self.compact.touch(key) = source.compact;
+                *self.hot.touch(key) = source;
+            }
+            // The entity was evicted on the sending node, so drop its windows here too.
+            StateKind::Compact => {
+                let compact = decode_entry(entry)?;
+                *self.compact.touch(key) = compact;
+                if let Some(source) = self.hot.get(key) {
+                    *source = SourceState { compact, ..Default::default() };
+                }
+            }
+            StateKind::Pair => *self.pairs.touch(key) = decode_entry(entry)?,
+            StateKind::PortsOnHost => *self.ports_on_host.touch(key) = decode_entry(entry)?,
+            StateKind::Subdomains => *self.subdomains.touch(key) = decode_entry(entry)?,
+            StateKind::Agents => *self.agents.touch(key) = decode_entry(entry)?,
+            StateKind::Repeats => *self.repeats.touch(key) = decode_entry(entry)?,
+            kind => return Err(Error::WrongTable(kind)),
+        }
+        Ok(())
+    }
+}

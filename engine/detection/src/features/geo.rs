@@ -1,0 +1,124 @@
+//! Reads a logon's geographic location from its record. There is no GeoIP lookup, so the location
+//! is known only if the sensor logs it.
+
+use domain::Event;
+use domain::event::Value;
+use serde::{Deserialize, Serialize};
+
+/// Latitude and longitude field names in Zeek, OCSF and the Elastic Common Schema.
+const COORDINATES: [(&str, &str); 3] = [
+    ("remote_location.latitude", "remote_location.longitude"),
+    ("src_endpoint.location.lat", "src_endpoint.location.long"),
+    ("source.geo.location.lat", "source.geo.location.lon"),
+];
+
+/// The older OCSF coordinate pair, longitude first.
+const PAIR: &str = "src_endpoint.location.coordinates";
+
+/// Country field names.
+const COUNTRY: [&str; 3] = [
+    "remote_location.country_code",
+    "src_endpoint.location.country",
+    "source.geo.country_iso_code",
+];
+
+/// Mean radius of the Earth.
+const EARTH_RADIUS_KM: f64 = 6_371.0;
+
+/// A geographic point, in degrees.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct GeoPoint {
+    latitude: f64,
+    longitude: f64,
+}
+
+impl GeoPoint {
+    /// Creates a point. Returns `None` if a coordinate is out of range.
+    pub fn new(latitude: f64, longitude: f64) -> Option<Self> {
+        let valid = latitude.abs() <= 90.0 && longitude.abs() <= 180.0;
+        valid.then_some(Self { latitude, longitude })
+    }
+
+    /// Validates a point received from another node.
+    pub fn is_valid(&self) -> bool {
+        Self::new(self.latitude, self.longitude).is_some()
+    }
+
+    /// Returns the great-circle distance in kilometres (haversine formula).
+    pub fn distance(&self, other: &Self) -> f64 {
+        let half = |a: f64, b: f64| ((a - b).to_radians() / 2.0).sin().powi(2);
+        let parallel = self.latitude.to_radians().cos() * other.latitude.to_radians().cos();
+        let h =
+            half(self.latitude, other.latitude) + parallel * half(self.longitude, other.longitude);
+        2.0 * EARTH_RADIUS_KM * h.sqrt().min(1.0).asin()
+    }
+}
+
+fn number(value: &Value) -> Option<f64> {
+    match value {
+        Value::Float(x) => Some(*x),
+        Value::Int(i) => Some(*i as f64),
+        Value::Text(t) => t.parse().ok(),
+        _ => None,
+    }
+}
+
+/// Returns the location in an event's record, if any.
+pub fn location(event: &Event) -> Option<GeoPoint> {
+    let field = |name| event.extra(name).and_then(number);
+    for (latitude, longitude) in COORDINATES {
+        if let (Some(latitude), Some(longitude)) = (field(latitude), field(longitude)) {
+            return GeoPoint::new(latitude, longitude);
+        }
+    }
+    match event.extra(PAIR)? {
+        Value::List(pair) => match &pair[..] {
+            [longitude, latitude] => GeoPoint::new(number(latitude)?, number(longitude)?),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Returns the country in an event's record, if any.
+pub fn country(event: &Event) -> Option<&str> {
+    COUNTRY.into_iter().find_map(|name| event.extra(name)).and_then(Value::as_str)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::event::Origin;
+    use domain::{Body, Timestamp};
+
+    #[test]
+    fn distance_matches_known_value() {
+        let berlin = GeoPoint::new(52.52, 13.405).unwrap();
+        let tokyo = GeoPoint::new(35.68, 139.69).unwrap();
+        assert!((berlin.distance(&tokyo) - 8_920.0).abs() < 40.0);
+        assert_eq!(berlin.distance(&berlin), 0.0);
+        assert_eq!(GeoPoint::new(91.0, 0.0), None);
+        assert_eq!(GeoPoint::new(f64::NAN, 0.0), None);
+    }
+
+    #[test]
+    fn location_is_read_from_sensor_fields() {
+        let event = |fields: &[(&str, Value)]| {
+            let origin = Origin::new("ocsf", "authentication");
+            let mut e = Event::new(Timestamp::default(), origin, Body::Generic);
+            e.extra = fields.iter().map(|(n, v)| ((*n).into(), v.clone())).collect();
+            e
+        };
+        let pair = Value::List(vec![Value::Float(13.4), Value::Float(52.5)]);
+        let e = event(&[(PAIR, pair), (COUNTRY[1], Value::Text("DE".into()))]);
+        assert_eq!(location(&e), GeoPoint::new(52.5, 13.4));
+        assert_eq!(country(&e), Some("DE"));
+        let e = event(&[
+            (COORDINATES[2].0, Value::Text("52.5".into())),
+            (COORDINATES[2].1, Value::Int(13)),
+        ]);
+        assert_eq!(location(&e), GeoPoint::new(52.5, 13.0));
+        assert_eq!(country(&e), None);
+        assert_eq!(location(&event(&[])), None);
+    }
+}

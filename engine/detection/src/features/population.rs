@@ -1,0 +1,632 @@
+//! Population statistics over internal hosts: the prevalence of domains and external hosts, and
+//! each host's role. Thresholds scale with the size of the site.
+//!
+//! Common software, CDNs and update servers are used by many hosts, while a C2 server or tunnel
+//! endpoint is used by few. A server is recognized by its clients, a monitoring system by
+//! repeatedly contacting most hosts, and a gateway by contacting more external hosts than one
+//! person would. All of this is learned from traffic and expires within a day.
+
+use super::sketch::{DistinctSketch, RotatingWindow};
+use super::source_state::{HOUR, TEN_MINUTES};
+use super::timelines::{PROFILE_SKEW, Timelines};
+use domain::event::{Flow, Protocol};
+use domain::{Endpoint, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// Window width of the baselines. They cover between half a day and a whole day.
+const HALF_DAY: f64 = 43_200.0;
+
+/// A domain or external host used by fewer internal hosts has zero prevalence, however small the
+/// site.
+const MIN_PREVALENT_HOSTS: f32 = 4.0;
+
+/// Minimum number of clients, and minimum fraction of internal hosts, for a server role.
+const SERVER_THRESHOLDS: (f32, f32) = (3.0, 0.04);
+
+/// Thresholds for a monitoring system: the fraction and the number of internal hosts reached within
+/// ten minutes, and the number of consecutive such windows.
+const MONITORING_THRESHOLDS: (f32, f32, u16) = (0.4, 8.0, 1);
+
+/// Thresholds for a vulnerability sweep: the fraction and the number of internal hosts with failed
+/// attempts within an hour.
+const SWEEP_THRESHOLDS: (f32, f32) = (0.4, 8.0);
+
+/// Number of days with a sweep that make a host a scanner.
+const SCANNER_SWEEP_DAYS: u8 = 2;
+
+/// Length of a host's first day. Sweeps must be at least half of this apart to count as separate
+/// days.
+const FIRST_DAY: f64 = 86_400.0;
+
+/// A host that gets responses from this many external hosts in ten minutes is a gateway for several
+/// users. A busy browser reaches half as many.
+const GATEWAY_MIN_HOSTS: f32 = 150.0;
+
+/// Number of accounts logging on from one host that makes it an administration host. A workstation
+/// has only its owner's account.
+const JUMP_HOST_MIN_ACCOUNTS: f32 = 3.0;
+
+/// Number of bytes received that makes a connection a bulk copy.
+const COPY_BYTES: u64 = 1_000_000;
+
+/// Thresholds for a backup server: the fraction of internal hosts that it copies from, and the
+/// lower and upper clamp on that count. Users access fewer file servers.
+const BACKUP_THRESHOLDS: (f32, f32, f32) = (0.2, 5.0, 10.0);
+
+/// The default failure rate for a host without a baseline, and the maximum learned rate. One in
+/// eight was observed during normal browsing.
+const FAILURE_RATE_BOUNDS: (f32, f32) = (0.02, 0.125);
+
+/// Minimum attempts in ten minutes for a failure rate sample, and the number of samples averaged.
+const FAILURE_RATE_SAMPLING: (u32, f32) = (50, 24.0);
+
+/// Number of DNS servers remembered per domain: a site's resolvers and their forwarders.
+const MAX_RESOLVERS: usize = 4;
+
+/// Minimum number of process starts for a host to have a baseline.
+const MIN_BASELINE_STARTS: u32 = 100;
+
+/// Number of attempts between re-evaluations of a host's role.
+const ROLE_UPDATE_INTERVAL: u32 = 4;
+
+/// A host's inferred role. The discriminants are the values of the window field `src.role`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[repr(u8)]
+pub enum HostRole {
+    /// A host with no other known role.
+    #[default]
+    Client = 0,
+    /// Resolves names for other hosts.
+    Resolver = 1,
+    /// Authenticates other hosts.
+    Directory = 2,
+    /// Proxies web traffic for other hosts.
+    Proxy = 3,
+    /// Relays mail for other hosts.
+    Mail = 4,
+    /// Carries traffic for many users behind one address.
+    Gateway = 5,
+    /// Repeatedly contacts most hosts.
+    Monitoring = 6,
+    /// Copies data from many hosts.
+    Backup = 7,
+    /// Provides another service to many hosts.
+    Server = 8,
+    /// A jump host from which several users log on to other hosts.
+    Administration = 9,
+    /// Sweeps most hosts daily, and has done so since its first day.
+    Scanner = 10,
+}
+
+impl HostRole {
+    /// All roles, indexed by discriminant.
+    const ALL: [Self; 11] = [
+        Self::Client,
+        Self::Resolver,
+        Self::Directory,
+        Self::Proxy,
+        Self::Mail,
+        Self::Gateway,
+        Self::Monitoring,
+        Self::Backup,
+        Self::Server,
+        Self::Administration,
+        Self::Scanner,
+    ];
+
+    /// Converts a `src.role` value to a role.
+    pub fn from_value(value: f32) -> Self {
+        Self::ALL.get(value as usize).copied().unwrap_or_default()
+    }
+
+    /// Returns the role's display name, or `None` for a plain client.
+    pub const fn name(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Client => return None,
+            Self::Resolver => "resolver",
+            Self::Directory => "directory server",
+            Self::Proxy => "web proxy",
+            Self::Mail => "mail relay",
+            Self::Gateway => "gateway of several people",
+            Self::Monitoring => "monitoring system",
+            Self::Backup => "backup server",
+            Self::Server => "server",
+            Self::Administration => "administration host",
+            Self::Scanner => "vulnerability scanner",
+        })
+    }
+}
+
+/// The services whose clients are counted, in the order of [`HostProfile::clients`].
+const SERVICES: [(&[u16], HostRole); 4] = [
+    (&[88, 389, 636], HostRole::Directory),
+    (&[53], HostRole::Resolver),
+    (&[1_080, 3_128, 8_080, 8_118, 8_888], HostRole::Proxy),
+    (&[25, 465, 587], HostRole::Mail),
+];
+
+/// The set of internal hosts that have initiated traffic.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct SiteHosts {
+    hosts: RotatingWindow<DistinctSketch<16>>,
+}
+
+impl SiteHosts {
+    pub(super) const TIMELINES: Timelines<Self> =
+        Timelines { time: |site| site.hosts.started_at(), skew: PROFILE_SKEW };
+
+    pub(super) fn add(&mut self, host: u64, time: Timestamp) {
+        self.hosts.advance(time, HALF_DAY);
+        self.hosts.now.add(host);
+    }
+
+    pub(super) fn size(&self) -> f32 {
+        self.hosts.estimate()
+    }
+
+    pub(super) fn merged(&self, other: &Self) -> Self {
+        Self { hosts: self.hosts.merged(other.hosts, HALF_DAY) }
+    }
+}
+
+/// The internal hosts that query one domain or contact one external host.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct Prevalence {
+    hosts: RotatingWindow<DistinctSketch<2>>,
+    /// The DNS servers that most recently received a query for the domain. Their own queries for it
+    /// are only forwarded.
+    #[serde(rename = "asked")]
+    resolvers: [u64; MAX_RESOLVERS],
+    #[serde(rename = "asked_at")]
+    queried_at: Timestamp,
+}
+
+impl Prevalence {
+    pub(super) const TIMELINES: Timelines<Self> =
+        Timelines { time: |prevalence| prevalence.hosts.started_at(), skew: PROFILE_SKEW };
+
+    pub(super) fn add(&mut self, host: u64, time: Timestamp) {
+        self.hosts.advance(time, HALF_DAY);
+        self.hosts.now.add(host);
+    }
+
+    /// Records that `server` received a query for the domain.
+    pub(super) fn record_resolver(&mut self, server: u64, time: Timestamp) {
+        if !self.resolvers.contains(&server) {
+            self.resolvers.rotate_right(1);
+            self.resolvers[0] = server;
+        }
+        self.queried_at = self.queried_at.max(time);
+    }
+
+    /// Returns `true` if `host` is forwarding a query that it recently received.
+    pub(super) fn is_forwarder(&self, host: u64, time: Timestamp) -> bool {
+        self.resolvers.contains(&host) && time.since(self.queried_at) < TEN_MINUTES
+    }
+
+    /// Returns the prevalence among the site's hosts, or 0 if fewer than [`MIN_PREVALENT_HOSTS`]
+    /// use it.
+    pub(super) fn share(&self, site: &SiteHosts) -> f32 {
+        self.share_of(site.size())
+    }
+
+    /// Returns the prevalence among `all` hosts.
+    pub(super) fn share_of(&self, all: f32) -> f32 {
+        let hosts = self.hosts.estimate().round();
+        if hosts < MIN_PREVALENT_HOSTS { 0.0 } else { (hosts / all.max(1.0)).min(1.0) }
+    }
+
+    /// Returns the estimated number of hosts.
+    pub(super) fn host_count(&self) -> f32 {
+        self.hosts.estimate()
+    }
+
+    pub(super) fn merged(&self, other: &Self) -> Self {
+        let later = if other.queried_at >= self.queried_at { other } else { self };
+        Self { hosts: self.hosts.merged(other.hosts, HALF_DAY), ..*later }
+    }
+}
+
+/// Tracks sweeps, in which one host fails to connect to most others.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+struct Sweeps {
+    /// Internal hosts to which connections failed, per hour.
+    refused: RotatingWindow<DistinctSketch<4>>,
+    since: Timestamp,
+    /// Number of days with a sweep, and the time of the latest sweep activity.
+    days: u8,
+    latest: Timestamp,
+}
+
+impl Sweeps {
+    /// Records a failed attempt. Only a host that sweeps on its first day can become a scanner. One
+    /// that starts later has changed its behaviour.
+    fn record_failure(&mut self, host: u64, time: Timestamp, site: f32) {
+        self.refused.advance(time, HOUR);
+        self.refused.now.add(host);
+        let wide = self.refused.estimate() >= (SWEEP_THRESHOLDS.0 * site).max(SWEEP_THRESHOLDS.1);
+        if !wide {
+            return;
+        }
+        let (first, again) = (self.days == 0, time.since(self.latest) >= FIRST_DAY / 2.0);
+        if first && time.since(self.since) < FIRST_DAY || !first && again {
+            self.days = self.days.saturating_add(1);
+        }
+        // A host that never pauses never starts a second sweep.
+        self.latest = time;
+    }
+}
+
+/// The traffic profile of one internal host, from which its role is inferred.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct HostProfile {
+    /// Clients per service.
+    clients: [RotatingWindow<DistinctSketch<1>>; SERVICES.len()],
+    /// Internal clients of any service.
+    served: RotatingWindow<DistinctSketch<2>>,
+    /// Internal hosts that it copies from.
+    copied: RotatingWindow<DistinctSketch<1>>,
+    /// Internal and external hosts reached, per ten minutes.
+    reached: RotatingWindow<DistinctSketch<4>>,
+    outside: RotatingWindow<DistinctSketch<4>>,
+    /// Successful logons from this host per ten minutes, and the accounts used.
+    logons: RotatingWindow<u32>,
+    accounts: RotatingWindow<DistinctSketch<1>>,
+    /// Consecutive ten-minute windows in which it reached most internal hosts.
+    rounds: u16,
+    /// Ten-minute windows in which it reached more external hosts than one user would.
+    crowded: u16,
+    /// Attempts and failed attempts, per ten minutes.
+    attempts: RotatingWindow<u32>,
+    failed: RotatingWindow<u32>,
+    /// The baseline failure rate, and the number of windows that it is based on.
+    failing: f32,
+    known: u8,
+    sweeps: Sweeps,
+    /// Discriminant of the last inferred role.
+    role: u8,
+    /// The programs started, and the total number of starts.
+    programs: RotatingWindow<DistinctSketch<4>>,
+    starts: u32,
+}
+
+impl HostProfile {
+    pub(super) const TIMELINES: Timelines<Self> = Timelines {
+        time: |it| {
+            it.reached.started_at().max(it.served.started_at()).max(it.programs.started_at())
+        },
+        skew: PROFILE_SKEW,
+    };
+
+    /// Records that `client` used this host.
+    pub(super) fn record_client(
+        &mut self,
+        client: u64,
+        inside: bool,
+        to: &Endpoint,
+        time: Timestamp,
+    ) {
+        let service =
+            SERVICES.iter().position(|(ports, _)| to.port.is_some_and(|p| ports.contains(&p)));
+        if let Some(service) = service {
+            let clients = &mut self.clients[service];
+            clients.advance(time, HALF_DAY);
+            clients.now.add(client);
+        }
+        if inside {
+            self.served.advance(time, HALF_DAY);
+            self.served.now.add(client);
+        }
+    }
+
+    /// Records a process start. Returns `true` if the host has a baseline and the program is not in
+    /// it.
+    pub(super) fn record_process(&mut self, program: u64, time: Timestamp) -> bool {
+        self.programs.advance(time, HALF_DAY);
+        let known = self.programs.before.may_contain(program);
+        let new = self.programs.now.add(program) && !known && self.starts >= MIN_BASELINE_STARTS;
+        self.starts = self.starts.saturating_add(1);
+        new
+    }
+
+    /// Records a logon from this host to an internal host.
+    pub(super) fn record_logon(
+        &mut self,
+        account: Option<u64>,
+        to: Option<u64>,
+        time: Timestamp,
+        site: &SiteHosts,
+    ) {
+        self.rotate(time, site);
+        if let Some(to) = to {
+            self.reached.now.add(to);
+        }
+        if let Some(account) = account {
+            self.accounts.advance(time, HALF_DAY);
+            self.accounts.now.add(account);
+        }
+        self.logons.advance(time, TEN_MINUTES);
+        self.logons.now = self.logons.now.saturating_add(1);
+        if self.logons.now % ROLE_UPDATE_INTERVAL == 1 {
+            self.role = self.infer_role(site.size()) as u8;
+        }
+    }
+
+    /// Returns the recent logon success ratio, given the number of `failed` logons.
+    pub(super) fn logon_success_ratio(&self, failed: f32) -> f32 {
+        self.logons.total() / (self.logons.total() + failed).max(1.0)
+    }
+
+    /// Validates state received from another node.
+    pub(super) const fn is_valid(&self) -> bool {
+        self.failing.is_finite()
+    }
+
+    /// Records an outbound connection attempt.
+    pub(super) fn record_connection(
+        &mut self,
+        host: u64,
+        inside: bool,
+        flow: &Flow,
+        time: Timestamp,
+        site: &SiteHosts,
+    ) {
+        self.update_failure_rate(time);
+        self.attempts.now = self.attempts.now.saturating_add(1);
+        // Unanswered discovery datagrams are normal, so only TCP counts as a failure.
+        let failed = flow.state.is_failed() && flow.protocol == Protocol::Tcp;
+        self.failed.now = self.failed.now.saturating_add(u32::from(failed));
+        if self.sweeps.since == Timestamp::default() {
+            self.sweeps.since = time;
+        }
+        if failed && inside {
+            self.sweeps.record_failure(host, time, site.size());
+        }
+        self.rotate(time, site);
+        if self.attempts.now % ROLE_UPDATE_INTERVAL == 1 {
+            self.role = self.infer_role(site.size()) as u8;
+        }
+        let answered = flow.received().unwrap_or(0) > 0 || flow.protocol == Protocol::Icmp;
+        if !answered || flow.state.is_failed() {
+            return;
+        }
+        if !inside {
+            self.outside.now.add(host);
+            return;
+        }
+        self.reached.now.add(host);
+        if flow.received().unwrap_or(0) >= COPY_BYTES {
+            self.copied.advance(time, HALF_DAY);
+            self.copied.now.add(host);
+        }
+    }
+
+    /// Rotates the ten-minute windows and updates the monitoring and gateway counters.
+    fn rotate(&mut self, time: Timestamp, site: &SiteHosts) {
+        let (reached, outside, window_start) =
+            (self.reached.now, self.outside.now, self.reached.start());
+        self.reached.advance(time, TEN_MINUTES);
+        self.outside.advance(time, TEN_MINUTES);
+        if self.reached.start() == window_start {
+            return;
+        }
+        let alone = |half: &DistinctSketch<4>| half.union_estimate(&DistinctSketch::default());
+        let reaches_most =
+            alone(&reached) >= (MONITORING_THRESHOLDS.0 * site.size()).max(MONITORING_THRESHOLDS.1);
+        self.rounds = if reaches_most { self.rounds.saturating_add(1) } else { self.rounds / 2 };
+        let crowd = alone(&outside) >= GATEWAY_MIN_HOSTS;
+        self.crowded = if crowd { self.crowded.saturating_add(1) } else { self.crowded / 2 };
+    }
+
+    /// Infers the role, checking the strongest signals first.
+    fn infer_role(&self, site: f32) -> HostRole {
+        let many = SERVER_THRESHOLDS.0.max(SERVER_THRESHOLDS.1 * site);
+        let copied = (BACKUP_THRESHOLDS.0 * site).clamp(BACKUP_THRESHOLDS.1, BACKUP_THRESHOLDS.2);
+        let service = SERVICES
+            .iter()
+            .zip(&self.clients)
+            .find(|(_, clients)| clients.estimate().round() >= many);
+        match service {
+            _ if self.sweeps.days >= SCANNER_SWEEP_DAYS => HostRole::Scanner,
+            _ if self.rounds >= MONITORING_THRESHOLDS.2 => HostRole::Monitoring,
+            _ if self.copied.estimate().round() >= copied => HostRole::Backup,
+            Some(((_, role), _)) => *role,
+            None if self.served.estimate().round() >= 2.0 * many => HostRole::Server,
+            None if self.accounts.estimate().round() >= JUMP_HOST_MIN_ACCOUNTS => {
+                HostRole::Administration
+            }
+            None if self.crowded >= 1 => HostRole::Gateway,
+            None => HostRole::Client,
+        }
+    }
+
+    /// Returns the last inferred role.
+    pub(super) fn role(&self) -> HostRole {
+        HostRole::from_value(f32::from(self.role))
+    }
+
+    /// Returns `true` if the recent failures are within the baseline for this volume of traffic.
+    pub(super) fn has_usual_failures(&self) -> bool {
+        let share = if self.known == 0 {
+            FAILURE_RATE_BOUNDS.0
+        } else {
+            self.failing.max(FAILURE_RATE_BOUNDS.0)
+        };
+        let expected = share * self.attempts.total();
+        self.failed.total() <= expected + 3.0 * expected.sqrt()
+    }
+
+    /// Rotates the ten-minute windows and updates the baseline failure rate. Windows far above the
+    /// baseline get little weight.
+    fn update_failure_rate(&mut self, time: Timestamp) {
+        let (attempts, failed, window_start) =
+            (self.attempts.now, self.failed.now, self.attempts.start());
+        let usual = self.has_usual_failures();
+        self.attempts.advance(time, TEN_MINUTES);
+        self.failed.advance(time, TEN_MINUTES);
+        if self.attempts.start() == window_start || attempts < FAILURE_RATE_SAMPLING.0 {
+            return;
+        }
+        let share = (failed as f32 / attempts as f32).min(FAILURE_RATE_BOUNDS.1);
+        self.known = self.known.saturating_add(1);
+        let weight =
+            f32::from(self.known).min(FAILURE_RATE_SAMPLING.1) * if usual { 1.0 } else { 10.0 };
+        self.failing += (share - self.failing) / weight;
+    }
+
+    pub(super) fn merged(&self, other: &Self) -> Self {
+        let later = if other.attempts.start() >= self.attempts.start() { other } else { self };
+        let mut clients = self.clients;
+        for (local, remote) in clients.iter_mut().zip(&other.clients) {
+            *local = local.merged(*remote, HALF_DAY);
+        }
+        Self {
+            clients,
+            served: self.served.merged(other.served, HALF_DAY),
+            copied: self.copied.merged(other.copied, HALF_DAY),
+            accounts: self.accounts.merged(other.accounts, HALF_DAY),
+            sweeps: Sweeps {
+                refused: self.sweeps.refused.merged(other.sweeps.refused, HOUR),
+                ..later.sweeps
+            },
+            reached: self.reached.merged(other.reached, TEN_MINUTES),
+            outside: self.outside.merged(other.outside, TEN_MINUTES),
+            programs: self.programs.merged(other.programs, HALF_DAY),
+            ..*later
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::Host;
+    use domain::event::ConnState;
+
+    fn at(secs: f64) -> Timestamp {
+        Timestamp::from_secs_f64(1_700_000_000.0 + secs).unwrap()
+    }
+
+    /// Builds a site with `hosts` hosts.
+    fn site(hosts: u64) -> SiteHosts {
+        let mut site = SiteHosts::default();
+        (0..hosts).for_each(|host| site.add(host, at(0.0)));
+        site
+    }
+
+    fn answered(bytes: u64) -> Flow {
+        Flow { state: ConnState::SF, resp_bytes: Some(bytes), ..Flow::default() }
+    }
+
+    #[test]
+    fn prevalence_separates_common_from_rare_at_any_site_size() {
+        for hosts in [30, 600, 5_000] {
+            let site = site(hosts);
+            let (mut common, mut rare) = (Prevalence::default(), Prevalence::default());
+            (0..hosts / 5).for_each(|host| common.add(host, at(60.0)));
+            (0..3).for_each(|host| rare.add(host, at(60.0)));
+            assert!(common.share(&site) > 0.1, "{hosts}: {}", common.share(&site));
+            assert_eq!(rare.share(&site), 0.0, "{hosts}");
+            common.add(1, at(3.0 * HALF_DAY));
+            assert_eq!(common.share(&site), 0.0, "{hosts}: forgotten after a day");
+        }
+    }
+
+    #[test]
+    fn program_is_new_once_per_host_with_baseline() {
+        let mut workstation = HostProfile::default();
+        assert!(
+            (0..MIN_BASELINE_STARTS)
+                .all(|n| !workstation.record_process(u64::from(n % 9), at(f64::from(n))))
+        );
+        assert!(
+            workstation.record_process(1_001, at(200.0))
+                && !workstation.record_process(1_001, at(300.0))
+        );
+        assert!(
+            !workstation.record_process(1_001, at(HALF_DAY + 400.0)),
+            "half a day is remembered"
+        );
+        assert!(workstation.record_process(1_001, at(4.0 * HALF_DAY)), "and a long one is not");
+    }
+
+    #[test]
+    fn queried_server_is_forwarder_and_client_is_not() {
+        let (client, resolver) = (1, 2);
+        let mut domain = Prevalence::default();
+        domain.record_resolver(resolver, at(0.0));
+        assert!(domain.is_forwarder(resolver, at(1.0)) && !domain.is_forwarder(client, at(1.0)));
+        assert!(!domain.is_forwarder(resolver, at(1.0 + TEN_MINUTES)));
+    }
+
+    #[test]
+    fn roles_are_inferred_from_traffic() {
+        let site = site(100);
+        let role = |profile: &mut HostProfile, time: f64| {
+            for _ in 0..=ROLE_UPDATE_INTERVAL {
+                profile.record_connection(999, false, &answered(10), at(time), &site);
+            }
+            profile.role()
+        };
+        let server_on = |port: u16| {
+            let mut server = HostProfile::default();
+            let to = Endpoint { host: Host::parse("10.0.0.1"), port: Some(port) };
+            (0..20).for_each(|client| server.record_client(client, true, &to, at(0.0)));
+            server
+        };
+        assert_eq!(role(&mut HostProfile::default(), 1.0), HostRole::Client);
+        for (port, expected) in [
+            (53, HostRole::Resolver),
+            (389, HostRole::Directory),
+            (3_128, HostRole::Proxy),
+            (25, HostRole::Mail),
+            (8_530, HostRole::Server),
+        ] {
+            assert_eq!(role(&mut server_on(port), 1.0), expected, "{port}");
+        }
+        let reaching = |hosts: u64, inside: bool, bytes: u64| {
+            let mut profile = HostProfile::default();
+            for host in 0..hosts {
+                profile.record_connection(host, inside, &answered(bytes), at(host as f64), &site);
+            }
+            role(&mut profile, 700.0)
+        };
+        assert_eq!(reaching(90, true, 100), HostRole::Monitoring);
+        assert_eq!(reaching(20, true, COPY_BYTES), HostRole::Backup);
+        assert_eq!(reaching(400, false, 100), HostRole::Gateway);
+        assert_eq!(reaching(20, true, 100), HostRole::Client);
+        let logging_on = |hosts: u64, accounts: u64| {
+            let mut profile = HostProfile::default();
+            for host in 0..=hosts {
+                let (account, time) = (Some(host % accounts), host as f64 * 600.0 / hosts as f64);
+                profile.record_logon(account, Some(host), at(time), &site);
+            }
+            profile.role()
+        };
+        assert_eq!(logging_on(90, 1), HostRole::Monitoring);
+        assert_eq!(logging_on(12, 4), HostRole::Administration);
+        assert_eq!(logging_on(12, 1), HostRole::Client);
+    }
+
+    #[test]
+    fn daily_sweeps_from_first_day_imply_scanner() {
+        let site = site(60);
+        let refused = Flow { state: ConnState::REJ, protocol: Protocol::Tcp, ..Flow::default() };
+        let after = |rounds: &[f64]| {
+            let mut profile = HostProfile::default();
+            profile.record_connection(999, false, &answered(10), at(0.0), &site);
+            for begin in rounds {
+                for host in 0..60u64 {
+                    let time = at(begin * HOUR + host as f64);
+                    profile.record_connection(host, true, &refused, time, &site);
+                }
+            }
+            profile.role()
+        };
+        assert_eq!(after(&[2.0, 26.0]), HostRole::Scanner);
+        assert_eq!(after(&[2.0]), HostRole::Client, "once is no habit");
+        assert_eq!(after(&[30.0, 54.0, 78.0]), HostRole::Client, "it was something else before");
+        let always: Vec<f64> = (0..60).map(f64::from).collect();
+        assert_eq!(after(&always), HostRole::Client, "who never pauses is no scanner");
+    }
+}

@@ -1,0 +1,368 @@
+//! Incident titles, advice and sort order.
+
+use super::{ClassFamily, FindingGroup, IncidentKey, target_host};
+use domain::entity::Entity;
+use domain::{Finding, FindingClass, Host, Incident, Severity, Text};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use text::number;
+
+/// Maximum number of actors named in a title. More would obscure the verb.
+const MAX_TITLE_ACTORS: usize = 3;
+
+/// Returns an incident's primary finding. Classified findings rank above anomalies, then by
+/// severity and score.
+pub(super) fn primary_finding<'a>(findings: &[&'a Finding]) -> &'a Finding {
+    let mut best = findings[0];
+    for &t in findings {
+        let rank = |t: &Finding| {
+            (
+                t.class != FindingClass::Anomaly,
+                t.severity,
+                score_key(t.score),
+                t.count,
+                Reverse(t.id),
+            )
+        };
+        if rank(t) > rank(best) {
+            best = t;
+        }
+    }
+    best
+}
+
+/// Converts a score to an integer with the same ordering.
+fn score_key(score: f32) -> i64 {
+    (f64::from(score) * 1e6) as i64
+}
+
+/// Returns the sort key that puts the most severe incident first.
+pub(super) fn rank(i: &Incident) -> (Reverse<Severity>, Reverse<i64>, Reverse<u64>, Text) {
+    (Reverse(i.severity), Reverse(score_key(i.score)), Reverse(i.count), i.id.clone())
+}
+
+fn plural(n: u64, one: &str) -> String {
+    if n == 1 { format!("1 {one}") } else { format!("{} {one}s", number(n)) }
+}
+
+/// Returns the findings' classes in catalogue order. Anomaly is included only if it is the sole
+/// class.
+fn classes(findings: &[&Finding]) -> Vec<FindingClass> {
+    let all: BTreeSet<FindingClass> = findings.iter().map(|t| t.class).collect();
+    let named: Vec<_> = all.iter().copied().filter(|&c| c != FindingClass::Anomaly).collect();
+    if named.is_empty() { all.into_iter().collect() } else { named }
+}
+
+fn class_phrase(c: FindingClass) -> &'static str {
+    match c {
+        FindingClass::Scan => "network scan",
+        FindingClass::BruteForce => "credential guessing",
+        FindingClass::CommandAndControl => "command and control",
+        FindingClass::DomainGeneration => "generated domain names",
+        FindingClass::DnsTunnel => "DNS tunnel",
+        FindingClass::Exfiltration => "data exfiltration",
+        FindingClass::LateralMovement => "lateral movement",
+        FindingClass::InsiderMisuse => "misuse",
+        FindingClass::Signature => "signature match",
+        FindingClass::Anomaly => "unusual behaviour",
+        FindingClass::InitialAccess => "initial access",
+        FindingClass::Execution => "unwanted execution",
+        FindingClass::Persistence => "persistence",
+        FindingClass::PrivilegeEscalation => "privilege escalation",
+        FindingClass::DefenceEvasion => "defence evasion",
+        FindingClass::CredentialTheft => "credential theft",
+        FindingClass::Discovery => "discovery",
+        FindingClass::Collection => "data collection",
+        FindingClass::Impact => "destruction",
+    }
+}
+
+/// Returns the well-known service on the port that the majority of the targets use, if any.
+fn dominant_service(findings: &[&Finding]) -> Option<&'static str> {
+    let mut ports: BTreeMap<u16, u64> = BTreeMap::new();
+    for t in findings {
+        for (target, &n) in &t.targets.counts {
+            if let Some((_, Some(port))) = target_host(target) {
+                *ports.entry(port).or_default() += n;
+            }
+        }
+    }
+    let total: u64 = ports.values().sum();
+    let (&port, &n) = ports.iter().max_by_key(|&(&p, &n)| (n, Reverse(p)))?;
+    if n * 2 <= total {
+        return None;
+    }
+    Some(match port {
+        21 => "FTP",
+        22 | 2222 => "SSH",
+        23 | 2323 => "Telnet",
+        25 | 465 | 587 => "SMTP",
+        110 | 995 => "POP3",
+        143 | 993 => "IMAP",
+        445 => "SMB",
+        1433 => "SQL Server",
+        3306 => "MySQL",
+        3389 => "RDP",
+        5432 => "PostgreSQL",
+        5900 => "VNC",
+        6379 => "Redis",
+        _ => return None,
+    })
+}
+
+/// Formats the entity with its kind, to start a sentence.
+fn subject(e: &Entity) -> String {
+    match e {
+        Entity::Host(h) => format!("Host {h}"),
+        Entity::User(u) => format!("Account {u}"),
+        Entity::Source(s) => format!("Log {s}"),
+    }
+}
+
+/// Returns the most frequent rule among the most severe findings, so that it matches the displayed
+/// severity.
+fn top_rule(findings: &[&Finding]) -> Option<Text> {
+    let mut seen: BTreeMap<&Text, u64> = BTreeMap::new();
+    let worst = findings.iter().map(|t| t.severity).max();
+    let most_severe = findings.iter().filter(|t| Some(t.severity) == worst);
+    for (rule, &n) in most_severe.flat_map(|t| &t.rules.counts) {
+        *seen.entry(rule).or_default() += n;
+    }
+    seen.into_iter().max_by_key(|&(r, n)| (n, Reverse(r))).map(|(r, _)| r.clone())
+}
+
+/// Returns the title for an internal entity's incident.
+fn internal_title(entity: &Entity, findings: &[&Finding]) -> String {
+    let name = subject(entity);
+    let classes = classes(findings);
+    let list = classes.iter().map(|&c| class_phrase(c)).collect::<Vec<_>>().join(", ");
+    let reached = super::target_counts(findings.iter().copied());
+    // A finding stores a limited number of targets, so the count may be a lower bound.
+    let more = findings.iter().any(|t| t.targets.overflow > 0);
+    let location = match (reached.len(), more) {
+        (1, false) => reached.keys().next().map_or(String::new(), |h| format!(" on {h}")),
+        // The stored targets are ports of one host, and the dropped ones may be too.
+        (1, true) => reached.keys().next().map_or(String::new(), |h| format!(" on ports of {h}")),
+        (n, false) => format!(" on {}", plural(n as u64, "host")),
+        (n, true) => format!(" on at least {}", plural(n as u64, "host")),
+    };
+    let takes_part = |t: &&Finding| {
+        t.severity >= Severity::Medium
+            && ClassFamily::from_class(t.class) == ClassFamily::Compromise
+    };
+    if findings.iter().any(takes_part) {
+        let looks = if matches!(entity, Entity::Host(_)) { "looks infected" } else { "is abused" };
+        return format!("{name} {looks}: {list}");
+    }
+    match classes.as_slice() {
+        [FindingClass::Scan] if reached.is_empty() => format!("{name} scans the network"),
+        [FindingClass::Scan] => format!("{name} scans{}", location.replacen(" on", "", 1)),
+        [FindingClass::BruteForce] => {
+            let service_prefix =
+                dominant_service(findings).map_or(String::new(), |s| format!("{s} "));
+            let location = if reached.is_empty() { "" } else { &location };
+            format!("{name} guesses {service_prefix}credentials{location}")
+        }
+        [FindingClass::InsiderMisuse] => format!("{name} acts unlike itself"),
+        [FindingClass::Signature] => {
+            format!("{name}: {}", top_rule(findings).unwrap_or_else(|| "signature match".into()))
+        }
+        [FindingClass::Anomaly] => format!("{name} behaves unusually"),
+        [class] if class.is_on_host() => {
+            let rule = top_rule(findings).map_or(String::new(), |rule| format!(" ({rule})"));
+            format!("{name}: {list}{rule}")
+        }
+        _ => format!("{name}: {list}"),
+    }
+}
+
+/// Returns a family's verb phrase, singular or plural, and the preposition before its object.
+fn verb_phrase(family: ClassFamily, many: bool, findings: &[&Finding]) -> (String, &'static str) {
+    let s = if many { "" } else { "s" };
+    match family {
+        ClassFamily::Reconnaissance => (format!("scan{s}"), " "),
+        ClassFamily::Credentials => {
+            let guess = if many { "guess" } else { "guesses" };
+            let service_prefix =
+                dominant_service(findings).map_or(String::new(), |s| format!("{s} "));
+            (format!("{guess} {service_prefix}credentials"), " on ")
+        }
+        ClassFamily::Compromise => {
+            let list: Vec<_> = classes(findings).into_iter().map(class_phrase).collect();
+            let take = if many { "take" } else { "takes" };
+            (format!("{take} part in {}", list.join(", ")), " with ")
+        }
+        ClassFamily::Misuse => {
+            (format!("act{s} unlike {}", if many { "themselves" } else { "itself" }), " on ")
+        }
+        ClassFamily::Signature => {
+            let name = top_rule(findings).map_or("a signature".into(), |r| format!("\"{r}\""));
+            (format!("trigger{s} {name}"), " against ")
+        }
+        ClassFamily::Unusual => (format!("behave{s} unusually"), " towards "),
+        ClassFamily::Intrusion => {
+            let list: Vec<_> = classes(findings).into_iter().map(class_phrase).collect();
+            (format!("show{s} signs of {}", list.join(", ")), " on ")
+        }
+    }
+}
+
+/// Formats the actors as a count such as `240 hosts`, or by name if there is only one.
+fn describe_actors(actors: &[(&Entity, u64)]) -> String {
+    match actors {
+        [(one, _)] => one.to_string(),
+        _ => {
+            let kind = match actors.first().map(|a| a.0) {
+                Some(e) if actors.iter().all(|a| a.0.kind() == e.kind()) => match e {
+                    Entity::Host(_) => "host",
+                    Entity::User(_) => "account",
+                    Entity::Source(_) => "log",
+                },
+                _ => "entity",
+            };
+            let n = actors.len() as u64;
+            if kind == "entity" { format!("{} entities", number(n)) } else { plural(n, kind) }
+        }
+    }
+}
+
+fn most_active(actors: &[(&Entity, u64)]) -> String {
+    if actors.len() < 2 {
+        return String::new();
+    }
+    let names: Vec<_> = actors.iter().take(MAX_TITLE_ACTORS).map(|a| a.0.to_string()).collect();
+    format!(" (most active: {})", names.join(", "))
+}
+
+/// Returns a one-line title. `actors` are the group's entities, most active first.
+pub(super) fn title(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> String {
+    let ts = &group.findings;
+    let many = actors.len() > 1;
+    match &group.key {
+        IncidentKey::Internal(e) => internal_title(e, ts),
+        IncidentKey::Sweep(e) => {
+            let n =
+                super::target_counts(ts.iter().copied()).keys().filter(|h| h.is_internal()).count();
+            let list: Vec<_> = classes(ts).into_iter().map(class_phrase).collect();
+            format!("{e} reaches {}: {}", plural(n as u64, "internal host"), list.join(", "))
+        }
+        IncidentKey::Attack(ClassFamily::Credentials, victim)
+            if actors.iter().all(|a| matches!(a.0, Entity::User(_))) =>
+        {
+            let accounts =
+                if many { describe_actors(actors) } else { format!("account {}", actors[0].0) };
+            let on = victim.as_ref().map_or(String::new(), |v| format!(" on {v}"));
+            format!("Credentials of {accounts} are guessed{on}{}", most_active(actors))
+        }
+        IncidentKey::Attack(family, victim) if actors.iter().any(|a| a.0.is_crowd()) => {
+            let (verb, to) = verb_phrase(*family, true, ts);
+            let object = victim.as_ref().map_or(String::new(), |v: &Host| format!("{to}{v}"));
+            let named: Vec<_> = actors.iter().filter(|a| !a.0.is_crowd()).copied().collect();
+            format!("Many sources {verb}{object}{}", most_active(&named))
+        }
+        IncidentKey::Attack(family, victim) => {
+            let (verb, to) = verb_phrase(*family, many, ts);
+            let object = victim.as_ref().map_or(String::new(), |v: &Host| format!("{to}{v}"));
+            format!("{} {verb}{object}{}", describe_actors(actors), most_active(actors))
+        }
+    }
+}
+
+/// Returns the recommended response to a host-based tactic.
+const fn host_advice(tactic: FindingClass) -> &'static str {
+    match tactic {
+        FindingClass::InitialAccess | FindingClass::Execution => {
+            "Find out who started it and from which document, site or service; unless it is known, \
+             isolate the host and look for the same program on others."
+        }
+        FindingClass::Persistence => {
+            "Ask who made this service, task, key or account; unless it was planned, remove it \
+             after keeping a copy, and look for what it starts on other hosts."
+        }
+        FindingClass::PrivilegeEscalation => {
+            "Check whether it worked: look for new processes with higher rights after it. If so, \
+             isolate the host, and patch the way that was used."
+        }
+        FindingClass::DefenceEvasion => {
+            "Switch on again what was switched off, and read other logs of that time: what was \
+             hidden is what matters."
+        }
+        FindingClass::CredentialTheft => {
+            "Isolate the host and treat every account that was logged on there as known to the \
+             attacker: reset them, the most powerful ones first."
+        }
+        FindingClass::Discovery | FindingClass::Collection => {
+            "Ask the account's owner whether it was them. If not, see what was read, and expect \
+             attempts to reach other hosts next."
+        }
+        _ => {
+            "Isolate the host at once, protect backups from its accounts, and look for the same \
+             commands on other hosts."
+        }
+    }
+}
+
+/// Returns the recommended next steps for an incident.
+pub(super) fn advice(group: &FindingGroup<'_>, main: &Finding) -> String {
+    let inside = match &group.key {
+        IncidentKey::Internal(e) => Some(e),
+        _ => None,
+    };
+    match (main.class, inside) {
+        (FindingClass::Scan, None) if main.entity.crowd_target().is_some() => {
+            "Check that the target still answers and exposes only what it should. The sources may \
+             be forged, so rate-limit or filter upstream instead of blocking them one by one."
+        }
+        (FindingClass::Scan, Some(_)) => {
+            "Find the process that scans on this host; unless it is your own scanner, take the \
+             host off the network and look for what came before."
+        }
+        (FindingClass::Scan, None) => {
+            "Check that the firewall closes what nobody needs to reach, and that no probed service \
+             answered; then block the most active sources."
+        }
+        (FindingClass::BruteForce, _) => {
+            "Look for a successful logon from these sources after the failures; if there is one, \
+             reset the account and isolate the host. Block the sources and allow keys only."
+        }
+        (FindingClass::CommandAndControl, _) => {
+            "Isolate the host, keep its memory and disk, and block the controller's address; then \
+             search all logs for other hosts that talk to it."
+        }
+        (FindingClass::DomainGeneration, _) => {
+            "Isolate the host and find the process that asks for these names; sinkhole those that \
+             resolved, and search the DNS logs for other hosts asking for them."
+        }
+        (FindingClass::DnsTunnel, _) => {
+            "Block the parent domain at the resolver, isolate the host, and estimate from the \
+             query sizes how much has left."
+        }
+        (FindingClass::Exfiltration, _) => {
+            "Stop the transfer at the firewall, find out which data and which account it was, and \
+             keep the flow records for the report."
+        }
+        (FindingClass::LateralMovement, _) => {
+            "Disable the account or isolate the host that reaches out, then check every host that \
+             it logged on to for new services, tasks and keys."
+        }
+        (FindingClass::InsiderMisuse, _) => {
+            "Ask the account's owner whether it was them; if not, end its sessions, reset its \
+             credentials and review what it read."
+        }
+        (FindingClass::Signature, _) => {
+            "Read the matched rule beside the raw record: if the traffic was let through, check \
+             the target for what the rule describes; if it is expected, suppress the rule for this \
+             pair."
+        }
+        (FindingClass::Anomaly, Some(_)) => {
+            "Compare what was seen with what is usual for the top features; if the host has a new \
+             role, mark the findings benign, otherwise look at its processes and logons."
+        }
+        (FindingClass::Anomaly, None) => {
+            "Check whether the attacked host answered these contacts; if it did and nobody expects \
+             them, block the sources and look at the host."
+        }
+        (tactic, _) => host_advice(tactic),
+    }
+    .to_owned()
+}

@@ -1,0 +1,363 @@
+//! Post-processes verdicts in batch order, independently of the shard count: applies correlations
+//! and exceptions, aggregates findings, selects examples and updates counters.
+
+use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
+use crate::calibration::Budget;
+use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresholds};
+use crate::exceptions::{Exceptions, SuppressedVerdict};
+use crate::explain::{example, truncate};
+use crate::features::FeatureBatch;
+use crate::lineage::Lineage;
+use crate::rules::{CorrelationInput, Correlator, Provenance, ReleasedBatch, Resequencer, RuleSet};
+use crate::summary::summarize;
+use crate::tally::{NewDeviceDigest, Tally};
+use domain::entropy::mix64;
+use domain::evidence::{ExampleCoverage, Selection};
+use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::{
+    BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, FindingId, Severity,
+    SourceNames, Timestamp, Verdict, VerdictSource,
+};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+/// Maximum number of suspect entities, whose events are excluded from training because a rule
+/// matched them. On overflow, the smallest ID is dropped.
+const MAX_SUSPECTS: usize = 65_536;
+
+/// A shard's verdict with a reference to its features.
+#[derive(Clone, Debug)]
+pub struct ShardVerdict {
+    /// The features of the shard's part of the batch.
+    pub features: Arc<FeatureBatch>,
+    /// The row's index in `features`.
+    pub position: u32,
+    pub verdict: Verdict,
+    /// The row's input to the correlation rules.
+    pub correlation: Option<CorrelationInput>,
+}
+
+/// The final results of one batch.
+#[derive(Debug)]
+pub struct FinalizedBatch {
+    /// The batch's sequence number.
+    pub sequence: u64,
+    /// The batch's position in its source.
+    pub span: BatchSpan,
+    /// The latest event time in the batch.
+    pub latest: Option<Timestamp>,
+    /// Batch indices of the flagged events.
+    pub flagged: Vec<u32>,
+    /// `(finding, batch index)` for each event that was added to a finding.
+    pub aggregated: Vec<(FindingId, u32)>,
+    /// Hash of all verdicts, in event order.
+    pub verdicts: u64,
+    /// The findings that this batch opened.
+    pub new: Vec<FindingId>,
+    /// Examples to store with their findings.
+    pub examples: Vec<(FindingId, Example)>,
+    /// The rows that are eligible for training, in event order, as `(features, index)`.
+    pub training_rows: Vec<(Arc<FeatureBatch>, u32)>,
+    /// Counts per event-time hour, for forecasting.
+    pub hours: BTreeMap<(i64, CounterKind), u64>,
+    /// Suppression counts per exception.
+    pub hidden: BTreeMap<ExceptionId, SuppressionCounts>,
+}
+
+impl FinalizedBatch {
+    fn count(&mut self, hour: i64, counted: CounterKind) {
+        *self.hours.entry((hour, counted)).or_default() += 1;
+    }
+}
+
+/// Counts of the data that a [`VerdictProcessor`] has discarded since it started.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ProcessorLosses {
+    /// Events without a finding of their own.
+    pub aggregation: AggregationLosses,
+    /// Events with new evidence for a finding that already had the maximum number of examples.
+    pub examples: u64,
+    /// Correlation groups that were evicted.
+    pub correlation_groups: u64,
+    /// Entries dropped from full correlation groups.
+    pub correlation_entries: u64,
+    /// Correlation windows cleared for much older events.
+    pub correlation_resets: u64,
+    /// Batches abandoned because a shard never responded.
+    pub batches: u64,
+}
+
+/// The state machine behind the findings actor.
+pub struct VerdictProcessor {
+    resequencer: Resequencer<ShardVerdict>,
+    correlator: Correlator,
+    provenance: Provenance,
+    budget: Budget,
+    thresholds: BTreeMap<(u64, EventClass), f32>,
+    /// The open findings.
+    pub aggregator: FindingAggregator,
+    /// The run's counters.
+    pub tally: Tally,
+    /// The active exceptions.
+    pub exceptions: Arc<Exceptions>,
+    examples: BTreeMap<FindingId, ExampleCoverage>,
+    /// Losses that no component counts itself, and those of replaced correlators.
+    losses: ProcessorLosses,
+    suspects: BTreeSet<EntityId>,
+    lineage: Lineage,
+    sources: SourceNames,
+    batches: BTreeMap<u64, BatchSpan>,
+    /// Complete batches, in order, waiting to be finalized.
+    released: VecDeque<ReleasedBatch<ShardVerdict>>,
+}
+
+impl VerdictProcessor {
+    /// Creates a processor that expects batch numbers from `first`. `sources` maps the node's
+    /// source IDs to names.
+    pub fn new(rules: &RuleSet, budget: Budget, first: u64, sources: SourceNames) -> Self {
+        Self {
+            resequencer: Resequencer::new(first),
+            correlator: Correlator::new(rules),
+            provenance: rules.provenance(),
+            budget,
+            thresholds: BTreeMap::new(),
+            aggregator: FindingAggregator::default(),
+            tally: Tally::default(),
+            exceptions: Arc::default(),
+            examples: BTreeMap::new(),
+            losses: ProcessorLosses::default(),
+            suspects: BTreeSet::new(),
+            lineage: Lineage::default(),
+            sources,
+            batches: BTreeMap::new(),
+            released: VecDeque::new(),
+        }
+    }
+
+    /// Switches to new rules for all batches that are not yet finalized. Correlation state is
+    /// discarded.
+    pub fn set_rules(&mut self, rules: &RuleSet) {
+        self.losses = self.losses();
+        self.correlator = Correlator::new(rules);
+        self.provenance = rules.provenance();
+    }
+
+    /// Returns the losses since startup.
+    pub fn losses(&self) -> ProcessorLosses {
+        let (earlier, counts) = (self.losses, self.correlator.counts());
+        ProcessorLosses {
+            aggregation: self.aggregator.losses(),
+            examples: earlier.examples,
+            correlation_groups: earlier.correlation_groups + counts.evicted_groups,
+            correlation_entries: earlier.correlation_entries + counts.dropped_entries,
+            correlation_resets: earlier.correlation_resets + counts.resets,
+            batches: self.resequencer.abandoned(),
+        }
+    }
+
+    /// Restores findings whose examples are already stored.
+    pub fn restore(&mut self, findings: Vec<domain::Finding>) {
+        for finding in &findings {
+            let rules = finding.rules.counts.keys().cloned();
+            self.examples.insert(finding.id, ExampleCoverage::resumed(rules, finding.severity));
+        }
+        self.aggregator.restore(findings);
+    }
+
+    /// Accepts one of the `parts` parts of a batch, or of several joined batches. Its rows must be
+    /// ascending. Afterwards, call [`Self::finalize_next`] until it returns `None`.
+    pub fn push(&mut self, batch: &EventBatch, parts: usize, scored: Vec<ShardVerdict>) {
+        let mut items = scored.into_iter().map(|j| (j.verdict.event, j)).peekable();
+        let mut released = Vec::new();
+        for (sequence, span) in (batch.sequence..).zip(batch.spans()) {
+            let own = std::iter::from_fn(|| items.next_if(|(row, _)| *row < span.rows.end));
+            match self.resequencer.push(sequence, parts, own, &mut released) {
+                Ok(()) => drop(self.batches.insert(sequence, span)),
+                // Discard a part that arrives after its batch was abandoned.
+                Err(_) => while items.next_if(|(row, _)| *row < span.rows.end).is_some() {},
+            }
+        }
+        self.released.extend(released);
+    }
+
+    /// Finalizes only the next complete batch, so that state recorded between two calls contains
+    /// nothing from a later batch.
+    pub fn finalize_next(&mut self) -> Option<FinalizedBatch> {
+        loop {
+            let batch = self.released.pop_front()?;
+            let Some(span) = self.batches.remove(&batch.sequence) else { continue };
+            return Some(self.finalize(batch, span));
+        }
+    }
+
+    fn finalize(&mut self, batch: ReleasedBatch<ShardVerdict>, span: BatchSpan) -> FinalizedBatch {
+        let mut finalized = FinalizedBatch {
+            sequence: batch.sequence,
+            span,
+            latest: None,
+            flagged: Vec::new(),
+            aggregated: Vec::new(),
+            verdicts: 0,
+            new: Vec::new(),
+            examples: Vec::new(),
+            training_rows: Vec::new(),
+            hours: BTreeMap::new(),
+            hidden: BTreeMap::new(),
+        };
+        for (row, scored) in batch.items {
+            let event = &scored.features.batch.events[row as usize];
+            finalized.latest = finalized.latest.max(Some(event.time));
+            let mut verdict = scored.verdict;
+            let min_severity =
+                min_rule_severity(event, &scored.features.windows[scored.position as usize]);
+            if let Some(input) = &scored.correlation {
+                let hits = self.correlator.feed(input);
+                if !hits.is_empty() {
+                    verdict.rules.extend(hits);
+                    let threshold = self.threshold(&scored.features, event.class());
+                    finalize_verdict(&mut verdict, threshold, min_severity);
+                }
+            }
+            let remaining = self.apply_exceptions(
+                event,
+                (&verdict, min_severity),
+                &scored.features,
+                &mut finalized,
+            );
+            // Exceptions affect only reporting. Everything else uses the original verdict.
+            let reported = remaining.as_ref().unwrap_or(&verdict);
+            self.tally.add(event, reported);
+            self.lineage.observe(event);
+            finalized.count(event.time.hour(), CounterKind::Events(event.class()));
+            if let Some(account) = event.user.as_ref() {
+                let window = &scored.features.windows[scored.position as usize];
+                self.tally.accounts.observe(account, event.time, window);
+            }
+            finalized.verdicts = mix64(
+                finalized.verdicts
+                    ^ verdict.inputs
+                    ^ u64::from(verdict.score.to_bits())
+                    ^ u64::from(verdict.flagged) << 40,
+            );
+            let entity = event.entity_id();
+            self.update_digest(&scored.features, scored.position, entity, &verdict);
+            let is_suspect = verdict.rules.iter().any(|h| h.severity > Severity::Low);
+            if is_suspect {
+                if self.suspects.len() >= MAX_SUSPECTS {
+                    self.suspects.pop_first();
+                }
+                self.suspects.insert(entity);
+            }
+            let is_trainable =
+                verdict.rules.is_empty() && !verdict.flagged && !self.suspects.contains(&entity);
+            if is_trainable {
+                finalized.training_rows.push((Arc::clone(&scored.features), scored.position));
+            }
+            if reported.flagged {
+                finalized.flagged.push(row - finalized.span.rows.start);
+                self.aggregate(&scored.features, scored.position, reported, &mut finalized);
+            }
+        }
+        finalized
+    }
+
+    /// Adds a model-scored event to the digest if its device is absent from the training data.
+    fn update_digest(
+        &mut self,
+        features: &FeatureBatch,
+        position: u32,
+        entity: EntityId,
+        verdict: &Verdict,
+    ) {
+        let event = &features.batch.events[verdict.event as usize];
+        if verdict.source != VerdictSource::Ml || !NewDeviceDigest::is_local_device(event) {
+            return;
+        }
+        let bundle = features.bundle.as_ref().filter(|bundle| bundle.is_unseen_entity(entity));
+        let Some(models) = bundle.and_then(|b| b.classes.get(&event.class())) else { return };
+        let budget = self.budget.probability(models.events_per_day());
+        let over_threshold = verdict.score >= self.threshold(features, event.class());
+        if self.tally.digest.count(event, budget, over_threshold, verdict.score)
+            && !verdict.flagged
+            && features.repeats[position as usize] < REPEAT_LIMIT
+            && !self.exceptions.suppresses_models(event, verdict)
+        {
+            let description = truncate(&summarize(event, &self.lineage)).to_owned();
+            self.tally.digest.insert(event, verdict.score, description);
+        }
+    }
+
+    /// Applies the exceptions and counts any suppression. Returns the remaining verdict if
+    /// something was suppressed.
+    fn apply_exceptions(
+        &mut self,
+        event: &Event,
+        verdict: (&Verdict, Severity),
+        features: &FeatureBatch,
+        finalized: &mut FinalizedBatch,
+    ) -> Option<Verdict> {
+        let exceptions = Arc::clone(&self.exceptions);
+        let threshold = || self.threshold(features, event.class());
+        let SuppressedVerdict { verdict: remaining, suppressed_by } =
+            exceptions.apply(event, verdict, threshold)?;
+        let (verdicts, partly) = (u64::from(!remaining.flagged), u64::from(remaining.flagged));
+        let hidden = SuppressionCounts { verdicts, partly, last: event.time };
+        for id in suppressed_by {
+            finalized.hidden.entry(id).or_default().add(&hidden);
+            self.tally.hidden.entry(id).or_default().add(&hidden);
+        }
+        self.tally.hidden_verdicts += verdicts;
+        Some(remaining)
+    }
+
+    fn aggregate(
+        &mut self,
+        features: &FeatureBatch,
+        position: u32,
+        verdict: &Verdict,
+        finalized: &mut FinalizedBatch,
+    ) {
+        let event = &features.batch.events[verdict.event as usize];
+        let (hour, class) = (event.time.hour(), classify(verdict).0);
+        finalized.count(hour, CounterKind::Attacks(class));
+        let repeats = features.repeats[position as usize];
+        let id = match self.aggregator.add(finalized.span.source, event, verdict, repeats) {
+            AggregateOutcome::Rejected => return,
+            AggregateOutcome::New(id) => {
+                finalized.count(hour, CounterKind::Findings(class));
+                finalized.new.push(id);
+                id
+            }
+            AggregateOutcome::Updated(id) => id,
+        };
+        // Use the row within the original batch, so that stored data does not depend on which
+        // batches were joined.
+        let row = verdict.event - finalized.span.rows.start;
+        finalized.aggregated.push((id, row));
+        let selection = self.examples.entry(id).or_default().select(verdict);
+        self.losses.examples += u64::from(selection == Selection::LimitReached);
+        if selection == Selection::Keep {
+            let source = self.sources.get(finalized.span.source);
+            let source = source.as_deref().unwrap_or("?");
+            let mut example = example(features, position as usize, verdict, source, &self.lineage);
+            example.verdict.event = row;
+            self.provenance.annotate(&mut example.verdict.rules);
+            finalized.examples.push((id, example));
+        }
+    }
+
+    /// Drops the state of closed findings.
+    pub fn remove_closed(&mut self, closed: impl Iterator<Item = FindingId>) {
+        for id in closed {
+            self.examples.remove(&id);
+        }
+    }
+
+    fn threshold(&mut self, features: &FeatureBatch, class: EventClass) -> f32 {
+        let Some(bundle) = &features.bundle else { return f32::INFINITY };
+        let budget = &self.budget;
+        *self.thresholds.entry((bundle.id(), class)).or_insert_with(|| {
+            bundle.classes.get(&class).map_or(f32::INFINITY, |m| thresholds(m, budget).1)
+        })
+    }
+}

@@ -1,0 +1,145 @@
+//! Extracts required literals from a regular expression. A prefilter can search for them much
+//! faster than the expression runs.
+
+use regex_syntax::ParserBuilder;
+use regex_syntax::hir::{Class, Hir, HirKind};
+use std::collections::BTreeSet;
+
+/// Maximum number of literals. An expression such as `[0-9]{9}` would expand to far more.
+const MAX_LITERALS: usize = 256;
+
+/// Maximum size of a character class that is expanded: enough for the digits.
+const MAX_CLASS_SIZE: usize = 10;
+
+/// Returns literals of which every match contains at least one, ignoring case. Returns `None` if
+/// there are none.
+pub(super) fn required_literals(expression: &str) -> Option<Vec<String>> {
+    // Try byte classes first. Unicode classes dominate the parse time, and few expressions need
+    // them.
+    let bytes = ParserBuilder::new().unicode(false).utf8(false).build().parse(expression);
+    let found = extract(&bytes.ok().or_else(|| regex_syntax::parse(expression).ok())?);
+    (shortest(&found) > 0).then_some(found)
+}
+
+fn shortest(literals: &[String]) -> usize {
+    literals.iter().map(String::len).min().unwrap_or_default()
+}
+
+/// Returns the required literals, or an empty list if there are none.
+fn extract(expression: &Hir) -> Vec<String> {
+    match expression.kind() {
+        HirKind::Capture(capture) => extract(&capture.sub),
+        HirKind::Repetition(repeated) if repeated.min > 0 => extract(&repeated.sub),
+        HirKind::Alternation(parts) => {
+            let all: Vec<Vec<String>> = parts.iter().map(extract).collect();
+            if all.iter().any(Vec::is_empty) { Vec::new() } else { all.concat() }
+        }
+        HirKind::Concat(parts) => {
+            let (mut best, mut run) = (Vec::new(), vec![String::new()]);
+            let mut keep = |found: Vec<String>| {
+                if shortest(&found) > shortest(&best) {
+                    best = found;
+                }
+            };
+            for part in parts {
+                let texts = expand(part);
+                if let Some(longer) = texts.as_ref().and_then(|texts| cross_product(&run, texts)) {
+                    run = longer;
+                    continue;
+                }
+                keep(extract(part));
+                keep(std::mem::replace(&mut run, texts.unwrap_or_else(|| vec![String::new()])));
+            }
+            keep(run);
+            best
+        }
+        _ => expand(expression).unwrap_or_default(),
+    }
+}
+
+/// Returns all strings that `part` can match, if there are few enough.
+fn expand(part: &Hir) -> Option<Vec<String>> {
+    let all = |parts: &[Hir]| parts.iter().map(expand).collect::<Option<Vec<_>>>();
+    match part.kind() {
+        HirKind::Empty | HirKind::Look(_) => Some(vec![String::new()]),
+        HirKind::Literal(literal) => {
+            let text = std::str::from_utf8(&literal.0).ok()?;
+            text.chars().map(fold_case).collect::<Option<String>>().map(|text| vec![text])
+        }
+        HirKind::Class(Class::Unicode(class)) => {
+            expand_class(class.iter().flat_map(|range| range.start()..=range.end()))
+        }
+        HirKind::Class(Class::Bytes(class)) if class.is_ascii() => {
+            expand_class(class.iter().flat_map(|range| range.start()..=range.end()).map(char::from))
+        }
+        HirKind::Capture(capture) => expand(&capture.sub),
+        HirKind::Repetition(optional) if (optional.min, optional.max) == (0, Some(1)) => {
+            let mut texts = expand(&optional.sub)?;
+            texts.push(String::new());
+            Some(texts)
+        }
+        HirKind::Alternation(parts) => all(parts).map(|all| all.concat()),
+        HirKind::Concat(parts) => {
+            all(parts)?.iter().try_fold(vec![String::new()], |run, part| cross_product(&run, part))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the cross product of two sets of strings, unless it is too large.
+fn cross_product(texts: &[String], others: &[String]) -> Option<Vec<String>> {
+    let join = |text: &String| others.iter().map(|o| text.clone() + o).collect::<Vec<_>>();
+    (texts.len() * others.len() <= MAX_LITERALS).then(|| texts.iter().flat_map(join).collect())
+}
+
+/// Expands a character class. Classes with whitespace are not selective and yield `None`.
+fn expand_class(class: impl Iterator<Item = char>) -> Option<Vec<String>> {
+    let mut letters = BTreeSet::new();
+    for letter in class {
+        letters.insert(fold_case(letter).filter(|letter| !letter.is_whitespace())?);
+        if letters.len() > MAX_CLASS_SIZE {
+            return None;
+        }
+    }
+    Some(letters.into_iter().map(String::from).collect())
+}
+
+/// Lowercases a letter, if regex case folding and string lowercasing agree on it.
+fn fold_case(letter: char) -> Option<char> {
+    match letter {
+        // Non-ASCII case variants of ASCII letters.
+        '\u{17f}' => Some('s'),
+        '\u{212a}' => Some('k'),
+        _ if letter.is_ascii() => Some(letter.to_ascii_lowercase()),
+        _ => (letter.to_lowercase().eq([letter]) && letter.to_uppercase().eq([letter]))
+            .then_some(letter),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn required_literals_are_extracted() {
+        for (expression, expected) in [
+            (
+                r"(^|[\s;&|/])(rm|shred)\s.*/var/log/(secure|wtmp)",
+                Some("/var/log/secure|/var/log/wtmp"),
+            ),
+            (r"chmod\s+(\+x|777)", Some("chmod")),
+            (r"(curl|wget)\s.*x", Some("curl|wget")),
+            (r"(?i)Ransom[_-]?Note", Some("ransom-note|ransom_note|ransomnote")),
+            (r"\\(Any|Air)desk\.exe$", Some(r"\anydesk.exe|\airdesk.exe")),
+            ("[\u{1f40b}]x", Some("\u{1f40b}x")),
+            (r"(ab)?c", Some("abc|c")),
+            (r"(ab|.*)", None),
+            (r"a|bc", Some("a|bc")),
+            (r"(ab)+", Some("ab")),
+            (r"\w{3}", None),
+        ] {
+            let found = required_literals(expression).map(|found| found.join("|"));
+            assert_eq!(found.as_deref(), expected, "{expression}");
+        }
+    }
+}

@@ -1,0 +1,550 @@
+//! A conservative prefilter that rejects events before the rule engine runs.
+//!
+//! A prefilter is built from the parsed rule. A rejection is always correct, and the engine decides
+//! everything else. The prefilter does not allocate and resolves each name once, whereas the engine
+//! lowercases text on every comparison. For regular expressions and keywords, it checks for
+//! required literals. Arrays and non-ASCII text are left to the engine.
+
+use super::field::Field;
+use super::index::{FieldLookups, IndexSlot};
+use super::literals::required_literals;
+use super::window_fields::WindowField;
+use rsigma_eval::compiler::compile_detection;
+use rsigma_eval::{CompiledDetection, CompiledMatcher, EventValue};
+use rsigma_parser::{
+    ConditionExpr, Detection, DetectionItem, Detections, FieldSpec, Modifier, Quantifier,
+    SigmaValue,
+};
+use std::collections::HashMap;
+
+/// A conservative approximation of a rule's condition.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Prefilter {
+    /// The outcome is unknown.
+    Unknown,
+    All(Vec<Prefilter>),
+    Any(Vec<Prefilter>),
+    Not(Box<Prefilter>),
+    Test(FieldTest),
+}
+
+/// A check on one field.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct FieldTest {
+    pub field: Field,
+    pub path: Box<str>,
+    pub check: ValueCheck,
+    /// Whether the check is equivalent to the rule's condition on the field, and not merely
+    /// necessary.
+    pub exact: bool,
+    /// The test's position in the index, if it is indexed.
+    pub slot: Option<IndexSlot>,
+}
+
+/// A condition on a field's value. Strings are lowercase and are compared ignoring ASCII case.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum ValueCheck {
+    /// The field exists.
+    Present,
+    Equals(Box<str>),
+    StartsWith(Box<str>),
+    EndsWith(Box<str>),
+    Contains(Box<str>),
+    /// A lower bound, for both `gte` and `gt`.
+    AtLeast(f64),
+    /// An upper bound, for both `lte` and `lt`.
+    AtMost(f64),
+    /// Numeric equality.
+    Is(f64),
+    Bool(bool),
+}
+
+impl Prefilter {
+    /// Builds the prefilter for the disjunction of a rule's conditions.
+    pub fn from_detections(rule: &Detections) -> Self {
+        any(rule.conditions.iter().map(|c| from_condition(c, &rule.named)).collect())
+    }
+
+    /// Returns `false` only if the rule cannot match.
+    pub fn may_match(&self, lookups: &FieldLookups<'_, '_>) -> bool {
+        match self {
+            Self::Unknown => true,
+            Self::All(prefilters) => prefilters.iter().all(|g| g.may_match(lookups)),
+            Self::Any(prefilters) => prefilters.iter().any(|g| g.may_match(lookups)),
+            Self::Not(prefilter) => !prefilter.must_match(lookups),
+            Self::Test(test) => test.evaluate(lookups) != Some(false),
+        }
+    }
+
+    /// Returns a window field and the minimum value that the prefilter requires of it, if any.
+    pub fn floor(&self) -> Option<(WindowField, f64)> {
+        match self {
+            Self::Test(FieldTest {
+                field: Field::Window(window),
+                check: ValueCheck::AtLeast(min),
+                ..
+            }) => Some((*window, *min)),
+            Self::All(prefilters) => prefilters.iter().find_map(Self::floor),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` only if the condition certainly holds.
+    fn must_match(&self, lookups: &FieldLookups<'_, '_>) -> bool {
+        match self {
+            Self::Unknown => false,
+            Self::All(prefilters) => prefilters.iter().all(|g| g.must_match(lookups)),
+            Self::Any(prefilters) => prefilters.iter().any(|g| g.must_match(lookups)),
+            Self::Not(prefilter) => !prefilter.may_match(lookups),
+            Self::Test(test) => test.exact && test.evaluate(lookups) == Some(true),
+        }
+    }
+
+    /// Collects the tests on event fields, excluding window fields.
+    pub fn collect_tests<'g>(&'g mut self, tests: &mut Vec<&'g mut FieldTest>) {
+        match self {
+            Self::Unknown | Self::Test(FieldTest { field: Field::Window(_), .. }) => {}
+            Self::All(prefilters) | Self::Any(prefilters) => {
+                prefilters.iter_mut().for_each(|g| g.collect_tests(tests))
+            }
+            Self::Not(prefilter) => prefilter.collect_tests(tests),
+            Self::Test(test) => tests.push(test),
+        }
+    }
+
+    /// Returns the relative evaluation cost, used to run cheap tests first.
+    fn cost(&self) -> u32 {
+        match self {
+            Self::Unknown => 0,
+            Self::Test(test) => match test.field {
+                Field::Window(_) => 1,
+                Field::Typed(_) => 2,
+                Field::RawFirst(_) | Field::Untyped => 3,
+                Field::AllStrings => 9,
+            },
+            Self::Not(prefilter) => prefilter.cost() + 1,
+            Self::All(prefilters) | Self::Any(prefilters) => {
+                prefilters.iter().map(Self::cost).sum::<u32>() + 1
+            }
+        }
+    }
+}
+
+impl FieldTest {
+    fn evaluate(&self, lookups: &FieldLookups<'_, '_>) -> Option<bool> {
+        match (self.field, self.slot) {
+            (Field::Window(window), _) => {
+                self.check.evaluate_number(f64::from(lookups.view.window(window)))
+            }
+            (_, Some(slot)) => lookups.evaluate(slot, &self.check),
+            (field, None) => match lookups.view.value(field, &self.path) {
+                Some(value) => self.check.evaluate(&value),
+                None => Some(false),
+            },
+        }
+    }
+}
+
+impl ValueCheck {
+    /// Evaluates the check on `value`. Returns `None` if the outcome is unknown.
+    pub fn evaluate(&self, value: &EventValue<'_>) -> Option<bool> {
+        match value {
+            EventValue::Str(s) => self.evaluate_text(s),
+            EventValue::Int(n) => self.evaluate_number(*n as f64),
+            EventValue::Float(f) => self.evaluate_number(*f),
+            EventValue::Bool(b) => match self {
+                Self::Bool(expected) => Some(b == expected),
+                Self::AtLeast(_) | Self::AtMost(_) | Self::Is(_) => Some(false),
+                _ => None,
+            },
+            EventValue::Null if *self != Self::Present => Some(false),
+            EventValue::Null | EventValue::Array(_) | EventValue::Map(_) => None,
+        }
+    }
+
+    /// String patterns on numbers are rare and are left to the engine.
+    fn evaluate_number(&self, n: f64) -> Option<bool> {
+        match self {
+            Self::AtLeast(limit) => Some(n >= *limit),
+            Self::AtMost(limit) => Some(n <= *limit),
+            Self::Is(expected) => Some((n - expected).abs() < f64::EPSILON),
+            Self::Bool(_) => Some(false),
+            _ => None,
+        }
+    }
+
+    fn evaluate_text(&self, text: &str) -> Option<bool> {
+        // Lowercasing can map non-ASCII letters to ASCII, so leave such text to the engine.
+        let plain = |predicate: fn(&[u8], &[u8]) -> bool, needle: &str| {
+            text.is_ascii().then(|| predicate(text.as_bytes(), needle.as_bytes()))
+        };
+        match self {
+            Self::Present | Self::Bool(_) => None,
+            Self::Equals(v) => plain(<[u8]>::eq_ignore_ascii_case, v),
+            Self::StartsWith(v) => plain(starts_with, v),
+            Self::EndsWith(v) => plain(ends_with, v),
+            Self::Contains(v) => plain(contains, v),
+            Self::AtLeast(_) | Self::AtMost(_) | Self::Is(_) => {
+                text.parse().map_or(Some(false), |n| self.evaluate_number(n))
+            }
+        }
+    }
+}
+
+fn starts_with(text: &[u8], start: &[u8]) -> bool {
+    text.get(..start.len()).is_some_and(|t| t.eq_ignore_ascii_case(start))
+}
+
+fn ends_with(text: &[u8], end: &[u8]) -> bool {
+    text.len().checked_sub(end.len()).is_some_and(|at| text[at..].eq_ignore_ascii_case(end))
+}
+
+fn contains(text: &[u8], part: &[u8]) -> bool {
+    let Some(first) = part.first().map(u8::to_ascii_lowercase) else { return true };
+    text.windows(part.len())
+        .any(|w| w[0].to_ascii_lowercase() == first && w.eq_ignore_ascii_case(part))
+}
+
+/// Combines prefilters, cheapest first. An empty list defers to the engine.
+fn combine(mut prefilters: Vec<Prefilter>, join: fn(Vec<Prefilter>) -> Prefilter) -> Prefilter {
+    prefilters.sort_by_key(Prefilter::cost);
+    match prefilters.len() {
+        0 => Prefilter::Unknown,
+        1 => prefilters.swap_remove(0),
+        _ => join(prefilters),
+    }
+}
+
+fn all(prefilters: Vec<Prefilter>) -> Prefilter {
+    combine(prefilters, Prefilter::All)
+}
+
+fn any(prefilters: Vec<Prefilter>) -> Prefilter {
+    combine(prefilters, Prefilter::Any)
+}
+
+fn from_condition(expr: &ConditionExpr, named: &HashMap<String, Detection>) -> Prefilter {
+    match expr {
+        ConditionExpr::Identifier(name) => {
+            named.get(name).map_or(Prefilter::Unknown, from_detection)
+        }
+        ConditionExpr::And(parts) => all(parts.iter().map(|p| from_condition(p, named)).collect()),
+        ConditionExpr::Or(parts) => any(parts.iter().map(|p| from_condition(p, named)).collect()),
+        ConditionExpr::Not(part) => Prefilter::Not(Box::new(from_condition(part, named))),
+        ConditionExpr::Selector { quantifier, pattern } => {
+            // Sort, so that equal rules get equal prefilters.
+            let mut names: Vec<&String> =
+                named.keys().filter(|name| pattern.matches_detection_name(name)).collect();
+            names.sort_unstable();
+            let prefilters = names.into_iter().map(|n| from_detection(&named[n])).collect();
+            match quantifier {
+                Quantifier::All => all(prefilters),
+                Quantifier::Any | Quantifier::Count(1) => any(prefilters),
+                Quantifier::Count(_) => Prefilter::Unknown,
+            }
+        }
+    }
+}
+
+fn from_detection(detection: &Detection) -> Prefilter {
+    match detection {
+        Detection::AllOf(items) => all(items.iter().map(from_item).collect()),
+        Detection::AnyOf(parts) => any(parts.iter().map(from_detection).collect()),
+        Detection::And(parts) => all(parts.iter().map(from_detection).collect()),
+        Detection::Keywords(values) => {
+            let field = FieldSpec::new(None, vec![Modifier::Contains]);
+            any(values.iter().map(|value| from_keyword(value, &field)).collect())
+        }
+        Detection::ArrayMatch { .. } | Detection::Conditional { .. } => Prefilter::Unknown,
+    }
+}
+
+fn from_item(item: &DetectionItem) -> Prefilter {
+    let Some(path) = &item.field.name else {
+        return any(item.values.iter().map(|value| from_keyword(value, &item.field)).collect());
+    };
+    if item.field.has_modifier(Modifier::Exists) {
+        let must_exist = item.values == [SigmaValue::Bool(true)];
+        return if must_exist { test(path, ValueCheck::Present) } else { Prefilter::Unknown };
+    }
+    // A missing field matches only `null`.
+    if item.values == [SigmaValue::Null] {
+        return Prefilter::Unknown;
+    }
+    let prefilters = item.values.iter().map(|value| from_value(path, value, &item.field)).collect();
+    if item.field.has_modifier(Modifier::All) { all(prefilters) } else { any(prefilters) }
+}
+
+/// A keyword found in any one string must also occur in the concatenation of all strings.
+fn from_keyword(value: &SigmaValue, field: &FieldSpec) -> Prefilter {
+    fn loose(prefilter: Prefilter) -> Prefilter {
+        match prefilter {
+            Prefilter::Any(prefilters) => any(prefilters.into_iter().map(loose).collect()),
+            Prefilter::Test(test @ FieldTest { check: ValueCheck::Contains(_), .. }) => {
+                Prefilter::Test(FieldTest { field: Field::AllStrings, exact: false, ..test })
+            }
+            _ => Prefilter::Unknown,
+        }
+    }
+    // The empty path is not the name of any field.
+    loose(from_value("", value, field))
+}
+
+fn test(path: &str, check: ValueCheck) -> Prefilter {
+    let field = Field::parse(path);
+    Prefilter::Test(FieldTest { field, path: path.into(), check, exact: false, slot: None })
+}
+
+/// Builds a test that is equivalent to the rule's condition.
+fn exact(path: &str, check: ValueCheck) -> Prefilter {
+    let field = Field::parse(path);
+    Prefilter::Test(FieldTest { field, path: path.into(), check, exact: true, slot: None })
+}
+
+/// Modifiers that re-encode a value.
+const ENCODINGS: &[Modifier] =
+    &[Modifier::Base64, Modifier::Base64Offset, Modifier::Utf16, Modifier::Utf16be, Modifier::Wide];
+
+/// Modifiers that change how a value is compared.
+const COMPARISONS: &[Modifier] = {
+    use Modifier::{Cidr, Day, Expand, FieldRef, Hour, Minute, Month, Neq, Week, Year};
+    &[Cidr, Day, Expand, FieldRef, Hour, Minute, Month, Neq, Week, Year]
+};
+
+/// Builds the prefilter for one rule value, assuming that the field is present.
+fn from_value(path: &str, value: &SigmaValue, field: &FieldSpec) -> Prefilter {
+    let has = |modifier| field.has_modifier(modifier);
+    let any_has = |modifiers: &[Modifier]| modifiers.iter().any(|m| has(*m));
+    let parts = |texts: Option<Vec<String>>| match texts {
+        Some(texts) => {
+            any(texts.iter().map(|t| test(path, ValueCheck::Contains(lower(t)))).collect())
+        }
+        None => test(path, ValueCheck::Present),
+    };
+    let text = match value {
+        _ if any_has(COMPARISONS) => return test(path, ValueCheck::Present),
+        _ if any_has(ENCODINGS) => return parts(encoded(value, field)),
+        SigmaValue::Null => return test(path, ValueCheck::Present),
+        SigmaValue::Bool(b) => return test(path, ValueCheck::Bool(*b)),
+        SigmaValue::String(text) => match text.as_plain() {
+            Some(text) => text,
+            None if has(Modifier::Re) => text.original.clone(),
+            None => return test(path, ValueCheck::Present),
+        },
+        SigmaValue::Integer(n) => n.to_string(),
+        SigmaValue::Float(n) => n.to_string(),
+    };
+    let number =
+        |check: fn(f64) -> ValueCheck| test(path, text.parse().map_or(ValueCheck::Present, check));
+    let compared = |check: fn(Box<str>) -> ValueCheck| {
+        let build = if has(Modifier::Cased) { test } else { exact };
+        let texts = if has(Modifier::WindAsh) { dash_variants(&text) } else { vec![text.clone()] };
+        any(texts.iter().map(|t| build(path, check(lower(t)))).collect())
+    };
+    match value {
+        _ if has(Modifier::Re) => parts(required_literals(&text)),
+        _ if has(Modifier::Gt) || has(Modifier::Gte) => number(ValueCheck::AtLeast),
+        _ if has(Modifier::Lt) || has(Modifier::Lte) => number(ValueCheck::AtMost),
+        _ if has(Modifier::Contains) => compared(ValueCheck::Contains),
+        _ if has(Modifier::StartsWith) => compared(ValueCheck::StartsWith),
+        _ if has(Modifier::EndsWith) => compared(ValueCheck::EndsWith),
+        SigmaValue::String(_) => compared(ValueCheck::Equals),
+        _ => text.parse().map_or(Prefilter::Unknown, |n| exact(path, ValueCheck::Is(n))),
+    }
+}
+
+fn lower(text: &str) -> Box<str> {
+    text.to_lowercase().into()
+}
+
+/// Returns the strings that the engine searches for in place of an encoded value.
+fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
+    fn texts(matcher: &CompiledMatcher) -> Option<Vec<String>> {
+        match matcher {
+            CompiledMatcher::Exact { value, .. }
+            | CompiledMatcher::Contains { value, .. }
+            | CompiledMatcher::StartsWith { value, .. }
+            | CompiledMatcher::EndsWith { value, .. } => Some(vec![value.clone()]),
+            CompiledMatcher::AnyOf(parts) => {
+                parts.iter().map(texts).collect::<Option<Vec<_>>>().map(|all| all.concat())
+            }
+            _ => None,
+        }
+    }
+    let mut field = field.clone();
+    field.modifiers.retain(|m| *m != Modifier::All);
+    let item = DetectionItem { field, values: vec![value.clone()] };
+    match compile_detection(&Detection::AllOf(vec![item])).ok()? {
+        CompiledDetection::AllOf(items) => texts(&items.first()?.matcher),
+        _ => None,
+    }
+}
+
+/// Expands an option into its `windash` variants, using only the ASCII dashes.
+fn dash_variants(text: &str) -> Vec<String> {
+    let (first, rest) = text.split_once('-').unwrap_or((text, ""));
+    if first.len() == text.len() {
+        return vec![text.to_owned()];
+    }
+    let rest = dash_variants(rest);
+    ["-", "/"]
+        .iter()
+        .flat_map(|dash| rest.iter().map(move |r| format!("{first}{dash}{r}")))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rules::index::RuleIndex;
+    use crate::rules::semantics::normalize;
+    use crate::rules::{EventView, WindowField, WindowValues};
+    use domain::event::{Http, Origin, Value};
+    use domain::{Body, Event, Timestamp};
+    use proptest::prelude::*;
+    use rsigma_eval::{CompiledRule, compile_rule, evaluate_rule};
+
+    /// The last entry selects keywords.
+    const FIELDS: [&str; 6] = ["Image", "user_agent", "n", "window.pair.count", "flag", ""];
+    const MODIFIERS: [&str; 15] = [
+        "",
+        "|contains",
+        "|startswith",
+        "|endswith",
+        "|gte",
+        "|lt",
+        "|re",
+        "|cased",
+        "|exists",
+        "|contains|all",
+        "|neq",
+        "|gt",
+        "|re|i",
+        "|windash|contains",
+        "|base64offset|contains",
+    ];
+    const VALUES: [&str; 13] = [
+        "a",
+        "AB",
+        "7",
+        "true",
+        "k",
+        "''",
+        "null",
+        "'7*'",
+        "[a, B, '7']",
+        "[x, ab, b, a, '1', z]",
+        "'(ab|xA)b?'",
+        "'a-b'",
+        "s",
+    ];
+    const CONDITIONS: [&str; 10] = [
+        "k",
+        "s and not k",
+        "s and t",
+        "s or t",
+        "s and not t",
+        "not s",
+        "1 of them",
+        "all of them",
+        "s",
+        "t or not s",
+    ];
+    const TEXTS: [&str; 11] =
+        ["a", "Ab", "xAbY", "7", "\u{212a}", "true", "", "7b", "A/b", "\u{17f}", "xYWJz"];
+
+    fn rule(
+        items: &[(usize, usize, usize)],
+        condition: usize,
+    ) -> Option<(Prefilter, CompiledRule)> {
+        let mut yaml = "title: t\nlogsource: {category: x}\ndetection:\n".to_owned();
+        for (name, part) in ["s", "t"].iter().zip(items.chunks(items.len().div_ceil(2))) {
+            yaml += &format!("  {name}:\n");
+            for (f, m, v) in part {
+                // Make one selection a list of maps and the other a map.
+                let lead = if *name == "s" { "    - " } else { "    " };
+                yaml += &format!("{lead}'{}{}': {}\n", FIELDS[*f], MODIFIERS[*m], VALUES[*v]);
+            }
+        }
+        yaml += &format!("  k: {}\n", VALUES[items[0].2]);
+        yaml += &format!("  condition: {}\n", CONDITIONS[condition]);
+        let parsed = rsigma_parser::parse_sigma_yaml(&yaml).ok()?;
+        let mut rule = parsed.rules.into_iter().next()?;
+        normalize(&mut rule.detection).ok()?;
+        Some((Prefilter::from_detections(&rule.detection), compile_rule(&rule).ok()?))
+    }
+
+    fn event(texts: &[usize; 2], number: Option<i64>, flag: u8) -> Event {
+        let agent = Some(TEXTS[texts[0]].into());
+        let http = Http { user_agent: agent, ..Http::default() };
+        let body = Body::Http(Box::new(http));
+        let mut e = Event::new(Timestamp::default(), Origin::new("zeek", "http"), body);
+        e.extra.push(("Image".into(), Value::Text(TEXTS[texts[1]].into())));
+        e.extra.extend(number.map(|n| ("n".into(), Value::Int(n))));
+        let text = Value::Text("ab".into());
+        e.extra.extend(match flag {
+            0 => None,
+            1 => Some(("flag".into(), Value::Bool(true))),
+            2 => Some(("flag".into(), Value::Null)),
+            _ => Some(("flag".into(), Value::List(vec![text, Value::Int(7)]))),
+        });
+        e
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(20_000))]
+        /// The prefilter must never reject an event that the rule matches.
+        #[test]
+        fn prefilter_never_rejects_a_match(
+            items in prop::collection::vec((0..6usize, 0..15usize, 0..13usize), 2..6),
+            condition in 0..10usize,
+            texts in [0..11usize, 0..11usize],
+            number in prop::option::of(0..9i64),
+            flag in 0..4u8,
+            count in 0..9u8,
+        ) {
+            let Some((prefilter, rule)) = rule(&items, condition) else { return Ok(()) };
+            let event = event(&texts, number, flag);
+            let mut window = WindowValues::default();
+            window.set(WindowField::PairCount, f32::from(count));
+            let view = EventView::new(&event, &window, &[]);
+            if evaluate_rule(&rule, &view).is_some() {
+                for min_patterns in [usize::MAX, 0] {
+                    let mut candidates = 0;
+                    RuleIndex::new(vec![prefilter.clone()], min_patterns).for_each_candidate(&view, &mut |_| candidates += 1);
+                    prop_assert!(candidates == 1, "{min_patterns} {prefilter:?} {:?}", rule.detections);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn missing_keyword_skips_engine() {
+        let (prefilter, _) = rule(&[(0, 0, 8), (0, 0, 0)], 0).unwrap();
+        let admitted = |text| {
+            let (event, window, mut candidates) =
+                (event(&[6, text], None, 0), Default::default(), 0);
+            let view = EventView::new(&event, &window, &[]);
+            RuleIndex::new(vec![prefilter.clone()], 0)
+                .for_each_candidate(&view, &mut |_| candidates += 1);
+            candidates
+        };
+        assert_eq!([1, 5].map(admitted), [1, 0]);
+    }
+
+    #[test]
+    fn window_test_runs_first_and_rejects() {
+        // The window test comes first, regardless of its position in the rule.
+        let yaml = "title: t\nlogsource: {category: x}\ndetection:\n  s:\n    Image: a\n    \
+                    window.pair.count|gte: 5\n  condition: s\n";
+        let parsed = rsigma_parser::parse_sigma_yaml(yaml).unwrap();
+        let prefilter = Prefilter::from_detections(&parsed.rules[0].detection);
+        let Prefilter::All(parts) = &prefilter else { panic!("{prefilter:?}") };
+        assert!(matches!(parts[0], Prefilter::Test(FieldTest { field: Field::Window(_), .. })));
+        let event = event(&[0, 0], None, 0);
+        let window = WindowValues::default();
+        let view = EventView::new(&event, &window, &[]);
+        RuleIndex::new(vec![prefilter], 0)
+            .for_each_candidate(&view, &mut |_| panic!("it is asked"));
+    }
+}

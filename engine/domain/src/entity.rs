@@ -1,0 +1,306 @@
+//! Entities: the hosts and accounts that events are about, and by which all state is keyed.
+
+use crate::Text;
+use crate::entropy::mix64;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+use std::fmt;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+
+/// A host, identified by address or by name.
+///
+/// It serializes as a string, which is readable in JSON and needs no tag in the binary codec.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Host {
+    Ip(IpAddr),
+    /// A name, used if the log has no address.
+    Name(Text),
+}
+
+impl Host {
+    /// Parses an IP address, or falls back to a name. An IPv4-mapped address from a dual-stack
+    /// socket (`::ffff:192.0.2.1`) becomes plain IPv4.
+    pub fn parse(text: &str) -> Self {
+        // This runs for every event, so skip the parsers for text that cannot be an address.
+        let ip = if text.starts_with(|c: char| c.is_ascii_digit()) && text.contains('.') {
+            text.parse::<Ipv4Addr>().map(IpAddr::V4).ok()
+        } else {
+            None
+        };
+        let v6 = || text.contains(':').then(|| text.parse::<Ipv6Addr>().ok()).flatten();
+        ip.or_else(|| v6().map(|a| a.to_canonical()))
+            .map_or_else(|| Self::Name(text.into()), Self::Ip)
+    }
+
+    /// Returns whether the host is inside the organization.
+    ///
+    /// That covers private, loopback, link-local, unique-local, multicast and broadcast addresses,
+    /// and unqualified names, which sensors use for their own machines.
+    pub fn is_internal(&self) -> bool {
+        match self {
+            Self::Ip(IpAddr::V4(a)) => {
+                a.is_private()
+                    || a.is_loopback()
+                    || a.is_link_local()
+                    || a.is_multicast()
+                    || a.is_broadcast()
+                    || a.is_unspecified()
+            }
+            Self::Ip(IpAddr::V6(a)) => {
+                a.is_loopback()
+                    || a.is_unspecified()
+                    || a.is_multicast()
+                    || a.is_unique_local()
+                    || a.is_unicast_link_local()
+            }
+            Self::Name(n) => !n.contains('.'),
+        }
+    }
+
+    pub const fn is_loopback(&self) -> bool {
+        match self {
+            Self::Ip(IpAddr::V4(a)) => a.is_loopback(),
+            Self::Ip(IpAddr::V6(a)) => a.is_loopback(),
+            Self::Name(_) => false,
+        }
+    }
+
+    /// Returns a 64-bit hash that is stable across machines and runs.
+    pub fn hash64(&self) -> u64 {
+        match self {
+            Self::Ip(IpAddr::V4(a)) => mix64(u64::from(a.to_bits())),
+            Self::Ip(IpAddr::V6(a)) => {
+                let bits = a.to_bits();
+                mix64(mix64((bits >> 64) as u64) ^ bits as u64)
+            }
+            Self::Name(n) => hash_bytes(n.as_bytes()),
+        }
+    }
+}
+
+/// The length of the longest IPv4 address in text form.
+const MAX_IPV4_TEXT_LEN: usize = 15;
+
+/// Formats an address like [`Ipv4Addr`]'s `Display`, but five times faster. Every event sent to
+/// another node formats several hosts.
+fn format_ipv4(address: Ipv4Addr, out: &mut [u8; MAX_IPV4_TEXT_LEN]) -> &str {
+    let mut end = 0;
+    let mut push = |byte: u8| {
+        out[end] = byte;
+        end += 1;
+    };
+    for (index, octet) in address.octets().into_iter().enumerate() {
+        if index > 0 {
+            push(b'.');
+        }
+        if octet >= 100 {
+            push(b'0' + octet / 100);
+        }
+        if octet >= 10 {
+            push(b'0' + octet / 10 % 10);
+        }
+        push(b'0' + octet % 10);
+    }
+    // The buffer contains only ASCII digits and dots.
+    std::str::from_utf8(&out[..end]).unwrap_or_default()
+}
+
+impl Serialize for Host {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Ip(IpAddr::V4(a)) => {
+                serializer.serialize_str(format_ipv4(*a, &mut [0; MAX_IPV4_TEXT_LEN]))
+            }
+            Self::Ip(IpAddr::V6(a)) => serializer.collect_str(a),
+            Self::Name(n) => serializer.serialize_str(n),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Host {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct HostVisitor;
+        impl de::Visitor<'_> for HostVisitor {
+            type Value = Host;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("an address or a name")
+            }
+
+            fn visit_str<E: de::Error>(self, text: &str) -> Result<Host, E> {
+                Ok(Host::parse(text))
+            }
+        }
+        deserializer.deserialize_str(HostVisitor)
+    }
+}
+
+impl fmt::Display for Host {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Ip(a) => write!(f, "{a}"),
+            Self::Name(n) => f.write_str(n),
+        }
+    }
+}
+
+/// Returns a 64-bit hash that is stable across machines and runs, for state keys and categories.
+///
+/// It is not cryptographic: an adversary can find collisions with about 2^32 inputs.
+pub fn hash_bytes(bytes: &[u8]) -> u64 {
+    let mut h = mix64(bytes.len() as u64);
+    let mut chunks = bytes.chunks_exact(8);
+    for c in &mut chunks {
+        h = mix64(h ^ c.iter().rev().fold(0u64, |a, &b| (a << 8) | u64::from(b)));
+    }
+    let tail = chunks.remainder();
+    if !tail.is_empty() {
+        h = mix64(h ^ tail.iter().rev().fold(0u64, |a, &b| (a << 8) | u64::from(b)));
+    }
+    h
+}
+
+/// The entity that owns an event's state: the source host, or the user of an authentication or
+/// command.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Entity {
+    Host(Host),
+    User(Text),
+    /// The log source, used if a record identifies no host or user.
+    Source(Text),
+}
+
+/// The name of an aggregate entity, and the separator before its target.
+const CROWD: (&str, &str) = ("many sources", " against ");
+
+impl Entity {
+    /// Returns the entity of a finding that stands for many sources, such as a flood on `target`.
+    ///
+    /// It is deliberately not a host: a playbook would block the victim.
+    pub fn crowd(target: Option<&Host>) -> Self {
+        let (name, against) = CROWD;
+        Self::Source(target.map_or(name.into(), |host| format!("{name}{against}{host}").into()))
+    }
+
+    /// Returns whether this entity stands for many sources.
+    pub fn is_crowd(&self) -> bool {
+        matches!(self, Self::Source(name) if name == CROWD.0) || self.crowd_target().is_some()
+    }
+
+    /// Returns the target of a [crowd](Self::crowd), if it has one.
+    pub fn crowd_target(&self) -> Option<Host> {
+        let Self::Source(name) = self else { return None };
+        name.strip_prefix(CROWD.0)?.strip_prefix(CROWD.1).map(Host::parse)
+    }
+
+    /// Returns the key of this entity's state.
+    pub fn id(&self) -> EntityId {
+        EntityId(match self {
+            Self::Host(h) => h.hash64(),
+            Self::User(u) => mix64(hash_bytes(u.as_bytes()) ^ 0x75),
+            Self::Source(s) => mix64(hash_bytes(s.as_bytes()) ^ 0x73),
+        })
+    }
+
+    /// Calls `f` with the entity's display text. An IPv4 address is formatted on the stack.
+    pub fn with_text<R>(&self, f: impl FnOnce(&str) -> R) -> R {
+        match self {
+            Self::Host(Host::Ip(IpAddr::V4(a))) => f(format_ipv4(*a, &mut [0; MAX_IPV4_TEXT_LEN])),
+            Self::Host(Host::Ip(IpAddr::V6(a))) => f(&a.to_string()),
+            Self::Host(Host::Name(text)) | Self::User(text) | Self::Source(text) => f(text),
+        }
+    }
+
+    /// Returns `host`, `user` or `source`.
+    pub const fn kind(&self) -> &'static str {
+        match self {
+            Self::Host(_) => "host",
+            Self::User(_) => "user",
+            Self::Source(_) => "source",
+        }
+    }
+}
+
+impl fmt::Display for Entity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Host(h) => write!(f, "{h}"),
+            Self::User(u) | Self::Source(u) => f.write_str(u),
+        }
+    }
+}
+
+/// The hash of an [`Entity`], which keys state tables and selects the shard.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct EntityId(pub u64);
+
+impl EntityId {
+    /// Returns this entity's shard out of `shards`. It uses the high bits, so that the shard is
+    /// independent of the table slot.
+    pub fn shard(self, shards: usize) -> usize {
+        ((u128::from(self.0) * shards as u128) >> 64) as usize
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::codec;
+    use proptest::prelude::*;
+
+    proptest! {
+        /// Stored records depend on this encoding.
+        #[test]
+        fn host_round_trips_as_display_text(bits: u32, wide: u128, name: String) {
+            let v4 = Host::Ip(IpAddr::V4(Ipv4Addr::from_bits(bits)));
+            let v6 = Host::Ip(Ipv6Addr::from_bits(wide).to_canonical());
+            for host in [v4, v6, Host::parse(&name)] {
+                let text = Text::from(host.to_string());
+                let borrowed = Entity::Host(host.clone()).with_text(|borrowed| borrowed == text);
+                prop_assert!(borrowed);
+                let bytes = codec::encode(1, &host).unwrap();
+                prop_assert_eq!(&bytes, &codec::encode(1, &text).unwrap());
+                prop_assert_eq!(codec::decode::<Host>(1, &bytes).unwrap(), host);
+            }
+        }
+
+        #[test]
+        fn host_parse_agrees_with_std(text in "[0-9a-f.:%]{0,18}") {
+            let expected = text.parse::<IpAddr>().map_or_else(
+                |_| Host::Name(text.clone().into()),
+                |address| Host::Ip(address.to_canonical()),
+            );
+            prop_assert_eq!(Host::parse(&text), expected);
+        }
+    }
+
+    #[test]
+    fn is_internal_classifies_addresses_and_names() {
+        assert!(Host::parse("192.168.1.4").is_internal());
+        assert!(Host::parse("fd77::1").is_internal());
+        assert!(!Host::parse("8.8.8.8").is_internal());
+        assert!(!Host::parse("host.example.org").is_internal());
+        assert!(Host::parse("LabSZ").is_internal());
+    }
+
+    #[test]
+    fn ipv4_mapped_address_parses_as_ipv4() {
+        let plain = Host::parse("203.0.113.9");
+        assert_eq!(
+            ["::ffff:203.0.113.9", "::FFFF:cb00:7109"].map(Host::parse),
+            [&plain, &plain].map(Host::clone)
+        );
+        assert!(Host::parse("::ffff:10.1.0.99").is_internal());
+        assert_eq!(Host::parse("::1").to_string(), "::1");
+    }
+
+    #[test]
+    fn entities_spread_evenly_over_shards() {
+        let mut count = [0usize; 4];
+        for i in 0..40_000u32 {
+            let e = Entity::Host(Host::Ip(IpAddr::V4(std::net::Ipv4Addr::from_bits(i))));
+            count[e.id().shard(4)] += 1;
+        }
+        assert!(count.iter().all(|&c| (9_500..10_500).contains(&c)), "{count:?}");
+    }
+}

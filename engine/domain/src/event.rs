@@ -1,0 +1,240 @@
+//! Events: typed log records, modeled on OCSF, with a reference to the raw record.
+//!
+//! Field names follow OCSF or common usage (Zeek for flows). A parser fills the fields that its
+//! format provides. All other fields go into `extra` under their original names, so rules can use
+//! them and nothing is lost.
+
+mod bodies;
+mod depth;
+mod process;
+
+use crate::EntityId;
+use crate::entity::Entity;
+pub use crate::entity::Host;
+use crate::{EventClass, Text, Timestamp};
+pub use bodies::{
+    AuthActivity, AuthOutcome, Authentication, ConnState, Dns, ExternalAlert, Flow, Http,
+    NetworkFile, Protocol, ProtocolAnomaly, Tls,
+};
+pub use process::{Process, file_name};
+use serde::{Deserialize, Serialize};
+
+/// One parsed log record.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Event {
+    /// The event time, by the sensor's clock.
+    pub time: Timestamp,
+    /// The product and log that wrote the record, which select the applicable rules.
+    pub origin: Origin,
+    /// The initiator, such as the client or attacker.
+    pub src: Option<Endpoint>,
+    /// The responder, such as the server or the machine logged on to.
+    pub dst: Option<Endpoint>,
+    /// The account involved.
+    pub user: Option<Text>,
+    /// The sensor's ID for the connection or record (Zeek `uid`, Suricata `flow_id`).
+    pub uid: Option<Text>,
+    /// The ground truth from a labeled capture, verbatim. Used only for evaluation, never as a
+    /// feature.
+    pub label: Option<Text>,
+    /// The class-specific fields.
+    pub body: Body,
+    /// The untyped fields under their original names, in record order.
+    pub extra: Vec<(Text, Value)>,
+    /// The position of the record in its decompressed source.
+    pub position: Position,
+    /// The range of the raw record within the batch's bytes.
+    pub raw: RawRef,
+}
+
+/// The position of a record in its source.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Position {
+    /// The byte offset of the record.
+    pub offset: u64,
+    /// 1-based line number.
+    pub line: u64,
+}
+
+/// A range of [`EventBatch::bytes`](crate::EventBatch::bytes).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RawRef {
+    pub start: u32,
+    pub len: u32,
+}
+
+/// The log that an event came from, named as in Sigma's `logsource`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Origin {
+    /// `zeek`, `suricata`, `linux`, `windows`, `ocsf`, `csv`, ...
+    pub product: Text,
+    /// `conn`, `dns`, `sshd`, `eve`, `sysmon`, `security`, ...
+    pub service: Text,
+}
+
+impl Origin {
+    pub fn new(product: &str, service: &str) -> Self {
+        Self { product: product.into(), service: service.into() }
+    }
+}
+
+/// One side of a connection.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Endpoint {
+    pub host: Host,
+    pub port: Option<u16>,
+}
+
+/// The value of an untyped field.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Value {
+    /// Present without a value.
+    Null,
+    Bool(bool),
+    Int(i64),
+    Float(f64),
+    Text(Text),
+    List(#[serde(deserialize_with = "depth::bounded")] Vec<Value>),
+    /// Named values. Nesting is bounded by the parser's depth limit, and by
+    /// [`MAX_VALUE_DEPTH`](crate::limits::MAX_VALUE_DEPTH) when decoding data from another node.
+    Map(#[serde(deserialize_with = "depth::bounded")] Vec<(Text, Value)>),
+}
+
+impl Value {
+    pub fn as_str(&self) -> Option<&str> {
+        if let Self::Text(t) = self { Some(t) } else { None }
+    }
+}
+
+/// The class-specific fields of an event.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Body {
+    Flow(Flow),
+    Http(Box<Http>),
+    Dns(Box<Dns>),
+    Tls(Box<Tls>),
+    /// A logon, logoff or account switch.
+    Authentication(Box<Authentication>),
+    /// An alert from another product.
+    Finding(Box<ExternalAlert>),
+    /// A file observed on the network.
+    File(Box<NetworkFile>),
+    /// A protocol anomaly.
+    Anomaly(Box<ProtocolAnomaly>),
+    /// All fields are in `extra`.
+    Generic,
+}
+
+impl Body {
+    pub const fn class(&self) -> EventClass {
+        match self {
+            Self::Flow(_) => EventClass::Flow,
+            Self::Http(_) => EventClass::Http,
+            Self::Dns(_) => EventClass::Dns,
+            Self::Tls(_) => EventClass::Tls,
+            Self::Authentication(_) => EventClass::Authentication,
+            Self::Finding(_) => EventClass::Finding,
+            Self::File(_) => EventClass::File,
+            Self::Anomaly(_) => EventClass::Anomaly,
+            Self::Generic => EventClass::Generic,
+        }
+    }
+}
+
+impl Event {
+    /// Creates an event with only the required fields. The parser fills in the rest.
+    pub fn new(time: Timestamp, origin: Origin, body: Body) -> Self {
+        Self {
+            time,
+            origin,
+            src: None,
+            dst: None,
+            user: None,
+            uid: None,
+            label: None,
+            body,
+            extra: Vec::new(),
+            position: Position::default(),
+            raw: RawRef::default(),
+        }
+    }
+
+    #[inline]
+    pub fn class(&self) -> EventClass {
+        if self.is_process_start() { EventClass::Process } else { self.body.class() }
+    }
+
+    /// Returns the entity whose state this event updates: the first present of the source host, the
+    /// user, the destination host and the log itself.
+    pub fn entity(&self) -> Entity {
+        match (&self.src, &self.user, &self.dst) {
+            (Some(src), ..) => Entity::Host(src.host.clone()),
+            (None, Some(user), _) => Entity::User(user.clone()),
+            (None, None, Some(dst)) => Entity::Host(dst.host.clone()),
+            _ => Entity::Source(self.origin.service.clone()),
+        }
+    }
+
+    /// Returns the ID of [`Self::entity`] without cloning the source host's name. Most stages need
+    /// only the ID.
+    #[inline]
+    pub fn entity_id(&self) -> EntityId {
+        match &self.src {
+            Some(src) => EntityId(src.host.hash64()),
+            None => self.entity().id(),
+        }
+    }
+
+    /// Returns whether this is a host's record of local activity, such as processes, settings or
+    /// accounts. Logons and network sensor events are excluded.
+    #[inline]
+    pub fn is_host_activity(&self) -> bool {
+        matches!(self.body, Body::Generic) && self.is_from_host_log()
+    }
+
+    /// Returns whether the event comes from a host's own log, including its logons.
+    #[inline]
+    pub fn is_from_host_log(&self) -> bool {
+        matches!(self.origin.product.as_str(), "linux" | "windows")
+    }
+
+    /// Returns the entity responsible for the event.
+    ///
+    /// For a host's record of local activity this is the host itself, unless the record has a
+    /// remote source. Otherwise it is [`Self::entity`].
+    pub fn actor(&self) -> Entity {
+        let is_local = match &self.src {
+            Some(src) => self.is_from_host_log() && src.host.is_loopback(),
+            None => self.is_host_activity(),
+        };
+        match &self.dst {
+            Some(own) if is_local => Entity::Host(own.host.clone()),
+            _ => self.entity(),
+        }
+    }
+
+    /// Returns the latest time at which the event can have ended, which for a flow includes its
+    /// duration. Sensors log a flow when it ends, and Zeek stamps it with its start.
+    pub fn end_time(&self) -> Timestamp {
+        match &self.body {
+            Body::Flow(flow) => self.time.plus_secs(flow.duration.unwrap_or(0.0).max(0.0)),
+            _ => self.time,
+        }
+    }
+
+    /// Returns the smallest gap in seconds between the start or end times of two events. This suits
+    /// logs ordered by either connection start or end.
+    pub fn seconds_apart(&self, other: &Self) -> f64 {
+        let (own, others) = ([self.time, self.end_time()], [other.time, other.end_time()]);
+        let pairs = own.iter().flat_map(|a| others.iter().map(|b| a.since(*b).abs()));
+        pairs.fold(f64::INFINITY, f64::min)
+    }
+
+    /// Returns the untyped field with exactly this name.
+    pub fn extra(&self, name: &str) -> Option<&Value> {
+        self.extra.iter().find(|(n, _)| n == name).map(|(_, v)| v)
+    }
+}
+
+#[cfg(test)]
+mod tests;

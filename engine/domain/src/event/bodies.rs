@@ -1,0 +1,348 @@
+//! The class-specific fields of events: one struct per class, and the enums they use.
+//!
+//! A field is optional if a sensor may omit it. These types are independent of any log format.
+
+use crate::Text;
+use serde::{Deserialize, Serialize};
+
+/// Transport protocol.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum Protocol {
+    /// TCP (6).
+    Tcp,
+    /// UDP (17).
+    Udp,
+    /// ICMP (1) or ICMPv6 (58).
+    Icmp,
+    /// Unknown or another protocol.
+    #[default]
+    Other,
+}
+
+impl Protocol {
+    /// Returns the lowercase name used by Zeek and Sigma.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Tcp => "tcp",
+            Self::Udp => "udp",
+            Self::Icmp => "icmp",
+            Self::Other => "unknown_transport",
+        }
+    }
+
+    /// Parses a case-insensitive name or a protocol number. Unknown values become `Other`.
+    pub fn parse(text: &str) -> Self {
+        let is = |name: &str| text.eq_ignore_ascii_case(name);
+        if is("tcp") || text == "6" {
+            Self::Tcp
+        } else if is("udp") || text == "17" {
+            Self::Udp
+        } else if is("icmp") || is("ipv6-icmp") || is("icmpv6") || text == "1" || text == "58" {
+            Self::Icmp
+        } else {
+            Self::Other
+        }
+    }
+}
+
+/// The state of a connection, as one of Zeek's thirteen `conn_state` values.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+#[repr(u8)]
+pub enum ConnState {
+    /// Attempt seen, no reply.
+    S0,
+    /// Established, not terminated.
+    S1,
+    /// Established, close attempt by originator.
+    S2,
+    /// Established, close attempt by responder.
+    S3,
+    /// Normal establishment and termination.
+    SF,
+    /// Attempt rejected.
+    REJ,
+    /// Established, originator aborted.
+    RSTO,
+    /// Responder aborted.
+    RSTR,
+    /// Originator sent SYN then RST, no SYN-ACK seen.
+    RSTOS0,
+    /// Responder sent SYN-ACK then RST, no SYN seen.
+    RSTRH,
+    /// Originator sent SYN then FIN: half open.
+    SH,
+    /// Responder sent SYN-ACK then FIN, no SYN seen.
+    SHR,
+    /// No SYN seen, midstream traffic, or unknown.
+    #[default]
+    OTH,
+}
+
+impl ConnState {
+    /// All states, in discriminant order.
+    pub const ALL: [Self; 13] = [
+        Self::S0,
+        Self::S1,
+        Self::S2,
+        Self::S3,
+        Self::SF,
+        Self::REJ,
+        Self::RSTO,
+        Self::RSTR,
+        Self::RSTOS0,
+        Self::RSTRH,
+        Self::SH,
+        Self::SHR,
+        Self::OTH,
+    ];
+
+    /// Returns Zeek's name for the state.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::S0 => "S0",
+            Self::S1 => "S1",
+            Self::S2 => "S2",
+            Self::S3 => "S3",
+            Self::SF => "SF",
+            Self::REJ => "REJ",
+            Self::RSTO => "RSTO",
+            Self::RSTR => "RSTR",
+            Self::RSTOS0 => "RSTOS0",
+            Self::RSTRH => "RSTRH",
+            Self::SH => "SH",
+            Self::SHR => "SHR",
+            Self::OTH => "OTH",
+        }
+    }
+
+    /// Parses Zeek's name for a state.
+    pub fn parse(text: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|s| s.name() == text)
+    }
+
+    /// Returns whether the attempt was unanswered, rejected or aborted before it was established.
+    pub const fn is_failed(self) -> bool {
+        matches!(self, Self::S0 | Self::REJ | Self::RSTOS0 | Self::RSTRH | Self::SH | Self::SHR)
+    }
+}
+
+/// A bidirectional network flow. The `orig` side initiated it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Flow {
+    pub protocol: Protocol,
+    /// The application protocol detected by the sensor (`dns`, `ssl`, `http`).
+    pub service: Option<Text>,
+    pub state: ConnState,
+    /// Seconds from first to last packet.
+    pub duration: Option<f64>,
+    /// Payload bytes from the originator.
+    pub orig_bytes: Option<u64>,
+    /// Payload bytes from the responder.
+    pub resp_bytes: Option<u64>,
+    /// Packets from the originator.
+    pub orig_packets: Option<u64>,
+    /// Packets from the responder.
+    pub resp_packets: Option<u64>,
+    /// Bytes on the wire (with IP headers) from the originator.
+    pub orig_ip_bytes: Option<u64>,
+    /// Bytes on the wire (with IP headers) from the responder.
+    pub resp_ip_bytes: Option<u64>,
+    /// Bytes that the sensor missed.
+    pub missed_bytes: Option<u64>,
+    /// Zeek's history letters.
+    pub history: Option<Text>,
+    /// Whether the originator is on the local network.
+    pub local_orig: Option<bool>,
+    /// Whether the responder is on the local network.
+    pub local_resp: Option<bool>,
+}
+
+impl Flow {
+    /// Returns the bytes sent by the originator: payload bytes, or wire bytes for sensors that
+    /// report only those, such as Suricata and routers.
+    pub fn sent(&self) -> Option<u64> {
+        self.orig_bytes.or(self.orig_ip_bytes)
+    }
+
+    /// Like [`Self::sent`], but for the responder.
+    pub fn received(&self) -> Option<u64> {
+        self.resp_bytes.or(self.resp_ip_bytes)
+    }
+}
+
+/// An HTTP request and its response.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Http {
+    /// `GET`, `POST`, ...
+    pub method: Option<Text>,
+    /// The `Host` header.
+    pub host: Option<Text>,
+    /// Path and query.
+    pub uri: Option<Text>,
+    /// The `Referer` header.
+    pub referrer: Option<Text>,
+    /// The `User-Agent` header.
+    pub user_agent: Option<Text>,
+    /// The response status code.
+    pub status: Option<u16>,
+    /// The size of the request body.
+    pub request_bytes: Option<u64>,
+    /// The size of the response body.
+    pub response_bytes: Option<u64>,
+    /// The media type of the response.
+    pub mime: Option<Text>,
+}
+
+/// A DNS query and its response.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Dns {
+    /// The queried name.
+    pub query: Option<Text>,
+    /// Record type (`A`, `TXT`).
+    pub qtype: Option<Text>,
+    /// Response code (`NOERROR`, `NXDOMAIN`).
+    pub rcode: Option<Text>,
+    /// Answers as text.
+    pub answers: Vec<Text>,
+    /// Seconds from query to response.
+    pub rtt: Option<f64>,
+    /// Whether the server rejected the query.
+    pub rejected: Option<bool>,
+}
+
+/// A TLS session.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Tls {
+    /// `TLSv12`, `TLS 1.3`, ...
+    pub version: Option<Text>,
+    /// Cipher suite.
+    pub cipher: Option<Text>,
+    /// Server name indication.
+    pub server_name: Option<Text>,
+    /// Handshake completed.
+    pub established: Option<bool>,
+    /// Session resumed.
+    pub resumed: Option<bool>,
+    /// JA3 of the client.
+    pub ja3: Option<Text>,
+    /// Certificate subject.
+    pub subject: Option<Text>,
+    /// Certificate issuer.
+    pub issuer: Option<Text>,
+    /// The result of chain validation: `ok` or OpenSSL's error message.
+    pub validation: Option<Text>,
+}
+
+/// The result of an authentication attempt.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum AuthOutcome {
+    Success,
+    Failure,
+    #[default]
+    Unknown,
+}
+
+impl AuthOutcome {
+    /// Returns the lowercase name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Success => "success",
+            Self::Failure => "failure",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
+/// The kind of an authentication event.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum AuthActivity {
+    /// A logon or logon attempt.
+    #[default]
+    Logon,
+    Logoff,
+    /// An account switch (su, sudo).
+    Switch,
+}
+
+impl AuthActivity {
+    /// Returns the lowercase name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Logon => "logon",
+            Self::Logoff => "logoff",
+            Self::Switch => "switch",
+        }
+    }
+}
+
+/// A logon, logoff or account switch.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Authentication {
+    pub activity: AuthActivity,
+    pub outcome: AuthOutcome,
+    /// The authenticating service (`sshd`, `su`, `ftpd`, `kerberos`).
+    pub service: Option<Text>,
+    /// `password`, `publickey`, ...
+    pub method: Option<Text>,
+    /// The account does not exist.
+    pub invalid_user: bool,
+    /// The number of attempts that this record represents, at least 1.
+    pub attempts: u32,
+    /// Client software.
+    pub client: Option<Text>,
+    /// Server software.
+    pub server: Option<Text>,
+}
+
+/// An alert from another product.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ExternalAlert {
+    /// Signature or notice name.
+    pub name: Text,
+    /// Category or classification.
+    pub category: Option<Text>,
+    /// Signature id.
+    pub rule_id: Option<Text>,
+    /// The product's severity, mapped to Watchfire's scale.
+    pub severity: crate::Severity,
+    pub message: Option<Text>,
+    /// The action that the product took (`allowed`, `blocked`).
+    pub action: Option<Text>,
+}
+
+/// A file observed on the network.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct NetworkFile {
+    /// Media type.
+    pub mime: Option<Text>,
+    pub name: Option<Text>,
+    /// Bytes seen.
+    pub bytes: Option<u64>,
+    /// The protocol that carried the file.
+    pub source: Option<Text>,
+    /// MD5 in hex.
+    pub md5: Option<Text>,
+    /// SHA-1 in hex.
+    pub sha1: Option<Text>,
+    /// SHA-256 in hex.
+    pub sha256: Option<Text>,
+}
+
+/// A protocol violation or anomaly.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ProtocolAnomaly {
+    /// The anomaly's name (Zeek `weird`, Suricata `anomaly.event`).
+    pub name: Text,
+    pub detail: Option<Text>,
+}

@@ -1,0 +1,180 @@
+//! Exceptions, which suppress known benign findings for a host, account, address or rule until they
+//! expire.
+
+use crate::entity::hash_bytes;
+use crate::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::fmt;
+
+/// The pseudo-rule with which an exception suppresses the models' vote.
+pub const MODELS: &str = "models";
+
+/// The width of an ID: twelve hexadecimal digits, short enough to type.
+const ID_BITS: u32 = 48;
+
+/// The limit on the total text of an exception: enough for a finding's rule titles and a short
+/// reason.
+pub const MAX_EXCEPTION_BYTES: usize = 4_096;
+
+/// The ID of an exception, which is a hash of its scope. Adding an exception with the same scope
+/// updates the reason and expiry.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct ExceptionId(pub u64);
+
+impl fmt::Display for ExceptionId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:012x}", self.0)
+    }
+}
+
+impl fmt::Debug for ExceptionId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "ExceptionId({self})")
+    }
+}
+
+/// A rule that suppresses the verdicts matching all of its conditions. An absent condition matches
+/// every verdict.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Exception {
+    /// The host that would be reported, as a name, address or network.
+    pub host: Option<Text>,
+    /// The account of the event.
+    pub account: Option<Text>,
+    /// An address or network on either side of the event.
+    pub address: Option<Text>,
+    /// The rules to suppress, by ID or title, or [`MODELS`] for the models' vote. Other rules are
+    /// still reported.
+    pub rules: BTreeSet<Text>,
+    pub reason: Text,
+    /// The user that added the exception.
+    pub by: Text,
+    pub added: Timestamp,
+    /// The expiry. Events at or after this time are reported again.
+    pub until: Timestamp,
+}
+
+/// The reason an exception is invalid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum Error {
+    /// The exception has no conditions and would suppress everything.
+    #[error("an exception needs a host, an account, an address or a rule")]
+    HidesAll,
+    #[error("an exception needs a reason")]
+    NoReason,
+    /// The exception expires before it starts.
+    #[error("the exception ends before it begins")]
+    EndsBefore,
+    #[error("the texts of the exception have {0} bytes, more than {MAX_EXCEPTION_BYTES}")]
+    TooLong(u64),
+}
+
+impl Exception {
+    pub fn id(&self) -> ExceptionId {
+        let part = |text: &Option<Text>| text.as_deref().unwrap_or_default().to_lowercase();
+        let mut parts = vec![part(&self.host), part(&self.account), part(&self.address)];
+        parts.extend(self.rules.iter().map(|rule| rule.as_str().to_lowercase()));
+        ExceptionId(hash_bytes(parts.join("\0").as_bytes()) >> (u64::BITS - ID_BITS))
+    }
+
+    /// Validates the exception.
+    ///
+    /// # Errors
+    /// Returns the first [`Error`] that applies.
+    pub fn validate(&self) -> Result<(), Error> {
+        let named = [&self.host, &self.account, &self.address];
+        if named.iter().all(|part| part.is_none()) && self.rules.is_empty() {
+            return Err(Error::HidesAll);
+        }
+        if self.reason.trim().is_empty() {
+            return Err(Error::NoReason);
+        }
+        if self.until <= self.added {
+            return Err(Error::EndsBefore);
+        }
+        let texts = named.into_iter().flatten().chain(&self.rules).chain([&self.reason, &self.by]);
+        let bytes: usize = texts.map(|text| text.len()).sum();
+        if bytes > MAX_EXCEPTION_BYTES { Err(Error::TooLong(bytes as u64)) } else { Ok(()) }
+    }
+
+    /// Returns the conditions as human-readable text, such as `rule Port scan · host 10.0.0.5`.
+    pub fn scope(&self) -> String {
+        let mut parts = Vec::new();
+        if !self.rules.is_empty() {
+            let rules: Vec<&str> = self.rules.iter().map(Text::as_str).collect();
+            parts.push(format!("rule {}", rules.join(", ")));
+        }
+        for (word, part) in
+            [("host", &self.host), ("account", &self.account), ("address", &self.address)]
+        {
+            parts.extend(part.as_ref().map(|part| format!("{word} {part}")));
+        }
+        parts.join(" · ")
+    }
+}
+
+/// Counts of the verdicts that an exception suppressed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SuppressionCounts {
+    /// Verdicts that would have been flagged and were suppressed entirely.
+    pub verdicts: u64,
+    /// Verdicts that were still reported for other reasons, without the suppressed matches.
+    pub partly: u64,
+    /// The event time of the latest suppressed verdict.
+    pub last: Timestamp,
+}
+
+impl SuppressionCounts {
+    /// Adds the counts from another node or period.
+    pub fn add(&mut self, other: &Self) {
+        self.verdicts += other.verdicts;
+        self.partly += other.partly;
+        self.last = self.last.max(other.last);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn exception() -> Exception {
+        Exception {
+            host: Some("10.0.0.5".into()),
+            rules: BTreeSet::from(["Port scan".into()]),
+            reason: "our scanner".into(),
+            until: Timestamp::from_micros(1),
+            ..Exception::default()
+        }
+    }
+
+    #[test]
+    fn id_depends_only_on_scope() {
+        let one = exception();
+        let other = Exception {
+            rules: BTreeSet::from(["port SCAN".into()]),
+            reason: "another".into(),
+            ..exception()
+        };
+        assert_eq!(one.id(), other.id());
+        assert_eq!(one.id().to_string().len(), 12);
+        // The same text in a different condition is a different scope.
+        let account = Exception { account: one.host.clone(), host: None, ..exception() };
+        assert_ne!(one.id(), account.id());
+    }
+
+    #[test]
+    fn invalid_exceptions_are_rejected() {
+        assert_eq!(exception().validate(), Ok(()));
+        let all = Exception { host: None, rules: BTreeSet::new(), ..exception() };
+        assert_eq!(all.validate(), Err(Error::HidesAll));
+        assert_eq!(
+            Exception { reason: " ".into(), ..exception() }.validate(),
+            Err(Error::NoReason)
+        );
+        let ended = Exception { until: Timestamp::default(), ..exception() };
+        assert_eq!(ended.validate(), Err(Error::EndsBefore));
+        let long = Exception { account: Some("a".repeat(4_080).into()), ..exception() };
+        assert_eq!(long.validate(), Err(Error::TooLong(4_108)));
+    }
+}

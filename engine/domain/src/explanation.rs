@@ -1,0 +1,118 @@
+//! The evidence shown to analysts: example verdicts with their explanations, and incidents.
+
+use crate::entity::Entity;
+use crate::event::Position;
+use crate::{EventClass, FindingClass, FindingId, Severity, Text, Timestamp, Verdict};
+use serde::{Deserialize, Serialize};
+
+/// One feature's contribution to a verdict, with its observed value and its baseline.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Contribution {
+    pub feature: Text,
+    /// The feature's share of the voters' scores, from 0 to 1.
+    pub share: f32,
+    /// The observed value as text, in the feature's unit.
+    pub observed: Text,
+    /// The observed value, if numeric.
+    pub value: Option<f32>,
+    /// The 5th, 50th and 95th percentiles in the benign training rows, if numeric.
+    pub baseline: Option<[f32; 3]>,
+    /// The relative frequency of the value in the benign training rows, if categorical.
+    pub frequency: Option<f32>,
+}
+
+impl Contribution {
+    /// Describes how common the observed category is, or returns `None` for a numeric feature.
+    ///
+    /// Account features are compared with the account's own history, and all others with the benign
+    /// rows.
+    pub fn describe_frequency(&self) -> Option<String> {
+        let frequency = self.frequency?;
+        let account_feature = self.feature.strip_prefix("account_");
+        if frequency > 0.0 {
+            let population = if account_feature.is_some() { "this account's" } else { "benign" };
+            let percent = frequency * 100.0;
+            let share = if percent < 0.1 { "<0.1".to_owned() } else { format!("{percent:.1}") };
+            return Some(format!("in {share}% of {population} rows"));
+        }
+        let observed = &self.observed;
+        Some(match account_feature {
+            Some("host") => format!("first logon of this account to {observed}"),
+            Some("source") => format!("first logon of this account from {observed}"),
+            Some("country") => format!("first logon of this account from the country {observed}"),
+            Some("hour") => format!("at an hour at which this account is never seen: {observed}"),
+            Some("weekday") => format!("on a day on which this account is never seen: {observed}"),
+            Some(_) => format!("this account never did so before: {observed}"),
+            None => "never seen in benign rows".to_owned(),
+        })
+    }
+}
+
+/// The complete model input for one event. Re-scoring it with the same bundle gives bit-identical
+/// results.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Replay {
+    /// Numeric features, in schema order.
+    pub numeric: Vec<f32>,
+    /// Category hashes, in schema order.
+    pub categories: Vec<u64>,
+    /// The event's token.
+    pub token: u16,
+    /// The entity's preceding tokens.
+    pub history: Vec<u16>,
+}
+
+/// A verdict stored as evidence for its finding.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Example {
+    pub time: Timestamp,
+    /// The source's name: a path, or `-`.
+    pub source: Text,
+    /// The position of the record in its source.
+    pub position: Position,
+    /// The raw record, truncated to a limit.
+    pub raw: String,
+    pub class: EventClass,
+    /// A one-line summary of the actor, action and target.
+    pub summary: String,
+    pub verdict: Verdict,
+    /// Feature contributions, largest first.
+    pub contributions: Vec<Contribution>,
+    /// The model input.
+    pub replay: Replay,
+}
+
+/// A group of findings on related entities, which an analyst handles as a unit.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Incident {
+    /// A stable ID derived from the incident's key.
+    pub id: Text,
+    /// A one-line summary.
+    pub title: String,
+    /// The central entity, such as the infected host, the scanner or the attacked service.
+    pub entity: Entity,
+    /// The class of the most severe finding.
+    pub class: FindingClass,
+    /// The ATT&CK techniques of the findings.
+    pub techniques: Vec<Text>,
+    /// The highest severity.
+    pub severity: Severity,
+    /// The highest score.
+    pub score: f32,
+    /// Event time of the first verdict.
+    pub first_seen: Timestamp,
+    /// Event time of the last verdict.
+    pub last_seen: Timestamp,
+    /// The total number of verdicts in the findings.
+    pub count: u64,
+    /// The findings, most severe first.
+    #[serde(rename = "threats")]
+    pub findings: Vec<FindingId>,
+    /// The acting entities, most active first, at most
+    /// [`MAX_FINDING_INDICATORS`](crate::limits::MAX_FINDING_INDICATORS).
+    pub actors: Vec<(Text, u64)>,
+    /// The total number of acting entities.
+    pub actor_count: u64,
+    /// The recommended next step, in a sentence or two.
+    pub advice: String,
+}

@@ -1,0 +1,348 @@
+//! Findings. A finding aggregates the verdicts for one entity, class and hour.
+
+use crate::entity::Entity;
+use crate::{DetectorKind, Severity, Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// The kind of attack that a finding reports, with its typical ATT&CK technique or tactic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FindingClass {
+    /// Probing many ports or hosts (T1046).
+    Scan,
+    /// Credential guessing (T1110).
+    BruteForce,
+    /// Beaconing to a C2 server (T1071).
+    CommandAndControl,
+    /// Lookups of algorithmically generated domains (T1568.002).
+    DomainGeneration,
+    /// Data tunneled through DNS (T1071.004).
+    DnsTunnel,
+    /// Large outbound transfers (T1048).
+    Exfiltration,
+    /// One account or host accessing many hosts (T1021).
+    LateralMovement,
+    /// An account deviating from its baseline (T1078).
+    InsiderMisuse,
+    /// A third-party alert, or a rule without a more specific class.
+    Signature,
+    /// Activity that the voters flag as anomalous and that no rule classifies.
+    Anomaly,
+    /// Entry through mail, websites or exposed services (TA0001).
+    InitialAccess,
+    /// Execution of malicious code (TA0002).
+    Execution,
+    /// Persistence through services, tasks, accounts or keys (TA0003).
+    Persistence,
+    /// Gaining higher privileges (TA0004).
+    PrivilegeEscalation,
+    /// Hiding activity or disabling defenses (TA0005).
+    DefenceEvasion,
+    /// Theft of passwords, hashes and tickets (TA0006). Guessing them is [`Self::BruteForce`].
+    CredentialTheft,
+    /// Host or directory enumeration (TA0007). Network enumeration is [`Self::Scan`].
+    Discovery,
+    /// Gathering data for exfiltration (TA0009).
+    Collection,
+    /// Destroying or encrypting data, or inhibiting recovery (TA0040).
+    Impact,
+}
+
+/// The ATT&CK techniques of each host tactic, without sub-techniques. A technique with several
+/// tactics is listed under its primary one.
+const TACTICS: &[(FindingClass, &[u16])] = &[
+    (FindingClass::InitialAccess, &[1091, 1133, 1189, 1190, 1195, 1199, 1200, 1566]),
+    (
+        FindingClass::Execution,
+        &[1047, 1059, 1072, 1106, 1129, 1203, 1204, 1559, 1569, 1609, 1610, 1648, 1651],
+    ),
+    (
+        FindingClass::Persistence,
+        &[
+            1037, 1053, 1098, 1136, 1137, 1176, 1197, 1205, 1505, 1525, 1542, 1543, 1546, 1547,
+            1554, 1574,
+        ],
+    ),
+    (FindingClass::PrivilegeEscalation, &[1055, 1068, 1134, 1484, 1548, 1611]),
+    (
+        FindingClass::DefenceEvasion,
+        &[
+            1006, 1014, 1027, 1036, 1070, 1112, 1127, 1140, 1202, 1207, 1211, 1216, 1218, 1220,
+            1221, 1222, 1480, 1497, 1535, 1550, 1553, 1562, 1564, 1578, 1599, 1600, 1601, 1612,
+            1620, 1622, 1647,
+        ],
+    ),
+    (
+        FindingClass::CredentialTheft,
+        &[
+            1003, 1040, 1056, 1111, 1187, 1212, 1528, 1539, 1552, 1555, 1556, 1557, 1558, 1606,
+            1621, 1649,
+        ],
+    ),
+    (
+        FindingClass::Discovery,
+        &[
+            1007, 1010, 1012, 1016, 1018, 1033, 1049, 1057, 1069, 1082, 1083, 1087, 1120, 1124,
+            1135, 1201, 1217, 1482, 1518, 1526, 1538, 1580, 1613, 1614, 1615, 1619, 1652, 1654,
+        ],
+    ),
+    (
+        FindingClass::Collection,
+        &[1005, 1025, 1039, 1074, 1113, 1114, 1115, 1119, 1123, 1125, 1185, 1213, 1530, 1560, 1602],
+    ),
+    (
+        FindingClass::Impact,
+        &[1485, 1486, 1489, 1490, 1491, 1495, 1496, 1498, 1499, 1529, 1531, 1561, 1565, 1657],
+    ),
+];
+
+impl FindingClass {
+    /// All classes, in a fixed order.
+    pub const ALL: [Self; 19] = [
+        Self::Scan,
+        Self::BruteForce,
+        Self::CommandAndControl,
+        Self::DomainGeneration,
+        Self::DnsTunnel,
+        Self::Exfiltration,
+        Self::LateralMovement,
+        Self::InsiderMisuse,
+        Self::Signature,
+        Self::Anomaly,
+        Self::InitialAccess,
+        Self::Execution,
+        Self::Persistence,
+        Self::PrivilegeEscalation,
+        Self::DefenceEvasion,
+        Self::CredentialTheft,
+        Self::Discovery,
+        Self::Collection,
+        Self::Impact,
+    ];
+
+    /// Returns the stable short name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Scan => "scan",
+            Self::BruteForce => "brute_force",
+            Self::CommandAndControl => "command_and_control",
+            Self::DomainGeneration => "domain_generation",
+            Self::DnsTunnel => "dns_tunnel",
+            Self::Exfiltration => "exfiltration",
+            Self::LateralMovement => "lateral_movement",
+            Self::InsiderMisuse => "insider_misuse",
+            Self::Signature => "signature",
+            Self::Anomaly => "anomaly",
+            Self::InitialAccess => "initial_access",
+            Self::Execution => "execution",
+            Self::Persistence => "persistence",
+            Self::PrivilegeEscalation => "privilege_escalation",
+            Self::DefenceEvasion => "defence_evasion",
+            Self::CredentialTheft => "credential_theft",
+            Self::Discovery => "discovery",
+            Self::Collection => "collection",
+            Self::Impact => "impact",
+        }
+    }
+
+    /// Returns the human-readable title.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Scan => "Network scan",
+            Self::BruteForce => "Credential guessing",
+            Self::CommandAndControl => "Command and control",
+            Self::DomainGeneration => "Generated domain names",
+            Self::DnsTunnel => "DNS tunnel",
+            Self::Exfiltration => "Data exfiltration",
+            Self::LateralMovement => "Lateral movement",
+            Self::InsiderMisuse => "Insider misuse",
+            Self::Signature => "Signature match",
+            Self::Anomaly => "Unusual behaviour",
+            Self::InitialAccess => "Initial access",
+            Self::Execution => "Unwanted execution",
+            Self::Persistence => "Persistence",
+            Self::PrivilegeEscalation => "Privilege escalation",
+            Self::DefenceEvasion => "Defence evasion",
+            Self::CredentialTheft => "Credential theft",
+            Self::Discovery => "Discovery",
+            Self::Collection => "Data collection",
+            Self::Impact => "Destruction",
+        }
+    }
+
+    /// Returns the default ATT&CK technique, used if the evidence has none. Broad classes have no
+    /// default.
+    pub const fn technique(self) -> Option<&'static str> {
+        match self {
+            Self::Scan => Some("T1046"),
+            Self::BruteForce => Some("T1110"),
+            Self::CommandAndControl => Some("T1071"),
+            Self::DomainGeneration => Some("T1568.002"),
+            Self::DnsTunnel => Some("T1071.004"),
+            Self::Exfiltration => Some("T1048"),
+            Self::LateralMovement => Some("T1021"),
+            Self::InsiderMisuse => Some("T1078"),
+            _ => None,
+        }
+    }
+
+    /// Returns the class of an ATT&CK technique, if it has one.
+    pub fn from_technique(technique: &str) -> Option<Self> {
+        let base = technique.split('.').next().unwrap_or(technique);
+        Some(match (technique, base) {
+            ("T1071.004", _) => Self::DnsTunnel,
+            ("T1568.002", _) => Self::DomainGeneration,
+            (_, "T1046" | "T1595") => Self::Scan,
+            (_, "T1110") => Self::BruteForce,
+            (
+                _,
+                "T1071" | "T1571" | "T1573" | "T1568" | "T1095" | "T1105" | "T1090" | "T1102"
+                | "T1104" | "T1132" | "T1572" | "T1219" | "T1659",
+            ) => Self::CommandAndControl,
+            (
+                _,
+                "T1048" | "T1041" | "T1567" | "T1030" | "T1020" | "T1011" | "T1029" | "T1052"
+                | "T1537",
+            ) => Self::Exfiltration,
+            (_, "T1021" | "T1534" | "T1563" | "T1570" | "T1080" | "T1210") => Self::LateralMovement,
+            (_, "T1078") => Self::InsiderMisuse,
+            _ => {
+                let number = base.strip_prefix('T')?.parse::<u16>().ok()?;
+                TACTICS.iter().find(|(_, techniques)| techniques.contains(&number))?.0
+            }
+        })
+    }
+
+    /// Returns whether the class describes activity on a host, as reported by that host's logs.
+    pub fn is_on_host(self) -> bool {
+        TACTICS.iter().any(|(class, _)| *class == self)
+    }
+}
+
+/// The ID of a finding: a hash of its entity, class and event-time hour, so a replay yields the
+/// same ID.
+///
+/// Human-readable formats use 32 hex digits, because most JSON parsers lose precision on 128-bit
+/// numbers. Binary formats use the integer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct FindingId(pub u128);
+
+impl Serialize for FindingId {
+    fn serialize<S: serde::Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
+        if s.is_human_readable() { s.collect_str(self) } else { s.serialize_u128(self.0) }
+    }
+}
+
+impl<'de> Deserialize<'de> for FindingId {
+    fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
+        if d.is_human_readable() {
+            let hex = <std::borrow::Cow<'de, str>>::deserialize(d)?;
+            hex.parse().map_err(serde::de::Error::custom)
+        } else {
+            u128::deserialize(d).map(Self)
+        }
+    }
+}
+
+impl FindingId {
+    /// Derives the ID of the finding for `entity`, `class` and the event-time `hour`.
+    pub fn new(entity: &Entity, class: FindingClass, hour: i64) -> Self {
+        // The input is short, so hashing it in one call is several times faster than incrementally.
+        let hour = hour.to_le_bytes();
+        let (kind, name) = (entity.kind().as_bytes(), class.name().as_bytes());
+        let bytes =
+            entity.with_text(|text| [kind, text.as_bytes(), &[name, &hour].concat()].join(&0));
+        let mut id = [0u8; 16];
+        id.copy_from_slice(&blake3::hash(&bytes).as_bytes()[..16]);
+        Self(u128::from_le_bytes(id))
+    }
+}
+
+impl fmt::Display for FindingId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:032x}", self.0)
+    }
+}
+
+impl fmt::Debug for FindingId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "ThreatId({self})")
+    }
+}
+
+impl std::str::FromStr for FindingId {
+    type Err = std::num::ParseIntError;
+
+    fn from_str(s: &str) -> Result<Self, Self::Err> {
+        u128::from_str_radix(s, 16).map(Self)
+    }
+}
+
+/// A bounded set of indicators with their counts. Once it is full, new indicators are only counted
+/// in total.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Indicators {
+    /// The count of each stored indicator.
+    #[serde(rename = "kept")]
+    pub counts: BTreeMap<Text, u64>,
+    /// Occurrences of indicators that did not fit.
+    #[serde(rename = "turned_away")]
+    pub overflow: u64,
+}
+
+impl Indicators {
+    /// Adds `count` occurrences of `indicator`.
+    pub fn add(&mut self, indicator: &str, count: u64) {
+        self.add_within(crate::limits::MAX_FINDING_INDICATORS, indicator, count);
+    }
+
+    /// Adds `count` occurrences of `indicator`, storing at most `limit` distinct indicators.
+    pub fn add_within(&mut self, limit: usize, indicator: &str, count: u64) {
+        if let Some(c) = self.counts.get_mut(indicator) {
+            *c += count;
+        } else if self.counts.len() < limit {
+            self.counts.insert(indicator.into(), count);
+        } else {
+            self.overflow += count;
+        }
+    }
+
+    /// Returns the stored indicators, most frequent first, with ties ordered by name.
+    pub fn top(&self) -> Vec<(&Text, u64)> {
+        let mut all: Vec<_> = self.counts.iter().map(|(k, &c)| (k, c)).collect();
+        all.sort_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(b.0)));
+        all
+    }
+}
+
+/// The aggregate of all flagged verdicts for one entity, class and hour.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Finding {
+    pub id: FindingId,
+    pub entity: Entity,
+    pub class: FindingClass,
+    /// The ATT&CK technique from the evidence or the class, if any.
+    pub technique: Option<Text>,
+    /// The highest severity among the verdicts.
+    pub severity: Severity,
+    /// The highest score among the verdicts.
+    pub score: f32,
+    /// Event time of the first verdict.
+    pub first_seen: Timestamp,
+    /// Event time of the last verdict.
+    pub last_seen: Timestamp,
+    /// The number of verdicts.
+    pub count: u64,
+    /// The other parties involved: peers with ports, accounts and names.
+    pub targets: Indicators,
+    /// Rules that matched, by title.
+    pub rules: Indicators,
+    /// The number of verdicts that each voter flagged.
+    pub voters: BTreeMap<DetectorKind, u64>,
+    /// The number of verdicts from which each voter was missing.
+    pub missing: BTreeMap<DetectorKind, u64>,
+    /// The ground-truth labels of the events, if the capture has them.
+    pub labels: Indicators,
+}

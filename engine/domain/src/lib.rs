@@ -1,0 +1,43 @@
+//! The domain model of Watchfire: the events that sensors report ([`event`]), the pipeline's result
+//! for each event ([`verdict`]), the findings that verdicts are folded into ([`findings`]), and
+//! their supporting value types.
+//!
+//! This crate has no detection logic, reads no clock and does no I/O. It depends on no other
+//! workspace crate, so all of them can use it. Start reading at [`Event`], then [`Verdict`] and
+//! [`Finding`].
+
+pub mod batch;
+pub mod codec;
+pub mod entity;
+pub mod entropy;
+pub mod event;
+pub mod event_class;
+pub mod evidence;
+pub mod exception;
+pub mod explanation;
+pub mod findings;
+pub mod hours;
+pub mod label;
+pub mod limits;
+mod lock;
+pub mod mutants;
+pub mod quota;
+pub mod severity;
+pub mod time;
+pub mod verdict;
+
+/// A string stored inline up to 24 bytes, so that IDs, services and states need no allocation.
+pub type Text = compact_str::CompactString;
+
+pub use batch::{BatchSpan, EventBatch, IntakeCounts, SourceId, SourceNames};
+pub use entity::EntityId;
+pub use event::{Body, Endpoint, Event, Host};
+pub use event_class::EventClass;
+pub use explanation::{Contribution, Example, Incident, Replay};
+pub use findings::{Finding, FindingClass, FindingId};
+pub use hours::{CounterKind, HourCounts};
+pub use label::{Classification, Label};
+pub use lock::lock;
+pub use severity::Severity;
+pub use time::Timestamp;
+pub use verdict::{Ballot, DetectorKind, RuleHit, Verdict, VerdictSource, Vote};

@@ -1,0 +1,127 @@
+//! Fair-share admission to a finding table that all senders and classes share.
+//!
+//! The first three quarters of the table are open to all. Beyond that, a sender that holds its
+//! share for a kind of finding gets no more. In the last eighth, neither does a kind that holds its
+//! share. All shares together are smaller than that eighth, so every kind always has capacity.
+
+use crate::{FindingClass, Severity};
+use std::collections::BTreeMap;
+
+/// The number of shares in a table. 19 classes at two severity levels use 38, which is under an
+/// eighth.
+const SHARES: usize = 400;
+
+/// The smallest share, so that small tables are simply first come, first served.
+const MIN_SHARE: usize = 250;
+
+/// A class, and whether the severity is at least high, so that noise cannot crowd out severe
+/// findings.
+type Kind = (FindingClass, bool);
+
+/// The account to which a finding's space is charged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct QuotaHolder {
+    sender: u64,
+    kind: Kind,
+}
+
+impl QuotaHolder {
+    /// Returns the holder of a finding from the source `sender`.
+    pub fn new(sender: u64, class: FindingClass, severity: Severity) -> Self {
+        Self { sender, kind: (class, severity >= Severity::High) }
+    }
+}
+
+/// The usage of a finding table, by holder.
+#[derive(Clone, Debug)]
+pub struct Quota {
+    capacity: usize,
+    used: usize,
+    by_holder: BTreeMap<QuotaHolder, usize>,
+    by_kind: BTreeMap<Kind, usize>,
+}
+
+impl Quota {
+    /// Returns the accounts of an empty table of `capacity` units.
+    pub const fn new(capacity: usize) -> Self {
+        Self { capacity, used: 0, by_holder: BTreeMap::new(), by_kind: BTreeMap::new() }
+    }
+
+    /// Returns whether `holder` may add a finding. The table checks its own capacity.
+    pub fn admits(&self, holder: QuotaHolder) -> bool {
+        let share = (self.capacity / SHARES).max(MIN_SHARE);
+        let is_under = |held: Option<&usize>| held.is_none_or(|held| *held < share);
+        (self.used < self.capacity / 4 * 3 || is_under(self.by_holder.get(&holder)))
+            && (self.used < self.capacity / 8 * 7 || is_under(self.by_kind.get(&holder.kind)))
+    }
+
+    /// Charges `units` to `holder`.
+    pub fn charge(&mut self, holder: QuotaHolder, units: usize) {
+        self.used += units;
+        *self.by_holder.entry(holder).or_default() += units;
+        *self.by_kind.entry(holder.kind).or_default() += units;
+    }
+
+    /// Releases `units` that were charged to `holder`.
+    pub fn release(&mut self, holder: QuotaHolder, units: usize) {
+        self.used = self.used.saturating_sub(units);
+        subtract(&mut self.by_holder, holder, units);
+        subtract(&mut self.by_kind, holder.kind, units);
+    }
+}
+
+fn subtract<K: Ord>(accounts: &mut BTreeMap<K, usize>, key: K, units: usize) {
+    match accounts.get_mut(&key) {
+        Some(held) if *held > units => *held -= units,
+        _ => drop(accounts.remove(&key)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const CAPACITY: usize = 100_000;
+
+    fn fill(quota: &mut Quota, holder: QuotaHolder) -> usize {
+        let before = quota.used;
+        while quota.admits(holder) {
+            quota.charge(holder, 1);
+        }
+        quota.used - before
+    }
+
+    fn kinds(sender: u64) -> impl Iterator<Item = QuotaHolder> {
+        let levels = move |class| {
+            [Severity::Low, Severity::High]
+                .map(|severity| QuotaHolder::new(sender, class, severity))
+        };
+        FindingClass::ALL.into_iter().flat_map(levels)
+    }
+
+    #[test]
+    fn one_sender_leaves_room_for_the_same_class_from_another() {
+        let mut quota = Quota::new(CAPACITY);
+        kinds(1).for_each(|holder| _ = fill(&mut quota, holder));
+        assert_eq!(fill(&mut quota, QuotaHolder::new(2, FindingClass::Scan, Severity::Low)), 250);
+    }
+
+    #[test]
+    fn one_class_from_many_senders_leaves_room_for_every_other_kind() {
+        let mut quota = Quota::new(CAPACITY);
+        for sender in 0..1_000 {
+            fill(&mut quota, QuotaHolder::new(sender, FindingClass::Scan, Severity::Low));
+        }
+        assert!(kinds(0).skip(1).all(|holder| fill(&mut quota, holder) == 250));
+        assert!(quota.used < CAPACITY);
+    }
+
+    #[test]
+    fn released_capacity_is_available_again() {
+        let (mut quota, holder) = (Quota::new(CAPACITY), kinds(1).next().unwrap());
+        let held = fill(&mut quota, holder);
+        quota.release(holder, held);
+        assert!(quota.by_holder.is_empty());
+        assert_eq!(fill(&mut quota, holder), held);
+    }
+}

@@ -1,0 +1,160 @@
+//! Verdicts: the pipeline's result for one event, with its votes, score, severity, rule hits and
+//! model version.
+
+use crate::{Severity, Text};
+use serde::{Deserialize, Serialize};
+
+/// The kind of a detector. A new detector needs a variant here and an entry in the detection
+/// catalog.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DetectorKind {
+    /// Isolation forest.
+    Forest,
+    /// LSTM next-token surprise.
+    Sequence,
+    /// Variational mixture with Dirichlet categories.
+    Bayes,
+    /// Distance to the nearest benign neighbors.
+    Neighbours,
+    /// Compares an account with its own history and its peers.
+    Users,
+    /// Boosted trees trained on labeled rows.
+    Labelled,
+}
+
+impl DetectorKind {
+    /// All kinds, in catalog order.
+    pub const ALL: [Self; 6] =
+        [Self::Forest, Self::Sequence, Self::Bayes, Self::Neighbours, Self::Users, Self::Labelled];
+
+    /// Returns the stable short name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Forest => "forest",
+            Self::Sequence => "sequence",
+            Self::Bayes => "bayes",
+            Self::Neighbours => "neighbours",
+            Self::Users => "users",
+            Self::Labelled => "labelled",
+        }
+    }
+}
+
+/// The reason a voter abstained on an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Abstention {
+    /// The event lacks the inputs that this voter needs.
+    #[serde(rename = "nothing_to_say")]
+    NotApplicable,
+    /// The bundle has no model for this event class.
+    NoModel,
+}
+
+/// The reason an expected vote is missing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Absence {
+    /// No bundle has been trained yet.
+    Learning,
+    /// The detector's actor is down or restarting.
+    Down,
+    /// The detector timed out.
+    Late,
+    /// The detector returned an error.
+    Failed,
+    /// The detector returned NaN.
+    NotANumber,
+    /// The detector's circuit breaker is open.
+    BreakerOpen,
+}
+
+/// One voter's result for an event.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Ballot {
+    /// The voter scored the event.
+    Voted {
+        /// The detector's raw score. Higher is more anomalous.
+        score: f32,
+        /// −log10 of the calibrated probability that a benign event scores at least as high.
+        tail: f32,
+        /// Whether the voter flags the event.
+        #[serde(rename = "threat")]
+        flagged: bool,
+    },
+    Abstained(Abstention),
+    /// The voter was expected to vote and did not.
+    Missing(Absence),
+}
+
+/// A voter and its ballot.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Vote {
+    pub detector: DetectorKind,
+    pub ballot: Ballot,
+}
+
+/// The mechanism that decided a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VerdictSource {
+    /// The voters: two of three, or both if one is missing.
+    Ml,
+    /// The rules alone, because fewer than two voters were available.
+    Rules,
+}
+
+/// A rule that matched.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RuleHit {
+    /// The rule's ID, or its title if it has none.
+    pub id: Text,
+    pub title: Text,
+    /// The rule's level.
+    pub severity: Severity,
+    /// The rule's ATT&CK technique, such as `T1046`, if any.
+    pub technique: Option<Text>,
+    /// The matched fields and their values. For a correlation, the group and the count.
+    pub fields: Vec<(Text, Text)>,
+    /// Whether the rule is a correlation over several events.
+    pub correlation: bool,
+}
+
+/// The pipeline's result for one event.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Verdict {
+    /// The index of the event in its batch.
+    pub event: u32,
+    /// Whether the event is flagged. That requires two voters, or the voters combined with the
+    /// labeled detector where the labels have been validated, or a rule match of at least medium
+    /// level.
+    #[serde(rename = "threat")]
+    pub flagged: bool,
+    /// The ensemble's calibrated tail score: the voters' weighted mean, recalibrated and clamped to
+    /// the same side of the threshold as the vote. It is 0 if the rules decided alone.
+    pub score: f32,
+    pub severity: Severity,
+    pub source: VerdictSource,
+    /// The votes of the three voters for this event's class.
+    pub votes: [Vote; 3],
+    /// The rules that matched, regardless of `source`.
+    pub rules: Vec<RuleHit>,
+    /// The bundle's ID, made of the first eight bytes of its hash and its snapshot number. It is 0
+    /// before the first bundle.
+    pub bundle: u64,
+    /// The hash of the model inputs, which verifies that a stored finding re-scores
+    /// bit-identically.
+    pub inputs: u64,
+}
+
+impl Verdict {
+    /// Returns the voters whose expected votes are missing, with the reasons.
+    pub fn missing(&self) -> impl Iterator<Item = (DetectorKind, Absence)> + '_ {
+        self.votes.iter().filter_map(|v| match v.ballot {
+            Ballot::Missing(reason) => Some((v.detector, reason)),
+            _ => None,
+        })
+    }
+}

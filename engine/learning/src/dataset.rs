@@ -1,0 +1,191 @@
+//! Selects the training and test rows for a cycle. Rows near a finding are never treated as benign,
+//! no entity may dominate the sample, and test rows are newer than training rows.
+
+use crate::recent::{DAY_ROWS, DAY_SECS, RecentSamples, SampleRow};
+use detection::features::schemas;
+use domain::entropy::Rng;
+use domain::{Classification, EntityId, EventClass, Label, Severity, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// No entity may contribute more than one row in this many, unless there are fewer entities than
+/// this.
+const ENTITY_CAP_DIVISOR: usize = 4;
+
+/// The properties of a finding that are relevant to training.
+#[derive(Clone, Copy, Debug)]
+pub struct FindingSummary {
+    pub entity: EntityId,
+    /// Times of the first and the last event.
+    pub seen: (Timestamp, Timestamp),
+    pub severity: Severity,
+    /// The time at which the finding was closed, if it is.
+    pub closed: Option<Timestamp>,
+    /// The analyst's classification.
+    pub label: Option<Classification>,
+}
+
+/// The periods in which each entity may have been involved in an attack.
+#[derive(Clone, Debug, Default)]
+pub struct Suspects(BTreeMap<EntityId, Vec<(Timestamp, Timestamp)>>);
+
+impl Suspects {
+    /// Excludes one day on each side of a finding, because attacks start before they are detected
+    /// and continue after their repeats stop alerting. Severe findings are excluded until they are
+    /// closed.
+    pub fn add(&mut self, finding: FindingSummary) {
+        let is_severe = match finding.label {
+            Some(Classification::FalsePositive) => return,
+            Some(Classification::TruePositive) => true,
+            None => finding.severity >= Severity::High,
+        };
+        let mut until = finding.seen.1.plus_secs(DAY_SECS);
+        if is_severe {
+            until = until.max(finding.closed.unwrap_or(Timestamp::from_micros(i64::MAX)));
+        }
+        self.0
+            .entry(finding.entity)
+            .or_default()
+            .push((finding.seen.0.plus_secs(-DAY_SECS), until));
+    }
+
+    /// Returns whether `row` may be part of an attack.
+    pub fn contains(&self, row: &SampleRow) -> bool {
+        let all = row.parties.iter().chain([&row.entity]);
+        let mut spans = all.filter_map(|entity| self.0.get(entity)).flatten();
+        spans.any(|(from, until)| (*from..=*until).contains(&row.time))
+    }
+}
+
+/// Splits time-ordered rows into the earlier rows and the latest quarter, which is capped at one
+/// day's sample.
+pub(crate) fn split_by_time<'a, 'r>(
+    rows: &'a [&'r SampleRow],
+) -> (&'a [&'r SampleRow], &'a [&'r SampleRow]) {
+    rows.split_at(rows.len() - (rows.len() / 4).min(DAY_ROWS))
+}
+
+/// Returns the rows of a class that are presumed benign, and the number excluded.
+pub(crate) fn benign<'a>(
+    recent: &'a RecentSamples,
+    class: EventClass,
+    suspects: &Suspects,
+) -> (Vec<&'a SampleRow>, usize) {
+    let mut rows = recent.rows(class, false);
+    let all = rows.len();
+    rows.retain(|row| !row.alarm && !suspects.contains(row));
+    let excluded = all - rows.len();
+    (rows, excluded)
+}
+
+/// Returns a label's examples for `class`. Labels outlive releases, so categories added later are
+/// filled in as missing.
+pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<SampleRow> {
+    let own = label.examples.iter().filter(|example| example.class == class);
+    let rows = own.filter_map(|example| {
+        let (schema, mut inputs) = (schemas::for_class(class), example.replay.clone());
+        inputs.categories.resize(schema.categories.len(), 0);
+        let fits = inputs.numeric.len() == schema.numeric.len();
+        fits.then(|| SampleRow::plain(EntityId(0), example.time, inputs))
+    });
+    rows.collect()
+}
+
+/// The tunable parameters for sampling training rows.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SamplingRecipe {
+    /// Age in days at which a row's sampling weight halves.
+    pub half_life: f32,
+    /// At 0 all events are equally likely, and at 1 all entities are.
+    pub evenness: f32,
+}
+
+impl SamplingRecipe {
+    /// The default recipe, as a point in the unit square.
+    pub(crate) const DEFAULT_POINT: [f64; 2] = [0.6, 0.5];
+
+    pub(crate) fn from_point([age, evenness]: [f64; 2]) -> Self {
+        Self { half_life: 32f32.powf(age as f32), evenness: evenness as f32 }
+    }
+
+    /// Samples up to `limit` rows, preserving their order.
+    pub(crate) fn draw<'a>(
+        self,
+        rows: &[&'a SampleRow],
+        limit: usize,
+        seed: u64,
+    ) -> Vec<&'a SampleRow> {
+        let Some(last) = rows.last() else { return Vec::new() };
+        let mut counts: BTreeMap<EntityId, usize> = BTreeMap::new();
+        rows.iter().for_each(|row| *counts.entry(row.entity).or_default() += 1);
+        let mut rng = Rng::fork(seed, "recipe");
+        // The first arrivals of exponential clocks form a weighted sample without replacement.
+        let arrival = |(at, row): (usize, &&SampleRow)| {
+            let halved = last.time.since(row.time) / DAY_SECS / f64::from(self.half_life);
+            let crowd = (counts[&row.entity] as f64).powf(self.evenness.into());
+            (rng.exponential(crowd).log2() + halved, at)
+        };
+        let mut order: Vec<(f64, usize)> = rows.iter().enumerate().map(arrival).collect();
+        order.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let drawn = |entity_cap: usize| {
+            counts.values().map(|count| entity_cap.min(*count)).sum::<usize>().min(limit)
+        };
+        let mut entity_cap = limit;
+        while entity_cap > drawn(entity_cap).div_ceil(ENTITY_CAP_DIVISOR.min(counts.len())) {
+            entity_cap = drawn(entity_cap).div_ceil(ENTITY_CAP_DIVISOR.min(counts.len()));
+        }
+        counts.clear();
+        let has_room = |at: &usize| {
+            let taken = counts.entry(rows[*at].entity).or_default();
+            *taken += 1;
+            *taken <= entity_cap
+        };
+        let mut indices: Vec<usize> =
+            order.into_iter().map(|(_, at)| at).filter(has_room).take(limit).collect();
+        indices.sort_unstable();
+        indices.into_iter().map(|at| rows[at]).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn row(entity: u64, day: f64) -> SampleRow {
+        let (time, inputs) =
+            (Timestamp::default().plus_secs(day * DAY_SECS), domain::Replay::default());
+        SampleRow::plain(EntityId(entity), time, inputs)
+    }
+
+    #[test]
+    fn rows_near_finding_are_suspect_unless_false_positive() {
+        let suspected = |severity, is_open: bool, label| {
+            let (mut all, SampleRow { entity, time, .. }) = (Suspects::default(), row(1, 5.0));
+            let closed = (!is_open).then_some(row(1, 8.0).time);
+            all.add(FindingSummary { entity, seen: (time, time), severity, closed, label });
+            let by_its_account = SampleRow { parties: [EntityId(2), entity], ..row(2, 5.0) };
+            assert_eq!(all.contains(&by_its_account), all.contains(&row(1, 5.0)));
+            assert!(!all.contains(&row(2, 5.0)));
+            [3.0, 4.5, 7.0, 9.0].map(|day| all.contains(&row(1, day)))
+        };
+        assert_eq!(suspected(Severity::Low, true, None), [false, true, false, false]);
+        assert_eq!(suspected(Severity::High, true, None), [false, true, true, true]);
+        assert_eq!(suspected(Severity::High, false, None), [false, true, true, false]);
+        assert!(suspected(Severity::Low, true, Some(Classification::TruePositive))[3]);
+        assert_eq!(
+            suspected(Severity::High, true, Some(Classification::FalsePositive)),
+            [false; 4]
+        );
+    }
+
+    #[test]
+    fn flooding_entity_is_capped_at_one_quarter() {
+        let rows: Vec<SampleRow> =
+            (0..9_000).map(|n| row(if n < 900 { 1 + n % 9 } else { 0 }, 1.0)).collect();
+        let drawn =
+            SamplingRecipe::from_point([1.0, 0.0]).draw(&rows.iter().collect::<Vec<_>>(), 5_000, 1);
+        let own = drawn.iter().filter(|row| row.entity == EntityId(0)).count();
+        assert_eq!((own, drawn.len() - own), (drawn.len().div_ceil(4), 900));
+    }
+}

@@ -1,0 +1,63 @@
+//! Weights detectors without attack data, by how well each separates perturbed benign rows from
+//! unmodified ones.
+//!
+//! A perturbed row has some of its values swapped with those of other rows. Each value is ordinary,
+//! but the combination is not, and a detector that misses this is unlikely to detect much else. The
+//! caller selects the holdout rows and applies the weights.
+
+use crate::evaluation::metrics::RankingMetrics;
+use detection::block::Block;
+use detection::detector::{Model, RowScore};
+use domain::entropy::Rng;
+use std::sync::Arc;
+
+/// Fraction of a row's values that are swapped (see the detector study).
+const SWAP_FRACTION: f64 = 0.3;
+
+/// Maximum number of perturbed rows. At this size, the weight varies only in its third digit.
+const MAX_ROWS: usize = 4_096;
+
+/// Selects up to [`MAX_ROWS`] evenly spaced rows and replaces some of their numeric values,
+/// categories and tokens with those of other rows.
+pub fn perturb(block: &Block, seed: u64) -> Block {
+    let step = block.len().div_ceil(MAX_ROWS).max(1);
+    let rows: Vec<usize> = (0..block.len()).step_by(step).collect();
+    let mut out = block.select(&rows);
+    let mut rng = Rng::fork(seed, "training/disturbed");
+    for row in 0..out.len() {
+        let other = |rng: &mut Rng| rng.chance(SWAP_FRACTION).then(|| rng.below(block.len()));
+        for c in 0..block.raw.ncols() {
+            if let Some(from) = other(&mut rng) {
+                out.raw[(row, c)] = block.raw[(from, c)];
+            }
+        }
+        for c in 0..block.categories.ncols() {
+            if let Some(from) = other(&mut rng) {
+                out.categories[(row, c)] = block.categories[(from, c)];
+            }
+        }
+        if let Some(from) = other(&mut rng) {
+            out.token[row] = block.token[from];
+        }
+    }
+    out
+}
+
+/// Returns (2·AUC − 1)² for separating perturbed from benign rows, or 0 if the model fails or is no
+/// better than chance.
+pub fn weight(model: &Arc<dyn Model>, benign: &Block, perturbed: &Block) -> f32 {
+    let scored = |block: &Block| -> Option<Vec<f32>> {
+        let mut out = Vec::new();
+        Arc::clone(model).scorer().score(block, &mut out).ok()?;
+        let score = |s: RowScore| if let RowScore::Score(s) = s { Some(s) } else { None };
+        Some(out.into_iter().filter_map(score).collect())
+    };
+    let (Some(mut scores), Some(perturbed_scores)) = (scored(benign), scored(perturbed)) else {
+        return 0.0;
+    };
+    let attack: Vec<bool> =
+        (0..scores.len() + perturbed_scores.len()).map(|i| i >= scores.len()).collect();
+    scores.extend(perturbed_scores);
+    let auc = RankingMetrics::from_scores(&scores, &attack).map_or(0.5, |s| s.auc);
+    (2.0 * auc - 1.0).max(0.0).powi(2) as f32
+}

@@ -1,0 +1,384 @@
+//! Parses the messages of Linux login services: sshd, PAM, su, sudo, login, ftpd and klogind.
+//!
+//! Each message pattern has a function that returns an [`AuthMessage`], or `None` if it does not
+//! match. User names are attacker-controlled, so the address is taken from the last ` from `, which
+//! the service writes after the name.
+
+use domain::event::{AuthActivity, AuthOutcome};
+use domain::{Host, Text};
+
+/// The authentication details parsed from a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct AuthMessage {
+    pub(crate) activity: AuthActivity,
+    pub(crate) outcome: AuthOutcome,
+    pub(crate) service: Option<Text>,
+    pub(crate) method: Option<Text>,
+    pub(crate) user: Option<Text>,
+    pub(crate) host: Option<Host>,
+    pub(crate) port: Option<u16>,
+    pub(crate) invalid_user: bool,
+    pub(crate) attempts: u32,
+}
+
+impl AuthMessage {
+    fn new(activity: AuthActivity, outcome: AuthOutcome) -> Self {
+        Self {
+            activity,
+            outcome,
+            service: None,
+            method: None,
+            user: None,
+            host: None,
+            port: None,
+            invalid_user: false,
+            attempts: 1,
+        }
+    }
+
+    fn failure() -> Self {
+        Self::new(AuthActivity::Logon, AuthOutcome::Failure)
+    }
+
+    /// Parses `USER from HOST [port N] [ssh2]`, where the user may be empty or contain spaces.
+    fn with_peer(mut self, text: &str) -> Option<Self> {
+        let (user, peer) =
+            text.rsplit_once(" from ").or_else(|| Some(("", text.strip_prefix("from ")?)))?;
+        let (user, invalid) = match user.strip_prefix("invalid user") {
+            Some(rest) => (rest, true),
+            None => (
+                user.strip_prefix("illegal user").unwrap_or(user),
+                user.starts_with("illegal user"),
+            ),
+        };
+        self.invalid_user |= invalid;
+        self.user = non_empty(user);
+        let mut words = peer.split_ascii_whitespace();
+        self.host = words.next().map(|h| Host::parse(h.trim_end_matches([':', ','])));
+        if words.next() == Some("port") {
+            self.port = words.next().and_then(|p| p.parse().ok());
+        }
+        Some(self)
+    }
+}
+
+/// Returns the trimmed text, or `None` if it is empty.
+fn non_empty(text: &str) -> Option<Text> {
+    let text = text.trim();
+    (!text.is_empty()).then(|| Text::from(text))
+}
+
+/// Parses a `message` logged by `program`.
+pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
+    if let Some((times, inner)) = repeated(message) {
+        let mut auth = parse(program, inner)?;
+        auth.attempts = auth.attempts.saturating_mul(times);
+        return Some(auth);
+    }
+    let mut auth = match program {
+        "sudo" => sudo(message).or_else(|| pam(program, message)),
+        "su" => su(message).or_else(|| pam(program, message)),
+        _ => sshd(message)
+            .or_else(|| pam(program, message))
+            .or_else(|| other_service(program, message)),
+    }?;
+    if auth.service.is_none() {
+        auth.service = non_empty(program);
+    }
+    Some(auth)
+}
+
+/// Parses `message repeated N times: [ inner]`.
+fn repeated(message: &str) -> Option<(u32, &str)> {
+    let (times, inner) = message.strip_prefix("message repeated ")?.split_once(" times: [")?;
+    Some((times.parse().ok()?, inner.strip_suffix(']')?.trim()))
+}
+
+fn sshd(message: &str) -> Option<AuthMessage> {
+    let message = message.strip_prefix("error: ").unwrap_or(message);
+    if let Some(rest) = message.strip_prefix("PAM: ") {
+        // `Authentication failure for root from HOST`, or another PAM rejection.
+        let (_, rest) = rest.split_once(" for ")?;
+        return AuthMessage { method: non_empty("pam"), ..AuthMessage::failure() }.with_peer(rest);
+    }
+    if let Some(auth) = preauth_disconnect(message) {
+        return Some(auth);
+    }
+    if let Some(rest) = message.strip_prefix("Failed ") {
+        let (method, rest) = rest.split_once(" for ")?;
+        let auth = AuthMessage { method: non_empty(method), ..AuthMessage::failure() };
+        return auth.with_peer(rest);
+    }
+    if let Some(rest) = message.strip_prefix("Accepted ") {
+        let (method, rest) = rest.split_once(" for ")?;
+        let auth = AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success);
+        // Public key details follow `ssh2:`.
+        let rest = rest.split(" ssh2").next().unwrap_or(rest);
+        return AuthMessage { method: non_empty(method), ..auth }.with_peer(rest);
+    }
+    let invalid = message.strip_prefix("Invalid user").or(message.strip_prefix("Illegal user"));
+    if let Some(rest) = invalid {
+        return AuthMessage { invalid_user: true, ..AuthMessage::failure() }.with_peer(rest);
+    }
+    let prefix = "maximum authentication attempts exceeded for ";
+    message.strip_prefix(prefix).and_then(|rest| AuthMessage::failure().with_peer(rest))
+}
+
+/// Parses `Disconnected from authenticating user root HOST port 41 [preauth]`. At the default log
+/// level, this is the only line that a rejected key produces.
+fn preauth_disconnect(message: &str) -> Option<AuthMessage> {
+    const PREFIXES: [&str; 3] =
+        ["Connection closed by ", "Connection reset by ", "Disconnected from "];
+    let rest = PREFIXES.iter().find_map(|prefix| message.strip_prefix(prefix))?;
+    let rest = rest.strip_prefix("authenticating user ")?.strip_suffix(" [preauth]")?;
+    let (rest, port) = rest.rsplit_once(" port ")?;
+    let (user, host) = rest.rsplit_once(' ')?;
+    let port = port.parse().ok();
+    Some(AuthMessage {
+        user: non_empty(user),
+        host: Some(Host::parse(host)),
+        port,
+        ..AuthMessage::failure()
+    })
+}
+
+/// Parses `pam_unix(sshd:auth): ..`. The module prefix is absent if the syslog tag names it.
+fn pam(program: &str, message: &str) -> Option<AuthMessage> {
+    let (service, message) = match message.strip_prefix("pam_") {
+        Some(rest) => {
+            let (module, rest) = rest.split_once("): ")?;
+            let inside = module.split_once('(')?.1;
+            (inside.split(':').next().unwrap_or(inside), rest)
+        }
+        None => (program, message),
+    };
+    let auth = if let Some(fields) = message.strip_prefix("authentication failure; ") {
+        pam_fields(AuthMessage::failure(), fields)
+    } else if let Some(rest) = message.strip_prefix("PAM ") {
+        // sshd's count of the failures after the first.
+        let (times, rest) = rest.split_once(" more authentication failure")?;
+        let auth = AuthMessage {
+            attempts: times.parse().ok().filter(|n| *n > 0)?,
+            ..AuthMessage::failure()
+        };
+        pam_fields(auth, rest)
+    } else if let Some(rest) = message.strip_prefix("session opened for user ") {
+        let switch = matches!(service, "su" | "su-l" | "sudo" | "runuser");
+        let activity = if switch { AuthActivity::Switch } else { AuthActivity::Logon };
+        AuthMessage { user: session_user(rest), ..AuthMessage::new(activity, AuthOutcome::Success) }
+    } else if let Some(rest) = message.strip_prefix("session closed for user ") {
+        AuthMessage {
+            user: session_user(rest),
+            ..AuthMessage::new(AuthActivity::Logoff, AuthOutcome::Success)
+        }
+    } else {
+        return None;
+    };
+    Some(AuthMessage { service: non_empty(service), ..auth })
+}
+
+/// Extracts the user from `name by ..`, `name(uid=0) by ..` or a bare name.
+fn session_user(text: &str) -> Option<Text> {
+    let name = text.split(" by ").next().unwrap_or(text);
+    non_empty(name.split("(uid=").next().unwrap_or(name))
+}
+
+/// Parses `logname= uid=0 .. rhost=HOST  user=NAME`.
+fn pam_fields(mut auth: AuthMessage, text: &str) -> AuthMessage {
+    for word in text.split_ascii_whitespace() {
+        match word.split_once('=') {
+            Some(("rhost", host)) if !host.is_empty() => auth.host = Some(Host::parse(host)),
+            Some(("user", user)) => auth.user = non_empty(user),
+            _ => {}
+        }
+    }
+    auth
+}
+
+/// Parses `FAILED SU (to root) alice on pts/0`, `(to root) alice on pts/0` and `Successful su for
+/// root by alice`.
+fn su(message: &str) -> Option<AuthMessage> {
+    let switch = |outcome, user| {
+        Some(AuthMessage {
+            user: non_empty(user),
+            ..AuthMessage::new(AuthActivity::Switch, outcome)
+        })
+    };
+    let to = |rest: &'_ str| -> Option<String> {
+        Some(rest.split_once(") ")?.1.split(" on ").next()?.to_owned())
+    };
+    if let Some(rest) = message.strip_prefix("FAILED SU (to ") {
+        return switch(AuthOutcome::Failure, &to(rest)?);
+    }
+    if let Some(rest) = message.strip_prefix("(to ") {
+        return switch(AuthOutcome::Success, &to(rest)?);
+    }
+    if let Some(rest) = message.strip_prefix("Successful su for ") {
+        return switch(AuthOutcome::Success, rest.split_once(" by ")?.1);
+    }
+    let rest = message.strip_prefix("FAILED su for ")?;
+    switch(AuthOutcome::Failure, rest.split_once(" by ")?.1)
+}
+
+/// Parses `alice : TTY=.. ; PWD=.. ; USER=root ; COMMAND=..`. On failure, an error message precedes
+/// the fields.
+fn sudo(message: &str) -> Option<AuthMessage> {
+    let (user, rest) = message.split_once(" : ")?;
+    let mut auth = AuthMessage {
+        user: non_empty(user),
+        ..AuthMessage::new(AuthActivity::Switch, AuthOutcome::Success)
+    };
+    if let Some((times, _)) = rest.split_once(" incorrect password attempt") {
+        auth.attempts = times.parse().ok().filter(|n| *n > 0)?;
+        auth.outcome = AuthOutcome::Failure;
+    } else if rest.contains("NOT in sudoers") {
+        auth.outcome = AuthOutcome::Failure;
+    } else if !rest.contains("COMMAND=") {
+        return None;
+    } else if !rest.split(['=', ' ']).next().is_some_and(is_field) {
+        // `command not allowed`, `a password is required`, `user NOT authorized on host`, ..
+        auth.outcome = AuthOutcome::Failure;
+    }
+    Some(auth)
+}
+
+/// Returns whether `name` is a sudo field name rather than the start of an error message.
+fn is_field(name: &str) -> bool {
+    !name.is_empty() && name.bytes().all(|b| b.is_ascii_uppercase())
+}
+
+fn other_service(program: &str, message: &str) -> Option<AuthMessage> {
+    match program {
+        "klogind" | "rlogind" => {
+            if let Some(rest) = message.strip_prefix("Authentication failed from ") {
+                return AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() }
+                    .with_peer(&format!(" from {rest}"));
+            }
+            message
+                .starts_with("Kerberos authentication failed")
+                .then(|| AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() })
+        }
+        "ftpd" => {
+            let rest = message.strip_prefix("ANONYMOUS FTP LOGIN FROM ")?;
+            let auth = AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success);
+            AuthMessage { user: non_empty("anonymous"), ..auth }
+                .with_peer(&format!(" from {rest}"))
+                .map(|t| AuthMessage { user: non_empty("anonymous"), ..t })
+        }
+        "login" => {
+            let rest = message.strip_prefix("FAILED LOGIN ")?;
+            let user = rest.split_once(" FOR ")?.1.split(',').next()?;
+            Some(AuthMessage { user: non_empty(user.trim_matches('\'')), ..AuthMessage::failure() })
+        }
+        _ => None,
+    }
+}
+
+/// Returns the address that follows `from` or `by` in an otherwise unrecognized message.
+pub(crate) fn peer_address(message: &str) -> Option<Host> {
+    let after = |word: &str| {
+        let rest = message.split_once(word)?.1;
+        let token = rest.split_ascii_whitespace().next()?;
+        token.trim_end_matches([':', ',', '.']).parse().ok().map(Host::Ip)
+    };
+    after(" from ").or_else(|| after(" by ")).or_else(|| {
+        // `.. getaddrinfo for NAME [ADDRESS] failed`
+        let inside = message.split_once('[')?.1.split_once(']')?.0;
+        inside.parse().ok().map(Host::Ip)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse_fields(
+        program: &str,
+        message: &str,
+    ) -> (AuthOutcome, String, String, Option<u16>, bool, u32) {
+        let t = parse(program, message).unwrap_or_else(|| panic!("nothing told: {message}"));
+        let host = t.host.map_or_else(String::new, |h| h.to_string());
+        let user = t.user.map_or_else(String::new, |u| u.to_string());
+        (t.outcome, user, host, t.port, t.invalid_user, t.attempts)
+    }
+
+    type Case = (
+        &'static str,
+        &'static str,
+        (AuthOutcome, &'static str, &'static str, Option<u16>, bool, u32),
+    );
+
+    use AuthOutcome::{Failure as F, Success as S};
+
+    #[rustfmt::skip]
+    const CASES: [Case; 19] = [
+        ("sshd", "Disconnected from authenticating user root 10.0.0.9 port 41 [preauth]",
+            (F, "root", "10.0.0.9", Some(41), false, 1)),
+        ("sshd", "Connection closed by authenticating user a b 2001:db8::1 port 41 [preauth]",
+            (F, "a b", "2001:db8::1", Some(41), false, 1)),
+        ("sshd", "error: PAM: Authentication failure for illegal user eve from 10.0.0.9",
+            (F, "eve", "10.0.0.9", None, true, 1)),
+        ("sudo", "eve : a password is required ; TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/ls",
+            (F, "eve", "", None, false, 1)),
+        ("sudo", "eve : user NOT authorized on host ; PWD=/ ; USER=root ; COMMAND=/bin/ls",
+            (F, "eve", "", None, false, 1)),
+        ("sudo", "eve : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/ls",
+            (S, "eve", "", None, false, 1)),
+        ("sshd", "Failed password for root from 10.0.0.9 port 41 ssh2",
+            (F, "root", "10.0.0.9", Some(41), false, 1)),
+        ("sshd", "Failed none for invalid user  from 10.0.0.9 port 41 ssh2",
+            (F, "", "10.0.0.9", Some(41), true, 1)),
+        ("sshd", "Failed password for invalid user a from b from 10.0.0.9 port 41 ssh2",
+            (F, "a from b", "10.0.0.9", Some(41), true, 1)),
+        ("sshd", "message repeated 5 times: [ Failed password for root from 10.0.0.9 port 41 ssh2]",
+            (F, "root", "10.0.0.9", Some(41), false, 5)),
+        ("sshd", "Invalid user  0101 from 10.0.0.9",
+            (F, "0101", "10.0.0.9", None, true, 1)),
+        ("sshd", "Accepted publickey for eve from 2001:db8::1 port 50 ssh2: RSA SHA256:x from y",
+            (S, "eve", "2001:db8::1", Some(50), false, 1)),
+        ("sshd", "PAM 4 more authentication failures; uid=0 ruser= rhost=h.example.com  user=root",
+            (F, "root", "h.example.com", None, false, 4)),
+        ("sshd", "pam_unix(sshd:auth): authentication failure; uid=0 ruser= rhost=10.0.0.9 ",
+            (F, "", "10.0.0.9", None, false, 1)),
+        ("su", "session opened for user news by (uid=0)",
+            (S, "news", "", None, false, 1)),
+        ("su", "FAILED SU (to root) alice on pts/0",
+            (F, "alice", "", None, false, 1)),
+        ("sudo", "alice : 3 incorrect password attempts ; TTY=pts/0 ; USER=root ; COMMAND=/bin/ls",
+            (F, "alice", "", None, false, 3)),
+        ("klogind", "Authentication failed from 10.0.0.9 (10.0.0.9): Software caused abort ",
+            (F, "", "10.0.0.9", None, false, 1)),
+        ("ftpd", "ANONYMOUS FTP LOGIN FROM 10.0.0.9,  (anonymous)",
+            (S, "anonymous", "10.0.0.9", None, false, 1)),
+    ];
+
+    #[test]
+    fn known_patterns_yield_user_host_and_attempts() {
+        for (program, message, (outcome, user, host, port, invalid, n)) in CASES {
+            let expected = (outcome, user.to_owned(), host.to_owned(), port, invalid, n);
+            assert_eq!(parse_fields(program, message), expected, "{message}");
+        }
+    }
+
+    #[test]
+    fn unknown_messages_yield_only_peer_address() {
+        for (program, message) in [
+            ("sshd", "pam_unix(sshd:auth): check pass; user unknown"),
+            ("ftpd", "connection from 10.0.0.9 () at Sun Jul  3 10:05:25 2005 "),
+            ("sshd", "Received disconnect from 10.0.0.9: 11: Bye Bye [preauth]"),
+            ("sshd", "Disconnected from 10.0.0.9 port 41"),
+            ("sshd", "reverse mapping checking getaddrinfo for n.example [10.0.0.9] failed"),
+        ] {
+            assert_eq!(parse(program, message), None, "{message}");
+            let expected =
+                (program != "sshd" || !message.contains("pam")).then(|| Host::parse("10.0.0.9"));
+            assert_eq!(peer_address(message), expected, "{message}");
+        }
+    }
+
+    #[test]
+    fn repeat_count_saturates() {
+        let m = "message repeated 4294967295 times: [ PAM 9 more authentication failures; rhost=a]";
+        assert_eq!(parse_fields("sshd", m).5, u32::MAX);
+    }
+}

@@ -1,0 +1,91 @@
+//! Extracts the commands that sudo and cron log, under Sysmon's field names so that process rules
+//! match them.
+
+use crate::json::Json;
+use crate::record::EventDraft;
+
+/// Adds the command fields of `message` to `draft`. `ran` is whether sudo allowed the command.
+pub(crate) fn add_fields(draft: &mut EventDraft, program: &str, message: &str, ran: bool) {
+    match program {
+        "sudo" => sudo(draft, message, ran),
+        "cron" | "crond" => cron(draft, message),
+        _ => {}
+    }
+}
+
+fn add_text(draft: &mut EventDraft, name: &str, value: &str) {
+    draft.add_extra(name, Json::cell(value));
+}
+
+/// Parses `alice : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/id -u`. The command is
+/// always the last field.
+fn sudo(draft: &mut EventDraft, message: &str, ran: bool) {
+    let (fields, command) = message.split_once("COMMAND=").unwrap_or((message, ""));
+    if command.is_empty() {
+        return;
+    }
+    for part in fields.split(" ; ") {
+        let Some((before, value)) = part.split_once('=') else { continue };
+        let name = before.rsplit(' ').next().unwrap_or(before);
+        add_text(draft, name, value);
+        match name {
+            "USER" => add_text(draft, "User", value),
+            "PWD" => add_text(draft, "CurrentDirectory", value),
+            _ => {}
+        }
+    }
+    add_text(draft, "COMMAND", command);
+    if ran {
+        add_text(draft, "Image", command.split(' ').next().unwrap_or(command));
+        add_text(draft, "CommandLine", command);
+    }
+}
+
+/// Parses `(root) CMD (   cd / && run-parts --report /etc/cron.hourly)`. cron runs the command in a
+/// shell.
+fn cron(draft: &mut EventDraft, message: &str) {
+    let parse = || {
+        let (user, rest) = message.strip_prefix('(')?.split_once(") CMD (")?;
+        Some((user, rest.trim_end().strip_suffix(')')?.trim()))
+    };
+    let Some((user, command)) = parse() else { return };
+    add_text(draft, "User", user);
+    add_text(draft, "Image", "/bin/sh");
+    add_text(draft, "CommandLine", &format!("/bin/sh -c {command}"));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::event::{Body, Value};
+
+    fn extracted(program: &str, message: &str, ran: bool) -> String {
+        let mut draft = EventDraft::new(Body::Generic);
+        add_fields(&mut draft, program, message, ran);
+        let format_field = |(name, value): &(domain::Text, Value)| {
+            format!("{name}={}", value.as_str().unwrap_or_default())
+        };
+        draft.extra.iter().map(format_field).collect::<Vec<_>>().join("|")
+    }
+
+    #[test]
+    fn commands_use_sysmon_field_names() {
+        let message = "eve : TTY=pts/0 ; PWD=/srv/eve ; USER=#-1 ; COMMAND=/usr/bin/id -u a=b ; c";
+        let fields = "TTY=pts/0|PWD=/srv/eve|CurrentDirectory=/srv/eve|USER=#-1|User=#-1";
+        let command = "/usr/bin/id -u a=b ; c";
+        assert_eq!(
+            extracted("sudo", message, true),
+            format!("{fields}|COMMAND={command}|Image=/usr/bin/id|CommandLine={command}")
+        );
+        assert_eq!(extracted("sudo", message, false), format!("{fields}|COMMAND={command}"));
+        assert_eq!(
+            extracted("cron", "(root) CMD (   cd / && run-parts (x))", true),
+            "User=root|Image=/bin/sh|CommandLine=/bin/sh -c cd / && run-parts (x)"
+        );
+        assert_eq!(extracted("cron", "(root) RELOAD (crontabs/root)", true), "");
+        assert_eq!(
+            extracted("sudo", "pam_unix(sudo:session): session closed for user root", true),
+            ""
+        );
+    }
+}

@@ -1,0 +1,399 @@
+//! The incremental decoder for one source. It turns bytes into event batches and accounts for every
+//! record.
+//!
+//! Parsing happens in `next_batch` rather than `push`, so a caller applies backpressure by not
+//! requesting batches. A decoder resumed from a checkpoint continues exactly where that
+//! checkpoint's batch ended.
+
+use crate::detect::{read, trim_record};
+use crate::error::Error;
+use crate::formats::auditd::PendingSyscall;
+use crate::formats::syslog::LastLogon;
+use crate::formats::zeek_tsv::Layouts;
+use crate::formats::{Format, Headers, ParseContext, csv};
+use crate::frame::{Frame, Framer};
+use crate::quarantine::Quarantine;
+use crate::record::Parsed;
+use crate::sender::SenderHeaders;
+use crate::table::DateOrder;
+use crate::weight::weight;
+use crate::wrapper::Envelope;
+use domain::event::{Position, RawRef};
+use domain::limits::{MAX_BATCH_EVENTS, MAX_BATCH_SPAN_SECS, MAX_RECORD_BYTES};
+use domain::{Event, EventBatch, IntakeCounts, SourceId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// The total [`weight`] at which a batch is closed early, so that it cannot hold 256 large records.
+pub const MAX_BATCH_WEIGHT: usize = 3 << 18;
+
+/// The maximum [`weight`] of one event. Heavier events are quarantined.
+///
+/// The longest records weigh two or three times their length. An event of this weight still fits
+/// into one message between nodes, together with the rest of its batch.
+pub const MAX_EVENT_WEIGHT: usize = 3 << 20;
+
+/// The options of a [`Decoder`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DecoderOptions {
+    /// The year assumed for syslog dates without one.
+    pub reference_year: i16,
+    /// A syslog date without a year that would fall after this time is moved to the previous year,
+    /// because a log read in January may still contain December. `None` always uses the reference
+    /// year.
+    #[serde(default)]
+    pub not_after: Option<Timestamp>,
+    /// The offset, in seconds east of UTC, of local times without one.
+    pub utc_offset_seconds: i32,
+    /// The day and month order of dates in tables, or `None` to infer it from the first rows. It is
+    /// not serialized, because nodes on the previous release lack this field.
+    #[serde(skip)]
+    pub date_order: Option<DateOrder>,
+    /// The only format to accept, or `None` to detect it from content. Detection is per record, so
+    /// formats may be mixed.
+    pub format: Option<Format>,
+    /// The size above which a record is quarantined without being buffered.
+    pub max_record_bytes: usize,
+    /// The maximum number of events in a batch.
+    pub batch_events: usize,
+}
+
+impl Default for DecoderOptions {
+    fn default() -> Self {
+        Self {
+            reference_year: 1970,
+            not_after: None,
+            utc_offset_seconds: 0,
+            date_order: None,
+            format: None,
+            max_record_bytes: MAX_RECORD_BYTES,
+            batch_events: MAX_BATCH_EVENTS,
+        }
+    }
+}
+
+/// The state of a decoder at the end of a batch, sufficient to resume from there.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Checkpoint {
+    pub source: SourceId,
+    /// The byte offset of the next record.
+    pub offset: u64,
+    /// The number of lines before the next record.
+    pub line: u64,
+    /// Counts up to `offset`.
+    pub counts: IntakeCounts,
+    /// Field coverage up to `offset`.
+    pub coverage: FieldCoverage,
+    format: Option<Format>,
+    headers: Headers,
+}
+
+/// Counts of typed and untyped fields. A field that fills a typed slot and is also stored in
+/// `extra` counts as both.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FieldCoverage {
+    /// Fields mapped to a typed slot.
+    pub typed: u64,
+    /// Fields stored by name in `extra`.
+    pub extra: u64,
+}
+
+impl FieldCoverage {
+    /// Returns the fraction of fields that are typed, or 1 if there were none.
+    pub fn share(&self) -> f64 {
+        let all = self.typed + self.extra;
+        if all == 0 { 1.0 } else { self.typed as f64 / all as f64 }
+    }
+}
+
+/// A [`Checkpoint`] without the headers, which only header lines change.
+#[derive(Clone, Copy)]
+struct Progress {
+    offset: u64,
+    line: u64,
+    counts: IntakeCounts,
+    coverage: FieldCoverage,
+    format: Option<Format>,
+}
+
+/// An incremental decoder for one source.
+#[derive(Debug)]
+pub struct Decoder {
+    source: SourceId,
+    options: DecoderOptions,
+    framer: Framer,
+    format: Option<Format>,
+    headers: Headers,
+    /// Present in a decoder [for a sender](Self::for_sender).
+    layouts: Option<Layouts>,
+    /// Present after [`Self::list_rejections`].
+    rejections: Option<Vec<(u64, Error)>>,
+    /// Not checkpointed, so `last message repeated 5 times` has no referent right after a resume.
+    last_logon: Option<LastLogon>,
+    /// Not checkpointed either.
+    last_syscall: Option<PendingSyscall>,
+    counts: IntakeCounts,
+    coverage: FieldCoverage,
+    quarantine: Quarantine,
+    batch: EventBatch,
+    /// The total weight of the events in `batch`.
+    weight: usize,
+    /// An event, with its raw bytes, that is too far in time from the start of its batch and
+    /// therefore starts the next one.
+    deferred: Option<(Event, Vec<u8>)>,
+    /// The reason the source was aborted.
+    abort_reason: String,
+    /// The state at the end of the last batch returned.
+    checkpoint: Checkpoint,
+}
+
+impl Decoder {
+    /// Creates a decoder at the start of a source.
+    pub fn new(source: SourceId, options: DecoderOptions) -> Self {
+        let checkpoint = Checkpoint {
+            source,
+            offset: 0,
+            line: 0,
+            counts: IntakeCounts::default(),
+            coverage: FieldCoverage::default(),
+            format: options.format,
+            headers: Headers::default(),
+        };
+        Self::resume(options, &checkpoint)
+    }
+
+    /// Creates a decoder that continues at `checkpoint.offset`, with the checkpoint's format,
+    /// headers and counts. The quarantine starts empty.
+    pub fn resume(options: DecoderOptions, checkpoint: &Checkpoint) -> Self {
+        Self {
+            source: checkpoint.source,
+            framer: Framer::new(checkpoint.offset, checkpoint.line, options.max_record_bytes),
+            format: options.format.or(checkpoint.format),
+            headers: checkpoint.headers.clone(),
+            layouts: None,
+            rejections: None,
+            last_logon: None,
+            last_syscall: None,
+            counts: checkpoint.counts,
+            coverage: checkpoint.coverage,
+            quarantine: Quarantine::default(),
+            batch: EventBatch { source: checkpoint.source, ..EventBatch::default() },
+            weight: 0,
+            deferred: None,
+            abort_reason: String::new(),
+            checkpoint: checkpoint.clone(),
+            options,
+        }
+    }
+
+    /// Creates a decoder for one request of a sender. The request may continue several files, whose
+    /// `headers` arrived in earlier requests.
+    pub fn for_sender(options: DecoderOptions, headers: SenderHeaders) -> Self {
+        let decoder = Self::new(SourceId::default(), options);
+        Self { headers: headers.current, layouts: Some(headers.zeek), ..decoder }
+    }
+
+    /// Returns the headers for the sender's next request.
+    pub fn sender_headers(&self) -> SenderHeaders {
+        let zeek = self.layouts.clone().unwrap_or_default();
+        SenderHeaders { current: self.headers.clone(), zeek }
+    }
+
+    /// Starts recording every rejected record, whereas the quarantine stores only the first ones.
+    /// Call [`Self::take_rejections`] after each chunk to bound the list.
+    pub fn list_rejections(&mut self) {
+        self.rejections.get_or_insert_default();
+    }
+
+    /// Returns the line and the error of each record that was rejected since the last call.
+    pub fn take_rejections(&mut self) -> Vec<(u64, Error)> {
+        self.rejections.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
+    /// Sets the handling of dates without a year from the next record on. See [`DecoderOptions`].
+    pub const fn set_reference_year(&mut self, reference_year: i16, not_after: Option<Timestamp>) {
+        (self.options.reference_year, self.options.not_after) = (reference_year, not_after);
+    }
+
+    /// Appends a chunk of any size. Drain all batches before pushing again, so that at most one
+    /// chunk and one record are buffered.
+    pub fn push(&mut self, bytes: &[u8]) {
+        self.framer.push(bytes);
+    }
+
+    /// Signals the end of the source. A final line without a terminator counts as a record.
+    pub fn finish(&mut self) {
+        self.framer.finish();
+    }
+
+    /// Signals that the source ended abnormally, as with a truncated archive.
+    ///
+    /// The remainder of the last record is quarantined with `reason`. An empty remainder is
+    /// quarantined too, so that the failure is visible.
+    pub fn abort(&mut self, reason: &str) {
+        self.abort_reason = reason.to_owned();
+        self.framer.abort();
+    }
+
+    /// Returns the next full batch, or `None` if more input is needed.
+    ///
+    /// With `flush`, also returns a partial batch, which has no events if only comments or rejected
+    /// records advanced the offset. The batch's `sequence` is 0, because the caller numbers
+    /// batches.
+    pub fn next_batch(&mut self, flush: bool) -> Option<EventBatch> {
+        if let Some((event, raw)) = self.deferred.take() {
+            self.weight += weight(&event);
+            append_event(&mut self.batch, event, &raw);
+        }
+        loop {
+            let full = self.batch.events.len() >= self.options.batch_events.max(1)
+                || self.weight >= MAX_BATCH_WEIGHT;
+            let before = self.progress();
+            if full {
+                return Some(self.take_batch(before));
+            }
+            let (ahead, at_end) = self.framer.unframed();
+            if !csv::resolve_date_order(&mut self.headers.csv, ahead, at_end, &self.options) {
+                break;
+            }
+            let Some((position, frame)) = self.framer.next() else { break };
+            self.decode_record(position, frame);
+            if self.defer_distant_event() {
+                return Some(self.take_batch(before));
+            }
+        }
+        let has_advanced = self.framer.position().offset != self.checkpoint.offset
+            || self.counts != self.checkpoint.counts;
+        (flush && has_advanced).then(|| self.take_batch(self.progress()))
+    }
+
+    /// Moves the last event to the next batch if it makes this one span too much time. Returns
+    /// whether it did.
+    fn defer_distant_event(&mut self) -> bool {
+        let [first, .., last] = self.batch.events.as_slice() else { return false };
+        if last.seconds_apart(first) <= MAX_BATCH_SPAN_SECS {
+            return false;
+        }
+        self.deferred = self.batch.events.pop().map(|event| {
+            let raw = self.batch.bytes.split_off(event.raw.start as usize);
+            (event, raw)
+        });
+        true
+    }
+
+    /// Returns the counts of all records decoded so far, which always balance.
+    pub const fn counts(&self) -> IntakeCounts {
+        self.counts
+    }
+
+    /// Returns the format of the last recognized record.
+    pub const fn format(&self) -> Option<Format> {
+        self.format
+    }
+
+    /// Returns the records quarantined since this decoder was created.
+    pub const fn quarantine(&self) -> &Quarantine {
+        &self.quarantine
+    }
+
+    /// Returns the counts of typed and untyped fields.
+    pub const fn coverage(&self) -> FieldCoverage {
+        self.coverage
+    }
+
+    /// Returns the state at the end of the last batch returned, or the initial state before the
+    /// first.
+    pub const fn checkpoint(&self) -> &Checkpoint {
+        &self.checkpoint
+    }
+
+    fn progress(&self) -> Progress {
+        let position = self.framer.position();
+        Progress {
+            offset: position.offset,
+            line: position.line - 1,
+            counts: self.counts,
+            coverage: self.coverage,
+            format: self.format,
+        }
+    }
+
+    fn take_batch(&mut self, at: Progress) -> EventBatch {
+        self.checkpoint = Checkpoint {
+            source: self.source,
+            offset: at.offset,
+            line: at.line,
+            counts: at.counts,
+            coverage: at.coverage,
+            format: at.format,
+            // Only header lines change these, and a header line never ends a batch.
+            headers: self.headers.clone(),
+        };
+        let next = EventBatch {
+            source: self.source,
+            events: Vec::with_capacity(self.batch.events.len()),
+            bytes: Vec::with_capacity(self.batch.bytes.len()),
+            ..EventBatch::default()
+        };
+        let mut batch = std::mem::replace(&mut self.batch, next);
+        self.weight = 0;
+        batch.end_offset = at.offset;
+        batch.counts = at.counts;
+        batch
+    }
+
+    /// Decodes one record and updates the counts.
+    fn decode_record(&mut self, position: Position, frame: Frame) {
+        self.counts.read += 1;
+        self.counts.bytes += self.framer.position().offset - position.offset;
+        let (record, parsed) = match &frame {
+            Frame::Record { start, end } => {
+                let record = trim_record(&self.framer.bytes()[*start..*end], position);
+                let mut ctx = ParseContext {
+                    headers: &mut self.headers,
+                    layouts: self.layouts.as_mut(),
+                    last_logon: &mut self.last_logon,
+                    last_syscall: &mut self.last_syscall,
+                    options: &self.options,
+                    envelope: Envelope::default(),
+                };
+                (record, read(record, &mut self.format, &mut ctx))
+            }
+            Frame::TooLong { length, excerpt } => {
+                (excerpt.as_slice(), Err(Error::TooLong(*length)))
+            }
+            Frame::Broken { start, end } => {
+                (&self.framer.bytes()[*start..*end], Err(Error::Aborted(self.abort_reason.clone())))
+            }
+        };
+        let weight = match &parsed {
+            Ok(Parsed::Event(event, _)) => record.len() + weight(event),
+            _ => 0,
+        };
+        let parsed = if weight > MAX_EVENT_WEIGHT { Err(Error::TooHeavy(weight)) } else { parsed };
+        match parsed {
+            Ok(Parsed::Event(mut event, typed)) => {
+                self.counts.events += 1;
+                self.coverage.typed += u64::from(typed);
+                self.coverage.extra += event.extra.len() as u64;
+                event.position = position;
+                self.weight += weight;
+                append_event(&mut self.batch, *event, record);
+            }
+            Ok(Parsed::Comment) => self.counts.comments += 1,
+            Err(reason) => {
+                self.counts.quarantined += 1;
+                self.quarantine.add(position, &reason, record);
+                if let Some(rejections) = &mut self.rejections {
+                    rejections.push((position.line, reason));
+                }
+            }
+        }
+    }
+}
+
+/// Appends an event and its raw bytes to `batch`.
+fn append_event(batch: &mut EventBatch, mut event: Event, raw: &[u8]) {
+    event.raw = RawRef { start: batch.bytes.len() as u32, len: raw.len() as u32 };
+    batch.bytes.extend_from_slice(raw);
+    batch.events.push(event);
+}

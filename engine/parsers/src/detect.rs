@@ -1,0 +1,130 @@
+//! Per-record format detection. A record is parsed in the format of its predecessor if possible,
+//! and otherwise in any other format that accepts it.
+
+use crate::decoder::DecoderOptions;
+use crate::error::Error;
+use crate::formats::{Format, Headers, ParseContext};
+use crate::frame::{Frame, Framer};
+use crate::record::Parsed;
+use crate::wrapper::strip_colors;
+use domain::event::Position;
+
+/// The number of records that [`Format::sniff`] inspects, because banners and comments may come
+/// first.
+const SNIFFED_RECORDS: usize = 32;
+
+/// Strips a trailing carriage return, and the byte order mark at the start of a source.
+pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
+    let record = record.strip_suffix(b"\r").unwrap_or(record);
+    if position.offset == 0 {
+        record.strip_prefix(b"\xef\xbb\xbf").unwrap_or(record)
+    } else {
+        record
+    }
+}
+
+/// Returns whether `record` is only filler between records: a blank line, an array bracket, or an
+/// array wrapper such as `{"Records":[`.
+fn is_blank(record: &[u8]) -> bool {
+    match record.trim_ascii() {
+        b"" | b"[" | b"]" | b"]," | b"]}" | b"}" => true,
+        [b'{', .., b'['] => record.len() <= 64,
+        _ => false,
+    }
+}
+
+/// Parses a record in the current format, or else in the first other format that accepts it, which
+/// becomes the current one.
+pub(crate) fn read(
+    record: &[u8],
+    format: &mut Option<Format>,
+    ctx: &mut ParseContext<'_>,
+) -> Result<Parsed, Error> {
+    if record.first() == Some(&b'\x1b') {
+        // Strip terminal colors. The result cannot start with an escape, so this recurses only
+        // once.
+        let text = String::from_utf8_lossy(record);
+        let plain = strip_colors(&text);
+        let plain = plain.trim_start_matches('\x1b');
+        return read(plain.as_bytes(), format, ctx);
+    }
+    // Fast path: a typical record starts with none of these bytes.
+    let may_be_blank =
+        record.first().is_none_or(|b| b.is_ascii_whitespace() || matches!(b, b'[' | b']'));
+    if (may_be_blank || matches!(record.last(), Some(b'[' | b'}')) && record.len() <= 64)
+        && is_blank(record)
+    {
+        return Ok(Parsed::Comment);
+    }
+    let mut reason = Error::Unknown;
+    if let Some(current) = *format {
+        match current.read(record, ctx) {
+            Ok(parsed) => return Ok(parsed),
+            Err(error) if ctx.options.format.is_some() => return comment_or(record, error),
+            Err(error) => reason = error,
+        }
+    }
+    let matches_current =
+        format.is_some_and(|f| f.matches_record(record, ctx.headers, ctx.options));
+    let mut claimed = matches_current;
+    for other in Format::ALL {
+        let is_match = other.matches_record(record, ctx.headers, ctx.options);
+        if Some(other) == *format || !is_match {
+            continue;
+        }
+        match other.read(record, ctx) {
+            Ok(parsed) => {
+                *format = Some(other);
+                return Ok(parsed);
+            }
+            // The first format that recognizes the record gives the most useful reason.
+            Err(error) if !claimed => {
+                claimed = true;
+                reason = error;
+            }
+            Err(_) => {}
+        }
+    }
+    // Report malformed JSON as such, even among lines of another format.
+    if !claimed && (format.is_none() || record.starts_with(b"{")) {
+        reason = rejection_reason(record);
+    }
+    comment_or(record, reason)
+}
+
+/// Treats an unparsed line that starts with `#` as a comment.
+fn comment_or(record: &[u8], reason: Error) -> Result<Parsed, Error> {
+    if record.starts_with(b"#") { Ok(Parsed::Comment) } else { Err(reason) }
+}
+
+/// Returns the reason why no format accepts `record`.
+fn rejection_reason(record: &[u8]) -> Error {
+    match std::str::from_utf8(record) {
+        Err(e) => Error::Utf8(e.valid_up_to()),
+        Ok(text) if text.trim_start().starts_with('{') => {
+            crate::json::parse(text).err().unwrap_or(Error::Unknown)
+        }
+        Ok(_) => Error::Unknown,
+    }
+}
+
+/// Returns the format of the first recognized record.
+pub(crate) fn sniff(prefix: &[u8]) -> Option<Format> {
+    let options = DecoderOptions::default();
+    let headers = Headers::default();
+    let mut framer = Framer::new(0, 0, options.max_record_bytes);
+    framer.push(prefix);
+    framer.finish();
+    for _ in 0..SNIFFED_RECORDS {
+        let (position, Frame::Record { start, end }) = framer.next()? else { continue };
+        let record = trim_record(&framer.bytes()[start..end], position);
+        if is_blank(record) {
+            continue;
+        }
+        let found = Format::ALL.into_iter().find(|f| f.matches_record(record, &headers, &options));
+        if found.is_some() {
+            return found;
+        }
+    }
+    None
+}

@@ -1,0 +1,223 @@
+//! Linux audit events: `audit.log`, the output of `ausearch -i`, the same lines in syslog or the
+//! journal, and Auditbeat documents.
+//!
+//! All records of an audit event are merged into one event with the daemon's fields, hex-decoded.
+//! If a program was started, `a0`, `a1` and so on are its arguments. `type`, `name` and `nametype`
+//! have one value per record. Process, file and connection fields are also provided under Sysmon's
+//! names, for rules.
+
+mod beat;
+mod builder;
+mod fields;
+mod syscalls;
+
+use super::ParseContext;
+use crate::error::Error;
+use crate::json::Fields;
+use crate::record::Parsed;
+use crate::{DecoderOptions, table, time};
+use builder::{AuditEventBuilder, AuditPath};
+use domain::{Text, Timestamp};
+use fields::{decode_value, fields, is_argument};
+use std::borrow::Cow;
+
+pub(crate) use beat::claims;
+
+/// The line that `ausearch` prints between events.
+const SEPARATOR: &str = "----";
+
+/// Record types, which the kernel prints as numbers if no audit daemon is running.
+const TYPES: [(&str, &str); 26] = [
+    ("1006", "LOGIN"),
+    ("1100", "USER_AUTH"),
+    ("1101", "USER_ACCT"),
+    ("1103", "CRED_ACQ"),
+    ("1105", "USER_START"),
+    ("1106", "USER_END"),
+    ("1112", "USER_LOGIN"),
+    ("1114", "ADD_USER"),
+    ("1116", "ADD_GROUP"),
+    ("1123", "USER_CMD"),
+    ("1130", "SERVICE_START"),
+    ("1131", "SERVICE_STOP"),
+    ("1300", "SYSCALL"),
+    ("1302", "PATH"),
+    ("1305", "CONFIG_CHANGE"),
+    ("1306", "SOCKADDR"),
+    ("1307", "CWD"),
+    ("1309", "EXECVE"),
+    ("1326", "SECCOMP"),
+    ("1327", "PROCTITLE"),
+    ("1330", "KERN_MODULE"),
+    ("1334", "BPF"),
+    ("1400", "AVC"),
+    ("1404", "MAC_STATUS"),
+    ("1700", "ANOM_PROMISCUOUS"),
+    ("1701", "ANOM_ABEND"),
+];
+
+/// Returns whether `record` starts with `type=`, optionally after `node=`, or is a separator.
+pub(crate) fn sniff(record: &[u8]) -> bool {
+    let starts_with = |start: &[u8]| record.starts_with(start);
+    let id = || memchr::memmem::find(&record[..record.len().min(512)], b" msg=audit(").is_some();
+    record == SEPARATOR.as_bytes() || ((starts_with(b"type=") || starts_with(b"node=")) && id())
+}
+
+/// Parses the lines of one event.
+pub(crate) fn read(record: &[u8], ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
+    if record == SEPARATOR.as_bytes() {
+        return Ok(Parsed::Comment);
+    }
+    if !sniff(record) {
+        return Err(Error::Foreign("an audit record"));
+    }
+    let text = String::from_utf8_lossy(record);
+    let mut builder = AuditEventBuilder::default();
+    for line in text.lines() {
+        // A line without a record header continues the previous text.
+        if let Some(header) = RecordHeader::parse(line, ctx.options) {
+            builder.add_record(header);
+        }
+    }
+    builder.build(&ctx.envelope)
+}
+
+/// Parses an Auditbeat document.
+pub(crate) fn read_members(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
+    beat::read(fields, ctx)
+}
+
+/// A system call whose remaining records may follow on separate lines.
+#[derive(Debug)]
+pub(crate) struct PendingSyscall {
+    event: String,
+    fields: Vec<(String, String)>,
+}
+
+/// Parses an audit record embedded in a syslog or journal message from `host`. The fields of a
+/// `SYSCALL` record are copied to the following records of the same event.
+pub(super) fn read_message(
+    program: &str,
+    message: &str,
+    (host, time): (&str, Option<Timestamp>),
+    ctx: &mut ParseContext<'_>,
+) -> Option<Result<Parsed, Error>> {
+    let text = message.trim_start();
+    let header = if program == "kernel" {
+        // `[   18.757848] audit: type=1300 audit(1767600000.123:45): ..`
+        let text = text.strip_prefix('[').and_then(|t| t.split_once("] ")).map_or(text, |t| t.1);
+        RecordHeader::parse(text.strip_prefix("audit: ")?, ctx.options)?
+    } else if text.starts_with("type=") || text.starts_with("node=") {
+        RecordHeader::parse(text, ctx.options)?
+    } else if program == "audit" {
+        // The journal has only the type: `SERVICE_START pid=1 ..`
+        let (kind, rest) = text.split_once(' ')?;
+        let is_type = kind.bytes().all(|b| b.is_ascii_uppercase() || b == b'_');
+        is_type.then_some(RecordHeader {
+            node: "",
+            kind,
+            id: "",
+            time,
+            interpreted: false,
+            rest,
+        })?
+    } else {
+        return None;
+    };
+    let mut builder = AuditEventBuilder::default();
+    let (kind, event) = (header.kind, format!("{host} {} {}", header.node, header.id));
+    builder.add_record(header);
+    if kind == "SYSCALL" {
+        *ctx.last_syscall = Some(PendingSyscall { event, fields: builder.syscall_fields() });
+    } else if let Some(call) = ctx.last_syscall.as_ref().filter(|call| call.event == event) {
+        for (name, value) in &call.fields {
+            builder.add_field(name.clone(), Cow::Owned(value.clone()));
+        }
+    }
+    builder.host = builder.host.or_else(|| (!matches!(host, "" | "-")).then(|| Text::from(host)));
+    builder.time = builder.time.or(time);
+    Some(builder.build(&ctx.envelope))
+}
+
+/// The header of an audit record, and its unparsed fields.
+struct RecordHeader<'a> {
+    node: &'a str,
+    kind: &'a str,
+    id: &'a str,
+    time: Option<Timestamp>,
+    /// Whether `ausearch -i` wrote the record, with names instead of numbers and no quotes.
+    interpreted: bool,
+    rest: &'a str,
+}
+
+impl<'a> RecordHeader<'a> {
+    fn parse(line: &'a str, options: &DecoderOptions) -> Option<Self> {
+        let (node, rest) = match line.strip_prefix("node=") {
+            Some(rest) => rest.split_once(' ')?,
+            None => ("", line),
+        };
+        let (kind, rest) = rest.strip_prefix("type=")?.split_once(' ')?;
+        let rest = rest.strip_prefix("msg=").unwrap_or(rest);
+        let (id, rest) = rest.strip_prefix("audit(")?.split_once(')')?;
+        let (timestamp, _) = id.rsplit_once(':')?;
+        let time = time::decimal(timestamp).or_else(|| parse_ausearch_time(timestamp, options));
+        let interpreted = rest.starts_with(" :");
+        let rest = rest.trim_start_matches([' ', ':']);
+        let known = TYPES.iter().find(|(number, _)| *number == kind);
+        let kind = known.map_or(kind, |(_, name)| name);
+        Some(Self { node, kind, id, time, interpreted, rest })
+    }
+}
+
+/// Parses an `ausearch` time such as `12/22/2026 00:32:12.891`. Some locales omit the century or
+/// put the day first.
+fn parse_ausearch_time(text: &str, options: &DecoderOptions) -> Option<Timestamp> {
+    let (date, clock) = text.split_once(' ')?;
+    let (rest, year) = date.rsplit_once('/')?;
+    let century = if year.len() == 2 { "20" } else { "" };
+    let order = options.date_order.or(Some(table::DateOrder::MonthFirst));
+    let text = format!("{rest}/{century}{year} {clock}");
+    match table::date(&text, options.utc_offset_seconds, order)? {
+        table::ParsedDate::At(time) => Some(time),
+        table::ParsedDate::Ambiguous => None,
+    }
+}
+
+impl<'a> AuditEventBuilder<'a> {
+    /// Adds the fields of one record.
+    fn add_record(&mut self, header: RecordHeader<'a>) {
+        let RecordHeader { node, kind, time, interpreted, rest, .. } = header;
+        self.time = self.time.or(time);
+        if self.host.is_none() && !node.is_empty() {
+            self.host = Some(node.into());
+        }
+        self.add_kind(kind);
+        let (raw_fields, names) = rest.split_once('\u{1d}').unwrap_or((rest, ""));
+        let is_execve = kind == "EXECVE";
+        let mut path = AuditPath::default();
+        for (name, value) in fields(raw_fields, interpreted, is_execve) {
+            let value = match interpreted {
+                true => Cow::Borrowed(value),
+                false => decode_value(value, is_execve || fields::is_text(name)),
+            };
+            match name {
+                _ if matches!(value.as_ref(), "" | "?" | "(null)" | "(none)") && !is_execve => {}
+                "name" if kind == "PATH" => path.name = value,
+                "nametype" if kind == "PATH" => path.kind = value,
+                _ if kind == "PATH" => {}
+                _ if is_execve && is_argument(name) => self.add_argument(name, &value),
+                "saddr" => self.set_peer(&value),
+                _ => self.add_field(name, value),
+            }
+        }
+        if !path.name.is_empty() {
+            self.paths.push(path);
+        }
+        // Enriched logs append the resolved names of numeric fields after a separator.
+        for (name, value) in fields(names, false, false) {
+            if matches!(name, "AUID" | "UID" | "EUID" | "SYSCALL" | "ID") && kind != "PATH" {
+                self.add_field(name, decode_value(value, false));
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! Documents from Auditbeat and other agents that report process activity in the Elastic Common
+//! Schema (ECS).
+
+use super::super::ParseContext;
+use super::builder::{AuditEventBuilder, AuditPath};
+use crate::error::Error;
+use crate::json::{self, Fields, Json};
+use crate::record::Parsed;
+use domain::Text;
+use std::borrow::Cow;
+
+/// ECS field names and their audit daemon equivalents.
+const NAMES: [(&str, &str); 18] = [
+    ("process.executable", "exe"),
+    ("process.name", "comm"),
+    ("process.pid", "pid"),
+    ("process.parent.pid", "ppid"),
+    ("process.ppid", "ppid"),
+    ("process.working_directory", "cwd"),
+    ("process.title", "proctitle"),
+    ("process.parent.executable", "ParentImage"),
+    ("process.parent.command_line", "ParentCommandLine"),
+    ("user.name", "UID"),
+    ("user.id", "uid"),
+    ("user.effective.id", "euid"),
+    ("user.audit.name", "AUID"),
+    ("user.audit.id", "auid"),
+    ("auditd.result", "res"),
+    ("auditd.session", "ses"),
+    ("source.ip", "addr"),
+    ("tags", "key"),
+];
+
+/// Returns whether `fields` are an audit event or a Linux process start.
+pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+    let nested = |outer, inner| match json::get(fields, outer) {
+        Some(Json::Map(members)) => json::get(members, inner),
+        _ => None,
+    };
+    if json::has(fields, "@timestamp") && matches!(json::get(fields, "auditd"), Some(Json::Map(_)))
+    {
+        return true;
+    }
+    let is_linux = match nested("host", "os") {
+        Some(Json::Map(system)) => ["type", "family", "platform"]
+            .iter()
+            .any(|name| json::get(system, name).and_then(Json::as_str) == Some("linux")),
+        _ => false,
+    };
+    let agent = nested("agent", "type").and_then(Json::as_str);
+    agent == Some("auditbeat") || (is_linux && nested("process", "executable").is_some())
+}
+
+/// Parses one document.
+pub(super) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
+    if !claims(&fields) {
+        return Err(Error::Foreign("of Auditbeat"));
+    }
+    let flat = json::flatten(fields);
+    let text = |name: &str| json::get(&flat, name).and_then(Json::text);
+    let contains = |name: &str, expected: &str| {
+        json::get(&flat, name).is_some_and(|value| value.texts().iter().any(|t| t == expected))
+    };
+    let mut builder = AuditEventBuilder::default();
+    let time = json::get(&flat, "@timestamp").ok_or(Error::NoTime)?;
+    builder.time = Some(time.time(ctx.options.utc_offset_seconds)?);
+    builder.host = ["host.name", "host.hostname", "agent.hostname"].iter().find_map(|n| text(n));
+    let kind = text("auditd.message_type").map(|kind| kind.to_ascii_uppercase());
+    for (name, value) in &flat {
+        if let (Some(audit_name), Some(value)) = (name.strip_prefix("auditd.data."), value.text()) {
+            builder.add_field(audit_name.to_owned(), Cow::Owned(value.into()));
+        }
+    }
+    for (name, audit_name) in NAMES {
+        // Each tag is the key of an audit rule.
+        for value in json::get(&flat, name).map(Json::texts).unwrap_or_default() {
+            builder.add_field(audit_name, Cow::Owned(value.into()));
+        }
+    }
+    kind.into_iter().for_each(|kind| builder.add_kind(kind));
+    let started = ["executed", "process_started", "exec"]
+        .iter()
+        .any(|action| contains("event.action", action))
+        || contains("event.type", "start")
+        || text("auditd.data.syscall").is_some_and(|call| call.starts_with("execve"));
+    if started {
+        add_arguments(&flat, &mut builder);
+    }
+    let address = text("destination.ip").and_then(|ip| ip.parse().ok());
+    let port = text("destination.port").and_then(|port| port.parse().ok());
+    builder.peer = address.zip(port);
+    builder.paths = paths(&flat);
+    let changed = ["creation", "change"].iter().any(|action| contains("event.type", action));
+    if let (Some(path), true) = (text("file.path"), changed && builder.paths.is_empty()) {
+        builder.add_kind("PATH");
+        builder.paths.push(AuditPath { name: Cow::Owned(path.into()), kind: "CREATE".into() });
+    }
+    builder.build(&ctx.envelope)
+}
+
+/// Adds the arguments of a started program.
+fn add_arguments(flat: &Fields<'_>, builder: &mut AuditEventBuilder<'_>) {
+    let get = |name| json::get(flat, name).map(Json::texts).unwrap_or_default();
+    let mut arguments: Vec<Text> = get("process.args");
+    if arguments.is_empty() {
+        arguments = get("process.command_line");
+    }
+    builder.add_kind("EXECVE");
+    arguments.iter().for_each(|argument| builder.add_argument("", argument));
+}
+
+/// Returns the paths of a system call.
+fn paths(flat: &Fields<'_>) -> Vec<AuditPath<'static>> {
+    let Some(Json::List(items)) = json::get(flat, "auditd.paths") else { return Vec::new() };
+    let path = |item: &Json<'_>| {
+        let Json::Map(members) = item else { return None };
+        let get = |name| json::get(members, name).and_then(Json::text).map(String::from);
+        let kind = Cow::Owned(get("nametype").unwrap_or_default());
+        Some(AuditPath { name: Cow::Owned(get("name")?), kind })
+    };
+    items.iter().filter_map(path).collect()
+}

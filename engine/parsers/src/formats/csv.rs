@@ -1,0 +1,239 @@
+//! Delimited tables with a header line and one row per line. [`crate::table`] detects the dialect.
+//!
+//! A table with both endpoints of a connection yields flows, with `label` and `detailed-label` as
+//! ground truth. Any other table yields generic events. An empty cell is an unset field. A quoted
+//! cell must not contain a line break, because one stray quote would then swallow the following
+//! rows.
+
+use crate::DecoderOptions;
+use crate::error::Error;
+use crate::json::Json;
+use crate::number::parse_digits;
+use crate::record::{EventDraft, Parsed};
+pub(crate) use crate::table::header::Header;
+use crate::table::names::ColumnKind;
+use crate::table::{is_absent, state, text};
+use crate::zeek::{self, ZeekLog};
+use crate::zeek_slots::Slot;
+use domain::event::{Body, ConnState, Flow, Protocol};
+use domain::{Host, Timestamp};
+use std::sync::Arc;
+
+/// The line that nfdump writes after its rows, before a small table of totals.
+const SUMMARY: &str = "Summary";
+
+/// Returns whether `line` is a header, a row that fits the current header, or a preamble.
+pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
+    if line.starts_with(b"{") {
+        return false;
+    }
+    let text = text(line);
+    header.is_some_and(|h| matches!(h.table.row(&text), Ok(Some(_))))
+        || Header::from_line(&text).is_some()
+        || (header.is_none() && (is_preamble(&text) || Header::lacks_time(&text)))
+}
+
+/// Parses a header line or a row.
+pub(crate) fn read(
+    line: &[u8],
+    state: &mut Option<Arc<Header>>,
+    options: &DecoderOptions,
+) -> Result<Parsed, Error> {
+    let text = text(line);
+    let error = match state {
+        Some(header) => match parse_row(&text, header, options) {
+            Ok(parsed) => return Ok(parsed),
+            Err(error) => error,
+        },
+        None if is_preamble(&text) => return Ok(Parsed::Comment),
+        None => Error::Header("no column names a time"),
+    };
+    // A header in the middle of the source starts a new table.
+    if let Some(other) = Header::from_line(&text) {
+        *state = Some(Arc::new(other));
+        return Ok(Parsed::Comment);
+    }
+    match state {
+        Some(header) if text == SUMMARY => {
+            *state = Some(Arc::new(header.after_end()));
+            Ok(Parsed::Comment)
+        }
+        Some(header) if is_totals_line(&text, header) => Ok(Parsed::Comment),
+        // Invalid UTF-8 is a more useful reason than an error about the decoded text.
+        _ => Err(std::str::from_utf8(line).err().map_or(error, |e| Error::Utf8(e.valid_up_to()))),
+    }
+}
+
+/// Tries to determine the table's date order from the unread bytes `ahead`. Returns `false` if more
+/// input is needed. `at_end` means that no more will arrive.
+#[inline]
+pub(crate) fn resolve_date_order(
+    state: &mut Option<Arc<Header>>,
+    ahead: &[u8],
+    at_end: bool,
+    options: &DecoderOptions,
+) -> bool {
+    match state {
+        Some(header) if !header.is_resolved() => {
+            Arc::make_mut(header).resolve_date_order(ahead, at_end, options.date_order)
+        }
+        _ => true,
+    }
+}
+
+/// Returns whether `line` is Excel's `sep=` line, or a title followed by empty cells.
+fn is_preamble(line: &str) -> bool {
+    let title = |separator: char| {
+        let mut cells = line.split(separator);
+        cells.next().is_some_and(|c| !c.starts_with(['{', '[', '<', '#']))
+            && line.matches(separator).count() > 1
+            && cells.all(str::is_empty)
+    };
+    let names_separator = line.len() == 5 && line.to_ascii_lowercase().starts_with("sep=");
+    names_separator || [',', ';', '|'].into_iter().any(title)
+}
+
+/// Returns whether `line` belongs to the totals after a table has ended.
+fn is_totals_line(line: &str, header: &Header) -> bool {
+    let numbers = line.bytes().all(|b| b.is_ascii_digit() || matches!(b, b',' | b'.'));
+    let names = line.bytes().all(|b| b.is_ascii_lowercase() || matches!(b, b',' | b'_'));
+    header.table.names.is_empty() && line.contains(',') && (numbers || names)
+}
+
+fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Parsed, Error> {
+    let table = &header.table;
+    if text.starts_with('{') {
+        return Err(Error::Columns { found: 1, expected: table.names.len() });
+    }
+    let Some(cells) = table.row(text)? else { return Ok(Parsed::Comment) };
+    let mut draft =
+        if header.has_flows { ZeekLog::Conn.draft() } else { EventDraft::new(Body::Generic) };
+    let mut hints = FlowHints::default();
+    let time = |cell: &str| table.time(cell, options.utc_offset_seconds);
+    for ((cell, name), kind) in cells.iter().zip(&table.names).zip(&header.columns) {
+        if is_absent(cell) {
+            continue;
+        }
+        let value = || table.normalize_decimal(cell);
+        match *kind {
+            ColumnKind::Slot(Slot::Extra) => draft.add_extra(name, infer_value(cell)),
+            ColumnKind::Slot(slot) if zeek::assign_fast(&mut draft, slot, cell) => {}
+            ColumnKind::Slot(Slot::Time) => {
+                let day = header.date_column.filter(|_| cell.find(':').is_some_and(|at| at < 3));
+                let date_time = day.map(|day| format!("{} {cell}", cells[day]));
+                draft.time = Some(time(date_time.as_deref().unwrap_or(cell))?);
+                draft.typed += 1;
+            }
+            ColumnKind::End => hints.end = time(cell).ok(),
+            ColumnKind::Slot(slot) if slot != Slot::ConnState => {
+                let value = if slot.is_integer() { table.normalize_integer(cell) } else { value() };
+                let assigned = zeek::assign(&mut draft, slot, name, Json::Text(value));
+                match (assigned, slot) {
+                    (Err(error), Slot::SrcPort | Slot::DstPort) => {
+                        hints.port_error = Some(error);
+                        draft.add_extra(name, infer_value(cell));
+                    }
+                    (assigned, _) => assigned?,
+                }
+            }
+            kind if hints.absorb(&mut draft, kind, &value()) => draft.typed += 1,
+            _ => draft.add_extra(name, infer_value(cell)),
+        }
+    }
+    for (column, slot) in &header.fallbacks {
+        let cell = cells[*column].as_ref();
+        match slot {
+            _ if is_absent(cell) => {}
+            Slot::Time if draft.time.is_none() => draft.time = Some(time(cell)?),
+            Slot::SrcHost if draft.src_host.is_none() => draft.src_host = Some(Host::parse(cell)),
+            Slot::DstHost if draft.dst_host.is_none() => draft.dst_host = Some(Host::parse(cell)),
+            _ => {}
+        }
+    }
+    if let Body::Flow(flow) = &mut draft.body {
+        hints.apply(flow, draft.time, header.is_netflow)?;
+    }
+    draft.finish("csv", if header.has_flows { "flow" } else { "generic" })
+}
+
+/// Connection details that do not map directly to a field and are resolved at the end of a row.
+#[derive(Default)]
+struct FlowHints {
+    has_state: bool,
+    flags: Option<u8>,
+    refused: bool,
+    end: Option<Timestamp>,
+    total_bytes: Option<u64>,
+    /// An error from parsing a port, which matters only for TCP and UDP.
+    port_error: Option<Error>,
+}
+
+impl FlowHints {
+    /// Applies or remembers a cell. Returns `false` if it should also be stored as an untyped
+    /// field.
+    fn absorb(&mut self, draft: &mut EventDraft, kind: ColumnKind, cell: &str) -> bool {
+        let Body::Flow(flow) = &mut draft.body else { return false };
+        match kind {
+            ColumnKind::Slot(Slot::ConnState) => {
+                let state = state::parse(cell);
+                self.has_state |= state.is_some();
+                flow.state = state.unwrap_or(flow.state);
+                return state.is_some();
+            }
+            ColumnKind::Duration(units_per_second) => {
+                // Exporters write -1 for an unknown duration.
+                let time = cell.parse().ok().filter(|n: &f64| n.is_finite() && *n >= 0.0);
+                flow.duration = time.map(|n| n / f64::from(units_per_second));
+                return time.is_some();
+            }
+            ColumnKind::Flags => {
+                self.flags = state::parse_flags(cell);
+                return self.flags.is_some();
+            }
+            ColumnKind::Action => self.refused = state::is_refusal(cell),
+            ColumnKind::TotalBytes => self.total_bytes = parse_digits(cell),
+            _ => {}
+        }
+        false
+    }
+
+    /// Derives the flow fields that depend on several cells.
+    fn apply(self, flow: &mut Flow, start: Option<Timestamp>, netflow: bool) -> Result<(), Error> {
+        if let Some(error) =
+            self.port_error.filter(|_| matches!(flow.protocol, Protocol::Tcp | Protocol::Udp))
+        {
+            return Err(error);
+        }
+        if let (None, Some(start), Some(end)) = (flow.duration, start, self.end) {
+            flow.duration = Some(end.since(start)).filter(|s| *s >= 0.0);
+        }
+        match (self.total_bytes, flow.orig_ip_bytes) {
+            (Some(0), None) => (flow.orig_bytes, flow.resp_bytes) = (Some(0), Some(0)),
+            (Some(all), Some(sent)) if flow.resp_ip_bytes.is_none() => {
+                flow.resp_ip_bytes = all.checked_sub(sent);
+            }
+            _ => {}
+        }
+        if netflow && flow.resp_packets == Some(0) {
+            (flow.resp_packets, flow.resp_ip_bytes) = (None, None);
+        }
+        if !self.has_state {
+            flow.state = if self.refused { ConnState::REJ } else { state::infer(flow, self.flags) };
+        }
+        Ok(())
+    }
+}
+
+/// Parses a cell as a number if possible. `80,443` stays text, regardless of the separator.
+fn infer_value(cell: &str) -> Json<'_> {
+    let number = cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '.');
+    // Leading zeros indicate an identifier or postal code rather than a number.
+    let padded = cell.len() > 1 && cell.starts_with('0') && !cell.starts_with("0.");
+    if !number || padded {
+        return Json::cell(cell);
+    }
+    if let Ok(n) = cell.parse() {
+        return Json::Int(n);
+    }
+    cell.parse().ok().filter(|n: &f64| n.is_finite()).map_or_else(|| Json::cell(cell), Json::Float)
+}

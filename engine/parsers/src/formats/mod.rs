@@ -1,0 +1,193 @@
+//! The log formats, each with one module and one [`Format`] variant. To add a format, write its
+//! module and add its variant to `ALL`, `name`, `matches_record` and `read`. No other code depends
+//! on the list of formats.
+//!
+//! A format parses one record at a time. JSON formats recognize a record by its members in
+//! `claims`, and other formats by its bytes in `sniff`. Header state is in [`Headers`].
+
+pub(crate) mod auditd;
+pub(crate) mod csv;
+pub(crate) mod eve;
+pub(crate) mod ndjson;
+pub(crate) mod ocsf;
+pub(crate) mod syslog;
+pub(crate) mod windows;
+pub(crate) mod zeek_json;
+pub(crate) mod zeek_tsv;
+
+use crate::DecoderOptions;
+use crate::error::Error;
+use crate::json::{self, Fields};
+use crate::record::Parsed;
+use crate::wrapper::Envelope;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// A supported log format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Format {
+    /// Zeek's tab-separated logs.
+    ZeekTsv,
+    /// Zeek's JSON logs.
+    ZeekJson,
+    /// Suricata's EVE.
+    SuricataEve,
+    /// OCSF 1.x as JSON lines.
+    Ocsf,
+    /// Windows events as JSON lines, JSON documents or lines of XML.
+    Windows,
+    /// Syslog according to RFC 5424 or RFC 3164.
+    Syslog,
+    /// Tables with a header line.
+    Csv,
+    /// JSON lines with any other schema.
+    Ndjson,
+    /// Linux audit daemon events.
+    Auditd,
+}
+
+/// The current header of each tabular format, which persists between records.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Headers {
+    pub(crate) zeek: Option<Arc<zeek_tsv::Header>>,
+    pub(crate) csv: Option<Arc<csv::Header>>,
+}
+
+/// The state that a parser may read and update while parsing a record.
+pub(crate) struct ParseContext<'r> {
+    pub(crate) headers: &'r mut Headers,
+    /// All Zeek headers of the sender, if the source mixes the lines of several files.
+    pub(crate) layouts: Option<&'r mut zeek_tsv::Layouts>,
+    /// The last syslog logon, to which `last message repeated 5 times` refers.
+    pub(crate) last_logon: &'r mut Option<syslog::LastLogon>,
+    /// The last system call logged through syslog, whose remaining records may follow.
+    pub(crate) last_syscall: &'r mut Option<auditd::PendingSyscall>,
+    pub(crate) options: &'r DecoderOptions,
+    /// The metadata of the envelopes around the record.
+    pub(crate) envelope: Envelope,
+}
+
+impl Format {
+    /// All formats in detection order, most distinctive first.
+    pub const ALL: [Self; 9] = [
+        Self::ZeekTsv,
+        Self::ZeekJson,
+        Self::SuricataEve,
+        Self::Ocsf,
+        Self::Windows,
+        Self::Auditd,
+        Self::Syslog,
+        Self::Csv,
+        Self::Ndjson,
+    ];
+
+    /// Returns the stable short name used on the command line and in configuration.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::ZeekTsv => "zeek-tsv",
+            Self::ZeekJson => "zeek-json",
+            Self::SuricataEve => "suricata-eve",
+            Self::Ocsf => "ocsf",
+            Self::Windows => "windows",
+            Self::Syslog => "syslog",
+            Self::Csv => "csv",
+            Self::Ndjson => "ndjson",
+            Self::Auditd => "auditd",
+        }
+    }
+
+    /// Parses a [`name`](Self::name).
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|f| f.name() == name)
+    }
+
+    /// Returns the format of the first recognized record in `prefix`.
+    pub fn sniff(prefix: &[u8]) -> Option<Self> {
+        crate::detect::sniff(prefix)
+    }
+
+    /// Returns whether `record` looks like this format, without parsing it into an event.
+    pub(crate) fn matches_record(
+        self,
+        record: &[u8],
+        headers: &Headers,
+        options: &DecoderOptions,
+    ) -> bool {
+        match self {
+            Self::ZeekTsv => zeek_tsv::sniff(record, headers.zeek.as_deref()),
+            Self::Csv => csv::sniff(record, headers.csv.as_deref()),
+            Self::Syslog => syslog::sniff(record, options),
+            Self::Auditd if !record.starts_with(b"{") => auditd::sniff(record),
+            Self::Windows if record.starts_with(b"<") => windows::sniffs_xml(record),
+            _ => parse_members(record).is_ok_and(|fields| self.claims(&fields)),
+        }
+    }
+
+    /// Returns whether a JSON record belongs to this format. `Ndjson` takes every record that no
+    /// other format claims.
+    fn claims(self, fields: &Fields<'_>) -> bool {
+        match self {
+            Self::ZeekJson => zeek_json::claims(fields),
+            Self::SuricataEve => eve::claims(fields),
+            Self::Ocsf => ocsf::claims(fields),
+            Self::Windows => windows::claims(fields),
+            Self::Auditd => auditd::claims(fields),
+            Self::Ndjson => !JSON_FORMATS.into_iter().any(|f| f.claims(fields)),
+            Self::ZeekTsv | Self::Syslog | Self::Csv => false,
+        }
+    }
+
+    /// Parses one record.
+    pub(crate) fn read(self, record: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+        match self {
+            Self::ZeekTsv => match &mut ctx.layouts {
+                Some(layouts) => layouts.read(record, &mut ctx.headers.zeek),
+                None => zeek_tsv::read(record, &mut ctx.headers.zeek),
+            },
+            Self::Csv => csv::read(record, &mut ctx.headers.csv, ctx.options),
+            Self::Syslog => syslog::read(record, ctx),
+            Self::Auditd if !record.starts_with(b"{") => auditd::read(record, ctx),
+            Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),
+            Self::Ndjson => {
+                let fields = parse_members(record)?;
+                if !self.claims(&fields) {
+                    return Err(Error::Foreign("of unknown shape"));
+                }
+                ndjson::read(fields, ctx)
+            }
+            _ => self.read_members(parse_members(record)?, ctx),
+        }
+    }
+
+    /// Parses the members of a JSON record in this format.
+    fn read_members(self, fields: Fields<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+        match self {
+            Self::ZeekJson => zeek_json::read(fields),
+            Self::SuricataEve => eve::read(fields),
+            Self::Ocsf => ocsf::read(fields),
+            Self::Windows => windows::read(fields),
+            Self::Auditd => auditd::read_members(fields, ctx),
+            _ => ndjson::read(fields, ctx),
+        }
+    }
+}
+
+/// The JSON formats that recognize their records by member names.
+const JSON_FORMATS: [Format; 5] =
+    [Format::ZeekJson, Format::SuricataEve, Format::Ocsf, Format::Windows, Format::Auditd];
+
+/// Parses the members of a JSON record in the format that claims them.
+pub(crate) fn read_members(
+    fields: Fields<'_>,
+    ctx: &mut ParseContext<'_>,
+) -> Result<Parsed, Error> {
+    let format = JSON_FORMATS.into_iter().find(|f| f.claims(&fields)).unwrap_or(Format::Ndjson);
+    format.read_members(fields, ctx)
+}
+
+/// Parses a JSON record into its members.
+fn parse_members(record: &[u8]) -> Result<Fields<'_>, Error> {
+    let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
+    json::parse(text)
+}

@@ -1,0 +1,22 @@
+//! JSON lines of unknown schema. All fields are stored by name, and the time, endpoints and user
+//! are found by their common names. Records that a specific JSON format claims are left to it, and
+//! envelopes around other records are unwrapped by `wrapper`.
+
+use super::ParseContext;
+use crate::error::Error;
+use crate::json::{self, Fields};
+use crate::record::{EventDraft, Parsed};
+use crate::{common, wrapper};
+use domain::event::Body;
+
+/// Parses one record, flattening nested objects to dotted names.
+pub(crate) fn read(fields: Fields<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    if let Some(parsed) = wrapper::read_enveloped(&fields, ctx) {
+        return Ok(parsed);
+    }
+    let mut fields = json::flatten(fields);
+    let mut draft = EventDraft::new(Body::Generic);
+    common::fill(&mut draft, &mut fields, ctx.options.utc_offset_seconds)?;
+    draft.add_extras(fields);
+    draft.finish("json", "generic")
+}

@@ -1,0 +1,464 @@
+//! Syslog lines in RFC 5424, RFC 3164 and rsyslog's file format with RFC 3339 times. RFC 3164 has
+//! no year or UTC offset, so both come from the options. Messages from login services become
+//! authentication events (see `auth_message`).
+//!
+//! RFC 3164 specifies no encoding, so invalid UTF-8 is allowed. It is replaced, and the event gets
+//! an `invalid_utf8` field. Transport framing (RFC 6587) is left to the source.
+
+mod zone;
+
+use super::{ParseContext, auditd};
+use crate::auth_message::{self, AuthMessage};
+use crate::commands;
+use crate::error::Error;
+use crate::json::Json;
+use crate::record::{EventDraft, Parsed};
+use crate::wrapper::{self, Envelope};
+use crate::{DecoderOptions, time};
+use domain::event::{AuthOutcome, Authentication, Body, Value};
+use domain::{Host, Text, Timestamp};
+use std::borrow::Cow;
+
+/// A syslog line split into its header fields and message.
+#[derive(Debug, Default)]
+struct Line<'a> {
+    time: Option<Timestamp>,
+    priority: Option<u16>,
+    host: &'a str,
+    program: &'a str,
+    pid: Option<&'a str>,
+    message_id: Option<&'a str>,
+    data: Vec<(String, String)>,
+    message: &'a str,
+    /// Whether a container runtime wrote the header.
+    from_container: bool,
+    /// Whether the timestamp is the RFC 5424 nil value.
+    has_nil_time: bool,
+}
+
+/// Returns whether `line` starts with a valid syslog header.
+pub(crate) fn sniff(line: &[u8], options: &DecoderOptions) -> bool {
+    let text = String::from_utf8_lossy(line);
+    split(&text, options).is_ok()
+}
+
+/// The last logon parsed, with its host and program.
+#[derive(Debug)]
+pub(crate) struct LastLogon {
+    host: Text,
+    program: Text,
+    auth: AuthMessage,
+}
+
+/// Parses one line.
+pub(crate) fn read(line: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    let text = String::from_utf8_lossy(line);
+    let repaired = matches!(text, Cow::Owned(_));
+    let text = wrapper::strip_colors(&text);
+    let mut parsed = read_text(&text, ctx)?;
+    if let (true, Parsed::Event(event, _)) = (repaired, &mut parsed) {
+        event.extra.push(("invalid_utf8".into(), Value::Bool(true)));
+    }
+    Ok(parsed)
+}
+
+/// Parses a line inside an envelope. A line without its own header is treated as a message from the
+/// envelope's program.
+pub(crate) fn read_wrapped(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    if split(text, ctx.options).is_ok() {
+        return read_text(text, ctx);
+    }
+    let wrapper_info = ctx.envelope.clone();
+    let (Some(_), Some(program)) = (wrapper_info.time, &wrapper_info.program) else {
+        return Err(Error::Syslog("no time"));
+    };
+    let line = Line {
+        time: wrapper_info.time,
+        host: wrapper_info.host.as_deref().unwrap_or_default(),
+        program,
+        pid: wrapper_info.pid.as_deref(),
+        message: text,
+        ..Line::default()
+    };
+    build_event(line, text, ctx)
+}
+
+fn read_text(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    let mut line = split(text, ctx.options)?;
+    if line.has_nil_time {
+        line.time = Some(ctx.envelope.time.ok_or(Error::NoTime)?);
+    } else if let (Some(assumed), Some(envelope)) = (line.time, ctx.envelope.time)
+        && !zone::agrees(assumed, envelope)
+    {
+        line.time = time_by_envelope(text, envelope, ctx.options).or(line.time);
+    }
+    let inner = line.message.trim_start();
+    let may_be_record = inner.starts_with(['{', '@', '<']) || inner.contains('\t');
+    if line.from_container || may_be_record {
+        let named = |text: &str| (!matches!(text, "" | "-")).then(|| Text::from(text));
+        let wrapper_info = Envelope {
+            time: line.time,
+            host: named(line.host),
+            program: named(line.program),
+            pid: line.pid.map(Text::from),
+            ..Envelope::default()
+        };
+        let parsed = wrapper_info
+            .within(&ctx.envelope)
+            .and_then(|wrapper_info| wrapper::read(inner, wrapper_info, ctx));
+        if let Some(parsed) = parsed {
+            return Ok(parsed);
+        }
+    }
+    build_event(line, text, ctx)
+}
+
+/// Returns the time of a line without a zone, if its envelope reveals the zone and the year.
+fn time_by_envelope(
+    text: &str,
+    envelope: Timestamp,
+    options: &DecoderOptions,
+) -> Option<Timestamp> {
+    const HOUR: i32 = 3_600;
+    let latest = envelope.plus_secs(f64::from(24 * HOUR));
+    let year = jiff::Timestamp::from_microsecond(latest.micros()).ok()?;
+    let reference_year = jiff::tz::Offset::UTC.to_datetime(year).year();
+    let read_in = |utc_offset_seconds| {
+        let not_after = Some(latest);
+        split(text, &DecoderOptions { reference_year, not_after, utc_offset_seconds, ..*options })
+            .ok()?
+            .time
+    };
+    let clock = read_in(0)?;
+    // A line with an explicit zone has the same time under any assumed zone.
+    if read_in(HOUR)? == clock {
+        return None;
+    }
+    zone::align(clock, clock.plus_secs(-f64::from(options.utc_offset_seconds)), envelope)
+}
+
+/// Builds the event for a split line.
+fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    let origin = (line.host, line.time);
+    if let Some(audited) = auditd::read_message(line.program, line.message, origin, ctx) {
+        return audited;
+    }
+    let last = &mut *ctx.last_logon;
+    let program = line.program.rsplit('/').next().unwrap_or(line.program).to_ascii_lowercase();
+    // Since OpenSSH 9.8, `sshd-session` handles connections.
+    let program = if program == "sshd-session" { "sshd".to_owned() } else { program };
+    let mut draft = EventDraft::new(Body::Generic);
+    draft.time = Some(line.time.ok_or_else(|| Error::Time(crate::error::abbreviate(text)))?);
+    let named = Some(line.host).filter(|host| !matches!(*host, "" | "-"));
+    draft.dst_host = named.or(ctx.envelope.host.as_deref()).map(Host::parse);
+    draft.typed = 2 + u32::from(!program.is_empty());
+    let (program, auth) = match repeat_count(line.message) {
+        Some(times) => match last.as_ref().filter(|last| last.host == line.host) {
+            Some(last) => {
+                let auth = AuthMessage { attempts: times, ..last.auth.clone() };
+                (last.program.to_string(), Some(auth))
+            }
+            None => (program, None),
+        },
+        None => {
+            let auth = auth_message::parse(&program, line.message.trim());
+            *last = auth.clone().map(|auth| LastLogon {
+                host: line.host.into(),
+                program: program.as_str().into(),
+                auth,
+            });
+            (program, auth)
+        }
+    };
+    match auth {
+        Some(auth) => {
+            draft.user = auth.user;
+            draft.src_host = auth.host;
+            draft.src_port = auth.port;
+            draft.typed +=
+                2 + u32::from(draft.user.is_some()) + u32::from(draft.src_host.is_some());
+            draft.body = Body::Authentication(Box::new(Authentication {
+                activity: auth.activity,
+                outcome: auth.outcome,
+                service: auth.service,
+                method: auth.method,
+                invalid_user: auth.invalid_user,
+                attempts: auth.attempts,
+                ..Authentication::default()
+            }));
+        }
+        None => {
+            draft.src_host = auth_message::peer_address(line.message);
+            draft.typed += u32::from(draft.src_host.is_some());
+        }
+    }
+    add_extra_fields(&mut draft, &line);
+    let refused =
+        matches!(&draft.body, Body::Authentication(a) if a.outcome == AuthOutcome::Failure);
+    commands::add_fields(&mut draft, &program, line.message, !refused);
+    for (name, value) in line.data {
+        draft.add_extra(&name, Json::Text(Cow::Owned(value)));
+    }
+    let service = if program.is_empty() { Text::from("syslog") } else { Text::from(program) };
+    draft.finish("linux", &service)
+}
+
+/// Adds the untyped fields of `line`.
+fn add_extra_fields(draft: &mut EventDraft, line: &Line<'_>) {
+    draft.add_extra("message", Json::cell(line.message));
+    if let Some(pid) = line.pid {
+        draft.add_extra("pid", pid.parse().map_or(Json::cell(pid), Json::Int));
+    }
+    if let Some(priority) = line.priority {
+        draft.add_extra("facility", Json::Int(i64::from(priority / 8)));
+        draft.add_extra("severity", Json::Int(i64::from(priority % 8)));
+    }
+    if let Some(id) = line.message_id {
+        draft.add_extra("msgid", Json::cell(id));
+    }
+}
+
+/// Parses `last message repeated N times`, which syslog daemons write for duplicate lines.
+fn repeat_count(message: &str) -> Option<u32> {
+    let times =
+        message.trim_end().strip_prefix("last message repeated ")?.strip_suffix(" times")?;
+    times.parse().ok().filter(|times| *times > 0)
+}
+
+/// Splits off `<PRI>`, which RFC 5424 limits to 191.
+fn priority(text: &str) -> Option<(u16, &str)> {
+    let (number, rest) = text.strip_prefix('<')?.split_once('>')?;
+    let number = number.parse().ok().filter(|n| *n <= 191)?;
+    Some((number, rest))
+}
+
+/// The maximum number of relay headers in front of a line.
+const MAX_RELAYS: u8 = 2;
+
+/// Splits a line in any of the three formats.
+fn split<'a>(text: &'a str, options: &DecoderOptions) -> Result<Line<'a>, Error> {
+    split_relayed(text, options, MAX_RELAYS)
+}
+
+fn split_relayed<'a>(
+    text: &'a str,
+    options: &DecoderOptions,
+    relays: u8,
+) -> Result<Line<'a>, Error> {
+    let (pri, rest) = match priority(text) {
+        Some((number, rest)) => (Some(number), rest),
+        None => (None, text),
+    };
+    if let (Some(_), Some(rest)) = (pri, rest.strip_prefix("1 ")) {
+        return split_rfc5424(rest, pri, options);
+    }
+    let (year, offset) = (options.reference_year, options.utc_offset_seconds);
+    let (time, rest) = match time::yearless(rest, year, offset) {
+        // The date is in the future or does not exist this year, so try the previous year.
+        Some((time, after))
+            if options.not_after.is_some_and(|limit| time.is_none_or(|t| t > limit)) =>
+        {
+            // An explicit year in the text takes precedence, so both parses then agree.
+            time::yearless(rest, year - 1, offset).unwrap_or((time, after))
+        }
+        Some(pri) => pri,
+        None => {
+            let (word, after) = rest.split_once(' ').ok_or(Error::Syslog("no time"))?;
+            match time::iso(word, offset) {
+                Some(time) if word.len() > 10 => (Some(time), after),
+                // A relay may forward a message without a time and host.
+                _ => return Err(Error::Syslog("no time")),
+            }
+        }
+    };
+    let rest = rest.trim_start();
+    let (host, after) = rest.split_once(' ').ok_or(Error::Syslog("no host"))?;
+    // Messages sent to the local daemon have no host.
+    let (host, rest) = if is_tag_with_pid(host) { ("", rest) } else { (host, after) };
+    if host.ends_with(':') || host.starts_with(['{', '[']) {
+        return Err(Error::Syslog("no host"));
+    }
+    if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
+        // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
+        match part {
+            "F" => {
+                return Ok(Line { time, message, from_container: true, ..Line::default() });
+            }
+            "P" => {
+                return Err(Error::Syslog("a part of a line that the container's runtime split"));
+            }
+            _ => {}
+        }
+    }
+    if relays > 0
+        && may_start_with_header(rest)
+        && let Ok(inner) = split_relayed(rest, options, relays - 1)
+    {
+        let (time, has_nil_time) = match inner.has_nil_time {
+            true => (time, time.is_none()),
+            false => (inner.time, false),
+        };
+        return Ok(Line { time, has_nil_time, priority: inner.priority.or(pri), ..inner });
+    }
+    let (host, rest) = split_origin_host(host, rest);
+    let (program, pid, message) = split_tag(rest);
+    // A shipper that reads a file may put its own tag between two headers.
+    if relays > 0
+        && may_start_with_header(message)
+        && let Ok(inner) = split_relayed(message, options, relays - 1)
+        && inner.pid.is_some()
+    {
+        return Ok(Line { priority: inner.priority.or(pri), ..inner });
+    }
+    Ok(Line { time, priority: pri, host, program, pid, message, ..Line::default() })
+}
+
+/// Returns whether `rest` may start with a header. It checks only a few bytes, because it runs for
+/// every line.
+fn may_start_with_header(rest: &str) -> bool {
+    matches!(
+        rest.as_bytes(),
+        [b'<', b'0'..=b'9', ..]
+            | [_, _, _, b' ', b' ' | b'1'..=b'3', b'0'..=b'9', b' ', ..]
+            | [b'0'..=b'9', b'0'..=b'9', b'0'..=b'9', b'0'..=b'9', b'-', ..]
+    )
+}
+
+/// Returns the originating host and the rest of the line.
+///
+/// A relay may insert its own name before the host, and some daemons add the facility and severity
+/// after it (`web1 auth.info sshd[1]: ..`).
+fn split_origin_host<'a>(host: &'a str, rest: &'a str) -> (&'a str, &'a str) {
+    let Some((word, after)) = rest.split_once(' ') else { return (host, rest) };
+    let is_level = |word: &str| {
+        let Some((facility, severity)) = word.split_once('.') else { return false };
+        let facility = facility.trim_end_matches(|c: char| c.is_ascii_digit());
+        FACILITIES.contains(&facility) && SEVERITIES.contains(&severity)
+    };
+    if is_level(word) {
+        return (host, after);
+    }
+    // The second word is a host name only if the third is a tag with a PID.
+    let named = |c: char| c.is_ascii_alphanumeric() || "-._:".contains(c);
+    let next = after.split(' ').next().unwrap_or_default();
+    if !word.ends_with(':') && word.chars().all(named) && is_tag_with_pid(next) {
+        return (word, after);
+    }
+    (host, rest)
+}
+
+/// Returns whether `word` is a tag with a PID, such as `sshd[812]:`.
+fn is_tag_with_pid(word: &str) -> bool {
+    let inside = word.strip_suffix("]:").and_then(|word| word.split_once('['));
+    inside.is_some_and(|(name, pid)| {
+        !name.is_empty() && !pid.is_empty() && pid.bytes().all(|b| b.is_ascii_digit())
+    })
+}
+
+/// The facility names from syslog.conf(5), without numeric suffixes.
+const FACILITIES: [&str; 14] = [
+    "auth", "authpriv", "security", "cron", "daemon", "ftp", "kern", "local", "lpr", "mail",
+    "news", "syslog", "user", "uucp",
+];
+
+/// The severity names from syslog.conf(5).
+const SEVERITIES: [&str; 11] = [
+    "emerg", "panic", "alert", "crit", "err", "error", "warning", "warn", "notice", "info", "debug",
+];
+
+/// Splits the RFC 3164 `TAG[PID]: message`. Also accepts `TAG(module)[PID]:`, `TAG VERSION:` and no
+/// tag.
+fn split_tag(rest: &str) -> (&str, Option<&str>, &str) {
+    let Some((head, message)) =
+        rest.split_once(": ").or_else(|| rest.strip_suffix(':').map(|h| (h, "")))
+    else {
+        return ("", None, rest);
+    };
+    let name_end = head.find(['[', '(', ' ']).unwrap_or(head.len());
+    let (name, after) = head.split_at(name_end);
+    let pid = after.split_once('[').and_then(|(_, p)| p.strip_suffix(']'));
+    let version = after
+        .strip_prefix(' ')
+        .is_some_and(|v| v.starts_with(|c: char| c.is_ascii_digit()) && !v.contains(' '));
+    let named = |c: char| c.is_ascii_alphanumeric() || "_-./@".contains(c);
+    let is_valid = !name.is_empty()
+        && name.len() <= 64
+        && name.chars().all(named)
+        && name.contains(|c: char| c.is_ascii_alphabetic());
+    if !is_valid || (after.contains(' ') && !version) {
+        return ("", None, rest);
+    }
+    (name, pid, message)
+}
+
+/// Parses an RFC 5424 line after `<PRI>1 `.
+fn split_rfc5424<'a>(
+    rest: &'a str,
+    priority: Option<u16>,
+    options: &DecoderOptions,
+) -> Result<Line<'a>, Error> {
+    let mut words = rest.splitn(6, ' ');
+    let mut word = || words.next().ok_or(Error::Syslog("fewer than the seven parts of RFC 5424"));
+    let (timestamp, host, program, pid, id, rest) =
+        (word()?, word()?, word()?, word()?, word()?, word()?);
+    let set = |w: &'a str| (w != "-").then_some(w);
+    let (data, message) = match rest.strip_prefix('-') {
+        Some(message) => (Vec::new(), message),
+        None => structured_data(rest)?,
+    };
+    let message = message.strip_prefix(' ').unwrap_or(message);
+    Ok(Line {
+        time: time::iso(timestamp, options.utc_offset_seconds),
+        has_nil_time: timestamp == "-",
+        priority,
+        host,
+        program: set(program).unwrap_or_default(),
+        pid: set(pid),
+        message_id: set(id),
+        data,
+        message: message.strip_prefix('\u{feff}').unwrap_or(message),
+        ..Line::default()
+    })
+}
+
+/// Parses structured data (`[id name="value" ..]..`) into fields named `id.name`. `\"`, `\\` and
+/// `\]` are escapes.
+fn structured_data(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
+    const BROKEN: Error = Error::Syslog("broken structured data");
+    let mut found = Vec::new();
+    let mut rest = text;
+    if !rest.starts_with('[') {
+        return Err(BROKEN);
+    }
+    while let Some(inside) = rest.strip_prefix('[') {
+        let end = inside.find([' ', ']']).ok_or(BROKEN)?;
+        let id = &inside[..end];
+        rest = &inside[end..];
+        while let Some(parameter) = rest.strip_prefix(' ') {
+            let (name, quoted) = parameter.split_once("=\"").ok_or(BROKEN)?;
+            let (value, after) = quoted_value(quoted).ok_or(BROKEN)?;
+            found.push((format!("{id}.{name}"), value));
+            rest = after;
+        }
+        rest = rest.strip_prefix(']').ok_or(BROKEN)?;
+    }
+    Ok((found, rest))
+}
+
+/// Returns the value up to its closing quote, and the remaining text.
+fn quoted_value(text: &str) -> Option<(String, &str)> {
+    let mut value = String::new();
+    let mut chars = text.char_indices();
+    while let Some((i, c)) = chars.next() {
+        match c {
+            '"' => return Some((value, &text[i + 1..])),
+            '\\' => match chars.next()?.1 {
+                escaped @ ('"' | '\\' | ']') => value.push(escaped),
+                // Any other backslash is literal.
+                plain => value.extend(['\\', plain]),
+            },
+            c => value.push(c),
+        }
+    }
+    None
+}

@@ -1,0 +1,499 @@
+//! Zeek TSV logs: `#` header lines declare the separators, columns and types, and rows follow.
+//!
+//! Columns always come from the header, which may change within a file. Without a header, rows are
+//! parsed if they have the shape of the classic conn log and are quarantined otherwise. `zeek` maps
+//! the fields. Escapes (`\xHH`, `\\`) are decoded if the result is valid UTF-8.
+
+mod layouts;
+
+pub(crate) use layouts::Layouts;
+
+use crate::error::Error;
+use crate::json::Json;
+use crate::record::{EventDraft, Parsed};
+use crate::zeek::{self, SCRIPTS_PATH, ZeekLog};
+use crate::zeek_slots::{CLASSIC_CONN, Slot, field_slot};
+use domain::Text;
+use domain::event::{ConnState, Protocol};
+use memchr::{memchr, memchr_iter};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::sync::{Arc, OnceLock};
+
+/// The maximum number of columns in a header. Zeek's widest logs have under 100.
+const MAX_COLUMNS: usize = 1_024;
+
+/// The maximum size of a header line. The widest real ones are about 2 KB, and a source's position
+/// carries them with each request.
+const MAX_HEADER_BYTES: usize = 64 << 10;
+
+/// The declarations of a `#` header, as stored in a checkpoint.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Declarations {
+    separator: u8,
+    set_separator: Text,
+    empty: Text,
+    unset: Text,
+    path: Text,
+    names: Vec<Text>,
+    types: Vec<Text>,
+    assumed: bool,
+}
+
+impl Default for Declarations {
+    fn default() -> Self {
+        Self {
+            separator: b'\t',
+            set_separator: ",".into(),
+            empty: "(empty)".into(),
+            unset: "-".into(),
+            path: Text::default(),
+            names: Vec::new(),
+            types: Vec::new(),
+            assumed: false,
+        }
+    }
+}
+
+/// A header, prepared for parsing rows.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(from = "Declarations", into = "Declarations")]
+pub(crate) struct Header {
+    declared: Declarations,
+    /// Built lazily for the first row, because a source may have more header lines than rows.
+    table: OnceLock<ColumnTable>,
+}
+
+/// The separator that IoT-23 captures use before and between the labels after Zeek's last column.
+const LABEL_GAP: &str = "   ";
+
+#[derive(Clone, Debug)]
+struct ColumnTable {
+    log: ZeekLog,
+    columns: Vec<Column>,
+    /// The names and slots of the labels that follow a [`LABEL_GAP`] in the last column.
+    trailing: Vec<(Text, Slot)>,
+    /// The number of untyped columns.
+    extra: usize,
+}
+
+#[derive(Clone, Debug)]
+struct Column {
+    name: Text,
+    slot: Slot,
+    is_set: bool,
+    kind: ValueType,
+}
+
+/// The value type of an untyped column.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ValueType {
+    Text,
+    Integer,
+    Float,
+    Bool,
+}
+
+impl ValueType {
+    fn from_zeek_type(zeek_type: &str) -> Self {
+        match zeek_type {
+            "count" | "int" | "port" | "int64" => Self::Integer,
+            "double" | "interval" | "time" => Self::Float,
+            "bool" => Self::Bool,
+            _ => Self::Text,
+        }
+    }
+}
+
+impl From<Declarations> for Header {
+    fn from(declared: Declarations) -> Self {
+        Self { declared, table: OnceLock::new() }
+    }
+}
+
+impl PartialEq for Header {
+    fn eq(&self, other: &Self) -> bool {
+        self.declared == other.declared
+    }
+}
+
+impl Header {
+    fn table(&self) -> &ColumnTable {
+        self.table.get_or_init(|| {
+            let log = ZeekLog::from_path(&self.declared.path);
+            let column = |(i, name): (usize, &Text)| {
+                let declared_text = self.declared.types.get(i).map_or("string", Text::as_str);
+                let inner = declared_text.split_once('[').map(|(_, t)| t.trim_end_matches(']'));
+                let name = name.split(LABEL_GAP).next().unwrap_or_default();
+                Column {
+                    name: name.into(),
+                    slot: field_slot(log, name),
+                    is_set: inner.is_some(),
+                    kind: ValueType::from_zeek_type(inner.unwrap_or(declared_text)),
+                }
+            };
+            let columns: Vec<Column> = self.declared.names.iter().enumerate().map(column).collect();
+            let extra = columns.iter().filter(|c| c.slot == Slot::Extra).count();
+            let last = self.declared.names.last().map_or("", Text::as_str);
+            let trailing =
+                last.split(LABEL_GAP).skip(1).map(|n| (n.into(), field_slot(log, n))).collect();
+            ColumnTable { log, columns, trailing, extra }
+        })
+    }
+}
+
+impl From<Header> for Declarations {
+    fn from(header: Header) -> Self {
+        header.declared
+    }
+}
+
+/// Returns the Zeek directive that `line` starts with, or `None` for any other line.
+fn directive(line: &[u8]) -> Option<&[u8]> {
+    const KNOWN: [&[u8]; 9] = [
+        b"#separator",
+        b"#set_separator",
+        b"#empty_field",
+        b"#unset_field",
+        b"#path",
+        b"#open",
+        b"#close",
+        b"#fields",
+        b"#types",
+    ];
+    KNOWN.into_iter().find(|k| {
+        line.starts_with(k)
+            && line.get(k.len()).is_none_or(|b| !b.is_ascii_alphanumeric() && *b != b'_')
+    })
+}
+
+/// Returns whether `line` is a directive, a row of the header's width, or a headerless row that
+/// starts with a timestamp and a tab.
+pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
+    if line.first() == Some(&b'#') {
+        return directive(line).is_some();
+    }
+    if let Some(header) = header {
+        let row = line.strip_suffix(&[header.declared.separator]).unwrap_or(line);
+        let cells = memchr_iter(header.declared.separator, row).count() + 1;
+        let width = header.declared.names.len();
+        if width > 1 && (cells == width || (row.len() < line.len() && cells + 1 == width)) {
+            return true;
+        }
+    }
+    let Some(tab) = memchr(b'\t', line) else { return false };
+    let first = std::str::from_utf8(&line[..tab]).unwrap_or_default();
+    first.contains('.') && crate::time::decimal(first).is_some()
+}
+
+/// Parses a header line or a row.
+pub(crate) fn read(line: &[u8], state: &mut Option<Arc<Header>>) -> Result<Parsed, Error> {
+    let text = std::str::from_utf8(line).map_err(|e| Error::Utf8(e.valid_up_to()))?;
+    if let Some(word) = directive(line) {
+        apply_directive(word, text, state)?;
+        return Ok(Parsed::Comment);
+    }
+    match state {
+        Some(header) if header.declared.path == SCRIPTS_PATH => Ok(Parsed::Comment),
+        Some(header) if !header.declared.names.is_empty() => parse_row(text, header),
+        _ => {
+            let width = memchr_iter(b'\t', line).count() + 1;
+            let header = assumed_header(text).ok_or(Error::HeaderLost(width))?;
+            parse_row(text, state.insert(header))
+        }
+    }
+}
+
+/// Returns the header of the classic conn log, if the row has its shape.
+fn assumed_header(text: &str) -> Option<Arc<Header>> {
+    let columns = classic_conn(text)?;
+    Some(Arc::new(Header::from(Declarations {
+        path: "conn".into(),
+        names: columns.iter().map(|c| c.0.into()).collect(),
+        types: columns.iter().map(|c| c.1.into()).collect(),
+        assumed: true,
+        ..Declarations::default()
+    })))
+}
+
+/// Returns the classic conn columns if the row has their width and a valid time, protocol and
+/// state.
+fn classic_conn(text: &str) -> Option<&'static [(&'static str, &'static str)]> {
+    let cells: Vec<&str> = text.split('\t').take(CLASSIC_CONN.len() + 1).collect();
+    let columns = CLASSIC_CONN.get(..cells.len()).filter(|c| c.len() + 1 >= CLASSIC_CONN.len())?;
+    let fits = crate::time::decimal(cells[0]).is_some()
+        && (Protocol::parse(cells[6]) != Protocol::Other || cells[6] == Protocol::Other.name())
+        && ConnState::parse(cells[11]).is_some();
+    fits.then_some(columns)
+}
+
+/// Applies a header line. `#separator` starts a new header, and `#fields` replaces the columns.
+fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> Result<(), Error> {
+    if text.len() > MAX_HEADER_BYTES {
+        return Err(Error::Header("it is longer than 64 KiB"));
+    }
+    let rest = &text[word.len()..];
+    if word == b"#separator" {
+        let declared_text = unescape(rest.strip_prefix(' ').unwrap_or(rest));
+        let separator = match declared_text.as_ref() {
+            "\\t" => b'\t',
+            one if one.len() == 1 => one.as_bytes()[0],
+            _ => return Err(Error::Header("#separator is not one byte")),
+        };
+        *state =
+            Some(Arc::new(Header::from(Declarations { separator, ..Declarations::default() })));
+        return Ok(());
+    }
+    if matches!(word, b"#open" | b"#close") {
+        return Ok(());
+    }
+    let default_header = || Arc::new(Header::from(Declarations::default()));
+    if state.as_ref().is_none_or(|header| header.declared.assumed) {
+        *state = None;
+    }
+    // Copy on write: the header is cloned only if a checkpoint shares it.
+    let header = Arc::make_mut(state.get_or_insert_with(default_header));
+    header.table.take();
+    let declared = &mut header.declared;
+    let separator = char::from(declared.separator);
+    let rest = rest.strip_prefix([separator, '\t', ' ']).unwrap_or(rest);
+    match word {
+        b"#set_separator" => declared.set_separator = rest.into(),
+        b"#empty_field" => declared.empty = rest.into(),
+        b"#unset_field" => declared.unset = rest.into(),
+        b"#path" => declared.path = rest.into(),
+        b"#types" => {
+            declared.types = rest.split(separator).take(MAX_COLUMNS).map(Text::from).collect()
+        }
+        _ => {
+            let names: Vec<Text> =
+                rest.split(separator).take(MAX_COLUMNS + 1).map(Text::from).collect();
+            if names.len() > MAX_COLUMNS {
+                return Err(Error::Header("too many columns"));
+            }
+            (declared.names, declared.types) = (names, Vec::new());
+        }
+    }
+    Ok(())
+}
+
+/// Parses a row in one pass, writing each cell directly to its slot.
+fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
+    let line = text.as_bytes();
+    // Do not build the column table for a line that is not a row.
+    if header.table.get().is_none()
+        && let Some(error) = width_error(line, header)
+    {
+        return Err(error);
+    }
+    let ColumnTable { log, columns, trailing, extra } = header.table();
+    let width = columns.len();
+    let declared = &header.declared;
+    let (unset, empty) = (declared.unset.as_str(), declared.empty.as_str());
+    let escaped = memchr(b'\\', line).is_some();
+    let mut draft = log.draft();
+    draft.extra.reserve_exact(*extra);
+    let text = take_labels(text, trailing, unset, &mut draft)?;
+    let line = text.as_bytes();
+    let mut start = 0;
+    let mut found = 0;
+    let ends = BytePositions::new(declared.separator, line).chain(std::iter::once(line.len()));
+    for end in ends {
+        let Some(column) = columns.get(found) else {
+            // Some writers end each row with a separator, which does not start another cell.
+            found += usize::from(start < line.len());
+            break;
+        };
+        // A hostile separator could be one byte of a multi-byte character, so slice with `get`.
+        let Some(cell) = text.get(start..end) else { return Err(Error::Utf8(start)) };
+        start = end + 1;
+        found += 1;
+        if cell == unset {
+            continue;
+        }
+        if !escaped
+            && !column.is_set
+            && cell != empty
+            && zeek::assign_fast(&mut draft, column.slot, cell)
+        {
+            continue;
+        }
+        let value = parse_cell(cell, column, declared, escaped);
+        if column.slot == Slot::Extra {
+            draft.extra.push((column.name.clone(), value.into_value()));
+            continue;
+        }
+        if let Err(error) = zeek::assign(&mut draft, column.slot, &column.name, value) {
+            // A wrong row width is a more useful reason than one bad cell.
+            return Err(width_error(line, header).unwrap_or(error));
+        }
+    }
+    if found != width {
+        return Err(width_error(line, header).unwrap_or(Error::Columns { found, expected: width }));
+    }
+    let service = if declared.path.is_empty() { "unknown" } else { declared.path.as_str() };
+    draft.finish("zeek", service)
+}
+
+/// Parses the labels after the last column and returns the rest of the row.
+fn take_labels<'a>(
+    mut text: &'a str,
+    trailing: &[(Text, Slot)],
+    unset: &str,
+    draft: &mut EventDraft,
+) -> Result<&'a str, Error> {
+    for (name, slot) in trailing.iter().rev() {
+        let Some((rest, cell)) = text.rsplit_once(LABEL_GAP) else { break };
+        text = rest;
+        if cell != unset {
+            zeek::assign(draft, *slot, name, Json::cell(cell))?;
+        }
+    }
+    Ok(text)
+}
+
+/// An iterator over the positions of a byte, which scans eight bytes at a time (SWAR). Cells are so
+/// short that one `memchr` call per cell would cost more than the search.
+struct BytePositions<'a> {
+    line: &'a [u8],
+    pattern: u64,
+    /// The matches among the eight bytes before `next`, as the high bit of each byte.
+    matches: u64,
+    next: usize,
+}
+
+impl<'a> BytePositions<'a> {
+    fn new(byte: u8, line: &'a [u8]) -> Self {
+        Self { line, pattern: u64::from(byte) * LOW_BITS, matches: 0, next: 0 }
+    }
+}
+
+/// The lowest bit of each of eight bytes.
+const LOW_BITS: u64 = 0x0101_0101_0101_0101;
+
+impl Iterator for BytePositions<'_> {
+    type Item = usize;
+
+    #[inline(always)]
+    fn next(&mut self) -> Option<usize> {
+        while self.matches == 0 {
+            let rest = self.line.get(self.next..).filter(|rest| !rest.is_empty())?;
+            let word = match rest.first_chunk::<8>() {
+                Some(eight) => u64::from_le_bytes(*eight) ^ self.pattern,
+                None => {
+                    let mut eight = [0; 8];
+                    eight[..rest.len()].copy_from_slice(rest);
+                    // Mask the padding, so that it cannot match any byte.
+                    (u64::from_le_bytes(eight) ^ self.pattern) | u64::MAX << (8 * rest.len())
+                }
+            };
+            // An exact zero-byte test: no carry crosses a byte boundary.
+            let low = LOW_BITS * 0x7f;
+            self.matches = !(((word & low) + low) | word | low);
+            self.next += 8;
+        }
+        let at = self.next - 8 + self.matches.trailing_zeros() as usize / 8;
+        self.matches &= self.matches - 1;
+        Some(at)
+    }
+}
+
+/// Returns an error if the row's width differs from the header's.
+fn width_error(line: &[u8], header: &Header) -> Option<Error> {
+    let separator = header.declared.separator;
+    let found = memchr_iter(separator, line).count() + 1;
+    let expected = header.declared.names.len();
+    let fits = found == expected || (found == expected + 1 && line.last() == Some(&separator));
+    let lost = header.declared.assumed;
+    (!fits).then_some(if lost {
+        Error::HeaderLost(found)
+    } else {
+        Error::Columns { found, expected }
+    })
+}
+
+/// Converts a cell according to its column: a list for sets and vectors, and a number or boolean
+/// for untyped columns.
+fn parse_cell<'a>(
+    cell: &'a str,
+    column: &Column,
+    declared: &Declarations,
+    escaped: bool,
+) -> Json<'a> {
+    if column.is_set {
+        return parse_set(cell, column, declared, escaped);
+    }
+    if cell == declared.empty {
+        return Json::cell("");
+    }
+    // These slots may fall back to an untyped field, so retain the declared type.
+    if matches!(column.slot, Slot::Extra | Slot::Status | Slot::AuthAttempts | Slot::NoticePort) {
+        scalar(cell, column.kind, escaped)
+    } else {
+        Json::Text(if escaped { unescape(cell) } else { Cow::Borrowed(cell) })
+    }
+}
+
+fn parse_set<'a>(
+    cell: &'a str,
+    column: &Column,
+    declared: &Declarations,
+    escaped: bool,
+) -> Json<'a> {
+    if cell == declared.empty || declared.set_separator.is_empty() {
+        return Json::List(Vec::new());
+    }
+    let present = |item: &&str| *item != declared.unset;
+    let read = |item| scalar(item, column.kind, escaped);
+    Json::List(match declared.set_separator.as_bytes() {
+        [one] if one.is_ascii() => cell.split(char::from(*one)).filter(present).map(read).collect(),
+        _ => cell.split(declared.set_separator.as_str()).filter(present).map(read).collect(),
+    })
+}
+
+/// Parses a value of the declared type, falling back to text.
+fn scalar(cell: &str, kind: ValueType, escaped: bool) -> Json<'_> {
+    let typed = match kind {
+        ValueType::Text => None,
+        ValueType::Integer => cell.parse().ok().map(Json::Int),
+        ValueType::Float => cell.parse().ok().filter(|n: &f64| n.is_finite()).map(Json::Float),
+        ValueType::Bool => match cell {
+            "T" => Some(Json::Bool(true)),
+            "F" => Some(Json::Bool(false)),
+            _ => None,
+        },
+    };
+    typed.unwrap_or_else(|| Json::Text(if escaped { unescape(cell) } else { Cow::Borrowed(cell) }))
+}
+
+/// Decodes Zeek's `\xHH` and `\\` escapes. Returns `cell` unchanged if the result is not valid
+/// UTF-8.
+fn unescape(cell: &str) -> Cow<'_, str> {
+    if !cell.contains('\\') {
+        return Cow::Borrowed(cell);
+    }
+    let bytes = cell.as_bytes();
+    let mut out = Vec::with_capacity(bytes.len());
+    let mut i = 0;
+    while i < bytes.len() {
+        match &bytes[i..] {
+            [b'\\', b'x', a, b, ..] if a.is_ascii_hexdigit() && b.is_ascii_hexdigit() => {
+                out.push(hex(*a) * 16 + hex(*b));
+                i += 4;
+            }
+            [b'\\', b'\\', ..] => {
+                out.push(b'\\');
+                i += 2;
+            }
+            _ => {
+                out.push(bytes[i]);
+                i += 1;
+            }
+        }
+    }
+    String::from_utf8(out).map_or(Cow::Borrowed(cell), Cow::Owned)
+}
+
+fn hex(digit: u8) -> u8 {
+    char::from(digit).to_digit(16).unwrap_or(0) as u8
+}

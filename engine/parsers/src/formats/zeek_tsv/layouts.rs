@@ -1,0 +1,105 @@
+//! Matches rows to the headers that a shipper sent earlier.
+//!
+//! A shipper interleaves the lines of several Zeek logs in one stream and sends each header only
+//! once. The latest header therefore need not describe the next row, so the row's shape selects the
+//! header.
+
+use super::{Declarations, Header, apply_directive, assumed_header, directive, parse_row, sniff};
+use crate::error::Error;
+use crate::record::Parsed;
+use memchr::memchr_iter;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::net::IpAddr;
+use std::sync::Arc;
+
+/// The maximum number of headers per sender. A Zeek installation writes up to about 60 log types.
+const MAX_LAYOUTS: usize = 128;
+
+/// The number of cells that may contradict their declared type. One damaged cell should not prevent
+/// a match, and rows of another log differ in more cells.
+const MAX_MISMATCHES: usize = 1;
+
+/// The distinct headers of one sender, oldest first.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Layouts(Vec<Arc<Header>>);
+
+impl Layouts {
+    /// Reads a header line into `current`, or a row with the header that fits it best.
+    pub(crate) fn read(
+        &mut self,
+        line: &[u8],
+        current: &mut Option<Arc<Header>>,
+    ) -> Result<Parsed, Error> {
+        let text = std::str::from_utf8(line).map_err(|e| Error::Utf8(e.valid_up_to()))?;
+        if let Some(word) = directive(line) {
+            apply_directive(word, text, current)?;
+            if let (b"#fields" | b"#types", Some(header)) = (word, current) {
+                self.insert(Arc::clone(header));
+            }
+            return Ok(Parsed::Comment);
+        }
+        if let Some(header) = self.best_match(text) {
+            return parse_row(text, header);
+        }
+        if !sniff(line, None) {
+            return Err(Error::Unknown);
+        }
+        let width = memchr_iter(b'\t', line).count() + 1;
+        let header = assumed_header(text).ok_or(Error::HeaderLost(width))?;
+        self.insert(Arc::clone(&header));
+        parse_row(text, &header)
+    }
+
+    /// Adds the layouts of `older` that are missing here.
+    pub(crate) fn merge(&mut self, older: Self) {
+        let newer = std::mem::replace(self, older);
+        newer.0.into_iter().for_each(|header| self.insert(header));
+    }
+
+    fn insert(&mut self, header: Arc<Header>) {
+        let new = &header.declared;
+        let is_same = |old: &Declarations| old.path == new.path && old.names == new.names;
+        match self.0.iter().position(|known| is_same(&known.declared)) {
+            Some(index) => self.0[index] = header,
+            None => self.0.push(header),
+        }
+        if self.0.len() > MAX_LAYOUTS {
+            self.0.remove(0);
+        }
+    }
+
+    fn best_match(&self, row: &str) -> Option<&Header> {
+        let scored = self.0.iter().filter_map(|header| {
+            let (matches, mismatches) = compare_types(row, &header.declared)?;
+            let rank = (Reverse(mismatches), !header.declared.assumed, matches);
+            (mismatches <= MAX_MISMATCHES).then_some((rank, header))
+        });
+        // Ties go to the last, that is the newest, header.
+        scored.max_by_key(|(rank, _)| *rank).map(|(_, header)| &**header)
+    }
+}
+
+/// Counts the cells that match and that contradict their declared types. Returns `None` if the row
+/// has another width.
+fn compare_types(row: &str, header: &Declarations) -> Option<(usize, usize)> {
+    let (width, line) = (header.names.len(), row.as_bytes());
+    let cells = memchr_iter(header.separator, line).count() + 1;
+    let has_trailing_separator = cells == width + 1 && line.last() == Some(&header.separator);
+    if width < 2 || (cells != width && !has_trailing_separator) {
+        return None;
+    }
+    let (mut matches, mut mismatches) = (0, 0);
+    for (cell, declared) in row.split(char::from(header.separator)).zip(&header.types) {
+        let is_match = match declared.as_str() {
+            _ if cell == header.unset || cell == header.empty => continue,
+            "time" | "interval" | "double" => cell.parse::<f64>().is_ok(),
+            "count" | "int" | "port" => cell.parse::<i128>().is_ok(),
+            "addr" => cell.parse::<IpAddr>().is_ok(),
+            "bool" => matches!(cell, "T" | "F"),
+            _ => continue,
+        };
+        *if is_match { &mut matches } else { &mut mismatches } += 1;
+    }
+    Some((matches, mismatches))
+}

@@ -1,0 +1,396 @@
+//! A JSON record as a tree that borrows its keys and strings from the input.
+//!
+//! A streaming serde visitor builds the tree without `serde_json::Value`, so a typical record
+//! allocates only its field list. Other formats also use the tree to pass values to the field
+//! mappers: a table cell is a `Json::Text`, and the accessors parse numbers from text too.
+
+use crate::error::{Error, abbreviate};
+use crate::number::{float_to_u64, format_float};
+use domain::event::Value;
+use domain::{Host, Text, Timestamp};
+use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
+use std::borrow::Cow;
+use std::cell::Cell;
+use std::fmt;
+
+/// The maximum nesting depth of a record. Real records stay under ten, and each level uses stack.
+pub const MAX_JSON_DEPTH: usize = 32;
+
+/// The maximum number of members in a record, across all levels. The widest real records (process
+/// events, configuration dumps) have a few hundred, and lookups are linear.
+pub const MAX_JSON_MEMBERS: usize = 4_096;
+
+/// The maximum total size of the flattened member names. A long object name appears once in the
+/// record but is repeated for each of its members after flattening.
+pub const MAX_JSON_NAME_BYTES: usize = 1 << 20;
+
+/// The initial capacity of the field list, so that a typical record allocates it once.
+const TYPICAL_FIELDS: usize = 28;
+
+/// The initial capacity for a nested object.
+const TYPICAL_MEMBERS: usize = 12;
+
+/// The members of an object, in order.
+pub(crate) type Fields<'a> = Vec<(Cow<'a, str>, Json<'a>)>;
+
+/// A JSON value, or the text of a table cell.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Json<'a> {
+    Null,
+    Bool(bool),
+    Int(i64),
+    /// An integer above `i64::MAX`.
+    Big(u64),
+    Float(f64),
+    Text(Cow<'a, str>),
+    List(Vec<Self>),
+    Map(Fields<'a>),
+}
+
+/// Parses a line that holds exactly one object. A trailing comma is allowed, for arrays written one
+/// element per line.
+pub(crate) fn parse(line: &str) -> Result<Fields<'_>, Error> {
+    let line = line.trim();
+    let line = line.strip_suffix(',').unwrap_or(line);
+    if !line.starts_with('{') {
+        return Err(Error::Json("not an object".into()));
+    }
+    let mut reader = serde_json::Deserializer::from_str(line);
+    let (members, names) = (Cell::new(0), Cell::new(0));
+    let visitor = ValueVisitor { depth: 0, prefix_len: 0, members: &members, names: &names };
+    let parsed = visitor.deserialize(&mut reader).and_then(|v| reader.end().map(|()| v));
+    match parsed {
+        Ok(Json::Map(fields)) => Ok(fields),
+        Ok(_) => Err(Error::Json("not an object".into())),
+        Err(e) => {
+            let text = e.to_string();
+            Err(if text.starts_with(DEPTH_MESSAGE) {
+                Error::Depth
+            } else if text.starts_with(WIDTH_MESSAGE) {
+                Error::Members
+            } else if text.starts_with(NAMES_MESSAGE) {
+                Error::Names
+            } else if text.starts_with("number out of range") {
+                Error::NotFinite
+            } else {
+                Error::Json(text)
+            })
+        }
+    }
+}
+
+/// The visitor's error for excessive depth. serde errors carry only text.
+const DEPTH_MESSAGE: &str = "too deep";
+/// The visitor's error for too many members.
+const WIDTH_MESSAGE: &str = "too wide";
+/// The visitor's error for oversized member names.
+const NAMES_MESSAGE: &str = "names too long";
+
+/// A visitor for one value, which enforces the limits on depth, members and name size.
+struct ValueVisitor<'c> {
+    depth: usize,
+    /// The total length of the enclosing objects' names.
+    prefix_len: usize,
+    members: &'c Cell<usize>,
+    names: &'c Cell<usize>,
+}
+
+impl ValueVisitor<'_> {
+    fn inner<E: de::Error>(&self, prefix_len: usize) -> Result<Self, E> {
+        if self.depth + 1 > MAX_JSON_DEPTH {
+            return Err(E::custom(DEPTH_MESSAGE));
+        }
+        Ok(Self { depth: self.depth + 1, prefix_len, ..*self })
+    }
+}
+
+impl<'de> DeserializeSeed<'de> for ValueVisitor<'_> {
+    type Value = Json<'de>;
+
+    fn deserialize<D: de::Deserializer<'de>>(self, reader: D) -> Result<Json<'de>, D::Error> {
+        reader.deserialize_any(self)
+    }
+}
+
+impl<'de> Visitor<'de> for ValueVisitor<'_> {
+    type Value = Json<'de>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a JSON value")
+    }
+
+    fn visit_unit<E>(self) -> Result<Json<'de>, E> {
+        Ok(Json::Null)
+    }
+
+    fn visit_bool<E>(self, v: bool) -> Result<Json<'de>, E> {
+        Ok(Json::Bool(v))
+    }
+
+    fn visit_i64<E>(self, v: i64) -> Result<Json<'de>, E> {
+        Ok(Json::Int(v))
+    }
+
+    fn visit_u64<E>(self, v: u64) -> Result<Json<'de>, E> {
+        Ok(i64::try_from(v).map_or(Json::Big(v), Json::Int))
+    }
+
+    fn visit_f64<E>(self, v: f64) -> Result<Json<'de>, E> {
+        Ok(Json::Float(v))
+    }
+
+    fn visit_borrowed_str<E>(self, v: &'de str) -> Result<Json<'de>, E> {
+        Ok(Json::Text(Cow::Borrowed(v)))
+    }
+
+    fn visit_str<E>(self, v: &str) -> Result<Json<'de>, E> {
+        Ok(Json::Text(Cow::Owned(v.to_owned())))
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Json<'de>, A::Error> {
+        let mut list = Vec::new();
+        while let Some(v) = seq.next_element_seed(self.inner(0)?)? {
+            list.push(v);
+        }
+        Ok(Json::List(list))
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Json<'de>, A::Error> {
+        let mut fields = Vec::new();
+        while let Some(key) = map.next_key_seed(KeyVisitor)? {
+            if fields.is_empty() {
+                fields.reserve_exact(if self.depth == 0 {
+                    TYPICAL_FIELDS
+                } else {
+                    TYPICAL_MEMBERS
+                });
+            }
+            self.members.set(self.members.get() + 1);
+            if self.members.get() > MAX_JSON_MEMBERS {
+                return Err(de::Error::custom(WIDTH_MESSAGE));
+            }
+            let name = self.prefix_len + key.len();
+            self.names.set(self.names.get() + name);
+            if self.names.get() > MAX_JSON_NAME_BYTES {
+                return Err(de::Error::custom(NAMES_MESSAGE));
+            }
+            fields.push((key, map.next_value_seed(self.inner(name)?)?));
+        }
+        Ok(Json::Map(fields))
+    }
+}
+
+/// A visitor for one member name.
+struct KeyVisitor;
+
+impl<'de> DeserializeSeed<'de> for KeyVisitor {
+    type Value = Cow<'de, str>;
+
+    fn deserialize<D: de::Deserializer<'de>>(self, reader: D) -> Result<Self::Value, D::Error> {
+        reader.deserialize_str(self)
+    }
+}
+
+impl<'de> Visitor<'de> for KeyVisitor {
+    type Value = Cow<'de, str>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a member name")
+    }
+
+    fn visit_borrowed_str<E>(self, v: &'de str) -> Result<Self::Value, E> {
+        Ok(Cow::Borrowed(v))
+    }
+
+    fn visit_str<E>(self, v: &str) -> Result<Self::Value, E> {
+        Ok(Cow::Owned(v.to_owned()))
+    }
+}
+
+/// Returns the first member named `name`.
+pub(crate) fn get<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
+    fields.iter().find(|(n, _)| n == name).map(|(_, v)| v)
+}
+
+pub(crate) fn has(fields: &Fields<'_>, name: &str) -> bool {
+    get(fields, name).is_some()
+}
+
+/// Flattens nested objects into members with dotted names. Lists are left unchanged.
+pub(crate) fn flatten<'a>(fields: Fields<'a>) -> Fields<'a> {
+    if !fields.iter().any(|(_, v)| matches!(v, Json::Map(_))) {
+        return fields;
+    }
+    let members = |(_, value): &(_, Json<'_>)| if let Json::Map(it) = value { it.len() } else { 1 };
+    let mut flat = Vec::with_capacity(fields.iter().map(members).sum());
+    for (name, value) in fields {
+        flatten_into(name, value, &mut flat);
+    }
+    flat
+}
+
+/// The recursion is bounded by the parser's [`MAX_JSON_DEPTH`].
+fn flatten_into<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) {
+    match value {
+        Json::Map(members) if !members.is_empty() => {
+            for (inner, value) in members {
+                flatten_into(Cow::Owned([&name, ".", &inner].concat()), value, flat);
+            }
+        }
+        value => flat.push((name, value)),
+    }
+}
+
+impl<'a> Json<'a> {
+    pub(crate) fn cell(text: &'a str) -> Self {
+        Json::Text(Cow::Borrowed(text))
+    }
+
+    pub(crate) fn as_str(&self) -> Option<&str> {
+        if let Json::Text(t) = self { Some(t) } else { None }
+    }
+
+    /// Converts a scalar to text. Returns `None` for empty strings, null, lists and objects.
+    pub(crate) fn text(&self) -> Option<Text> {
+        match self {
+            Json::Text(t) if t.is_empty() => None,
+            Json::Text(t) => Some(Text::from(t.as_ref())),
+            Json::Int(n) => Some(Text::from(n.to_string())),
+            Json::Big(n) => Some(Text::from(n.to_string())),
+            Json::Float(n) => Some(Text::from(format_float(*n))),
+            Json::Bool(b) => Some(Text::from(if *b { "true" } else { "false" })),
+            Json::Null | Json::List(_) | Json::Map(_) => None,
+        }
+    }
+
+    /// Returns the text of each list element, or of the scalar itself.
+    pub(crate) fn texts(&self) -> Vec<Text> {
+        match self {
+            Json::List(items) => items.iter().filter_map(Json::text).collect(),
+            one => one.text().into_iter().collect(),
+        }
+    }
+
+    /// Parses a non-negative integer.
+    pub(crate) fn count(&self) -> Result<Option<u64>, Error> {
+        match self {
+            Json::Null => Ok(None),
+            Json::Int(n) => u64::try_from(*n).map(Some).map_err(|_| Error::NotFinite),
+            Json::Big(n) => Ok(Some(*n)),
+            Json::Float(n) => float_to_u64(*n).map(Some),
+            Json::Text(t) if t.is_empty() => Ok(None),
+            Json::Text(t) => match t.parse::<u64>() {
+                Ok(n) => Ok(Some(n)),
+                Err(_) => match t.parse::<f64>() {
+                    Ok(n) => float_to_u64(n).map(Some),
+                    Err(_) => Err(Error::Number(abbreviate(t))),
+                },
+            },
+            other => Err(Error::Number(other.kind().into())),
+        }
+    }
+
+    /// Parses a finite, non-negative number.
+    pub(crate) fn amount(&self) -> Result<Option<f64>, Error> {
+        let n = match self {
+            Json::Null => return Ok(None),
+            Json::Int(n) => *n as f64,
+            Json::Big(n) => *n as f64,
+            Json::Float(n) => *n,
+            Json::Text(t) if t.is_empty() => return Ok(None),
+            Json::Text(t) => t.parse::<f64>().map_err(|_| Error::Number(abbreviate(t)))?,
+            other => return Err(Error::Number(other.kind().into())),
+        };
+        if n.is_finite() && n >= 0.0 { Ok(Some(n)) } else { Err(Error::NotFinite) }
+    }
+
+    /// Parses a boolean.
+    pub(crate) fn flag(&self) -> Result<Option<bool>, Error> {
+        match self {
+            Json::Null => Ok(None),
+            Json::Bool(b) => Ok(Some(*b)),
+            Json::Int(0) => Ok(Some(false)),
+            Json::Int(1) => Ok(Some(true)),
+            Json::Text(t) => match t.as_ref() {
+                "" => Ok(None),
+                "T" | "true" | "True" | "1" => Ok(Some(true)),
+                "F" | "false" | "False" | "0" => Ok(Some(false)),
+                other => Err(Error::Flag(abbreviate(other))),
+            },
+            other => Err(Error::Flag(other.kind().into())),
+        }
+    }
+
+    /// Parses a port number.
+    pub(crate) fn port(&self) -> Result<Option<u16>, Error> {
+        let Some(n) = self.count()? else { return Ok(None) };
+        u16::try_from(n).map(Some).map_err(|_| Error::Port(n.to_string()))
+    }
+
+    /// Parses a host, treating empty text and `-` as absent.
+    pub(crate) fn host(&self) -> Option<Host> {
+        self.as_str().map(str::trim).filter(|t| !t.is_empty() && *t != "-").map(Host::parse)
+    }
+
+    /// Parses a timestamp. Text without an offset is taken as `offset_seconds` east of UTC.
+    pub(crate) fn time(&self, offset_seconds: i32) -> Result<Timestamp, Error> {
+        let time = match self {
+            Json::Int(n) => crate::time::epoch_int(*n),
+            Json::Float(n) => crate::time::epoch(*n),
+            Json::Text(t) => crate::time::any(t.trim(), offset_seconds),
+            _ => None,
+        };
+        time.ok_or_else(|| Error::Time(self.text().map_or_else(String::new, |t| abbreviate(&t))))
+    }
+
+    /// Converts to an untyped [`Value`]. Members are sorted by name and the last duplicate wins, so
+    /// that equal records give equal values. Non-finite numbers become text.
+    pub(crate) fn into_value(self) -> Value {
+        match self {
+            Json::Null => Value::Null,
+            Json::Bool(b) => Value::Bool(b),
+            Json::Int(n) => Value::Int(n),
+            Json::Big(n) => Value::Text(Text::from(n.to_string())),
+            Json::Float(n) if n.is_finite() => Value::Float(n),
+            Json::Float(n) => Value::Text(Text::from(format_float(n))),
+            Json::Text(t) => Value::Text(Text::from(t)),
+            Json::List(items) => Value::List(items.into_iter().map(Json::into_value).collect()),
+            Json::Map(members) => {
+                let mut named: Vec<(Text, Value)> = members
+                    .into_iter()
+                    .rev()
+                    .map(|(n, v)| (Text::from(n), v.into_value()))
+                    .collect();
+                named.sort_by(|a, b| a.0.cmp(&b.0));
+                named.dedup_by(|later, retained| later.0 == retained.0);
+                Value::Map(named)
+            }
+        }
+    }
+
+    fn kind(&self) -> &'static str {
+        match self {
+            Json::Null => "null",
+            Json::Bool(_) => "a flag",
+            Json::Int(_) | Json::Big(_) | Json::Float(_) => "a number",
+            Json::Text(_) => "a text",
+            Json::List(_) => "a list",
+            Json::Map(_) => "an object",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_name_with_many_members_is_rejected() {
+        let record = |members: usize| {
+            let inner: Vec<String> = (0..members).map(|n| format!("\"a{n}\":1")).collect();
+            format!("{{\"{}\":{{{}}}}}", "x".repeat(400_000), inner.join(","))
+        };
+        assert_eq!(parse(&record(4_000)), Err(Error::Names));
+        assert_eq!(flatten(parse(&record(1)).unwrap()).len(), 1);
+    }
+}

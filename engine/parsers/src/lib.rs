@@ -1,0 +1,45 @@
+//! Log parsers that turn raw bytes into typed events, with one module per format.
+//!
+//! [`Decoder`] parses a source incrementally, in bounded memory, into batches of events. [`emit`]
+//! writes an event back as OCSF. Formats are detected from content and may be mixed within a
+//! source. A malformed record never stops a source: it is counted and stored in a bounded
+//! [`Quarantine`] with its position and the reason.
+//!
+//! This crate does no I/O and reads no clock. Decompression is in `unpacking`; sources and
+//! acknowledgements are in the node. Start reading at [`Decoder`], then see [`formats`].
+
+mod auth_message;
+mod commands;
+mod common;
+mod datagram;
+mod decoder;
+mod detect;
+mod emit;
+mod error;
+mod extractor;
+pub mod formats;
+mod frame;
+mod json;
+mod number;
+mod quarantine;
+mod record;
+mod sender;
+pub mod table;
+mod time;
+mod weight;
+mod wrapper;
+mod zeek;
+mod zeek_slots;
+
+pub use datagram::datagram_priority;
+pub use decoder::{
+    Checkpoint, Decoder, DecoderOptions, FieldCoverage, MAX_BATCH_WEIGHT, MAX_EVENT_WEIGHT,
+};
+pub use emit::emit;
+pub use error::Error;
+pub use formats::Format;
+pub use json::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS};
+pub use quarantine::{Quarantine, QuarantinedRecord};
+pub use sender::SenderHeaders;
+pub use table::DateOrder;
+pub use weight::weight;

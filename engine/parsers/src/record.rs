@@ -1,0 +1,161 @@
+//! The event builder shared by all formats. Typed slots are filled one at a time, and the remaining
+//! fields go to `extra`.
+//!
+//! The meaning of each field is up to the format, or to `zeek`.
+
+use crate::error::Error;
+use crate::json::{Fields, Json};
+use domain::event::{Body, Endpoint, Event, Origin, Value};
+use domain::{Host, Text, Timestamp};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The maximum size of a host, account or log name in a typed slot.
+///
+/// Real names are at most a quarter of this, and an attacker must not be able to fill state tables
+/// with long ones. The raw record has the full name.
+const MAX_NAME_BYTES: usize = 1_024;
+
+/// The result of parsing one record.
+#[derive(Debug)]
+pub(crate) enum Parsed {
+    /// An event and its number of typed fields.
+    Event(Box<Event>, u32),
+    /// A header, comment or blank line.
+    Comment,
+}
+
+/// An event under construction.
+#[derive(Debug)]
+pub(crate) struct EventDraft {
+    pub(crate) time: Option<Timestamp>,
+    pub(crate) src_host: Option<Host>,
+    pub(crate) src_port: Option<u16>,
+    pub(crate) dst_host: Option<Host>,
+    pub(crate) dst_port: Option<u16>,
+    pub(crate) user: Option<Text>,
+    pub(crate) uid: Option<Text>,
+    pub(crate) label: Option<Text>,
+    pub(crate) detailed_label: Option<Text>,
+    pub(crate) body: Body,
+    pub(crate) extra: Vec<(Text, Value)>,
+    /// The number of fields mapped to a typed slot.
+    pub(crate) typed: u32,
+}
+
+impl EventDraft {
+    pub(crate) fn new(body: Body) -> Self {
+        Self {
+            time: None,
+            src_host: None,
+            src_port: None,
+            dst_host: None,
+            dst_port: None,
+            user: None,
+            uid: None,
+            label: None,
+            detailed_label: None,
+            body,
+            extra: Vec::new(),
+            typed: 0,
+        }
+    }
+
+    /// Adds an untyped field.
+    pub(crate) fn add_extra(&mut self, name: &str, value: Json<'_>) {
+        self.extra.push((Text::from(name), value.into_value()));
+    }
+
+    /// Adds all `fields` as untyped fields.
+    pub(crate) fn add_extras(&mut self, fields: Fields<'_>) {
+        self.extra.reserve_exact(fields.len());
+        for (name, value) in fields {
+            self.extra.push((Text::from(name), value.into_value()));
+        }
+    }
+
+    /// Builds the event. For duplicate names in `extra`, the last value wins. A port without a host
+    /// is moved to `extra`.
+    pub(crate) fn finish(mut self, product: &str, service: &str) -> Result<Parsed, Error> {
+        let time = self.time.ok_or(Error::NoTime)?;
+        let src = endpoint(&mut self.extra, self.src_host, self.src_port, "src_port");
+        let dst = endpoint(&mut self.extra, self.dst_host, self.dst_port, "dst_port");
+        dedup_fields(&mut self.extra);
+        let event = Event {
+            src,
+            dst,
+            user: self.user.map(truncate_name),
+            uid: self.uid.map(truncate_name),
+            label: label(self.label, self.detailed_label).map(truncate_name),
+            extra: self.extra,
+            ..Event::new(time, Origin::new(product, &truncate_name(service.into())), self.body)
+        };
+        Ok(Parsed::Event(Box::new(event), self.typed))
+    }
+}
+
+fn endpoint(
+    extra: &mut Vec<(Text, Value)>,
+    host: Option<Host>,
+    port: Option<u16>,
+    port_name: &str,
+) -> Option<Endpoint> {
+    match host {
+        Some(Host::Name(name)) => Some(Endpoint { host: Host::Name(truncate_name(name)), port }),
+        Some(host) => Some(Endpoint { host, port }),
+        None => {
+            extra.extend(port.map(|p| (Text::from(port_name), Value::Int(i64::from(p)))));
+            None
+        }
+    }
+}
+
+/// Truncates a name to [`MAX_NAME_BYTES`].
+fn truncate_name(mut name: Text) -> Text {
+    name.truncate(name.floor_char_boundary(MAX_NAME_BYTES));
+    name
+}
+
+/// Combines the ground truth into `label/detail`, or returns the part that is present.
+fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
+    let is_present = |t: &Text| !matches!(t.as_str(), "" | "-" | "(empty)");
+    match (label.filter(is_present), detailed.filter(is_present)) {
+        (Some(l), Some(d)) => Some(Text::from(format!("{l}/{d}"))),
+        (one, other) => one.or(other),
+    }
+}
+
+/// Removes duplicate names, retaining the last value at the first position.
+///
+/// For few fields, a cheap hash of the length and end bytes avoids most comparisons. For many, a
+/// set prevents quadratic time on hostile records.
+fn dedup_fields(extra: &mut Vec<(Text, Value)>) {
+    const MAX_LINEAR_FIELDS: usize = 64;
+    let distinct = if extra.len() <= MAX_LINEAR_FIELDS {
+        let mut seen = [false; 256];
+        extra.iter().enumerate().all(|(at, (name, _))| {
+            let end = |byte: Option<u8>| usize::from(byte.unwrap_or(0));
+            let hash =
+                name.len() * 67 + end(name.bytes().next()) * 13 + end(name.bytes().next_back());
+            !std::mem::replace(&mut seen[hash % 256], true)
+                || extra[..at].iter().all(|(other, _)| other != name)
+        })
+    } else {
+        let names: BTreeSet<&str> = extra.iter().map(|(n, _)| n.as_str()).collect();
+        names.len() == extra.len()
+    };
+    if distinct {
+        return;
+    }
+    let mut indices: BTreeMap<Text, usize> = BTreeMap::new();
+    let mut unique: Vec<(Text, Value)> = Vec::with_capacity(extra.len());
+    for (name, value) in extra.drain(..) {
+        match indices.get(&name) {
+            Some(&first) => unique[first].1 = value,
+            None => {
+                indices.insert(name.clone(), unique.len());
+                unique.push((name, value));
+            }
+        }
+    }
+    *extra = unique;
+}

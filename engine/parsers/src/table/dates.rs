@@ -1,0 +1,236 @@
+//! Parses dates and times in localized formats: day or month first, one or two digits, AM and PM,
+//! and month names.
+//!
+//! `01/02/2026` may be in January or February. The parser never guesses: the caller either passes a
+//! [`DateOrder`] or learns that one is needed.
+
+use crate::time::{civil, fraction, zone};
+use domain::Timestamp;
+
+/// The order of day and month in a numeric date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DateOrder {
+    /// Day first, as in most countries.
+    DayFirst,
+    /// Month first, as in the United States.
+    MonthFirst,
+}
+
+impl DateOrder {
+    /// Parses `dmy` or `mdy`.
+    pub fn parse(name: &str) -> Option<Self> {
+        match name {
+            "dmy" => Some(Self::DayFirst),
+            "mdy" => Some(Self::MonthFirst),
+            _ => None,
+        }
+    }
+}
+
+/// The result of parsing a date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ParsedDate {
+    At(Timestamp),
+    /// The date depends on the unknown date order.
+    Ambiguous,
+}
+
+const MONTHS: [&str; 12] =
+    ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+
+/// Parses a date with an optional time of day. One without an offset is taken as `offset` seconds
+/// east of UTC.
+pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<ParsedDate> {
+    let text = text.trim();
+    if let Some(inner) = text.strip_prefix("/Date(").and_then(|t| t.strip_suffix(")/")) {
+        // A sign after the first character starts a zone suffix, which does not affect the instant.
+        let end = inner.char_indices().skip(1).find(|(_, c)| matches!(c, '+' | '-'));
+        let millis: i64 = inner[..end.map_or(inner.len(), |(i, _)| i)].parse().ok()?;
+        return Some(ParsedDate::At(Timestamp::from_micros(millis.checked_mul(1_000)?)));
+    }
+    let (first, rest) = split_token(text);
+    let weekday = !first.is_empty() && month(first).is_none() && first.parse::<i16>().is_err();
+    let (first, rest) = if weekday { split_token(split_separator(rest).1) } else { (first, rest) };
+    let (mark, rest) = split_separator(rest);
+    let (second, rest) = split_token(rest);
+    let (third, rest) = split_token(split_separator(rest).1);
+    let number = |text: &str| text.parse::<i16>().ok();
+    let (year, month, day) = match (month(first), month(second)) {
+        (Some(month), _) => (third, month, number(second)?),
+        (None, Some(month)) => (third, month, number(first)?),
+        _ if first.len() == 4 => (first, number(second)?, number(third)?),
+        _ => {
+            let (a, b) = (number(first)?, number(second)?);
+            // Locales that use dots put the day first.
+            let order = if mark == '.' { Some(DateOrder::DayFirst) } else { order };
+            match order.or(infer_order(a, b)) {
+                Some(DateOrder::DayFirst) => (third, b, a),
+                Some(DateOrder::MonthFirst) => (third, a, b),
+                None if third.len() == 4 => return Some(ParsedDate::Ambiguous),
+                None => return None,
+            }
+        }
+    };
+    if year.len() != 4 {
+        return None;
+    }
+    let date = (number(year)?, i8::try_from(month).ok()?, i8::try_from(day).ok()?);
+    parse_clock(date, rest, offset).map(ParsedDate::At)
+}
+
+/// Parses a compact date such as `20261214`, optionally followed by `0900` or `090000`. Such
+/// numbers are implausible as epoch times.
+pub(crate) fn parse_compact(text: &str, offset: i32) -> Option<Timestamp> {
+    let digits = text.bytes().all(|b| b.is_ascii_digit());
+    if !matches!(text.len(), 8 | 12 | 14)
+        || !digits
+        || !(text.starts_with("19") || text.starts_with("20"))
+    {
+        return None;
+    }
+    let two = |at: usize| text.get(at..at + 2).map_or(Ok(0), str::parse::<i8>).ok();
+    let clock = [two(8)?, two(10)?, two(12)?];
+    civil(text[..4].parse().ok()?, two(4)?, two(6)?, clock, 0, offset)
+}
+
+/// Infers the date order from a number that is too large to be a month.
+fn infer_order(first: i16, second: i16) -> Option<DateOrder> {
+    match (first > 12, second > 12) {
+        (true, _) => Some(DateOrder::DayFirst),
+        (_, true) => Some(DateOrder::MonthFirst),
+        _ => None,
+    }
+}
+
+/// The evidence that one value gives about its column's date order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OrderHint {
+    Order(DateOrder),
+    /// The value is valid in both orders.
+    Ambiguous,
+    /// The value needs no order, or is not a date.
+    None,
+}
+
+pub(crate) fn order_hint(text: &str) -> OrderHint {
+    match read(text, 0, None) {
+        Some(ParsedDate::Ambiguous) => OrderHint::Ambiguous,
+        Some(_) => match read(text, 0, Some(DateOrder::DayFirst)) {
+            None => OrderHint::Order(DateOrder::MonthFirst),
+            _ if read(text, 0, Some(DateOrder::MonthFirst)).is_none() => {
+                OrderHint::Order(DateOrder::DayFirst)
+            }
+            _ => OrderHint::None,
+        },
+        None => OrderHint::None,
+    }
+}
+
+/// Splits off the leading run of letters or digits.
+fn split_token(text: &str) -> (&str, &str) {
+    let digits = text.starts_with(|c: char| c.is_ascii_digit());
+    let is_same_kind = |c: char| if digits { c.is_ascii_digit() } else { c.is_ascii_alphabetic() };
+    text.split_at(text.find(|c| !is_same_kind(c)).unwrap_or(text.len()))
+}
+
+/// Returns the separator at the start of `text`, and the text after it.
+fn split_separator(text: &str) -> (char, &str) {
+    let rest = text.trim_start_matches(['/', '-', '.', ',', ' ']);
+    (text.chars().next().filter(|_| rest.len() < text.len()).unwrap_or(' '), rest)
+}
+
+/// Returns the number of a month from its full or abbreviated name.
+fn month(text: &str) -> Option<i16> {
+    let short = text.get(..3)?;
+    MONTHS.iter().position(|m| m.eq_ignore_ascii_case(short)).map(|i| i as i16 + 1)
+}
+
+/// Parses the time of day that follows a date. An empty string is midnight.
+fn parse_clock((year, month, day): (i16, i8, i8), text: &str, offset: i32) -> Option<Timestamp> {
+    let text = text.trim_start_matches(['T', 't', ':', ',', '@']).trim_start_matches(['@', ' ']);
+    if text.is_empty() {
+        return civil(year, month, day, [0; 3], 0, offset);
+    }
+    let (hour, rest) = split_token(text);
+    let (minute, rest) = split_token(rest.strip_prefix(':')?);
+    let (second, rest) = rest.strip_prefix(':').map_or(("0", rest), split_token);
+    let (nanos, left) = fraction(rest.as_bytes())?;
+    let rest = rest[rest.len() - left.len()..].trim_start();
+    let has_suffix = |name: &str| rest.get(..2).is_some_and(|t| t.eq_ignore_ascii_case(name));
+    let number = |text: &str| text.parse::<i8>().ok();
+    let hour = match (has_suffix("am"), has_suffix("pm")) {
+        (true, _) => number(hour)? % 12,
+        (_, true) => number(hour)? % 12 + 12,
+        _ => number(hour)?,
+    };
+    let rest = if has_suffix("am") || has_suffix("pm") { &rest[2..] } else { rest };
+    let offset = zone(rest.as_bytes(), offset)?;
+    civil(year, month, day, [hour, number(minute)?, number(second)?], nanos, offset)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::time::iso;
+
+    #[test]
+    fn all_date_formats_parse_to_same_instant() {
+        let at = iso("2026-12-14T09:00:00Z", 0).map(ParsedDate::At);
+        for text in [
+            "14.12.2026 09:00",
+            "14.12.2026 9:00:00",
+            "12/14/2026 9:00:00 AM",
+            "12/14/2026, 9:00:00\u{202f}AM",
+            "14/12/2026 09:00:00 AM",
+            "14-12-2026 09:00",
+            "2026/12/14 9:00:00.000",
+            "2026-12-14T9:00:00+00:00",
+            "2026-12-14 11:00:00 +0200",
+            "14/Dec/2026:09:00:00 +0000",
+            "Dec 14, 2026 @ 09:00:00.000",
+            "Mon, 14 Dec 2026 09:00:00 GMT",
+            "December 14, 2026 09:00",
+            "/Date(1797238800000)/",
+            "/Date(1797238800000+0200)/",
+        ] {
+            assert_eq!(read(text, 0, None), at, "{text}");
+        }
+        for text in ["202612140900", "20261214090000"] {
+            assert_eq!(parse_compact(text, 0).map(ParsedDate::At), at, "{text}");
+        }
+        assert_eq!(
+            ["20261314", "17972388", "2026121", "2026-1-1"].map(|t| parse_compact(t, 0)),
+            [None; 4]
+        );
+        assert_eq!(read("14.12.2026 11:00", 7_200, None), at);
+        assert_eq!(read("1/2/2026 12:30 PM", 0, None), Some(ParsedDate::Ambiguous));
+        let noon = iso("2026-02-01T12:30:00Z", 0).map(ParsedDate::At);
+        assert_eq!(read("1/2/2026 12:30 PM", 0, Some(DateOrder::DayFirst)), noon);
+        assert_eq!(read("2/1/2026 12:30 PM", 0, Some(DateOrder::MonthFirst)), noon);
+        assert_eq!(read("1.2.2026 12:30", 0, Some(DateOrder::MonthFirst)), noon);
+    }
+
+    #[test]
+    fn invalid_dates_return_none() {
+        for text in [
+            "",
+            "-",
+            "x",
+            "10.1.0.5",
+            "14/12/26",
+            "1/2/26",
+            "32/12/2026",
+            "12/14/2026 9",
+            "1.5",
+            "99999/1/2026",
+            "14/12/2026 300:00",
+            "/Date(x)/",
+            "Dec",
+            "é/é/2026",
+            "14/12/2026 09:00 CET",
+        ] {
+            assert_eq!(read(text, 0, None), None, "{text}");
+        }
+        assert_eq!(read("12/14/2026", 0, Some(DateOrder::DayFirst)), None);
+    }
+}

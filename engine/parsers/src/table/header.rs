@@ -1,0 +1,235 @@
+//! The header of a tabular log, which maps each column to an event field once for all rows.
+
+use super::names::{ColumnKind, classify, is_cicflowmeter, normalize};
+use super::{DateOrder, Table};
+use crate::zeek_slots::Slot;
+use domain::Text;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The maximum size of a column name. A longer cell is not a name.
+const MAX_NAME_BYTES: usize = 64;
+
+/// Markers appended to the column names in a checkpoint once the date order is resolved. No real
+/// name starts with NUL.
+const DATE_ORDER_MARKERS: [(Option<DateOrder>, &str); 3] =
+    [(None, "\0"), (Some(DateOrder::DayFirst), "\0dmy"), (Some(DateOrder::MonthFirst), "\0mdy")];
+
+/// The header of the current table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "(u8, Vec<Text>)", into = "(u8, Vec<Text>)")]
+pub(crate) struct Header {
+    pub(crate) table: Table,
+    /// The kind of each column.
+    pub(crate) columns: Vec<ColumnKind>,
+    /// Whether the rows are connections with both endpoints.
+    pub(crate) has_flows: bool,
+    /// Whether the table is NetFlow, whose records describe one direction unless they have counts
+    /// for the other.
+    pub(crate) is_netflow: bool,
+    /// Columns to use if a better column for the same slot is empty.
+    pub(crate) fallbacks: Vec<(usize, Slot)>,
+    /// The date column, if the time of day is in a separate column.
+    pub(crate) date_column: Option<usize>,
+    /// Whether the date order is resolved.
+    is_resolved: bool,
+}
+
+impl From<(u8, Vec<Text>)> for Header {
+    fn from((separator, mut names): (u8, Vec<Text>)) -> Self {
+        let marker =
+            DATE_ORDER_MARKERS.iter().find(|(_, mark)| names.last().is_some_and(|n| n == mark));
+        names.truncate(names.len() - usize::from(marker.is_some()));
+        let order = marker.and_then(|(order, _)| *order);
+        Self { is_resolved: marker.is_some(), ..Self::new(Table { separator, names, order }) }
+    }
+}
+
+impl From<Header> for (u8, Vec<Text>) {
+    fn from(header: Header) -> Self {
+        let Table { separator, mut names, order } = header.table;
+        let mark = DATE_ORDER_MARKERS.iter().find(|(o, _)| header.is_resolved && *o == order);
+        names.extend(mark.map(|(_, mark)| Text::from(*mark)));
+        (separator, names)
+    }
+}
+
+/// The best column of each kind, as `(kind, rank, column)`.
+struct BestColumns(Vec<(ColumnKind, usize, usize)>);
+
+impl BestColumns {
+    fn new(names: &[Text]) -> (Self, Vec<(usize, ColumnKind)>) {
+        let mut best: Vec<(ColumnKind, usize, usize)> = Vec::new();
+        let mut others = Vec::new();
+        for (column, name) in names.iter().enumerate() {
+            let Some((kind, rank)) = classify(name) else { continue };
+            match best.iter_mut().find(|b| b.0 == kind) {
+                Some(current) if rank < current.1 => {
+                    others.push((current.2, kind));
+                    *current = (kind, rank, column);
+                }
+                Some(_) => others.push((column, kind)),
+                None => best.push((kind, rank, column)),
+            }
+        }
+        (Self(best), others)
+    }
+
+    fn column(&self, kind: ColumnKind) -> Option<usize> {
+        self.0.iter().find(|b| b.0 == kind).map(|b| b.2)
+    }
+
+    fn has(&self, slot: Slot) -> bool {
+        self.column(ColumnKind::Slot(slot)).is_some()
+    }
+
+    /// Returns whether `slot` applies to events of any class. A port applies only if its host is
+    /// present.
+    fn is_generic_slot(&self, slot: Slot) -> bool {
+        match slot {
+            Slot::SrcPort => self.has(Slot::SrcHost),
+            Slot::DstPort => self.has(Slot::DstHost),
+            _ => matches!(
+                slot,
+                Slot::Time
+                    | Slot::SrcHost
+                    | Slot::DstHost
+                    | Slot::User
+                    | Slot::Label
+                    | Slot::DetailedLabel
+            ),
+        }
+    }
+
+    /// Returns whether the table has both endpoints and a connection-specific column.
+    fn is_flows(&self) -> bool {
+        let is_flow_column = |(kind, ..): &(ColumnKind, usize, usize)| match kind {
+            ColumnKind::Slot(slot) => matches!(
+                slot,
+                Slot::DstPort
+                    | Slot::Protocol
+                    | Slot::ConnState
+                    | Slot::OrigBytes
+                    | Slot::OrigIpBytes
+                    | Slot::OrigPackets
+            ),
+            ColumnKind::Bytes | ColumnKind::Packets | ColumnKind::TotalBytes => true,
+            _ => false,
+        };
+        self.has(Slot::SrcHost) && self.has(Slot::DstHost) && self.0.iter().any(is_flow_column)
+    }
+}
+
+impl Header {
+    fn new(table: Table) -> Self {
+        let (best, others) = BestColumns::new(&table.names);
+        let has_flows = best.is_flows();
+        let normalized: Vec<Text> = table.names.iter().map(|n| normalize(n)).collect();
+        let slot = |name: &str| normalized.iter().position(|n| n == name);
+        let any = |names: &[&str]| names.iter().any(|n| slot(n).is_some());
+        let is_netflow = any(&["opkt"]) || (any(&["srcaddr"]) && any(&["bytes"]));
+        let cicflowmeter = is_cicflowmeter(&table.names);
+        let mut columns = vec![ColumnKind::Slot(Slot::Extra); table.names.len()];
+        for (kind, _, column) in &best.0 {
+            columns[*column] = match kind {
+                ColumnKind::Slot(slot) if !has_flows && !best.is_generic_slot(*slot) => continue,
+                ColumnKind::Slot(_) => *kind,
+                _ if !has_flows => continue,
+                ColumnKind::Duration(1) if cicflowmeter => ColumnKind::Duration(1_000_000),
+                ColumnKind::Bytes if is_netflow => ColumnKind::Slot(Slot::OrigIpBytes),
+                ColumnKind::Bytes => ColumnKind::TotalBytes,
+                ColumnKind::Packets if is_netflow => ColumnKind::Slot(Slot::OrigPackets),
+                ColumnKind::Packets | ColumnKind::Row => continue,
+                other => *other,
+            };
+        }
+        let fallbacks = |(column, kind): (usize, ColumnKind)| match kind {
+            ColumnKind::Slot(slot @ (Slot::Time | Slot::SrcHost | Slot::DstHost)) => {
+                Some((column, slot))
+            }
+            _ => None,
+        };
+        let fallbacks = others.into_iter().filter_map(fallbacks).collect();
+        let date_column = slot("date").filter(|_| any(&["time"]));
+        Self { table, columns, has_flows, is_netflow, fallbacks, date_column, is_resolved: false }
+    }
+
+    /// Parses `line` as a header, which must consist of names and include a time column.
+    pub(crate) fn from_line(line: &str) -> Option<Self> {
+        let table = parse_names(line, |names, best| {
+            // Some tools repeat a column, so allow duplicates in a recognized flow table.
+            let distinct = || names.iter().collect::<BTreeSet<_>>().len() == names.len();
+            best.has(Slot::Time) && (best.is_flows() || distinct())
+        })?;
+        Some(Self::new(table))
+    }
+
+    /// Returns whether `line` would be a flow table's header if it had a time column.
+    pub(crate) fn lacks_time(line: &str) -> bool {
+        parse_names(line, |_, best| best.is_flows() && !best.has(Slot::Time)).is_some()
+    }
+
+    /// Returns the header that applies after this table has ended, which matches no rows.
+    pub(crate) fn after_end(&self) -> Self {
+        Self::new(Table { names: Vec::new(), ..self.table.clone() })
+    }
+
+    /// Resolves the date order from `explicit`, the exporter's convention, or the upcoming rows.
+    /// Returns `false` if more input is needed.
+    pub(crate) fn resolve_date_order(
+        &mut self,
+        ahead: &[u8],
+        at_end: bool,
+        explicit: Option<DateOrder>,
+    ) -> bool {
+        self.table.order = explicit.or(self.table.order);
+        let time = self.columns.iter().position(|m| *m == ColumnKind::Slot(Slot::Time));
+        self.is_resolved = self.table.order.is_some()
+            || self
+                .date_column
+                .or(time)
+                .is_none_or(|c| self.table.infer_date_order(c, ahead, at_end));
+        self.is_resolved
+    }
+
+    pub(crate) const fn is_resolved(&self) -> bool {
+        self.is_resolved
+    }
+}
+
+/// Parses a line that consists only of names that satisfy `is_header`.
+fn parse_names(line: &str, is_header: impl Fn(&[Text], &BestColumns) -> bool) -> Option<Table> {
+    if line.starts_with(['{', '[', '<', '#']) {
+        return None;
+    }
+    let is_name = |n: &Text| {
+        n.len() <= MAX_NAME_BYTES && n.starts_with(|c: char| c.is_alphabetic() || "_@".contains(c))
+    };
+    Table::from_header(line, |names| {
+        let present = names.iter().filter(|n| !n.is_empty());
+        present.clone().all(is_name)
+            && present.count() > 1
+            && is_header(names, &BestColumns::new(names).0)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::codec;
+
+    #[test]
+    fn header_from_previous_release_decodes() {
+        let names = ["ts", "id.orig_h", "id.resp_h", "proto"].map(Text::from).to_vec();
+        let stored = codec::encode(1, &(b';', names)).unwrap();
+        let mut header: Header = codec::decode(1, &stored).unwrap();
+        assert!(header.has_flows && !header.is_resolved());
+        assert_eq!(header, Header::from_line("ts;id.orig_h;id.resp_h;proto").unwrap());
+        assert_eq!(codec::encode(1, &header).unwrap(), stored);
+        for explicit in [None, Some(DateOrder::DayFirst), Some(DateOrder::MonthFirst)] {
+            header.resolve_date_order(b"1767600000;192.0.2.1;192.0.2.2;tcp\n", false, explicit);
+            let stored = codec::encode(1, &header).unwrap();
+            assert_eq!(codec::decode::<Header>(1, &stored).unwrap(), header);
+        }
+    }
+}

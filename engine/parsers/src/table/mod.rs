@@ -1,0 +1,282 @@
+//! Delimited tables in any common dialect, detected from their first lines rather than their file
+//! names.
+//!
+//! A [`Table`] holds the separator, the column names and the date order. Logs, evaluation data and
+//! forecast series are all read through it, so every command accepts the same files.
+
+mod cells;
+mod dates;
+pub(crate) mod header;
+pub(crate) mod names;
+pub(crate) mod state;
+
+pub use cells::is_absent;
+pub(crate) use cells::text;
+pub use dates::DateOrder;
+
+use crate::error::{Error, abbreviate};
+use cells::{Cells, SEPARATORS, has_open_quote, normalize_decimal, strip_grouping};
+use dates::{OrderHint, order_hint, parse_compact};
+pub(crate) use dates::{ParsedDate, read as date};
+use domain::{Text, Timestamp};
+use names::{ColumnKind, classify, normalize};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+/// The maximum number of columns in a header.
+const MAX_COLUMNS: usize = 4_096;
+
+/// The number of bytes searched for a date that disambiguates day and month, a few thousand rows. A
+/// log with ambiguous dates waits until this much is available.
+pub const DATE_LOOKAHEAD_BYTES: usize = 256 << 10;
+
+/// The role of a column when training on a table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ColumnRole {
+    /// The event time.
+    Time,
+    /// The subject of the row: a source host or an account.
+    Entity,
+    /// An identifier, such as a destination address, client port, ID or row number.
+    Identifier,
+    /// The ground truth.
+    Label,
+}
+
+/// Returns the role of a column and the rank of its name, where lower is better. Returns `None` for
+/// a column that may be a feature.
+pub fn role(name: &str) -> Option<(ColumnRole, usize)> {
+    use crate::zeek_slots::Slot;
+    let (kind, rank) = classify(name)?;
+    let role = match kind {
+        ColumnKind::Slot(Slot::Time) | ColumnKind::End => ColumnRole::Time,
+        ColumnKind::Slot(Slot::SrcHost | Slot::User) => ColumnRole::Entity,
+        ColumnKind::Slot(Slot::DstHost | Slot::SrcPort | Slot::Uid) | ColumnKind::Row => {
+            ColumnRole::Identifier
+        }
+        ColumnKind::Slot(Slot::Label | Slot::DetailedLabel) => ColumnRole::Label,
+        _ => return None,
+    };
+    Some((role, rank))
+}
+
+/// The dialect and columns of a table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Table {
+    pub(crate) separator: u8,
+    pub(crate) names: Vec<Text>,
+    /// The order of ambiguous dates, or `None` if not yet known.
+    pub(crate) order: Option<DateOrder>,
+}
+
+impl Table {
+    /// Parses `line` as a header whose names satisfy `is_header`. Separators are tried from most to
+    /// least frequent.
+    pub(crate) fn from_header(line: &str, is_header: impl Fn(&[Text]) -> bool) -> Option<Self> {
+        if has_open_quote(line) {
+            return None;
+        }
+        let count = |s: u8| memchr::memchr_iter(s, line.as_bytes()).count();
+        let mut separators = SEPARATORS.map(|s| (count(s), s));
+        separators.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+        separators.into_iter().take_while(|(count, _)| (1..MAX_COLUMNS).contains(count)).find_map(
+            |(_, separator)| {
+                let mut names: Vec<Text> = Cells::new(line, separator).map(Text::from).collect();
+                // A trailing separator does not start a column.
+                while names.last().is_some_and(Text::is_empty) {
+                    names.pop();
+                }
+                // Programs that number their rows leave that column unnamed.
+                if let Some(first) = names.first_mut().filter(|n| n.is_empty()) {
+                    *first = "row".into();
+                }
+                is_header(&names).then(|| {
+                    let order = names::is_cicflowmeter(&names).then_some(DateOrder::DayFirst);
+                    Self { separator, names: make_unique(names), order }
+                })
+            },
+        )
+    }
+
+    /// Finds a header with the `required` columns in `prefix`, and returns the table and the offset
+    /// of its first row. Titles, blank lines and Excel's `sep=` line may precede the header.
+    ///
+    /// # Errors
+    /// Returns [`Error::Column`] with a column missing from the widest candidate header, or
+    /// [`Error::Header`] if there is no candidate.
+    pub fn find(prefix: &[u8], required: &[&str]) -> Result<(Self, usize), Error> {
+        let mut at = 0;
+        let mut nearest: Option<(usize, Error)> = None;
+        for line in prefix.split_inclusive(|b| *b == b'\n').take(MAX_HEADER_LINES) {
+            at += line.len();
+            let text = self::line(line);
+            let find_missing =
+                |names: &[Text]| required.iter().find(|w| column_index(names, w).is_none());
+            if let Some(table) = Self::from_header(&text, |names| find_missing(names).is_none()) {
+                return Ok((table, at));
+            }
+            if let Some(table) = Self::from_header(&text, |names| names.len() > 1)
+                && nearest.as_ref().is_none_or(|(width, _)| *width < table.names.len())
+                && let Some(missing) = find_missing(&table.names)
+            {
+                let available = table.names.join(", ");
+                let error = Error::Column { required: (*missing).to_owned(), available };
+                nearest = Some((table.names.len(), error));
+            }
+        }
+        Err(nearest.map_or(Error::Header("no line has two columns"), |(_, error)| error))
+    }
+
+    pub fn names(&self) -> &[Text] {
+        &self.names
+    }
+
+    /// Returns the index of a column, ignoring case and punctuation if there is no exact match.
+    pub fn column(&self, name: &str) -> Option<usize> {
+        column_index(&self.names, name)
+    }
+
+    /// Splits a row into one cell per column. Returns `None` for blank lines and lines of units.
+    ///
+    /// # Errors
+    /// Returns [`Error::Quote`] or [`Error::Columns`] if the row is malformed.
+    pub fn row<'a>(&self, line: &'a str) -> Result<Option<Vec<Cow<'a, str>>>, Error> {
+        if has_open_quote(line) {
+            return Err(Error::Quote);
+        }
+        let expected = self.names.len();
+        let mut cells = Vec::with_capacity(expected + 1);
+        cells.extend(Cells::new(line, self.separator));
+        if cells.len() != expected {
+            let found = cells.len();
+            if cells.iter().all(|c| is_blank_or_unit(c)) {
+                return Ok(None);
+            }
+            if found < expected || cells[expected..].iter().any(|c| !c.is_empty()) {
+                return Err(Error::Columns { found, expected });
+            }
+            cells.truncate(expected);
+        }
+        Ok((!cells.iter().all(|c| is_blank_or_unit(c))).then_some(cells))
+    }
+
+    /// Parses a number, or returns `None` for an absent value.
+    ///
+    /// # Errors
+    /// Returns [`Error::Number`] if the cell is not a finite number.
+    pub fn number(&self, cell: &str) -> Result<Option<f64>, Error> {
+        if is_absent(cell) {
+            return Ok(None);
+        }
+        let number = self.normalize_decimal(cell).parse::<f64>().ok().filter(|n| n.is_finite());
+        number.map(Some).ok_or_else(|| Error::Number(abbreviate(cell)))
+    }
+
+    /// Converts a decimal comma to a decimal point.
+    pub(crate) fn normalize_decimal<'a>(&self, cell: &'a str) -> Cow<'a, str> {
+        if cell.contains(',') { normalize_decimal(cell, self.separator) } else { cell.into() }
+    }
+
+    /// Removes the thousands separators from an integer.
+    pub(crate) fn normalize_integer<'a>(&self, cell: &'a str) -> Cow<'a, str> {
+        strip_grouping(cell, self.separator)
+            .map_or_else(|| self.normalize_decimal(cell), Cow::Owned)
+    }
+
+    /// Parses a time. One without an offset is taken as `offset` seconds east of UTC.
+    ///
+    /// # Errors
+    /// Returns [`Error::Time`] if the time is invalid, and [`Error::DateOrder`] if its day and
+    /// month are ambiguous.
+    pub fn time(&self, cell: &str, offset: i32) -> Result<Timestamp, Error> {
+        let standard = || crate::time::standard(&self.normalize_decimal(cell), offset);
+        if let Some(time) = parse_compact(cell, offset).or_else(standard) {
+            return Ok(time);
+        }
+        match date(cell, offset, self.order) {
+            Some(ParsedDate::At(time)) => Ok(time),
+            Some(ParsedDate::Ambiguous) => Err(Error::DateOrder(abbreviate(cell))),
+            None => Err(Error::Time(abbreviate(cell))),
+        }
+    }
+
+    /// Infers the date order from up to [`DATE_LOOKAHEAD_BYTES`] of `rows`.
+    ///
+    /// Returns `false` if more input is needed: all dates so far are ambiguous and `at_end` is not
+    /// set.
+    pub fn infer_date_order(&mut self, column: usize, rows: &[u8], at_end: bool) -> bool {
+        let seen = &rows[..rows.len().min(DATE_LOOKAHEAD_BYTES)];
+        for line in seen.split_inclusive(|b| *b == b'\n').filter(|l| at_end || l.ends_with(b"\n")) {
+            let text = self::line(line);
+            let cell = Cells::new(&text, self.separator).nth(column).unwrap_or_default();
+            // Skip missing times and unit names.
+            if !cell.contains(|c: char| c.is_ascii_digit()) {
+                continue;
+            }
+            match order_hint(&cell) {
+                OrderHint::Order(order) => self.order = Some(order),
+                OrderHint::Ambiguous => continue,
+                OrderHint::None => {}
+            }
+            return true;
+        }
+        at_end || rows.len() >= DATE_LOOKAHEAD_BYTES
+    }
+}
+
+/// Decodes a line and strips its terminator.
+pub fn line(bytes: &[u8]) -> Cow<'_, str> {
+    text(trim_line(bytes))
+}
+
+/// The number of lines searched for a header, because titles and notes may precede it.
+const MAX_HEADER_LINES: usize = 32;
+
+/// Returns whether a cell is empty or only a unit, as in a row below the header.
+#[inline]
+fn is_blank_or_unit(cell: &str) -> bool {
+    const UNITS: [&str; 12] =
+        ["s", "sec", "ms", "us", "µs", "ns", "h", "bytes", "B", "packets", "count", "%"];
+    match cell.as_bytes() {
+        [] | [b'[', .., b']'] | [b'(', .., b')'] => true,
+        [b'0'..=b'9', ..] => false,
+        _ => UNITS.contains(&cell),
+    }
+}
+
+/// Makes column names unique and non-empty, because exporters repeat some and omit others.
+fn make_unique(mut names: Vec<Text>) -> Vec<Text> {
+    let mut seen = BTreeSet::new();
+    for (index, name) in names.iter_mut().enumerate() {
+        if name.is_empty() || seen.contains(name) {
+            let number = index + 1;
+            *name = if name.is_empty() {
+                format!("column {number}")
+            } else {
+                format!("{name}.{number}")
+            }
+            .into();
+        }
+        seen.insert(name.clone());
+    }
+    names
+}
+
+/// Strips the line terminator and any byte order mark.
+fn trim_line(line: &[u8]) -> &[u8] {
+    let line = line.strip_suffix(b"\n").unwrap_or(line);
+    let line = line.strip_suffix(b"\r").unwrap_or(line);
+    line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)
+}
+
+/// Returns the index of `name`, by exact match or else by a unique normalized match.
+fn column_index(names: &[Text], name: &str) -> Option<usize> {
+    let by_normalized_name = || {
+        let normalized = normalize(name);
+        let mut same = names.iter().enumerate().filter(|(_, n)| normalize(n) == normalized);
+        same.next()
+            .map(|(index, _)| index)
+            .filter(|_| !normalized.is_empty() && same.next().is_none())
+    };
+    names.iter().position(|n| n == name).or_else(by_normalized_name)
+}

@@ -1,0 +1,182 @@
+//! Infers a connection's state from a table row: the state names of other tools, TCP flags, and
+//! packet and byte counts.
+//!
+//! Uncertain cases stay `OTH`, which does not count as a failed attempt. NetFlow exporters write
+//! one record per direction, so a missing response means nothing there.
+
+use domain::event::{ConnState, Flow, Protocol};
+
+const FIN: u8 = 1;
+const SYN: u8 = 2;
+const RST: u8 = 4;
+const ACK: u8 = 16;
+
+/// The padding bytes of a packet without data, which some exporters count as payload.
+const PADDING_BYTES: u64 = 6;
+/// The size of IP and TCP headers without options. Every RST has this size, but no SYN from a real
+/// stack does.
+const BARE_HEADER_BYTES: u64 = 40;
+/// The size of IPv6 and TCP headers with options, the upper bound for a packet without data.
+const MAX_HEADER_BYTES: u64 = 80;
+
+/// Parses a state name from Zeek, Argus or conntrack.
+pub(crate) fn parse(text: &str) -> Option<ConnState> {
+    use ConnState::{OTH, REJ, S0, S1, SF};
+    if let Some(state) = ConnState::parse(text) {
+        return Some(state);
+    }
+    Some(match text.to_ascii_uppercase().as_str() {
+        "CON" | "FIN" | "CLO" | "TIME_WAIT" => SF,
+        "INT" | "REQ" | "SYN_SENT" | "UNREPLIED" => S0,
+        "ACC" | "ESTABLISHED" => S1,
+        "URP" => REJ,
+        "ECO" | "ECR" | "URH" | "URN" | "TXD" => OTH,
+        pair => return argus(pair.split_once('_')?),
+    })
+}
+
+/// Parses the per-side flags of Argus. For example, `S_RA` is a SYN answered by a reset.
+fn argus((source, target): (&str, &str)) -> Option<ConnState> {
+    let known = |side: &str| side.bytes().all(|b| b"FSRPAUEC".contains(&b));
+    if !known(source) || !known(target) {
+        return None;
+    }
+    let fins = (source.contains('F'), target.contains('F'));
+    Some(match (source.contains('S'), target) {
+        (false, _) => ConnState::OTH,
+        (_, "") if source.contains('F') => ConnState::SH,
+        (_, "") => ConnState::S0,
+        _ if !target.contains('S') && target.contains('R') => ConnState::REJ,
+        _ if source.contains('R') => ConnState::RSTO,
+        _ if target.contains('R') => ConnState::RSTR,
+        _ => match fins {
+            (true, true) => ConnState::SF,
+            (true, false) => ConnState::S2,
+            (false, true) => ConnState::S3,
+            (false, false) => ConnState::S1,
+        },
+    })
+}
+
+/// Returns whether a firewall action blocked the connection.
+pub(crate) fn is_refusal(action: &str) -> bool {
+    const WORDS: [&str; 9] =
+        ["deny", "denied", "drop", "dropped", "reject", "rejected", "block", "blocked", "refused"];
+    WORDS.iter().any(|word| word.eq_ignore_ascii_case(action))
+}
+
+/// Parses TCP flags given as a decimal number, as hex (`0x12`), or as letters and dots
+/// (`...AP.SF`).
+pub(crate) fn parse_flags(text: &str) -> Option<u8> {
+    let number = match text.strip_prefix("0x") {
+        Some(hex) => u16::from_str_radix(hex, 16).ok(),
+        None => text.parse().ok(),
+    };
+    let letter = |flags: u8, b: u8| match b {
+        b'F' => Some(flags | FIN),
+        b'S' => Some(flags | SYN),
+        b'R' => Some(flags | RST),
+        b'A' => Some(flags | ACK),
+        b'.' | b'P' | b'U' | b'E' | b'C' | b'N' => Some(flags),
+        _ => None,
+    };
+    number.map_or_else(|| text.bytes().try_fold(0, letter), |n| Some(n as u8))
+}
+
+/// Infers the state from the packet and byte counts and the flags that the source sent.
+pub(crate) fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
+    let (sent, received) = (flow.orig_packets, flow.resp_packets);
+    if flow.protocol == Protocol::Udp {
+        return match (sent, received) {
+            (Some(1..), Some(1..)) => ConnState::SF,
+            (Some(1..), Some(0)) => ConnState::S0,
+            _ => ConnState::OTH,
+        };
+    }
+    if flow.protocol != Protocol::Tcp {
+        return ConnState::OTH;
+    }
+    let sent_data = has_payload(sent, flow.orig_bytes, flow.orig_ip_bytes);
+    let received_data = has_payload(received, flow.resp_bytes, flow.resp_ip_bytes);
+    let got = received.is_some_and(|n| n > 0);
+    // A completed handshake takes two packets from the source, the second with an ACK.
+    let attempt = match flags {
+        Some(f) => f & SYN != 0 && (f & ACK == 0 || (sent == Some(1) && got)),
+        None if received.is_some() => sent == Some(1) || received == Some(0),
+        None => sent == Some(1) && flow.orig_ip_bytes.is_some_and(|n| n > BARE_HEADER_BYTES),
+    };
+    if attempt && sent_data == Some(false) && received_data != Some(true) {
+        return if got { ConnState::REJ } else { ConnState::S0 };
+    }
+    match flags {
+        Some(f) if f & SYN == 0 => ConnState::OTH,
+        Some(f) if f & RST != 0 => ConnState::RSTO,
+        Some(f) if f & FIN != 0 => ConnState::SF,
+        Some(_) => ConnState::S1,
+        // Data in both directions implies an established connection.
+        None if sent_data == Some(true) && received_data == Some(true) => ConnState::SF,
+        None => ConnState::OTH,
+    }
+}
+
+/// Returns whether a side sent payload, or `None` if that is unknown.
+fn has_payload(packets: Option<u64>, payload: Option<u64>, wire: Option<u64>) -> Option<bool> {
+    match (packets, payload, wire) {
+        (Some(0), ..) => Some(false),
+        (Some(packets), Some(bytes), _) => Some(bytes > packets.saturating_mul(PADDING_BYTES)),
+        (Some(packets), None, Some(bytes)) => {
+            Some(bytes > packets.saturating_mul(MAX_HEADER_BYTES))
+        }
+        (None, Some(bytes), _) => Some(bytes > 0),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn tcp(sent: [Option<u64>; 2], got: [Option<u64>; 2], seen: Option<&str>) -> ConnState {
+        let flow = Flow {
+            protocol: Protocol::Tcp,
+            orig_packets: sent[0],
+            orig_ip_bytes: sent[1],
+            resp_packets: got[0],
+            resp_ip_bytes: got[1],
+            ..Flow::default()
+        };
+        infer(&flow, seen.and_then(parse_flags))
+    }
+
+    #[test]
+    fn failed_attempts_are_distinguished_from_sessions() {
+        let (none, two) = ([None, None], |a, b| [Some(a), Some(b)]);
+        for (sent, got, seen, state) in [
+            (two(1, 60), two(1, 40), None, ConnState::REJ),
+            (two(1, 60), two(1, 40), Some("......S."), ConnState::REJ),
+            (two(1, 60), two(1, 40), Some("22"), ConnState::REJ),
+            (two(3, 180), two(0, 0), None, ConnState::S0),
+            (two(3, 180), none, Some("......S."), ConnState::S0),
+            (two(1, 60), none, None, ConnState::S0),
+            // A lone RST or SYN-ACK is a response, not an attempt.
+            (two(1, 40), none, None, ConnState::OTH),
+            (two(1, 40), none, Some("...A.R.."), ConnState::OTH),
+            (two(1, 60), none, Some("...A..S."), ConnState::S1),
+            (two(6, 700), two(8, 4_500), None, ConnState::SF),
+            (two(6, 700), none, Some("...AP.SF"), ConnState::SF),
+            (two(6, 700), none, None, ConnState::OTH),
+            (none, none, None, ConnState::OTH),
+        ] {
+            assert_eq!(tcp(sent, got, seen), state, "{sent:?} {got:?} {seen:?}");
+        }
+    }
+
+    #[test]
+    fn state_names_of_other_tools_are_parsed() {
+        let states = ["SF", "FSPA_FSPA", "S_RA", "S_", "SPA_SPA", "SR_SA", "INT", "con"].map(parse);
+        use ConnState::{REJ, RSTO, S0, S1, SF};
+        assert_eq!(states, [SF, SF, REJ, S0, S1, RSTO, S0, SF].map(Some));
+        assert_eq!(["open", "a_b", ""].map(parse), [None; 3]);
+        assert!(is_refusal("DENY") && !is_refusal("accept"));
+    }
+}

@@ -1,0 +1,241 @@
+//! Timestamp parsing: epoch seconds, milliseconds, microseconds and nanoseconds, distinguished by
+//! magnitude; ISO 8601 and RFC 3339 with any common offset notation; and syslog dates without a
+//! year.
+//!
+//! There is no clock or time zone database here. Offsets come from the text or the caller.
+
+use crate::table::{ParsedDate, date};
+use domain::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::Offset;
+
+/// The boundary between epoch seconds and milliseconds: the year 5138 in seconds, but 1973 in
+/// milliseconds. Each smaller unit starts at 1,000 times the previous boundary.
+const MAX_EPOCH_SECONDS: f64 = 1e11;
+
+/// Parses decimal epoch seconds, exact to the microsecond. Larger values are handled as in
+/// [`epoch`].
+pub(crate) fn decimal(text: &str) -> Option<Timestamp> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let digits = |t: &str| t.bytes().all(|b| b.is_ascii_digit());
+    if whole.is_empty() || whole.len() > 11 || !digits(whole) || !digits(fraction) {
+        let looks_numeric = text.bytes().all(|b| b"0123456789+-.eE".contains(&b));
+        return if looks_numeric { text.parse().ok().and_then(epoch) } else { None };
+    }
+    let seconds: i64 = whole.parse().ok()?;
+    let mut micros = 0i64;
+    for i in 0..6 {
+        let digit = fraction.as_bytes().get(i).map_or(0, |b| i64::from(b - b'0'));
+        micros = micros * 10 + digit;
+    }
+    let round_up = fraction.as_bytes().get(6).is_some_and(|&b| b >= b'5');
+    Some(Timestamp::from_micros(seconds * 1_000_000 + micros + i64::from(round_up)))
+}
+
+/// Parses epoch seconds in Zeek's format: ten digits and six decimals.
+#[inline]
+pub(crate) fn zeek_seconds(text: &str) -> Option<Timestamp> {
+    let (whole, fraction) = text.as_bytes().split_first_chunk::<10>()?;
+    let [b'.', fraction @ ..] = fraction else { return None };
+    let fraction: &[u8; 6] = fraction.try_into().ok()?;
+    let (mut micros, mut invalid) = (0i64, false);
+    for b in whole.iter().chain(fraction) {
+        let digit = b.wrapping_sub(b'0');
+        invalid |= digit > 9;
+        micros = micros.wrapping_mul(10) + i64::from(digit);
+    }
+    (!invalid).then(|| Timestamp::from_micros(micros))
+}
+
+/// Converts epoch seconds, milliseconds, microseconds or nanoseconds, inferring the unit from the
+/// magnitude.
+pub(crate) fn epoch(value: f64) -> Option<Timestamp> {
+    let mut seconds = value;
+    let mut bound = MAX_EPOCH_SECONDS;
+    for _ in 0..3 {
+        if value.abs() < bound {
+            break;
+        }
+        seconds /= 1e3;
+        bound *= 1e3;
+    }
+    Timestamp::from_secs_f64(seconds)
+}
+
+/// Like [`epoch`], but for integers and exact to the microsecond.
+pub(crate) fn epoch_int(value: i64) -> Option<Timestamp> {
+    let size = value.unsigned_abs();
+    Some(Timestamp::from_micros(match size {
+        0..100_000_000_000 => value.checked_mul(1_000_000)?,
+        100_000_000_000..100_000_000_000_000 => value.checked_mul(1_000)?,
+        100_000_000_000_000..100_000_000_000_000_000 => value,
+        _ => value / 1_000,
+    }))
+}
+
+/// Parses two ASCII digits.
+fn two_digits(bytes: &[u8]) -> Option<i8> {
+    match bytes {
+        [a @ b'0'..=b'9', b @ b'0'..=b'9'] => Some(((a - b'0') * 10 + (b - b'0')) as i8),
+        _ => None,
+    }
+}
+
+/// Parses `YYYY-MM-DD` (or with `/`), then `T` or a space, `HH:MM[:SS[.fraction]]`, and `Z`, `±HH`,
+/// `±HHMM` or `±HH:MM`.
+///
+/// A time without an offset is taken as `offset_seconds` east of UTC. A date alone is midnight.
+pub(crate) fn iso(text: &str, offset_seconds: i32) -> Option<Timestamp> {
+    let b = text.as_bytes();
+    let separator = *b.get(4)?;
+    if !matches!(separator, b'-' | b'/') || b.get(7) != Some(&separator) {
+        return None;
+    }
+    let year = i16::from(two_digits(b.get(0..2)?)?) * 100 + i16::from(two_digits(b.get(2..4)?)?);
+    let (month, day) = (two_digits(b.get(5..7)?)?, two_digits(b.get(8..10)?)?);
+    if b.len() == 10 {
+        return civil(year, month, day, [0; 3], 0, offset_seconds);
+    }
+    if !matches!(b[10], b'T' | b't' | b' ') || b.get(13) != Some(&b':') {
+        return None;
+    }
+    let (hour, minute) = (two_digits(b.get(11..13)?)?, two_digits(b.get(14..16)?)?);
+    let (second, rest) = match b.get(16) {
+        Some(b':') => (two_digits(b.get(17..19)?)?, &b[19..]),
+        _ => (0, &b[16..]),
+    };
+    let (nanos, rest) = fraction(rest)?;
+    let zone = zone(rest, offset_seconds)?;
+    civil(year, month, day, [hour, minute, second], nanos, zone)
+}
+
+/// Parses an optional `.` or `,` and digits as nanoseconds, ignoring digits after the ninth.
+pub(crate) fn fraction(bytes: &[u8]) -> Option<(i32, &[u8])> {
+    let Some((b'.' | b',', digits)) = bytes.split_first() else { return Some((0, bytes)) };
+    let length = digits.iter().take_while(|b| b.is_ascii_digit()).count();
+    if length == 0 {
+        return None;
+    }
+    let at = |i: usize| if i < length { i32::from(digits[i] - b'0') } else { 0 };
+    Some(((0..9).fold(0, |n, i| n * 10 + at(i)), &digits[length..]))
+}
+
+/// Parses a UTC offset in seconds, or returns `default` if `bytes` is empty.
+pub(crate) fn zone(bytes: &[u8], default: i32) -> Option<i32> {
+    let bytes = bytes.trim_ascii();
+    let (sign, rest) = match bytes.split_first() {
+        None => return Some(default),
+        Some((b'Z' | b'z', [])) => return Some(0),
+        Some((b'U', b"TC") | (b'G', b"MT")) => return Some(0),
+        Some((b'+', rest)) => (1, rest),
+        Some((b'-', rest)) => (-1, rest),
+        _ => return None,
+    };
+    let minutes = match rest.len() {
+        2 => 0,
+        4 => two_digits(&rest[2..])?,
+        5 if rest[2] == b':' => two_digits(&rest[3..])?,
+        _ => return None,
+    };
+    Some(sign * (i32::from(two_digits(&rest[..2])?) * 3_600 + i32::from(minutes) * 60))
+}
+
+/// Validates and converts a civil date and time at an offset. A leap second is clamped to second
+/// 59.
+pub(crate) fn civil(
+    year: i16,
+    month: i8,
+    day: i8,
+    [hour, minute, second]: [i8; 3],
+    nanos: i32,
+    offset_seconds: i32,
+) -> Option<Timestamp> {
+    let second = if second == 60 { 59 } else { second };
+    let date_time = DateTime::new(year, month, day, hour, minute, second, nanos).ok()?;
+    let offset = Offset::from_seconds(offset_seconds).ok()?;
+    Some(Timestamp::from_micros(offset.to_timestamp(date_time).ok()?.as_microsecond()))
+}
+
+/// Parses an ISO 8601 or epoch time.
+pub(crate) fn standard(text: &str, offset_seconds: i32) -> Option<Timestamp> {
+    iso(text, offset_seconds).or_else(|| decimal(text))
+}
+
+/// Parses any unambiguous time: ISO 8601, epoch or a localized date.
+pub(crate) fn any(text: &str, offset_seconds: i32) -> Option<Timestamp> {
+    standard(text, offset_seconds).or_else(|| match date(text, offset_seconds, None)? {
+        ParsedDate::At(time) => Some(time),
+        ParsedDate::Ambiguous => None,
+    })
+}
+
+/// Parses a leading `Mmm dd hh:mm:ss` in `year`, and returns the time and the remaining text.
+pub(crate) fn yearless(text: &str, year: i16, offset: i32) -> Option<(Option<Timestamp>, &str)> {
+    const MONTHS: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    let month = MONTHS.iter().position(|m| text.starts_with(m))? as i8 + 1;
+    let rest = text.get(3..)?.trim_start();
+    let (day, rest) = rest.split_once(' ')?;
+    let day: i8 = day.parse().ok()?;
+    let rest = rest.trim_start();
+    // Some daemons write the year after the day.
+    let (year, rest) = match rest.split_once(' ') {
+        Some((y, after)) if y.len() == 4 && y.bytes().all(|b| b.is_ascii_digit()) => {
+            (y.parse().ok()?, after)
+        }
+        _ => (year, rest),
+    };
+    let clock = rest.get(..8)?.as_bytes();
+    if clock[2] != b':' || clock[5] != b':' {
+        return None;
+    }
+    let clock = [two_digits(&clock[..2])?, two_digits(&clock[3..5])?, two_digits(&clock[6..8])?];
+    let (nanos, rest) = fraction(&rest.as_bytes()[8..])?;
+    let rest = std::str::from_utf8(rest).ok()?.strip_prefix(' ')?;
+    Some((civil(year, month, day, clock, nanos, offset), rest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_formats_parse_to_same_instant() {
+        let expected = Timestamp::from_micros(1_622_987_857_272_281);
+        for text in [
+            "1622987857.272281",
+            "1622987857272.281",
+            "1622987857272281",
+            "2021-06-06T13:57:37.272281Z",
+            "2021-06-06T15:57:37.272281+0200",
+            "2021-06-06T15:57:37.272281+02:00",
+            "2021-06-06 15:57:37.272281+02",
+            "2021/06/06 13:57:37.2722814 UTC",
+        ] {
+            assert_eq!(any(text, 0), Some(expected), "{text}");
+        }
+        assert_eq!(iso("2021-06-06 15:57:37.272281", 7_200), Some(expected));
+        assert_eq!(epoch(1_622_987_857.272_281), Some(expected));
+        assert_eq!(epoch_int(1_622_987_857_272_281), Some(expected));
+    }
+
+    #[test]
+    fn invalid_times_are_rejected() {
+        for text in ["", "-", "nan", "inf", "2021-13-01T00:00:00Z", "2021-06-06T25:00:00Z", "x.5"] {
+            assert_eq!(any(text, 0), None, "{text}");
+        }
+        assert_eq!(any("2021-06-06T13:57:37.Z", 0), None);
+        assert_eq!(any("2021-02-29T13:57:37Z", 0), None);
+    }
+
+    #[test]
+    fn yearless_date_uses_reference_year() {
+        let (time, rest) = yearless("Jun  4 15:16:01 combo x", 2005, 0).unwrap();
+        assert_eq!(time, iso("2005-06-04T15:16:01Z", 0));
+        assert_eq!(rest, "combo x");
+        assert_eq!(yearless("Feb 29 00:00:00 h x", 2023, 0).unwrap().0, None);
+        assert_eq!(yearless("Foo 29 00:00:00 h x", 2023, 0), None);
+        let (time, _) = yearless("Jun 14 2005 15:16:01 combo x", 1970, 0).unwrap();
+        assert_eq!(time, iso("2005-06-14T15:16:01Z", 0));
+    }
+}

@@ -1,0 +1,222 @@
+//! Unwraps the envelopes that containers, shippers, journals and search exports put around log
+//! records.
+//!
+//! An envelope is opened before a format is chosen for its content. It supplies the time, host and
+//! program if the inner record lacks them. If no format recognizes the content, the envelope itself
+//! becomes the event.
+
+use crate::formats::{Format, ParseContext, read_members, syslog};
+use crate::json::{self, Fields, Json};
+use crate::record::Parsed;
+use domain::{Text, Timestamp};
+use std::borrow::Cow;
+
+/// The maximum number of nested envelopes. A relayed syslog line in a shipper's record in a
+/// container log has three.
+const MAX_DEPTH: u8 = 4;
+
+/// The metadata from the envelopes around a record. Inner envelopes take precedence.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Envelope {
+    pub(crate) depth: u8,
+    pub(crate) time: Option<Timestamp>,
+    pub(crate) host: Option<Text>,
+    pub(crate) program: Option<Text>,
+    pub(crate) pid: Option<Text>,
+}
+
+impl Envelope {
+    /// Nests this envelope in `outer`, inheriting any missing metadata. Returns `None` beyond
+    /// [`MAX_DEPTH`].
+    pub(crate) fn within(self, outer: &Self) -> Option<Self> {
+        let depth = outer.depth + 1;
+        (depth <= MAX_DEPTH).then(|| Self {
+            depth,
+            time: self.time.or(outer.time),
+            host: self.host.or_else(|| outer.host.clone()),
+            program: self.program.or_else(|| outer.program.clone()),
+            pid: self.pid.or_else(|| outer.pid.clone()),
+        })
+    }
+
+    /// Adds the envelope's time and host to `fields` if they lack them.
+    fn fill_missing<'a>(&'a self, fields: &mut Fields<'a>) {
+        const TIME_KEYS: [&str; 9] = [
+            "timestamp",
+            "@timestamp",
+            "ts",
+            "time",
+            "Event",
+            "SystemTime",
+            "TimeCreated",
+            "TimeGenerated",
+            "EventTime",
+        ];
+        if let (Some(time), false) =
+            (self.time, TIME_KEYS.iter().any(|name| json::has(fields, name)))
+        {
+            let seconds = time.micros() as f64 / 1e6;
+            fields.push((Cow::Borrowed("@timestamp"), Json::Float(seconds)));
+        }
+        let host_keys = ["host", "host.name", "Computer", "Event", "id.orig_h", "event_type"];
+        if let (Some(host), false) =
+            (&self.host, host_keys.iter().any(|name| json::has(fields, name)))
+        {
+            fields.push((Cow::Borrowed("host.name"), Json::cell(host)));
+        }
+    }
+}
+
+/// The members that may hold a whole record as text, most specific first.
+const TEXT_KEYS: [&str; 9] = [
+    "event.original",
+    "_raw",
+    "full_log",
+    "log",
+    "MESSAGE",
+    "message",
+    "short_message",
+    "line",
+    "event",
+];
+
+/// The members that may hold a whole record as an object, each with a sibling that distinguishes an
+/// envelope from an ordinary record.
+const OBJECT_KEYS: [(&str, &str); 5] = [
+    ("result", "preview"),
+    ("result", "lastrow"),
+    ("_source", "_index"),
+    ("event", "sourcetype"),
+    ("json", "@timestamp"),
+];
+
+const TIMES: [&str; 6] = [
+    "@timestamp",
+    "__REALTIME_TIMESTAMP",
+    "_SOURCE_REALTIME_TIMESTAMP",
+    "time",
+    "_time",
+    "timestamp",
+];
+const HOSTS: [&str; 7] = [
+    "_HOSTNAME",
+    "predecoder.hostname",
+    "host.name",
+    "host.hostname",
+    "hostname",
+    "agent.name",
+    "host",
+];
+const PROGRAMS: [&str; 9] = [
+    "SYSLOG_IDENTIFIER",
+    "_COMM",
+    "predecoder.program_name",
+    "process.name",
+    "log.syslog.appname",
+    "syslog_program",
+    "program",
+    "appname",
+    "ident",
+];
+const PIDS: [&str; 4] = ["_PID", "SYSLOG_PID", "process.pid", "pid"];
+
+/// Parses the record inside `fields`, if they are an envelope and some format recognizes the
+/// content.
+pub(crate) fn read_enveloped(fields: &Fields<'_>, ctx: &mut ParseContext<'_>) -> Option<Parsed> {
+    let first_text = |names: &[&str]| names.iter().find_map(|name| lookup(fields, name)?.text());
+    let offset = ctx.options.utc_offset_seconds;
+    let envelope = || Envelope {
+        depth: 0,
+        time: TIMES.iter().find_map(|name| lookup(fields, name)?.time(offset).ok()),
+        host: first_text(&HOSTS),
+        program: first_text(&PROGRAMS),
+        pid: first_text(&PIDS),
+    };
+    for (name, sibling) in OBJECT_KEYS {
+        if let (Some(Json::Map(inner)), true) =
+            (json::get(fields, name), json::has(fields, sibling))
+        {
+            let envelope = envelope().within(&ctx.envelope)?;
+            return read_object(inner.clone(), envelope, ctx);
+        }
+    }
+    let mut parsed = None;
+    for name in TEXT_KEYS {
+        let text = match lookup(fields, name) {
+            Some(Json::Text(text)) => Cow::Borrowed(text.as_ref()),
+            // The journal writes non-UTF-8 messages as byte arrays.
+            Some(Json::List(bytes)) if name == "MESSAGE" => Cow::Owned(lossy(bytes)),
+            _ => continue,
+        };
+        let envelope = envelope().within(&ctx.envelope)?;
+        parsed = read(&text, envelope, ctx);
+        if parsed.is_some() {
+            break;
+        }
+    }
+    parsed
+}
+
+fn lossy(bytes: &[Json<'_>]) -> String {
+    let byte = |b: &Json<'_>| b.count().ok().flatten().and_then(|b| u8::try_from(b).ok());
+    String::from_utf8_lossy(&bytes.iter().filter_map(byte).collect::<Vec<u8>>()).into_owned()
+}
+
+/// Looks up a dotted name, either as one key or as a path through nested objects.
+fn lookup<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
+    json::get(fields, name).or_else(|| {
+        let (outer, inner) = name.split_once('.')?;
+        match json::get(fields, outer)? {
+            Json::Map(members) => lookup(members, inner),
+            _ => None,
+        }
+    })
+}
+
+/// Parses the text inside an envelope. Returns `None` if no format recognizes it.
+pub(crate) fn read(text: &str, envelope: Envelope, ctx: &mut ParseContext<'_>) -> Option<Parsed> {
+    let text = strip_colors(text.trim_end());
+    let json = text.strip_prefix("@cee:").unwrap_or(&text).trim_start();
+    if json.starts_with('{') {
+        return read_object(json::parse(json).ok()?, envelope, ctx);
+    }
+    let outer = std::mem::replace(&mut ctx.envelope, envelope);
+    let detected = [Format::ZeekTsv, Format::Windows, Format::Auditd]
+        .into_iter()
+        .find(|format| format.matches_record(text.as_bytes(), ctx.headers, ctx.options));
+    let parsed = match detected {
+        Some(format) => format.read(text.as_bytes(), ctx),
+        None => syslog::read_wrapped(&text, ctx),
+    };
+    ctx.envelope = outer;
+    parsed.ok()
+}
+
+fn read_object(
+    fields: Fields<'_>,
+    envelope: Envelope,
+    ctx: &mut ParseContext<'_>,
+) -> Option<Parsed> {
+    let defaults = envelope.clone();
+    let mut fields = fields;
+    defaults.fill_missing(&mut fields);
+    let outer = std::mem::replace(&mut ctx.envelope, envelope);
+    let parsed = read_members(fields, ctx);
+    ctx.envelope = outer;
+    parsed.ok()
+}
+
+/// Removes ANSI color escape sequences.
+pub(crate) fn strip_colors(text: &str) -> Cow<'_, str> {
+    if !text.contains("\x1b[") {
+        return Cow::Borrowed(text);
+    }
+    let mut parts = text.split("\x1b[");
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        // Skip the parameters and the final letter.
+        let letter = part.trim_start_matches(|c| matches!(c, '0'..='9' | ';' | ':' | '?'));
+        plain.push_str(letter.strip_prefix(|c: char| c.is_ascii_alphabetic()).unwrap_or(letter));
+    }
+    Cow::Owned(plain)
+}

@@ -1,0 +1,27 @@
+//! Integration tests of the decoder: golden files, properties, timestamps and real logs.
+
+#![allow(
+    missing_docs,
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::disallowed_methods,
+    reason = "a test reads files, and fails where these do"
+)]
+
+mod golden;
+mod properties;
+mod real_data;
+mod senders;
+mod tables;
+mod times;
+mod wrappers;
+
+/// Returns a proptest configuration with a fixed seed.
+fn seeded() -> proptest::test_runner::Config {
+    proptest::test_runner::Config {
+        cases: 96,
+        rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..Default::default()
+    }
+}

@@ -1,0 +1,297 @@
+//! Tests that every table dialect yields the same events as the plain form, or a clear error.
+
+use domain::event::{Body, ConnState, Flow, Value};
+use domain::{Event, SourceId};
+use parsers::{Checkpoint, DateOrder, Decoder, DecoderOptions};
+use proptest::prelude::*;
+
+fn decode(input: &[u8], options: DecoderOptions) -> (Vec<Event>, Decoder) {
+    let mut decoder = Decoder::new(SourceId(1), options);
+    let mut events = Vec::new();
+    for chunk in input.chunks(61) {
+        decoder.push(chunk);
+        events.extend(std::iter::from_fn(|| decoder.next_batch(false)).flat_map(|b| b.events));
+    }
+    decoder.finish();
+    events.extend(std::iter::from_fn(|| decoder.next_batch(true)).flat_map(|b| b.events));
+    assert!(decoder.counts().is_balanced());
+    (events, decoder)
+}
+
+/// Returns the events of `input`, asserting that nothing was quarantined.
+fn events(input: &str) -> Vec<Event> {
+    let (events, decoder) = decode(input.as_bytes(), DecoderOptions::default());
+    assert_eq!(decoder.counts().quarantined, 0, "{input}\n{:?}", decoder.quarantine());
+    events
+}
+
+fn flow(event: &Event) -> &Flow {
+    match &event.body {
+        Body::Flow(flow) => flow,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn seconds(events: &[Event]) -> Vec<i64> {
+    events.iter().map(|e| e.time.secs()).collect()
+}
+
+/// 2026-12-14T09:00:00Z
+const NINE_AM: i64 = 1_797_238_800;
+
+const PLAIN: &str = "ts,id.orig_h,id.orig_p,id.resp_h,id.resp_p,proto,duration,conn_state\n\
+    1797238800.25,192.0.2.1,50000,192.0.2.2,443,tcp,0.5,REJ\n\
+    1797238801.25,192.0.2.1,50001,192.0.2.2,80,tcp,1.5,SF\n";
+
+#[test]
+fn spreadsheet_dialects_yield_same_events() {
+    let plain = events(PLAIN);
+    let summaries = |events: &[Event]| -> Vec<String> {
+        let summarize = |e: &Event| format!("{:?} {:?} {:?} {:?}", e.time, e.src, e.dst, e.body);
+        events.iter().map(summarize).collect()
+    };
+    assert_eq!((plain.len(), flow(&plain[0]).state), (2, ConnState::REJ));
+    let german = PLAIN.replace(',', ";").replace(".25;", ",25;").replace(".5;", ",5;");
+    for variant in [
+        german.clone(),
+        format!("sep=;\r\n{}", german.replace('\n', "\r\n")),
+        PLAIN.replace(',', "\t"),
+        PLAIN.replace(',', "|"),
+        PLAIN.replace(',', ", "),
+        PLAIN.replace('\n', ",\n"),
+        PLAIN
+            .lines()
+            .map(|l| {
+                format!(
+                    "\"{}\"
+",
+                    l.replace(',', "\",  \"")
+                )
+            })
+            .collect(),
+        PLAIN.replace("ts,id.orig_h", "TS,Id Orig-H"),
+        format!("\u{feff}Flows of Monday,,,,,,,\n,,,,,,,\n{PLAIN},,,,,,,\n"),
+        PLAIN.replace("state\n", "state\n[s],,,,,,s,\n"),
+        // A row index column, as pandas writes it.
+        format!(",{}", PLAIN.replace('\n', "\n7,").trim_end_matches("7,")),
+    ] {
+        assert_eq!(summaries(&events(&variant)), summaries(&plain), "{variant}");
+    }
+}
+
+#[test]
+fn flow_tool_exports_yield_flows() {
+    let nfdump = events(
+        "ts,te,td,sa,da,sp,dp,pr,flg,fwd,stos,ipkt,ibyt,opkt,obyt\n\
+         2026-12-14 09:00:00,2026-12-14 09:00:01,1,192.0.2.1,192.0.2.2,5,22,TCP,......S.,0,0,3,\
+         180,0,0\n\
+         2026-12-14 09:00:00,2026-12-14 09:00:01,1,192.0.2.1,192.0.2.2,0,3.3,ICMP,........,0,0,\
+         1,84,0,0\n\
+         2026-12-14 09:00:00,2026-12-14 09:00:01,1,192.0.2.1,192.0.2.2,5,53,UDP,........,0,0,1,\
+         84,0,0\n\
+         Summary\nflows,bytes,packets,avg_bps,avg_pps,avg_bpp\n3,348,5,4000,1,69\n",
+    );
+    let states: Vec<ConnState> = nfdump.iter().map(|e| flow(e).state).collect();
+    // A unidirectional record without a response is not a failed attempt.
+    assert_eq!(states, [ConnState::S0, ConnState::OTH, ConnState::OTH]);
+    assert_eq!((flow(&nfdump[0]).orig_ip_bytes, flow(&nfdump[0]).resp_ip_bytes), (Some(180), None));
+
+    let argus = events(
+        "StartTime,Dur,Proto,SrcAddr,Sport,Dir,DstAddr,Dport,State,sTos,dTos,TotPkts,TotBytes,\
+         SrcBytes,Label\n\
+         2026/12/14 09:00:00.000001,0.5,tcp,192.0.2.1,5,   ->,192.0.2.2,22,S_RA,0,0,2,100,60,\
+         flow=x\n\
+         2026/12/14 09:00:00.000001,0.5,icmp,192.0.2.1,0x0303,   ->,192.0.2.2,0x1,\
+         URP,0,,1,70,70,flow=x\n",
+    );
+    let first = flow(&argus[0]);
+    assert_eq!((first.state, first.resp_ip_bytes), (ConnState::REJ, Some(40)));
+    assert_eq!(argus[0].label.as_deref(), Some("flow=x"));
+
+    let aws = events(
+        "version,account-id,interface-id,srcaddr,dstaddr,srcport,dstport,protocol,packets,\
+         bytes,start,end,action,log-status\n\
+         2,1,eni-1,192.0.2.1,192.0.2.2,5,22,6,2,120,1797238800,1797238860,REJECT,OK\n",
+    );
+    let first = flow(&aws[0]);
+    assert_eq!((first.state, first.duration), (ConnState::REJ, Some(60.0)));
+    assert_eq!((first.orig_packets, first.orig_ip_bytes), (Some(2), Some(120)));
+
+    let cic = events(
+        "Flow ID, Src IP, Src Port, Dst IP, Dst Port, Protocol, Timestamp, Flow Duration,\
+          Total Fwd Packet, Total Bwd packets, Fwd Header Length, Fwd Header Length,\
+          Flow Bytes/s, Label\n\
+         a,192.0.2.1,5,192.0.2.2,22,6,01/12/2026 09:00:00 AM,2500000,1,1,20,20,Infinity,BENIGN\n",
+    );
+    assert_eq!(seconds(&cic), [NINE_AM - 13 * 86_400]);
+    assert_eq!((flow(&cic[0]).duration, flow(&cic[0]).resp_packets), (Some(2.5), Some(1)));
+    assert_eq!(cic[0].extra.len(), 2, "both columns of one name: {:?}", cic[0].extra);
+}
+
+#[test]
+fn non_flow_table_is_generic_and_uses_fallback_columns() {
+    let rows = events(
+        "Date,Time,src_ip,client_ip,user,country\n14.12.2026,9:00:00,,192.0.2.1,ana,\n\
+         14.12.2026,9:00:01,192.0.2.2,192.0.2.1,NULL,n/a\n",
+    );
+    assert_eq!(seconds(&rows), [NINE_AM, NINE_AM + 1]);
+    let hosts: Vec<String> =
+        rows.iter().map(|e| e.src.as_ref().unwrap().host.to_string()).collect();
+    assert_eq!(hosts, ["192.0.2.1", "192.0.2.2"]);
+    assert_eq!(rows[1].user, None);
+    assert!(rows.iter().all(|e| e.body == Body::Generic));
+}
+
+#[test]
+fn date_order_is_inferred_configured_or_rejected() {
+    let table = |last: &str| {
+        let early: String = (0..9).map(|s| format!("01/12/2026 9:00:0{s},a\n")).collect();
+        format!("time,what\n{early}{last} 9:00:00,b\n")
+    };
+    // 2026-12-01 and 2026-01-12
+    let (december, january) = (NINE_AM - 13 * 86_400, NINE_AM - 336 * 86_400);
+    assert_eq!(seconds(&events(&table("13/12/2026")))[0], december);
+    assert_eq!(seconds(&events(&table("01/13/2026")))[0], january);
+    let ambiguous = table("02/12/2026");
+    let (none, decoder) = decode(ambiguous.as_bytes(), DecoderOptions::default());
+    assert!(none.is_empty());
+    let reason = &decoder.quarantine().records[0].reason;
+    assert!(reason.contains("the order of dates is ambiguous"), "{reason}");
+    let explicit =
+        DecoderOptions { date_order: Some(DateOrder::MonthFirst), ..DecoderOptions::default() };
+    assert_eq!(seconds(&decode(ambiguous.as_bytes(), explicit).0)[0], january);
+}
+
+#[test]
+fn followed_table_waits_for_unambiguous_date() {
+    let mut decoder = Decoder::new(SourceId(1), DecoderOptions::default());
+    decoder.push(b"time,what\n01/12/2026 9:00,a\n");
+    let header = decoder.next_batch(true).unwrap();
+    assert_eq!((header.events.len(), header.end_offset), (0, 10));
+    assert!(decoder.next_batch(true).is_none());
+    decoder.push(b"13/12/2026 9:00,b\n");
+    assert_eq!(decoder.next_batch(true).unwrap().events.len(), 1);
+    assert_eq!(decoder.next_batch(true).unwrap().events.len(), 1);
+    let at: Checkpoint = decoder.checkpoint().clone();
+    let mut resumed = Decoder::resume(DecoderOptions::default(), &at);
+    resumed.push(b"02/12/2026 9:00,c\n");
+    let batch = resumed.next_batch(true).unwrap();
+    assert_eq!(seconds(&batch.events), [NINE_AM - 12 * 86_400]);
+}
+
+#[test]
+fn wide_and_windows_1252_tables_are_parsed() {
+    let names: Vec<String> = (0..2_000).map(|n| format!("feature {n}")).collect();
+    let row = vec!["1.5"; 2_000].join(",");
+    let wide = events(&format!("{},timestamp\n{row},1797238800\n", names.join(",")));
+    assert_eq!((wide[0].extra.len(), wide[0].time.secs()), (2_000, NINE_AM));
+
+    let latin = b"time,host,label\n1797238800,m\xfcnchen,Web Attack \x96 XSS\n";
+    let (events, _) = decode(latin, DecoderOptions::default());
+    assert_eq!(events[0].label.as_deref(), Some("Web Attack – XSS"));
+    assert_eq!(events[0].extra("host"), Some(&Value::Text("münchen".into())));
+}
+
+#[test]
+fn missing_time_and_bad_port_give_specific_reasons() {
+    let no_time = "src_ip,dst_ip,dst_port\n192.0.2.1,192.0.2.2,443\n";
+    let (_, decoder) = decode(no_time.as_bytes(), DecoderOptions::default());
+    assert_eq!(decoder.quarantine().records[0].reason, "unusable header: no column names a time");
+    let port = PLAIN.replace(",443,", ",https,");
+    let (rows, decoder) = decode(port.as_bytes(), DecoderOptions::default());
+    assert_eq!(
+        (rows.len(), decoder.quarantine().records[0].reason.as_str()),
+        (1, "`https` is not a number")
+    );
+}
+
+#[test]
+fn space_separated_iot23_labels_are_parsed() {
+    let log = |gap: &str| {
+        let names = "ts id.orig_h id.resp_h proto tunnel_parents";
+        let types = "time addr addr enum set[string]";
+        let row = |label: &str| {
+            "1797238800.5 192.0.2.1 192.0.2.2 tcp -".replace(' ', "\t") + &label.replace(' ', gap)
+        };
+        [
+            "#separator \\x09\n#path\tconn\n#fields\t".to_owned() + &names.replace(' ', "\t"),
+            format!("{gap}label{gap}detailed-label\n#types\t") + &types.replace(' ', "\t"),
+            format!("{gap}string{gap}string\n{}\n", row(" Malicious C&C")),
+            format!("{}\n", row(" Benign -")),
+        ]
+        .concat()
+    };
+    let labels = |log: String| -> Vec<Option<String>> {
+        events(&log).iter().map(|e| e.label.as_ref().map(ToString::to_string)).collect()
+    };
+    let expected = [Some("Malicious/C&C".to_owned()), Some("Benign".to_owned())];
+    assert_eq!(labels(log("\t")), expected);
+    assert_eq!(labels(log("   ")), expected);
+}
+
+/// Formats a time on 2026-12-14 in one of the unambiguous styles.
+fn format_time(style: usize, [hour, minute, second, millis]: [i64; 4]) -> String {
+    let epoch = (NINE_AM - 9 * 3_600 + hour * 3_600 + minute * 60 + second) * 1_000 + millis;
+    let clock = format!("{minute:02}:{second:02}.{millis:03}");
+    match style {
+        0 => format!("{}.{millis:03}", epoch / 1_000),
+        1 => epoch.to_string(),
+        2 => format!("{epoch}000"),
+        3 => format!("{epoch}000000"),
+        4 => format!("2026-12-14T{hour:02}:{clock}Z"),
+        5 => format!("2026-12-14 {hour:02}:{clock}"),
+        6 => format!("2026-12-14T{:02}:{clock}+02:00", hour + 2),
+        _ => format!("/Date({epoch})/"),
+    }
+}
+
+/// Serializes a table in the given dialect.
+fn serialize(rows: &[Vec<String>], dialect: [usize; 5]) -> String {
+    let [separator, quotes, ends, mark, names] = dialect;
+    let separator = [",", ";", "\t", "|"][separator];
+    let line = |(at, row): (usize, &Vec<String>)| {
+        let cell = |cell: &String| {
+            let cell = match (at, names) {
+                (0, 1) => cell.to_uppercase(),
+                (0, 2) => cell.replace(['.', '_'], " "),
+                _ => cell.clone(),
+            };
+            if quotes == 1 { format!("\"{cell}\"") } else { cell }
+        };
+        row.iter().map(cell).collect::<Vec<_>>().join(separator) + ["\n", "\r\n"][ends]
+    };
+    ["", "\u{feff}"][mark].to_owned() + &rows.iter().enumerate().map(line).collect::<String>()
+}
+
+proptest! {
+    #![proptest_config(crate::seeded())]
+
+    #[test]
+    fn events_are_independent_of_dialect(
+        flows in prop::collection::vec(
+            ([0_i64..22, 0..60, 0..60, 0..1_000], 1..u16::MAX, 0..9_u32),
+            1..9,
+        ),
+        dialect in [0_usize..4, 0..2, 0..2, 0..2, 0..3],
+        time in 0_usize..8,
+    ) {
+        let names = "ts,id.orig_h,id.orig_p,id.resp_h,id.resp_p,proto,duration,orig_bytes";
+        let table = |time: usize| {
+            let row = |(at, port, n): &([i64; 4], u16, u32)| {
+                let time = format_time(time, *at);
+                format!("{time},192.0.2.{n},{port},192.0.2.9,443,tcp,{n}.5,{n}000")
+            };
+            std::iter::once(names.to_owned())
+                .chain(flows.iter().map(row))
+                .map(|line| line.split(',').map(str::to_owned).collect())
+                .collect::<Vec<Vec<String>>>()
+        };
+        let summarize = |text: &str| -> Vec<String> {
+            let summarize = |e: &Event| format!("{:?} {:?} {:?} {:?}", e.time, e.src, e.dst, e.body);
+            events(text).iter().map(summarize).collect()
+        };
+        let (plain, serialized) = (serialize(&table(0), [0; 5]), serialize(&table(time), dialect));
+        prop_assert_eq!(summarize(&plain).len(), flows.len());
+        prop_assert_eq!(summarize(&serialized), summarize(&plain), "{}", serialized);
+    }
+}

@@ -1,0 +1,181 @@
+//! A sequence of EC2 calls in which each change is verified before the next one.
+//!
+//! The sequence is replayed from the start after every reply, and stops at the first call that has
+//! no reply yet.
+
+use super::Aws;
+use crate::action_request::ActionKey;
+use crate::actions::{IoReply, IoRequest, Progress};
+use serde_json::{Value, json};
+
+/// Number of changes after which another party is assumed to be reverting them. One interface needs
+/// three.
+const MAX_CHANGES: usize = 240;
+
+/// Backoff in seconds while a change is not yet visible. EC2 is eventually consistent.
+const BACKOFF_SECS: [&str; 4] = ["1", "2", "4", "8"];
+
+/// The reason that a session cannot continue.
+pub(super) enum Interrupt {
+    /// A reply to this request is needed.
+    Request(Box<IoRequest>),
+    /// The last operation failed and will not take effect.
+    Failed(String),
+    /// The last operation may have taken effect.
+    Unknown(String),
+}
+
+impl Interrupt {
+    /// Converts a failure to an unknown outcome, for reads that leave the state undetermined.
+    pub(super) fn into_unknown(self) -> Self {
+        match self {
+            Self::Failed(reason) => Self::Unknown(format!("it cannot be read back: {reason}")),
+            other => other,
+        }
+    }
+}
+
+impl From<String> for Interrupt {
+    fn from(reason: String) -> Self {
+        Self::Failed(reason)
+    }
+}
+
+pub(super) fn into_progress<T>(result: Result<T, Interrupt>) -> Progress<T> {
+    match result {
+        Ok(value) => Progress::Done(value),
+        Err(Interrupt::Request(request)) => Progress::Request(*request),
+        Err(Interrupt::Failed(reason)) => Progress::Failed(reason),
+        Err(Interrupt::Unknown(reason)) => Progress::Unknown(reason),
+    }
+}
+
+/// An EC2 operation and its parameters.
+#[derive(PartialEq)]
+pub(super) struct Ec2Call(pub &'static str, pub Value);
+
+/// A describe operation and the response field that holds its results.
+#[derive(Clone, Copy)]
+pub(super) struct Listing(pub &'static str, pub &'static str);
+
+pub(super) struct Ec2Session<'a> {
+    aws: &'a Aws,
+    pub key: &'a ActionKey,
+    replies: &'a [IoReply],
+    has_changed: bool,
+}
+
+impl<'a> Ec2Session<'a> {
+    pub(super) const fn new(aws: &'a Aws, key: &'a ActionKey, replies: &'a [IoReply]) -> Self {
+        Self { aws, key, replies, has_changed: false }
+    }
+
+    /// Returns whether a mutating request was sent.
+    pub(super) const fn has_changed(&self) -> bool {
+        self.has_changed
+    }
+
+    /// Returns the replies that have not been consumed.
+    pub(super) const fn remaining_replies(&self) -> &'a [IoReply] {
+        self.replies
+    }
+
+    fn run(&mut self, argv: Vec<String>, mutates: bool) -> Result<&'a IoReply, Interrupt> {
+        let request = IoRequest::Program { argv, input: String::new(), mutates };
+        self.replies.split_off_first().ok_or_else(|| Interrupt::Request(request.into()))
+    }
+
+    fn call(
+        &mut self,
+        Ec2Call(operation, values): &Ec2Call,
+        mutates: bool,
+    ) -> Result<&'a IoReply, Interrupt> {
+        let mut argv = self.aws.program.clone();
+        argv.push(format!("--region={}", self.aws.region));
+        argv.extend(self.aws.endpoint.iter().map(|url| format!("--endpoint-url={url}")));
+        // Passing values as JSON stops the CLI from reading them as options, shorthand or `file://`
+        // references.
+        argv.extend(["--output=json", "ec2", operation, "--cli-input-json"].map(String::from));
+        argv.push(values.to_string());
+        self.run(argv, mutates)
+    }
+
+    /// Returns the resources that match `params`.
+    pub(super) fn list(
+        &mut self,
+        Listing(operation, field): Listing,
+        params: &Value,
+    ) -> Result<Vec<Value>, Interrupt> {
+        let call = Ec2Call(operation, params.clone());
+        let reply = self.call(&call, false)?;
+        if let Some(reason) = reply.error() {
+            return Err(reason.into());
+        }
+        let body: Value = serde_json::from_str(reply.text()).unwrap_or_default();
+        let found = body[field].as_array().cloned();
+        found.ok_or_else(|| format!("the answer to {operation} has no {field}").into())
+    }
+
+    /// Alternates between reading and changing until `next_change` returns `None`.
+    pub(super) fn reconcile(
+        &mut self,
+        listing: Listing,
+        params: &Value,
+        next_change: impl Fn(&[Value]) -> Result<Option<Ec2Call>, String>,
+    ) -> Result<(), Interrupt> {
+        let mut next = next_change(&self.list(listing, params)?)?;
+        for _ in 0..MAX_CHANGES {
+            let Some(change) = next else { return Ok(()) };
+            let reply = self.call(&change, true)?;
+            if let IoReply::Unsent(reason) = reply {
+                return Err(reason.clone().into());
+            }
+            self.has_changed = true;
+            let mut pauses = BACKOFF_SECS.into_iter();
+            loop {
+                // Read back even after an error, because the CLI retries requests and other parties
+                // also make changes.
+                next = next_change(&self.list(listing, params).map_err(Interrupt::into_unknown)?)?;
+                if next.as_ref() != Some(&change) {
+                    break;
+                }
+                match (reply.error(), pauses.next()) {
+                    (Some(reason), _) if is_final(&reason) => return Err(reason.into()),
+                    (_, Some(pause)) => self.run(vec!["sleep".into(), pause.into()], false)?,
+                    (reason, None) => {
+                        let reason = reason.as_deref().unwrap_or("AWS says that it is done");
+                        return Err(Interrupt::Unknown(format!(
+                            "{} does not show: {reason}",
+                            change.0
+                        )));
+                    }
+                };
+            }
+        }
+        Err(Interrupt::Unknown("somebody else keeps changing it".to_owned()))
+    }
+}
+
+/// Returns the parameters that select resources matching all `filters`.
+pub(super) fn filter_params(filters: &[(&str, &str)]) -> Value {
+    let filters = filters.iter().map(|(name, is)| json!({ "Name": name, "Values": [is] }));
+    json!({ "Filters": filters.collect::<Value>() })
+}
+
+/// Returns whether AWS definitively rejected the request. After a connection or server error, it
+/// may still take effect.
+fn is_final(reason: &str) -> bool {
+    let faults = ["Internal", "Server", "ServiceUnavailable", "Unavailable", "5"];
+    let code = reason.split_once("An error occurred (").map(|(_, code)| code);
+    code.is_some_and(|code| !faults.iter().any(|fault| code.starts_with(fault)))
+}
+
+/// Iterates over a JSON array, treating a missing one as empty.
+pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Returns a JSON string, treating a missing one as empty.
+pub(super) fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}

@@ -1,0 +1,88 @@
+//! Ownership tags for VPC changes: `watchfire:KEY` has the value `held PAYLOAD` or `left PAYLOAD`.
+//!
+//! An undo writes `left` before it checks for other owners. If two undos run concurrently, at least
+//! one therefore sees that it is the last.
+
+use super::session::{Ec2Call, filter_params, items, text};
+use crate::action_request::ActionKey;
+use serde_json::{Value, json};
+
+/// Prefix of the tag names.
+const PREFIX: &str = "watchfire:";
+
+/// Maximum payload length: the AWS limit of 256 minus the state word.
+pub(super) const MAX_PAYLOAD_BYTES: usize = 251;
+
+#[derive(Clone, Copy)]
+pub(super) struct OwnerTag<'a> {
+    /// The action key.
+    pub key: &'a str,
+    /// Whether the action request still requires the change.
+    pub is_held: bool,
+    /// The data needed to undo the change.
+    pub payload: &'a str,
+}
+
+/// Returns the tag name for an action key.
+fn name(key: &str) -> String {
+    format!("{PREFIX}{key}")
+}
+
+/// Returns the parameters that list resources tagged with `key`.
+pub(super) fn tagged(key: &ActionKey) -> Value {
+    filter_params(&[("tag-key", &name(key.as_str()))])
+}
+
+/// The owner tags on one interface or ACL.
+pub(super) struct OwnerTags<'a> {
+    /// The resource ID.
+    pub id: &'a str,
+    pub all: Vec<OwnerTag<'a>>,
+}
+
+impl<'a> OwnerTags<'a> {
+    pub(super) fn read(id: &'a Value, tags: &'a Value) -> Self {
+        let parse_tag = |tag: &'a Value| {
+            let key = text(&tag["Key"]).strip_prefix(PREFIX)?;
+            let (word, payload) = text(&tag["Value"]).split_once(' ')?;
+            matches!(word, "held" | "left").then_some(OwnerTag {
+                key,
+                is_held: word == "held",
+                payload,
+            })
+        };
+        let mut all: Vec<_> = items(tags).filter_map(parse_tag).collect();
+        // AWS lists tags in any order, but equal states must produce equal calls.
+        all.sort_by_key(|parse_tag| parse_tag.key);
+        Self { id: text(id), all }
+    }
+
+    pub(super) fn get(&self, key: &ActionKey) -> Option<OwnerTag<'a>> {
+        self.all.iter().copied().find(|owner| owner.key == key.as_str())
+    }
+
+    /// Returns the tag for `key` on a resource that was listed by that tag. Fails if the tag is
+    /// malformed.
+    pub(super) fn require(&self, key: &ActionKey) -> Result<OwnerTag<'a>, String> {
+        self.get(key).ok_or_else(|| self.tampered_error(key))
+    }
+
+    pub(super) fn tampered_error(&self, key: &ActionKey) -> String {
+        format!("somebody has changed the tag {PREFIX}{key} of {}", self.id)
+    }
+
+    pub(super) fn write(&self, owners: &[OwnerTag<'_>]) -> Ec2Call {
+        let tags = owners.iter().map(|owner| {
+            let word = if owner.is_held { "held" } else { "left" };
+            json!({ "Key": name(owner.key), "Value": format!("{word} {}", owner.payload) })
+        });
+        Ec2Call("create-tags", json!({ "Resources": [self.id], "Tags": tags.collect::<Value>() }))
+    }
+
+    pub(super) fn remove(&self, owner: OwnerTag<'_>) -> Ec2Call {
+        Ec2Call(
+            "delete-tags",
+            json!({ "Resources": [self.id], "Tags": [{ "Key": name(owner.key) }] }),
+        )
+    }
+}

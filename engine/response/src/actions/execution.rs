@@ -1,0 +1,204 @@
+//! Executes one action request across all of its actuators.
+//!
+//! If an actuator fails, the earlier ones are rolled back, so the request is applied completely or
+//! not at all.
+
+use super::{ActuatorTask, AppliedEffect, Error, IoReply, IoRequest, Progress, SiteConfig, tasks};
+use crate::action_request::ActionRequest;
+use crate::safety::EffectBudget;
+use domain::{Text, Timestamp};
+
+/// The mode in which an action request is executed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExecutionMode {
+    /// The first attempt.
+    First,
+    /// A repeat after an interrupted attempt, which may already have taken effect.
+    Retry,
+    /// A dry run, which follows the same path but stops before any change.
+    DryRun,
+}
+
+/// The next request of an execution, or its outcome.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExecutionStep {
+    /// The caller must perform this request and supply the reply.
+    Request(IoRequest),
+    /// The action was applied and verified.
+    Done(Vec<AppliedEffect>),
+    /// The action was undone.
+    Undone,
+    /// The changes that a dry run would have made.
+    Planned(Vec<IoRequest>),
+    /// The action failed and left no effect.
+    Failed(String),
+    /// The action may be partly applied.
+    Unknown(String),
+}
+
+/// An action request that is being executed or undone.
+#[derive(Clone)]
+pub struct ActionExecution {
+    playbook: Text,
+    mode: ExecutionMode,
+    tasks: Vec<ActuatorTask>,
+    /// Number of tasks that are applied and not yet undone.
+    done: usize,
+    effects: Vec<AppliedEffect>,
+    planned: Vec<IoRequest>,
+    /// Replies received for the current task.
+    replies: Vec<IoReply>,
+    /// `Some` while undoing. The inner value is the failure that caused a rollback.
+    undoing: Option<Option<String>>,
+}
+
+impl ActionExecution {
+    /// Prepares to execute an action request from a playbook run.
+    ///
+    /// # Errors
+    /// Returns an [`Error`] if no actuator can execute it.
+    pub fn new(
+        playbook: &str,
+        action: &ActionRequest,
+        mode: ExecutionMode,
+        site: &SiteConfig,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        Ok(Self {
+            playbook: playbook.into(),
+            mode,
+            tasks: tasks(action, site, now)?,
+            done: 0,
+            effects: Vec::new(),
+            planned: Vec::new(),
+            replies: Vec::new(),
+            undoing: None,
+        })
+    }
+
+    /// Prepares to undo an action request. `effects` is empty if the outcome of the original
+    /// attempt is unknown.
+    ///
+    /// # Errors
+    /// Returns an [`Error`] if no actuator can undo it.
+    pub fn undo(
+        playbook: &str,
+        action: &ActionRequest,
+        effects: Vec<AppliedEffect>,
+        site: &SiteConfig,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        let execution = Self::new(playbook, action, ExecutionMode::First, site, now)?;
+        let done = execution.tasks.len();
+        Ok(Self { effects, done, undoing: Some(None), ..execution })
+    }
+
+    /// Advances the execution with the reply to the previous request, if there was one.
+    pub fn step(
+        &mut self,
+        reply: Option<IoReply>,
+        site: &SiteConfig,
+        budget: &mut EffectBudget,
+        now: Timestamp,
+    ) -> ExecutionStep {
+        self.replies.extend(reply);
+        loop {
+            let step = match self.undoing {
+                None => self.advance(site, budget, now),
+                Some(_) => self.roll_back(),
+            };
+            if let Some(step) = step {
+                return step;
+            }
+        }
+    }
+
+    /// Advances the current task. Returns `None` if the caller should loop again immediately.
+    fn advance(
+        &mut self,
+        site: &SiteConfig,
+        budget: &mut EffectBudget,
+        now: Timestamp,
+    ) -> Option<ExecutionStep> {
+        let Some(task) = self.tasks.get(self.done) else {
+            return Some(match self.mode {
+                ExecutionMode::DryRun => ExecutionStep::Planned(std::mem::take(&mut self.planned)),
+                _ => ExecutionStep::Done(std::mem::take(&mut self.effects)),
+            });
+        };
+        let is_retry = self.mode == ExecutionMode::Retry;
+        let failure = match task.apply(&site.policy(), is_retry, now, &self.replies) {
+            Progress::Request(request) if !request.is_mutating() => {
+                return Some(ExecutionStep::Request(request));
+            }
+            Progress::Request(request) if self.mode == ExecutionMode::DryRun => {
+                self.planned.push(request);
+                self.finish(self.done + 1);
+                return None;
+            }
+            Progress::Request(request) => {
+                match budget.try_charge(&site.safety, &self.playbook, task.key().as_str(), now) {
+                    Ok(()) => return Some(ExecutionStep::Request(request)),
+                    Err(violation) => violation.to_string(),
+                }
+            }
+            Progress::Done(effect) => {
+                self.effects.push(effect);
+                self.finish(self.done + 1);
+                return None;
+            }
+            Progress::Unknown(reason) => {
+                return Some(ExecutionStep::Unknown(self.with_actuator_name(reason)));
+            }
+            Progress::Failed(reason) => reason,
+        };
+        let reason = self.with_actuator_name(failure);
+        self.finish(self.done);
+        if self.mode == ExecutionMode::DryRun {
+            return Some(ExecutionStep::Failed(reason));
+        }
+        self.undoing = Some(Some(reason));
+        None
+    }
+
+    /// Advances the undo, in reverse task order.
+    fn roll_back(&mut self) -> Option<ExecutionStep> {
+        let Some(last) = self.done.checked_sub(1) else {
+            return Some(match self.undoing.take().flatten() {
+                Some(reason) => ExecutionStep::Failed(reason),
+                None => ExecutionStep::Undone,
+            });
+        };
+        let task = &self.tasks[last];
+        let effect = self.effects.iter().find(|effect| effect.actuator == task.actuator());
+        let reason = match task.undo(effect, &self.replies) {
+            Progress::Request(request) => return Some(ExecutionStep::Request(request)),
+            Progress::Done(()) => {
+                self.finish(last);
+                return None;
+            }
+            Progress::Failed(reason) | Progress::Unknown(reason) => reason,
+        };
+        let undo_error = format!("{} has not undone it: {reason}", task.actuator());
+        Some(ExecutionStep::Unknown(match self.undoing.take().flatten() {
+            Some(first) => format!("{first}; {undo_error}"),
+            None => undo_error,
+        }))
+    }
+
+    fn finish(&mut self, done: usize) {
+        self.done = done;
+        self.replies.clear();
+    }
+
+    /// Prefixes `reason` with the current actuator's name if there are several.
+    fn with_actuator_name(&self, reason: String) -> String {
+        match self.tasks.get(self.done) {
+            Some(task) if self.tasks.len() > 1 => format!("{}: {reason}", task.actuator()),
+            _ => reason,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

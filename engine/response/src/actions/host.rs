@@ -1,0 +1,121 @@
+//! Runs programs locally or on a remote machine over SSH.
+
+use super::{IoReply, IoRequest};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::fmt;
+
+/// The exit code of the SSH client for a connection failure at any stage.
+const SSH_FAILURE: i32 = 255;
+
+/// Returns whether the SSH client failed before it could run the command.
+fn is_connect_failure(errors: &str) -> bool {
+    let is_refusal = |line: &str| {
+        line.starts_with("ssh: connect to host ")
+            || line.starts_with("ssh: Could not resolve hostname ")
+            || line.starts_with("Host key verification failed")
+            || line.contains(": Permission denied (")
+    };
+    errors.lines().any(is_refusal)
+}
+
+/// SSH connection settings. Keys are resolved by the node's own SSH client.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SshLogin {
+    /// Host name or IP address.
+    pub host: String,
+    /// Defaults to 22.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub port: Option<u16>,
+    /// The remote user.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
+    /// Path of the private key file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity: Option<String>,
+}
+
+impl fmt::Display for SshLogin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(user) = &self.user {
+            write!(f, "{user}@")?;
+        }
+        write!(f, "{}", self.host)?;
+        self.port.map_or(Ok(()), |port| write!(f, ":{port}"))
+    }
+}
+
+impl SshLogin {
+    /// Returns the OpenSSH arguments that run `line` remotely. The client never prompts for a
+    /// password and connects only to hosts with known keys.
+    pub fn argv(&self, line: &str) -> Vec<String> {
+        let mut argv: Vec<String> =
+            ["ssh", "-T", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes"]
+                .map(String::from)
+                .into();
+        let options = [
+            ("-p", self.port.map(|port| port.to_string())),
+            ("-l", self.user.clone()),
+            ("-i", self.identity.clone()),
+        ];
+        for (option, value) in options {
+            argv.extend(value.into_iter().flat_map(|value| [option.to_owned(), value]));
+        }
+        // `--` stops the host from being parsed as an option.
+        argv.extend(["--".to_owned(), self.host.clone(), line.to_owned()]);
+        argv
+    }
+}
+
+/// The machine on which a program runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ExecutionHost {
+    /// The node's own machine.
+    #[default]
+    Here,
+    /// A remote machine, reached over SSH.
+    Ssh(SshLogin),
+}
+
+impl ExecutionHost {
+    /// Returns the request that runs a program on this machine.
+    pub fn run(&self, argv: Vec<String>, input: String, mutates: bool) -> IoRequest {
+        match self {
+            Self::Here => IoRequest::Program { argv, input, mutates },
+            Self::Ssh(login) => {
+                IoRequest::Ssh { login: login.clone(), line: shell_join(&argv), input, mutates }
+            }
+        }
+    }
+
+    /// Maps SSH connection failures from exit codes to unsent or lost replies.
+    pub(super) fn classify_replies<'a>(&self, replies: &'a [IoReply]) -> Cow<'a, [IoReply]> {
+        let classify = |reply: &IoReply| match reply {
+            IoReply::Exit { code: SSH_FAILURE, errors, .. } if is_connect_failure(errors) => {
+                IoReply::Unsent(errors.clone())
+            }
+            IoReply::Exit { code: SSH_FAILURE, errors, .. } => IoReply::Lost(errors.clone()),
+            other => other.clone(),
+        };
+        match self {
+            Self::Here => Cow::Borrowed(replies),
+            Self::Ssh(_) => replies.iter().map(classify).collect(),
+        }
+    }
+}
+
+/// Quotes `argv` so that a POSIX shell parses exactly these arguments.
+pub(super) fn shell_join(argv: &[String]) -> String {
+    argv.iter().map(|argument| shell_quote(argument)).collect::<Vec<_>>().join(" ")
+}
+
+/// Quotes one argument for a POSIX shell.
+pub fn shell_quote(text: &str) -> String {
+    let plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=@%+,".contains(c);
+    if !text.is_empty() && text.chars().all(plain) {
+        return text.to_owned();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
+}

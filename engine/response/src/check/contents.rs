@@ -1,0 +1,286 @@
+//! Checks the contents of steps: variables, conditions, requests, and references to agents and
+//! targets.
+
+use super::flow::reachable;
+use super::{Diagnostics, ProblemLevel, pointer};
+use crate::condition::Condition;
+use crate::document::{
+    Command, EXTENSION, Http, Id, Playbook, Step, StepKind, TextCommand, Variables,
+};
+use crate::values::{self, VariableScope};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Reports problems in variables and step contents.
+pub fn check(playbook: &Playbook, schema_level: ProblemLevel, diagnostics: &mut Diagnostics) {
+    check_variables(
+        &playbook.playbook_variables,
+        &["playbook_variables"],
+        schema_level,
+        diagnostics,
+    );
+    let enclosing = enclosing_steps(playbook);
+    for (id, step) in &playbook.workflow {
+        check_variables(
+            &step.step_variables,
+            &["workflow", id, "step_variables"],
+            schema_level,
+            diagnostics,
+        );
+        let enclosing = enclosing.get(id).cloned().unwrap_or_default();
+        StepChecker { playbook, id, step, enclosing, schema_level, diagnostics: &mut *diagnostics }
+            .check();
+    }
+    if playbook.valid_until.is_some_and(|until| playbook.valid_from.is_some_and(|f| f >= until)) {
+        let text = "the playbook is never valid: set valid_until to a time after valid_from";
+        diagnostics.add(ProblemLevel::Error, pointer(&["valid_until"]), text);
+    }
+    for (id, login) in &playbook.authentication_info_definitions {
+        let secrets = [("password", &login.password), ("token", &login.token)];
+        for (name, secret) in secrets {
+            let written = secret.as_ref().filter(|s| values::names(&s.0).next().is_none());
+            if written.is_some() {
+                let at = pointer(&["authentication_info_definitions", id, name]);
+                let text = "whoever sees the playbook sees this secret: name it by \
+                            kms_key_identifier, or use an external variable";
+                diagnostics.add(ProblemLevel::Warning, at, text);
+            }
+        }
+    }
+}
+
+fn check_variables(
+    all: &Variables,
+    path: &[&str],
+    schema_level: ProblemLevel,
+    diagnostics: &mut Diagnostics,
+) {
+    for (name, variable) in all {
+        let at = |property| pointer(&[path, &[name.as_str(), property]].concat());
+        if !values::VARIABLE_TYPES.contains(&&*variable.kind) {
+            let kinds = values::VARIABLE_TYPES.join(", ");
+            diagnostics.add(
+                schema_level,
+                at("type"),
+                format!("this type is unknown: use one of {kinds}"),
+            );
+        } else if let Some(value) = variable.value.as_ref().filter(|value| !value.is_empty())
+            && let Err(e) = values::validate(name, &variable.kind, value)
+        {
+            diagnostics.add(
+                schema_level,
+                at("value"),
+                format!("{e}: change the value or the type"),
+            );
+        }
+    }
+}
+
+/// Returns, for each step, the enclosing steps whose variables it can see on every path that
+/// reaches it.
+fn enclosing_steps(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
+    let starts = playbook.workflow_exception.iter().chain([&playbook.workflow_start]);
+    let mut enclosing: BTreeMap<&Id, BTreeSet<&Id>> =
+        starts.map(|id| (id, BTreeSet::new())).collect();
+    let mut open: Vec<&Id> = enclosing.keys().copied().collect();
+    while let Some(id) = open.pop() {
+        let Some(step) = playbook.workflow.get(id) else { continue };
+        let outer = enclosing.get(id).cloned().unwrap_or_default();
+        for edge in step.edges() {
+            let mut inner = outer.clone();
+            if edge.branch && !step.step_variables.is_empty() {
+                inner.insert(id);
+            }
+            let known = enclosing.get(edge.to);
+            let both = known.map_or_else(|| inner.clone(), |known| known & &inner);
+            // Terminates because the sets only shrink.
+            if known != Some(&both) {
+                enclosing.insert(edge.to, both);
+                open.push(edge.to);
+            }
+        }
+    }
+    enclosing
+}
+
+/// The validation context of one step.
+struct StepChecker<'a, 'f> {
+    playbook: &'a Playbook,
+    id: &'a Id,
+    step: &'a Step,
+    enclosing: BTreeSet<&'a Id>,
+    schema_level: ProblemLevel,
+    diagnostics: &'f mut Diagnostics,
+}
+
+impl StepChecker<'_, '_> {
+    fn add(&mut self, level: ProblemLevel, property: &[&str], text: impl Into<String>) {
+        let at = [&["workflow", self.id.as_str()], property].concat();
+        self.diagnostics.add(level, pointer(&at), text);
+    }
+
+    fn lookup(&self, name: &str) -> Option<&crate::document::Variable> {
+        let outer = self.enclosing.iter().filter_map(|id| self.playbook.workflow.get(*id));
+        let mut all = vec![&self.step.step_variables];
+        all.extend(outer.map(|step| &step.step_variables));
+        all.push(&self.playbook.playbook_variables);
+        VariableScope(all).get(name)
+    }
+
+    fn check(&mut self) {
+        match &self.step.kind {
+            StepKind::Start | StepKind::End | StepKind::Parallel { .. } => {}
+            StepKind::Action { commands, agent, targets, in_args, out_args } => {
+                match self.step.extension() {
+                    Ok(extras) => {
+                        extras.undo.iter().for_each(|undo| self.check_command("undo", undo))
+                    }
+                    Err(e) => {
+                        let text = format!("approval and undo cannot be read: {e}");
+                        self.add(ProblemLevel::Error, &["step_extensions", EXTENSION], text);
+                    }
+                }
+                for (n, command) in commands.iter().enumerate() {
+                    self.check_command(&n.to_string(), command);
+                }
+                self.check_agent_and_targets(agent, targets);
+                self.check_arguments(in_args, out_args);
+            }
+            StepKind::PlaybookAction { in_args, out_args, .. } => {
+                self.check_arguments(in_args, out_args)
+            }
+            StepKind::IfCondition { condition, .. } => {
+                self.check_condition(condition);
+            }
+            StepKind::WhileCondition { condition, on_true } => {
+                let names = self.check_condition(condition);
+                self.check_loop(&names, on_true);
+            }
+            StepKind::SwitchCondition { switch, .. } => {
+                let name = switch.strip_suffix(":value").unwrap_or(switch);
+                self.check_declared("switch", &[name.to_owned()]);
+            }
+        }
+    }
+
+    /// Reports each of `names` that is not declared.
+    fn check_declared(&mut self, property: &str, names: &[String]) {
+        for name in names {
+            if self.lookup(name).is_none() {
+                let text = format!(
+                    "variable {name} is not declared: add it to playbook_variables, or to the \
+                     step_variables of this step"
+                );
+                self.add(ProblemLevel::Error, &[property], text);
+            }
+        }
+    }
+
+    fn check_arguments(&mut self, in_args: &[String], out_args: &[String]) {
+        self.check_declared("in_args", in_args);
+        self.check_declared("out_args", out_args);
+        for name in out_args {
+            if self.lookup(name).is_some_and(|variable| variable.constant) {
+                let text = format!("{name} is constant and cannot be set: remove `constant` there");
+                self.add(ProblemLevel::Error, &["out_args"], text);
+            }
+        }
+    }
+
+    fn check_condition(&mut self, text: &str) -> Vec<String> {
+        match Condition::parse(text) {
+            Ok(condition) => {
+                let names: Vec<String> =
+                    condition.variables().into_iter().map(str::to_owned).collect();
+                self.check_declared("condition", &names);
+                names
+            }
+            Err(e) => {
+                self.add(
+                    ProblemLevel::Error,
+                    &["condition"],
+                    format!("this condition is not clear: {e}"),
+                );
+                Vec::new()
+            }
+        }
+    }
+
+    /// Reports a loop whose body never changes its condition, because it would run until the
+    /// iteration limit.
+    fn check_loop(&mut self, names: &[String], first: &Id) {
+        let playbook = self.playbook;
+        let body = reachable(playbook, vec![first]);
+        let sets = |id: &&Id| match playbook.workflow.get(*id).map(|step| &step.kind) {
+            Some(StepKind::Action { out_args, .. } | StepKind::PlaybookAction { out_args, .. }) => {
+                out_args.iter().any(|name| names.contains(name))
+            }
+            _ => false,
+        };
+        if !body.iter().any(sets) {
+            let text = "no step of this loop sets a variable of its condition, so it would not end \
+                        by itself: name one in out_args of a step";
+            self.add(self.schema_level, &["condition"], text);
+        }
+    }
+
+    fn check_agent_and_targets(&mut self, agent: &Id, targets: &[Id]) {
+        let playbook = self.playbook;
+        let (agents, all) = (&playbook.agent_definitions, &playbook.target_definitions);
+        let missing = "is not defined: add it to";
+        if !agents.contains_key(agent) {
+            self.add(
+                ProblemLevel::Error,
+                &["agent"],
+                format!("{agent} {missing} agent_definitions"),
+            );
+        }
+        for (n, target) in targets.iter().enumerate().filter(|(_, id)| !all.contains_key(*id)) {
+            let text = format!("{target} {missing} target_definitions");
+            self.add(ProblemLevel::Error, &["targets", &n.to_string()], text);
+        }
+        let parties = agents.get(agent).into_iter();
+        for party in parties.chain(targets.iter().filter_map(|id| all.get(id))) {
+            let mut names = Vec::new();
+            for address in party.address.values().flatten().filter_map(Value::as_str) {
+                names.extend(values::names(address).map(str::to_owned));
+            }
+            self.check_declared("agent", &names);
+        }
+    }
+
+    fn check_command(&mut self, n: &str, command: &Command) {
+        let text = |line: &TextCommand| line.command.is_empty() && line.command_b64.is_none();
+        match command {
+            Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) if text(line) => {
+                let text = "there is nothing to do: add command or command_b64";
+                self.add(ProblemLevel::Error, &["commands", n], text);
+            }
+            Command::HttpApi(http) | Command::Openc2Http(http) => self.check_request(n, http),
+            _ => {}
+        }
+        let mut names: Vec<String> = Vec::new();
+        match values::texts(command) {
+            Ok(texts) => {
+                for text in &texts {
+                    names.extend(values::names(text).map(str::to_owned));
+                }
+            }
+            Err(e) => {
+                self.add(ProblemLevel::Error, &["commands", n], format!("{e}: write it anew"))
+            }
+        }
+        self.check_declared("commands", &names);
+    }
+
+    fn check_request(&mut self, n: &str, http: &Http) {
+        if http.request_line().is_none() {
+            let text = "this is no first line of a request: write it as POST /path HTTP/1.1";
+            self.add(ProblemLevel::Error, &["commands", n, "command"], text);
+        } else if !http.command.ends_with("HTTP/1.1") {
+            let text =
+                format!("{:?} is understood; the standard wants GET /path HTTP/1.1", http.command);
+            self.add(ProblemLevel::Warning, &["commands", n, "command"], text);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! Approvals. A step starts only after users approve exactly the actions that it would issue.
+
+use super::interpreter::{Phase, Transition};
+use super::question::{Prompt, Question, UserAnswer};
+use super::{Run, RunEffect, deadline_after};
+use crate::action_request::{ActionKey, ActionRequest};
+use crate::document::{Approval, Step};
+use domain::{Text, Timestamp};
+use std::collections::BTreeSet;
+
+impl Run {
+    /// Requests approval if the step requires it, and otherwise issues its first action.
+    pub(super) fn approve_or_act(
+        &mut self,
+        now: Timestamp,
+        task: usize,
+        step: &Step,
+        effects: &mut Vec<RunEffect>,
+    ) -> Vec<Transition> {
+        let approval = match self.approval(task, step) {
+            Ok(approval) => approval,
+            Err(reason) => return vec![Transition::Finish(task, Err(reason))],
+        };
+        let Some(approval) = approval else { return self.issue_next(now, task, 0, effects) };
+        let until = deadline_after(now, f64::from(approval.minutes) * 60.0);
+        let phase = Phase::Approving { key: self.plan(task, until).1, agreed: BTreeSet::new() };
+        self.enter_phase(now, task, phase, Some(until));
+        effects.extend(self.approval_question(task));
+        Vec::new()
+    }
+
+    /// Returns the step's approval requirement, if any.
+    fn approval(&self, task: usize, step: &Step) -> Result<Option<Approval>, String> {
+        let extras = step.extension().map_err(|e| format!("its extension cannot be read: {e}"))?;
+        let required = self.approve.contains(&self.tasks[task].step).then(Approval::default);
+        // A step cannot opt out of an approval that the run requires.
+        Ok(extras.approval.filter(|approval| approval.people > 0).or(required))
+    }
+
+    /// Returns the actions that a step would issue now, and a key that identifies exactly this
+    /// plan. Actions with unset variables appear unsubstituted.
+    fn plan(&self, task: usize, deadline: Timestamp) -> (Vec<ActionRequest>, ActionKey) {
+        let step = self.step_of(task);
+        let mut actions = Vec::new();
+        while let Some((command, agent, target)) = self.action_parts(task, &step, actions.len()) {
+            let substituted = self.substitute(task, command, agent, target);
+            let (command, agent, target) =
+                substituted.unwrap_or_else(|_| (command.clone(), agent.clone(), target.cloned()));
+            let key = self.key(task, actions.len());
+            actions.push(ActionRequest { key, command, agent, target, deadline });
+        }
+        let serialized = |action: &ActionRequest| {
+            serde_json::to_string(&(&action.command, &action.agent, &action.target))
+                .unwrap_or_default()
+        };
+        let serialized: Vec<String> = actions.iter().map(serialized).collect();
+        let step_key = self.key(task, usize::MAX);
+        let mut parts = vec![step_key.as_str()];
+        parts.extend(serialized.iter().map(String::as_str));
+        let key = ActionKey::from_parts(&parts);
+        (actions, key)
+    }
+
+    pub(super) fn approval_question(&self, task: usize) -> Option<RunEffect> {
+        let at = &self.tasks[task];
+        let Phase::Approving { key, agreed } = &at.phase else { return None };
+        let deadline = at.until?;
+        let people = self.approval(task, &self.step_of(task)).ok()??.people;
+        let plan = self.plan(task, deadline).0;
+        let prompt = Prompt::Approval { plan, people, agreed: agreed.clone() };
+        let (key, step) = (key.clone(), at.step.clone());
+        Some(RunEffect::Ask(Question { key, step, prompt, deadline, note: None }))
+    }
+
+    /// Restarts every approval whose plan has changed.
+    pub(super) fn refresh_approvals(&mut self, effects: &mut Vec<RunEffect>) {
+        for task in 0..self.tasks.len() {
+            let Some(until) = self.tasks[task].deadline() else { continue };
+            let Phase::Approving { key, .. } = &self.tasks[task].phase else { continue };
+            let (_, new) = self.plan(task, until);
+            if *key != new {
+                self.tasks[task].phase = Phase::Approving { key: new, agreed: BTreeSet::new() };
+                effects.extend(self.approval_question(task));
+            }
+        }
+    }
+
+    pub(super) fn on_approval_answer(
+        &mut self,
+        now: Timestamp,
+        task: usize,
+        by: Text,
+        answer: UserAnswer,
+        effects: &mut Vec<RunEffect>,
+    ) -> Vec<Transition> {
+        let people =
+            self.approval(task, &self.step_of(task)).ok().flatten().map_or(1, |a| a.people);
+        let Phase::Approving { agreed, .. } = &mut self.tasks[task].phase else {
+            return Vec::new();
+        };
+        match answer {
+            UserAnswer::Agreed => {
+                agreed.insert(by);
+                if agreed.len() < usize::from(people) {
+                    return Vec::new();
+                }
+                self.issue_next(now, task, 0, effects)
+            }
+            UserAnswer::Refused { reason } => {
+                vec![Transition::Finish(task, Err(format!("{by} refused: {reason}")))]
+            }
+            _ => Vec::new(),
+        }
+    }
+}

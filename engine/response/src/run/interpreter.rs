@@ -1,0 +1,484 @@
+//! The workflow interpreter: control flow between steps.
+
+use super::{
+    MAX_ITERATIONS, MAX_STEPS, Run, RunEffect, RunOutcome, RunState, Scope, deadline_after,
+};
+use crate::action_request::ActionKey;
+use crate::condition::Condition;
+use crate::document::{Id, Playbook, Step, StepKind, Variables};
+use crate::values::{VariableScope, validate};
+use domain::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+/// One execution of a step.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct StepTask {
+    pub step: Id,
+    pub scope: usize,
+    /// The task whose branch contains this one.
+    pub parent: Option<usize>,
+    /// Unique position, independent of the order of results: the branch or iteration and the index
+    /// within it, for each ancestor and for the task itself.
+    pub path: Vec<u32>,
+    pub variables: Variables,
+    pub phase: Phase,
+    /// Start of the current phase.
+    pub since: Timestamp,
+    /// Deadline of the current phase.
+    pub until: Option<Timestamp>,
+    /// An earlier failure in this branch that execution continued past.
+    pub carried: Option<String>,
+}
+
+/// The phase of a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Phase {
+    /// Waiting for the step's delay.
+    Delayed,
+    /// Waiting for approval. `agreed` holds the approvers so far.
+    Approving {
+        key: ActionKey,
+        agreed: BTreeSet<Text>,
+    },
+    /// Waiting for the action with this index.
+    Acting {
+        #[serde(rename = "order")]
+        action: usize,
+    },
+    /// Waiting for `open` branches. `failed` holds the errors of finished ones.
+    Branches {
+        open: usize,
+        round: u32,
+        failed: BTreeMap<u32, String>,
+    },
+    Done,
+    Failed {
+        reason: String,
+    },
+    /// Abandoned because an enclosing step ended first.
+    #[serde(rename = "Left")]
+    Abandoned,
+}
+
+impl StepTask {
+    pub const fn is_finished(&self) -> bool {
+        matches!(self.phase, Phase::Done | Phase::Failed { .. } | Phase::Abandoned)
+    }
+
+    /// Returns the task's next deadline, unless it has finished.
+    pub fn deadline(&self) -> Option<Timestamp> {
+        self.until.filter(|_| !self.is_finished())
+    }
+}
+
+/// A pending state transition.
+pub enum Transition {
+    /// Creates a task for a step.
+    Begin { position: StepPosition, step: Id, carried: Option<String> },
+    /// Runs a task whose delay has elapsed.
+    Enter(usize),
+    /// Completes a task with its result.
+    Finish(usize, Result<(), String>),
+    /// Ends a branch.
+    EndBranch { position: StepPosition, failure: Option<String> },
+}
+
+/// The position of a step within a run.
+#[derive(Clone)]
+pub struct StepPosition {
+    scope: usize,
+    parent: Option<usize>,
+    path: Vec<u32>,
+}
+
+impl StepPosition {
+    /// Returns the branch or iteration number within the parent.
+    fn branch(&self) -> u32 {
+        self.path.iter().rev().nth(1).copied().unwrap_or_default()
+    }
+}
+
+impl Run {
+    /// Returns the transition that starts a playbook.
+    pub(super) fn start_transition(&self, scope: usize, parent: Option<usize>) -> Transition {
+        let step = self.playbook(scope).workflow_start.clone();
+        Transition::Begin { position: self.branch_start(scope, parent, 0), step, carried: None }
+    }
+
+    /// Returns the first position in a branch.
+    fn branch_start(&self, scope: usize, parent: Option<usize>, branch: u32) -> StepPosition {
+        let mut path = parent.map(|parent| self.tasks[parent].path.clone()).unwrap_or_default();
+        path.extend([branch, 0]);
+        StepPosition { scope, parent, path }
+    }
+
+    pub(super) fn playbook(&self, scope: usize) -> Arc<Playbook> {
+        Arc::clone(&self.playbooks[&self.scopes[scope].playbook])
+    }
+
+    /// Returns a task's step. Tasks are created only for steps that exist.
+    pub(super) fn step_of(&self, task: usize) -> Step {
+        let task = &self.tasks[task];
+        self.playbook(task.scope).workflow[&task.step].clone()
+    }
+
+    /// Returns the variables visible to a task: its own, its ancestors' and the playbook's.
+    pub(super) fn visible_variables(&self, task: usize) -> VariableScope<'_> {
+        let scope = self.tasks[task].scope;
+        let ancestors = self.ancestors(task).map(|task| &self.tasks[task].variables);
+        VariableScope(ancestors.chain([&self.scopes[scope].variables]).collect())
+    }
+
+    /// Iterates over a task and its ancestors within the same playbook.
+    fn ancestors(&self, task: usize) -> impl Iterator<Item = usize> {
+        let scope = self.tasks[task].scope;
+        let outer = |task: &usize| self.tasks[*task].parent;
+        std::iter::successors(Some(task), outer).take_while(move |t| self.tasks[*t].scope == scope)
+    }
+
+    /// Assigns the innermost variable called `name`.
+    pub(super) fn set_variable(
+        &mut self,
+        task: usize,
+        name: &str,
+        value: String,
+    ) -> Result<(), String> {
+        let has = |task: &usize| self.tasks[*task].variables.contains_key(name);
+        let holder = self.ancestors(task).find(has);
+        let scope = self.tasks[task].scope;
+        let variables = match holder {
+            Some(holder) => &mut self.tasks[holder].variables,
+            None => &mut self.scopes[scope].variables,
+        };
+        let variable = variables.get_mut(name).ok_or(format!("variable {name} is not declared"))?;
+        if variable.constant {
+            return Err(format!("variable {name} is constant"));
+        }
+        validate(name, &variable.kind, &value).map_err(|e| e.to_string())?;
+        variable.value = Some(value);
+        Ok(())
+    }
+
+    /// Applies transitions until every task is waiting or finished.
+    pub(super) fn run_transitions(
+        &mut self,
+        now: Timestamp,
+        transitions: Vec<Transition>,
+        effects: &mut Vec<RunEffect>,
+    ) {
+        let mut open = VecDeque::from(transitions);
+        while let Some(next) = open.pop_front().filter(|_| matches!(self.state, RunState::Running))
+        {
+            let follows = match next {
+                Transition::Begin { position, step, carried } => {
+                    self.start_step(now, position, step, carried)
+                }
+                Transition::Enter(task) => self.enter(now, task, effects),
+                Transition::Finish(task, result) => self.finish(now, task, result),
+                Transition::EndBranch { position, failure } => self.end_branch(position, failure),
+            };
+            open.extend(follows);
+        }
+    }
+
+    /// Returns the transitions for expired delays and deadlines.
+    pub(super) fn due_transitions(&mut self, now: Timestamp) -> Vec<Transition> {
+        let mut transitions = Vec::new();
+        for task in 0..self.tasks.len() {
+            // Parents come first, and a timed-out parent abandons its children.
+            if self.tasks[task].deadline().is_none_or(|next| next > now) {
+                continue;
+            }
+            transitions.push(match self.tasks[task].phase {
+                Phase::Delayed => {
+                    self.tasks[task].until = None;
+                    Transition::Enter(task)
+                }
+                Phase::Approving { .. } => {
+                    Transition::Finish(task, Err("nobody agreed in time".to_owned()))
+                }
+                Phase::Acting { action } => {
+                    self.mark_unanswered(action);
+                    Transition::Finish(task, Err("no answer came in time".to_owned()))
+                }
+                _ => {
+                    self.abandon(now, Some(task));
+                    Transition::Finish(task, Err("it took longer than it may".to_owned()))
+                }
+            });
+        }
+        transitions
+    }
+
+    /// Abandons all descendants of `within`, or all tasks if it is `None`.
+    pub(super) fn abandon(&mut self, now: Timestamp, within: Option<usize>) {
+        let mut abandoned: BTreeSet<usize> = within.into_iter().collect();
+        for task in within.map_or(0, |task| task + 1)..self.tasks.len() {
+            let inside = self.tasks[task].parent.is_some_and(|parent| abandoned.contains(&parent));
+            if within.is_some() && !inside {
+                continue;
+            }
+            abandoned.insert(task);
+            if !self.tasks[task].is_finished() {
+                if let Phase::Acting { action } = self.tasks[task].phase {
+                    self.mark_unanswered(action);
+                }
+                self.enter_phase(now, task, Phase::Abandoned, None);
+            }
+        }
+    }
+
+    pub(super) fn enter_phase(
+        &mut self,
+        now: Timestamp,
+        task: usize,
+        phase: Phase,
+        until: Option<Timestamp>,
+    ) {
+        let task = &mut self.tasks[task];
+        (task.phase, task.since, task.until) = (phase, now, until);
+    }
+
+    fn start_step(
+        &mut self,
+        now: Timestamp,
+        position: StepPosition,
+        id: Id,
+        carried: Option<String>,
+    ) -> Vec<Transition> {
+        let playbook = self.playbook(position.scope);
+        let Some(step) = playbook.workflow.get(&id) else {
+            return vec![Transition::EndBranch {
+                position,
+                failure: Some(format!("there is no step {id}")),
+            }];
+        };
+        if self.tasks.len() >= MAX_STEPS {
+            self.abandon(now, None);
+            let reason = format!("it has more than {MAX_STEPS} steps");
+            self.state = RunState::Ended(RunOutcome::Failed { reason });
+            return Vec::new();
+        }
+        let delay = super::secs(step.delay);
+        self.tasks.push(StepTask {
+            step: id,
+            scope: position.scope,
+            parent: position.parent,
+            path: position.path,
+            variables: step.step_variables.clone(),
+            phase: Phase::Delayed,
+            since: now,
+            until: delay.map(|secs| deadline_after(now, secs)),
+            carried,
+        });
+        let task = self.tasks.len() - 1;
+        if delay.is_some() { Vec::new() } else { vec![Transition::Enter(task)] }
+    }
+
+    fn enter(
+        &mut self,
+        now: Timestamp,
+        task: usize,
+        effects: &mut Vec<RunEffect>,
+    ) -> Vec<Transition> {
+        let step = self.step_of(task);
+        let until = super::secs(step.timeout).map(|secs| deadline_after(now, secs));
+        let result = match &step.kind {
+            StepKind::Start => Ok(Vec::new()),
+            StepKind::End => {
+                self.enter_phase(now, task, Phase::Done, None);
+                let position = self.position_of(task);
+                let failure = self.tasks[task].carried.clone();
+                return vec![Transition::EndBranch { position, failure }];
+            }
+            StepKind::Action { .. } => return self.approve_or_act(now, task, &step, effects),
+            StepKind::PlaybookAction { playbook_id, playbook_version, in_args, .. } => {
+                let called = super::start::reference(playbook_id, playbook_version.as_deref());
+                self.call(task, called, in_args).map(|scope| vec![(scope, 0, None)])
+            }
+            StepKind::Parallel { next_steps } => {
+                let scope = self.tasks[task].scope;
+                let branch = |(n, step): (usize, &Id)| (scope, n as u32, Some(step.clone()));
+                Ok(next_steps.iter().enumerate().map(branch).collect())
+            }
+            StepKind::IfCondition { condition, on_true, on_false } => {
+                self.evaluate(task, condition).map(|holds| {
+                    let step = if holds { Some(on_true) } else { on_false.as_ref() };
+                    let scope = self.tasks[task].scope;
+                    step.map(|step| (scope, u32::from(!holds), Some(step.clone())))
+                        .into_iter()
+                        .collect()
+                })
+            }
+            StepKind::WhileCondition { .. } => {
+                let phase = Phase::Branches { open: 0, round: 0, failed: BTreeMap::new() };
+                self.enter_phase(now, task, phase, until);
+                return self.next_iteration(task, &step);
+            }
+            StepKind::SwitchCondition { switch, cases } => {
+                self.switch_value(task, switch).map(|value| {
+                    let found =
+                        value.and_then(|value| cases.get(&value)).or_else(|| cases.get("default"));
+                    let scope = self.tasks[task].scope;
+                    found.map(|step| (scope, 0, Some(step.clone()))).into_iter().collect()
+                })
+            }
+        };
+        match result {
+            Ok(branches) if branches.is_empty() => vec![Transition::Finish(task, Ok(()))],
+            Ok(branches) => {
+                let open = branches.len();
+                let phase = Phase::Branches { open, round: 0, failed: BTreeMap::new() };
+                self.enter_phase(now, task, phase, until);
+                let begin = |(scope, branch, step): (usize, u32, Option<Id>)| match step {
+                    None => self.start_transition(scope, Some(task)),
+                    Some(step) => {
+                        let position = self.branch_start(scope, Some(task), branch);
+                        Transition::Begin { position, step, carried: None }
+                    }
+                };
+                branches.into_iter().map(begin).collect()
+            }
+            Err(reason) => vec![Transition::Finish(task, Err(reason))],
+        }
+    }
+
+    fn position_of(&self, task: usize) -> StepPosition {
+        let task = &self.tasks[task];
+        StepPosition { scope: task.scope, parent: task.parent, path: task.path.clone() }
+    }
+
+    fn evaluate(&self, task: usize, condition: &str) -> Result<bool, String> {
+        let result =
+            Condition::parse(condition).and_then(|c| c.evaluate(&self.visible_variables(task)));
+        result.map_err(|e| format!("its condition does not decide: {e}"))
+    }
+
+    /// Returns the value of a switch variable, or `None` if it is unset.
+    fn switch_value(&self, task: usize, switch: &str) -> Result<Option<String>, String> {
+        let name = switch.strip_suffix(":value").unwrap_or(switch);
+        let variable = self.visible_variables(task).get(name);
+        let variable = variable.ok_or_else(|| format!("variable {name} is not declared"))?;
+        Ok(variable.value.clone())
+    }
+
+    /// Starts the next iteration of a loop, or ends the loop.
+    fn next_iteration(&mut self, task: usize, step: &Step) -> Vec<Transition> {
+        let StepKind::WhileCondition { condition, on_true } = &step.kind else { return Vec::new() };
+        let holds = match self.evaluate(task, condition) {
+            Ok(holds) => holds,
+            Err(reason) => return vec![Transition::Finish(task, Err(reason))],
+        };
+        let Phase::Branches { open, round, .. } = &mut self.tasks[task].phase else {
+            return Vec::new();
+        };
+        if !holds {
+            return vec![Transition::Finish(task, Ok(()))];
+        }
+        if *round >= MAX_ITERATIONS {
+            let reason = format!("its condition still holds after {MAX_ITERATIONS} rounds");
+            return vec![Transition::Finish(task, Err(reason))];
+        }
+        let branch = *round;
+        (*open, *round) = (1, branch + 1);
+        let position = self.branch_start(self.tasks[task].scope, Some(task), branch);
+        vec![Transition::Begin { position, step: on_true.clone(), carried: None }]
+    }
+
+    /// Creates the scope for a called playbook and returns its index.
+    fn call(&mut self, task: usize, called: String, in_args: &[String]) -> Result<usize, String> {
+        let playbook = self.playbooks.get(&called).ok_or("the playbook is not there")?;
+        let mut variables = playbook.playbook_variables.clone();
+        let visible = self.visible_variables(task);
+        for name in in_args {
+            let outer =
+                visible.get(name).ok_or_else(|| format!("variable {name} is not declared"))?;
+            let inner = variables.entry(name.clone()).or_insert_with(|| outer.clone());
+            if !inner.constant || inner.external {
+                inner.value.clone_from(&outer.value);
+            }
+        }
+        super::start::check_externals(&variables).map_err(|e| e.to_string())?;
+        self.scopes.push(Scope { playbook: called, variables, excepted: false });
+        Ok(self.scopes.len() - 1)
+    }
+
+    fn finish(
+        &mut self,
+        now: Timestamp,
+        task: usize,
+        result: Result<(), String>,
+    ) -> Vec<Transition> {
+        if self.tasks[task].is_finished() {
+            return Vec::new();
+        }
+        let step = self.step_of(task);
+        let mut position = self.position_of(task);
+        let mut carried = self.tasks[task].carried.clone();
+        let next = match &result {
+            Ok(()) => step.on_success.or(step.on_completion),
+            Err(reason) => step.on_failure.or_else(|| {
+                let name = if step.name.is_empty() { &self.tasks[task].step } else { &step.name };
+                carried.get_or_insert_with(|| format!("{name}: {reason}"));
+                step.on_completion
+            }),
+        };
+        let phase = result.map_or_else(|reason| Phase::Failed { reason }, |()| Phase::Done);
+        self.enter_phase(now, task, phase, None);
+        match next {
+            Some(step) => {
+                if let Some(last) = position.path.last_mut() {
+                    *last += 1;
+                }
+                vec![Transition::Begin { position, step, carried }]
+            }
+            None => vec![Transition::EndBranch { position, failure: carried }],
+        }
+    }
+
+    /// Handles the end of a branch and resumes the parent if it was the last one.
+    fn end_branch(&mut self, position: StepPosition, failure: Option<String>) -> Vec<Transition> {
+        let outermost = position.parent.is_none_or(|task| self.tasks[task].scope != position.scope);
+        if outermost && failure.is_some() && !self.scopes[position.scope].excepted {
+            self.scopes[position.scope].excepted = true;
+            if let Some(step) = self.playbook(position.scope).workflow_exception.clone() {
+                let position = self.branch_start(position.scope, position.parent, 1);
+                return vec![Transition::Begin { position, step, carried: failure }];
+            }
+        }
+        let Some(task) = position.parent else {
+            let outcome = failure.map(|reason| RunOutcome::Failed { reason });
+            self.state = RunState::Ended(outcome.unwrap_or(RunOutcome::Succeeded));
+            return Vec::new();
+        };
+        let branch = position.branch();
+        let Phase::Branches { open, failed, .. } = &mut self.tasks[task].phase else {
+            return Vec::new();
+        };
+        *open = open.saturating_sub(1);
+        failed.extend(failure.map(|reason| (branch, reason)));
+        if *open > 0 {
+            return Vec::new();
+        }
+        let step = self.step_of(task);
+        let Phase::Branches { failed, .. } = &self.tasks[task].phase else { return Vec::new() };
+        if !failed.is_empty() {
+            let reasons: Vec<&str> = failed.values().map(String::as_str).collect();
+            return vec![Transition::Finish(task, Err(reasons.join("; ")))];
+        }
+        match &step.kind {
+            StepKind::WhileCondition { .. } => self.next_iteration(task, &step),
+            StepKind::PlaybookAction { out_args, .. } => {
+                let inner = self.scopes[position.scope].variables.clone();
+                let returned = out_args.iter().try_for_each(|name| {
+                    let value = inner.get(name).and_then(|variable| variable.value.clone());
+                    value.map_or(Ok(()), |value| self.set_variable(task, name, value))
+                });
+                vec![Transition::Finish(task, returned)]
+            }
+            _ => vec![Transition::Finish(task, Ok(()))],
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Rolls back a stopped run, undoing its effects in reverse order.
+
+use super::question::{ActionStatus, IssuedAction, Prompt, Question};
+use super::{ACTION_TIMEOUT_SECS, Run, RunEffect, RunOutcome, RunState, deadline_after};
+use crate::action_request::{ActionKey, ActionRequest};
+use crate::document::Command;
+use crate::values;
+use domain::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// Seconds to wait for in-flight actions before rolling back. An undo could otherwise overtake its
+/// action.
+const IN_FLIGHT_TIMEOUT_SECS: f64 = 60.0;
+
+/// A request to undo exactly one action. It succeeds if the action had no effect.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Undo {
+    #[serde(rename = "order")]
+    pub action: ActionRequest,
+    /// The playbook's undo command. If absent, the actuator's own undo is used.
+    pub command: Option<Command>,
+    /// The time at which the run treats the undo as failed.
+    pub deadline: Timestamp,
+}
+
+impl IssuedAction {
+    /// Returns the undo deadline while an undo is in progress.
+    pub(super) fn undo_deadline(&self) -> Option<Timestamp> {
+        self.until.filter(|_| self.status == ActionStatus::Undoing)
+    }
+
+    /// Returns whether an agent may still be executing the action.
+    pub fn is_in_flight(&self) -> bool {
+        self.status == ActionStatus::Unanswered
+            && !matches!(self.action.command, Command::Manual(_))
+    }
+}
+
+impl Run {
+    pub(super) fn has_in_flight_action(&self) -> bool {
+        self.actions.iter().any(IssuedAction::is_in_flight)
+    }
+
+    /// Returns the playbook's undo command for an action, with its variables substituted.
+    pub(super) fn undo_command(&self, action: usize) -> Result<Option<Command>, String> {
+        let task = self.actions[action].task;
+        let extension = self.step_of(task).extension().map_err(|e| e.to_string())?;
+        let fill = |command: &Command| values::command(command, &self.visible_variables(task));
+        extension.undo.as_ref().map(fill).transpose().map_err(|e| e.to_string())
+    }
+
+    /// Starts the rollback. This also applies to a run that has ended.
+    pub(super) fn stop(&mut self, now: Timestamp, by: Text) {
+        match &self.state {
+            RunState::Stopping { .. } => return,
+            RunState::Ended(RunOutcome::Stopped { left, .. }) => {
+                // Retry the undos that failed.
+                for issued in self.actions.iter_mut().filter(|g| left.contains(&g.action.key)) {
+                    issued.status = ActionStatus::Done;
+                }
+            }
+            RunState::Running | RunState::Ended(_) => self.abandon(now, None),
+        }
+        self.state = RunState::Stopping { by, until: deadline_after(now, IN_FLIGHT_TIMEOUT_SECS) };
+    }
+
+    pub(super) fn on_undone(&mut self, now: Timestamp, key: &ActionKey, reason: Option<String>) {
+        let undoing = |issued: &&mut IssuedAction| {
+            issued.status == ActionStatus::Undoing && issued.action.key == *key
+        };
+        if let Some(issued) = self.actions.iter_mut().find(undoing) {
+            issued.since = now;
+            issued.status =
+                reason.map_or(ActionStatus::Undone, |reason| ActionStatus::UndoFailed { reason });
+        }
+    }
+
+    /// Advances the rollback, one action at a time.
+    pub(super) fn advance_rollback(&mut self, now: Timestamp, effects: &mut Vec<RunEffect>) {
+        while let RunState::Stopping { by, until } = &self.state {
+            for issued in &mut self.actions {
+                if issued.undo_deadline().is_some_and(|until| until <= now) {
+                    let reason = "no answer came in time".to_owned();
+                    (issued.status, issued.since) = (ActionStatus::UndoFailed { reason }, now);
+                }
+            }
+            let busy = self.actions.iter().any(|issued| issued.status == ActionStatus::Undoing);
+            if busy || (now < *until && self.has_in_flight_action()) {
+                return;
+            }
+            let Some(next) = (0..self.actions.len()).rev().find(|action| self.has_effect(*action))
+            else {
+                let undo_failed = |issued: &&IssuedAction| {
+                    matches!(issued.status, ActionStatus::UndoFailed { .. })
+                };
+                let left =
+                    self.actions.iter().filter(undo_failed).map(|g| g.action.key.clone()).collect();
+                self.state = RunState::Ended(RunOutcome::Stopped { by: by.clone(), left });
+                return;
+            };
+            let stored = self.actions[next].undo.clone();
+            let command =
+                stored.map_or_else(|| self.undo_command(next), |command| Ok(Some(command)));
+            let issued = &mut self.actions[next];
+            issued.since = now;
+            match command {
+                Ok(command) => {
+                    (issued.undo, issued.until) =
+                        (command, Some(deadline_after(now, ACTION_TIMEOUT_SECS)));
+                    issued.status = ActionStatus::Undoing;
+                    effects.extend(self.undo_effect(next));
+                }
+                Err(reason) => issued.status = ActionStatus::UndoFailed { reason },
+            }
+        }
+    }
+
+    /// Returns whether an action may need undoing. Manual actions are undone only if the playbook
+    /// has an undo command.
+    fn has_effect(&self, action: usize) -> bool {
+        let issued = &self.actions[action];
+        let maybe = matches!(
+            issued.status,
+            ActionStatus::Done | ActionStatus::Unknown { .. } | ActionStatus::Unanswered
+        );
+        let manual = matches!(issued.action.command, Command::Manual(_));
+        maybe && (!manual || matches!(self.undo_command(action), Ok(Some(_)) | Err(_)))
+    }
+
+    pub(super) fn undo_effect(&self, action: usize) -> Option<RunEffect> {
+        let issued = &self.actions[action];
+        let deadline = issued.undo_deadline()?;
+        let action = issued.action.clone();
+        Some(match &issued.undo {
+            Some(command @ Command::Manual(_)) => RunEffect::Ask(Question {
+                key: action.key.clone(),
+                step: self.tasks[issued.task].step.clone(),
+                prompt: Prompt::Undo { action, command: command.clone() },
+                deadline,
+                note: None,
+            }),
+            command => RunEffect::Undo(Undo { action, command: command.clone(), deadline }),
+        })
+    }
+}

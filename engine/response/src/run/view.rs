@@ -1,0 +1,137 @@
+//! The status of each step of a run, for display as a graph.
+
+use super::interpreter::{Phase, StepTask};
+use super::question::ActionStatus;
+use super::{Run, RunState};
+use crate::document::{Command, Id};
+use domain::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// The display status of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StepStatus {
+    /// The step has not started, or is waiting for a delay or a user.
+    Waiting,
+    Running,
+    Done,
+    Failed,
+    /// The step may or may not have taken effect.
+    Unknown,
+    /// The step was not reached, or was abandoned.
+    Skipped,
+    /// The step's effects were undone.
+    Undone,
+}
+
+/// One step of a run. A repeated step appears once per execution.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepView {
+    pub playbook: Id,
+    pub step: Id,
+    /// The branch or iteration and the index within it, for each ancestor and for the step itself.
+    /// Empty if the step has not started.
+    pub path: Vec<u32>,
+    pub status: StepStatus,
+    /// Time of the last status change, or `None` if the step has not started.
+    pub since: Option<Timestamp>,
+    /// Human-readable result or reason for waiting.
+    pub result: String,
+}
+
+impl Run {
+    /// Returns the started steps in path order, followed by the steps that have not started.
+    pub fn steps(&self) -> Vec<StepView> {
+        let mut views: Vec<StepView> =
+            (0..self.tasks.len()).map(|task| self.step_view(task)).collect();
+        views.sort_by(|a, b| a.path.cmp(&b.path));
+        let has_ended = !matches!(self.state, RunState::Running);
+        for playbook in self.playbooks.values() {
+            for step in playbook.workflow.keys() {
+                if !views.iter().any(|s| s.step == *step && s.playbook == playbook.id) {
+                    views.push(StepView {
+                        playbook: playbook.id.clone(),
+                        step: step.clone(),
+                        path: Vec::new(),
+                        status: if has_ended { StepStatus::Skipped } else { StepStatus::Waiting },
+                        since: None,
+                        result: String::new(),
+                    });
+                }
+            }
+        }
+        views
+    }
+
+    fn step_view(&self, number: usize) -> StepView {
+        let task = &self.tasks[number];
+        let (mut status, mut result) = self.phase_status(task);
+        let actions = || self.actions.iter().filter(|issued| issued.task == number);
+        let mut since = task.since;
+        for issued in actions() {
+            // An action's later status overrides the result with which the run continued.
+            let later = match &issued.status {
+                ActionStatus::Unanswered => {
+                    Some((StepStatus::Unknown, "no answer came".to_owned()))
+                }
+                ActionStatus::Undoing => {
+                    Some((StepStatus::Running, "its effect is being undone".to_owned()))
+                }
+                ActionStatus::UndoFailed { reason } => {
+                    Some((StepStatus::Failed, format!("its effect stays: {reason}")))
+                }
+                _ => None,
+            };
+            if let Some(later) = later {
+                (status, result) = later;
+                since = since.max(issued.since);
+            }
+        }
+        let undone = actions().filter(|issued| issued.status == ActionStatus::Undone);
+        if let Some(last) = undone.map(|issued| issued.since).max()
+            && matches!(status, StepStatus::Done | StepStatus::Skipped | StepStatus::Failed)
+            && !actions().any(|issued| matches!(issued.status, ActionStatus::UndoFailed { .. }))
+        {
+            (status, result, since) = (StepStatus::Undone, String::new(), last);
+        }
+        StepView {
+            playbook: self.playbook(task.scope).id.clone(),
+            step: task.step.clone(),
+            path: task.path.clone(),
+            status,
+            since: Some(since),
+            result,
+        }
+    }
+
+    fn phase_status(&self, task: &StepTask) -> (StepStatus, String) {
+        let with_text = |status, text: &str| (status, text.to_owned());
+        match &task.phase {
+            Phase::Delayed => with_text(StepStatus::Waiting, "waits for its time"),
+            Phase::Approving { agreed, .. } if agreed.is_empty() => {
+                with_text(StepStatus::Waiting, "waits for somebody who agrees")
+            }
+            Phase::Approving { agreed, .. } => {
+                let names: Vec<&str> = agreed.iter().map(|name| name.as_str()).collect();
+                (StepStatus::Waiting, format!("waits for more people than {}", names.join(", ")))
+            }
+            Phase::Acting { action } => {
+                let issued = &self.actions[*action];
+                match (&issued.status, &issued.action.command) {
+                    (ActionStatus::Unknown { reason }, _) => (StepStatus::Unknown, reason.clone()),
+                    (_, Command::Manual(line)) => {
+                        (StepStatus::Waiting, format!("waits for a person: {}", line.command))
+                    }
+                    _ => with_text(StepStatus::Running, ""),
+                }
+            }
+            Phase::Branches { round, .. } if *round > 0 => {
+                (StepStatus::Running, format!("round {round}"))
+            }
+            Phase::Branches { .. } => with_text(StepStatus::Running, ""),
+            Phase::Done => with_text(StepStatus::Done, ""),
+            Phase::Failed { reason } => (StepStatus::Failed, reason.clone()),
+            Phase::Abandoned => with_text(StepStatus::Skipped, "left before it ended"),
+        }
+    }
+}

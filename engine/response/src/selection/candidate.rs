@@ -1,0 +1,103 @@
+//! The playbook metadata used for selection.
+
+use super::ResponseCase;
+use crate::document::{EXTENSION, Playbook};
+use domain::{FindingClass, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The author's estimates for a playbook, from `playbook_extensions`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AuthorEstimates {
+    /// Success rate from 0 to 1. A playbook without one is never selected, because a default would
+    /// be worse than the author's estimate.
+    pub success: f64,
+    /// Median run time in minutes.
+    #[serde(default = "default_minutes")]
+    pub minutes: f64,
+    /// Analyst hours per run.
+    #[serde(default)]
+    pub hours: f64,
+    /// The finding classes that the playbook handles. Empty means all.
+    #[serde(default)]
+    pub classes: BTreeSet<FindingClass>,
+}
+
+/// Default median run time: that of a few automatic steps.
+const fn default_minutes() -> f64 {
+    5.0
+}
+
+/// A playbook considered for selection.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Candidate {
+    /// The playbook ID.
+    pub playbook: String,
+    /// Potential business impact of running it, from 0 to 100.
+    pub impact: u8,
+    pub claims: AuthorEstimates,
+    /// The reason that it is ineligible for every case, such as a missing actuator.
+    pub obstacle: Option<String>,
+}
+
+impl Candidate {
+    /// Evaluates a playbook's eligibility at time `now`.
+    pub fn new(playbook: &Playbook, now: Timestamp) -> Self {
+        let extension = playbook.playbook_extensions.get(EXTENSION);
+        let claims = extension.map(AuthorEstimates::deserialize);
+        let is_invalid = |claims: &AuthorEstimates| {
+            let is_share = (0.0..=1.0).contains(&claims.success);
+            let is_time = claims.minutes > 0.0 && claims.minutes.is_finite();
+            !(is_share && is_time && claims.hours >= 0.0 && claims.hours.is_finite())
+        };
+        let obstacle = match &claims {
+            _ if playbook.revoked => Some("its author has revoked it".to_owned()),
+            _ if playbook.valid_from.is_some_and(|from| now < from) => {
+                Some("it is not valid yet".to_owned())
+            }
+            _ if playbook.valid_until.is_some_and(|until| now >= until) => {
+                Some("it is not valid any more".to_owned())
+            }
+            None => Some("it does not state how often it succeeds".to_owned()),
+            Some(Err(error)) => Some(format!("what it states of itself cannot be read: {error}")),
+            Some(Ok(claims)) if is_invalid(claims) => {
+                Some("what it states of itself cannot be".to_owned())
+            }
+            Some(Ok(_)) => None,
+        };
+        let claims = claims.and_then(Result::ok).filter(|claims| !is_invalid(claims));
+        let unknown = AuthorEstimates {
+            success: 0.5,
+            minutes: default_minutes(),
+            hours: 0.0,
+            classes: BTreeSet::new(),
+        };
+        Self {
+            playbook: playbook.id.clone(),
+            impact: playbook.impact,
+            claims: claims.unwrap_or(unknown),
+            obstacle,
+        }
+    }
+
+    /// Returns whether the playbook handles findings of `class`.
+    pub fn is_for(&self, class: FindingClass) -> bool {
+        self.claims.classes.is_empty() || self.claims.classes.contains(&class)
+    }
+
+    /// Returns the reason that the playbook is ineligible for `case`, if any.
+    pub(super) fn ineligibility(&self, case: &ResponseCase) -> Option<String> {
+        let limit = case.criticality.max_impact();
+        if let Some(reason) = &self.obstacle {
+            Some(reason.clone())
+        } else if !self.is_for(case.class) {
+            Some("it is for other threats".to_owned())
+        } else if self.impact > limit {
+            let (impact, criticality) = (self.impact, case.criticality);
+            Some(format!("its impact is {impact}, and {criticality} criticality allows {limit}"))
+        } else {
+            None
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Context-specific escaping of substituted values.
+
+use super::{Error, Segment, VariableScope, segments};
+use crate::document::Variable;
+use std::fmt::Write;
+
+/// The escaping rules for one kind of text.
+pub trait Escaper {
+    /// Observes literal template text, to track the context.
+    fn observe(&mut self, _text: &str) {}
+
+    /// Escapes `value` for the current context, or returns the reason that it is unsafe there.
+    fn escape(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str>;
+}
+
+/// Substitutes the variables in `text`. A playbook's own constants are trusted as literal text.
+pub fn substitute(
+    text: &str,
+    scope: &VariableScope<'_>,
+    mut escaper: impl Escaper,
+) -> Result<String, Error> {
+    let mut out = String::with_capacity(text.len());
+    for segment in segments(text) {
+        let name = match segment {
+            Segment::Text(text) => {
+                escaper.observe(text);
+                out.push_str(text);
+                continue;
+            }
+            Segment::Value(name) => name,
+        };
+        let (variable, value) = scope.require(name)?;
+        if variable.constant && !variable.external {
+            escaper.observe(value);
+            out.push_str(value);
+        } else {
+            let escaped = escaper.escape(variable, value);
+            out.push_str(&escaped.map_err(|reason| Error::Unsafe(name.into(), reason))?);
+        }
+    }
+    Ok(out)
+}
+
+/// No escaping, for human-readable text and unknown content types.
+pub struct Plain;
+
+impl Escaper for Plain {
+    fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
+        Ok(value.to_owned())
+    }
+}
+
+/// A single line, such as a header or a name.
+pub struct OneLine;
+
+impl Escaper for OneLine {
+    fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
+        match value.contains(char::is_control) {
+            true => Err("it has line ends or other control characters"),
+            false => Ok(value.to_owned()),
+        }
+    }
+}
+
+/// Percent-encoding, for URL components and form fields.
+pub struct Url;
+
+impl Escaper for Url {
+    fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
+        if matches!(value, "." | "..") {
+            return Err("it would lead to another path");
+        }
+        let mut out = String::with_capacity(value.len());
+        for byte in value.bytes() {
+            if byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
+                out.push(char::from(byte));
+            } else {
+                // Writing to a string cannot fail.
+                let _ = write!(out, "%{byte:02X}");
+            }
+        }
+        Ok(out)
+    }
+}
+
+/// JSON escaping. Outside a string, numbers, booleans and dictionaries are inserted bare, and other
+/// values are quoted.
+#[derive(Default)]
+pub struct Json {
+    quoted: bool,
+    escaped: bool,
+}
+
+impl Escaper for Json {
+    fn observe(&mut self, text: &str) {
+        for c in text.chars() {
+            match c {
+                _ if self.escaped => self.escaped = false,
+                '\\' => self.escaped = true,
+                '"' => self.quoted = !self.quoted,
+                _ => {}
+            }
+        }
+    }
+
+    fn escape(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
+        let bare = ["bool", "dictionary", "float", "integer", "long"].contains(&&*variable.kind);
+        let read = serde_json::from_str::<serde_json::Value>(value);
+        match (self.quoted, read) {
+            (false, Ok(json)) if bare => Ok(json.to_string()),
+            (false, _) => Ok(serde_json::Value::from(value).to_string()),
+            (true, _) => {
+                let text = serde_json::Value::from(value).to_string();
+                Ok(text[1..text.len() - 1].to_owned())
+            }
+        }
+    }
+}
+
+/// XML escaping, for text and attribute values.
+pub struct Xml;
+
+impl Escaper for Xml {
+    fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
+        let mut out = String::with_capacity(value.len());
+        for c in value.chars() {
+            match c {
+                '&' => out.push_str("&amp;"),
+                '<' => out.push_str("&lt;"),
+                '>' => out.push_str("&gt;"),
+                '"' => out.push_str("&quot;"),
+                '\'' => out.push_str("&apos;"),
+                _ => out.push(c),
+            }
+        }
+        Ok(out)
+    }
+}

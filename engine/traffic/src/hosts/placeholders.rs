@@ -1,0 +1,330 @@
+//! Expands the placeholders in story text. `{{a|b}}` picks an alternative, `{{3-9}}` picks a
+//! number, and the named placeholders are defined below. Unknown ones, such as `{{.Names}}` in a Go
+//! template, are left unchanged.
+
+use super::linux;
+use super::runner::{Account, IntegrityLevel, StoryRunner, hash};
+use crate::distributions::{between, one_of};
+use crate::names;
+use crate::world::{Machine, Role};
+use domain::Text;
+use domain::entropy::mix64;
+
+const TOPICS: [&str; 24] = [
+    "Budget",
+    "Forecast",
+    "Invoice",
+    "Offer",
+    "Contract",
+    "Minutes",
+    "Roadmap",
+    "Travel expenses",
+    "Project plan",
+    "Price list",
+    "Training",
+    "Onboarding",
+    "Inventory",
+    "Payroll",
+    "Audit",
+    "Customer survey",
+    "Supplier list",
+    "Risk register",
+    "Holiday planning",
+    "Org chart",
+    "Press release",
+    "Specification",
+    "Test report",
+    "Meeting notes",
+];
+const SUFFIXES: [&str; 10] =
+    ["2025", "2026", "Q1", "Q4 final", "v2", "draft", "signed", "(1)", "north", "_new"];
+
+/// The NetBIOS name of the organization's domain.
+pub(super) const DOMAIN: &str = "CORP";
+
+impl StoryRunner<'_> {
+    /// Expands all placeholders in `text`.
+    pub fn expand(&mut self, text: &str) -> String {
+        let mut full = String::with_capacity(text.len() + 32);
+        let mut rest = text;
+        while let Some((before, placeholder)) = rest.split_once("{{") {
+            full.push_str(before);
+            let Some((name, after)) = placeholder.split_once("}}") else {
+                full.push_str("{{");
+                rest = placeholder;
+                continue;
+            };
+            match self.placeholder_value(name) {
+                Some(word) => full.push_str(&word),
+                None => full.extend(["{{", name, "}}"]),
+            }
+            rest = after;
+        }
+        full.push_str(rest);
+        full
+    }
+
+    fn placeholder_value(&mut self, name: &str) -> Option<String> {
+        if let Some(known) = self.variables.get(name) {
+            return Some(known.clone());
+        }
+        if let Some(script) = name.strip_prefix("encoded ") {
+            return Some(encoded(script));
+        }
+        if name.contains('|') {
+            let words = alternatives(name);
+            return self.rng.pick(&words).map(|w| (*w).to_owned());
+        }
+        if let Some((low, high)) = name.split_once('-')
+            && let (Ok(low), Ok(high)) = (low.parse(), high.parse())
+        {
+            return Some(between(self.rng, low, high).to_string());
+        }
+        if let Some(digits) = name.strip_prefix("hex") {
+            return Some(names::hex(self.rng, digits.parse().ok()?));
+        }
+        if let Some(digits) = name.strip_prefix("base") {
+            return Some(names::letters(self.rng, BASE64, digits.parse().ok()?));
+        }
+        self.entity_value(name).or_else(|| self.generated_value(name))
+    }
+
+    /// Expands a user or machine placeholder. Other users and machines stay fixed for the rest of
+    /// the story.
+    fn entity_value(&mut self, name: &str) -> Option<String> {
+        let chosen = match name {
+            "host" => return Some(self.host.name.to_string()),
+            "HOST" => return Some(self.host.name.as_str().to_ascii_uppercase()),
+            "ip" => return Some(self.host.addr.to_string()),
+            "domain" => return Some(names::CORP.to_owned()),
+            "user" => return Some(self.user_name()),
+            "sid" => return Some(self.sid(&self.user_account())),
+            "admin" => self.administrator().name.to_string(),
+            "colleague" => {
+                let people = &self.net.world.people;
+                people.get(self.rng.below(people.len()))?.name.to_string()
+            }
+            "dc" => self.pick_machine(|m| m.role == Role::Directory)?,
+            "files" => self.pick_machine(|m| m.role == Role::Files)?,
+            "peer" => self.pick_machine(|m| m.role == Role::Desk && !m.linux)?,
+            "server" => self.pick_machine(|m| m.is_server() && !m.linux)?,
+            "linux" => self.pick_machine(|m| m.is_server() && m.linux)?,
+            "jump" => self.net.world.first_with_role(Role::Admin).name.to_string(),
+            "backup" => self.net.world.first_with_role(Role::Backup).name.to_string(),
+            "mail" => self.net.world.first_with_role(Role::Mail).name.to_string(),
+            "monitor" => self.net.world.first_with_role(Role::Monitor).name.to_string(),
+            "git" => self.net.world.first_with_role(Role::Build).name.to_string(),
+            _ => return None,
+        };
+        self.variables.insert(name.to_owned(), chosen.clone());
+        Some(chosen)
+    }
+
+    fn pick_machine(&mut self, fits: impl Fn(&Machine) -> bool) -> Option<String> {
+        let here = self.host.name.clone();
+        let world = &self.net.world;
+        let fitting: Vec<&Machine> =
+            world.machines.iter().filter(|m| m.name != here && fits(m)).collect();
+        self.rng.pick(&fitting).map(|m| m.name.to_string())
+    }
+
+    fn generated_value(&mut self, name: &str) -> Option<String> {
+        Some(match name {
+            "guid" | "clsid" => {
+                let digits = names::hex(self.rng, 32);
+                let (a, b, c) = (&digits[..8], &digits[8..12], &digits[12..16]);
+                let guid = format!("{a}-{b}-{c}-{}-{}", &digits[16..20], &digits[20..]);
+                if name == "guid" { guid } else { format!("{{{guid}}}") }
+            }
+            "doc" => format!("{} {}", one_of(self.rng, &TOPICS), one_of(self.rng, &SUFFIXES)),
+            "site" => {
+                let world = &self.net.world;
+                world.sites[world.popularity.sample(self.rng)].name.to_string()
+            }
+            "date" => {
+                let c = crate::calendar::CivilTime::from_timestamp(self.at);
+                format!("{:04}-{:02}-{:02}", c.year, c.month, c.day)
+            }
+            // An organization-wide choice, such as a product or version that all machines share.
+            _ if name.starts_with("our ") => {
+                let words: Vec<&str> = name[4..].split('/').collect();
+                // Lists of equal length pick the same index, so a product matches its service.
+                let pick = mix64(self.seed ^ words.len() as u64) as usize % words.len();
+                words[pick].to_owned()
+            }
+            _ => return None,
+        })
+    }
+
+    fn user_name(&self) -> String {
+        self.user_account().name.to_string()
+    }
+
+    fn user_account(&self) -> Account {
+        self.account("user", None)
+    }
+
+    /// Returns an administrator's privileged account.
+    fn administrator(&self) -> Account {
+        let people = &self.net.world.people;
+        if self.person.is_some_and(|p| people[p].admin) {
+            return self.person_account(self.person, true);
+        }
+        let admins: Vec<usize> = (0..people.len()).filter(|&i| people[i].admin).collect();
+        let index = admins.get(self.at.secs().div_euclid(7_200) as usize % admins.len().max(1));
+        self.person_account(index.copied(), true)
+    }
+
+    fn person_account(&self, index: Option<usize>, privileged: bool) -> Account {
+        let person = index.and_then(|p| self.net.world.people.get(p));
+        let name = person.map_or("administrator", |p| p.name.as_str());
+        // Windows administrators have a separate privileged account.
+        let name: Text = match (privileged && !self.host.linux, person) {
+            (true, Some(_)) => format!("adm-{name}").into(),
+            _ => name.into(),
+        };
+        let number = person.map_or(500, |p| p.uid + if privileged { 4_000 } else { 100 });
+        let logon = 0x1_0000 + mix64(self.key() ^ hash(&name)) % 0x00ff_0000;
+        let level = if privileged { IntegrityLevel::High } else { IntegrityLevel::Medium };
+        Account { name, domain: DOMAIN.into(), number, logon, login: number, level }
+    }
+
+    /// Resolves an account keyword of a story. `parent` is the account of the parent process.
+    pub fn account(&self, word: &str, parent: Option<&Account>) -> Account {
+        let fixed = |name: &str, number, logon| Account {
+            name: name.into(),
+            domain: "NT AUTHORITY".into(),
+            number,
+            logon,
+            login: number,
+            level: IntegrityLevel::System,
+        };
+        let with = |level| {
+            let account =
+                parent.cloned().unwrap_or_else(|| self.person_account(self.person, false));
+            Account { level, ..account }
+        };
+        match word {
+            "system" => fixed("SYSTEM", 18, 0x3e7),
+            "network" => fixed("NETWORK SERVICE", 20, 0x3e4),
+            "local" => fixed("LOCAL SERVICE", 19, 0x3e5),
+            "low" => with(IntegrityLevel::Low),
+            "medium" => with(IntegrityLevel::Medium),
+            "high" => with(IntegrityLevel::High),
+            "user" => self.person_account(self.person, false),
+            // A user with local administrator rights.
+            "own" => {
+                Account { level: IntegrityLevel::High, ..self.person_account(self.person, false) }
+            }
+            "root" => {
+                let parent = parent.map_or((0, 0), |a| (a.logon, a.login));
+                let (logon, login) = parent;
+                Account {
+                    name: "root".into(),
+                    number: 0,
+                    logon,
+                    login,
+                    ..with(IntegrityLevel::System)
+                }
+            }
+            "guest" => {
+                self.last_logon.clone().unwrap_or_else(|| self.person_account(self.person, true))
+            }
+            "machine" => {
+                let machine = self.from.as_ref().unwrap_or(&self.host);
+                let name = format!("{}$", machine.name.to_ascii_uppercase());
+                let number = 1_100 + (hash(&name) % 8_000) as u32;
+                let logon = 0x1_0000 + mix64(self.key() ^ hash(&name)) % 0x00ff_0000;
+                let (domain, login) = (DOMAIN.into(), number);
+                Account {
+                    name: name.into(),
+                    domain,
+                    number,
+                    logon,
+                    login,
+                    level: IntegrityLevel::Medium,
+                }
+            }
+            "admin" => match self.variables.get("admin") {
+                Some(name) => {
+                    let people = &self.net.world.people;
+                    let own = name.trim_start_matches("adm-");
+                    self.person_account(people.iter().position(|p| p.name == own), true)
+                }
+                None => self.administrator(),
+            },
+            other => self.named_account(other),
+        }
+    }
+}
+
+/// Encodes a script for PowerShell's `-EncodedCommand`: Base64 of UTF-16LE.
+fn encoded(script: &str) -> String {
+    let bytes: Vec<u8> = script.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let mut text = String::with_capacity(bytes.len() * 4 / 3 + 4);
+    for three in bytes.chunks(3) {
+        let n = three.iter().fold(0u32, |n, b| n << 8 | u32::from(*b)) << (8 * (3 - three.len()));
+        for position in 0..4 {
+            let digit = BASE64[(n >> (18 - 6 * position)) as usize & 63];
+            text.push(if position <= three.len() { char::from(digit) } else { '=' });
+        }
+    }
+    text
+}
+
+/// Splits `text` into alternatives at `|`. A bar next to a space is a shell pipe and is preserved.
+fn alternatives(text: &str) -> Vec<&str> {
+    let bytes = text.as_bytes();
+    let blank = |at: Option<usize>| at.and_then(|i| bytes.get(i)) == Some(&b' ');
+    let mut words = Vec::new();
+    let mut from = 0;
+    for (at, _) in text.match_indices('|') {
+        if !blank(at.checked_sub(1)) && !blank(Some(at + 1)) {
+            words.push(&text[from..at]);
+            from = at + 1;
+        }
+    }
+    words.push(&text[from..]);
+    words
+}
+
+impl StoryRunner<'_> {
+    /// Returns the account called `name`, which belongs to a service or a user.
+    fn named_account(&self, name: &str) -> Account {
+        let person = self.net.world.people.iter().find(|p| p.name == name);
+        let number = match (self.host.linux, person) {
+            (true, Some(person)) => person.uid,
+            (true, None) => linux::system_uid(name),
+            _ => 1_200 + (hash(name) % 700) as u32,
+        };
+        let logon = 0x1_0000 + mix64(self.key() ^ hash(name)) % 0x00ff_0000;
+        let logon = match (self.host.linux, person) {
+            (false, _) => logon,
+            (true, Some(_)) => 1 + logon % 9_000,
+            // A daemon has no session.
+            (true, None) => 0,
+        };
+        let domain = DOMAIN.into();
+        Account {
+            name: name.into(),
+            domain,
+            number,
+            logon,
+            login: number,
+            level: IntegrityLevel::High,
+        }
+    }
+}
+
+const BASE64: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn encodes_commands_and_splits_alternatives() {
+        assert_eq!(super::encoded("dir"), "ZABpAHIA");
+        assert_eq!(super::encoded("id"), "aQBkAA==");
+        let words = ["df -h | tail -1", "free"];
+        assert_eq!(super::alternatives("df -h | tail -1|free"), words);
+    }
+}

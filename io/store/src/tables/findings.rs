@@ -1,0 +1,235 @@
+//! `threats`: ID → finding, and `threats_index`: (severity, last seen, ID) for listing.
+//!
+//! One index serves both orders. Most severe first is a reverse scan, and latest first is a merge
+//! of the five severity ranges.
+
+use crate::limits::{MAX_LISTED_FINDINGS, MAX_PREFIX_MATCHES};
+use crate::{Error, Result, record};
+use domain::{Finding, FindingId, Severity, Timestamp};
+use redb::{
+    ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction,
+};
+use std::ops::Bound;
+
+pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
+pub(crate) const INDEX: TableDefinition<(u8, i64, u128), ()> =
+    TableDefinition::new("threats_index");
+/// The record format version.
+pub const VERSION: u8 = 1;
+
+/// The index key of a finding. Pass the last key of a page as [`FindingQuery::after`] to get the
+/// next page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FindingKey {
+    pub severity: Severity,
+    /// The event time of the last verdict.
+    pub last_seen: Timestamp,
+    pub id: FindingId,
+}
+
+impl From<&Finding> for FindingKey {
+    fn from(finding: &Finding) -> Self {
+        Self { severity: finding.severity, last_seen: finding.last_seen, id: finding.id }
+    }
+}
+
+impl FindingKey {
+    const fn raw(self) -> (u8, i64, u128) {
+        (self.severity.id(), self.last_seen.micros(), self.id.0)
+    }
+}
+
+/// The sort order of a list of findings.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum FindingOrder {
+    /// Most severe first, then most recently seen.
+    #[default]
+    MostSevere,
+    /// Most recently seen first, then most severe.
+    Latest,
+}
+
+/// The filter, order and pagination for listing findings.
+#[derive(Clone, Copy, Debug)]
+pub struct FindingQuery {
+    pub order: FindingOrder,
+    /// The minimum severity.
+    pub severity: Severity,
+    /// Only findings with a verdict at or after this event time.
+    pub since: Option<Timestamp>,
+    /// The last key of the previous page, which must have used the same order.
+    pub after: Option<FindingKey>,
+    /// The page size, capped at [`MAX_LISTED_FINDINGS`].
+    pub limit: usize,
+}
+
+impl Default for FindingQuery {
+    fn default() -> Self {
+        Self {
+            order: FindingOrder::MostSevere,
+            severity: Severity::Informational,
+            since: None,
+            after: None,
+            limit: MAX_LISTED_FINDINGS,
+        }
+    }
+}
+
+fn decode(id: u128, stored: &[u8]) -> Result<Finding> {
+    record::open("threats", VERSION, &id.to_le_bytes(), stored)
+}
+
+pub(crate) fn write(txn: &WriteTransaction, findings: &[Finding]) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    let mut index = txn.open_table(INDEX)?;
+    for finding in findings {
+        let key = finding.id.0;
+        let sealed = record::seal(VERSION, &key.to_le_bytes(), finding)?;
+        let old_key = match table.insert(key, sealed.as_slice())? {
+            Some(old) => Some(FindingKey::from(&decode(key, old.value())?)),
+            None => None,
+        };
+        let new_key = FindingKey::from(finding);
+        if old_key == Some(new_key) {
+            continue;
+        }
+        if let Some(old_key) = old_key {
+            index.remove(old_key.raw())?;
+        }
+        index.insert(new_key.raw(), ())?;
+    }
+    Ok(())
+}
+
+pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    let mut index = txn.open_table(INDEX)?;
+    for id in findings {
+        let key = match table.remove(id.0)? {
+            Some(old) => FindingKey::from(&decode(id.0, old.value())?),
+            None => continue,
+        };
+        index.remove(key.raw())?;
+    }
+    Ok(())
+}
+
+/// Returns the least recently seen findings that must be evicted to leave `capacity`. A large
+/// excess takes several calls.
+pub(crate) fn oldest(txn: &WriteTransaction, capacity: u64) -> Result<Vec<FindingId>> {
+    let excess =
+        txn.open_table(TABLE)?.len()?.saturating_sub(capacity).min(MAX_LISTED_FINDINGS as u64);
+    if excess == 0 {
+        return Ok(Vec::new());
+    }
+    let index = txn.open_table(INDEX)?;
+    let mut all = Vec::new();
+    for severity in Severity::ALL.map(Severity::id) {
+        let range = (severity, i64::MIN, 0)..=(severity, i64::MAX, u128::MAX);
+        for entry in index.range(range)?.take(excess as usize) {
+            let (_, last_seen, id) = entry?.0.value();
+            all.push((last_seen, id));
+        }
+    }
+    all.sort_unstable();
+    Ok(all.into_iter().take(excess as usize).map(|(_, id)| FindingId(id)).collect())
+}
+
+pub(crate) fn get(txn: &ReadTransaction, id: FindingId) -> Result<Option<Finding>> {
+    txn.open_table(TABLE)?.get(id.0)?.map(|stored| decode(id.0, stored.value())).transpose()
+}
+
+pub(crate) fn len(txn: &ReadTransaction) -> Result<u64> {
+    Ok(txn.open_table(TABLE)?.len()?)
+}
+
+/// Calls `f` for each finding in ID order, without loading them all.
+pub(crate) fn for_each(txn: &ReadTransaction, mut f: impl FnMut(Finding)) -> Result<()> {
+    for entry in txn.open_table(TABLE)?.iter()? {
+        let (key, stored) = entry?;
+        f(decode(key.value(), stored.value())?);
+    }
+    Ok(())
+}
+
+type Key = (u8, i64, u128);
+
+/// Returns the bounds of the query within one severity's index range, or `None` if they are empty.
+fn severity_bounds(q: &FindingQuery, severity: Severity) -> Option<(Bound<Key>, Bound<Key>)> {
+    let s = severity.id();
+    let low = (s, q.since.map_or(i64::MIN, Timestamp::micros), 0);
+    let unbounded = Bound::Included((s, i64::MAX, u128::MAX));
+    let high = match (q.after, q.order) {
+        (None, _) => unbounded,
+        (Some(after), _) if severity == after.severity => Bound::Excluded(after.raw()),
+        (Some(after), FindingOrder::MostSevere) if severity > after.severity => return None,
+        (Some(_), FindingOrder::MostSevere) => unbounded,
+        // Ties in time are ordered by severity, so more severe findings at that time were already
+        // listed.
+        (Some(after), FindingOrder::Latest) if severity > after.severity => {
+            Bound::Excluded((s, after.last_seen.micros(), 0))
+        }
+        (Some(after), FindingOrder::Latest) => {
+            Bound::Included((s, after.last_seen.micros(), u128::MAX))
+        }
+    };
+    // redb rejects a range that ends before it starts.
+    let (Bound::Included(end) | Bound::Excluded(end)) = high else { return None };
+    (low <= end).then_some((Bound::Included(low), high))
+}
+
+pub(crate) fn list(txn: &ReadTransaction, q: &FindingQuery) -> Result<Vec<Finding>> {
+    let (table, index) = (txn.open_table(TABLE)?, txn.open_table(INDEX)?);
+    let mut ranges = Vec::new();
+    for severity in Severity::ALL.into_iter().rev().filter(|&s| s >= q.severity) {
+        if let Some(bounds) = severity_bounds(q, severity) {
+            let keys = index.range(bounds)?.rev();
+            ranges.push(keys.map(|e| e.map(|(k, _)| k.value())).peekable());
+        }
+    }
+    let mut found = Vec::new();
+    while found.len() < q.limit.min(MAX_LISTED_FINDINGS) {
+        // By severity, take the first non-empty range. By time, take the range with the latest
+        // entry.
+        let mut best: Option<(usize, i64)> = None;
+        for (i, range) in ranges.iter_mut().enumerate() {
+            let time = match range.peek() {
+                Some(Ok(key)) => key.1,
+                // Select this range, so that its error is returned below.
+                Some(Err(_)) => i64::MAX,
+                None => continue,
+            };
+            if best.is_none_or(|(_, finding)| q.order == FindingOrder::Latest && time > finding) {
+                best = Some((i, time));
+            }
+        }
+        let Some(key) = best.and_then(|(i, _)| ranges[i].next()) else { break };
+        let key = key?;
+        let inconsistent = || Error::Corrupt {
+            detail: format!("the index of threats and {} disagree", FindingId(key.2)),
+        };
+        let finding = decode(key.2, table.get(key.2)?.ok_or_else(inconsistent)?.value())?;
+        if FindingKey::from(&finding).raw() != key {
+            return Err(inconsistent());
+        }
+        found.push(finding);
+    }
+    Ok(found)
+}
+
+/// Returns up to [`MAX_PREFIX_MATCHES`] IDs that start with `prefix`, or none if it is not
+/// hexadecimal.
+pub(crate) fn find(txn: &ReadTransaction, prefix: &str) -> Result<Vec<FindingId>> {
+    let digits = prefix.len();
+    let is_hex = prefix.bytes().all(|b| b.is_ascii_hexdigit());
+    let (Ok(value), true) =
+        (u128::from_str_radix(prefix, 16), is_hex && (1..=32).contains(&digits))
+    else {
+        return Ok(Vec::new());
+    };
+    let free_bits = 4 * (32 - digits as u32);
+    let low = value << free_bits;
+    let high = low | 1u128.checked_shl(free_bits).map_or(0, |b| b - 1);
+    let table = txn.open_table(TABLE)?;
+    table.range(low..=high)?.take(MAX_PREFIX_MATCHES).map(|e| Ok(FindingId(e?.0.value()))).collect()
+}

@@ -1,0 +1,108 @@
+//! Diagnostics about the parts of a source that were skipped or damaged.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The number of skipped members reported by name. The rest are counted, so that a wrong archive
+/// cannot flood the report.
+const MAX_NAMED_MEMBERS: usize = 8;
+
+/// The number of characters shown of a member's name, so that it fits on one line.
+const MAX_NAME_CHARS: usize = 120;
+
+/// The error for more zero bytes than the reader tolerates.
+pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be damaged";
+
+/// The diagnostics of one source, shared by all of its nested readers.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Diagnostics(Arc<Mutex<Counts>>);
+
+#[derive(Debug, Default)]
+struct Counts {
+    zeros: u64,
+    max_zeros: Option<u64>,
+    broken_utf16: bool,
+    members: Vec<String>,
+    more_members: u64,
+    chunks: u64,
+    records: u64,
+    fields: u64,
+}
+
+impl Diagnostics {
+    fn with<T>(&self, change: impl FnOnce(&mut Counts) -> T) -> T {
+        change(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Creates diagnostics that tolerate at most `max_zeros` zero bytes.
+    pub fn with_max_zeros(max_zeros: u64) -> Self {
+        let diagnostics = Self::default();
+        diagnostics.with(|counts| counts.max_zeros = Some(max_zeros));
+        diagnostics
+    }
+
+    /// Returns whether more zero bytes were skipped than the reader tolerates.
+    pub fn has_too_many_zeros(&self) -> bool {
+        self.with(|counts| counts.max_zeros.is_some_and(|max| counts.zeros > max))
+    }
+
+    /// Counts skipped zero bytes.
+    pub fn add_zeros(&self, count: u64) {
+        self.with(|counts| counts.zeros += count);
+    }
+
+    /// Records that the input contains invalid UTF-16.
+    pub fn broken_utf16(&self) {
+        self.with(|counts| counts.broken_utf16 = true);
+    }
+
+    /// Records an archive member that was skipped or only partly read.
+    pub fn skipped_member(&self, name: &str, reason: &str) {
+        self.with(|counts| {
+            if counts.members.len() < MAX_NAMED_MEMBERS {
+                let name: String = name.chars().take(MAX_NAME_CHARS).collect();
+                counts.members.push(format!("{name}: {reason}"));
+            } else {
+                counts.more_members += 1;
+            }
+        });
+    }
+
+    /// Counts a skipped event log chunk.
+    pub fn damaged_chunk(&self) {
+        self.with(|counts| counts.chunks += 1);
+    }
+
+    /// Counts a skipped event log record.
+    pub fn damaged_record(&self) {
+        self.with(|counts| counts.records += 1);
+    }
+
+    /// Counts a skipped journal field.
+    pub fn long_field(&self) {
+        self.with(|counts| counts.fields += 1);
+    }
+
+    /// Returns one message per problem.
+    pub fn messages(&self) -> Vec<String> {
+        self.with(|counts| {
+            let mut messages = Vec::new();
+            let mut count = |n: u64, label: &str| {
+                if n > 0 {
+                    messages.push(format!("{label}: {n}"));
+                }
+            };
+            count(counts.zeros, "zero bytes left out, as a log has them that was cut in use");
+            count(counts.chunks, "damaged chunks of the event log passed over");
+            count(counts.records, "damaged records of the event log passed over");
+            count(counts.fields, "fields of the journal over 1 MiB passed over");
+            if counts.broken_utf16 {
+                messages.push("some of its UTF-16 is no text, and shown as \u{fffd}".to_owned());
+            }
+            messages.extend(counts.members.iter().cloned());
+            if counts.more_members > 0 {
+                messages.push(format!("more members that were not read: {}", counts.more_members));
+            }
+            messages
+        })
+    }
+}

@@ -1,0 +1,294 @@
+//! The cluster client. It sends requests to the first reachable node, to the leader, or to all
+//! members.
+
+use super::{CommitOutcome, Error};
+use crate::adapters::cluster_files;
+use crate::config::OperatorConfig;
+use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeStatus};
+use cluster::tcp::TcpConnector;
+use cluster::transport::Transport;
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
+use host::entropy::random;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+
+/// A node that takes longer than this to respond counts as unreachable.
+pub(super) const NODE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Long enough for an election and for a new voter to catch up.
+pub(super) const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// The number of attempts for a command that gets no response.
+const MAX_ATTEMPTS: usize = 3;
+
+/// Each member's result, by name.
+pub type NodeResults<T> = BTreeMap<String, Result<T, Error>>;
+
+/// A client for a cluster, authenticated by a certificate.
+#[derive(Clone)]
+pub struct ClusterClient {
+    pub transport: Arc<Transport>,
+    pub(super) nodes: Vec<String>,
+}
+
+/// A client for one node of a cluster.
+pub struct NodeClient {
+    pub transport: Arc<Transport>,
+    pub address: String,
+}
+
+impl ClusterClient {
+    /// Creates a client from an operator's configuration file, which names seed nodes and a
+    /// certificate.
+    ///
+    /// # Errors
+    /// Returns [`Error::Files`] if the configuration or certificate cannot be loaded.
+    pub fn open(config: &Path) -> Result<Self, Error> {
+        let (transport, nodes) = operator(config)?;
+        Ok(Self { transport: Arc::new(transport), nodes })
+    }
+
+    /// Creates a client from a transport and the addresses of seed nodes.
+    pub const fn new(transport: Arc<Transport>, nodes: Vec<String>) -> Self {
+        Self { transport, nodes }
+    }
+
+    pub const fn transport(&self) -> &Arc<Transport> {
+        &self.transport
+    }
+
+    /// Returns the address and status of the first reachable seed node.
+    ///
+    /// # Errors
+    /// Returns [`Error::Unreachable`] if none responds.
+    pub async fn first_reachable(&self) -> Result<(String, NodeStatus), Error> {
+        let mut errors = Vec::new();
+        for address in &self.nodes {
+            match status(&self.transport, address, false).await {
+                Ok(status) => return Ok((address.clone(), status)),
+                Err(error) => errors.push((address.clone(), error.to_string())),
+            }
+        }
+        Err(Error::Unreachable(errors))
+    }
+
+    /// Returns a client for the named node, or for the first reachable one.
+    ///
+    /// # Errors
+    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
+    pub async fn node(&self, name: Option<&str>) -> Result<NodeClient, Error> {
+        let (first, status) = self.first_reachable().await?;
+        let address = match name {
+            None => first,
+            Some(name) => member(&status, name)?.address.clone(),
+        };
+        Ok(NodeClient { transport: Arc::clone(&self.transport), address })
+    }
+
+    /// Returns the addresses to send logs to, starting with `to` (a node name or address), and the
+    /// names of all nodes by ID.
+    ///
+    /// # Errors
+    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
+    pub async fn ingest_addresses(
+        &self,
+        to: Option<&str>,
+    ) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
+        let address = to.filter(|to| to.contains(':'));
+        let result = match (self.first_reachable().await, address) {
+            // The given address may be the only reachable node.
+            (Err(Error::Unreachable(_)), Some(to)) => {
+                let nodes = vec![to.to_owned()];
+                Self { transport: Arc::clone(&self.transport), nodes }.first_reachable().await?
+            }
+            (result, _) => result?,
+        };
+        let (contacted, status) = result;
+        let first = match (to, address) {
+            (_, Some(address)) => address.to_owned(),
+            (Some(name), None) => member(&status, name)?.address.clone(),
+            (None, None) => contacted,
+        };
+        let names = status.members.iter().map(|(id, m)| (*id, m.name.clone())).collect();
+        let mut nodes = vec![first];
+        nodes.extend(status.members.into_values().map(|m| m.address));
+        let mut seen = BTreeSet::new();
+        nodes.retain(|node| seen.insert(node.clone()));
+        Ok((nodes, names))
+    }
+
+    /// Runs `request` concurrently against all members known to the first reachable node.
+    pub(super) async fn broadcast<T, F>(
+        &self,
+        request: impl Fn(Arc<Transport>, String) -> F,
+    ) -> Result<NodeResults<T>, Error>
+    where
+        T: Send + 'static,
+        F: Future<Output = Result<T, Error>> + Send + 'static,
+    {
+        Ok(self.broadcast_to(&self.first_reachable().await?.1, request).await)
+    }
+
+    async fn broadcast_to<T, F>(
+        &self,
+        first: &NodeStatus,
+        request: impl Fn(Arc<Transport>, String) -> F,
+    ) -> NodeResults<T>
+    where
+        T: Send + 'static,
+        F: Future<Output = Result<T, Error>> + Send + 'static,
+    {
+        let mut tasks = JoinSet::new();
+        for member in first.members.values().cloned() {
+            let response = request(Arc::clone(&self.transport), member.address);
+            tasks.spawn(async move { (member.name, response.await) });
+        }
+        tasks.join_all().await.into_iter().collect()
+    }
+
+    /// Returns each member's status, including its control log digest. Also includes the contacted
+    /// node if it is not a member yet.
+    ///
+    /// # Errors
+    /// Returns [`Error::Unreachable`] if no seed node responds.
+    pub async fn statuses(&self) -> Result<NodeResults<NodeStatus>, Error> {
+        let (_, first) = self.first_reachable().await?;
+        let request = |transport: Arc<Transport>, address: String| async move {
+            status(&transport, &address, true).await
+        };
+        let mut results = self.broadcast_to(&first, request).await;
+        results.entry(first.name.clone()).or_insert(Ok(first));
+        Ok(results)
+    }
+
+    /// Sends a request to the leader.
+    pub(super) async fn call_leader(
+        &self,
+        request: &ControlRequest,
+    ) -> Result<ControlResponse, Error> {
+        call_leader(&self.transport, &self.nodes, request).await
+    }
+
+    /// Commits a command to the control log through any reachable node. The command is applied at
+    /// most once, even if it is retried after a lost response.
+    ///
+    /// # Errors
+    /// Returns [`Error::Refused`], [`Error::Declined`], [`Error::OutcomeUnknown`] or
+    /// [`Error::Unreachable`].
+    pub async fn propose(&self, command: Command) -> Result<CommitOutcome, Error> {
+        propose(&self.transport, &self.nodes, command).await
+    }
+}
+
+/// Implements [`ClusterClient::propose`] for the given nodes.
+pub(super) async fn propose(
+    transport: &Transport,
+    nodes: &[String],
+    command: Command,
+) -> Result<CommitOutcome, Error> {
+    let mut unreachable = Vec::new();
+    for address in nodes {
+        let opened = match status(transport, address, false).await {
+            Ok(status) => status.applied,
+            Err(error) => {
+                unreachable.push((address.clone(), error.to_string()));
+                continue;
+            }
+        };
+        let client = Client { opened, nonce: random() };
+        let request =
+            ControlRequest::Propose(Box::new(CommandRequest { client, sequence: 1, command }));
+        let mut last_error = String::new();
+        for _ in 0..MAX_ATTEMPTS {
+            match call(transport, address, &request, CHANGE_TIMEOUT).await {
+                // The log has forgotten the outcome of an earlier attempt.
+                Ok(ControlResponse::Reply(CommandReply::Refused(
+                    Rejection::Forgotten { .. } | Rejection::ForgottenClient(_),
+                ))) if !last_error.is_empty() => break,
+                Ok(ControlResponse::Reply(CommandReply::Refused(refusal))) => {
+                    return Err(Error::Refused(refusal));
+                }
+                Ok(ControlResponse::Reply(CommandReply::Unchanged)) => {
+                    return Ok(CommitOutcome::Unchanged);
+                }
+                Ok(ControlResponse::Reply(_)) => return Ok(CommitOutcome::Applied),
+                // A rejection before the log is conclusive only on the first attempt.
+                Err(Error::Declined(reason)) if last_error.is_empty() => {
+                    return Err(Error::Declined(reason));
+                }
+                Err(Error::OutcomeUnknown(reason)) => last_error = format!("{address}: {reason}"),
+                Ok(other) => last_error = format!("{address}: {other:?}"),
+                Err(error) => last_error = format!("{address}: {error}"),
+            }
+        }
+        return Err(Error::OutcomeUnknown(last_error));
+    }
+    Err(Error::Unreachable(unreachable))
+}
+
+/// Sends a request to the leader, which is discovered through `nodes`.
+pub(super) async fn call_leader(
+    transport: &Transport,
+    nodes: &[String],
+    request: &ControlRequest,
+) -> Result<ControlResponse, Error> {
+    check_response(control::call_leader(transport, nodes, request, CHANGE_TIMEOUT).await?)
+}
+
+/// Sends a request to one node.
+pub(super) async fn call(
+    transport: &Transport,
+    address: &str,
+    request: &ControlRequest,
+    timeout: Duration,
+) -> Result<ControlResponse, Error> {
+    check_response(control::call(transport, address, request, timeout).await?)
+}
+
+fn check_response(response: ControlResponse) -> Result<ControlResponse, Error> {
+    match response {
+        ControlResponse::Refused(reason) => Err(Error::Declined(reason)),
+        ControlResponse::Unknown(reason) => Err(Error::OutcomeUnknown(reason)),
+        response => Ok(response),
+    }
+}
+
+/// Returns the error for a response that does not match its request.
+pub(super) fn unexpected<T>(response: &impl Debug) -> Result<T, Error> {
+    Err(Error::Unexpected(format!("unexpected answer: {response:?}")))
+}
+
+pub(super) async fn status(
+    transport: &Transport,
+    address: &str,
+    digest: bool,
+) -> Result<NodeStatus, Error> {
+    match call(transport, address, &ControlRequest::Status { digest }, NODE_TIMEOUT).await? {
+        ControlResponse::Status(status) => Ok(*status),
+        other => unexpected(&other),
+    }
+}
+
+/// Looks up a member by name in a node's status.
+pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a MemberView, Error> {
+    let found = status.members.values().find(|m| m.name == name);
+    found.ok_or_else(|| Error::Unknown {
+        kind: "member",
+        name: name.to_owned(),
+        known: status.members.values().map(|m| m.name.clone()).collect(),
+    })
+}
+
+/// Returns an operator's transport and the node addresses from its configuration.
+///
+/// # Errors
+/// Fails if the configuration or a certificate cannot be read.
+pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files::Error> {
+    let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
+    let credentials = cluster_files::credentials(&tls)?;
+    Ok((Transport::new(credentials, Arc::new(TcpConnector), None, random()), nodes))
+}

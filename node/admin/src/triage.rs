@@ -1,0 +1,206 @@
+//! Queries and triage of findings on a node, and their JSON representation.
+
+use super::client::{call, unexpected};
+use super::{Error, NodeClient};
+use cluster::control::{CONFLICT, ControlRequest, ControlResponse};
+use cluster::replication::{
+    FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
+};
+use domain::{FindingId, Severity, Text};
+use pipeline::findings::FindingRef;
+use pipeline::findings::view::{classification_name, severity_name, status_name};
+use std::time::Duration;
+use text::visible;
+
+/// The time allowed for a node to scan its findings or write an update.
+const NODE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The number of matches listed for an ambiguous ID prefix.
+const MAX_AMBIGUOUS_MATCHES: u32 = 16;
+
+/// The findings that match a query, with counts.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct FindingList {
+    /// The node or local store that served the query.
+    pub node: String,
+    /// The total number of findings it holds.
+    pub total: u64,
+    /// The number of findings that match the query.
+    pub matching: u64,
+    /// The requested matches, most severe first.
+    pub records: Vec<ReplicatedFinding>,
+}
+
+/// Describes the changes that a triage update would make.
+pub fn describe_changes(r: &ReplicatedFinding, update: &TriageUpdate) -> Vec<String> {
+    let state = r.triage().cloned().unwrap_or_default();
+    let mut all = Vec::new();
+    let mut record_change = |field: &str, before: String, after: String| {
+        if before != after {
+            all.push(format!("{field}: {before} -> {after}"));
+        }
+    };
+    if let Some(new) = update.status {
+        record_change("status", status_name(r.status()).into(), status_name(new).into());
+    }
+    if let Some(new) = &update.assignee {
+        let name =
+            |assignee: Option<&Text>| assignee.map_or_else(|| "nobody".into(), |n| visible(n));
+        let before = state.assignee.get().and_then(Option::as_ref);
+        record_change("assignee", name(before), name(new.as_ref()));
+    }
+    if let Some(new) = update.classification {
+        let before = state.classification.get().copied().flatten();
+        record_change(
+            "classification",
+            classification_name(before).into(),
+            classification_name(new).into(),
+        );
+    }
+    if let Some(new) = update.severity {
+        let word = |s: Option<Severity>| s.map_or_else(|| "from verdicts".into(), severity_name);
+        let before = state.severity.get().copied().flatten();
+        record_change("severity", word(before), word(new));
+    }
+    all
+}
+
+/// Returns the range of IDs that match an ID or prefix.
+pub(super) fn id_range(reference: &FindingRef) -> (FindingId, FindingId) {
+    match reference {
+        FindingRef::Id(id) => (*id, *id),
+        FindingRef::Prefix(digits) => {
+            let filled = |fill: &str| {
+                let rest = fill.repeat(32usize.saturating_sub(digits.len()));
+                format!("{digits}{rest}").parse()
+            };
+            // Parsing cannot fail, because the prefix is hexadecimal.
+            (filled("0").unwrap_or(FindingId(0)), filled("f").unwrap_or(FindingId(u128::MAX)))
+        }
+    }
+}
+
+/// Returns a query for the findings that match an ID or prefix.
+pub(super) fn prefix_query(reference: &FindingRef) -> FindingQuery {
+    FindingQuery {
+        ids: id_range(reference),
+        limit: MAX_AMBIGUOUS_MATCHES,
+        ..FindingQuery::default()
+    }
+}
+
+/// Extracts the single result of a [`prefix_query`].
+pub(super) fn single_match(
+    list: FindingList,
+    reference: &FindingRef,
+) -> Result<ReplicatedFinding, Error> {
+    let (matching, known, node) = (list.matching, list.total, list.node);
+    let text = match reference {
+        FindingRef::Id(id) => id.to_string(),
+        FindingRef::Prefix(digits) => digits.clone(),
+    };
+    let examples = list.records.iter().map(|r| r.id.to_string()).collect();
+    match list.records.into_iter().next() {
+        Some(record) if matching == 1 => Ok(record),
+        Some(_) => Err(Error::Ambiguous { kind: "threats", prefix: text, matching, examples }),
+        None => Err(Error::FindingNotFound { prefix: text, location: node, known }),
+    }
+}
+
+impl NodeClient {
+    /// Returns up to [`FindingQuery::most`] findings that match `query`, fetching as many pages as needed.
+    ///
+    /// # Errors
+    /// Fails if the node cannot be reached or rejects the request.
+    pub async fn list_findings(&self, query: FindingQuery) -> Result<FindingList, Error> {
+        self.pages(query, ControlRequest::Threats).await
+    }
+
+    /// Like [`Self::list_findings`], but only for findings that an analyst has classified.
+    ///
+    /// # Errors
+    /// Fails if the node cannot be reached or rejects the request.
+    pub async fn labelled(&self, query: FindingQuery) -> Result<FindingList, Error> {
+        self.pages(query, ControlRequest::Labelled).await
+    }
+
+    /// Like [`Self::list_findings`], but only for findings from records of `source` at offset
+    /// `start` or later.
+    ///
+    /// # Errors
+    /// Fails if the node cannot be reached or rejects the request.
+    pub(super) async fn findings_since(
+        &self,
+        source: u64,
+        start: u64,
+        query: FindingQuery,
+    ) -> Result<FindingList, Error> {
+        self.pages(query, |query| ControlRequest::FoundIn { source, start, query }).await
+    }
+
+    async fn pages(
+        &self,
+        mut query: FindingQuery,
+        request: impl Fn(Box<FindingQuery>) -> ControlRequest,
+    ) -> Result<FindingList, Error> {
+        let limit = u64::from(query.limit);
+        let first = self.page(request(Box::new(query.clone()))).await?;
+        let FindingPage { node, known: total, matching, mut records } = first;
+        while (records.len() as u64) < matching.min(limit) {
+            query.after = records.last().map(FindingRank::from_record);
+            query.limit = (limit - records.len() as u64) as u32;
+            let page = self.page(request(Box::new(query.clone()))).await?;
+            if page.records.is_empty() {
+                break;
+            }
+            records.extend(page.records);
+        }
+        Ok(FindingList { node, total, matching, records })
+    }
+
+    async fn page(&self, request: ControlRequest) -> Result<FindingPage, Error> {
+        match call(&self.transport, &self.address, &request, NODE_TIMEOUT).await? {
+            ControlResponse::Threats(page) => Ok(*page),
+            other => unexpected(&other),
+        }
+    }
+
+    /// Applies a triage update, and returns the finding as persisted on the node's disk.
+    ///
+    /// # Errors
+    /// Fails if the node rejects the update. After [`Error::OutcomeUnknown`], it is safe to retry.
+    pub async fn triage(
+        &self,
+        id: FindingId,
+        update: &TriageUpdate,
+    ) -> Result<ReplicatedFinding, Error> {
+        self.send_triage(&ControlRequest::Handle { id, update: Box::new(update.clone()) }).await
+    }
+
+    /// Applies a triage update unless any node has conditionally changed the finding since it was
+    /// `seen`. Returns `None` in that case.
+    ///
+    /// # Errors
+    /// See [`Self::triage`].
+    pub async fn triage_if_unchanged(
+        &self,
+        seen: ReplicatedFinding,
+        update: &TriageUpdate,
+    ) -> Result<Option<ReplicatedFinding>, Error> {
+        let request =
+            ControlRequest::HandleIf { seen: Box::new(seen), update: Box::new(update.clone()) };
+        match self.send_triage(&request).await {
+            Err(Error::Declined(reason)) if reason == CONFLICT => Ok(None),
+            result => result.map(Some),
+        }
+    }
+
+    async fn send_triage(&self, request: &ControlRequest) -> Result<ReplicatedFinding, Error> {
+        match call(&self.transport, &self.address, request, NODE_TIMEOUT).await {
+            Ok(ControlResponse::Threat(record)) => Ok(*record),
+            Ok(other) => unexpected(&other),
+            Err(Error::Control(error)) => Err(Error::OutcomeUnknown(error.to_string())),
+            Err(error) => Err(error),
+        }
+    }
+}

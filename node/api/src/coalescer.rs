@@ -1,0 +1,198 @@
+//! Coalesces finding changes for event streams. Rapid changes to one finding become one event, and
+//! bursts of similar findings become a count.
+
+use super::limits::{COALESCE_WINDOW, MAX_GROUP_SIZE};
+use cluster::replication::ReplicatedFinding;
+use coordination::findings::TriageStatus;
+use domain::{Classification, FindingClass, FindingId, Severity, Text, Timestamp};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// The attributes that make findings similar enough to be grouped.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct GroupKey {
+    pub class: FindingClass,
+    pub technique: Option<Text>,
+    pub severity: Severity,
+    pub status: TriageStatus,
+    pub classification: Option<Classification>,
+}
+
+impl GroupKey {
+    fn from_record(record: &ReplicatedFinding) -> Self {
+        let label = record.triage().and_then(|handling| handling.classification.get());
+        Self {
+            class: record.class,
+            technique: record.technique.clone(),
+            severity: record.effective_severity(),
+            status: record.status(),
+            classification: label.copied().flatten(),
+        }
+    }
+}
+
+/// Similar findings that changed within one window.
+#[derive(Clone, Debug)]
+pub struct FindingGroup {
+    pub ids: Vec<FindingId>,
+    /// The earliest event time in the group.
+    pub first_seen: Timestamp,
+    /// The latest event time in the group.
+    pub last_seen: Timestamp,
+    /// The full finding, as long as the group has only one.
+    only: Option<ReplicatedFinding>,
+    /// The end of the window.
+    due: Duration,
+}
+
+/// A change that is ready to be published.
+pub enum CoalescedChange {
+    /// The first finding of its group in a window; goes to all subscribers.
+    First(ReplicatedFinding),
+    /// A later finding; goes to subscribers that disabled grouping.
+    Each(ReplicatedFinding),
+    /// The only later finding in a window; goes to subscribers that use grouping.
+    Only(ReplicatedFinding),
+    /// A group of later findings; goes to subscribers that use grouping.
+    Many(GroupKey, FindingGroup),
+}
+
+/// Buffers changes until their window ends.
+#[derive(Default)]
+pub struct Coalescer {
+    /// For each recently published finding: the end of its window and its latest pending change.
+    pending: BTreeMap<FindingId, (Duration, Option<ReplicatedFinding>)>,
+    groups: BTreeMap<GroupKey, FindingGroup>,
+}
+
+impl Coalescer {
+    /// Records changed findings. The first change to a finding is emitted immediately; further
+    /// changes within [`COALESCE_WINDOW`] are emitted as one.
+    pub fn push(
+        &mut self,
+        records: Vec<ReplicatedFinding>,
+        now: Duration,
+        mut emit: impl FnMut(CoalescedChange),
+    ) {
+        for record in records {
+            match self.pending.get_mut(&record.id) {
+                Some((_, pending)) => *pending = Some(record),
+                None => {
+                    self.pending.insert(record.id, (now + COALESCE_WINDOW, None));
+                    self.add_to_group(record, now, &mut emit);
+                }
+            }
+        }
+    }
+
+    /// Emits the changes whose window has ended.
+    pub fn tick(&mut self, now: Duration, mut emit: impl FnMut(CoalescedChange)) {
+        let mut due = Vec::new();
+        self.pending.retain(|_, (at, pending)| {
+            if now < *at {
+                return true;
+            }
+            *at = now + COALESCE_WINDOW;
+            pending.take().map(|record| due.push(record)).is_some()
+        });
+        due.into_iter().for_each(|record| self.add_to_group(record, now, &mut emit));
+        let expired = self.groups.extract_if(.., |_, group| group.due <= now);
+        for (key, mut group) in expired.filter(|(_, group)| !group.ids.is_empty()) {
+            emit(match group.only.take() {
+                Some(record) => CoalescedChange::Only(record),
+                None => CoalescedChange::Many(key, group),
+            });
+        }
+    }
+
+    fn add_to_group(
+        &mut self,
+        record: ReplicatedFinding,
+        now: Duration,
+        emit: &mut impl FnMut(CoalescedChange),
+    ) {
+        let key = GroupKey::from_record(&record);
+        let (first_seen, last_seen) = (record.first_seen, record.last_seen);
+        let Some(group) = self.groups.get_mut(&key) else {
+            let (ids, only) = (Vec::new(), None);
+            let group =
+                FindingGroup { ids, first_seen, last_seen, only, due: now + COALESCE_WINDOW };
+            self.groups.insert(key, group);
+            return emit(CoalescedChange::First(record));
+        };
+        if group.ids.is_empty() {
+            (group.first_seen, group.last_seen) = (first_seen, last_seen);
+        }
+        group.ids.push(record.id);
+        group.first_seen = group.first_seen.min(first_seen);
+        group.last_seen = group.last_seen.max(last_seen);
+        group.only = Some(&record).filter(|_| group.ids.len() == 1).cloned();
+        emit(CoalescedChange::Each(record));
+        if group.ids.len() >= MAX_GROUP_SIZE {
+            let full = FindingGroup { ids: std::mem::take(&mut group.ids), only: None, ..*group };
+            emit(CoalescedChange::Many(key, full));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use coordination::findings::SourceCount;
+    use domain::Finding;
+    use domain::entity::{Entity, Host};
+    use domain::findings::Indicators;
+    use std::cell::RefCell;
+
+    fn scan(host: u8, verdicts: u64) -> ReplicatedFinding {
+        let entity = Entity::Host(Host::parse(&format!("10.0.0.{host}")));
+        let seen = Timestamp::from_micros(i64::from(host));
+        let finding = Finding {
+            id: FindingId::new(&entity, FindingClass::Scan, 0),
+            entity,
+            class: FindingClass::Scan,
+            technique: None,
+            severity: Severity::High,
+            score: 1.0,
+            first_seen: seen,
+            last_seen: seen,
+            count: verdicts,
+            targets: Indicators::default(),
+            rules: Indicators::default(),
+            voters: BTreeMap::new(),
+            missing: BTreeMap::new(),
+            labels: Indicators::default(),
+        };
+        ReplicatedFinding::from_finding(
+            &finding,
+            SourceCount { source: 1, segment: 0, offset: verdicts, verdicts },
+        )
+    }
+
+    #[test]
+    fn similar_findings_are_grouped_and_repeats_coalesced() {
+        let (first, each, many) = (RefCell::new(0), RefCell::new(Vec::new()), RefCell::new(0));
+        let emit = |change| match change {
+            CoalescedChange::First(_) => *first.borrow_mut() += 1,
+            CoalescedChange::Each(record) => each.borrow_mut().push((record.id, record.verdicts())),
+            CoalescedChange::Only(_) => *many.borrow_mut() += 1,
+            CoalescedChange::Many(_, group) => *many.borrow_mut() += group.ids.len(),
+        };
+        let mut coalescer = Coalescer::default();
+        let at = Duration::from_millis;
+        coalescer.push((1..=200).map(|host| scan(host, 1)).collect(), at(0), emit);
+        assert_eq!((*first.borrow(), each.borrow().len(), *many.borrow()), (1, 199, 0));
+        // The second finding changes twice within the window, which yields one more event.
+        coalescer.push(vec![scan(2, 2)], at(1_000), emit);
+        coalescer.push(vec![scan(2, 3)], at(2_000), emit);
+        coalescer.tick(at(4_999), emit);
+        assert_eq!((each.borrow().len(), *many.borrow()), (199, 0));
+        coalescer.tick(at(5_000), emit);
+        assert_eq!((each.borrow().last().unwrap().1, *many.borrow()), (3, 200));
+        // Once a group is flushed, the next similar finding starts a new one.
+        coalescer.tick(at(10_000), emit);
+        assert!(coalescer.groups.is_empty() && coalescer.pending.is_empty());
+        coalescer.push(vec![scan(2, 4)], at(10_001), emit);
+        assert_eq!((*first.borrow(), *many.borrow()), (2, 200));
+    }
+}

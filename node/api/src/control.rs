@@ -1,0 +1,107 @@
+//! The API's access to the control log, which holds users, credentials and the audit log. The log
+//! is either replicated by a cluster or local to one process.
+
+use super::problem::Problem;
+use admin::Error;
+use axum::http::StatusCode;
+use cluster::control::NodeStatus;
+use cluster::member::ControlLogReader;
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
+use domain::lock;
+use std::sync::Mutex;
+
+/// A node that has had no heartbeat for this long is partitioned or has been removed. Nodes send
+/// heartbeats twice a second.
+const MAX_SILENCE_MS: u64 = 10_000;
+
+/// A handle to the replicated or process-local control log.
+pub enum ControlLogHandle {
+    /// The Raft-replicated log of a cluster.
+    Cluster(ControlLogReader),
+    /// An in-memory log that is lost when the process exits.
+    Standalone(Box<Mutex<ControlLog>>),
+}
+
+impl ControlLogHandle {
+    /// Runs `query` on the local state of the control log.
+    ///
+    /// # Errors
+    /// Returns 503 if the node is shutting down.
+    pub fn read<R>(&self, query: impl FnOnce(&ControlLog) -> R) -> Result<R, Problem> {
+        match self {
+            Self::Cluster(reader) => reader.read(query).ok_or_else(shutting_down),
+            Self::Standalone(log) => Ok(query(&lock(log))),
+        }
+    }
+
+    /// Returns the node's status, or `None` in standalone mode.
+    pub fn status(&self) -> Option<NodeStatus> {
+        match self {
+            Self::Cluster(reader) => reader.status(),
+            Self::Standalone(_) => None,
+        }
+    }
+
+    /// Returns `(serving, durable)`: whether the node serves requests, and whether writes are
+    /// durable. A removed node may not know of its removal; it only stops receiving heartbeats.
+    pub fn health(&self) -> (bool, bool) {
+        match self {
+            Self::Cluster(reader) => {
+                let Some(status) = reader.status() else { return (false, false) };
+                let is_member = status.members.contains_key(&status.id);
+                let heartbeat_ages =
+                    reader.placement_status().map(|regions| regions.links).unwrap_or_default();
+                let heartbeat_ages = heartbeat_ages.values().filter_map(|link| link.heard_ms).min();
+                let is_only_member = status.members.len() <= 1;
+                let is_connected =
+                    is_only_member || heartbeat_ages.is_some_and(|ms| ms < MAX_SILENCE_MS);
+                (status.serving && is_member, status.durable && is_member && is_connected)
+            }
+            Self::Standalone(_) => (true, true),
+        }
+    }
+
+    /// Returns the age in milliseconds of the oldest last heartbeat among the members, or `None` if
+    /// some member has never been reached.
+    pub fn staleness(&self) -> Option<u64> {
+        match self {
+            Self::Cluster(reader) => {
+                let heartbeat_ages =
+                    reader.placement_status()?.links.into_values().map(|link| link.heard_ms);
+                heartbeat_ages
+                    .collect::<Option<Vec<u64>>>()
+                    .map(|all| all.into_iter().max().unwrap_or(0))
+            }
+            Self::Standalone(_) => Some(0),
+        }
+    }
+
+    /// Proposes `command` and waits for it to commit.
+    ///
+    /// # Errors
+    /// Returns 409 with the reason if the command is rejected, and 503 if its outcome is unknown.
+    pub async fn propose(&self, command: Command) -> Result<CommandReply, Problem> {
+        let reply = match self {
+            Self::Cluster(reader) => reader
+                .propose(command)
+                .await
+                .map_err(|error| Error::OutcomeUnknown(error.to_string()))?,
+            Self::Standalone(log) => {
+                let mut log = lock(log);
+                let sequence = log.applied() + 1;
+                log.apply(
+                    sequence,
+                    &CommandRequest { client: Client::default(), sequence, command },
+                )
+            }
+        };
+        match reply {
+            CommandReply::Refused(refusal) => Err(Error::Refused(refusal).into()),
+            reply => Ok(reply),
+        }
+    }
+}
+
+fn shutting_down() -> Problem {
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "this node is about to end: ask another")
+}

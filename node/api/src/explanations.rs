@@ -1,0 +1,203 @@
+//! Endpoint that explains a finding with one explanation method per request.
+
+use super::ApiState;
+use super::body::Object;
+use super::findings::parse_id;
+use super::problem::Problem;
+use axum::Json;
+use axum::extract::State;
+use detection::calibration::Budget;
+use detection::dossier::Dossier;
+use pipeline::explanation::{ExplainOptions, ExplainedVerdict, ModelExplanation};
+use report::explanation::describe_change;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use text::time;
+use utoipa::ToSchema;
+
+/// The explanation method.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum ExplanationType {
+    /// The features that contributed most to each detector's score.
+    #[serde(rename = "feature")]
+    FeatureContribution,
+    /// The decision path that led to each detector's score.
+    DecisionTree,
+    /// The most similar benign events, and a counterfactual that would have made the event benign.
+    Influence,
+}
+
+/// A request to explain a finding.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schema(as = Asked)]
+pub struct ExplainPredictionRequest {
+    /// The finding's ID, or a prefix of at least six digits.
+    threat_event_id: String,
+    /// The explanation method.
+    explanation_type: ExplanationType,
+}
+
+/// The explanation of a finding.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[schema(as = Reasons)]
+pub struct ExplainPredictionResponse {
+    /// The finding's full ID.
+    threat_event_id: String,
+    /// One explanation for each stored verdict.
+    verdicts: Vec<EventExplanation>,
+    /// Unreachable nodes, each with its error. They may hold more verdicts.
+    missing: BTreeMap<String, String>,
+}
+
+/// The explanation for one event.
+#[derive(Default, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[schema(as = Reason)]
+struct EventExplanation {
+    /// The event time.
+    time: String,
+    /// The log record, truncated if long.
+    record: String,
+    /// The rules that matched.
+    rules: Vec<String>,
+    /// The detectors' explanations. Empty if only rules matched.
+    voters: Vec<DetectorExplanation>,
+    /// The most similar benign events, nearest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    nearest: Vec<BenignNeighbor>,
+    /// Changes that together would have made the event benign.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    benign_with: Vec<String>,
+}
+
+/// One detector's explanation.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Voter)]
+struct DetectorExplanation {
+    /// The detector's name.
+    name: &'static str,
+    /// The features' contributions to the score, largest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    features: Vec<FeatureContribution>,
+    /// The decision path that led to the score.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    steps: Vec<String>,
+}
+
+/// A feature's contribution to a score.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Feature)]
+struct FeatureContribution {
+    /// The feature's name.
+    name: String,
+    /// The feature's share of the score.
+    share: f32,
+}
+
+/// A benign reference event stored with the models.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Benign)]
+struct BenignNeighbor {
+    /// The distance from the explained event, as the mean difference over all features.
+    distance: f32,
+    /// The features that differ most.
+    differences: Vec<FeatureDifference>,
+}
+
+/// A feature in which two events differ.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Difference)]
+struct FeatureDifference {
+    /// The feature's name.
+    name: String,
+    /// The value in the explained event.
+    #[serde(rename = "here")]
+    value: f32,
+    /// The value in the benign event.
+    #[serde(rename = "there")]
+    benign_value: f32,
+}
+
+/// Explain a model prediction
+///
+/// Like `/api/v1/findings/{id}/explanation`, but returns one kind of explanation.
+#[utoipa::path(
+    post,
+    path = "/api/ml/explain-prediction",
+    tag = "findings",
+    request_body = ExplainPredictionRequest,
+    responses((status = 200, description = "Why it was reported.", body = ExplainPredictionResponse)),
+    extensions(("x-permission" = json!("*:read"))),
+)]
+pub async fn explain(
+    State(api): State<Arc<ApiState>>,
+    Json(Object(ExplainPredictionRequest { threat_event_id, explanation_type })): Json<
+        Object<ExplainPredictionRequest>,
+    >,
+) -> Result<Json<ExplainPredictionResponse>, Problem> {
+    let (_, record) = api.findings.get(&parse_id(&threat_event_id)?).await?;
+    let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
+    let (explained, missing) = api.findings.explain(record.id, &depth).await?;
+    let verdicts = explained.iter().map(|item| explain_event(item, explanation_type)).collect();
+    Ok(Json(ExplainPredictionResponse {
+        threat_event_id: record.id.to_string(),
+        verdicts,
+        missing,
+    }))
+}
+
+fn explain_event(explained: &ExplainedVerdict, method: ExplanationType) -> EventExplanation {
+    let example = &explained.example;
+    let mut reason = EventExplanation {
+        time: time(example.time),
+        record: example.raw.clone(),
+        rules: example.verdict.rules.iter().map(|rule| rule.title.to_string()).collect(),
+        ..EventExplanation::default()
+    };
+    let ModelExplanation::Decided { dossier, .. } = &explained.models else { return reason };
+    reason.voters = explain_detectors(dossier, method);
+    if method == ExplanationType::Influence {
+        let changes = dossier.counterfactual.iter().flatten();
+        reason.benign_with = changes.map(|item| describe_change(item, &dossier.columns)).collect();
+        reason.nearest = dossier
+            .nearest
+            .iter()
+            .map(|neighbor| BenignNeighbor {
+                distance: neighbor.distance,
+                differences: neighbor
+                    .differences
+                    .iter()
+                    .map(|(name, value, benign_value)| FeatureDifference {
+                        name: name.clone(),
+                        value: *value,
+                        benign_value: *benign_value,
+                    })
+                    .collect(),
+            })
+            .collect();
+    }
+    reason
+}
+
+fn explain_detectors(dossier: &Dossier, method: ExplanationType) -> Vec<DetectorExplanation> {
+    let feature =
+        |(name, share): &(String, f32)| FeatureContribution { name: name.clone(), share: *share };
+    let voter = |path: &detection::dossier::DecisionPath| DetectorExplanation {
+        name: path.detector.name(),
+        features: match method {
+            ExplanationType::FeatureContribution => {
+                path.contributions.iter().map(feature).collect()
+            }
+            _ => Vec::new(),
+        },
+        steps: match method {
+            ExplanationType::DecisionTree => path.steps.clone(),
+            _ => Vec::new(),
+        },
+    };
+    dossier.paths.iter().map(voter).collect()
+}

@@ -1,0 +1,133 @@
+//! Region-scoped RBAC: a caller limited to some regions cannot make changes that affect others.
+
+use super::ApiState;
+use super::problem::Problem;
+use axum::http::StatusCode;
+use coordination::control_log::ControlLog;
+use coordination::control_log::access::AuthenticatedCaller;
+use coordination::roles::{Permission, Resource};
+use domain::Text;
+use serde_json::Value;
+
+impl ApiState {
+    /// Checks that a write stays within the caller's regions.
+    ///
+    /// # Errors
+    /// Returns 403 if it does not.
+    pub fn check_region_scope(
+        &self,
+        caller: &AuthenticatedCaller,
+        permission: Permission,
+        path: &str,
+        body: &[u8],
+    ) -> Result<(), Problem> {
+        if caller.regions.is_empty()
+            || self.control.read(|log| is_in_scope(log, caller, permission, path, body))?
+        {
+            return Ok(());
+        }
+        let (name, regions) = (&caller.name, &caller.regions);
+        let regions = regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
+        let detail = format!("{name} has {permission} in {regions} alone: this reaches further");
+        Err(Problem::new(StatusCode::FORBIDDEN, detail))
+    }
+}
+
+fn is_in_scope(
+    log: &ControlLog,
+    caller: &AuthenticatedCaller,
+    permission: Permission,
+    path: &str,
+    body: &[u8],
+) -> bool {
+    match permission {
+        Permission::Write(Resource::Regions | Resource::Members) => {
+            let affected = affected_regions(log, path, body);
+            affected.is_some_and(|all| all.iter().all(|region| caller.regions.contains(region)))
+        }
+        // Granting access could escalate to all regions, and flags apply cluster-wide.
+        Permission::Write(Resource::People | Resource::Keys | Resource::Flags) => false,
+        // Response actions, such as firewall changes, are not scoped to a region.
+        Permission::Write(Resource::Approvals) => false,
+        // The remaining resources do not belong to a region.
+        _ => true,
+    }
+}
+
+/// Returns the regions that a request affects, or `None` if they cannot be determined.
+fn affected_regions(log: &ControlLog, path: &str, body: &[u8]) -> Option<Vec<Text>> {
+    let region_of = |name: &str| {
+        let node = log.nodes().members().values().find(|node| node.name == *name)?;
+        Some(node.region.clone())
+    };
+    let parts: Vec<&str> = path.strip_prefix("/api/v1/")?.split('/').collect();
+    Some(match *parts {
+        ["regions", name, ..] => vec![name.into()],
+        ["members", name, ..] | ["barred", "node", name] => vec![region_of(name)?],
+        ["workloads", number, ..] => {
+            let home = log.workloads().all().get(&number.parse().ok()?)?.home.clone();
+            let to: Value = serde_json::from_slice(body).ok()?;
+            vec![home, region_of(to["node"].as_str()?)?]
+        }
+        // A simulated cluster belongs to no region.
+        ["experiments", ..] => Vec::new(),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use coordination::control_log::{Client, Command, CommandRequest};
+    use coordination::roles::Role;
+
+    fn log() -> ControlLog {
+        let mut log = ControlLog::default();
+        let mut run = |command| {
+            let sequence = log.applied() + 1;
+            let reply = log
+                .apply(sequence, &CommandRequest { client: Client::default(), sequence, command });
+            assert_eq!(reply.rejection(), None);
+        };
+        for (node, region) in [(1, "eu"), (2, "us")] {
+            run(Command::AddRegion { region: region.into() });
+            let (name, region) = (format!("{region}-1").into(), region.into());
+            run(Command::JoinNode { node, name, region, address: "h:1".into(), incarnation: 1 });
+        }
+        for (workload, home, failover) in [(0, "eu", "us"), (1, "us", "eu")] {
+            let (home, failover, shards) = (home.into(), failover.into(), [workload].into());
+            run(Command::DefineWorkload { workload, shards, home, failover });
+        }
+        log
+    }
+
+    #[test]
+    fn scoped_role_writes_only_own_regions_and_unscoped_resources() {
+        let (log, regions) = (log(), ["eu".into()].into());
+        let ann =
+            AuthenticatedCaller { name: "ann".into(), role: Role::Admin, kind: None, regions };
+        for (resource, path, node, expected) in [
+            (Resource::Regions, "regions/eu/order", "", true),
+            (Resource::Regions, "regions/us/order", "", false),
+            (Resource::Regions, "regions/eu%2f/order", "", false),
+            (Resource::Regions, "workloads/0/owner", "eu-1", true),
+            (Resource::Regions, "workloads/0/owner", "us-1", false),
+            (Resource::Regions, "workloads/1/owner", "eu-1", false),
+            (Resource::Regions, "experiments/runs", "", true),
+            (Resource::Members, "members/eu-1", "", true),
+            (Resource::Members, "members/us-1/vote", "", false),
+            (Resource::Members, "barred/node/eu-1", "", true),
+            (Resource::Members, "barred/operator/eu-1", "", false),
+            (Resource::Members, "anything", "", false),
+            (Resource::Flags, "flags/eu", "", false),
+            (Resource::People, "people/eu", "", false),
+            (Resource::Threats, "findings/eu", "", true),
+        ] {
+            let (permission, path) = (Permission::Write(resource), format!("/api/v1/{path}"));
+            let body = format!("{{\"node\":\"{node}\"}}");
+            let actual = is_in_scope(&log, &ann, permission, &path, body.as_bytes());
+            assert_eq!(actual, expected, "{path} {node}");
+        }
+        assert!(is_in_scope(&log, &ann, Permission::Read, "/api/v1/people", b""));
+    }
+}

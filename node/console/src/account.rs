@@ -1,0 +1,77 @@
+//! The account page: the user's role, password and session.
+
+use super::{Fragment, PageContent, PageRequest};
+use crate::Console;
+use api::is_oidc_user;
+use coordination::roles::Resource;
+use maud::html;
+
+pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
+    let name = request.user.clone().unwrap_or_default();
+    let writes: Vec<String> =
+        request.role.writes().iter().map(|resource| resource_label(*resource).to_owned()).collect();
+    let permissions = match writes.as_slice() {
+        [] => "You may look at everything and change nothing.".to_owned(),
+        all => format!("You may look at everything, and change {}.", all.join(", ")),
+    };
+    let head = html! {
+        div.head #head { div { h1 { (name) } p.lede { "Role " b { (request.role) } ". " (permissions) } } }
+    };
+    let password = html! {
+        section.panel #password aria-labelledby="password-title" {
+            header { h2 #password-title { "Password" } }
+            form.body.stack method="post" action="/do/password" {
+                p.soft { "It signs you in when you are signed out, and on other machines. All \
+                          your other sessions end when you set it." }
+                input type="hidden" name="back" value="/me";
+                input type="text" name="name" value=(name) autocomplete="username" hidden;
+                label.field { span { "Current password (leave it empty if you have none, or have \
+                                      just signed in by a link)" }
+                    input name="current" type="password" maxlength="128"
+                        autocomplete="current-password"; }
+                label.field { span { "New password, 12 characters or more" }
+                    input name="password" type="password" minlength="12" maxlength="128" required
+                        autocomplete="new-password"; }
+                label.field { span { "The same again" }
+                    input name="again" type="password" minlength="12" maxlength="128" required
+                        autocomplete="new-password"; }
+                div.acts { button.btn.main { "Set password" } }
+            }
+        }
+    };
+    let more = html! {
+        section.panel #session aria-labelledby="session-title" {
+            header { h2 #session-title { "This browser" } }
+            div.body.stack {
+                form method="post" action="/do/sign-out" data-whole {
+                    button.btn { "Sign out" }
+                }
+                p.soft { "Programs do the same by " a href="/api/docs" { "the API" } "." }
+            }
+        }
+    };
+    PageContent {
+        title: "You".into(),
+        class: "incident",
+        head: Fragment::from(head),
+        // OIDC users have no local password.
+        left: if is_oidc_user(&name) { Vec::new() } else { vec![password.into()] },
+        right: vec![more.into()],
+    }
+}
+
+/// Returns the display name of a resource.
+const fn resource_label(resource: Resource) -> &'static str {
+    match resource {
+        Resource::Events => "logs",
+        Resource::Threats => "findings and exceptions",
+        Resource::Approvals => "approvals",
+        Resource::Playbooks => "rules and playbooks",
+        Resource::Bundles => "models",
+        Resource::Regions => "regions and chaos experiments",
+        Resource::Members => "members",
+        Resource::Flags => "flags",
+        Resource::Keys => "keys",
+        Resource::People => "who may sign in",
+    }
+}

@@ -1,0 +1,206 @@
+//! The attention queue: everything that needs a user's action, most urgent first.
+
+use super::cluster_cache::Cached;
+use super::finding_cache::FindingSnapshot;
+use super::overview::{incident_url, waiting_time};
+use admin::actor_admin::message::{HealthView, NodeActors};
+use admin::{ClusterSurvey, Error, NodeResults, assignee, label_of};
+use domain::{Incident, Severity, Timestamp};
+use flow::tree::LifecycleStatus;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use text::{list, plural, visible};
+
+/// An entry in the attention queue.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct AttentionItem {
+    /// A DOM ID that is stable for as long as the item exists.
+    pub id: String,
+    pub icon: &'static str,
+    /// The CSS class of the icon.
+    pub class: &'static str,
+    pub title: String,
+    /// The details below the title.
+    pub text: String,
+    /// The time that the item has been waiting.
+    pub due: String,
+    /// The start time, as text.
+    pub since: String,
+    /// The page on which to act.
+    pub link: String,
+    /// The label of the link.
+    pub verb: &'static str,
+}
+
+/// Collects all items that need attention.
+pub fn attention_items(
+    snapshot: &Result<Arc<FindingSnapshot>, Error>,
+    survey: &Cached<ClusterSurvey>,
+    actors: &Cached<Vec<NodeActors>>,
+    health: &Cached<NodeResults<HealthView>>,
+    now: Timestamp,
+    is_standalone: bool,
+) -> Vec<AttentionItem> {
+    let mut all = Vec::new();
+    if let Some(survey) = &survey.value {
+        all.extend(region_items(survey, now));
+    }
+    if let Ok(snapshot) = snapshot {
+        all.extend(unassigned(snapshot, now, is_standalone));
+    }
+    if let Some(health) = &health.value {
+        all.extend(warnings(health));
+    }
+    if let Some(actors) = &actors.value {
+        all.extend(down_actors(actors));
+    }
+    all
+}
+
+/// Returns items for unhealthy regions and unreachable nodes.
+fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
+    let mut all = Vec::new();
+    for (name, region) in &survey.regions.regions {
+        let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
+        let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
+        let title = match (region.serving, region.durable) {
+            (false, _) => format!("Region {name} does not serve"),
+            (true, false) => format!("Region {name} is not durable"),
+            (true, true) if !names.is_empty() => {
+                format!(
+                    "{} not respond",
+                    if names.len() == 1 {
+                        format!("{} does", names[0])
+                    } else {
+                        format!("{} do", list(&names))
+                    }
+                )
+            }
+            _ => continue,
+        };
+        let silent = unreachable().filter_map(|(_, node)| node.heard_ms).max();
+        let silent = silent.map(|ms| now.plus_secs(-(ms as f64) / 1e3));
+        let (due, since) = silent.map(|from| waiting_time(from, now)).unwrap_or_default();
+        let unserved = region.unserved.len() as u64;
+        let impact = match unserved {
+            0 => "Others have taken over its workloads.".to_owned(),
+            count => format!("{} no owner.", plural(count, "workload has", "workloads have")),
+        };
+        let text = match names.as_slice() {
+            [] => impact,
+            names if title.contains(&names[0]) => impact,
+            [one] => format!("{one} does not respond. {impact}"),
+            names => format!("{} do not respond. {impact}", list(names)),
+        };
+        let bad = !region.serving || !region.durable;
+        all.push(AttentionItem {
+            id: format!("need-region-{name}"),
+            icon: if bad { "bad" } else { "warn" },
+            class: if bad { "bad" } else { "warn" },
+            title,
+            text,
+            due,
+            since,
+            link: format!("/cluster?region={name}"),
+            verb: "Review plan",
+        });
+    }
+    // Most severe first.
+    all.sort_by_key(|item| item.icon != "bad");
+    all
+}
+
+/// Returns an item for unassigned incidents of at least medium severity.
+fn unassigned(
+    snapshot: &FindingSnapshot,
+    now: Timestamp,
+    is_standalone: bool,
+) -> Option<AttentionItem> {
+    let is_handled = |incident: &&Incident| {
+        let records = incident.findings.iter().filter_map(|id| snapshot.record(*id));
+        // A finding that arrived after the others were assigned makes the incident unassigned
+        // again.
+        let mut severe = records.filter(|record| record.effective_severity() >= Severity::Medium);
+        severe.all(|r| assignee(r).is_some() || label_of(r).is_some())
+    };
+    let severe = snapshot.incidents.iter().filter(|one| one.severity >= Severity::Medium);
+    let waiting: Vec<&Incident> = severe.filter(|one| !is_handled(one)).collect();
+    let first = waiting.first()?;
+    let oldest = waiting.iter().map(|one| one.first_seen).min()?;
+    let (due, since) = waiting_time(oldest, now);
+    let class = if first.severity >= Severity::High { "high" } else { "medium" };
+    let common = AttentionItem {
+        icon: "eye",
+        class,
+        due,
+        since,
+        id: "need-triage".into(),
+        ..AttentionItem::default()
+    };
+    if let [one] = waiting.as_slice() {
+        let (title, text) = (visible(&one.title), visible(&one.advice));
+        return Some(AttentionItem {
+            title,
+            text,
+            link: incident_url(one),
+            verb: "Triage",
+            ..common
+        });
+    }
+    let mut kinds: Vec<String> = Vec::new();
+    for one in &waiting {
+        let kind = one.class.title().to_owned();
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
+    }
+    let text = format!("{}.", kinds.join(" · "));
+    // Standalone mode has no assignees: an incident is done once all its findings are labelled.
+    let (state, link) = match is_standalone {
+        true => ("have no label", "/threats"),
+        false => ("are unassigned", "/threats?view=nobody"),
+    };
+    let title = format!("{} incidents {state}", waiting.len());
+    Some(AttentionItem { title, text, link: link.into(), verb: "Triage", ..common })
+}
+
+/// Returns one item per distinct node health warning.
+fn warnings(health: &NodeResults<HealthView>) -> Vec<AttentionItem> {
+    let mut nodes_by_warning: BTreeMap<&String, Vec<String>> = BTreeMap::new();
+    for (name, view) in health {
+        for warning in view.iter().flat_map(|view| &view.warnings) {
+            nodes_by_warning.entry(warning).or_default().push(name.clone());
+        }
+    }
+    let item = |(n, (warning, names)): (usize, (&String, Vec<String>))| AttentionItem {
+        id: format!("need-warning-{n}"),
+        icon: "warn",
+        class: "warn",
+        title: format!("{} {} you", list(&names), if names.len() == 1 { "warns" } else { "warn" }),
+        text: visible(warning),
+        link: "/cluster".into(),
+        verb: "Look",
+        ..AttentionItem::default()
+    };
+    nodes_by_warning.into_iter().enumerate().map(item).collect()
+}
+
+/// Returns an item for actors that are down.
+fn down_actors(nodes: &[NodeActors]) -> Option<AttentionItem> {
+    let all = nodes.iter().flat_map(|node| {
+        let actors =
+            node.actors.iter().flatten().filter(|actor| actor.status == LifecycleStatus::Down);
+        actors.map(move |actor| format!("{} {}", node.node, actor.path))
+    });
+    let all: Vec<String> = all.collect();
+    Some(AttentionItem {
+        id: "need-actors".into(),
+        icon: "bad",
+        class: "bad",
+        title: format!("{} down", plural(all.len() as u64, "actor is", "actors are")),
+        text: all.first()?.clone(),
+        link: "/actors".into(),
+        verb: "Inspect",
+        ..AttentionItem::default()
+    })
+}

@@ -1,0 +1,135 @@
+//! Caches of cluster state for the console, so that nodes are polled once regardless of the number
+//! of viewers.
+
+use crate::Console;
+use admin::actor_admin::message::{HealthView, NodeActors};
+use admin::{ClusterSurvey, Error, NodeResults, Rollouts};
+use datapath::forecast_client::ForecastResponse as Forecasts;
+use domain::lock;
+use report::forecasting::OutlookQuery;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::sync::Mutex as Turn;
+
+/// The maximum age of fast-changing data.
+const FAST_POLL_INTERVAL: Duration = Duration::from_millis(900);
+
+/// The maximum age of slow-changing data.
+const SLOW_POLL_INTERVAL: Duration = Duration::from_secs(15);
+
+/// The latest result of a poll.
+#[derive(Debug)]
+pub struct Cached<T> {
+    /// The last value fetched, or `None` before the first success.
+    pub value: Option<Arc<T>>,
+    /// The monotonic time at which `value` was fetched.
+    pub fetched_at: Duration,
+    /// The error of the latest poll, if it failed.
+    pub error: Option<String>,
+}
+
+impl<T> Clone for Cached<T> {
+    fn clone(&self) -> Self {
+        Self { value: self.value.clone(), fetched_at: self.fetched_at, error: self.error.clone() }
+    }
+}
+
+impl<T> Default for Cached<T> {
+    fn default() -> Self {
+        Self { value: None, fetched_at: Duration::ZERO, error: None }
+    }
+}
+
+/// A cached value that is refreshed on demand.
+struct PollCache<T> {
+    state: Mutex<(Option<Duration>, Cached<T>)>,
+    /// Allows only one refresh at a time.
+    refresh_lock: Turn<()>,
+}
+
+impl<T> Default for PollCache<T> {
+    fn default() -> Self {
+        Self { state: Mutex::default(), refresh_lock: Turn::default() }
+    }
+}
+
+impl<T> PollCache<T> {
+    /// Returns the cached value, refreshing it if it is older than `max_age`. While another task
+    /// refreshes it, returns the stale value if there is one.
+    async fn get(
+        &self,
+        api: &Console,
+        max_age: Duration,
+        fetch: impl Future<Output = Result<T, Error>>,
+    ) -> Cached<T> {
+        let current = || {
+            let (polled_at, cached) = &*lock(&self.state);
+            let is_fresh = polled_at.is_some_and(|at| api.now().saturating_sub(at) < max_age);
+            (is_fresh, cached.clone())
+        };
+        let (is_fresh, cached) = current();
+        if is_fresh {
+            return cached;
+        }
+        let _guard = match self.refresh_lock.try_lock() {
+            Ok(guard) => guard,
+            Err(_) if cached.value.is_some() => return cached,
+            Err(_) => self.refresh_lock.lock().await,
+        };
+        let (is_fresh, cached) = current();
+        if is_fresh {
+            return cached;
+        }
+        let cached = match fetch.await {
+            Ok(value) => {
+                Cached { value: Some(Arc::new(value)), fetched_at: api.now(), error: None }
+            }
+            Err(error) => Cached { error: Some(error.to_string()), ..cached },
+        };
+        *lock(&self.state) = (Some(api.now()), cached.clone());
+        cached
+    }
+}
+
+/// All cluster state that the console polls.
+#[derive(Default)]
+pub struct ClusterCache {
+    survey: PollCache<ClusterSurvey>,
+    actors: PollCache<Vec<NodeActors>>,
+    health: PollCache<NodeResults<HealthView>>,
+    rollouts: PollCache<Rollouts>,
+    forecasts: PollCache<Forecasts>,
+}
+
+impl Console {
+    /// Returns the state of regions, workloads and nodes.
+    pub(super) async fn survey(&self) -> Cached<ClusterSurvey> {
+        let Some(cluster) = self.findings().cluster() else { return Cached::default() };
+        self.sources.survey.get(self, FAST_POLL_INTERVAL, cluster.survey()).await
+    }
+
+    /// Returns the actors of all nodes, with their reported state.
+    pub(super) async fn actors(&self) -> Cached<Vec<NodeActors>> {
+        let Some(cluster) = self.findings().cluster() else { return Cached::default() };
+        self.sources.actors.get(self, FAST_POLL_INTERVAL, cluster.actors(None, true)).await
+    }
+
+    /// Returns the nodes' health warnings.
+    pub(super) async fn health(&self) -> Cached<NodeResults<HealthView>> {
+        let Some(cluster) = self.findings().cluster() else { return Cached::default() };
+        self.sources.health.get(self, SLOW_POLL_INTERVAL, cluster.health()).await
+    }
+
+    /// Returns the model bundles and their use by each node.
+    pub(super) async fn rollouts(&self) -> Cached<Rollouts> {
+        let Some(cluster) = self.findings().cluster() else { return Cached::default() };
+        self.sources.rollouts.get(self, FAST_POLL_INTERVAL, cluster.rollouts()).await
+    }
+
+    /// Returns the forecasts for all regions combined.
+    pub(super) async fn outlooks(&self) -> Cached<Forecasts> {
+        let Some(cluster) = self.findings().cluster() else { return Cached::default() };
+        let fetch = async { cluster.node(None).await?.forecasts(&OutlookQuery::default()).await };
+        self.sources.forecasts.get(self, SLOW_POLL_INTERVAL, fetch).await
+    }
+}

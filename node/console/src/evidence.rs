@@ -1,0 +1,226 @@
+//! Renders the explanation of a verdict: model votes, matched rules and distinguishing features.
+
+use super::widgets::{bar, severity_tag};
+use detection::counterfactual::{FeatureChange, FeatureValue};
+use detection::features::descriptions::describe_column;
+use domain::{Ballot, Contribution, Example, RuleHit, Vote};
+use maud::{Markup, html};
+use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
+use report::words::{absence, abstention};
+use text::{number, truncate, value, visible};
+
+/// Features beyond this many hardly affect a score.
+const MAX_FEATURES: usize = 8;
+
+/// The number of rules shown expanded, most severe first.
+const MAX_EXPANDED_RULES: usize = 3;
+
+/// The number of characters shown of a value from a log.
+const MAX_VALUE_CHARS: usize = 120;
+
+/// The width of the chart that shows a value against its baseline.
+const WIDTH: f32 = 104.0;
+
+/// Returns a feature's display name.
+fn feature_name(feature: &str) -> String {
+    let words = describe_column(feature).unwrap_or(feature);
+    let mut letters = words.chars();
+    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
+    visible(&(first + letters.as_str()))
+}
+
+/// Formats a tail value as a rarity among benign events, such as "1 in 1,000".
+fn rarity(tail: f32) -> String {
+    let one_in = 10f64.powf(f64::from(tail).clamp(0.0, 15.0));
+    let digits = 10f64.powf((one_in.log10().floor() - 1.0).max(0.0));
+    match (one_in / digits).round() * digits {
+        few if few < 2.0 => "usual".into(),
+        many => format!("1 in {}", number(many as u64)),
+    }
+}
+
+/// Renders each model's vote.
+pub fn votes(example: &Example) -> Markup {
+    let tail = |vote: &Vote| match vote.ballot {
+        Ballot::Voted { tail, .. } if tail.is_finite() => tail,
+        _ => 0.0,
+    };
+    let top = example.verdict.votes.iter().map(tail).fold(4.0, f32::max) * 1.1;
+    html! {
+        table.votes.plain {
+            caption.sr { "How rare each model finds this among benign events" }
+            tbody { @for vote in &example.verdict.votes { tr {
+                th scope="row" { (vote.detector.name()) }
+                @match vote.ballot {
+                    Ballot::Voted { tail, flagged, .. } => {
+                        td.bar { (bar(f64::from(tail / top), None, if flagged { "odd" } else { "v"
+                            })) }
+                        td { (rarity(tail)) }
+                        td class=(if flagged { "high" } else { "soft" }) {
+                            (if flagged { "threat" } else { "benign" }) }
+                    }
+                    Ballot::Abstained(reason) => { td.soft colspan="3" { (abstention(reason)) } }
+                    Ballot::Missing(reason) => { td.warn colspan="3" { "missing: " (absence(reason)) } }
+                }
+            } } }
+        }
+        @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
+            p.note { "How rare an event like this is among benign ones. Two of three have to \
+                find it \
+                      rare enough." }
+        }
+    }
+}
+
+/// Renders the matched rules and their matching fields, most severe first.
+pub fn rules(hits: &[RuleHit]) -> Markup {
+    let mut all: Vec<&RuleHit> = hits.iter().collect();
+    all.sort_by_key(|hit| std::cmp::Reverse(hit.severity));
+    let (first, others) = all.split_at(all.len().min(MAX_EXPANDED_RULES));
+    html! {
+        @if all.is_empty() { p.soft { "No rule matched: the models alone found it." } }
+        ul.rules { @for one in first { (hit(one)) } }
+        @if !others.is_empty() {
+            details.deeper { summary { (others.len()) " more" } ul.rules { @for one in others {
+                (hit(one)) } } }
+        }
+    }
+}
+
+fn hit(hit: &RuleHit) -> Markup {
+    // The rule set's version is irrelevant to this event.
+    let fields = hit.fields.iter().filter(|(field, _)| field != "rule_set");
+    html! {
+        li {
+            b { (visible(&hit.title)) } " " (severity_tag(hit.severity))
+            dl.facts { @for (field, value) in fields {
+                dt { (visible(field)) } dd { (visible(&truncate(value, MAX_VALUE_CHARS))) }
+            } }
+        }
+    }
+}
+
+/// Describes a feature's baseline.
+fn baseline_text(c: &Contribution) -> String {
+    match c.baseline {
+        Some([low, middle, high]) if low < high => {
+            format!("{} to {}, median {}", value(low), value(high), value(middle))
+        }
+        Some([_, middle, _]) => format!("always {}", value(middle)),
+        None => visible(&c.describe_frequency().unwrap_or_default()),
+    }
+}
+
+fn observed_text(c: &Contribution) -> String {
+    c.value.map_or_else(|| visible(&truncate(&c.observed, MAX_VALUE_CHARS)), value)
+}
+
+/// Returns a signed logarithm, since values span many orders of magnitude.
+fn signed_log(v: f32) -> f32 {
+    v.signum() * v.abs().ln_1p()
+}
+
+/// Renders a value against its baseline: a band from the 5th to the 95th percentile, with the
+/// median.
+fn range(c: &Contribution) -> Markup {
+    let Some((observed, base)) = c.value.zip(c.baseline) else { return html! {} };
+    if !observed.is_finite() || base.iter().any(|b| !b.is_finite()) {
+        return html! {};
+    }
+    let ([low, middle, high], dot) = (base.map(signed_log), signed_log(observed));
+    let (from, to) = (low.min(dot), high.max(dot));
+    let pad = ((to - from) * 0.08).max(0.05);
+    let x = |v: f32| 5.0 + (v - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 10.0);
+    let class = if observed < base[0] || observed > base[2] { "odd" } else { "v" };
+    html! {
+        svg.range viewBox="0 0 104 12" aria-hidden="true" {
+            path.t d="M2 6h100" {}
+            rect.usual x=(format!("{:.1}", x(low))) y="2.5" height="7"
+                width=(format!("{:.1}", (x(high) - x(low)).max(2.0))) {}
+            path.med d=(format!("M{:.1} 2.5v7", x(middle))) {}
+            circle class=(class) cx=(format!("{:.1}", x(dot))) cy="6" r="3.4" {}
+        }
+    }
+}
+
+/// Renders the features that distinguish an event, most important first.
+pub fn features(all: &[Contribution]) -> Markup {
+    html! {
+        @if !all.is_empty() {
+            h3 { "What stood out" }
+            div.scroll { table.features.plain {
+                thead { tr {
+                    th scope="col" { "Feature" } th.r scope="col" colspan="2" { "Share of score" }
+                    th scope="col" { "Observed" } th scope="col" colspan="2" {
+                        "Usual in benign events" }
+                } }
+                tbody { @for c in all.iter().take(MAX_FEATURES) { tr {
+                    th scope="row" { (feature_name(&c.feature)) }
+                    td.r { (format!("{:.0}%", c.share * 100.0)) }
+                    td.share { (bar(f64::from(c.share), None, "v")) }
+                    td { b { (observed_text(c)) } }
+                    td.range-cell { (range(c)) }
+                    td.soft { (baseline_text(c)) }
+                } } }
+            } }
+        }
+    }
+}
+
+/// Renders the most convincing reason: the top feature whose value lies outside its baseline.
+pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
+    let outside = |c: &&Contribution| {
+        let (value, [low, _, high]) = c.value.zip(c.baseline)?;
+        (value > high || value < low).then_some(())
+    };
+    let found = all.iter().find(|c| outside(c).is_some())?;
+    Some(html! {
+        p.reason {
+            (feature_name(&found.feature)) ": " strong.high { (observed_text(found)) } ", usually " (baseline_text(found))
+        }
+    })
+}
+
+/// Renders the counterfactual, each model's decision path and the nearest benign events.
+pub fn model_details(explained: &ExplainedVerdict) -> Markup {
+    let ModelExplanation::Decided { dossier, .. } = &explained.models else {
+        let reason = match &explained.models {
+            ModelExplanation::Learning => "The models were still learning: rules decided alone.",
+            ModelExplanation::Gone => "The models that judged this are no longer kept.",
+            _ => "No model knows events of this kind: rules decided alone.",
+        };
+        return html! { p.note { (reason) } };
+    };
+    let change = |change: &FeatureChange| {
+        let feature = dossier.columns.get(change.column).map_or("?", String::as_str);
+        match (&change.from, &change.to) {
+            (FeatureValue::Number(from), FeatureValue::Number(to)) => {
+                format!("{} {} instead of {}", feature_name(feature), value(*to), value(*from))
+            }
+            _ => format!("{} as it most often is", feature_name(feature)),
+        }
+    };
+    html! {
+        @match &dossier.counterfactual {
+            Some(changes) if !changes.is_empty() => {
+                p.note { "It would have been benign with: "
+                    (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
+            }
+            Some(_) => { p.note { "The models alone would have taken it for benign." } }
+            None => { p.note { "No small change would have made it benign." } }
+        }
+        details.deeper {
+            summary { "How each model decided, and the nearest benign events" }
+            @for path in &dossier.paths {
+                h4 { (path.detector.name()) }
+                ol { @for step in path.steps.iter().take(12) { li { (visible(step)) } } }
+            }
+            @for near in &dossier.nearest {
+                h4 { "A benign event at distance " (format!("{:.2}", near.distance)) }
+                ul { @for (feature, actual, benign) in &near.differences {
+                    li { (feature_name(feature)) ": " (value(*benign)) ", here " (value(*actual)) }
+                } }
+            }
+        }
+    }
+}

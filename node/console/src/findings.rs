@@ -1,0 +1,464 @@
+//! The findings page: a filterable list with single and bulk triage.
+
+use super::finding_cache::{FindingRow, FindingSnapshot};
+use super::widgets::{
+    Lanes, assignee_tag, badge, empty_state, error_state, icon, severity_tag, short_time,
+    url_encode,
+};
+use super::{Fragment, PageContent, PageRequest};
+use crate::Console;
+use coordination::roles::Resource;
+use domain::{Classification, FindingId, Severity, Text, Timestamp};
+use maud::{Markup, html};
+use pipeline::findings::view::{severity_name, voters};
+use std::sync::Arc;
+use std::time::Duration;
+use text::{list, number, plural, severity_key, span, visible};
+
+/// More rows than a user reads, but few enough to resend whenever one changes.
+const PAGE_SIZE: usize = 100;
+
+/// The number of targets and rules listed for a finding.
+const MAX_LISTED: usize = 4;
+
+/// The views of the list, as (query value, label).
+const VIEWS: [(&str, &str); 4] =
+    [("open", "Open"), ("mine", "Mine"), ("nobody", "Unassigned"), ("closed", "Closed")];
+
+/// The view and filters selected in the URL.
+struct ListFilter<'a> {
+    view: &'a str,
+    terms: Vec<String>,
+    severity: Option<Severity>,
+    user: Option<&'a Text>,
+    /// Standalone mode has no assignees or status: a finding is done once it is labelled.
+    is_standalone: bool,
+}
+
+impl ListFilter<'_> {
+    /// Returns whether a row belongs to `view`.
+    fn is_in_view(&self, view: &str, row: &FindingRow) -> bool {
+        let is_open = row.is_open() && !(self.is_standalone && row.label().is_some());
+        match view {
+            "mine" => is_open && row.assignee().is_some() && row.assignee() == self.user,
+            "nobody" => is_open && row.assignee().is_none(),
+            "closed" => !is_open,
+            _ => is_open,
+        }
+    }
+
+    /// Returns whether a row matches all search terms. A `field:` prefix limits a term to that
+    /// field.
+    fn matches_terms(&self, row: &FindingRow) -> bool {
+        let has = |text: &str, word: &str| text.to_lowercase().contains(word);
+        self.terms.iter().all(|word| {
+            let (field, text) = word.split_once(':').unwrap_or(("", word));
+            let first = row.first();
+            let entity = || first.entity.with_text(|entity| has(entity, text));
+            let class = || has(first.class.title(), text) || has(first.class.name(), text);
+            let any = |sample: fn(
+                &cluster::replication::ReplicatedFinding,
+            ) -> &coordination::findings::TextSample| {
+                row.records().any(|record| sample(record).iter().any(|one| has(one, text)))
+            };
+            match field {
+                "entity" | "host" | "account" => entity(),
+                "class" | "is" => class(),
+                "rule" => any(|record| &record.rules),
+                "target" => any(|record| &record.targets),
+                "severity" => severity_name(row.severity()) == text,
+                "technique" => first.technique.as_ref().is_some_and(|t| has(t, text)),
+                "" => entity() || class() || any(|r| &r.rules) || any(|r| &r.targets),
+                // Not a known prefix: IPv6 addresses contain colons too.
+                _ => first.entity.with_text(|entity| has(entity, word)),
+            }
+        })
+    }
+}
+
+/// Returns this page's URL with one parameter replaced, and with paging and selection reset.
+fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
+    let others =
+        request.query.iter().filter(|(n, _)| *n != name && !matches!(&***n, "from" | "on"));
+    let mut all: Vec<String> =
+        others.map(|(n, v)| format!("{}={}", url_encode(n), url_encode(v))).collect();
+    if !value.is_empty() {
+        all.push(format!("{name}={}", url_encode(value)));
+    }
+    if all.is_empty() { "/threats".into() } else { format!("/threats?{}", all.join("&")) }
+}
+
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let (snapshot, now) = (api.finding_snapshot().await, api.wall());
+    let is_standalone = api.findings().cluster().is_none();
+    let filter = ListFilter {
+        view: VIEWS
+            .iter()
+            .map(|(view, _)| *view)
+            .find(|v| *v == request.param("view"))
+            .unwrap_or("open"),
+        terms: request.param("q").to_lowercase().split_whitespace().map(str::to_owned).collect(),
+        severity: Severity::parse(request.param("severity")),
+        user: request.user.as_ref(),
+        is_standalone,
+    };
+    let snapshot = match snapshot {
+        Ok(snapshot) => snapshot,
+        Err(error) => {
+            let placeholder = error_state(Some(&error.to_string()));
+            let left = vec![html! { section.panel #list { (placeholder) } }.into()];
+            let head = html! { div.head #head { h1 { "Threats" } } }.into();
+            return PageContent {
+                title: "Threats".into(),
+                class: "threats",
+                head,
+                left,
+                right: vec![],
+            };
+        }
+    };
+    let matching: Vec<&FindingRow> =
+        snapshot.rows.iter().filter(|row| filter.matches_terms(row)).collect();
+    let viewed: Vec<&FindingRow> =
+        matching.iter().copied().filter(|row| filter.is_in_view(filter.view, row)).collect();
+    let has_severity =
+        |row: &&FindingRow| filter.severity.is_none_or(|listed| row.severity() == listed);
+    let listed: Vec<&FindingRow> = viewed.iter().copied().filter(has_severity).collect();
+    let on = request.param("on").parse().ok();
+    let selected = on.and_then(|id| snapshot.row(id)).or_else(|| listed.first().copied());
+    PageContent {
+        title: "Threats".into(),
+        class: "threats",
+        head: head(request, &filter, &matching, &viewed),
+        left: vec![table(request, &snapshot, &listed, selected, now, is_standalone)],
+        right: vec![preview_pane(request, selected, now, is_standalone)],
+    }
+}
+
+fn head(
+    request: &PageRequest,
+    filter: &ListFilter<'_>,
+    matching: &[&FindingRow],
+    viewed: &[&FindingRow],
+) -> Fragment {
+    let count =
+        |view: &str| matching.iter().filter(|row| filter.is_in_view(view, row)).count() as u64;
+    let (open, unassigned) = (count("open"), count("nobody"));
+    let headline = match (open, unassigned) {
+        (0, _) => "No open threats".to_owned(),
+        (open, 0) => plural(open, "open threat", "open threats"),
+        (open, _) if filter.is_standalone => plural(open, "threat", "threats"),
+        (open, unassigned) => {
+            format!(
+                "{}, {} unassigned",
+                plural(open, "open threat", "open threats"),
+                number(unassigned)
+            )
+        }
+    };
+    let views = VIEWS
+        .iter()
+        .filter(|(view, _)| !filter.is_standalone || matches!(*view, "open" | "closed"));
+    html! {
+        div #head {
+            div.head.slim {
+                div { h1 { (headline) } }
+                nav.acts.views aria-label="Views" {
+                    @for (view, name) in views {
+                        @let current = (*view == filter.view).then_some("true");
+                        a.chip aria-current=[current]
+                            href=(url_with(request, "view", if *view == "open" { "" } else { view })) {
+                            (if filter.is_standalone && *view == "closed" { "Labelled" } else { name })
+                            // Only a per-user rendering knows the count for "Mine".
+                            @if *view != "mine" || filter.user.is_some() { " " i {
+                                (number(count(view))) } }
+                        }
+                    }
+                    a.chip href="/exceptions" { "Exceptions" }
+                    @if !filter.is_standalone { a.chip href="/notify" { "Notify" } }
+                }
+            }
+            form.filter role="search" action="/threats" {
+                @for (name, value) in request.query.iter().filter(|(n, _)|
+                    matches!(&***n, "view" | "severity")) {
+                    input type="hidden" name=(name) value=(value);
+                }
+                label.query {
+                    (icon("find", "")) span.sr { "Filter" }
+                    input type="search" name="q" data-filter value=(request.param("q"))
+                        placeholder="10.20.  lateral  rule:upload  target:443  technique:T1046";
+                }
+                nav.chips aria-label="Severity" {
+                    @for severity in Severity::ALL.into_iter().rev() {
+                        @let count = viewed.iter().filter(|row| row.severity() == severity).count();
+                        @let is = filter.severity == Some(severity);
+                        @let name = severity_name(severity);
+                        @if count > 0 || is {
+                            a.chip aria-current=[is.then_some("true")]
+                                href=(url_with(request, "severity", if is { "" } else { &name })) {
+                                (severity.name()) " " i { (number(count as u64)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+    .into()
+}
+
+fn table(
+    request: &PageRequest,
+    snapshot: &Arc<FindingSnapshot>,
+    listed: &[&FindingRow],
+    selected: Option<&FindingRow>,
+    now: Timestamp,
+    is_standalone: bool,
+) -> Fragment {
+    let from = request.param("from").parse().unwrap_or(0).min(listed.len());
+    let page = &listed[from..listed.len().min(from + PAGE_SIZE)];
+    let lanes = Lanes::covering(page.iter().map(|row| row.time_range()), now);
+    let back = url_with(request, "", "");
+    html! {
+        section.panel.list #list aria-label="Threats" {
+            form method="post" action="/do/triage" {
+                input type="hidden" name="back" value=(back);
+                header {
+                    span.soft { "By source and kind, most severe first" }
+                    button.chip.new type="button" data-show="rows" hidden { span {} " " i { "show" }
+                        }
+                    span.more { kbd { "j" } " " kbd { "k" } " move, " kbd { "x" } " select" }
+                    (super::widgets::age_indicator(Some(Duration::ZERO)))
+                }
+                @if page.is_empty() { (empty_list(request, snapshot)) } @else {
+                    div.scroll { table.cards {
+                        thead { tr {
+                            th scope="col" { span.sr { "Select" } } th scope="col" { "Severity" }
+                            th scope="col" { "Threat" } th scope="col" { "Source" }
+                            th.c-lane scope="col" { (lanes.axis()) }
+                            th.r scope="col" { "Verdicts" } th scope="col" { "Last" }
+                            th scope="col" { (if is_standalone { "Label" } else { "Assignee" }) }
+                        } }
+                        tbody #rows data-hold="steady" {
+                            @for row in page {
+                                @let is = selected.is_some_and(|c| c.first().id == row.first().id);
+                                (table_row(request, row, is, &lanes, now, is_standalone))
+                            }
+                        }
+                    } }
+                }
+                (bulk_actions(request, is_standalone))
+            }
+            (pagination(&url_with(request, "", ""), from, PAGE_SIZE, listed.len()))
+        }
+    }
+    .into()
+}
+
+fn empty_list(request: &PageRequest, snapshot: &FindingSnapshot) -> Markup {
+    let is_filtered = ["q", "severity"].iter().any(|name| !request.param(name).is_empty());
+    match (is_filtered, snapshot.total) {
+        (true, _) => {
+            let all = url_with(
+                &PageRequest { query: Default::default(), ..request.clone() },
+                "view",
+                request.param("view"),
+            );
+            empty_state(
+                "find",
+                "",
+                "Nothing matches",
+                &html! { a href=(all) { "Clear the filter" } },
+            )
+        }
+        (false, 0) => empty_state(
+            "ok",
+            "ok",
+            "No threat has been found yet",
+            &html! {
+                "Events are judged as soon as logs come in: " code { "watchfire send PATH" }
+            },
+        ),
+        (false, _) => empty_state(
+            "ok",
+            "ok",
+            "Nothing here",
+            &html! {
+                (plural(snapshot.total as u64, "finding is", "findings are")) " known in all"
+            },
+        ),
+    }
+}
+
+fn table_row(
+    request: &PageRequest,
+    row: &FindingRow,
+    is_selected: bool,
+    lanes: &Lanes,
+    now: Timestamp,
+    is_standalone: bool,
+) -> Markup {
+    let (first, (_, last)) = (row.first(), row.time_range());
+    let id = first.id.to_string();
+    let peek = url_with(request, "on", &id);
+    html! {
+        tr id={ "t-" (id) } tabindex="-1" data-row data-peek=(peek)
+            aria-current=[is_selected.then_some("true")] {
+            td.c-tick { label.tick {
+                input type="checkbox" name="row" value=(id) data-key="x" tabindex="-1";
+                span.sr { "Select " (&id[..12]) }
+            } }
+            td.c-sev { (severity_tag(row.severity())) }
+            th.c-what scope="row" {
+                a.name href={ "/threats/" (id) } { (first.class.title()) }
+                @if row.len() > 1 { " " i title="hours with findings" { "×" (row.len()) } }
+            }
+            td.c-who.mono { (visible(&first.entity.to_string())) }
+            td class={ "c-lane " (severity_key(row.severity())) } {
+                (lanes.lane(row.records().map(|r| (r.first_seen, r.last_seen))))
+            }
+            td.c-n.r { (number(row.verdicts())) }
+            td.c-last.num.soft { (short_time(last, now)) }
+            td.c-own {
+                @if let Some(label) = row.label() { (classification_label(label)) }
+                @else if is_standalone { span.soft { "none" } }
+                @else { (assignee_tag(row.assignee(), row.severity())) }
+            }
+        }
+    }
+}
+
+/// Returns the display name of a classification.
+pub fn classification_label(label: Classification) -> &'static str {
+    match label {
+        Classification::TruePositive => "True positive",
+        Classification::FalsePositive => "False positive",
+    }
+}
+
+/// Returns the available triage actions, as (form value, label, shortcut key).
+pub fn triage_actions(
+    is_standalone: bool,
+    is_closed: bool,
+) -> &'static [(&'static str, &'static str, &'static str)] {
+    match (is_standalone, is_closed) {
+        (true, false) => &[("tp", "True positive", "t"), ("fp", "False positive", "f")],
+        (true, true) => &[("unlabel", "Remove label", "r")],
+        (false, false) => &[
+            ("take", "Acknowledge", "a"),
+            ("tp", "True positive", "t"),
+            ("fp", "False positive", "f"),
+            ("close", "Close", "c"),
+        ],
+        (false, true) => &[("reopen", "Open again", "r")],
+    }
+}
+
+fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
+    let can_write = request.can_write(Resource::Threats);
+    html! {
+        div.bulk {
+            b { span data-picked { "Selected" } }
+            @for (choice, name, _) in triage_actions(is_standalone, request.param("view") == "closed") {
+                button.btn name="say" value=(choice) disabled[!can_write] { (name) }
+            }
+            @if !can_write { (not_allowed(request)) }
+        }
+    }
+}
+
+/// Renders the hint that explains disabled buttons.
+pub fn not_allowed(request: &PageRequest) -> Markup {
+    html! { span.soft { "Your role " (request.role) " may look; an analyst may change this." } }
+}
+
+/// Renders the pagination links for the list at `base`, which shows `rows` of `all` entries.
+pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
+    let sign = if base.contains('?') { '&' } else { '?' };
+    let to = |from: usize| format!("{base}{sign}from={from}");
+    html! {
+        @if all > rows {
+            footer.foot {
+                span { (number(from as u64 + 1)) " to " (number((from + rows).min(all) as u64))
+                    " of "
+                    (number(all as u64)) }
+                span.acts {
+                    @if from > 0 { a href=(to(from.saturating_sub(rows))) rel="prev" { "Previous" }
+                        }
+                    @if from + rows < all { a href=(to(from + rows)) rel="next" { "Next" } }
+                }
+            }
+        }
+    }
+}
+
+/// Formats the first few distinct values as a list.
+fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
+    let mut names: Vec<String> = all.map(|one| visible(one)).collect();
+    names.sort();
+    names.dedup();
+    let more = names.len().saturating_sub(MAX_LISTED);
+    names.truncate(MAX_LISTED);
+    if more > 0 {
+        names.push(format!("{more} more"));
+    }
+    (!names.is_empty()).then(|| list(&names))
+}
+
+/// Renders the preview pane for the selected row.
+fn preview_pane(
+    request: &PageRequest,
+    selected: Option<&FindingRow>,
+    now: Timestamp,
+    is_standalone: bool,
+) -> Fragment {
+    let Some(row) = selected else { return html! { div #peek {} }.into() };
+    let (first, (from, to)) = (row.first(), row.time_range());
+    let id = first.id.to_string();
+    let (subject, class_title) = (visible(&first.entity.to_string()), first.class.title());
+    let mut models: Vec<&str> = row.records().flat_map(voters).collect();
+    models.sort_unstable();
+    models.dedup();
+    let rules = short_list(row.records().flat_map(|record| record.rules.iter()));
+    let targets = short_list(row.records().flat_map(|record| record.targets.iter()));
+    let can_write = request.can_write(Resource::Threats);
+    let is_closed = !row.is_open() || (is_standalone && row.label().is_some());
+    html! {
+        aside.panel.pane #peek data-of=(id) aria-labelledby="peek-title" {
+            div.body.stack {
+                p.path.mono { (&id[..12]) }
+                h2 #peek-title { (class_title) " by " (subject) }
+                p.tagline { (badge(row.severity()))
+                    span.soft { (plural(row.verdicts(), "verdict", "verdicts")) } }
+                dl.facts {
+                    dt { "When" } dd title=(span(from, to)) {
+                        (short_time(from, now)) @if to > from { " to " (short_time(to, now)) } }
+                    @if let Some(targets) = targets { dt { "Target" } dd { (targets) } }
+                    @if !models.is_empty() { dt { "Models" } dd { (models.join(", ")) } }
+                    @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
+                    @if let Some(technique) = &first.technique { dt { "Technique" } dd {
+                        (visible(technique)) } }
+                    @if let Some(subject) = row.assignee() { dt { "Assignee" } dd { (visible(subject)) } }
+                    @if let Some(label) = row.label() { dt { "Label" } dd { (classification_label(label)) } }
+                }
+                form.acts method="post" action="/do/triage" {
+                    input type="hidden" name="back" value=(url_with(request, "", ""));
+                    input type="hidden" name="row" value=(id);
+                    a.btn.main href={ "/threats/" (id) } { "Open" }
+                    @for (choice, name, key) in triage_actions(is_standalone, is_closed) {
+                        button.btn name="say" value=(choice) data-key=(key) disabled[!can_write] {
+                            (name) " " kbd { (key) }
+                        }
+                    }
+                }
+                @if !can_write { (not_allowed(request)) }
+            }
+        }
+    }
+    .into()
+}
+
+/// Parses a full finding ID from a URL.
+pub fn parse_id(text: &str) -> Option<FindingId> {
+    (text.len() == 32).then(|| text.parse().ok()).flatten()
+}

@@ -1,0 +1,228 @@
+//! Small widgets shared by all pages: icons, severities, times and freshness indicators.
+
+use super::cluster_cache::Cached;
+use domain::{Severity, Text, Timestamp};
+use jiff::Timestamp as Instant;
+use maud::{Markup, html};
+use std::collections::BTreeSet;
+use std::time::Duration;
+use text::{duration, severity_key, time, visible};
+
+/// The staleness threshold for data that is polled every 15 seconds.
+const SLOW_STALE_AFTER: Duration = Duration::from_secs(40);
+
+/// The staleness threshold for data that is polled every second. Nodes may take two seconds to
+/// respond.
+const STALE_AFTER: Duration = Duration::from_secs(5);
+
+/// Renders an icon from the console's sprite.
+pub fn icon(name: &str, class: &str) -> Markup {
+    html! {
+        svg class={ "i " (class) } aria-hidden="true" { use href={ "#i-" (name) } {} }
+    }
+}
+
+/// Renders a yes or no icon, with text for screen readers.
+pub fn yes_no(value: bool) -> Markup {
+    let (name, class, word) = if value { ("ok", "ok", "yes") } else { ("bad", "bad", "no") };
+    html! { (icon(name, class)) span.sr { (word) } }
+}
+
+/// Renders a severity with its marker.
+pub fn severity_tag(severity: Severity) -> Markup {
+    html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
+}
+
+/// Renders a severity as a badge for headings.
+pub fn badge(severity: Severity) -> Markup {
+    html! { span class={ "badge " (severity_key(severity)) } { (severity.name()) } }
+}
+
+/// Renders a freshness indicator: a plain dot, or the age once the data is stale.
+pub fn age_indicator(age: Option<Duration>) -> Markup {
+    match age {
+        Some(age) if age < STALE_AFTER => html! {
+            span.fresh title="live" { span.sr { "live" } }
+        },
+        Some(age) => html! { span.fresh.stale { (coarse_duration(age)) " old" } },
+        None => html! { span.fresh.cut { "nothing heard" } },
+    }
+}
+
+/// Renders the freshness of data that is polled every 15 seconds.
+pub fn slow_freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
+    let old = cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at));
+    age_indicator(old.map(|old| if old < SLOW_STALE_AFTER { Duration::ZERO } else { old }))
+}
+
+/// Renders the freshness of data that is polled every second.
+pub fn freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
+    age_indicator(cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at)))
+}
+
+/// Formats a duration in whole units, so that the text rarely changes.
+pub fn coarse_duration(length: Duration) -> String {
+    match length.as_secs() {
+        secs @ 0..60 => format!("{secs} s"),
+        secs @ 60..3_600 => format!("{} min", secs / 60),
+        secs => duration((secs / 60 * 60) as f64),
+    }
+}
+
+/// Formats an age given in milliseconds, with tenths of a second below ten seconds.
+pub fn format_age(ms: u64) -> String {
+    if ms < 10_000 {
+        format!("{:.1} s", ms as f64 / 1e3)
+    } else {
+        coarse_duration(Duration::from_millis(ms))
+    }
+}
+
+/// Formats a UTC time, omitting the date if it is the same as that of `now`.
+pub fn short_time(at: Timestamp, now: Timestamp) -> String {
+    let read = |t: Timestamp| Instant::from_microsecond(t.micros()).ok();
+    let full = time(at);
+    // Logs with relative timestamps have no calendar date.
+    let Some((at, now)) = read(at).zip(read(now)).filter(|_| !full.starts_with(['+', '-'])) else {
+        return full;
+    };
+    let (day, today) = (at.strftime("%Y-%m-%d").to_string(), now.strftime("%Y-%m-%d").to_string());
+    let year = day[..4] == today[..4];
+    match (day == today, year) {
+        (true, _) => at.strftime("%H:%M").to_string(),
+        (false, true) => at.strftime("%-d %b %H:%M").to_string(),
+        (false, false) => at.strftime("%-d %b %Y").to_string(),
+    }
+}
+
+/// Renders a short time, with the full timestamp as a tooltip.
+pub fn time_tag(at: Timestamp, now: Timestamp) -> Markup {
+    let full = time(at);
+    html! { time datetime=(full) title=(full) { (short_time(at, now)) } }
+}
+
+/// Renders an assignee. Unassigned findings of high severity are highlighted.
+pub fn assignee_tag(assignee: Option<&Text>, severity: Severity) -> Markup {
+    match assignee {
+        Some(assignee) => html! { (visible(assignee)) },
+        None if severity >= Severity::High => html! { b.high { "Unassigned" } },
+        None => html! { span.soft { "Unassigned" } },
+    }
+}
+
+/// Renders the placeholder for an empty panel.
+pub fn empty_state(mark: &str, class: &str, title: &str, details: &Markup) -> Markup {
+    html! {
+        div.empty { (icon(mark, class)) b { (title) } p { (details) } }
+    }
+}
+
+/// Renders the placeholder for a panel whose data could not be loaded.
+pub fn error_state(error: Option<&str>) -> Markup {
+    let error = error.unwrap_or("No node has answered yet.");
+    empty_state("bad", "bad", "This could not be read", &html! { (error) })
+}
+
+/// Renders a bar filled to the fraction `part`, with an optional threshold mark.
+pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
+    let at = |part: f64| format!("{:.1}", part.clamp(0.0, 1.0) * 100.0);
+    html! {
+        svg.vote viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true" {
+            rect.t y="2" width="100" height="6" {}
+            rect class=(class) y="2" width=(at(part)) height="6" {}
+            @if let Some(limit) = limit { path.thr d={ "M" (at(limit)) " 0v10" } {} }
+        }
+    }
+}
+
+/// The time axis shared by the activity lanes of one list.
+#[derive(Clone, Copy, Debug)]
+pub struct Lanes {
+    from: Timestamp,
+    to: Timestamp,
+    now: Timestamp,
+}
+
+/// The possible axis lengths in hours. The shortest one that fits is used, up to a week.
+const AXIS_HOURS: [f64; 5] = [6.0, 12.0, 24.0, 72.0, 168.0];
+
+impl Lanes {
+    /// Creates an axis that covers `spans`. It ends at `now`, or at the last activity if that was
+    /// long ago.
+    pub fn covering(spans: impl Iterator<Item = (Timestamp, Timestamp)>, now: Timestamp) -> Self {
+        let ends = spans.fold(None, |ends: Option<(Timestamp, Timestamp)>, (first, last)| {
+            Some(ends.map_or((first, last), |(a, b)| (a.min(first), b.max(last))))
+        });
+        let (first, last) = ends.unwrap_or((now, now));
+        let is_now = now.since(last).abs() < AXIS_HOURS[2] * 3_600.0;
+        let to = if is_now { now.max(last) } else { last };
+        let hours = AXIS_HOURS.into_iter().find(|hours| to.since(first) <= hours * 3_600.0);
+        let from = to.plus_secs(-hours.unwrap_or(AXIS_HOURS[4]) * 3_600.0);
+        Self { from, to, now }
+    }
+
+    /// Renders the axis labels.
+    pub fn axis(&self) -> Markup {
+        let end = if self.to >= self.now { "now".into() } else { short_time(self.to, self.now) };
+        html! { span.axis { span { (short_time(self.from, self.now)) } span { (end) } } }
+    }
+
+    /// Renders one lane with its spans of activity.
+    pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
+        let length = self.to.since(self.from).max(1.0);
+        let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);
+        let (mut drawn, mut ends) = (BTreeSet::new(), None);
+        for (first, last) in spans {
+            let (from, to) = ends.unwrap_or((first, last));
+            ends = Some((first.min(from), last.max(to)));
+            // Skip spans that ended before the axis starts.
+            if last >= self.from {
+                let (a, b) = (x(first).min(99.0), x(last));
+                // The set merges identical shapes, of which there can be thousands.
+                drawn.insert(format!("M{a:.1} 2h{:.1}v6H{a:.1}z", (b - a).max(1.0)));
+            }
+        }
+        let path: String = drawn.into_iter().collect();
+        let words = ends.map_or_else(String::new, |(a, b)| {
+            format!("{} to {}", short_time(a, self.now), short_time(b, self.now))
+        });
+        html! {
+            svg.lane viewBox="0 0 100 10" preserveAspectRatio="none" role="img" aria-label=(words) {
+                path.track d="M0 4.4h100v1.2H0z" {}
+                path.on d=(path) {}
+            }
+        }
+    }
+}
+
+/// Percent-encodes a URL component.
+pub fn url_encode(text: &str) -> String {
+    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.~".contains(&b);
+    let one = |b: u8| if plain(b) { char::from(b).to_string() } else { format!("%{b:02X}") };
+    text.bytes().map(one).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn short_time_omits_redundant_parts() {
+        let at = |secs: i64| Timestamp::from_micros(secs * 1_000_000);
+        let now = at(1_767_621_600);
+        assert_eq!(short_time(at(1_767_620_226), now), "13:37");
+        assert_eq!(short_time(at(1_767_533_826), now), "4 Jan 13:37");
+        assert_eq!(short_time(at(1_664_462_456), now), "29 Sep 2022");
+        assert_eq!(short_time(at(123), now), "+123.0 s");
+    }
+
+    #[test]
+    fn lanes_for_old_log_end_at_last_activity() {
+        let at = |secs: i64| Timestamp::from_micros(secs * 1_000_000);
+        let lanes =
+            Lanes::covering([(at(1_000_000), at(1_003_600))].into_iter(), at(1_767_621_600));
+        assert_eq!((lanes.from, lanes.to), (at(1_003_600 - 6 * 3_600), at(1_003_600)));
+        let drawn = lanes.lane([(at(1_000_000), at(1_003_600))].into_iter()).into_string();
+        assert!(drawn.contains("M83.3 2h16.7v6H83.3z"), "{drawn}");
+    }
+}

@@ -1,0 +1,343 @@
+//! Persists an owner's entity state locally and replicates it to the nodes that could take over:
+//! one each in the owner's region and in the workload's home and failover regions.
+//!
+//! A replica reports its checkpoint version in every response and is sent the entries it lacks. A
+//! lost message therefore costs only freshness, and a new or returning node receives the full
+//! state.
+
+use super::checkpoint_fetch::call;
+use super::checkpoints::{CheckpointStore, CheckpointVersion};
+use super::limits::{MAX_PART_STATE_BYTES, REPLICAS_PER_REGION, REPLICATION_TIMEOUT};
+use super::message::{CheckpointPart, DataRequest, DataResponse};
+use super::verdict_writer::VerdictWriter;
+use actors::ports::Clock;
+use actors::service::Service;
+use actors::supervise::Fatal;
+use cluster::topology::{ClusterView, Peer};
+use cluster::transport::Transport;
+use detection::features::state::{GROUPS, StateEntry};
+use domain::EntityId;
+use domain::entropy::mix64;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+use store::EntityState;
+use tokio::sync::{Mutex, mpsc, oneshot};
+use tokio::task::JoinSet;
+
+/// The entity state that changed since the previous checkpoint.
+#[derive(Debug)]
+pub struct StateDelta {
+    /// Each shard's pending reply.
+    pub shards: Vec<oneshot::Receiver<Vec<StateEntry>>>,
+    /// Changes to the cross-shard state.
+    pub cross_shard: Vec<StateEntry>,
+    /// The epoch of each owned workload.
+    pub owned: BTreeMap<u32, u64>,
+    /// The last job included.
+    pub job: u64,
+    /// The capture time.
+    pub at: Duration,
+}
+
+/// Captured deltas, in order. The queue outlives service restarts because each change is reported
+/// only once.
+#[derive(Debug)]
+struct DeltaQueue {
+    deltas: mpsc::Receiver<StateDelta>,
+    /// The next delta, with the shard replies received so far.
+    next: Option<(StateDelta, Vec<Vec<StateEntry>>)>,
+}
+
+impl DeltaQueue {
+    /// Returns the next delta once all shards have replied and its jobs are durable. Cancel safe.
+    async fn next(&mut self, writer: &VerdictWriter) -> Option<(StateDelta, Vec<Vec<StateEntry>>)> {
+        if self.next.is_none() {
+            self.next = Some((self.deltas.recv().await?, Vec::new()));
+        }
+        let (delta, replies) = self.next.as_mut()?;
+        while let Some(shard) = delta.shards.get_mut(replies.len()) {
+            // A failed shard stops the node, so a missing reply does not matter.
+            replies.push(shard.await.unwrap_or_default());
+        }
+        // Otherwise a crash here would replay these events and count them twice.
+        writer.wait_recorded(delta.job).await;
+        self.next.take()
+    }
+}
+
+/// Persists and replicates entity checkpoints.
+#[derive(Clone)]
+pub struct CheckpointReplicator {
+    pub transport: Arc<Transport>,
+    pub view: Arc<dyn ClusterView>,
+    pub writer: Arc<VerdictWriter>,
+    pub checkpoints: Arc<CheckpointStore>,
+    pub clock: Arc<dyn Clock>,
+}
+
+/// The latest local checkpoint of a workload.
+#[derive(Clone, Debug)]
+struct LocalCheckpoint {
+    workload: u32,
+    version: CheckpointVersion,
+    /// The entries changed since the previous checkpoint.
+    states: Arc<Vec<EntityState>>,
+}
+
+/// The checkpoint version of each replica, by workload and node.
+type ReplicaVersions = BTreeMap<(u32, u64), CheckpointVersion>;
+
+impl CheckpointReplicator {
+    /// Returns a restartable service that consumes `deltas`. A store failure is fatal to the node.
+    pub fn service(self, deltas: mpsc::Receiver<StateDelta>) -> Service {
+        let queue = Arc::new(Mutex::new(DeltaQueue { deltas, next: None }));
+        Service::new("checkpoints", move |_| {
+            let (this, queue) = (self.clone(), Arc::clone(&queue));
+            Box::pin(async move {
+                let done = this.run(&mut *queue.lock().await).await;
+                done.map_err(|error| Fatal(error.to_string()))?;
+                // The queue only closes when the node is already shutting down.
+                std::future::pending().await
+            })
+        })
+    }
+
+    /// Persists and replicates deltas until the queue closes.
+    async fn run(self, queue: &mut DeltaQueue) -> Result<(), store::Error> {
+        let mut replica_versions = ReplicaVersions::new();
+        let mut confirmed: BTreeMap<u32, Duration> = BTreeMap::new();
+        while let Some((delta, replies)) = queue.next(&self.writer).await {
+            let (at, owned) = (delta.at, delta.owned.clone());
+            // A write that has started completes even if this task is cancelled.
+            let latest = self.persist(owned, self.by_workload(delta, replies)).await?;
+            confirmed.retain(|workload, _| latest.iter().any(|local| local.workload == *workload));
+            for (workload, node, version) in self.send(&latest, &replica_versions).await {
+                replica_versions.insert((workload, node), version);
+                if latest.iter().any(|local| (local.workload, local.version) == (workload, version))
+                {
+                    confirmed.insert(workload, at);
+                }
+            }
+            replica_versions
+                .retain(|(workload, _), _| latest.iter().any(|o| o.workload == *workload));
+            let oldest = confirmed.values().min().filter(|_| confirmed.len() == latest.len());
+            self.view.report_checkpoint_age(oldest.map(|at| self.clock.now().saturating_sub(*at)));
+        }
+        Ok(())
+    }
+
+    /// Groups the changed entries by workload.
+    fn by_workload(
+        &self,
+        delta: StateDelta,
+        replies: Vec<Vec<StateEntry>>,
+    ) -> BTreeMap<u32, Vec<EntityState>> {
+        let shards = self.view.shards();
+        let shard_workloads: Vec<Option<u32>> =
+            (0..shards).map(|shard| self.view.owner(shard).map(|o| o.workload)).collect();
+        let group_workloads: Vec<BTreeSet<u32>> = (0..GROUPS as u64)
+            .map(|group| {
+                let first = group << (u64::BITS - GROUPS.ilog2());
+                let last = first | (u64::MAX >> GROUPS.ilog2());
+                let (first, last) = (EntityId(first).shard(shards), EntityId(last).shard(shards));
+                shard_workloads[first..=last].iter().flatten().copied().collect()
+            })
+            .collect();
+        let mut all: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
+        let mut add = |workload: u32, piece: StateEntry| {
+            let Some(epoch) = delta.owned.get(&workload).copied() else { return };
+            let StateEntry { kind, key, owner, bytes } = piece;
+            let state = EntityState { workload, kind, key, epoch, sequence: 0, owner, bytes };
+            all.entry(workload).or_default().push(state);
+        };
+        for piece in replies.into_iter().flatten() {
+            if let Some(workload) = shard_workloads[EntityId(piece.owner).shard(shards)] {
+                add(workload, piece);
+            }
+        }
+        for piece in delta.cross_shard {
+            let groups = (0..GROUPS).filter(|group| piece.owner & 1 << group != 0);
+            let workloads: BTreeSet<u32> =
+                groups.flat_map(|g| &group_workloads[g]).copied().collect();
+            workloads.into_iter().for_each(|workload| add(workload, piece.clone()));
+        }
+        all
+    }
+
+    /// Persists the changes locally. Returns the latest checkpoint of each workload that is still
+    /// owned.
+    async fn persist(
+        &self,
+        owned: BTreeMap<u32, u64>,
+        mut changed: BTreeMap<u32, Vec<EntityState>>,
+    ) -> Result<Vec<LocalCheckpoint>, store::Error> {
+        let write = self.checkpoints.run_blocking(move |checkpoints| {
+            let mut latest = Vec::new();
+            for (workload, epoch) in owned {
+                let mut states = changed.remove(&workload).unwrap_or_default();
+                if let Some(version) = checkpoints.append(workload, epoch, &mut states)? {
+                    latest.push(LocalCheckpoint { workload, version, states: Arc::new(states) });
+                }
+            }
+            Ok::<_, store::Error>(latest)
+        });
+        write.await.unwrap_or_else(|error| {
+            tracing::error!("entities' state is not kept: {error}");
+            Ok(Vec::new())
+        })
+    }
+
+    /// Returns the replicas of a workload. Rendezvous hashing spreads workloads over a region's
+    /// nodes and keeps the choice stable.
+    fn replicas(&self, workload: u32) -> Vec<Peer> {
+        let mut regions = BTreeSet::from([self.view.region()]);
+        if let Some((home, failover)) = self.view.regions_of(workload) {
+            regions.extend([home, failover]);
+        }
+        let mut replicas = Vec::new();
+        let mut peers = self.view.peers();
+        peers.sort_by_key(|p| mix64(p.node ^ mix64(u64::from(workload))));
+        for region in regions {
+            replicas.extend(
+                peers.iter().filter(|p| p.region == region).take(REPLICAS_PER_REGION).cloned(),
+            );
+        }
+        replicas
+    }
+
+    /// Updates all replicas concurrently and returns their checkpoint versions.
+    async fn send(
+        &self,
+        latest: &[LocalCheckpoint],
+        replica_versions: &ReplicaVersions,
+    ) -> Vec<(u32, u64, CheckpointVersion)> {
+        let mut by_peer: BTreeMap<u64, (Peer, Vec<LocalCheckpoint>)> = BTreeMap::new();
+        for local in latest {
+            for peer in self.replicas(local.workload) {
+                let entry = by_peer.entry(peer.node).or_insert_with(|| (peer, Vec::new()));
+                entry.1.push(local.clone());
+            }
+        }
+        let mut tasks = JoinSet::new();
+        for (node, (peer, all)) in by_peer {
+            let known =
+                all.iter().map(|o| replica_versions.get(&(o.workload, node)).copied()).collect();
+            let to = ReplicaClient {
+                transport: Arc::clone(&self.transport),
+                checkpoints: Arc::clone(&self.checkpoints),
+                peer,
+            };
+            tasks.spawn(to.send(all, known));
+        }
+        let mut versions = Vec::new();
+        while let Some(result) = tasks.join_next().await {
+            match result {
+                Ok(result) => versions.extend(result),
+                Err(error) => tracing::error!("a checkpoint is not sent: {error}"),
+            }
+        }
+        versions
+    }
+}
+
+/// A client that sends checkpoints to one replica, one message at a time.
+struct ReplicaClient {
+    transport: Arc<Transport>,
+    checkpoints: Arc<CheckpointStore>,
+    peer: Peer,
+}
+
+impl ReplicaClient {
+    async fn send(
+        self,
+        all: Vec<LocalCheckpoint>,
+        known: Vec<Option<CheckpointVersion>>,
+    ) -> Vec<(u32, u64, CheckpointVersion)> {
+        let mut versions = Vec::new();
+        for (local, known) in all.into_iter().zip(known) {
+            match self.sync(&local, known).await {
+                Ok(version) => {
+                    self.checkpoints.advance_to(local.workload, version);
+                    versions.push((local.workload, self.peer.node, version));
+                }
+                // The next round retries with everything the replica lacks by then.
+                Err(reason) => {
+                    let (node, workload) = (self.peer.node, local.workload);
+                    tracing::debug!("node {node} does not take workload {workload}: {reason}");
+                    break;
+                }
+            }
+        }
+        versions
+    }
+
+    /// Brings the replica up to date in at most two attempts. The first may reveal that it is
+    /// further behind than expected.
+    async fn sync(
+        &self,
+        local: &LocalCheckpoint,
+        known: Option<CheckpointVersion>,
+    ) -> Result<CheckpointVersion, String> {
+        // An unknown replica is probed with an empty delta.
+        let mut version = self.send_since(local, known.unwrap_or(local.version)).await?;
+        if version < local.version {
+            version = self.send_since(local, version).await?;
+        }
+        Ok(version)
+    }
+
+    /// Sends the entries changed after `since`.
+    async fn send_since(
+        &self,
+        local: &LocalCheckpoint,
+        since: CheckpointVersion,
+    ) -> Result<CheckpointVersion, String> {
+        let (epoch, sequence) = local.version;
+        let after = if since.0 == epoch { since.1.min(sequence) } else { 0 };
+        let states = if since == local.version {
+            Arc::default()
+        } else if after > 0 && after + 1 == sequence && !local.states.is_empty() {
+            Arc::clone(&local.states)
+        } else {
+            let workload = local.workload;
+            let reading = move |checkpoints: &CheckpointStore| {
+                checkpoints.changes_after(workload, epoch, after)
+            };
+            let read = self.checkpoints.run_blocking(reading).await.map_err(|e| e.to_string())?;
+            Arc::new(read.map_err(|e| e.to_string())?)
+        };
+        let mut rest = states.as_slice();
+        loop {
+            let (chunk, others) = rest.split_at(part_len(rest));
+            rest = others;
+            let part = CheckpointPart {
+                workload: local.workload,
+                epoch,
+                after,
+                sequence,
+                last: rest.is_empty(),
+                states: chunk.to_vec(),
+            };
+            let message = DataRequest::Checkpoint(Box::new(part));
+            let version =
+                match call(&self.transport, &self.peer, &message, REPLICATION_TIMEOUT).await? {
+                    DataResponse::CheckpointVersion(epoch, sequence) => (epoch, sequence),
+                    other => return Err(format!("it says {other:?}")),
+                };
+            if rest.is_empty() || version.0 != epoch {
+                return Ok(version);
+            }
+        }
+    }
+}
+
+/// Returns how many of `states` fit into one checkpoint part: at least one, unless there are none.
+pub fn part_len(states: &[EntityState]) -> usize {
+    let mut bytes = 0;
+    let fits = |state: &&EntityState| {
+        bytes += size_of::<EntityState>() + state.bytes.len();
+        bytes <= MAX_PART_STATE_BYTES
+    };
+    states.iter().take_while(fits).count().max(1).min(states.len())
+}

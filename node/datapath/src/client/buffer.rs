@@ -1,0 +1,392 @@
+//! Buffers the records of a log that are read but not yet acknowledged.
+//!
+//! The sender decodes the log as a node would, to find record times and boundaries. Each request
+//! then holds whole records up to a given time.
+
+use crate::limits::{CHUNK_BYTES, MAX_APPEND_BYTES, MAX_QUARANTINE_SAMPLES, MAX_RECORD_BYTES};
+use crate::message::{AppendOutcome, quarantine_samples};
+use domain::{IntakeCounts, SourceId, Timestamp};
+use host::clock::set_reference_date;
+use host::{END_BYTES, Fingerprint, read};
+use parsers::{Checkpoint, Decoder, DecoderOptions};
+use pipeline::recognition::UntypedCounts;
+use std::collections::{BTreeMap, VecDeque};
+
+/// The acknowledged state of a log.
+#[derive(Clone, Debug, Default)]
+pub struct SendProgress {
+    /// The acknowledged position.
+    pub at: Option<Checkpoint>,
+    /// A fingerprint of the bytes before the position, if they were sent in this run.
+    pub tail: Fingerprint,
+    /// The log's counts up to the position, including earlier runs.
+    pub counts: IntakeCounts,
+    /// The event count by analyzing node.
+    pub analyzed_by: BTreeMap<u64, u64>,
+    /// A sample of quarantined records: line, reason and excerpt.
+    pub quarantined: Vec<(u64, String, String)>,
+    /// The number of retried requests.
+    pub retries: u64,
+}
+
+impl SendProgress {
+    /// Returns the acknowledged offset.
+    pub fn offset(&self) -> u64 {
+        self.at.as_ref().map_or(0, |at| at.offset)
+    }
+
+    fn add_quarantined(&mut self, part: Vec<(u64, String, String)>) {
+        self.quarantined.extend(part);
+        self.quarantined.truncate(MAX_QUARANTINE_SAMPLES);
+    }
+}
+
+/// The end of a batch of buffered records.
+pub(super) struct BatchEnd {
+    pub offset: u64,
+    pub events: usize,
+    /// The batch's start time; `latest` is its greatest event time. Both are `None` if it has no
+    /// events.
+    pub start_time: Option<Timestamp>,
+    latest: Option<Timestamp>,
+}
+
+/// The send buffer of one log.
+pub struct LogBuffer {
+    /// The source name that identifies the log.
+    pub source: String,
+    pub sent: SendProgress,
+    /// The kinds of untyped records.
+    pub kinds: UntypedCounts,
+    /// Records too long for any request since the caller last reset this. No node counts them.
+    pub skipped: u64,
+    options: DecoderOptions,
+    /// The unacknowledged bytes, or the last bytes of a record that is being skipped.
+    buffer: Vec<u8>,
+    lookahead: Decoder,
+    pub(super) ends: VecDeque<BatchEnd>,
+    /// Whether the current record is too long for any request.
+    skipping: bool,
+    pub(super) ended: bool,
+    /// The offset at which this run started.
+    start: u64,
+}
+
+impl LogBuffer {
+    /// Creates a buffer that resumes after `sent`.
+    pub fn new(source: String, options: &DecoderOptions, sent: SendProgress) -> Self {
+        let max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
+        let options = DecoderOptions { max_record_bytes, ..options.clone() };
+        let lookahead = decoder(&options, sent.at.as_ref());
+        let (buffer, ends, kinds) = (Vec::new(), VecDeque::new(), UntypedCounts::default());
+        let (skipping, ended, start) = (false, false, sent.offset());
+        Self {
+            source,
+            sent,
+            kinds,
+            skipped: 0,
+            options,
+            buffer,
+            lookahead,
+            ends,
+            skipping,
+            ended,
+            start,
+        }
+    }
+
+    /// Returns whether more should be read before sending.
+    pub fn wants_more(&self) -> bool {
+        !self.ended && (self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES)
+    }
+
+    /// Returns whether there are complete records to send.
+    pub fn is_ready(&self) -> bool {
+        !self.ends.is_empty()
+    }
+
+    /// Returns whether the log has ended and all complete records are acknowledged.
+    pub fn is_done(&self) -> bool {
+        self.ended && self.ends.is_empty()
+    }
+
+    /// Returns whether the log ended in a partial record.
+    pub fn has_partial_record(&self) -> bool {
+        self.is_done() && !self.buffer.is_empty()
+    }
+
+    /// Returns the time of the next records.
+    pub fn next_time(&self) -> Option<Timestamp> {
+        self.ends.front().and_then(|end| end.start_time)
+    }
+
+    /// Returns the parser options, with dates that lack a year resolved relative to `now` unless a
+    /// year was configured. A followed log outlives its initial reference date.
+    pub fn options(&mut self, now: Timestamp) -> DecoderOptions {
+        if self.options.not_after.is_some() {
+            set_reference_date(&mut self.options, now);
+            self.lookahead.set_reference_year(self.options.reference_year, self.options.not_after);
+        }
+        self.options.clone()
+    }
+
+    /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
+    pub fn push(&mut self, bytes: &[u8]) {
+        let mut rest = bytes;
+        while !rest.is_empty() {
+            if self.skipping {
+                let end = rest.iter().position(|byte| *byte == b'\n');
+                let (line, others) = rest.split_at(end.map_or(rest.len(), |end| end + 1));
+                rest = others;
+                self.skip_oversized(line);
+                continue;
+            }
+            // An unterminated record may not outgrow a request.
+            let limit = match self.ends.is_empty() {
+                true => MAX_APPEND_BYTES.saturating_sub(self.buffer.len()).max(1),
+                false => read::CHUNK_BYTES,
+            };
+            let (part, others) = rest.split_at(limit.min(read::CHUNK_BYTES).min(rest.len()));
+            rest = others;
+            self.append(part);
+        }
+    }
+
+    /// Makes all complete records available for sending, even if their batch is not full.
+    pub fn flush(&mut self) {
+        self.decode_ahead(true);
+    }
+
+    /// Ends the log. An unterminated last line only counts as a record if `whole` is set.
+    pub fn end(&mut self, whole: bool) {
+        if whole {
+            self.lookahead.finish();
+            self.skip_oversized(&[]);
+        }
+        self.decode_ahead(true);
+        self.ended = true;
+    }
+
+    fn append(&mut self, bytes: &[u8]) {
+        self.buffer.extend_from_slice(bytes);
+        self.lookahead.push(bytes);
+        self.decode_ahead(false);
+        let read = self.sent.offset() + self.buffer.len() as u64;
+        if read - self.lookahead.checkpoint().offset >= CHUNK_BYTES as u64 {
+            self.decode_ahead(true);
+        }
+        if self.ends.is_empty() && self.buffer.len() >= MAX_APPEND_BYTES {
+            self.lookahead = decoder(&self.options, self.sent.at.as_ref());
+            self.lookahead.push(&self.buffer);
+            self.skipping = true;
+        }
+    }
+
+    /// Quarantines a record that is too long for any request, as a node would, without buffering
+    /// it.
+    fn skip_oversized(&mut self, bytes: &[u8]) {
+        if !self.skipping {
+            return;
+        }
+        self.lookahead.push(bytes);
+        self.buffer.extend_from_slice(bytes);
+        self.buffer.drain(..self.buffer.len().saturating_sub(END_BYTES));
+        if self.lookahead.next_batch(true).is_some() {
+            let at = self.lookahead.checkpoint().clone();
+            self.sent.add_quarantined(quarantine_samples(&self.lookahead));
+            self.sent.tail = Fingerprint::from_tail(&self.buffer);
+            (self.sent.counts, self.sent.at) = (at.counts, Some(at));
+            self.buffer.clear();
+            self.skipping = false;
+            self.skipped += 1;
+        }
+    }
+
+    fn decode_ahead(&mut self, flush: bool) {
+        while !self.skipping
+            && let Some(batch) = self.lookahead.next_batch(flush)
+        {
+            self.kinds.observe(&batch);
+            let (start_time, latest) = (batch.merge_time(), batch.latest());
+            let (offset, events) = (batch.end_offset, batch.events.len());
+            self.ends.push_back(BatchEnd { offset, events, start_time, latest });
+        }
+    }
+
+    /// Returns the next records up to the time `until`: at least one batch and at most one request.
+    pub fn next_chunk(&self, until: Option<Timestamp>) -> &[u8] {
+        let start = self.sent.offset();
+        let mut length = 0;
+        for end in &self.ends {
+            let next = end.offset.saturating_sub(start) as usize;
+            let late = until.is_some_and(|until| end.latest.is_some_and(|latest| latest > until));
+            if length > 0 && (late || next > CHUNK_BYTES) {
+                break;
+            }
+            length = next;
+        }
+        let chunk = &self.buffer[..length.min(self.buffer.len())];
+        if start == self.start && until.is_some() && !self.parses_same_alone(chunk) {
+            return self.next_chunk(None);
+        }
+        chunk
+    }
+
+    /// Returns the next `length` bytes, unless they would be misparsed without the following ones.
+    pub(super) fn next_bytes(&self, length: usize) -> Option<&[u8]> {
+        let chunk = self.buffer.get(..length)?;
+        (self.sent.offset() != self.start || self.parses_same_alone(chunk)).then_some(chunk)
+    }
+
+    /// Returns whether the first records parse to the same time in isolation. Later rows of a table
+    /// can determine its date format.
+    fn parses_same_alone(&self, chunk: &[u8]) -> bool {
+        let mut alone = decoder(&self.options, self.sent.at.as_ref());
+        alone.push(chunk);
+        alone.finish();
+        alone.next_batch(true).and_then(|batch| batch.merge_time()) == self.next_time()
+    }
+
+    /// Applies a response and returns whether the position advanced.
+    pub fn acknowledge(&mut self, appended: AppendOutcome) -> bool {
+        let before = self.sent.offset();
+        self.sent.counts = appended.counts;
+        self.sent.at = appended.at;
+        for (node, events) in appended.analyzed_by {
+            *self.sent.analyzed_by.entry(node).or_default() += events;
+        }
+        self.sent.add_quarantined(appended.quarantined);
+        let now = self.sent.offset();
+        let advanced = (now.saturating_sub(before) as usize).min(self.buffer.len());
+        if advanced > 0 {
+            self.sent.tail = Fingerprint::from_tail(&self.buffer[..advanced]);
+            self.buffer.drain(..advanced);
+            while self.ends.pop_front_if(|end| end.offset <= now).is_some() {}
+        }
+        advanced > 0
+    }
+}
+
+fn decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
+    match at {
+        Some(at) => Decoder::resume(options.clone(), at),
+        None => Decoder::new(SourceId::default(), options.clone()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use detection::rules::RuleSet;
+
+    fn log(options: &DecoderOptions) -> LogBuffer {
+        LogBuffer::new("log".into(), options, SendProgress::default())
+    }
+
+    /// Returns a node's response to the next chunk.
+    fn respond(log: &LogBuffer, until: Option<Timestamp>) -> AppendOutcome {
+        let mut node = decoder(&log.options, log.sent.at.as_ref());
+        node.push(log.next_chunk(until));
+        node.finish();
+        while node.next_batch(true).is_some() {}
+        let at = node.checkpoint().clone();
+        let (quarantined, analyzed_by) = (quarantine_samples(&node), Vec::new());
+        AppendOutcome {
+            counts: at.counts,
+            at: Some(at),
+            quarantined,
+            analyzed_by,
+            retry_reason: None,
+        }
+    }
+
+    #[test]
+    fn chunk_ends_at_the_time_limit() {
+        let line = |second: u32| format!("{{\"ts\":{second}.0,\"a\":1}}\n");
+        let mut log = log(&DecoderOptions::default());
+        (0..200).for_each(|n| log.push(line(1_767_600_000 + n * 10).as_bytes()));
+        log.end(true);
+        let at = |second: i64| Some(Timestamp::from_micros((1_767_600_000 + second) * 1_000_000));
+        let mut sent = 0;
+        for until in [0, 95, 400, 400] {
+            let chunk = log.next_chunk(at(until)).len();
+            let records = chunk / line(1_767_600_000).len();
+            assert!(chunk > 0 && chunk.is_multiple_of(line(1_767_600_000).len()));
+            let latest = (sent + records as i64 - 1) * 10;
+            // At least one batch is always sent, to guarantee progress.
+            assert!(latest <= until.max(sent * 10 + 30), "{latest} {until}");
+            let response = respond(&log, at(until));
+            assert!(log.acknowledge(response));
+            sent += records as i64;
+        }
+        let rest = respond(&log, None);
+        assert!(log.acknowledge(rest) && log.is_done() && !log.has_partial_record());
+        assert_eq!(log.sent.counts.events, 200);
+    }
+
+    #[test]
+    fn first_chunk_includes_rows_that_fix_the_date_format() {
+        let row = |day: u32| format!("{day:02}/04/2026 10:00:00,192.0.2.7,x\n");
+        let mut log = log(&DecoderOptions::default());
+        log.push(b"time,src_ip,what\n");
+        (1..30).for_each(|day| log.push(row(day).as_bytes()));
+        log.end(true);
+        let april = Timestamp::from_micros(1_775_037_600_000_000);
+        assert_eq!(log.next_time(), Some(april));
+        assert_eq!(log.next_chunk(Some(april)).len(), log.buffer.len());
+    }
+
+    #[test]
+    fn oversized_record_is_quarantined() {
+        let good = "{\"ts\":1767600000.0,\"a\":1}\n";
+        for long in [
+            MAX_APPEND_BYTES - 60_000,
+            MAX_APPEND_BYTES - 9,
+            MAX_APPEND_BYTES + 9,
+            3 * MAX_APPEND_BYTES,
+        ] {
+            let text = format!("{good}{{\"a\":\"{}\"}}\n{good}", "x".repeat(long));
+            let mut log = log(&DecoderOptions::default());
+            let mut rest = text.as_bytes();
+            while !log.is_done() {
+                while log.wants_more() {
+                    let (part, others) = rest.split_at(rest.len().min(100_000));
+                    rest = others;
+                    if part.is_empty() { log.end(true) } else { log.push(part) }
+                }
+                assert!(log.buffer.len() <= MAX_APPEND_BYTES + read::CHUNK_BYTES);
+                if log.is_ready() {
+                    assert!(log.next_chunk(None).len() <= MAX_APPEND_BYTES, "a node refuses it");
+                    let response = respond(&log, None);
+                    assert!(log.acknowledge(response));
+                }
+            }
+            let counts = log.sent.counts;
+            assert_eq!((counts.events, counts.quarantined), (2, 1));
+            assert_eq!((counts.bytes, log.sent.quarantined.len()), (text.len() as u64, 1));
+        }
+    }
+
+    #[test]
+    fn partial_line_of_growing_log_is_not_sent() {
+        let mut log = log(&DecoderOptions::default());
+        log.push(b"{\"ts\":1767600000.0,\"a\":1}\n{\"ts\":17676");
+        log.end(false);
+        let response = respond(&log, None);
+        assert!(log.acknowledge(response) && log.has_partial_record());
+        assert_eq!(log.sent.counts.read, 1);
+    }
+
+    #[test]
+    fn unsupported_counts_do_not_depend_on_chunk_size() {
+        let sshd = "<38>1 2026-12-14T09:00:00Z a sshd 7 - - Failed password for b from 192.0.2.9\n";
+        let text = "{\"time\":1767600000,\"made\":\"up\"}\n".repeat(3) + sshd;
+        for chunk in [1, 50, 1_000] {
+            let mut log = log(&DecoderOptions::default());
+            text.as_bytes().chunks(chunk).for_each(|bytes| log.push(bytes));
+            log.end(true);
+            let unknown = log.kinds.unsupported(&RuleSet::load(true, &[]).0);
+            assert_eq!((unknown.len(), unknown[0].1), (1, 3), "{unknown:?}");
+        }
+    }
+}

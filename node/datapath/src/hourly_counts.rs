@@ -1,0 +1,167 @@
+//! Hourly counts of all nodes, by event time. They are replicated by anti-entropy and feed the
+//! forecasts.
+//!
+//! Every minute a node polls a few peers in rotation for their per-hour, per-node sums, and fetches
+//! the rows where it is behind. Counts therefore spread through any reachable node and survive the
+//! loss of the node that produced them.
+
+use super::checkpoint_fetch::call;
+use super::limits::{HOURS_FANOUT, HOURS_TIMEOUT, MAX_HOUR_DIGESTS, MAX_HOUR_ROWS};
+use super::message::{DataRequest, DataResponse};
+use actors::ports::{BoxFuture, Error, ThreadMode};
+use actors::response::forecaster::ForecastStore;
+use cluster::topology::{ClusterView, Peer};
+use cluster::transport::Transport;
+use domain::codec;
+use forecast::History;
+use forecast::forecasters::ForecastersSnapshot;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use store::{Commit, Store};
+
+/// The key of the forecasters' checkpoint.
+const FORECASTERS_KEY: &str = "forecasters";
+
+/// The format version of that checkpoint. Other versions are discarded, and forecasting starts
+/// afresh.
+const VERSION: u8 = 1;
+
+/// The hourly counts in a node's store.
+pub struct HourlyCounts {
+    store: Arc<Store>,
+    transport: Arc<Transport>,
+    view: Arc<dyn ClusterView>,
+    threads: ThreadMode,
+    /// The index of the next peer to poll.
+    next_peer: AtomicUsize,
+}
+
+/// Returns the history from the hour `from` onwards.
+///
+/// # Errors
+/// Fails if the store fails.
+pub fn history(store: &Store, from: i64) -> Result<History, store::Error> {
+    let mut history = History::default();
+    store.view()?.for_each_hour(from, |counts| history.add(&counts))?;
+    Ok(history)
+}
+
+impl HourlyCounts {
+    pub fn new(
+        store: &Arc<Store>,
+        transport: &Arc<Transport>,
+        view: &Arc<dyn ClusterView>,
+        threads: ThreadMode,
+    ) -> Self {
+        let (store, transport, view) = (Arc::clone(store), Arc::clone(transport), Arc::clone(view));
+        Self { store, transport, view, threads, next_peer: AtomicUsize::new(0) }
+    }
+
+    /// Pulls the rows for which `peer` has higher counts.
+    async fn pull_from(&self, peer: &Peer) -> Result<(), String> {
+        let mut after = None;
+        loop {
+            let response =
+                call(&self.transport, peer, &DataRequest::HourHeads { after }, HOURS_TIMEOUT)
+                    .await?;
+            let DataResponse::HourHeads(digests) = response else {
+                return Err(format!("unexpected answer: {response:?}"));
+            };
+            after = digests.last().map(|(hour, node, _)| (*hour, *node));
+            let last = digests.len() < MAX_HOUR_DIGESTS;
+            let mut missing = self.with_store(move |store| stale_keys(store, &digests)).await?;
+            while !missing.is_empty() {
+                let keys: Vec<_> = missing.drain(..missing.len().min(MAX_HOUR_ROWS)).collect();
+                let response =
+                    call(&self.transport, peer, &DataRequest::Hours(keys.clone()), HOURS_TIMEOUT)
+                        .await?;
+                let DataResponse::Hours(hours) = response else {
+                    return Err(format!("unexpected answer: {response:?}"));
+                };
+                // A response may hold fewer rows than requested.
+                let received: Vec<_> = hours.iter().map(|h| (h.hour, h.node)).collect();
+                if received.is_empty() {
+                    break;
+                }
+                missing.extend(keys.into_iter().filter(|key| !received.contains(key)));
+                let commit = Commit { peer_hours: hours, ..Commit::default() };
+                self.with_store(move |store| store.commit(&commit).map(drop)).await?;
+            }
+            if last {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn with_store<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Store) -> Result<T, store::Error> + Send + 'static,
+    ) -> Result<T, String> {
+        let store = Arc::clone(&self.store);
+        let done = self.threads.run_blocking(move || work(&store)).await;
+        done.map_err(|e| e.to_string())?.map_err(|e| e.to_string())
+    }
+}
+
+/// Returns the keys for which a peer's sum exceeds the local one.
+fn stale_keys(store: &Store, digests: &[(i64, u64, u64)]) -> Result<Vec<(i64, u64)>, store::Error> {
+    let keys: Vec<(i64, u64)> = digests.iter().map(|(hour, node, _)| (*hour, *node)).collect();
+    let known: BTreeMap<(i64, u64), u64> = match keys.first() {
+        Some(first) => {
+            let known =
+                store.view()?.hour_digests(Some(*first), true, keys.len() + MAX_HOUR_DIGESTS)?;
+            known.into_iter().map(|(hour, node, sum)| ((hour, node), sum)).collect()
+        }
+        None => BTreeMap::new(),
+    };
+    let is_behind = |(hour, node, sum): &&(i64, u64, u64)| known.get(&(*hour, *node)) < Some(sum);
+    Ok(digests.iter().filter(is_behind).map(|(hour, node, _)| (*hour, *node)).collect())
+}
+
+impl ForecastStore for HourlyCounts {
+    fn sync_from_peer(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let peers = self.view.peers();
+            let next_peer = self.next_peer.fetch_add(HOURS_FANOUT, Relaxed);
+            for peer in peers
+                .iter()
+                .cycle()
+                .skip(next_peer % peers.len().max(1))
+                .take(HOURS_FANOUT.min(peers.len()))
+            {
+                if let Err(error) = self.pull_from(peer).await {
+                    tracing::debug!(node = peer.node, "its hours are not learnt: {error}");
+                }
+            }
+        })
+    }
+
+    fn read(&self, from: i64) -> BoxFuture<'_, Result<History, Error>> {
+        Box::pin(async move {
+            self.with_store(move |store| history(store, from)).await.map_err(Error::Storage)
+        })
+    }
+
+    fn save_state(&self, state: ForecastersSnapshot) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let bytes =
+                codec::encode(VERSION, &state).map_err(|e| Error::Corrupt(e.to_string()))?;
+            let checkpoints = vec![(FORECASTERS_KEY.to_owned(), bytes)];
+            let commit = Commit { checkpoints, ..Commit::default() };
+            self.with_store(move |store| store.commit(&commit).map(drop))
+                .await
+                .map_err(Error::Storage)
+        })
+    }
+
+    fn load_state(&self) -> BoxFuture<'_, Result<ForecastersSnapshot, Error>> {
+        Box::pin(async move {
+            let read = self.with_store(|store| store.view()?.checkpoint(FORECASTERS_KEY)).await;
+            let bytes = read.map_err(Error::Storage)?;
+            let state = bytes.and_then(|bytes| codec::decode(VERSION, &bytes).ok());
+            Ok(state.unwrap_or_default())
+        })
+    }
+}

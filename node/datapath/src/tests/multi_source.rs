@@ -1,0 +1,65 @@
+//! Tests requests that carry several logs.
+
+use super::*;
+use crate::client::{self, IngestClient};
+
+const SOURCES: [&str; 3] = ["a", "b", "c"];
+
+/// Sends logs that interleave every few seconds, killing node 2 after `dies_after` rounds. Returns
+/// the number of rounds.
+async fn count_rounds(dies_after: Option<usize>) -> usize {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "eu"), (3, "eu")]);
+    let (one, mut two) = (cluster.start(1).await, Some(cluster.start(2).await));
+    let three = cluster.start(3).await;
+    let options =
+        parsers::DecoderOptions { reference_year: 2026, ..parsers::DecoderOptions::default() };
+    let text = log(6_000);
+    let mut logs = SOURCES.map(|source| {
+        let mut log = client::LogBuffer::new(source.into(), &options, SendProgress::default());
+        log.push(&text);
+        log.end(true);
+        log
+    });
+    let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
+    let timeout = Duration::from_secs(30);
+    let mut client = IngestClient::new(&transport, vec!["1".into()], Durability::Region, timeout);
+    let mut rounds = 0;
+    while logs.iter().any(client::LogBuffer::is_ready) {
+        let failing = async {
+            let Some(two) = two.take_if(|_| dies_after == Some(rounds)) else { return };
+            two.kill().await;
+            tokio::time::sleep(Duration::from_millis(300)).await;
+            let mut state = cluster.log.0.lock().unwrap();
+            state.nodes.remove(&2);
+            state.owners.values_mut().filter(|owner| **owner == 2).for_each(|owner| *owner = 3);
+        };
+        let mut all = logs.each_mut();
+        let ((), round) = tokio::join!(biased; failing, client.send_round(&mut all));
+        assert!(round.unwrap().refused.is_empty());
+        rounds += 1;
+    }
+    for log in &logs {
+        assert_eq!(log.sent.analyzed_by.values().sum::<u64>(), 6_000);
+    }
+    let survivors: &[u64] = if two.is_some() { &[1, 2, 3] } else { &[1, 3] };
+    for node in [one, three].into_iter().chain(two) {
+        node.kill().await;
+    }
+    let expected_for = |source| {
+        expected(&text).into_iter().map(move |(n, sum)| (n.replace("firewall", source), sum))
+    };
+    assert_eq!(cluster.analyzed(survivors), SOURCES.into_iter().flat_map(expected_for).collect());
+    rounds
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn interleaved_logs_fill_requests() {
+    assert_eq!(count_rounds(None).await, 5);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn partially_failed_request_counts_once() {
+    for after in [0, 2] {
+        assert!(count_rounds(Some(after)).await > 5, "each log went on by itself");
+    }
+}

@@ -1,0 +1,84 @@
+//! Measures the time that analysts spend on a finding, from assignment to closure.
+
+use super::limits::{MAX_TRIAGE_SAMPLES, MAX_TRIAGE_TIME, MIN_TRIAGE_SAMPLES};
+use cluster::replication::{FindingQuery, FindingRank, Replication};
+use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
+use std::time::Duration;
+
+/// Returns the median minutes from assignment to closure over the most severe findings, or `None`
+/// if there are too few samples.
+pub async fn median_minutes(findings: &Replication) -> Option<f64> {
+    let mut all = Vec::new();
+    let mut query = FindingQuery::default();
+    let mut seen = 0;
+    while seen < MAX_TRIAGE_SAMPLES {
+        let page = findings.list(&query).await.records;
+        let Some(last) = page.last() else { break };
+        seen += page.len();
+        query.after = Some(FindingRank::from_record(last));
+        all.extend(page.iter().filter_map(ReplicatedFinding::triage).filter_map(triage_duration));
+    }
+    median(all)
+}
+
+/// Returns the time from assignment to closure. Anything longer than a shift is discarded as idle
+/// time.
+fn triage_duration(triage: &TriageState) -> Option<Duration> {
+    let closed = triage.status.get().filter(|status| **status == TriageStatus::Closed);
+    let assignee = triage.assignee.get().and_then(Option::as_ref);
+    let (Some(_), Some(_)) = (closed, assignee) else { return None };
+    let secs = triage.status.stamp()?.wall.since(triage.assignee.stamp()?.wall);
+    (secs > 0.0 && secs <= MAX_TRIAGE_TIME.as_secs_f64()).then(|| Duration::from_secs_f64(secs))
+}
+
+fn median(mut all: Vec<Duration>) -> Option<f64> {
+    all.sort_unstable();
+    let middle = all.get(all.len() / 2).filter(|_| all.len() >= MIN_TRIAGE_SAMPLES)?;
+    Some(middle.as_secs_f64() / 60.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use coordination::clock::{Replica, Stamp};
+    use coordination::findings::TriageUpdate;
+    use domain::Timestamp;
+
+    fn apply_update(
+        triage: &mut TriageState,
+        minute: i64,
+        status: Option<TriageStatus>,
+        user: Option<&str>,
+    ) {
+        let replica = Replica { node: 1, incarnation: 1 };
+        let wall = Timestamp::from_micros(minute * 60_000_000);
+        let assignee = user.map(|user| Some(user.into()));
+        let update = TriageUpdate { status, assignee, ..TriageUpdate::default() };
+        triage.apply(&update, Stamp { wall, counter: 0, replica });
+    }
+
+    #[test]
+    fn duration_spans_assignment_to_closure() {
+        let closed = Some(TriageStatus::Closed);
+        let mut finding = TriageState::default();
+        assert_eq!(triage_duration(&finding), None);
+        apply_update(&mut finding, 10, Some(TriageStatus::InProgress), Some("ann"));
+        assert_eq!(triage_duration(&finding), None, "it is not closed");
+        apply_update(&mut finding, 35, closed, None);
+        assert_eq!(triage_duration(&finding), Some(Duration::from_secs(25 * 60)));
+        let mut unassigned = TriageState::default();
+        apply_update(&mut unassigned, 35, closed, None);
+        assert_eq!(triage_duration(&unassigned), None, "nobody took it");
+        let mut late = TriageState::default();
+        apply_update(&mut late, 10, None, Some("ann"));
+        apply_update(&mut late, 10 + 9 * 60, closed, None);
+        assert_eq!(triage_duration(&late), None, "it lay over night");
+    }
+
+    #[test]
+    fn median_requires_minimum_samples() {
+        let minutes = |n: u64| Duration::from_secs(60 * n);
+        assert_eq!(median((1..MIN_TRIAGE_SAMPLES as u64).map(minutes).collect()), None);
+        assert_eq!(median([9, 1, 5, 3, 7].map(minutes).to_vec()), Some(5.0));
+    }
+}

@@ -1,0 +1,224 @@
+//! Replicates verdicts to other nodes for the `region` and `global` durability classes.
+//!
+//! Copies are sent in commit order, one batch at a time; jobs that complete meanwhile form the next
+//! batch. Failed copies are not queued: the sender receives an error and retries, which replicates
+//! them again.
+
+use super::limits::{
+    MAX_COMPLETED_JOBS, MAX_COPIES_IN_FLIGHT, MAX_ENTRIES_PER_COPY, REPLICATION_TIMEOUT,
+};
+use super::message::{
+    DataRequest, DataResponse, Durability, VerdictCopies, decode_response, encode,
+};
+use super::verdict_writer::CompletedJob;
+use actors::service::Service;
+use cluster::replication::{Replication, split_batches};
+use cluster::topology::{ClusterView, Peer};
+use cluster::transport::{Lane, Transport};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tokio::sync::{Mutex, Semaphore, mpsc};
+use tokio::task::JoinSet;
+
+/// Replicates verdicts to peers.
+struct VerdictReplicator {
+    transport: Arc<Transport>,
+    view: Arc<dyn ClusterView>,
+    findings: Arc<Replication>,
+    /// Limits the unanswered messages per peer.
+    in_flight: BTreeMap<u64, Arc<Semaphore>>,
+    tasks: JoinSet<()>,
+}
+
+/// Returns a restartable service that replicates the jobs from `completed`.
+pub fn service(
+    transport: &Arc<Transport>,
+    view: &Arc<dyn ClusterView>,
+    findings: &Arc<Replication>,
+    completed: mpsc::Receiver<CompletedJob>,
+) -> Service {
+    let (transport, view, findings) =
+        (Arc::clone(transport), Arc::clone(view), Arc::clone(findings));
+    let completed = Arc::new(Mutex::new(completed));
+    Service::new("copies", move |_| {
+        let completed = Arc::clone(&completed);
+        let replicator = VerdictReplicator::new(
+            Arc::clone(&transport),
+            Arc::clone(&view),
+            Arc::clone(&findings),
+        );
+        Box::pin(async move {
+            replicator.run(&mut *completed.lock().await).await;
+            // The queue only closes when the node is already shutting down.
+            std::future::pending().await
+        })
+    })
+}
+
+/// The outcome of replication for each durability class.
+#[derive(Clone, Debug)]
+struct ReplicationOutcome {
+    region: Result<(), String>,
+    global: Result<(), String>,
+}
+
+impl VerdictReplicator {
+    fn new(
+        transport: Arc<Transport>,
+        view: Arc<dyn ClusterView>,
+        findings: Arc<Replication>,
+    ) -> Self {
+        Self { transport, view, findings, in_flight: BTreeMap::new(), tasks: JoinSet::new() }
+    }
+
+    /// Replicates completed jobs until the queue closes. If this is cancelled, the senders of
+    /// in-flight jobs get no reply and retry.
+    async fn run(mut self, completed: &mut mpsc::Receiver<CompletedJob>) {
+        let mut chunk: Vec<CompletedJob> = Vec::new();
+        while completed.recv_many(&mut chunk, MAX_COMPLETED_JOBS).await > 0 {
+            while self.tasks.try_join_next().is_some() {}
+            let (mut copies, mut strongest) = (VerdictCopies::default(), Durability::Local);
+            let (mut own, mut waiting) = (Vec::new(), Vec::new());
+            for job in chunk.drain(..) {
+                own.extend(job.copies.findings.iter().cloned());
+                if job.durability > Durability::Local {
+                    copies.ledger.extend(job.copies.ledger);
+                    copies.findings.extend(job.copies.findings);
+                }
+                strongest = strongest.max(job.durability);
+                waiting.push((job.durability, job.reply));
+            }
+            let findings = Arc::clone(&self.findings);
+            let (shared, outcome) =
+                tokio::join!(findings.merge(own), self.replicate(copies, strongest));
+            let shared = shared.map_err(|error| error.to_string());
+            for (durability, reply) in waiting {
+                let result = match durability {
+                    Durability::Local => shared.clone(),
+                    Durability::Region => shared.clone().and(outcome.region.clone()),
+                    Durability::Global => shared.clone().and(outcome.global.clone()),
+                };
+                // The caller may have gone away.
+                let _gone = reply.send(result);
+            }
+        }
+    }
+
+    async fn replicate(
+        &mut self,
+        copies: VerdictCopies,
+        strongest: Durability,
+    ) -> ReplicationOutcome {
+        let home = self.view.region();
+        let (local_peers, remote_peers): (Vec<Peer>, Vec<Peer>) =
+            self.view.peers().into_iter().partition(|p| p.region == home);
+        if strongest == Durability::Local {
+            return ReplicationOutcome { region: Ok(()), global: Ok(()) };
+        }
+        // Together with this node, these form a majority of the region.
+        let (local_quorum, remote_quorum) = match strongest {
+            Durability::Global => (local_peers.len().div_ceil(2), 1),
+            _ => (local_peers.len().div_ceil(2), 0),
+        };
+        let remote_peers =
+            if remote_quorum > 0 { one_per_region(remote_peers) } else { Vec::new() };
+        let frames = match encode_frames(copies) {
+            Ok(frames) => Arc::new(frames),
+            Err(error) => {
+                let failed = Err(error.to_string());
+                return ReplicationOutcome { region: failed.clone(), global: failed };
+            }
+        };
+        let (reply, mut results) = mpsc::unbounded_channel();
+        for peer in local_peers.iter().chain(&remote_peers) {
+            self.spawn_send(peer.clone(), Arc::clone(&frames), reply.clone());
+        }
+        drop(reply);
+        let (mut local_acks, mut remote_acks, mut errors) = (0, 0, Vec::new());
+        while local_acks < local_quorum || remote_acks < remote_quorum {
+            match results.recv().await {
+                Some((peer, Ok(()))) if peer.region == home => local_acks += 1,
+                Some((_, Ok(()))) => remote_acks += 1,
+                Some((peer, Err(reason))) => errors.push(format!("node {}: {reason}", peer.node)),
+                None => break,
+            }
+        }
+        let errors = if errors.is_empty() { "there is none".into() } else { errors.join("; ") };
+        let region = if local_acks >= local_quorum {
+            Ok(())
+        } else {
+            Err(format!("{local_acks} of {local_quorum} other nodes of {home} keep it: {errors}"))
+        };
+        let global = match &region {
+            Ok(()) if remote_acks < remote_quorum => {
+                Err(format!("no other region keeps it: {errors}"))
+            }
+            region => region.clone(),
+        };
+        ReplicationOutcome { region, global }
+    }
+
+    /// Sends copies to a peer, in a task that continues after the quorum is reached.
+    fn spawn_send(
+        &mut self,
+        peer: Peer,
+        frames: Arc<Vec<Vec<u8>>>,
+        reply: mpsc::UnboundedSender<PeerResult>,
+    ) {
+        let permits = self.in_flight.entry(peer.node);
+        let permits =
+            Arc::clone(permits.or_insert_with(|| Arc::new(Semaphore::new(MAX_COPIES_IN_FLIGHT))));
+        let Ok(permit) = permits.try_acquire_owned() else {
+            let _gone = reply.send((peer, Err("it does not answer".into())));
+            return;
+        };
+        let transport = Arc::clone(&self.transport);
+        self.tasks.spawn(async move {
+            let mut result = Ok(());
+            for frame in frames.iter() {
+                result = send_frame(&transport, &peer, frame.clone()).await;
+                if result.is_err() {
+                    break;
+                }
+            }
+            drop(permit);
+            // The receiver is gone once the quorum is reached.
+            let _gone = reply.send((peer, result));
+        });
+    }
+}
+
+async fn send_frame(transport: &Transport, peer: &Peer, body: Vec<u8>) -> Result<(), String> {
+    let response =
+        transport.call(&peer.address, peer.node, Lane::Data, body, REPLICATION_TIMEOUT).await;
+    match decode_response(&response.map_err(|e| e.to_string())?) {
+        Ok(DataResponse::Stored) => Ok(()),
+        Ok(other) => Err(format!("it says {other:?}")),
+        Err(error) => Err(error.to_string()),
+    }
+}
+
+/// Encodes copies as messages that each fit into a frame. Findings come first, because a ledger
+/// entry implies that its findings are stored.
+pub fn encode_frames(copies: VerdictCopies) -> Result<Vec<Vec<u8>>, super::message::Error> {
+    let findings = split_batches(&copies.findings)
+        .into_iter()
+        .map(|chunk| VerdictCopies { findings: chunk.to_vec(), ..VerdictCopies::default() });
+    let ledger = copies.ledger.chunks(MAX_ENTRIES_PER_COPY);
+    let ledger =
+        ledger.map(|chunk| VerdictCopies { ledger: chunk.to_vec(), ..VerdictCopies::default() });
+    findings.chain(ledger).map(|copies| encode(&DataRequest::Replicate(copies), &[])).collect()
+}
+
+/// The outcome of replicating to one peer.
+type PeerResult = (Peer, Result<(), String>);
+
+/// Returns the peer with the lowest ID in each region. All senders choose the same peer, so that a
+/// source's ledger is not scattered.
+fn one_per_region(peers: Vec<Peer>) -> Vec<Peer> {
+    let mut first: BTreeMap<String, Peer> = BTreeMap::new();
+    for peer in peers {
+        first.entry(peer.region.clone()).or_insert(peer);
+    }
+    first.into_values().collect()
+}

@@ -1,0 +1,317 @@
+//! Persists the results of analysis: findings, examples and the [`ledger`](super::ledger).
+
+use super::finding_counts::{self, FindingHit};
+use super::ledger::Ledger;
+use super::message::{Durability, VerdictCopies};
+use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
+use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
+use cluster::replication::{self, Replication};
+use cluster::topology::ClusterView;
+use coordination::findings::{self, TriageStatus, TriageUpdate};
+use domain::{Classification, Finding, SourceId, Text};
+use pipeline::adapters::output::FindingsOutput;
+use pipeline::recorder::{CommitBuilder, HourlyCounter, ReportingMode, writers};
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use tokio::sync::{mpsc, oneshot, watch};
+
+/// The time for which events may still be in flight when a finding is closed, in seconds.
+const REOPEN_GRACE_SECS: f64 = 60.0;
+
+/// The checkpoint key that holds the last job of a record.
+pub const JOB_KEY: &str = "job";
+
+/// A job that awaits its verdicts.
+#[derive(Debug)]
+pub struct Job {
+    pub source: Text,
+    /// The node-local ID of the source.
+    pub id: SourceId,
+    /// The source range. The job holds all events in it that this node owns.
+    pub range: (u64, u64),
+    /// The workload and source offset of each dispatched event, by batch.
+    pub events: Vec<Vec<(u32, u64)>>,
+    pub durability: Durability,
+    /// Earlier results for retried events, whose replication may have failed.
+    pub copies: VerdictCopies,
+    pub reply: oneshot::Sender<Result<(), String>>,
+}
+
+/// A job whose verdicts are durable on this node.
+#[derive(Debug)]
+pub struct CompletedJob {
+    /// The data to replicate.
+    pub copies: VerdictCopies,
+    pub durability: Durability,
+    pub reply: oneshot::Sender<Result<(), String>>,
+}
+
+/// Commits the output of the findings actor on a cluster node and completes the jobs.
+pub struct VerdictWriter {
+    ledger: Arc<Ledger>,
+    findings: Arc<Replication>,
+    state: Mutex<WriterState>,
+    completed: mpsc::Sender<CompletedJob>,
+    threads: ThreadMode,
+    /// The last job whose verdicts are durable.
+    recorded: watch::Sender<u64>,
+    /// The number of events with durable verdicts.
+    events: AtomicU64,
+}
+
+struct WriterState {
+    commits: CommitBuilder,
+    /// Dispatched jobs, each with the empty jobs queued behind it.
+    jobs: BTreeMap<u64, (Job, Vec<CompletedJob>)>,
+}
+
+impl VerdictWriter {
+    /// Creates a writer that commits to the ledger's store, writes findings to `output` and sends
+    /// durable jobs to `completed`.
+    pub fn new(
+        ledger: Arc<Ledger>,
+        findings: Arc<Replication>,
+        view: Arc<dyn ClusterView>,
+        output: Option<FindingsOutput>,
+        completed: mpsc::Sender<CompletedJob>,
+        (threads, clock): (ThreadMode, Arc<dyn Clock>),
+    ) -> Self {
+        let hours =
+            HourlyCounter { node: view.node_id(), region: view.region(), clock: Some(clock) };
+        let commits = CommitBuilder::new(ReportingMode::Streaming, writers(output), hours);
+        let state = WriterState { commits, jobs: BTreeMap::new() };
+        let recorded = watch::Sender::new(0);
+        let (state, events) = (Mutex::new(state), AtomicU64::new(0));
+        Self { ledger, findings, state, completed, threads, recorded, events }
+    }
+
+    /// Returns the number of events analyzed since startup.
+    pub fn analyzed_events(&self) -> u64 {
+        self.events.load(Relaxed)
+    }
+
+    /// Restores the findings that an earlier process reported.
+    pub fn resume(&self, known: &[Finding]) {
+        self.state().commits.feed.resume(known);
+    }
+
+    /// Subscribes to the number of the last durable job.
+    pub fn subscribe(&self) -> watch::Receiver<u64> {
+        self.recorded.subscribe()
+    }
+
+    /// Waits until all jobs up to `number` are durable.
+    pub async fn wait_recorded(&self, number: u64) {
+        // The channel cannot close while `self` is alive.
+        let _closed = self.recorded.subscribe().wait_for(|done| *done >= number).await.is_err();
+    }
+
+    /// Registers a job before its batches are dispatched.
+    pub fn register(&self, number: u64, job: Job) {
+        self.state().jobs.insert(number, (job, Vec::new()));
+    }
+
+    /// Queues a job that has no events left to analyze. It completes after all earlier jobs.
+    pub async fn enqueue_empty(&self, completed: CompletedJob) {
+        let ready = {
+            let mut state = self.state();
+            match state.jobs.last_entry() {
+                Some(mut last) => {
+                    last.get_mut().1.push(completed);
+                    None
+                }
+                None => Some(completed),
+            }
+        };
+        self.complete(ready).await;
+    }
+
+    async fn complete(&self, completed: impl IntoIterator<Item = CompletedJob>) {
+        for completed in completed {
+            // The receiver is only gone during shutdown.
+            let _shutting_down = self.completed.send(completed).await.is_err();
+        }
+    }
+
+    fn state(&self) -> MutexGuard<'_, WriterState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Merges the findings that a record changed into the replicated set and returns them by job.
+    /// They are durable locally on return.
+    async fn merge_findings(
+        &self,
+        record: &DetectionRecord,
+    ) -> Result<Vec<Vec<findings::ReplicatedFinding>>, Error> {
+        let shared: Vec<Vec<findings::ReplicatedFinding>> = {
+            let state = self.state();
+            let of_job = |(job, accounted): (&Job, &[BatchReceipt])| {
+                let log = (&*job.source, job.range.1);
+                finding_counts::records(
+                    &record.findings,
+                    &finding_hits(job, accounted),
+                    log,
+                    &self.findings,
+                )
+            };
+            split(state.jobs_of(record), &record.receipts).map(of_job).collect()
+        };
+        if shared.iter().all(Vec::is_empty) {
+            return Ok(shared);
+        }
+        let known = shared.iter().flatten().filter_map(|record| self.findings.get(record.id));
+        let closed: Vec<findings::ReplicatedFinding> =
+            known.filter(|record| record.status() == TriageStatus::Closed).collect();
+        match self.findings.merge(shared.iter().flatten().cloned().collect()).await {
+            // A capacity error reaches the sender later, when the replicator merges these again.
+            Ok(()) | Err(replication::Error::NotAccepted { .. }) => {}
+            Err(error) => return Err(Error::Storage(error.to_string())),
+        }
+        for before in closed {
+            self.reopen(&before).await;
+        }
+        Ok(shared)
+    }
+
+    /// Reopens a closed finding whose activity continues, since it would otherwise go unnoticed. A
+    /// false positive stays closed.
+    async fn reopen(&self, before: &findings::ReplicatedFinding) {
+        let Some(record) = self.findings.get(before.id) else { return };
+        let Some(triage) = record.triage() else { return };
+        let is_false_positive =
+            triage.classification.get() == Some(&Some(Classification::FalsePositive));
+        let closed = triage.status.stamp().filter(|_| record.status() == TriageStatus::Closed);
+        let is_ongoing = record.verdicts() > before.verdicts()
+            && closed.is_some_and(|at| record.last_seen.since(at.wall) > REOPEN_GRACE_SECS);
+        if is_false_positive || !is_ongoing {
+            return;
+        }
+        let update = TriageUpdate { status: Some(TriageStatus::Open), ..TriageUpdate::default() };
+        if let Err(error) = self.findings.apply_triage(record.id, &update).await {
+            tracing::warn!("threat {} goes on and is still closed: {error}", record.id);
+        }
+    }
+
+    fn write(
+        &self,
+        mut record: DetectionRecord,
+        shared: Vec<Vec<findings::ReplicatedFinding>>,
+    ) -> Result<Vec<CompletedJob>, Error> {
+        let failed = |e: store::Error| Error::Storage(e.to_string());
+        let (number, events) = (last_job(&record), record.receipts.iter().map(|a| a.events).sum());
+        let guard = self.ledger.lock();
+        let (commit, ledgers) = {
+            let state = &mut *self.state();
+            let (mut ledgers, mut names) = (Vec::new(), BTreeMap::new());
+            for (job, accounted) in split(state.jobs_of(&record), &record.receipts) {
+                let ledger = guard.entries_for(job, accounted).map_err(failed)?;
+                // Events already in the ledger were counted by another node.
+                let source = accounted.first().filter(|_| !ledger.is_empty()).map(|a| a.source);
+                names.extend(source.map(|id| (id, job.source.to_string())));
+                ledgers.push(ledger);
+            }
+            record.hours.retain(|(source, ..), _| names.contains_key(source));
+            // A job number is not a resume position.
+            record.checkpoints.clear();
+            let name = |id| names.get(&id).cloned().unwrap_or_default();
+            (state.commits.build(record, ledgers.concat(), name)?, ledgers)
+        };
+        // A fully duplicate job changes nothing. The state lock is released here, so dispatch
+        // continues during the commit.
+        if !(commit.ledger.is_empty() && commit.findings.is_empty()) {
+            guard.commit(&commit).map_err(failed)?;
+        }
+        drop(guard);
+        self.events.fetch_add(events, Relaxed);
+        // Remove the jobs only after the commit, so that their followers complete after them.
+        let Some(number) = number else { return Ok(Vec::new()) };
+        let jobs = {
+            let mut state = self.state();
+            let later = state.jobs.split_off(&(number + 1));
+            std::mem::replace(&mut state.jobs, later)
+        };
+        self.recorded.send_replace(number);
+        let results = ledgers.into_iter().zip(shared);
+        let done =
+            jobs.into_values().zip(results).flat_map(|((job, followers), (ledger, shared))| {
+                let mut copies = job.copies;
+                copies.ledger.extend(ledger);
+                copies.findings.extend(shared);
+                let done = CompletedJob { copies, durability: job.durability, reply: job.reply };
+                [done].into_iter().chain(followers)
+            });
+        Ok(done.collect())
+    }
+}
+
+impl WriterState {
+    /// Sorts a record's batches into job order, since those of one message were dispatched by time.
+    /// No two jobs of a record share a source.
+    fn sort_by_job(&self, record: &mut DetectionRecord) {
+        let positions: BTreeMap<_, _> = self.jobs_of(record).map(|job| job.id).zip(0..).collect();
+        record.receipts.sort_by_key(|batch| positions.get(&batch.source).copied());
+    }
+
+    /// Returns the jobs of a record, in order.
+    fn jobs_of(&self, record: &DetectionRecord) -> impl Iterator<Item = &Job> {
+        // A record without a job number matches no jobs.
+        self.jobs.range(..=last_job(record).unwrap_or_default()).map(|(_, (job, _))| job)
+    }
+}
+
+/// Pairs each job with its batches, which must be in job order.
+fn split<'a>(
+    jobs: impl Iterator<Item = &'a Job>,
+    mut accounted: &'a [BatchReceipt],
+) -> impl Iterator<Item = (&'a Job, &'a [BatchReceipt])> {
+    jobs.map(move |job| {
+        let (own, others) = accounted.split_at(job.events.len().min(accounted.len()));
+        accounted = others;
+        (job, own)
+    })
+}
+
+/// Returns the number of the last job in a record.
+fn last_job(record: &DetectionRecord) -> Option<u64> {
+    let number = record.checkpoints.get(JOB_KEY)?.as_slice().try_into().ok()?;
+    Some(u64::from_le_bytes(number))
+}
+
+/// Returns the verdicts of a job that were merged into findings.
+fn finding_hits(job: &Job, accounted: &[BatchReceipt]) -> Vec<FindingHit> {
+    let batches = job.events.iter().zip(accounted);
+    let hits = batches.flat_map(|(events, accounted)| {
+        accounted.folded.iter().filter_map(|(finding, row)| {
+            let (workload, offset) = *events.get(*row as usize)?;
+            Some(FindingHit { finding: *finding, workload, offset })
+        })
+    });
+    hits.collect()
+}
+
+/// Adapts a [`VerdictWriter`] to the recorder port.
+#[derive(Clone)]
+pub struct WriterHandle(pub Arc<VerdictWriter>);
+
+impl Recorder for WriterHandle {
+    fn record(&self, mut record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
+        let this = Arc::clone(&self.0);
+        Box::pin(async move {
+            this.state().sort_by_job(&mut record);
+            // Findings first: a ledger entry implies that its findings are stored.
+            let shared = this.merge_findings(&record).await?;
+            let completed = {
+                let this = Arc::clone(&this);
+                let threads = this.threads;
+                threads
+                    .run_blocking(move || this.write(record, shared))
+                    .await
+                    .map_err(|e| Error::Panicked(e.to_string()))??
+            };
+            this.complete(completed).await;
+            Ok(())
+        })
+    }
+}

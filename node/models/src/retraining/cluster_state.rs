@@ -1,0 +1,135 @@
+//! The retraining state in the control log. It is stored as JSON in flags, which nodes of every
+//! release can apply and retain.
+
+use coordination::control_log::{BundleRecord, BundleStage, Command, ControlLog};
+use coordination::rollout::{LEARNING_FLAG_PREFIX, auto_flag};
+use domain::{EventClass, Timestamp};
+use learning::cycle::{ClassOutcome, ORIGIN};
+use learning::schedule::{CycleTrigger, Schedule};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The number of cycles retained: about a week's.
+const MAX_CYCLES: u64 = 8;
+
+/// The flag that holds the [`LearningMode`].
+pub const MODE: &str = "mode";
+/// The flag that holds the [`Schedule`].
+pub const SCHEDULE: &str = "schedule";
+/// The flag that holds the number of a requested cycle, which makes the request idempotent.
+pub const REQUESTED: &str = "asked";
+
+/// Controls automatic retraining and rollout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[schema(as = LearningMode)]
+pub enum LearningMode {
+    /// Cycles run, and better bundles are rolled out.
+    On,
+    /// Cycles run, and better bundles are registered but not rolled out.
+    Pinned,
+    /// Cycles only run on request, and the active bundle stays in use.
+    Paused,
+}
+
+/// A completed training cycle.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CycleRecord {
+    pub number: u64,
+    pub began: Timestamp,
+    pub cause: CycleTrigger,
+    /// The classes that had enough rows.
+    pub classes: Vec<EventClass>,
+    /// The number of nodes whose samples were unavailable.
+    pub missing: usize,
+    /// The version of the resulting bundle.
+    pub bundle: Option<u64>,
+    pub problem: Option<String>,
+}
+
+/// The cluster's retraining state.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LearningState {
+    pub mode: LearningMode,
+    pub schedule: Schedule,
+    /// Whether the next cycle has been requested.
+    #[serde(rename = "asked")]
+    pub requested: bool,
+    /// Newest first.
+    pub cycles: Vec<CycleRecord>,
+    /// The latest cycle's result for each class.
+    pub tried: Vec<ClassOutcome>,
+    /// The bundle that all regions use.
+    pub active: Option<u64>,
+    /// The bundle being rolled out. Cycles wait for its outcome.
+    pub rolling_out: Option<u64>,
+}
+
+impl LearningState {
+    /// Reads the state from the control log.
+    pub fn from_log(log: &ControlLog) -> Self {
+        let slots = (0..MAX_CYCLES).filter_map(|slot| get(log, &format!("cycle.{slot}")));
+        let mut cycles: Vec<CycleRecord> = slots.collect();
+        cycles.sort_by_key(|cycle| std::cmp::Reverse(cycle.number));
+        let classes = cycles.first().into_iter().flat_map(|cycle| &cycle.classes);
+        let (all, active) = (log.bundles().all(), log.bundles().active());
+        // A manually activated bundle is pinned unless the mode is set explicitly.
+        let is_manual =
+            active.and_then(|version| all.get(&version)).is_some_and(|it| !is_from_cycle(it));
+        let is_rolling_out = |(version, bundle): &(&u64, &BundleRecord)| {
+            matches!(bundle.stage, BundleStage::Canary(_))
+                || log.settings().flags().contains_key(&auto_flag(**version))
+        };
+        Self {
+            mode: get(log, MODE).unwrap_or(if is_manual {
+                LearningMode::Pinned
+            } else {
+                LearningMode::On
+            }),
+            schedule: get(log, SCHEDULE).unwrap_or_default(),
+            requested: get(log, REQUESTED) > cycles.first().map(|cycle| cycle.number),
+            tried: classes.filter_map(|class| get(log, &class_flag(*class))).collect(),
+            active,
+            rolling_out: all.iter().find(is_rolling_out).map(|(version, _)| *version),
+            cycles,
+        }
+    }
+
+    /// Returns the number of the next cycle.
+    pub fn next_cycle(&self) -> u64 {
+        self.cycles.first().map_or(1, |cycle| cycle.number + 1)
+    }
+}
+
+/// Returns whether a training cycle produced `bundle`.
+pub fn is_from_cycle(bundle: &BundleRecord) -> bool {
+    let origin = format!("\"origin\":\"{ORIGIN} ");
+    bundle
+        .steps
+        .iter()
+        .any(|(_, stage, evidence)| *stage == BundleStage::Registered && evidence.contains(&origin))
+}
+
+/// Returns the commands that record a cycle. The last one marks it as complete.
+pub fn record_commands(cycle: &CycleRecord, tried: &[ClassOutcome]) -> Vec<Command> {
+    let classes = tried.iter().map(|it| set(&class_flag(it.class), Some(it)));
+    classes.chain([set(&format!("cycle.{}", cycle.number % MAX_CYCLES), Some(cycle))]).collect()
+}
+
+fn class_flag(class: EventClass) -> String {
+    format!("class.{}", class.name())
+}
+
+fn get<T: DeserializeOwned>(log: &ControlLog, name: &str) -> Option<T> {
+    serde_json::from_str(log.settings().flags().get(&*format!("{LEARNING_FLAG_PREFIX}{name}"))?)
+        .ok()
+}
+
+/// Returns the command that sets or clears a flag.
+pub fn set(name: &str, value: Option<impl Serialize>) -> Command {
+    let value = value.and_then(|value| serde_json::to_string(&value).ok()).map(Into::into);
+    Command::SetFlag { name: format!("{LEARNING_FLAG_PREFIX}{name}").into(), value }
+}

@@ -1,0 +1,146 @@
+//! Describes retraining in text, for both the terminal and the console.
+
+use super::cluster_state::{CycleRecord, LearningMode};
+use super::message::{LearningStatus, ModelInsights, NewDevices};
+use detection::tally::{NewDevice, UnusualEvent};
+use learning::cycle::ClassOutcome;
+use learning::insight::{ClassInsight, DetectionRate};
+use learning::trial::TrialDecision;
+use report::digest;
+use text::{number, plural, time, visible};
+
+/// The most features per line, devices per list and events per device.
+const MAX_LISTED: usize = 4;
+
+/// Describes the current mode, activity and pending labels.
+pub fn status_lines(status: &LearningStatus) -> Vec<String> {
+    let (state, schedule) = (&status.state, status.state.schedule);
+    let used = state.active.map_or("what each node learnt".into(), |it| format!("bundle {it}"));
+    let hours = plural(schedule.hours.into(), "hour", "hours");
+    let when = format!("A cycle runs after {hours}, {} labels or drift.", schedule.labels);
+    let mode = match state.mode {
+        LearningMode::On => format!("Learning is on: what proves better replaces {used}. {when}"),
+        LearningMode::Pinned => format!("Learning is pinned: {used} stays in use. {when}"),
+        LearningMode::Paused => format!("Learning is paused: {used} stays in use."),
+    };
+    let next = state.next_cycle();
+    let now = match (&status.current_step, state.rolling_out) {
+        (Some(step), _) => Some(format!("Cycle {next} is {step} at {}.", status.node)),
+        (_, Some(it)) => {
+            Some(format!("Bundle {it} is being rolled out; cycle {next} waits for that."))
+        }
+        _ => state.requested.then(|| format!("Cycle {next} is about to begin.")),
+    };
+    let labels = format!(
+        "Labels since the last cycle: {} false, to be learnt as benign; {} true, which no new \
+         models may lose.",
+        status.false_positives, status.true_positives
+    );
+    [Some(mode), now, Some(labels)].into_iter().flatten().collect()
+}
+
+/// Describes the outcome of a cycle.
+pub fn cycle_line(cycle: &CycleRecord) -> String {
+    let outcome = match (&cycle.problem, cycle.bundle) {
+        (Some(problem), _) => format!("failed: {}", visible(problem)),
+        (_, Some(version)) => format!("made bundle {version}"),
+        _ if cycle.classes.is_empty() => "no class of events has enough benign rows yet".into(),
+        _ => "nothing proved better".into(),
+    };
+    let without = match cycle.missing as u64 {
+        0 => String::new(),
+        nodes => format!(", without the rows of {}", plural(nodes, "node", "nodes")),
+    };
+    format!(
+        "Cycle {}, {}, {}: {outcome}{without}",
+        cycle.number,
+        time(cycle.began),
+        cycle.cause.description()
+    )
+}
+
+/// Returns the headline and details of a cycle's result for one class.
+pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
+    let evidence = &it.evidence;
+    let ruling = match it.ruling {
+        TrialDecision::Better => "better",
+        TrialDecision::Worse => "worse, dropped",
+        TrialDecision::Undecided => "not proven better",
+    };
+    let ([before, after], [old, new]) =
+        (evidence.caught.map(|share| share * 100.0), evidence.alarms);
+    let line = format!(
+        "{}: {ruling}; made-up anomalies told apart {before:.0}% → {after:.0}%, \
+         alarms {old} → {new}",
+        it.class.name()
+    );
+    let [rows, labelled, suspected] =
+        [it.rows, it.labelled, it.suspected].map(|n| number(n as u64));
+    let mut details = vec![format!(
+        "learnt {rows} rows, {labelled} of them from labels; left out {suspected} near findings"
+    )];
+    for (verb, names) in [("go away", &evidence.removed), ("come", &evidence.added)] {
+        let names: Vec<String> = names.iter().map(|name| visible(name)).collect();
+        details
+            .extend((!names.is_empty()).then(|| format!("alarms {verb} for {}", names.join(", "))));
+    }
+    let lost = plural(evidence.lost.into(), "confirmed attack", "confirmed attacks");
+    details.extend((evidence.lost > 0).then(|| format!("would lose {lost}")));
+    (line, details)
+}
+
+/// Returns the headline and feature details of a class's drift.
+pub fn drift(it: &ClassInsight) -> (String, Vec<String>) {
+    let line = format!(
+        "{}: {}; {:.1}% of the latest {} rows are unusual, 1% is usual",
+        it.class.name(),
+        if it.drifted { "has drifted" } else { "no drift proven" },
+        it.unusual * 100.0,
+        number(it.rows as u64)
+    );
+    let top_features = it
+        .features
+        .iter()
+        .take(MAX_LISTED)
+        .map(|f| format!("{} {:.0}%", f.name, f.importance * 100.0));
+    let mut details =
+        vec![format!("high scores rest on {}", top_features.collect::<Vec<_>>().join(", "))];
+    let mut moved: Vec<_> = it.features.iter().filter(|feature| feature.p_value < 0.05).collect();
+    moved.sort_by(|a, b| b.distance.total_cmp(&a.distance));
+    let moved: Vec<_> =
+        moved.iter().take(MAX_LISTED).map(|f| format!("{} by {:.2}", f.name, f.distance)).collect();
+    details.extend((!moved.is_empty()).then(|| format!("moved: {}", moved.join(", "))));
+    (line, details)
+}
+
+/// Describes new devices, each with its most anomalous events.
+pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
+    let event = |it: &UnusualEvent| {
+        format!("{} {} (score {:.1})", time(it.time), visible(&it.summary), it.score)
+    };
+    let device = |it: &NewDevice| {
+        (digest::sentence(it), it.unusual.iter().take(MAX_LISTED).map(event).collect())
+    };
+    let more = all.devices.len().saturating_sub(MAX_LISTED) as u64;
+    let more = (more > 0).then(|| plural(more, "further new device", "further new devices"));
+    let missing = (!all.missing.is_empty())
+        .then(|| format!("New devices of {} are not known.", all.missing.join(", ")));
+    let rest = more.into_iter().chain(missing).map(|line| (line, Vec::new()));
+    all.devices.iter().take(MAX_LISTED).map(device).chain(rest).collect()
+}
+
+/// Describes the models' performance on findings labelled since training.
+pub fn quality(all: &ModelInsights) -> String {
+    let share = |DetectionRate { raised, total, interval: (low, high) }, noun| {
+        format!("{raised} of {total} {noun} (95%: {:.0}–{:.0}%)", low * 100.0, high * 100.0)
+    };
+    match (&all.bundle, all.true_positives.total + all.false_positives.total) {
+        (None, _) => "There are no models yet: still learning.".into(),
+        (_, 0) => "No finding that is later than the models has a label.".into(),
+        _ => format!(
+            "Of later findings the models alone raise {} and {}.",
+            share(all.true_positives, "true ones"),
+            share(all.false_positives, "false ones")
+        ),
+    }
+}

@@ -1,0 +1,156 @@
+//! Handles retraining requests from users and other nodes.
+
+use super::cluster_state::LearningState;
+use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreRequest, ScoreResponse};
+use super::{Retraining, scoring};
+use cluster::transport::{Caller, Principal};
+use cluster::{BoxFuture, rpc};
+use coordination::control_log::ControlLog;
+use detection::bundle::Bundle;
+use domain::Classification::{FalsePositive, TruePositive};
+use domain::lock;
+use learning::insight::{detection_rate, insights};
+use ractor::ActorProcessingErr as Error;
+use serde_json::to_vec;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::spawn_blocking;
+
+/// The time to wait for the training node before answering from local state.
+const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The maximum age of cached insights. Computing them takes up to a second.
+const MAX_INSIGHT_AGE: Duration = Duration::from_secs(60);
+
+impl Retraining {
+    async fn process(&self, caller: &Caller, request: LearningRequest) -> Result<Vec<u8>, Error> {
+        let request = match request {
+            request @ (LearningRequest::Status | LearningRequest::Insights) => {
+                match self.forward_to_trainer(&request).await {
+                    Some(response) => return Ok(response),
+                    None => request,
+                }
+            }
+            LearningRequest::Local(request) => *request,
+            request => request,
+        };
+        let is_node = matches!(caller.identity.principal, Principal::Node { .. });
+        Ok(match request {
+            LearningRequest::Status => to_vec(&self.status().await?)?,
+            LearningRequest::Insights => to_vec(&self.insights(MAX_INSIGHT_AGE).await?)?,
+            LearningRequest::Score(scoring) => to_vec(&self.score(scoring).await?)?,
+            LearningRequest::NewDevices => {
+                let models = self.deps.host.current();
+                let is_new = |entity| models.as_ref().is_some_and(|it| it.is_unseen_entity(entity));
+                to_vec(&lock(&self.new_devices).devices(self.deps.clock.now(), is_new))?
+            }
+            LearningRequest::Shelves if is_node => {
+                self.save.notify_one();
+                to_vec(&self.samples().await.keys())?
+            }
+            LearningRequest::Rows(shelf) if is_node => {
+                let rows = self.samples().await;
+                spawn_blocking(move || rows.encode(shelf)).await?.ok_or("that day is over")?
+            }
+            _ => return Err("rows are asked for by nodes".into()),
+        })
+    }
+
+    async fn forward_to_trainer(&self, request: &LearningRequest) -> Option<Vec<u8>> {
+        let owner = self.deps.cluster.owner(0).filter(|owner| owner.node != self.deps.me.id)?;
+        let request = LearningRequest::Local(Box::new(request.clone()));
+        rpc::call::<Self>(&self.deps.transport, &owner.address, &request, FORWARD_TIMEOUT)
+            .await
+            .ok()
+    }
+
+    pub(super) async fn status(&self) -> Result<LearningStatus, Error> {
+        let state =
+            self.deps.view.read(LearningState::from_log).ok_or("this node is about to end")?;
+        let mut labels = self.deps.findings.classified().await;
+        labels.retain(|(.., at)| state.cycles.first().is_none_or(|last| *at > last.began));
+        let count = |classification| {
+            labels.iter().filter(|(_, label, _)| *label == Some(classification)).count()
+        };
+        Ok(LearningStatus {
+            state,
+            node: self.deps.me.name.clone(),
+            current_step: lock(&self.current_step).clone(),
+            false_positives: count(FalsePositive),
+            true_positives: count(TruePositive),
+        })
+    }
+
+    /// Computes model insights from this node's samples, which are representative of all entities.
+    pub(super) async fn insights(&self, max_age: Duration) -> Result<ModelInsights, Error> {
+        let Some(models) = self.deps.host.base() else { return Ok(ModelInsights::default()) };
+        let bundle = Some(format!("{:016x}", models.id()));
+        let mut cached = self.insights.lock().await;
+        let now = self.deps.clock.now();
+        if let Some((_, computed)) =
+            cached.as_ref().filter(|(at, it)| now < *at + max_age && it.bundle == bundle)
+        {
+            return Ok(computed.clone());
+        }
+        let (rows, store, budget) =
+            (self.samples().await, Arc::clone(&self.deps.store), self.deps.budget);
+        let computed = spawn_blocking(move || {
+            store.view()?.labels().map(|labels| ModelInsights {
+                bundle,
+                classes: insights(&models, &rows, &budget),
+                true_positives: detection_rate(&models, &labels, TruePositive, &budget),
+                false_positives: detection_rate(&models, &labels, FalsePositive, &budget),
+            })
+        });
+        Ok(cached.insert((now, computed.await??)).1.clone())
+    }
+
+    async fn score(
+        &self,
+        ScoreRequest { records, bundle, budget }: ScoreRequest,
+    ) -> Result<ScoreResponse, Error> {
+        let budget = budget.map_or(Ok(self.deps.budget), |text| text.parse())?;
+        let permit = Arc::clone(&self.scoring).acquire_owned().await?;
+        let bundle = match bundle {
+            Some(version) => self.load_bundle(version).await?,
+            None => self.deps.host.current().ok_or("this node has learnt no models yet")?,
+        };
+        let scored = spawn_blocking(move || (scoring::score(&records, &bundle, budget), permit));
+        Ok(scored.await?.0?)
+    }
+
+    /// Loads a cluster bundle by version.
+    pub(super) async fn load_bundle(&self, version: u64) -> Result<Arc<Bundle>, Error> {
+        let hash = |log: &ControlLog| Some(log.bundles().all().get(&version)?.hash);
+        let hash = self
+            .deps
+            .view
+            .read(hash)
+            .flatten()
+            .ok_or_else(|| format!("there is no bundle {version}"))?;
+        let store = Arc::clone(&self.deps.store);
+        spawn_blocking(move || {
+            let bytes = store
+                .view()?
+                .blob(hash)?
+                .ok_or_else(|| format!("bundle {version} is not here yet"))?;
+            Ok(Arc::new(Bundle::decode(&bytes)?))
+        })
+        .await?
+    }
+}
+
+impl rpc::Service for Retraining {
+    const NAME: &'static str = "learning";
+    type Request = LearningRequest;
+    /// JSON of the type that the request names, or encoded training rows.
+    type Response = Vec<u8>;
+
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        request: LearningRequest,
+    ) -> BoxFuture<'_, Result<Vec<u8>, rpc::Error>> {
+        Box::pin(async move { self.process(caller, request).await.map_err(rpc::Error::rejected) })
+    }
+}

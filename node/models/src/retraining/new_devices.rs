@@ -1,0 +1,58 @@
+//! Tracks devices that were absent from the training data. A node has no final report, so it keeps
+//! a rolling window of one to two days.
+
+use detection::tally::{NewDevice, NewDeviceDigest};
+use domain::EntityId;
+use std::time::Duration;
+
+/// The digests of the current and previous day of uptime.
+#[derive(Debug, Default)]
+pub struct NewDeviceTracker {
+    day: u64,
+    today: NewDeviceDigest,
+    yesterday: NewDeviceDigest,
+}
+
+impl NewDeviceTracker {
+    /// Drains detection's digest into today's.
+    pub fn absorb(&mut self, digest: &mut NewDeviceDigest, now: Duration) {
+        self.advance(now);
+        digest.drain_into(&mut self.today);
+    }
+
+    /// Returns the devices for which `new` still holds, sorted by their most anomalous event.
+    pub fn devices(&mut self, now: Duration, new: impl Fn(EntityId) -> bool) -> Vec<NewDevice> {
+        self.advance(now);
+        let mut merged = self.yesterday.clone();
+        self.today.clone().drain_into(&mut merged);
+        merged.report(new)
+    }
+
+    fn advance(&mut self, now: Duration) {
+        let day = now.as_secs() / 86_400;
+        for _ in 0..day.saturating_sub(self.day).min(2) {
+            self.yesterday = std::mem::take(&mut self.today);
+        }
+        self.day = self.day.max(day);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::event::Origin;
+    use domain::{Body, Event, Timestamp};
+
+    #[test]
+    fn events_expire_after_the_following_day() {
+        let (mut all, hours) = (NewDeviceTracker::default(), |n| Duration::from_hours(n));
+        let event = Event::new(Timestamp::default(), Origin::new("zeek", "x"), Body::Generic);
+        for hour in [1, 23, 25] {
+            let mut digest = NewDeviceDigest::default();
+            digest.count(&event, 0.01, false, 0.0);
+            all.absorb(&mut digest, hours(hour));
+        }
+        let events = |hour| all.devices(hours(hour), |_| true).first().map(|it| it.events);
+        assert_eq!([47, 48, 72].map(events), [Some(3), Some(1), None]);
+    }
+}

@@ -1,0 +1,156 @@
+//! Fetches the bundles, playbooks and documents that the control log references, from the local
+//! store or else from a peer. They are tested before use.
+
+use super::limits::{MAX_BUNDLE_BYTES, MAX_PLAYBOOK_BYTES, RETRY_DELAY};
+use super::{BundleState, Error, RolloutCore, blobs, lock};
+use coordination::control_log::{BundleStage, ControlLog, Hash};
+use detection::bundle::Bundle;
+use pipeline::recorder::store_cluster_bundle;
+use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
+use std::sync::Arc;
+use tokio::time::sleep;
+
+/// The content that the control log references.
+#[derive(Debug, Default)]
+struct Referenced {
+    /// Each bundle's hash and whether it must be in memory, by version.
+    bundles: BTreeMap<u64, (Hash, bool)>,
+    playbooks: Vec<Hash>,
+    documents: BTreeMap<String, Hash>,
+    /// The other nodes, in the order to try them.
+    peers: Vec<(u64, String)>,
+}
+
+impl Referenced {
+    fn from_log(log: &ControlLog, me: u64) -> Self {
+        let former = log.bundles().previous();
+        let bundle = |(version, b): (&u64, &coordination::control_log::BundleRecord)| {
+            let used = match b.stage {
+                BundleStage::Shadow | BundleStage::Canary(_) | BundleStage::Active => true,
+                // Keep the rollback target loaded.
+                BundleStage::Former if former == Some(*version) => true,
+                BundleStage::Registered => false,
+                BundleStage::Former | BundleStage::RolledBack => return None,
+            };
+            Some((*version, (b.hash, used)))
+        };
+        let playbooks = log.playbooks().all().values().flat_map(|p| p.versions.values());
+        let present = log.nodes().members().iter().filter(|(id, _)| **id != me);
+        let mut peers: Vec<(u64, String)> =
+            present.map(|(id, n)| (*id, n.address.to_string())).collect();
+        // Each node starts with its successor, to spread the load.
+        let after = peers.iter().position(|(id, _)| *id > me).unwrap_or_default();
+        peers.rotate_left(after);
+        let bundles = log.bundles().all().iter().filter_map(bundle).collect();
+        let documents = log.documents().all().iter().map(|(name, d)| (name.to_string(), d.hash));
+        let playbooks = playbooks.copied().collect();
+        Self { bundles, playbooks, documents: documents.collect(), peers }
+    }
+}
+
+impl RolloutCore {
+    /// Runs the fetch loop.
+    pub(super) async fn fetch(&self) -> Result<Infallible, Error> {
+        let mut changes = self.deps.view.changes().ok_or(Error::Shutdown)?;
+        // Remember stored playbooks, since there are many.
+        let mut stored_playbooks: BTreeSet<Hash> = BTreeSet::new();
+        loop {
+            changes.mark_unchanged();
+            let me = self.deps.me.id;
+            let referenced =
+                self.deps.view.read(|log| Referenced::from_log(log, me)).ok_or(Error::Shutdown)?;
+            lock(&self.bundles).retain(|version, _| referenced.bundles.contains_key(version));
+            let mut missing = false;
+            for (version, (hash, used)) in &referenced.bundles {
+                let known = lock(&self.bundles).get(version).cloned();
+                let state = match known {
+                    Some(BundleState::Ready(_) | BundleState::Rejected(_)) => continue,
+                    Some(BundleState::Stored) if !used => continue,
+                    _ => self.fetch_bundle(*hash, *used, &referenced.peers).await?,
+                };
+                missing |= matches!(state, BundleState::Missing(_));
+                lock(&self.bundles).insert(*version, state);
+                self.fetched.notify_one();
+            }
+            for hash in &referenced.playbooks {
+                if !stored_playbooks.contains(hash)
+                    && self.fetch_playbook(*hash, &referenced.peers).await?
+                {
+                    stored_playbooks.insert(*hash);
+                }
+                missing |= !stored_playbooks.contains(hash);
+            }
+            missing |= self.sync_documents(referenced.documents, &referenced.peers).await?;
+            if missing {
+                sleep(RETRY_DELAY).await;
+            } else if changes.changed().await.is_err() {
+                return Err(Error::Shutdown);
+            }
+        }
+    }
+
+    async fn fetch_bundle(
+        &self,
+        hash: Hash,
+        used: bool,
+        peers: &[(u64, String)],
+    ) -> Result<BundleState, Error> {
+        let bytes = match self.blobs.get(hash).await? {
+            Some(bytes) => bytes,
+            None => match blobs::pull(&self.deps.transport, peers, hash, MAX_BUNDLE_BYTES).await {
+                Ok(bytes) => Arc::new(bytes),
+                Err(reason) => return Ok(BundleState::Missing(reason)),
+            },
+        };
+        let tested = match self.test_and_store(bytes).await? {
+            Ok(bundle) => bundle,
+            Err(reason) => {
+                tracing::error!("a bundle of the cluster is not used here: {reason}");
+                return Ok(BundleState::Rejected(reason));
+            }
+        };
+        Ok(if used { BundleState::Ready(tested) } else { BundleState::Stored })
+    }
+
+    /// Decodes and self-tests a bundle, and stores it where `explain` can find it.
+    pub(super) async fn test_and_store(
+        &self,
+        bytes: Arc<Vec<u8>>,
+    ) -> Result<Result<Arc<Bundle>, String>, Error> {
+        let store = Arc::clone(&self.deps.store);
+        let referenced = self
+            .deps
+            .view
+            .read(|log| log.bundles().all().values().map(|it| it.hash).collect::<Vec<_>>());
+        let referenced = referenced.ok_or(Error::Shutdown)?;
+        let task = tokio::task::spawn_blocking(move || {
+            let bundle = match Bundle::decode(&bytes) {
+                Ok(bundle) => bundle,
+                Err(error) => return Ok(Err(error.to_string())),
+            };
+            store_cluster_bundle(&store, &bundle, &bytes, &referenced)?;
+            Ok(Ok(Arc::new(bundle)))
+        });
+        // Treat a panic during decoding as an invalid bundle.
+        task.await.unwrap_or_else(|e| Ok(Err(e.to_string()))).map_err(Error::Store)
+    }
+
+    /// Fetches a playbook if necessary, and returns whether it is stored.
+    async fn fetch_playbook(&self, hash: Hash, peers: &[(u64, String)]) -> Result<bool, Error> {
+        if self.blobs.get(hash).await?.is_some() {
+            return Ok(true);
+        }
+        match blobs::pull(&self.deps.transport, peers, hash, MAX_PLAYBOOK_BYTES).await {
+            Ok(bytes) => self.put_blob(bytes).await.map(|()| true),
+            Err(_) => Ok(false),
+        }
+    }
+
+    /// Stores a blob.
+    pub(super) async fn put_blob(&self, bytes: Vec<u8>) -> Result<(), Error> {
+        let store = Arc::clone(&self.deps.store);
+        let put = tokio::task::spawn_blocking(move || store.put_blob(&bytes).map(drop)).await;
+        Ok(put.unwrap_or(Ok(()))?)
+    }
+}

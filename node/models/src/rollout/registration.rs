@@ -1,0 +1,81 @@
+//! Registers uploaded bundles and playbooks with the cluster, after validating and storing them
+//! locally.
+
+use super::message::ModelResponse;
+use super::{RolloutCore, playbook_name};
+use cluster::rpc;
+use coordination::control_log::{Command, CommandReply, Hash};
+use coordination::rollout::auto_flag;
+use detection::bundle::Bundle;
+use domain::Text;
+use serde_json::json;
+use std::sync::Arc;
+
+impl RolloutCore {
+    /// Registers a bundle on behalf of the operator `by`, and returns its version.
+    pub(super) async fn register(
+        &self,
+        hash: Hash,
+        bytes: Vec<u8>,
+        auto: bool,
+        by: &str,
+    ) -> Result<ModelResponse, rpc::Error> {
+        let bundle = self.test_and_store(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
+        let bundle = bundle.map_err(|reason| {
+            rpc::Error::Rejected(format!("it does not pass its test: {reason}"))
+        })?;
+        let evidence = Text::from(self::evidence(&bundle, by));
+        let version = match self.commit(Command::RegisterBundle { hash, evidence }).await? {
+            CommandReply::Version(version) => version,
+            other => return Err(rpc::Error::unexpected(&other)),
+        };
+        if auto {
+            let (name, value) = (auto_flag(version), Some(by.into()));
+            self.commit(Command::SetFlag { name, value }).await?;
+        }
+        Ok(ModelResponse::Version(version))
+    }
+
+    /// Publishes a playbook and returns its name and version.
+    pub(super) async fn publish(
+        &self,
+        hash: Hash,
+        bytes: Vec<u8>,
+    ) -> Result<ModelResponse, rpc::Error> {
+        let name = playbook_name(&bytes).map_err(rpc::Error::Rejected)?;
+        let known = self.deps.view.read(|log| {
+            let known = log.playbooks().all().get(&*name);
+            let newest = known.and_then(|p| p.versions.last_key_value());
+            newest.map(|(version, hash)| (*version, *hash))
+        });
+        let version =
+            match known.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))? {
+                Some((version, known)) if known == hash => version,
+                Some((version, _)) => version + 1,
+                None => 1,
+            };
+        self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
+        let named = Text::from(&*name);
+        self.commit(Command::PublishPlaybook { name: named, version, hash }).await?;
+        Ok(ModelResponse::Published(name, version))
+    }
+
+    pub(super) async fn commit(&self, command: Command) -> Result<CommandReply, rpc::Error> {
+        match self.deps.view.propose(command).await {
+            Ok(CommandReply::Refused(refusal)) => Err(rpc::Error::rejected(refusal)),
+            Ok(reply) => Ok(reply),
+            Err(error) => Err(rpc::Error::outcome_unknown(error)),
+        }
+    }
+}
+
+/// Returns a short summary of a bundle, for the control log.
+fn evidence(bundle: &Bundle, by: &str) -> String {
+    let rows: u64 = bundle.classes.values().map(|c| c.rows).sum();
+    // A prefix identifies the origin; the bundle has the full text.
+    let origin: String = bundle.created_from.chars().take(80).collect();
+    let id = format!("{:016x}", bundle.id());
+    json!({ "id": id, "seed": bundle.seed, "classes": bundle.classes.len(), "rows": rows,
+            "origin": origin, "by": by })
+    .to_string()
+}

@@ -1,0 +1,220 @@
+//! Stores each notification channel's delivery state and the delivery log in the node's data
+//! directory.
+
+use crate::delivery_state::{self, DeliveryState, DeliveryUpdate};
+use crate::message::DeliveryLogEntry;
+use domain::lock;
+use host::files::{self, write};
+use std::collections::BTreeMap;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+use std::time::Duration;
+use tokio::task::JoinError;
+
+/// The subdirectory of the data directory.
+const DIR: &str = "notify";
+
+/// The file extension of delivery state files.
+const EXTENSION: &str = "told";
+
+/// The current delivery log. The next constant names the rotated one.
+const LOG: &str = "log.jsonl";
+const ROTATED_LOG: &str = "log.1.jsonl";
+
+/// The size at which the log is rotated: about ten thousand messages.
+const MAX_LOG_BYTES: u64 = 2 << 20;
+
+/// The growth after which a state file is compacted.
+const COMPACTION_SLACK: u64 = 1 << 20;
+
+/// The grace period before an unknown channel's state is deleted. The state is written before the
+/// channel is committed.
+const ORPHAN_GRACE: Duration = Duration::from_secs(600);
+
+/// A failure to read or write delivery state.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("{path}: {error}", path = .path.display())]
+    Io { path: PathBuf, error: io::Error },
+    /// Rewriting a file failed.
+    #[error(transparent)]
+    Files(#[from] files::Error),
+    /// The file is corrupt or from a later release.
+    #[error("{path}: {error}", path = .path.display())]
+    InvalidState { path: PathBuf, error: delivery_state::Error },
+    /// The blocking task was cancelled or panicked.
+    #[error("it was not done: {0}")]
+    Task(#[from] JoinError),
+}
+
+/// The directory of delivery state. Writes are serialized.
+pub struct DeliveryStore {
+    dir: PathBuf,
+    /// The size at which each file is next compacted.
+    compact_at: Mutex<BTreeMap<String, u64>>,
+}
+
+fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
+    move |error| Error::Io { path: path.to_owned(), error }
+}
+
+impl DeliveryStore {
+    /// Returns the store in a data directory. Its subdirectory is created on first write.
+    pub fn new(data: &Path) -> Self {
+        Self { dir: data.join(DIR), compact_at: Mutex::default() }
+    }
+
+    fn path(&self, channel: &str) -> PathBuf {
+        self.dir.join(format!("{channel}.{EXTENSION}"))
+    }
+
+    /// Returns the output path of a file channel.
+    pub fn findings_path(&self, channel: &str) -> PathBuf {
+        self.dir.join(format!("{channel}.findings"))
+    }
+
+    /// Loads a channel's delivery state as known to this node. It takes no lock; an incomplete last
+    /// line is ignored.
+    ///
+    /// # Errors
+    /// Fails if the file is unreadable or invalid.
+    pub fn load(&self, channel: &str) -> Result<DeliveryState, Error> {
+        let path = self.path(channel);
+        match fs::read_to_string(&path) {
+            Ok(text) => {
+                DeliveryState::read(&text).map_err(|error| Error::InvalidState { path, error })
+            }
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(DeliveryState::default()),
+            Err(error) => Err(io_error(&path)(error)),
+        }
+    }
+
+    /// Replaces a channel's delivery state.
+    ///
+    /// # Errors
+    /// Fails on an I/O error.
+    pub fn replace(&self, channel: &str, state: &DeliveryState) -> Result<(), Error> {
+        let mut compact_at = lock(&self.compact_at);
+        let text = state.text();
+        compact_at.insert(channel.to_owned(), 2 * text.len() as u64 + COMPACTION_SLACK);
+        Ok(write(&self.path(channel), text.as_bytes(), false)?)
+    }
+
+    /// Appends an update to a channel's delivery state. A crash may truncate the last line, whose
+    /// notification is then sent again.
+    ///
+    /// # Errors
+    /// Fails on an I/O error, or if the file is from a later release, in which case it is left
+    /// unchanged.
+    pub fn append(&self, channel: &str, update: &DeliveryUpdate) -> Result<(), Error> {
+        let mut compact_at = lock(&self.compact_at);
+        let path = self.path(channel);
+        let limit = compact_at.get(channel).copied();
+        let size = fs::metadata(&path).map(|file| file.len()).ok();
+        // The first append also checks that the file is readable.
+        if size.is_none_or(|bytes| limit.is_none_or(|limit| bytes > limit)) {
+            let mut state = self.load(channel)?;
+            state.merge(update);
+            let text = state.text();
+            compact_at.insert(channel.to_owned(), 2 * text.len() as u64 + COMPACTION_SLACK);
+            return Ok(write(&path, text.as_bytes(), false)?);
+        }
+        let mut file = OpenOptions::new().append(true).open(&path).map_err(io_error(&path))?;
+        file.write_all(update.lines().as_bytes()).map_err(io_error(&path))
+    }
+
+    /// Deletes the state of removed channels, sparing recent files whose channel may not be
+    /// committed yet.
+    pub fn retain(&self, exists: impl Fn(&str) -> bool) {
+        let mut compact_at = lock(&self.compact_at);
+        for file in fs::read_dir(&self.dir).into_iter().flatten().flatten() {
+            let path = file.path();
+            let is_state_file = path.extension().is_some_and(|extension| extension == EXTENSION);
+            let name = path.file_stem().and_then(|name| name.to_str()).filter(|_| is_state_file);
+            let changed = file.metadata().and_then(|file| file.modified()).ok();
+            let is_new = changed.is_some_and(|at| at.elapsed().is_ok_and(|age| age < ORPHAN_GRACE));
+            if let Some(name) = name.filter(|name| !is_new && !exists(name)) {
+                compact_at.remove(name);
+                // On failure, the next call retries.
+                let _ = fs::remove_file(&path);
+            }
+        }
+    }
+
+    /// Appends entries to the delivery log.
+    ///
+    /// # Errors
+    /// Fails on an I/O error.
+    pub fn log(&self, entries: &[DeliveryLogEntry]) -> Result<(), Error> {
+        let _guard = lock(&self.compact_at);
+        let path = self.dir.join(LOG);
+        let mut lines = String::new();
+        for entry in entries {
+            lines += &serde_json::to_string(entry).unwrap_or_default();
+            lines.push('\n');
+        }
+        fs::create_dir_all(&self.dir).map_err(io_error(&self.dir))?;
+        if fs::metadata(&path).is_ok_and(|file| file.len() > MAX_LOG_BYTES) {
+            fs::rename(&path, self.dir.join(ROTATED_LOG)).map_err(io_error(&path))?;
+        }
+        let mut file: File =
+            OpenOptions::new().create(true).append(true).open(&path).map_err(io_error(&path))?;
+        file.write_all(lines.as_bytes()).map_err(io_error(&path))
+    }
+
+    /// Returns up to `limit` of the latest log entries, oldest first.
+    pub fn recent_log(&self, limit: usize) -> Vec<DeliveryLogEntry> {
+        let _guard = lock(&self.compact_at);
+        let text = |name| fs::read_to_string(self.dir.join(name)).unwrap_or_default();
+        let all = text(ROTATED_LOG) + &text(LOG);
+        let lines: Vec<&str> = all.lines().rev().take(limit).collect();
+        lines.into_iter().rev().filter_map(|line| serde_json::from_str(line).ok()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::delivery_state::{DeliveryEntry, FindingState, header};
+    use domain::FindingId;
+    use std::time::SystemTime;
+
+    #[test]
+    fn state_survives_restart_and_newer_format_is_preserved() {
+        let data = tempfile::tempdir().unwrap();
+        let store = DeliveryStore::new(data.path());
+        let update = |id, at| {
+            let entry = DeliveryEntry { at, notified_at: at, state: FindingState::default() };
+            DeliveryUpdate { findings: vec![(FindingId(id), entry)], gone: None }
+        };
+        assert_eq!(store.load("soc").unwrap(), DeliveryState::default());
+        for at in 1..4 {
+            store.append("soc", &update(1, at)).unwrap();
+        }
+        store.append("soc", &update(2, 1)).unwrap();
+        let reopened = DeliveryStore::new(data.path());
+        reopened.append("soc", &update(3, 1)).unwrap();
+        let state = reopened.load("soc").unwrap();
+        assert_eq!(
+            (state.page(None, 9).findings.len(), state.get(FindingId(1)).unwrap().at),
+            (3, 3)
+        );
+        let later = format!("{}x\n", header().replace('1', "2"));
+        fs::write(store.path("new"), &later).unwrap();
+        assert!(
+            store.append("new", &update(1, 1)).unwrap_err().to_string().contains("later release")
+        );
+        assert_eq!(fs::read_to_string(store.path("new")).unwrap(), later);
+        // A new channel may not be committed yet.
+        store.retain(|name| name == "new");
+        assert!(store.path("soc").exists());
+        for name in ["soc", "new"] {
+            let file = File::options().append(true).open(store.path(name)).unwrap();
+            file.set_modified(SystemTime::now() - ORPHAN_GRACE).unwrap();
+        }
+        store.retain(|name| name == "new");
+        assert!(!store.path("soc").exists() && store.path("new").exists());
+    }
+}

@@ -1,0 +1,623 @@
+//! The delivery loop of one channel: find undelivered changes, send them and record them. It runs
+//! on one node at a time.
+
+use super::change::FindingUpdate;
+use super::channel::{Channel, ChannelDriver};
+use super::config::ChannelConfig;
+use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate, FindingState};
+use super::limits::{
+    GROUPING_INTERVAL, INITIAL_BACKOFF, MAX_BACKOFF, MAX_CHANGES_PER_SCAN, MAX_GROUPED_FINDINGS,
+    MAX_MESSAGES, MAX_RETRY_AFTER_SECS, PAUSE_FACTOR, RATE_WINDOW, REFRESH_INTERVAL,
+    REPLICATION_INTERVAL, SCAN_INTERVAL,
+};
+use super::message::{DeliveryLogEntry, DeliveryOutcome};
+use super::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
+use super::protocol::{ChannelResponse, DeliveryContext, DeliveryStep, SendOutcome};
+use super::redaction::Redactor;
+use super::rejections::{RejectionDecision, Rejections};
+use super::service::Notifier;
+use super::test_message;
+use crate::adapters::outgoing::ChannelClient;
+use actors::losses::Loss;
+use cluster::replication::{FindingRank, ReplicatedFinding};
+use domain::{FindingId, Timestamp};
+use host::entropy::random;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+use text::{time, visible};
+use tokio::task::JoinHandle;
+use tokio::time::sleep;
+
+/// A failure that ended a round early.
+struct RoundFailure {
+    reason: String,
+    /// The channel's requested retry delay, in seconds.
+    retry_after: Option<u64>,
+}
+
+/// The result of a completed round.
+struct RoundResult {
+    /// Whether nothing is left to deliver.
+    is_drained: bool,
+    /// The pause before the next round.
+    pause: Duration,
+}
+
+/// The delivery loop's state while this node delivers to a channel.
+pub struct DeliveryLoop {
+    notifier: Arc<Notifier>,
+    config: Arc<ChannelConfig>,
+    state: DeliveryState,
+    client: Arc<ChannelClient>,
+    /// The updates not yet replicated to peers.
+    unreplicated: DeliveryUpdate,
+    replication: Option<JoinHandle<()>>,
+    /// The time of the last replication.
+    replicated_at: Duration,
+    /// The digest of the findings when nothing was left to deliver.
+    idle_digest: Option<u64>,
+    /// Failures since the last success.
+    failures: u32,
+    /// Failures in total.
+    total_failures: usize,
+    /// Messages that were rejected and are still pending.
+    rejections: Rejections,
+    /// The IDs of failed messages on a human channel.
+    failed: BTreeSet<String>,
+    /// The current batch size.
+    batch: usize,
+    /// The start of the rate limit window, and the messages sent in it.
+    window: (Duration, usize),
+}
+
+impl RoundResult {
+    const fn none() -> Self {
+        Self { is_drained: true, pause: Duration::ZERO }
+    }
+}
+
+impl DeliveryLoop {
+    /// Runs delivery rounds whenever this node owns the channel.
+    pub async fn run(notifier: Arc<Notifier>, config: ChannelConfig) {
+        let (config, name) = (Arc::new(config.clone()), config.name);
+        loop {
+            while !notifier.is_sender(&name) {
+                sleep(SCAN_INTERVAL).await;
+            }
+            let state = match notifier.merged_state(&name).await {
+                Ok(state) => state,
+                Err(error) => {
+                    notifier
+                        .update_status(&name, |status| status.problem = Some(error.to_string()));
+                    sleep(SCAN_INTERVAL).await;
+                    continue;
+                }
+            };
+            notifier.update_status(&name, |status| status.problem = None);
+            let mut delivery = Self::new(Arc::clone(&notifier), Arc::clone(&config), state);
+            let until = notifier.deps.clock.now() + REFRESH_INTERVAL;
+            while notifier.is_sender(&name) && notifier.deps.clock.now() < until {
+                let pause = delivery.round().await;
+                tokio::select! {
+                    () = sleep(pause) => {}
+                    () = notifier.tested.notified() => delivery.rejections.retry_now(),
+                }
+            }
+            notifier.replicate(&name, std::mem::take(&mut delivery.unreplicated)).await;
+            if !notifier.is_sender(&name) {
+                notifier.clear_status(&name);
+            }
+        }
+    }
+
+    fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>, state: DeliveryState) -> Self {
+        let client = new_client(&notifier, &config);
+        let (update, window) = (DeliveryUpdate::default(), (Duration::ZERO, 0));
+        let (replication, idle_digest, failures, batch) = (None, None, 0, usize::MAX);
+        let (replicated_at, total_failures, failed) = (Duration::ZERO, 0, BTreeSet::new());
+        Self {
+            notifier,
+            config,
+            state,
+            client,
+            unreplicated: update,
+            replication,
+            replicated_at,
+            idle_digest,
+            failures,
+            total_failures,
+            rejections: Rejections::default(),
+            failed,
+            batch,
+            window,
+        }
+    }
+
+    /// Delivers pending notifications and returns the pause before the next round.
+    async fn round(&mut self) -> Duration {
+        self.replicate();
+        let (config, notifier) = (Arc::clone(&self.config), Arc::clone(&self.notifier));
+        if self.state.gone() == Some(config.added) {
+            let problem = "it said that it wants nothing any more (410): add it again to resume";
+            notifier.update_status(&config.name, |status| status.problem = Some(problem.into()));
+            return MAX_BACKOFF;
+        }
+        let is_human = config.spec.target.is_human();
+        let interval = if is_human { GROUPING_INTERVAL } else { SCAN_INTERVAL };
+        let digest = notifier.deps.findings.digest();
+        let is_retry_due = self.rejections.is_due(notifier.deps.clock.now());
+        let is_quiet = self.idle_digest == Some(digest) && !is_retry_due;
+        if is_quiet || !config.spec.filter.is_active(self.wall()) {
+            return interval;
+        }
+        let result =
+            if is_human { self.deliver_notices().await } else { self.deliver_updates().await };
+        match result {
+            Ok(RoundResult { is_drained, pause }) => {
+                self.failures = 0;
+                self.idle_digest = is_drained.then_some(digest);
+                let problem = self.rejections.reason().map(str::to_owned);
+                notifier.update_status(&config.name, |status| status.problem = problem);
+                if is_drained { pause.max(interval) } else { pause }
+            }
+            Err(RoundFailure { reason, retry_after }) => {
+                self.client = new_client(&notifier, &config);
+                let pause =
+                    retry_after.map(|secs| Duration::from_secs(secs.min(MAX_RETRY_AFTER_SECS)));
+                let backoff = INITIAL_BACKOFF * 2u32.saturating_pow(self.failures.min(16));
+                self.failures += 1;
+                notifier.update_status(&config.name, |status| status.problem = Some(reason));
+                // Add jitter, so that nodes do not all retry a recovering service at once.
+                let jitter = backoff.min(MAX_BACKOFF).mul_f64(0.8 + (random() % 400) as f64 / 1e3);
+                pause.unwrap_or_default().max(jitter)
+            }
+        }
+    }
+
+    fn wall(&self) -> Timestamp {
+        self.notifier.deps.clock.wall()
+    }
+
+    /// Delivers finding updates to a machine channel.
+    async fn deliver_updates(&mut self) -> Result<RoundResult, RoundFailure> {
+        let (config, started) = (Arc::clone(&self.config), self.notifier.deps.clock.now());
+        let ChannelDriver::Machine(channel) = config.spec.target.driver() else {
+            return Ok(RoundResult::none());
+        };
+        let (found, is_truncated) = self.changes().await;
+        let pause = (self.notifier.deps.clock.now() - started) * PAUSE_FACTOR;
+        let (mut rest, mut held) = (&found[..], 0);
+        // Held messages come last, so the first one that must wait ends the round.
+        while let Some(first) = rest.first().filter(|first| !self.must_wait(first.record.id)) {
+            if !self.notifier.is_sender(&config.name) {
+                return Ok(RoundResult { is_drained: false, pause: Duration::ZERO });
+            }
+            self.set_pending(rest.len() + held);
+            self.batch = self.batch.clamp(1, channel.max_batch());
+            let (now, later) = rest.split_at(self.batch.min(rest.len()));
+            let (id, summary) = (first.id(), title(&first.record));
+            let outcome = match self.deliver(|at, responses| channel.step(now, at, responses)).await
+            {
+                // With no document accepted, the index may be at fault.
+                SendOutcome::Partial(mut all) if all.len() == now.len() => {
+                    SendOutcome::Refused(all.swap_remove(0).1)
+                }
+                other => other,
+            };
+            match outcome {
+                SendOutcome::Accepted => self.record_batch(now, &[]),
+                SendOutcome::Partial(rejected) => self.record_batch(now, &rejected),
+                SendOutcome::Refused(_) if now.len() > 1 => {
+                    // Bisect to find the rejected message.
+                    self.batch = now.len() / 2;
+                    continue;
+                }
+                SendOutcome::Refused(reason) => {
+                    match self.reject(first.record.id, &id, &summary, reason) {
+                        true => self.mark_changes(now),
+                        false => held += 1,
+                    }
+                }
+                other => return Err(self.record_failure(other, &id, &summary)),
+            }
+            rest = later;
+        }
+        held += rest.len();
+        self.rejections.end_round(held, self.notifier.deps.clock.now());
+        self.set_pending(held);
+        let is_drained = !is_truncated && (held > 0 || found.len() < MAX_CHANGES_PER_SCAN);
+        Ok(RoundResult { is_drained, pause: if is_drained { pause } else { Duration::ZERO } })
+    }
+
+    /// Returns the pending changes, the earliest first and rejected ones last, and whether there
+    /// may be more new ones.
+    async fn changes(&self) -> (Vec<FindingUpdate>, bool) {
+        let (state, spec, rejections) = (&self.state, &self.config.spec, &self.rejections);
+        let (mut found, mut held) = (Vec::new(), Vec::new());
+        let visit = |record: &ReplicatedFinding| {
+            // Rejected messages have their own limit, so that they cannot crowd out new ones.
+            let list = if rejections.is_held(record.id) { &mut held } else { &mut found };
+            if list.len() < MAX_CHANGES_PER_SCAN
+                && state.is_pending(record)
+                && spec.filter.matches(record, spec.default_severity())
+            {
+                list.push(FindingUpdate::since(state.get(record.id), record.clone()));
+            }
+        };
+        self.notifier.deps.findings.for_each(visit).await;
+        let is_truncated = found.len() == MAX_CHANGES_PER_SCAN;
+        found.sort_by_key(|change| (change.record.last_seen, change.record.id));
+        held.sort_by_key(|change| rejections.turn(change.record.id));
+        // Rotate, so that a message that makes the channel fail cannot block the others.
+        for list in [&mut found, &mut held] {
+            let first = self.total_failures % list.len().max(1);
+            list.rotate_left(first);
+        }
+        found.append(&mut held);
+        (found, is_truncated)
+    }
+
+    /// Marks changes as no longer pending.
+    fn mark_changes(&mut self, changes: &[FindingUpdate]) {
+        let at = self.notifier.now();
+        let mark = |change: &FindingUpdate| {
+            (
+                change.record.id,
+                DeliveryEntry {
+                    at,
+                    notified_at: at,
+                    state: FindingState::from_record(&change.record),
+                },
+            )
+        };
+        self.mark(changes.iter().map(mark).collect());
+    }
+
+    /// Records a delivered batch, of which `refused` were rejected permanently.
+    fn record_batch(&mut self, changes: &[FindingUpdate], refused: &[(usize, String)]) {
+        self.failures = 0;
+        self.rejections.accept(changes.iter().map(|change| change.record.id));
+        self.batch = self.batch.saturating_mul(2);
+        self.mark_changes(changes);
+        let to_entry = |(index, change): (usize, &FindingUpdate)| {
+            let reason =
+                refused.iter().find(|(at, _)| *at == index).map(|(_, reason)| reason.clone());
+            let outcome =
+                if reason.is_some() { DeliveryOutcome::Refused } else { DeliveryOutcome::Sent };
+            self.log_entry(&change.id(), &title(&change.record), outcome, reason)
+        };
+        let entries: Vec<DeliveryLogEntry> = changes.iter().enumerate().map(to_entry).collect();
+        self.notifier.log(&entries);
+    }
+
+    /// Delivers incident notices to a human channel.
+    async fn deliver_notices(&mut self) -> Result<RoundResult, RoundFailure> {
+        let (config, clock) = (Arc::clone(&self.config), Arc::clone(&self.notifier.deps.clock));
+        let ChannelDriver::Human(channel) = config.spec.target.driver() else {
+            return Ok(RoundResult::none());
+        };
+        let started = clock.now();
+        let grouped = group(&self.candidates().await, self.notifier.now());
+        let pause = (clock.now() - started) * PAUSE_FACTOR;
+        self.mark(grouped.silent);
+        if clock.now() >= self.window.0 + RATE_WINDOW {
+            self.window = (clock.now(), 0);
+        }
+        let all = grouped.notices.len();
+        let mut notices = rate_limit(grouped.notices, MAX_MESSAGES.saturating_sub(self.window.1));
+        // Send failed messages last, so that they cannot block the others.
+        notices.sort_by_key(|notice| {
+            (self.failed.contains(&notice.id()), self.rejections.turn(notice.lead))
+        });
+        let covered: usize = notices.iter().map(IncidentNotice::incident_count).sum();
+        let (mut held, mut pending) = (0, all);
+        for notice in notices {
+            self.set_pending(pending);
+            if self.must_wait(notice.lead) {
+                held += 1;
+                continue;
+            }
+            let (id, summary) = (notice.id(), notice.title());
+            match self.deliver(|ctx, responses| channel.step(&notice, ctx, responses)).await {
+                SendOutcome::Accepted => self.record_notice(&notice, None),
+                SendOutcome::Partial(mut rejected) => {
+                    self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
+                }
+                SendOutcome::Refused(reason) => {
+                    if !self.reject(notice.lead, &id, &summary, reason) {
+                        held += 1;
+                        continue;
+                    }
+                }
+                other => {
+                    self.failed.insert(id.clone());
+                    return Err(self.record_failure(other, &id, &summary));
+                }
+            }
+            self.failed.remove(&id);
+            pending -= notice.incident_count();
+            self.window.1 += 1;
+            self.mark(notice.delivered_entries());
+        }
+        self.rejections.end_round(held, clock.now());
+        // Notices over the rate limit stay pending.
+        self.set_pending(pending);
+        Ok(RoundResult { is_drained: covered == all, pause: pause.max(GROUPING_INTERVAL) })
+    }
+
+    /// Records an accepted notice. `undelivered` names recipients that were rejected.
+    fn record_notice(&mut self, notice: &IncidentNotice, undelivered: Option<String>) {
+        self.failures = 0;
+        self.rejections.accept([notice.lead]);
+        let losses = &self.notifier.deps.losses;
+        losses.record(Loss::MailRecipientRejected, u64::from(undelivered.is_some()));
+        if let notices::NoticeReason::Overflow(attacks) = notice.reason {
+            losses.record(Loss::NotificationSummarized, attacks as u64);
+        }
+        self.notifier.log(&[self.log_entry(
+            &notice.id(),
+            &notice.title(),
+            DeliveryOutcome::Sent,
+            undelivered,
+        )]);
+    }
+
+    /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
+    async fn candidates(&self) -> BTreeMap<FindingId, TrackedFinding> {
+        let (state, spec, now) = (&self.state, &self.config.spec, self.notifier.now());
+        let mut best: BTreeMap<(bool, FindingRank), TrackedFinding> = BTreeMap::new();
+        let visit = |record: &ReplicatedFinding| {
+            let (entry, is_new) = (state.get(record.id), state.is_pending(record));
+            let matters = is_new || entry.is_some_and(|entry| notices::is_covered(&entry, now));
+            if matters && spec.filter.matches(record, spec.default_severity()) {
+                best.insert((!is_new, FindingRank::from_record(record)), (record.clone(), entry));
+                if best.len() > MAX_GROUPED_FINDINGS {
+                    best.pop_last();
+                }
+            }
+        };
+        self.notifier.deps.findings.for_each(visit).await;
+        best.into_values().map(|known| (known.0.id, known)).collect()
+    }
+
+    /// Sends a message, one step at a time.
+    async fn deliver(
+        &self,
+        step: impl Fn(DeliveryContext<'_>, &[ChannelResponse]) -> DeliveryStep + Send,
+    ) -> SendOutcome {
+        deliver(&self.notifier, &self.client, &self.config.spec.target, step).await
+    }
+
+    /// Records a rejection. Returns whether the message is dropped.
+    fn reject(&mut self, finding: FindingId, id: &str, summary: &str, reason: String) -> bool {
+        let decision = self.rejections.reject(finding, &reason);
+        if decision == RejectionDecision::Drop {
+            self.notifier.log(&[self.log_entry(
+                id,
+                summary,
+                DeliveryOutcome::Refused,
+                Some(reason),
+            )]);
+            return true;
+        }
+        self.notifier.count(&self.config.name, DeliveryOutcome::Failed);
+        if decision == RejectionDecision::Hold {
+            self.notifier.log(&[self.log_entry(
+                id,
+                summary,
+                DeliveryOutcome::Failed,
+                Some(reason),
+            )]);
+        }
+        false
+    }
+
+    /// Returns whether a message was rejected before and must wait for its retry.
+    fn must_wait(&self, finding: FindingId) -> bool {
+        self.rejections.is_held(finding) && !self.rejections.is_due(self.notifier.deps.clock.now())
+    }
+
+    fn record_failure(&mut self, outcome: SendOutcome, id: &str, summary: &str) -> RoundFailure {
+        let (reason, retry_after) = match outcome {
+            SendOutcome::Gone => {
+                let gone = DeliveryUpdate { findings: Vec::new(), gone: Some(self.config.added) };
+                self.apply(gone);
+                ("it wants nothing any more (410)".into(), None)
+            }
+            SendOutcome::Retry(reason, retry_after) => (reason, retry_after),
+            _ => ("it was not taken".into(), None),
+        };
+        self.total_failures += 1;
+        self.notifier.count(&self.config.name, DeliveryOutcome::Failed);
+        // Log only the first failure of a series.
+        if self.failures == 0 {
+            self.notifier.log(&[self.log_entry(
+                id,
+                summary,
+                DeliveryOutcome::Failed,
+                Some(reason.clone()),
+            )]);
+        }
+        RoundFailure { reason, retry_after }
+    }
+
+    fn log_entry(
+        &self,
+        id: &str,
+        summary: &str,
+        outcome: DeliveryOutcome,
+        reason: Option<String>,
+    ) -> DeliveryLogEntry {
+        let now = time(self.wall());
+        if outcome == DeliveryOutcome::Sent {
+            self.notifier
+                .update_status(&self.config.name, |status| status.last = Some(now.clone()));
+        }
+        // Failures are counted where they occur, since only the first of a series is logged.
+        if outcome != DeliveryOutcome::Failed {
+            self.notifier.count(&self.config.name, outcome);
+        }
+        let is_dropped = outcome == DeliveryOutcome::Refused;
+        self.notifier.deps.losses.record(Loss::NotificationRejected, u64::from(is_dropped));
+        let (channel, node) = (self.config.name.clone(), self.notifier.deps.me.name.clone());
+        DeliveryLogEntry {
+            at: now,
+            channel,
+            node,
+            id: id.into(),
+            summary: summary.into(),
+            outcome,
+            reason,
+        }
+    }
+
+    fn set_pending(&self, waiting: usize) {
+        self.notifier.update_status(&self.config.name, |status| status.waiting = waiting);
+    }
+
+    fn mark(&mut self, mut findings: Vec<(FindingId, DeliveryEntry)>) {
+        for (id, entry) in &mut findings {
+            // The previous sender's clock may be ahead of this one.
+            let min_time = self.state.get(*id).map_or(0, |known| known.at + 1);
+            entry.at = entry.at.max(min_time);
+        }
+        if !findings.is_empty() {
+            self.apply(DeliveryUpdate { findings, gone: None });
+        }
+    }
+
+    /// Applies a delivery state update, persists it and queues it for replication.
+    fn apply(&mut self, update: DeliveryUpdate) {
+        self.state.merge(&update);
+        if let Err(error) = self.notifier.store.append(&self.config.name, &update) {
+            tracing::warn!("what {} was told is not noted: {error}", self.config.name);
+        }
+        self.unreplicated.findings.extend(update.findings);
+        self.unreplicated.gone = self.unreplicated.gone.max(update.gone);
+        self.replicate();
+    }
+
+    /// Replicates queued updates, with a rate limit and one request at a time.
+    fn replicate(&mut self) {
+        let now = self.notifier.deps.clock.now();
+        let is_replicating = self.replication.as_ref().is_some_and(|task| !task.is_finished());
+        if self.unreplicated.is_empty()
+            || is_replicating
+            || now < self.replicated_at + REPLICATION_INTERVAL
+        {
+            return;
+        }
+        self.replicated_at = now;
+        let (update, notifier) =
+            (std::mem::take(&mut self.unreplicated), Arc::clone(&self.notifier));
+        let name = self.config.name.clone();
+        self.replication =
+            Some(tokio::spawn(async move { notifier.replicate(&name, update).await }));
+    }
+}
+
+fn new_client(notifier: &Notifier, config: &ChannelConfig) -> Arc<ChannelClient> {
+    Arc::new(ChannelClient::new(
+        config.spec.egress_policy(),
+        notifier.store.findings_path(&config.name),
+    ))
+}
+
+/// Returns a short title for a finding.
+fn title(record: &ReplicatedFinding) -> String {
+    visible(&format!("{}: {}", record.class.title(), record.entity))
+}
+
+async fn deliver(
+    notifier: &Notifier,
+    client: &Arc<ChannelClient>,
+    target: &Channel,
+    step: impl Fn(DeliveryContext<'_>, &[ChannelResponse]) -> DeliveryStep + Send,
+) -> SendOutcome {
+    let (mut responses, mut redactor) = (Vec::new(), Redactor::new(target));
+    loop {
+        let ctx = DeliveryContext { now: notifier.deps.clock.wall(), node: &notifier.deps.me.name };
+        let payload = match step(ctx, &responses) {
+            DeliveryStep::Done(outcome) => return redactor.apply(outcome),
+            DeliveryStep::Send(payload) => payload,
+        };
+        redactor.add_request(&payload);
+        match Arc::clone(client).send_detached(payload).await {
+            Ok(response) => responses.push(response),
+            Err(reason) => return redactor.apply(SendOutcome::Retry(reason, None)),
+        }
+    }
+}
+
+/// Sends a test message.
+///
+/// # Errors
+/// Returns the reason it was not accepted.
+pub async fn send_test(notifier: &Notifier, config: &ChannelConfig) -> Result<(), String> {
+    let (client, target) = (new_client(notifier, config), &config.spec.target);
+    let sent = async {
+        match target.driver() {
+            ChannelDriver::Machine(channel) => {
+                let change =
+                    [FindingUpdate::since(None, test_message::record(notifier.deps.clock.wall()))];
+                deliver(notifier, &client, target, |ctx, responses| {
+                    channel.step(&change, ctx, responses)
+                })
+                .await
+            }
+            ChannelDriver::Human(channel) => {
+                let notice = test_message::notice(notifier.deps.clock.wall());
+                deliver(notifier, &client, target, |ctx, responses| {
+                    channel.step(&notice, ctx, responses)
+                })
+                .await
+            }
+        }
+    };
+    match sent.await {
+        SendOutcome::Accepted => Ok(()),
+        SendOutcome::Partial(rejected) => {
+            Err(rejected.into_iter().map(|(_, reason)| reason).next().unwrap_or_default())
+        }
+        SendOutcome::Refused(reason) | SendOutcome::Retry(reason, _) => Err(reason),
+        SendOutcome::Gone => Err("it wants nothing any more (410)".into()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::adapters::outgoing::tests::mail_server;
+    use crate::config::ChannelSpec;
+    use crate::tests::{TestNode, record};
+    use domain::Severity;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn rejected_message_does_not_block_others() {
+        let (server, emails) = mail_server(|line| line.contains("10.0.0.1"));
+        let node = TestNode::start().await;
+        // The most severe finding is sent first.
+        let all = [(1, Severity::Critical), (2, Severity::High), (3, Severity::High)];
+        let all = all.map(|(n, severity)| record(&format!("10.0.0.{n}"), severity));
+        node.running.member.replication().merge(all.into()).await.unwrap();
+        let spec: ChannelSpec = serde_json::from_value(serde_json::json!({
+            "target": { "kind": "mail", "to": ["ann@a.example"], "from": "w@a.example",
+                        "server": server, "tcp": true },
+            "internal": true,
+        }))
+        .unwrap();
+        let config =
+            ChannelConfig::new("soc", spec, "me", Timestamp::default(), "salt".into()).unwrap();
+        let mut delivery =
+            DeliveryLoop::new(Arc::clone(&node.sinks), Arc::new(config), DeliveryState::default());
+        for _ in 0..3 {
+            delivery.round().await;
+        }
+        let emails: Vec<String> = emails.try_iter().map(|(_, text)| text).collect();
+        for host in ["10.0.0.2", "10.0.0.3"] {
+            assert_eq!(emails.iter().filter(|text| text.contains(host)).count(), 1, "{emails:?}");
+        }
+        node.end().await;
+    }
+}

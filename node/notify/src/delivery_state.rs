@@ -1,0 +1,258 @@
+//! The state of each finding as last delivered to a channel. Comparing it with the current findings
+//! yields the pending notifications, so no queue grows while a channel is down.
+
+use cluster::replication::ReplicatedFinding;
+use coordination::findings::TriageStatus;
+use domain::{Classification, FindingId, Severity};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+/// The magic string of a state file. Its format version follows.
+const MAGIC: &str = "watchfire told";
+const FORMAT: u32 = 1;
+
+/// The parts of a finding whose change triggers a notification: severity, status and
+/// classification. They are packed into one byte, since there can be a million findings.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct FindingState(u8);
+
+/// The flag of the finding that identifies an incident's notices.
+const LEAD: u8 = 1 << 7;
+
+impl FindingState {
+    pub fn from_record(record: &ReplicatedFinding) -> Self {
+        let status = match record.status() {
+            TriageStatus::Open => 0,
+            TriageStatus::InProgress => 1,
+            TriageStatus::Closed => 2,
+        };
+        let classification =
+            record.triage().and_then(|h| h.classification.get()).copied().flatten();
+        let classification = match classification {
+            None => 0,
+            Some(Classification::TruePositive) => 1,
+            Some(Classification::FalsePositive) => 2,
+        };
+        Self(record.effective_severity().id() | status << 3 | classification << 5)
+    }
+
+    pub fn severity(self) -> Severity {
+        let id = self.0 & 7;
+        Severity::ALL.into_iter().find(|s| s.id() == id).unwrap_or_default()
+    }
+
+    /// Returns whether the finding was closed.
+    pub const fn is_closed(self) -> bool {
+        self.0 >> 3 & 3 == 2
+    }
+
+    /// Returns whether this is the lead finding of a notice.
+    pub const fn is_lead(self) -> bool {
+        self.0 & LEAD != 0
+    }
+
+    /// Sets or clears the lead flag.
+    #[must_use]
+    pub const fn with_lead(self, is_lead: bool) -> Self {
+        Self(if is_lead { self.0 | LEAD } else { self.0 & !LEAD })
+    }
+}
+
+/// The delivered state of one finding. Times are in milliseconds, and the later entry wins a merge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct DeliveryEntry {
+    /// The time of this entry.
+    pub at: i64,
+    /// The time of the last message; 0 for findings that predate the channel.
+    #[serde(rename = "said")]
+    pub notified_at: i64,
+    pub state: FindingState,
+}
+
+/// A channel's delivery state: a last-writer-wins map CRDT, keyed by finding.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DeliveryState {
+    findings: BTreeMap<FindingId, DeliveryEntry>,
+    /// The `added` time of the configuration whose endpoint returned 410 Gone.
+    gone: Option<i64>,
+}
+
+/// An update to a [`DeliveryState`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeliveryUpdate {
+    #[serde(rename = "threats")]
+    pub findings: Vec<(FindingId, DeliveryEntry)>,
+    /// The `added` time of the configuration whose endpoint returned 410 Gone.
+    pub gone: Option<i64>,
+}
+
+/// A failure to parse a state file.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The file has a newer format.
+    #[error("it was written by a later release (format {0}; this one reads {FORMAT})")]
+    NewerFormat(u32),
+    /// The file is not a state file.
+    #[error("it does not say what was told")]
+    InvalidHeader,
+}
+
+impl DeliveryState {
+    /// Returns the delivered state of a finding.
+    pub fn get(&self, id: FindingId) -> Option<DeliveryEntry> {
+        self.findings.get(&id).copied()
+    }
+
+    /// Returns whether a finding differs from its delivered state.
+    pub fn is_pending(&self, record: &ReplicatedFinding) -> bool {
+        self.get(record.id)
+            .is_none_or(|known| known.state.with_lead(false) != FindingState::from_record(record))
+    }
+
+    /// Returns the `added` time of the configuration whose endpoint returned 410 Gone.
+    pub const fn gone(&self) -> Option<i64> {
+        self.gone
+    }
+
+    /// Merges an update. Merging is commutative and idempotent.
+    pub fn merge(&mut self, update: &DeliveryUpdate) {
+        for (id, entry) in &update.findings {
+            let known = self.findings.entry(*id).or_insert(*entry);
+            *known = (*known).max(*entry);
+        }
+        self.gone = self.gone.max(update.gone);
+    }
+
+    /// Removes entries of deleted findings that are older than `before`, since a newly joined node
+    /// may not know recent findings yet. Returns whether any were removed.
+    pub fn prune(&mut self, before: i64, exists: impl Fn(FindingId) -> bool) -> bool {
+        let known = self.findings.len();
+        self.findings.retain(|id, entry| entry.at >= before || exists(*id));
+        self.findings.len() < known
+    }
+
+    /// Returns up to `limit` entries after the finding `after`, for a peer.
+    pub fn page(&self, after: Option<FindingId>, limit: usize) -> DeliveryUpdate {
+        let from = after.map_or(0, |id| id.0.saturating_add(1));
+        let findings = self.findings.range(FindingId(from)..).take(limit);
+        DeliveryUpdate {
+            findings: findings.map(|(id, entry)| (*id, *entry)).collect(),
+            gone: self.gone,
+        }
+    }
+
+    /// Serializes the whole state as a file.
+    pub fn text(&self) -> String {
+        header() + &self.page(None, usize::MAX).lines()
+    }
+
+    /// Parses a file, ignoring a torn last line.
+    ///
+    /// # Errors
+    /// Fails if the header is invalid or has a newer format.
+    pub fn read(text: &str) -> Result<Self, Error> {
+        let (first, rest) = text.split_once('\n').ok_or(Error::InvalidHeader)?;
+        let format = first.strip_prefix(MAGIC).and_then(|rest| rest.trim().parse().ok());
+        match format {
+            Some(FORMAT) => {}
+            Some(later) => return Err(Error::NewerFormat(later)),
+            None => return Err(Error::InvalidHeader),
+        }
+        let (mut delivery, mut update) = (Self::default(), DeliveryUpdate::default());
+        let whole = rest.rfind('\n').map_or("", |end| &rest[..end]);
+        for line in whole.lines() {
+            match line.strip_prefix("gone ") {
+                Some(at) => update.gone = update.gone.max(at.parse().ok()),
+                None => update.findings.extend(parse_entry(line)),
+            }
+        }
+        delivery.merge(&update);
+        Ok(delivery)
+    }
+}
+
+/// Returns the first line of a state file.
+pub fn header() -> String {
+    format!("{MAGIC} {FORMAT}\n")
+}
+
+fn parse_entry(line: &str) -> Option<(FindingId, DeliveryEntry)> {
+    let mut parts = line.split(' ');
+    let id = parts.next()?.parse().ok()?;
+    let state = FindingState(u8::from_str_radix(parts.next()?, 16).ok()?);
+    let (at, notified_at) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+    Some((id, DeliveryEntry { at, notified_at, state }))
+}
+
+impl DeliveryUpdate {
+    pub fn is_empty(&self) -> bool {
+        self.findings.is_empty() && self.gone.is_none()
+    }
+
+    /// Serializes the update as lines of the file.
+    pub fn lines(&self) -> String {
+        let mut lines = String::new();
+        for (id, DeliveryEntry { at, notified_at, state }) in &self.findings {
+            // Writing to a string cannot fail.
+            let _ = writeln!(lines, "{id} {:02x} {at} {notified_at}", state.0);
+        }
+        if let Some(at) = self.gone {
+            let _ = writeln!(lines, "gone {at}");
+        }
+        lines
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::record;
+    use coordination::clock::{Replica, Stamp};
+    use coordination::findings::{TriageState, TriageUpdate};
+    use domain::Timestamp;
+
+    #[test]
+    fn state_merges_in_any_order_and_round_trips() {
+        let mut record = record("10.0.0.5", Severity::High);
+        let state = FindingState::from_record(&record);
+        assert_eq!((state.severity(), state.is_closed()), (Severity::High, false));
+        let first = DeliveryEntry { at: 1, notified_at: 1, state: state.with_lead(true) };
+        let update = DeliveryUpdate { findings: vec![(record.id, first)], gone: None };
+        let mut delivery = DeliveryState::default();
+        assert!(delivery.is_pending(&record));
+        delivery.merge(&update);
+        assert!(!delivery.is_pending(&record));
+        let mut triage = TriageState::default();
+        let stamp = Stamp {
+            wall: Timestamp::from_micros(1),
+            counter: 0,
+            replica: Replica { node: 1, incarnation: 1 },
+        };
+        triage.apply(
+            &TriageUpdate { status: Some(TriageStatus::Closed), ..TriageUpdate::default() },
+            stamp,
+        );
+        record.merge_triage(&triage);
+        assert!(delivery.is_pending(&record) && FindingState::from_record(&record).is_closed());
+        let later =
+            DeliveryEntry { at: 2, notified_at: 1, state: FindingState::from_record(&record) };
+        let later = DeliveryUpdate { findings: vec![(record.id, later)], gone: Some(7) };
+        let mut other = DeliveryState::default();
+        other.merge(&later);
+        other.merge(&update);
+        delivery.merge(&later);
+        assert_eq!(delivery, other);
+        let text = delivery.text();
+        assert_eq!(DeliveryState::read(&text).unwrap(), delivery);
+        // A torn line is ignored, and a newer format is rejected.
+        let cut = format!("{text}{}", &text[text.len() - 5..text.len() - 1]);
+        assert_eq!(DeliveryState::read(&cut).unwrap(), delivery);
+        assert!(matches!(DeliveryState::read("watchfire told 2\n"), Err(Error::NewerFormat(2))));
+        assert!(DeliveryState::read("something\n").is_err());
+        assert!(!delivery.prune(3, |_| true));
+        assert_eq!(delivery.findings.len(), 1);
+        assert!(delivery.prune(3, |_| false));
+        assert_eq!(delivery.findings.len(), 0);
+    }
+}

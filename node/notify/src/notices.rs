@@ -1,0 +1,330 @@
+//! Groups findings into notices for people: one message per incident, and another if it escalates.
+
+use super::delivery_state::{DeliveryEntry, FindingState};
+use super::limits::MAX_MESSAGES;
+use cluster::replication::ReplicatedFinding;
+use coordination::findings::TriageStatus;
+use detection::incidents::group_unsorted;
+use detection::tally::HostNames;
+use domain::entity::hash_bytes;
+use domain::{Finding, FindingId, Incident, Severity};
+use std::collections::BTreeMap;
+use text::{number, span, visible};
+
+/// The time after which people are reminded of an ongoing incident.
+const REMINDER_INTERVAL_MS: i64 = 24 * 3_600 * 1_000;
+
+/// The reason for a notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoticeReason {
+    /// The incident is new, or still active after a day.
+    New,
+    /// The incident has escalated from this severity.
+    Escalated(Severity),
+    /// All of its findings are closed.
+    Closed,
+    /// A summary of this many further incidents over the rate limit.
+    Overflow(usize),
+}
+
+/// A notification about an incident, for people.
+#[derive(Clone, Debug, PartialEq)]
+pub struct IncidentNotice {
+    pub reason: NoticeReason,
+    pub incident: Incident,
+    /// The finding that identifies the incident across messages.
+    pub lead: FindingId,
+    /// The time of the previous notice, in milliseconds; 0 if there was none.
+    pub since: i64,
+    /// The delivery state to record after sending, before the lead is marked.
+    pub marks: Vec<(FindingId, DeliveryEntry)>,
+}
+
+impl IncidentNotice {
+    /// Returns the number of incidents covered.
+    pub const fn incident_count(&self) -> usize {
+        if let NoticeReason::Overflow(more) = self.reason { more } else { 1 }
+    }
+
+    /// Returns the delivery state to record after sending. Summarized incidents get no lead, so
+    /// people are not notified of the closure of incidents they never saw.
+    pub fn delivered_entries(&self) -> Vec<(FindingId, DeliveryEntry)> {
+        let mut marks = self.marks.clone();
+        for (id, entry) in &mut marks {
+            if *id == self.lead {
+                entry.state = entry.state.with_lead(true);
+            }
+        }
+        marks
+    }
+
+    /// Returns the message ID, which is the same on retries.
+    pub fn id(&self) -> String {
+        let text = format!("{:?} {:?} {}", self.reason, self.incident.severity, self.since);
+        format!("{}-{:016x}", self.lead, hash_bytes(text.as_bytes()))
+    }
+
+    /// Returns a one-line title without control characters.
+    pub fn title(&self) -> String {
+        let (severity, title) = (self.incident.severity.name(), visible(&self.incident.title));
+        match self.reason {
+            NoticeReason::New => format!("{severity}: {title}"),
+            NoticeReason::Escalated(before) => {
+                format!("{severity}, was {}: {title}", before.name().to_lowercase())
+            }
+            NoticeReason::Closed => format!("Closed: {title}"),
+            NoticeReason::Overflow(more) => format!("And {more} more attacks, up to {severity}"),
+        }
+    }
+
+    /// Returns the details as name and value pairs.
+    pub fn facts(&self) -> Vec<(&'static str, String)> {
+        let incident = &self.incident;
+        if let NoticeReason::Overflow(_) = self.reason {
+            return vec![("See them", "watchfire threats list --open".into())];
+        }
+        let mut facts = vec![("What", incident.class.title().to_owned())];
+        let techniques: Vec<&str> = incident.techniques.iter().map(|text| &**text).collect();
+        if !techniques.is_empty() {
+            facts.push(("ATT&CK", visible(&techniques.join(", "))));
+        }
+        facts.push(("When", span(incident.first_seen, incident.last_seen)));
+        facts.push(("Events", number(incident.count)));
+        if self.reason != NoticeReason::Closed {
+            facts.push(("What to do", visible(&incident.advice)));
+        }
+        facts.push(("See more", format!("watchfire threats show {:.12}", self.lead.to_string())));
+        facts
+    }
+}
+
+/// Returns whether an earlier notice still covers a finding: it is recent and the finding was open.
+pub fn is_covered(delivered: &DeliveryEntry, now: i64) -> bool {
+    delivered.notified_at > now - REMINDER_INTERVAL_MS && !delivered.state.is_closed()
+}
+
+/// The result of grouping findings into notices.
+#[derive(Debug, Default)]
+pub struct GroupedNotices {
+    /// Most severe first.
+    pub notices: Vec<IncidentNotice>,
+    /// The findings to mark as delivered without a message.
+    pub silent: Vec<(FindingId, DeliveryEntry)>,
+}
+
+/// A finding with its delivery state.
+pub type TrackedFinding = (ReplicatedFinding, Option<DeliveryEntry>);
+
+/// Groups findings into notices. `all` must hold the open findings and the closed ones that lead an
+/// incident.
+pub fn group(all: &BTreeMap<FindingId, TrackedFinding>, now: i64) -> GroupedNotices {
+    let findings: Vec<_> = all.values().map(|(record, _)| record.to_finding()).collect();
+    let mut grouped = GroupedNotices::default();
+    for incident in group_unsorted(&findings, &HostNames::default()) {
+        let found = incident.findings.iter().filter_map(|id| all.get(id));
+        let members: Vec<&TrackedFinding> = found.collect();
+        let since =
+            members.iter().filter_map(|(_, delivered)| Some(delivered.as_ref()?.notified_at)).max();
+        let since = since.unwrap_or_default();
+        if let Some(reason) = notice_reason(&members, &incident, now) {
+            let lead = lead(&members);
+            let marks = members.iter().map(|tracked| mark(tracked, now, now)).collect();
+            grouped.notices.push(IncidentNotice { reason, incident, lead, since, marks });
+            continue;
+        }
+        // Keep the time of the last notice, from which the reminder is measured.
+        let new = members.iter().filter(|tracked| is_undelivered(tracked));
+        let marks = new.map(|tracked| mark(tracked, now, since));
+        grouped.silent.extend(marks);
+    }
+    grouped.notices.sort_by_key(|notice| std::cmp::Reverse(notice.incident.severity));
+    grouped
+}
+
+/// Returns whether a finding differs from its delivered state.
+fn is_undelivered((record, delivered): &TrackedFinding) -> bool {
+    delivered.is_none_or(|entry| entry.state.with_lead(false) != FindingState::from_record(record))
+}
+
+/// Returns the incident's lead finding: an existing lead, or else the lowest ID.
+fn lead(members: &[&TrackedFinding]) -> FindingId {
+    let leads =
+        |delivered: &Option<DeliveryEntry>| delivered.is_some_and(|entry| entry.state.is_lead());
+    let tracked =
+        members.iter().filter(|(_, delivered)| leads(delivered)).map(|(record, _)| record.id).min();
+    let first = members.iter().map(|(record, _)| record.id).min();
+    tracked.or(first).unwrap_or(FindingId(0))
+}
+
+fn notice_reason(
+    members: &[&TrackedFinding],
+    incident: &Incident,
+    now: i64,
+) -> Option<NoticeReason> {
+    if members.iter().all(|(record, _)| record.status() == TriageStatus::Closed) {
+        let is_open =
+            |delivered: &DeliveryEntry| delivered.state.is_lead() && !delivered.state.is_closed();
+        return members
+            .iter()
+            .any(|(_, delivered)| delivered.is_some_and(|t| is_open(&t)))
+            .then_some(NoticeReason::Closed);
+    }
+    // Closed findings belong to an earlier incident.
+    let delivered = members.iter().filter_map(|(record, delivered)| {
+        let delivered = delivered.filter(|delivered| is_covered(delivered, now))?;
+        Some(Finding { severity: delivered.state.severity(), ..record.to_finding() })
+    });
+    let delivered: Vec<Finding> = delivered.collect();
+    // Several findings together can be more severe than each alone.
+    let before = group_unsorted(&delivered, &HostNames::default())
+        .iter()
+        .map(|tracked| tracked.severity)
+        .max();
+    match before {
+        None => members.iter().any(|tracked| is_undelivered(tracked)).then_some(NoticeReason::New),
+        Some(before) => (incident.severity > before).then_some(NoticeReason::Escalated(before)),
+    }
+}
+
+fn mark(
+    (record, delivered): &TrackedFinding,
+    at: i64,
+    notified_at: i64,
+) -> (FindingId, DeliveryEntry) {
+    let leads = delivered.is_some_and(|entry| entry.state.is_lead());
+    (
+        record.id,
+        DeliveryEntry {
+            at,
+            notified_at,
+            state: FindingState::from_record(record).with_lead(leads),
+        },
+    )
+}
+
+/// Fits notices into `capacity` messages, of which the last summarizes any overflow. Closures come
+/// after new incidents, and leave half of the rate limit for future ones.
+pub fn rate_limit(notices: Vec<IncidentNotice>, capacity: usize) -> Vec<IncidentNotice> {
+    let (closures, mut selected): (Vec<IncidentNotice>, Vec<IncidentNotice>) =
+        notices.into_iter().partition(|notice| notice.reason == NoticeReason::Closed);
+    if selected.len() > capacity && capacity > 0 {
+        let rest = selected.split_off(capacity - 1);
+        let (more, marks) = (rest.len(), rest.iter().flat_map(|notice| notice.marks.clone()));
+        let marks = marks.collect();
+        if let Some(first) = rest.into_iter().next() {
+            // Use a distinct lead, so that later notices do not thread under the summary.
+            let lead = FindingId(!first.lead.0);
+            selected.push(IncidentNotice {
+                reason: NoticeReason::Overflow(more),
+                lead,
+                marks,
+                ..first
+            });
+        }
+    }
+    selected.truncate(capacity);
+    let left = (capacity - selected.len()).saturating_sub(MAX_MESSAGES / 2);
+    selected.extend(closures.into_iter().take(left));
+    selected
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::{closed, record, record_with_class};
+    use domain::FindingClass;
+
+    const DAY: i64 = 24 * 3_600 * 1_000;
+
+    /// Returns the reasons of the due notices and marks them as delivered.
+    fn deliver(tracked: &mut BTreeMap<FindingId, TrackedFinding>, now: i64) -> Vec<NoticeReason> {
+        let grouped = group(tracked, now);
+        for (id, mark) in
+            grouped.notices.iter().flat_map(IncidentNotice::delivered_entries).chain(grouped.silent)
+        {
+            tracked.get_mut(&id).unwrap().1 = Some(mark);
+        }
+        grouped.notices.iter().map(|notice| notice.reason).collect()
+    }
+
+    #[test]
+    fn incident_notifies_once_and_again_on_escalation() {
+        let mut tracked = BTreeMap::new();
+        let add = |tracked: &mut BTreeMap<FindingId, TrackedFinding>, record: ReplicatedFinding| {
+            let delivered = tracked.get(&record.id).and_then(|(_, delivered)| *delivered);
+            tracked.insert(record.id, (record, delivered));
+        };
+        let scan = record_with_class("10.0.0.5", FindingClass::Scan, Severity::Medium);
+        add(&mut tracked, scan.clone());
+        assert_eq!(deliver(&mut tracked, DAY), [NoticeReason::New]);
+        assert_eq!(deliver(&mut tracked, DAY + 1), []);
+        // More findings on the same host belong to the same incident, until it escalates.
+        add(&mut tracked, record_with_class("10.0.0.5", FindingClass::Anomaly, Severity::Low));
+        assert_eq!(deliver(&mut tracked, DAY + 2), []);
+        add(
+            &mut tracked,
+            record_with_class("10.0.0.5", FindingClass::Exfiltration, Severity::High),
+        );
+        assert_eq!(deliver(&mut tracked, DAY + 3), [NoticeReason::Escalated(Severity::Medium)]);
+        assert_eq!(deliver(&mut tracked, DAY + 4), []);
+        // Another host is another incident.
+        add(&mut tracked, record("10.0.0.6", Severity::High));
+        assert_eq!(deliver(&mut tracked, DAY + 5), [NoticeReason::New]);
+        // An ongoing incident gets a reminder after a day, and one notice on closure.
+        add(&mut tracked, record_with_class("10.0.0.6", FindingClass::Impact, Severity::Low));
+        assert_eq!(deliver(&mut tracked, 3 * DAY), [NoticeReason::New]);
+        let lead = group(&tracked, 0).notices.len();
+        assert_eq!(lead, 0);
+        for record in tracked.values().map(|(record, _)| closed(record.clone())).collect::<Vec<_>>()
+        {
+            add(&mut tracked, record);
+        }
+        assert_eq!(
+            deliver(&mut tracked, 3 * DAY + 1),
+            [NoticeReason::Closed, NoticeReason::Closed]
+        );
+        assert_eq!(deliver(&mut tracked, 3 * DAY + 2), []);
+    }
+
+    #[test]
+    fn alert_storm_is_summarized() {
+        let one = |n: u8| record(&format!("10.0.0.{n}"), Severity::High);
+        let mut tracked: BTreeMap<FindingId, TrackedFinding> =
+            (0..50).map(one).map(|record| (record.id, (record, None))).collect();
+        let grouped = group(&tracked, DAY);
+        assert_eq!(grouped.notices.len(), 50);
+        let selected = rate_limit(grouped.notices, 10);
+        assert_eq!((selected.len(), selected[9].reason), (10, NoticeReason::Overflow(41)));
+        for (id, mark) in selected.iter().flat_map(IncidentNotice::delivered_entries) {
+            tracked.get_mut(&id).unwrap().1 = Some(mark);
+        }
+        assert!(tracked.values().all(|(_, selected)| selected.is_some()));
+        assert!(group(&tracked, DAY + 1).notices.is_empty());
+
+        // Closures are sent only for incidents that were named, a few at a time and after new ones.
+        for (record, _) in tracked.values_mut() {
+            *record = closed(record.clone());
+        }
+        let late = record("10.0.1.1", Severity::Medium);
+        tracked.insert(late.id, (late, None));
+        let grouped = group(&tracked, DAY + 2);
+        assert_eq!(grouped.notices.len(), 9 + 1);
+        let reason = |capacity| -> Vec<NoticeReason> {
+            rate_limit(grouped.notices.clone(), capacity)
+                .iter()
+                .map(|notice| notice.reason)
+                .collect()
+        };
+        assert_eq!(
+            reason(10),
+            [
+                NoticeReason::New,
+                NoticeReason::Closed,
+                NoticeReason::Closed,
+                NoticeReason::Closed,
+                NoticeReason::Closed
+            ]
+        );
+        assert_eq!((reason(5), reason(0)), (vec![NoticeReason::New], vec![]));
+    }
+}

@@ -1,0 +1,183 @@
+//! The sans-I/O interface of channels: the payloads to send, and the interpretation of responses.
+
+use super::change::FindingUpdate;
+use super::mail::Email;
+use super::notices::IncidentNotice;
+use domain::Timestamp;
+
+/// One unit of outbound data.
+#[derive(Clone, PartialEq)]
+pub enum Payload {
+    Http(HttpRequest),
+    /// Bytes on a dedicated connection, whose close confirms that they were read.
+    Stream(StreamPayload),
+    Email(Email),
+    /// Lines for a file channel.
+    Lines(String),
+}
+
+/// Bytes to send over TCP.
+#[derive(Clone, PartialEq, Eq)]
+pub struct StreamPayload {
+    /// The server's `host:port`.
+    pub server: String,
+    /// Whether to use TLS.
+    pub tls: bool,
+    pub bytes: Vec<u8>,
+}
+
+/// An HTTP request. It contains secrets, so it does not implement `Debug`.
+#[derive(Clone, PartialEq)]
+pub struct HttpRequest {
+    /// `GET` or `POST`.
+    pub method: &'static str,
+    pub url: String,
+    /// Headers in addition to the defaults.
+    pub headers: Vec<(&'static str, String)>,
+    pub body: Vec<u8>,
+}
+
+impl HttpRequest {
+    /// Creates a POST request with a JSON body.
+    pub fn json(url: &str, body: &serde_json::Value) -> Self {
+        let headers = vec![("content-type", "application/json".into())];
+        Self { method: "POST", url: url.into(), headers, body: body.to_string().into() }
+    }
+
+    /// Adds a header.
+    #[must_use]
+    pub fn with_header(mut self, name: &'static str, value: String) -> Self {
+        self.headers.push((name, value));
+        self
+    }
+}
+
+/// A channel's response, with its HTTP or SMTP status.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ChannelResponse {
+    pub status: u16,
+    /// The `Retry-After` delay, in seconds.
+    pub retry_after: Option<u64>,
+    /// The body, up to a size limit.
+    pub body: Vec<u8>,
+}
+
+impl ChannelResponse {
+    /// Returns the status and the service's own text. Redact it before showing it.
+    pub fn error_text(&self) -> String {
+        match String::from_utf8_lossy(&self.body).trim() {
+            "" => format!("HTTP {}", self.status),
+            text => format!("HTTP {}: {text}", self.status),
+        }
+    }
+}
+
+/// The outcome of sending a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SendOutcome {
+    /// Everything was accepted.
+    Accepted,
+    /// Some findings of a batch, given by index, or some recipients of a mail were rejected.
+    Partial(Vec<(usize, String)>),
+    /// It was rejected. The fault may be in the message or in the channel.
+    Refused(String),
+    /// A temporary failure, with the requested retry delay in seconds.
+    Retry(String, Option<u64>),
+    /// The endpoint is permanently gone.
+    Gone,
+}
+
+/// The next step in delivering a message.
+pub enum DeliveryStep {
+    /// Send this payload.
+    Send(Payload),
+    /// Delivery has finished with this outcome.
+    Done(SendOutcome),
+}
+
+/// The context of a delivery attempt.
+#[derive(Clone, Copy, Debug)]
+pub struct DeliveryContext<'a> {
+    /// The time of this attempt.
+    pub now: Timestamp,
+    /// The name of the sending node.
+    pub node: &'a str,
+}
+
+/// A channel that notifies people of incidents.
+pub trait HumanChannel: Sync {
+    /// Returns the next step, given the `responses` to this message's earlier steps.
+    fn step(
+        &self,
+        notice: &IncidentNotice,
+        ctx: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep;
+}
+
+/// A channel that feeds finding updates to another system.
+pub trait MachineChannel: Sync {
+    /// Returns the largest batch size.
+    fn max_batch(&self) -> usize {
+        1
+    }
+
+    /// Like [`HumanChannel::step`], for a batch of at most [`Self::max_batch`] findings.
+    fn step(
+        &self,
+        changes: &[FindingUpdate],
+        ctx: DeliveryContext<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep;
+}
+
+/// Returns the step for a message that takes a single HTTP request.
+pub fn single_request(
+    responses: &[ChannelResponse],
+    request: impl FnOnce() -> HttpRequest,
+) -> DeliveryStep {
+    match responses.first() {
+        None => DeliveryStep::Send(Payload::Http(request())),
+        Some(response) => DeliveryStep::Done(classify_response(response)),
+    }
+}
+
+/// Classifies an HTTP response. Errors that a wrong URL or secret could cause are retried, so that
+/// the message is delivered once they are fixed.
+pub fn classify_response(response: &ChannelResponse) -> SendOutcome {
+    let status = response.status;
+    match status {
+        200..300 => SendOutcome::Accepted,
+        300..400 => SendOutcome::Retry(
+            format!("it sends elsewhere ({status}), which is not followed"),
+            None,
+        ),
+        410 => SendOutcome::Gone,
+        400 | 409 | 413 | 422 => SendOutcome::Refused(response.error_text()),
+        401 | 403 | 404 => SendOutcome::Retry(
+            format!("check the address and the secret: {}", response.error_text()),
+            None,
+        ),
+        _ => SendOutcome::Retry(response.error_text(), response.retry_after),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fixable_errors_are_retried() {
+        let classify = |status| {
+            classify_response(&ChannelResponse { status, retry_after: Some(7), body: Vec::new() })
+        };
+        assert_eq!((classify(204), classify(410)), (SendOutcome::Accepted, SendOutcome::Gone));
+        assert!(matches!(classify(400), SendOutcome::Refused(_)));
+        for later in [429, 500, 502, 503] {
+            assert!(matches!(classify(later), SendOutcome::Retry(_, Some(7))), "{later}");
+        }
+        for fixable in [302, 401, 404] {
+            assert!(matches!(classify(fixable), SendOutcome::Retry(_, None)), "{fixable}");
+        }
+    }
+}

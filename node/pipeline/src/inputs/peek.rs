@@ -1,0 +1,18 @@
+//! Determines a log's start time without reading all of it.
+
+use domain::{SourceId, Timestamp};
+use host::file_range::length;
+use host::{ByteSource, InputLocation};
+use parsers::{Decoder, DecoderOptions};
+
+/// Returns the time of a file's first records, or `None` if they have no time or the input can only
+/// be read once.
+pub fn start_time(location: &InputLocation, options: &DecoderOptions) -> Option<Timestamp> {
+    let InputLocation::File(path) = location else { return None };
+    length(path).ok()??;
+    let mut bytes = Vec::new();
+    ByteSource::open(location).ok()?.read_chunk(&mut bytes).ok()?;
+    let mut decoder = Decoder::new(SourceId::default(), options.clone());
+    decoder.push(&bytes);
+    decoder.next_batch(true)?.merge_time()
+}

@@ -1,0 +1,134 @@
+//! Sorts an input's records by time, within a bounded buffer or by rereading the file from its end.
+
+mod reverse;
+
+use super::Error;
+use domain::{EventBatch, SourceId};
+use flow::reorder::{LogOrder, MAX_REORDER_BYTES, ReorderBuffer};
+use parsers::{Decoder, DecoderOptions, weight};
+use reverse::ReverseReader;
+use std::path::PathBuf;
+use tokio::task::spawn_blocking;
+
+/// An input is reported as unsorted if more than one record in this many is still late.
+const LATE_RATIO: u64 = 20;
+
+/// The state of reading a file from its end.
+enum ReverseState {
+    Disabled,
+    /// Possible, if the file turns out to be in reverse order.
+    Possible(PathBuf),
+    Active(ReverseReader),
+}
+
+/// The result of a step of reverse reading.
+pub enum ReverseStep {
+    /// The file is being read forwards.
+    Forward,
+    /// More data is available.
+    More,
+    /// The file is exhausted.
+    Ended,
+}
+
+/// Sorts the records of an input by time.
+pub struct Sorter {
+    order: ReorderBuffer,
+    reverse: ReverseState,
+    /// The buffer limit, in bytes.
+    pub limit: usize,
+}
+
+impl Sorter {
+    /// Creates a sorter for a finite input. `file` is the path at which it can be reread.
+    pub fn new(file: Option<PathBuf>) -> Self {
+        let reverse = file.map_or(ReverseState::Disabled, ReverseState::Possible);
+        Self { order: ReorderBuffer::new(weight), reverse, limit: MAX_REORDER_BYTES }
+    }
+
+    /// Returns the buffered bytes.
+    pub const fn buffered_bytes(&self) -> usize {
+        self.order.buffered_bytes()
+    }
+
+    fn is_reversed(&self) -> bool {
+        self.order.log_order() == Some(LogOrder::Reversed)
+    }
+
+    /// Returns the next sorted batch from the decoder. `last` means that no more input follows.
+    pub fn next_batch(&mut self, decoder: &mut Decoder, last: bool) -> Option<EventBatch> {
+        let last = last || matches!(self.reverse, ReverseState::Active(_));
+        loop {
+            if let Some(batch) = self.order.pop() {
+                return Some(batch);
+            }
+            if !last && self.is_reversed() && matches!(self.reverse, ReverseState::Possible(_)) {
+                return None;
+            }
+            match decoder.next_batch(last) {
+                Some(batch) => self.order.push(batch, self.limit),
+                None if last && self.order.finish() => {}
+                None => return None,
+            }
+        }
+    }
+
+    /// Reads the next part of a file in reverse time order. The first call replaces `decoder` with
+    /// one that has counted the whole file.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read.
+    pub async fn read_reversed(
+        &mut self,
+        id: SourceId,
+        options: &DecoderOptions,
+        decoder: &mut Decoder,
+    ) -> Result<ReverseStep, Error> {
+        match std::mem::replace(&mut self.reverse, ReverseState::Disabled) {
+            ReverseState::Possible(path) if self.is_reversed() => {
+                let options = options.clone();
+                let found = spawn_blocking(move || ReverseReader::scan(&path, id, &options)).await;
+                // On failure, continue with the records already read.
+                if let Ok(Some((parts, whole))) = found.map_err(|_| Error::Panicked)? {
+                    (self.order, *decoder) = (ReorderBuffer::new(weight), whole);
+                    self.reverse = ReverseState::Active(parts);
+                }
+                Ok(ReverseStep::More)
+            }
+            ReverseState::Active(mut parts) => {
+                let read =
+                    spawn_blocking(move || parts.next_part().map(|part| (part, parts))).await;
+                let (Some(part), parts) = read.map_err(|_| Error::Panicked)?? else {
+                    return Ok(ReverseStep::Ended);
+                };
+                (self.order, self.reverse) = (part, ReverseState::Active(parts));
+                Ok(ReverseStep::More)
+            }
+            reverse => {
+                self.reverse = reverse;
+                Ok(ReverseStep::Forward)
+            }
+        }
+    }
+
+    /// Returns a warning if too many events were late despite sorting.
+    pub fn problem(&self, late: u64, events: u64) -> Option<String> {
+        let (symptom, advice) = if self.is_reversed() {
+            (
+                "runs backwards",
+                "as a plain file it is read from its end; or turn it round with `tac`",
+            )
+        } else {
+            ("is in no order of time", "sort it by time and read it again")
+        };
+        (late * LATE_RATIO > events).then(|| {
+            format!(
+                "it {symptom} and was not judged fully: {late} of {events} records came over a minute \
+                 after later ones; {advice}"
+            )
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,54 @@
+//! The timeline of an incident: the activity of a host or account in chronological order, across
+//! all logs.
+
+use super::RunReport;
+use domain::{Example, Incident, Severity, Timestamp};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// One step in an incident's timeline.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct TimelineStep<'r> {
+    pub time: Timestamp,
+    /// Severity of this step alone.
+    pub severity: Severity,
+    /// A summary of the event, including the parent processes.
+    pub summary: &'r str,
+    /// Title of the most severe matching rule, or `None` if only the models flagged the event.
+    pub rule: Option<&'r str>,
+}
+
+/// Returns the timeline of an incident in a run report.
+pub fn incident_timeline<'r>(report: &'r RunReport, incident: &Incident) -> Vec<TimelineStep<'r>> {
+    steps(examples(report, incident))
+}
+
+/// Returns the examples of all findings in an incident.
+pub fn examples<'r>(
+    report: &'r RunReport,
+    incident: &Incident,
+) -> impl Iterator<Item = &'r Example> {
+    incident.findings.iter().filter_map(|id| report.examples.get(id)).flatten()
+}
+
+/// Builds a timeline from an incident's examples, keeping the most severe step for each rule.
+/// Returns no steps if all are of one kind, which the incident's title already conveys.
+pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineStep<'r>> {
+    let mut steps: Vec<TimelineStep<'r>> = examples
+        .map(|example| {
+            let most_severe = example.verdict.rules.iter().max_by_key(|rule| rule.severity);
+            TimelineStep {
+                time: example.time,
+                severity: example.verdict.severity,
+                summary: &example.summary,
+                rule: most_severe.map(|rule| rule.title.as_str()),
+            }
+        })
+        .collect();
+    steps.sort_by_key(|step| (Reverse(step.severity), step.time, step.summary));
+    let mut seen = BTreeSet::new();
+    steps.retain(|step| seen.insert(step.rule.unwrap_or(step.summary)));
+    steps.sort_by_key(|step| (step.time, step.summary));
+    let kinds: BTreeSet<Option<&str>> = steps.iter().map(|step| step.rule).collect();
+    if kinds.len() > 1 { steps } else { Vec::new() }
+}

@@ -1,0 +1,162 @@
+//! Executes response actions: local programs, SSH commands and HTTP requests.
+
+use crate::ResponseIo;
+use cluster::BoxFuture;
+use coordination::control_log::Hash;
+use host::address::EgressPolicy;
+use host::http;
+use pipeline::adapters::documents::{DocumentStore, RESPONSE_CONFIG};
+use response::actions::{IoReply, IoRequest};
+use std::io::{ErrorKind, Read, Write as _};
+use std::net::{IpAddr, ToSocketAddrs as _};
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::sync::{Arc, mpsc};
+use std::thread;
+use std::time::{Duration, Instant};
+use store::Store;
+use tokio::task::spawn_blocking;
+
+/// The time for one HTTP request to an actuator.
+const HTTP_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// The time a program has to exit.
+const PROGRAM_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The time allowed for its output to arrive after it exits.
+const OUTPUT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The interval between checks for its exit.
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+/// The largest output that is read: a table of tens of thousands of blocked addresses.
+const MAX_OUTPUT_BYTES: u64 = 8 << 20;
+
+/// Executes response actions on this node's host.
+pub struct HostExecutor {
+    /// Holds the playbooks.
+    pub store: Arc<Store>,
+    /// The node's data directory.
+    pub data: PathBuf,
+}
+
+impl ResponseIo for HostExecutor {
+    fn config(&self, hash: Hash) -> Option<Vec<u8>> {
+        DocumentStore::open(&self.data).text(RESPONSE_CONFIG, &blake3::Hash::from(hash).to_string())
+    }
+
+    fn playbook(&self, hash: Hash) -> BoxFuture<'_, Option<Vec<u8>>> {
+        let store = Arc::clone(&self.store);
+        let read = spawn_blocking(move || store.view().ok()?.blob(hash).ok()?);
+        Box::pin(async { read.await.ok()? })
+    }
+
+    fn perform(&self, request: IoRequest) -> BoxFuture<'_, IoReply> {
+        let performed = spawn_blocking(move || perform(&request));
+        Box::pin(async { performed.await.unwrap_or_else(|error| IoReply::Lost(error.to_string())) })
+    }
+
+    fn resolve(&self, names: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
+        let found = spawn_blocking(move || {
+            let found = names.iter().filter_map(|name| (name.as_str(), 0).to_socket_addrs().ok());
+            found.flatten().map(|address| address.ip()).collect()
+        });
+        Box::pin(async { found.await.unwrap_or_default() })
+    }
+}
+
+/// Executes a request and waits for its result.
+pub fn perform(request: &IoRequest) -> IoReply {
+    match request {
+        IoRequest::Program { argv, input, .. } => run_program(argv, input),
+        IoRequest::Ssh { login, line, input, .. } => run_program(&login.argv(line), input),
+        IoRequest::Http { method, url, headers, body, .. } => send_http(method, url, headers, body),
+    }
+}
+
+fn run_program(argv: &[String], input: &str) -> IoReply {
+    let Some((program, arguments)) = argv.split_first() else {
+        return IoReply::Unsent("no program is named".into());
+    };
+    let mut command = Command::new(program);
+    command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = match command.spawn() {
+        Ok(child) => child,
+        Err(error) => return IoReply::Unsent(format!("{program}: {error}")),
+    };
+    let (input, mut stdin) = (input.to_owned(), child.stdin.take());
+    // The program may write before it has read all input, so each pipe gets a thread.
+    let writing = thread::spawn(move || {
+        let _ended = stdin.as_mut().map(|stdin| stdin.write_all(input.as_bytes()));
+    });
+    let (output, errors) =
+        (read_in_background(child.stdout.take()), read_in_background(child.stderr.take()));
+    let deadline = Instant::now() + PROGRAM_TIMEOUT;
+    let status = loop {
+        match child.try_wait() {
+            Ok(Some(status)) => break status,
+            Ok(None) if Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
+            _ => {
+                let _gone = child.kill().and_then(|()| child.wait());
+                return IoReply::Lost(format!("{program} did not end within {PROGRAM_TIMEOUT:?}"));
+            }
+        }
+    };
+    drop(writing);
+    // Its background processes may keep the pipes open.
+    let text = |all: mpsc::Receiver<String>| all.recv_timeout(OUTPUT_TIMEOUT).unwrap_or_default();
+    match status.code() {
+        Some(code) => IoReply::Exit { code, output: text(output), errors: text(errors) },
+        None => IoReply::Lost(format!("{program} was ended by a signal")),
+    }
+}
+
+fn read_in_background(from: Option<impl Read + Send + 'static>) -> mpsc::Receiver<String> {
+    let (tx, rx) = mpsc::channel();
+    thread::spawn(move || {
+        let mut all = Vec::new();
+        let _ended = from.map(|from| from.take(MAX_OUTPUT_BYTES).read_to_end(&mut all));
+        let _given_up = tx.send(String::from_utf8_lossy(&all).into_owned());
+    });
+    rx
+}
+
+fn send_http(method: &str, url: &str, headers: &[(String, String)], body: &[u8]) -> IoReply {
+    // Playbooks may reach the internal network, but never cloud metadata services.
+    let allowed = EgressPolicy { internal: true, plain: true };
+    if let Err(reason) = allowed.check_url(url) {
+        return IoReply::Unsent(reason);
+    }
+    let mut request = ureq::http::Request::builder().method(method).uri(url);
+    for (name, value) in headers {
+        request = request.header(name, value);
+    }
+    let request = match request.body(body) {
+        Ok(request) => request,
+        Err(error) => return IoReply::Unsent(error.to_string()),
+    };
+    match http::guarded_client(allowed, HTTP_TIMEOUT).run(request) {
+        Ok(mut response) => {
+            let read = response.body_mut().with_config().limit(MAX_OUTPUT_BYTES).read_to_vec();
+            let body = String::from_utf8_lossy(&read.unwrap_or_default()).into_owned();
+            IoReply::Http { status: response.status().as_u16(), body }
+        }
+        Err(error) if was_not_sent(&error) => IoReply::Unsent(error.to_string()),
+        Err(error) => IoReply::Lost(error.to_string()),
+    }
+}
+
+/// Returns whether the request failed before a connection existed.
+fn was_not_sent(error: &ureq::Error) -> bool {
+    match error {
+        ureq::Error::HostNotFound | ureq::Error::ConnectionFailed | ureq::Error::BadUri(_) => true,
+        ureq::Error::Timeout(kind) => {
+            matches!(kind, ureq::Timeout::Resolve | ureq::Timeout::Connect)
+        }
+        ureq::Error::Io(error) => {
+            // The resolver reports a disallowed address as `Other`.
+            matches!(error.kind(), ErrorKind::ConnectionRefused | ErrorKind::Other)
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,143 @@
+//! Executes and undoes action requests by performing their actuators' I/O.
+
+use super::driver::ActionResult;
+use super::{POLL_INTERVAL, ResponseService};
+use actors::losses::Loss;
+use response::action_request::{ActionKey, ActionRequest};
+use response::actions::{
+    ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, SiteConfig,
+};
+use response::run::{RunInput, Undo};
+use response::safety::EffectBudget;
+use tokio::time::sleep;
+
+/// Maximum agent output stored in variables, which limits the size of a run's state.
+const MAX_OUTPUT_BYTES: usize = 8 << 10;
+
+/// The run to which an action belongs.
+#[derive(Clone)]
+pub(super) struct ActionContext {
+    pub run: String,
+    pub playbook: String,
+    /// Whether this is an undo, which proceeds even while responses are halted.
+    pub is_undo: bool,
+}
+
+impl ResponseService {
+    /// Executes an action. If `is_retry` is set, it may already have been executed.
+    pub(super) async fn execute(
+        &self,
+        context: &ActionContext,
+        action: &ActionRequest,
+        is_retry: bool,
+    ) -> ActionResult {
+        let (site, now, key) = (self.site(), self.deps.clock.wall(), action.key.clone());
+        let site = site.unwrap_or_default();
+        let step = match ActionExecution::new(
+            &context.playbook,
+            action,
+            execution_mode(is_retry),
+            &site,
+            now,
+        ) {
+            Ok(execution) => self.run_execution(execution, &site, context).await,
+            // The earlier attempt may have succeeded under a different configuration.
+            Err(error) if is_retry => ExecutionStep::Unknown(error.to_string()),
+            Err(error) => ExecutionStep::Failed(error.to_string()),
+        };
+        let (input, effects) = match step {
+            ExecutionStep::Done(mut effects) => {
+                // The output is stored in the variables that it sets, not in the effects.
+                let output = effects.iter_mut().map(|effect| std::mem::take(&mut effect.output));
+                let output = output.collect::<String>();
+                let is_too_long = output.len() > MAX_OUTPUT_BYTES;
+                self.deps.losses.record(Loss::ResponseOutputDropped, u64::from(is_too_long));
+                let output = if is_too_long { String::new() } else { output };
+                (RunInput::Done { key, output }, effects)
+            }
+            ExecutionStep::Failed(reason) => (RunInput::Failed { key, reason }, Vec::new()),
+            ExecutionStep::Unknown(reason) => (RunInput::Unknown { key, reason }, Vec::new()),
+            other => (RunInput::Unknown { key, reason: format!("{other:?}") }, Vec::new()),
+        };
+        ActionResult { input, effects }
+    }
+
+    /// Undoes an action.
+    pub(super) async fn undo_action(
+        &self,
+        context: &ActionContext,
+        undo: &Undo,
+        applied: Vec<AppliedEffect>,
+        is_retry: bool,
+    ) -> RunInput {
+        let (site, now, key) = (self.site(), self.deps.clock.wall(), undo.action.key.clone());
+        if let Some(command) = undo.command.clone() {
+            let (action, deadline) = (undo.action.clone(), undo.deadline);
+            let action = ActionRequest {
+                key: ActionKey::from_parts(&[key.as_str(), "undo"]),
+                command,
+                deadline,
+                ..action
+            };
+            return match self.execute(context, &action, is_retry).await.input {
+                RunInput::Failed { reason, .. } | RunInput::Unknown { reason, .. } => {
+                    RunInput::UndoFailed { key, reason }
+                }
+                _ => RunInput::Undone { key },
+            };
+        }
+        let site = site.unwrap_or_default();
+        let step = match ActionExecution::undo(&context.playbook, &undo.action, applied, &site, now)
+        {
+            Ok(execution) => self.run_execution(execution, &site, context).await,
+            Err(error) => ExecutionStep::Failed(error.to_string()),
+        };
+        match step {
+            ExecutionStep::Undone | ExecutionStep::Done(_) => RunInput::Undone { key },
+            ExecutionStep::Failed(reason) | ExecutionStep::Unknown(reason) => {
+                RunInput::UndoFailed { key, reason }
+            }
+            other => RunInput::UndoFailed { key, reason: format!("{other:?}") },
+        }
+    }
+
+    /// Drives an execution to completion. Once responses are halted, it makes no further changes
+    /// except to roll back its own.
+    async fn run_execution(
+        &self,
+        mut execution: ActionExecution,
+        site: &SiteConfig,
+        context: &ActionContext,
+    ) -> ExecutionStep {
+        let now = self.deps.clock.wall();
+        // The action was already charged to the site's budget.
+        let (mut budget, mut reply, mut refused) = (EffectBudget::default(), None, false);
+        loop {
+            // Actuators do not check fencing tokens. A paused node may have lost the run, in which
+            // case this task is about to be dropped.
+            while !self.owns(&context.run) {
+                sleep(POLL_INTERVAL).await;
+            }
+            match execution.step(reply.take(), site, &mut budget, now) {
+                ExecutionStep::Request(request)
+                    if request.is_mutating()
+                        && !context.is_undo
+                        && !refused
+                        && self.is_halted() =>
+                {
+                    refused = true;
+                    reply = Some(IoReply::Unsent("all responses are stopped".into()));
+                }
+                ExecutionStep::Request(request) => {
+                    reply = Some(self.deps.io.perform(request).await)
+                }
+                end => return end,
+            }
+        }
+    }
+}
+
+/// Returns the execution mode, given whether an earlier attempt may have been interrupted.
+const fn execution_mode(is_retry: bool) -> ExecutionMode {
+    if is_retry { ExecutionMode::Retry } else { ExecutionMode::First }
+}

@@ -1,0 +1,269 @@
+//! Handles user requests about runs. Any node can serve them.
+
+use super::graph::{graph, step_summary};
+use super::message::{
+    AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, RunEffectSummary, RunSummary,
+};
+use super::stored::{Error, StoredRun};
+use super::{RETRY_DELAY, ResponseService, questions};
+use cluster::transport::{Caller, Permission, Principal, Resource};
+use cluster::{BoxFuture, rpc};
+use domain::Text;
+use response::actions::redact_urls;
+use response::run::{self, Question, RunInput, RunOutcome, UserAnswer};
+use std::sync::Arc;
+use text::time;
+use tokio::time::sleep;
+
+/// Maximum attempts to update a run under contention.
+const MAX_ATTEMPTS: usize = 10;
+
+impl ResponseService {
+    /// Authorizes and handles a request.
+    async fn process(&self, caller: &Caller, request: PlaybookRequest) -> PlaybookResponse {
+        let is_node = matches!(caller.identity.principal, Principal::Node { .. });
+        let name = |forwarded: String| match caller.operator() {
+            Some(name) if !is_node => name.to_owned(),
+            _ => forwarded,
+        };
+        let result = match request {
+            PlaybookRequest::List => Ok(PlaybookResponse::Runs(self.list())),
+            PlaybookRequest::Show(id) => {
+                self.show(&id).map(|detail| PlaybookResponse::Run(Box::new(detail)))
+            }
+            PlaybookRequest::Propose(finding) => {
+                self.propose(&finding).await.map(PlaybookResponse::Proposals)
+            }
+            PlaybookRequest::Plan(start) => self.plan(start).await.map(PlaybookResponse::Plan),
+            PlaybookRequest::Compare(names) => {
+                self.compare(&names).await.map(PlaybookResponse::Compared)
+            }
+            PlaybookRequest::Replay(replay) => {
+                self.replay(replay).await.map(PlaybookResponse::Replayed)
+            }
+            PlaybookRequest::Start(start, by) => {
+                self.start_run(start, &name(by)).await.map(PlaybookResponse::Started)
+            }
+            PlaybookRequest::Answer { run, reply, by } => {
+                let by = name(by);
+                self.deliver(&run, |stored| self.answer_input(stored, &reply, &by))
+                    .await
+                    .map(|()| PlaybookResponse::Done)
+            }
+            PlaybookRequest::Stop { run, by } => {
+                let input = RunInput::Stopped { by: name(by).as_str().into() };
+                self.deliver(&run, |_| Ok(input.clone())).await.map(|()| PlaybookResponse::Done)
+            }
+        };
+        result.unwrap_or_else(PlaybookResponse::Failed)
+    }
+
+    /// Converts a reply to an input for the run in its current state.
+    fn answer_input(
+        &self,
+        stored: &StoredRun,
+        reply: &AnswerRequest,
+        by: &str,
+    ) -> Result<RunInput, String> {
+        let questions = self.questions(stored);
+        let question = match &reply.question {
+            Some(name) => {
+                questions.iter().find(|question| questions::question_id(stored, question) == *name)
+            }
+            None if questions.len() > 1 => return Err("it asks several things: name one".into()),
+            None => questions.first(),
+        };
+        let question = question
+            .ok_or_else(|| format!("run {} does not ask that any more", stored.run.id()))?;
+        let (key, answer) = (question.key.clone(), questions::parse_answer(question, reply)?);
+        Ok(RunInput::Answered { key, by: by.into(), answer })
+    }
+
+    /// Applies an input to a stored run. The owning node picks up the change.
+    async fn deliver(
+        &self,
+        id: &str,
+        input: impl Fn(&StoredRun) -> Result<RunInput, String>,
+    ) -> Result<(), String> {
+        // Set once a write gets no response. The write may have been applied, which makes later
+        // attempts look invalid.
+        let mut lost = None;
+        let result = self.update(id, input, &mut lost).await;
+        result.map_err(|reason| {
+            lost.map_or(reason, |cause| rpc::Error::OutcomeUnknown(cause).to_string())
+        })
+    }
+
+    async fn update(
+        &self,
+        id: &str,
+        input: impl Fn(&StoredRun) -> Result<RunInput, String>,
+        lost: &mut Option<String>,
+    ) -> Result<(), String> {
+        for _ in 0..MAX_ATTEMPTS {
+            let (version, stored) = self.load(id).ok_or_else(|| unknown_run(id))?;
+            let mut stored = stored?;
+            let input = &input(&stored)?;
+            let before = stored.clone();
+            let effects = stored.run.step(self.deps.clock.wall(), input.clone());
+            let notes = effects.into_iter().filter_map(|effect| match effect {
+                run::RunEffect::Ask(question) => question.note,
+                _ => None,
+            });
+            if let Some(note) = notes.into_iter().next() {
+                return Err(note);
+            }
+            if let RunInput::Answered { key, answer: UserAnswer::Again, .. } = input {
+                // The user knows that the action had no effect, so send it as a first attempt.
+                stored.attempts.remove(key);
+            }
+            stored.drop_unsent(self.deps.clock.wall());
+            if stored == before {
+                return match input {
+                    RunInput::Answered { .. } => {
+                        Err("that was said already, or changes nothing".into())
+                    }
+                    _ => Ok(()),
+                };
+            }
+            match self.save(Some(version), &stored).await {
+                Ok(_) => return Ok(()),
+                Err(Error::Refused(reason)) => return Err(reason),
+                Err(Error::Conflict) => sleep(RETRY_DELAY / 20).await,
+                Err(Error::Unavailable(reason)) => {
+                    *lost = Some(reason);
+                    sleep(RETRY_DELAY).await;
+                }
+            }
+        }
+        Err("the cluster does not agree on it at the moment: try again".into())
+    }
+
+    pub(super) fn list(&self) -> Vec<RunSummary> {
+        let all = self.runs().into_iter().filter_map(|(id, run)| {
+            let stored = StoredRun::decode(&run.state).ok()?;
+            Some((stored.metadata.started, self.summary(&id, &stored)))
+        });
+        let mut all: Vec<_> = all.collect();
+        all.sort_by_key(|(started, _)| std::cmp::Reverse(*started));
+        all.into_iter().map(|(_, summary)| summary).collect()
+    }
+
+    fn summary(&self, id: &Text, stored: &StoredRun) -> RunSummary {
+        let metadata = &stored.metadata;
+        let pending = self
+            .questions(stored)
+            .first()
+            .map(|question| self.question_view(stored, question).text);
+        let has_remaining_effects = matches!(stored.run.outcome(), Some(RunOutcome::Stopped { left, .. }) if !left.is_empty());
+        let (status, detail) = match (stored.run.outcome(), pending) {
+            (Some(RunOutcome::Succeeded), _) => ("succeeded", String::new()),
+            (Some(RunOutcome::Failed { reason }), _) => ("failed", redact_urls(reason)),
+            (Some(RunOutcome::Stopped { by, .. }), _) => {
+                let has_remaining_effects =
+                    if has_remaining_effects { ", and not all could be undone" } else { "" };
+                ("stopped", format!("by {by}{has_remaining_effects}"))
+            }
+            (None, Some(question_text)) => ("waiting", question_text),
+            (None, None) => ("running", String::new()),
+        };
+        RunSummary {
+            id: id.to_string(),
+            playbook: metadata.playbook.clone(),
+            version: metadata.version,
+            finding: metadata.finding.map(|id| id.to_string()),
+            entity: metadata.entity.clone(),
+            by: metadata.by.to_string(),
+            started: time(metadata.started),
+            status: status.into(),
+            detail,
+            has_remaining_effects,
+        }
+    }
+
+    /// Returns the run's pending questions.
+    pub(super) fn questions(&self, stored: &StoredRun) -> Vec<Question> {
+        if stored.run.outcome().is_some() {
+            return Vec::new();
+        }
+        let effects = stored.run.clone().step(self.deps.clock.wall(), RunInput::Restarted);
+        let questions = effects.into_iter().filter_map(|effect| match effect {
+            run::RunEffect::Ask(question) => Some(question),
+            _ => None,
+        });
+        questions.collect()
+    }
+
+    fn show(&self, id: &str) -> Result<RunDetail, String> {
+        let (_, stored) = self.load(id).ok_or_else(|| unknown_run(id))?;
+        let stored = stored?;
+        let steps = stored
+            .run
+            .steps()
+            .into_iter()
+            .map(|it| step_summary(&stored.run, &it, it.path.len() / 2));
+        let effect = stored.effects.values().flatten();
+        Ok(RunDetail {
+            summary: self.summary(&id.into(), &stored),
+            steps: steps.collect(),
+            graph: graph(&stored.run),
+            link: self.config().and_then(|config| config.link(id)),
+            questions: self
+                .questions(&stored)
+                .iter()
+                .map(|question| self.question_view(&stored, question))
+                .collect(),
+            effects: effect
+                .map(|effect| RunEffectSummary {
+                    description: redact_urls(&effect.description),
+                    until: effect.expires.map(time),
+                })
+                .collect(),
+        })
+    }
+}
+
+fn unknown_run(id: &str) -> String {
+    format!("there is no run {id}: `watchfire respond list` lists them")
+}
+
+impl rpc::Service for ResponseService {
+    const NAME: &'static str = "playbooks";
+    type Request = PlaybookRequest;
+    type Response = PlaybookResponse;
+
+    fn permission(request: &PlaybookRequest) -> Permission {
+        match request {
+            PlaybookRequest::Start(..)
+            | PlaybookRequest::Answer { .. }
+            | PlaybookRequest::Stop { .. } => Permission::Write(Resource::Approvals),
+            PlaybookRequest::Replay(_) => Permission::Write(Resource::Playbooks),
+            _ => Permission::Read,
+        }
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        request: PlaybookRequest,
+    ) -> BoxFuture<'_, Result<PlaybookResponse, rpc::Error>> {
+        Box::pin(async move {
+            let response = self.process(caller, request).await;
+            match response {
+                PlaybookResponse::Failed(reason) => Err(rpc::Error::from_reason(reason)),
+                response => Ok(response),
+            }
+        })
+    }
+
+    fn audit(request: &PlaybookRequest) -> Option<String> {
+        Some(match request {
+            PlaybookRequest::Start(start, _) => format!("RunPlaybook {}", start.playbook),
+            PlaybookRequest::Answer { run, reply, .. } => {
+                format!("AnswerRun {run} {}", reply.answer.name())
+            }
+            PlaybookRequest::Stop { run, .. } => format!("UndoRun {run}"),
+            _ => return None,
+        })
+    }
+}

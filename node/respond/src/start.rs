@@ -1,0 +1,200 @@
+//! Creates a run from a playbook and a finding.
+
+use super::ResponseService;
+use super::automatic::AUTOMATIC_INITIATOR;
+use super::cache::ActivePlaybook;
+use super::message::StartRunRequest;
+use super::stored::{Error, RunMetadata, StoredRun};
+use actors::losses::Loss;
+use cluster::replication::ReplicatedFinding;
+use cluster::rpc;
+use coordination::control_log::ControlLog;
+use coordination::control_log::limits::MAX_RUNS;
+use domain::entity::Entity;
+use domain::{FindingId, Timestamp};
+use host::entropy::secret;
+use monitor::control_log::RUNS_HIGH_WATER;
+use response::document::Playbook;
+use response::run::{Run, RunParams};
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+/// Minimum length of a finding ID prefix.
+const MIN_ID_PREFIX_LEN: usize = 6;
+
+/// The error returned until the site has configured responses.
+pub const NOT_CONFIGURED: &str = "nothing may respond yet: `watchfire respond setup --example` prints \
+                              a configuration to begin with";
+
+/// Returns how many runs may be unfinished when one of this kind starts. Approvals wait for up to a
+/// day, so each more urgent kind has room that the others cannot take.
+const fn max_unfinished(is_automatic: bool, awaits_person: bool) -> usize {
+    match (is_automatic, awaits_person) {
+        (true, true) => RUNS_HIGH_WATER,
+        (false, true) => MAX_RUNS * 3 / 4,
+        (true, false) => MAX_RUNS * 7 / 8,
+        // The control log enforces its own limit.
+        (false, false) => usize::MAX,
+    }
+}
+
+impl ResponseService {
+    /// Starts a playbook and returns the run ID.
+    pub(super) async fn start_run(
+        &self,
+        request: StartRunRequest,
+        by: &str,
+    ) -> Result<String, String> {
+        let (metadata, run) = self.prepare_run(&request, by).await?;
+        let id = run.id().to_owned();
+        let stored = StoredRun::new(metadata, run);
+        let awaits_person = request.approval || !self.questions(&stored).is_empty();
+        self.check_room(&id, by == AUTOMATIC_INITIATOR, awaits_person)?;
+        match self.save(None, &stored).await {
+            // A conflict means that the same run was just started elsewhere.
+            Ok(_) | Err(Error::Conflict) => Ok(id),
+            Err(Error::Refused(reason)) => Err(reason),
+            Err(Error::Unavailable(reason)) => Err(rpc::Error::outcome_unknown(reason).to_string()),
+        }
+    }
+
+    /// Refuses a new run if the remaining room is reserved for more urgent ones. The check is made
+    /// before proposing, so that all releases keep applying the control log identically.
+    fn check_room(&self, id: &str, is_automatic: bool, awaits_person: bool) -> Result<(), String> {
+        let count = |log: &ControlLog| {
+            let runs = log.runs().all();
+            let unfinished = runs.values().filter(|run| run.ended.is_none()).count();
+            (!runs.contains_key(id)).then_some(unfinished)
+        };
+        match self.deps.control_log.read(count).flatten() {
+            Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
+                self.deps.losses.record(Loss::CommandOverLimit, 1);
+                Err(format!(
+                    "{unfinished} runs are unfinished, and the remaining room is reserved for more \
+                     urgent ones, such as runs that a person starts without approval. Answer or \
+                     stop some; `watchfire respond list` shows them"
+                ))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Builds a new run without storing it. Its effects are performed only after it is committed.
+    pub(super) async fn prepare_run(
+        &self,
+        request: &StartRunRequest,
+        by: &str,
+    ) -> Result<(RunMetadata, Run), String> {
+        self.config().ok_or(NOT_CONFIGURED)?;
+        let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+        if request.id.as_ref().is_some_and(|id| id.is_empty() || !id.chars().all(is_id)) {
+            return Err("the id of a run has lower-case letters, digits and -".into());
+        }
+        let playbooks = self.active_playbooks().await;
+        let active = find_active(&playbooks, &request.playbook)?;
+        let record = match &request.finding {
+            Some(id) => Some(self.finding(id).await?),
+            None => None,
+        };
+        let run = self.new_run(&active.playbook, &playbooks, record.as_ref(), request)?;
+        let metadata = RunMetadata {
+            finding: record.as_ref().map(|record| record.id),
+            entity: record.as_ref().map_or_else(String::new, |record| record.entity.to_string()),
+            case: record.as_ref().map(|record| self.case(record)),
+            playbook: active.name.to_string(),
+            playbook_id: active.playbook.id.clone(),
+            version: active.version,
+            by: by.into(),
+            started: self.deps.clock.wall(),
+        };
+        Ok((metadata, run))
+    }
+
+    /// Creates the state machine for `playbook`, which may call `others`.
+    pub(super) fn new_run(
+        &self,
+        playbook: &Playbook,
+        others: &[ActivePlaybook],
+        record: Option<&ReplicatedFinding>,
+        request: &StartRunRequest,
+    ) -> Result<Run, String> {
+        let id = request.id.clone().unwrap_or_else(|| secret()[..12].to_owned());
+        let mut values = record.map_or_else(BTreeMap::new, finding_variables);
+        let link = self.config().and_then(|config| config.link(&id));
+        values.extend(link.map(|link| ("__link__".into(), link)));
+        values
+            .retain(|name, _| playbook.playbook_variables.get(name).is_some_and(|it| it.external));
+        values.extend(request.values.clone());
+        let others = || others.iter().map(|entry| &*entry.playbook);
+        let approved = others().chain([playbook]).filter(|_| request.approval);
+        let approve = approved.flat_map(|entry| entry.workflow.keys().cloned()).collect();
+        let lookup = |id: &str, version: Option<&str>| {
+            let is_match = |entry: &&Playbook| {
+                entry.id == id
+                    && version.is_none_or(|version| is_same_time(version, entry.modified))
+            };
+            others().find(is_match).cloned()
+        };
+        let (id, playbook) = (id.as_str().into(), playbook.clone());
+        let start = RunParams { id, playbook, values, approve, lookup: &lookup };
+        Ok(Run::start(self.deps.clock.wall(), start).map_err(|error| error.to_string())?.0)
+    }
+
+    /// Finds a finding by its ID, or by a unique prefix as shown in lists.
+    pub(super) async fn finding(&self, id: &str) -> Result<ReplicatedFinding, String> {
+        if let Some(record) = id.parse().ok().and_then(|id: FindingId| self.deps.findings.get(id)) {
+            return Ok(record);
+        }
+        let mut found = Vec::new();
+        let visit = |record: &ReplicatedFinding| {
+            if id.len() >= MIN_ID_PREFIX_LEN
+                && found.len() < 2
+                && record.id.to_string().starts_with(id)
+            {
+                found.push(record.clone());
+            }
+        };
+        self.deps.findings.for_each(visit).await;
+        match (found.pop(), found.is_empty()) {
+            (Some(record), true) => Ok(record),
+            (Some(_), false) => Err(format!("several findings begin with {id}: give more digits")),
+            (None, _) => Err(format!("there is no finding {id}")),
+        }
+    }
+}
+
+/// Returns the active playbook called `name`.
+pub fn find_active<'a>(
+    playbooks: &'a [ActivePlaybook],
+    name: &str,
+) -> Result<&'a ActivePlaybook, String> {
+    playbooks.iter().find(|entry| *entry.name == *name).ok_or_else(|| {
+        let all: Vec<&str> = playbooks.iter().map(|entry| &*entry.name).collect();
+        let known = if all.is_empty() { "none has".into() } else { all.join(", ") };
+        format!("no playbook {name:?} has an active version; {known}")
+    })
+}
+
+/// Returns whether the version string `text` denotes `at`. Playbook versions are identified by
+/// modification time.
+fn is_same_time(text: &str, at: Timestamp) -> bool {
+    text.parse::<jiff::Timestamp>().is_ok_and(|time| time.as_millisecond() == at.millis())
+}
+
+/// Returns the playbook variables derived from a finding.
+fn finding_variables(record: &ReplicatedFinding) -> BTreeMap<String, String> {
+    let entity = record.entity.to_string();
+    let mut values = BTreeMap::from([
+        ("__finding__".to_owned(), record.id.to_string()),
+        ("__class__".into(), record.class.name().into()),
+        ("__severity__".into(), record.effective_severity().name().into()),
+    ]);
+    let name = match &record.entity {
+        Entity::Host(_) if entity.parse::<IpAddr>().is_ok() => "__address__",
+        Entity::Host(_) => "__host__",
+        Entity::User(_) => "__account__",
+        Entity::Source(_) => return values,
+    };
+    values.insert(name.into(), entity);
+    values
+}

@@ -1,0 +1,153 @@
+//! The state of a run in the control log. Updates use compare-and-swap on the run's version.
+
+use super::ResponseService;
+use super::experience::encode_outcome;
+use coordination::control_log::{Command, CommandReply, ControlLog, Rejection};
+use domain::{FindingId, Text, Timestamp};
+use pipeline::adapters::documents::{compress, decompress};
+use response::action_request::ActionKey;
+use response::actions::{AppliedEffect, UndoToken};
+use response::run::{ActionStatus, Run, RunInput};
+use response::selection::ResponseCase;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// Interval for polling whether a committed write has been applied locally.
+const APPLY_POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+/// Version of the stored format, recorded in each run.
+const FORMAT: u32 = 1;
+
+/// The origin of a run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RunMetadata {
+    /// The finding that triggered the run, if any.
+    pub finding: Option<FindingId>,
+    /// The finding's entity.
+    pub entity: String,
+    /// The case for which the playbook was selected.
+    pub case: Option<ResponseCase>,
+    /// Name of the playbook.
+    pub playbook: String,
+    pub playbook_id: String,
+    pub version: u64,
+    /// The initiator.
+    pub by: Text,
+    /// Start time.
+    #[serde(rename = "begun")]
+    pub started: Timestamp,
+}
+
+/// A run and the bookkeeping that a node needs to resume it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct StoredRun {
+    format: u32,
+    #[serde(rename = "about")]
+    pub metadata: RunMetadata,
+    /// The state machine.
+    pub run: Run,
+    /// Actions for which a request may have been sent, with their start times.
+    #[serde(rename = "begun")]
+    pub attempts: BTreeMap<ActionKey, Timestamp>,
+    /// Actions for which an undo request may have been sent.
+    pub undoing: BTreeSet<ActionKey>,
+    /// The applied effects of each action, stored for a later undo.
+    pub effects: BTreeMap<ActionKey, Vec<AppliedEffect>>,
+}
+
+/// An error from storing a run.
+#[derive(Debug)]
+pub enum Error {
+    /// The run was modified concurrently.
+    Conflict,
+    /// The write was rejected, and retrying will not help.
+    Refused(String),
+    /// The cluster did not respond, so the outcome is unknown.
+    Unavailable(String),
+}
+
+impl StoredRun {
+    pub fn new(metadata: RunMetadata, run: Run) -> Self {
+        let (attempts, undoing, effects) = (BTreeMap::new(), BTreeSet::new(), BTreeMap::new());
+        Self { format: FORMAT, metadata, run, attempts, undoing, effects }
+    }
+
+    /// Fails the actions of a stopped run that were never sent, so that they are neither awaited
+    /// nor undone.
+    pub(super) fn drop_unsent(&mut self, now: Timestamp) {
+        let actions = self.run.actions().iter().filter(|issued| issued.is_in_flight());
+        let keys = actions.map(|issued| issued.action.key.clone());
+        let unsent: Vec<ActionKey> = keys.filter(|key| !self.attempts.contains_key(key)).collect();
+        for key in unsent {
+            self.run.step(now, RunInput::Failed { key, reason: "it was never sent".into() });
+        }
+    }
+
+    /// Returns the time at which the run's last reversible effect expires if it is not undone.
+    fn effects_expire_at(&self, now: Timestamp) -> Timestamp {
+        let is_in_force = |key: &ActionKey| {
+            let mut actions = self.run.actions().iter().filter(|issued| issued.action.key == *key);
+            actions.any(|issued| issued.status != ActionStatus::Undone)
+        };
+        let in_force = self.effects.iter().filter(|(key, _)| is_in_force(key));
+        let in_force = in_force.flat_map(|(_, effects)| effects);
+        let lasting = in_force.filter(|effect| effect.undo_token != UndoToken::Irreversible);
+        lasting
+            .map(|effect| effect.expires.unwrap_or(Timestamp::from_micros(i64::MAX)))
+            .max()
+            .unwrap_or(now)
+    }
+
+    pub(super) fn decode(state: &[u8]) -> Result<Self, String> {
+        let text = decompress(state).map_err(|error| error.to_string())?;
+        let stored: Self = serde_json::from_slice(&text).map_err(|error| error.to_string())?;
+        match stored.format {
+            FORMAT => Ok(stored),
+            other => Err(format!("it is of format {other}, which this version does not know")),
+        }
+    }
+}
+
+impl ResponseService {
+    /// Loads a run and its version.
+    pub(super) fn load(&self, id: &str) -> Option<(u64, Result<StoredRun, String>)> {
+        let get_run = |log: &ControlLog| log.runs().all().get(id).cloned();
+        let run = self.deps.control_log.read(get_run)??;
+        Some((run.version, StoredRun::decode(&run.state)))
+    }
+
+    /// Returns the version of a run.
+    pub(super) fn version(&self, id: &str) -> Option<u64> {
+        self.deps.control_log.read(|log| log.runs().all().get(id).map(|run| run.version))?
+    }
+
+    /// Commits a run if its version is still `expected`. Returns the new version once this node has
+    /// applied it.
+    pub(super) async fn save(
+        &self,
+        expected: Option<u64>,
+        stored: &StoredRun,
+    ) -> Result<u64, Error> {
+        let json = serde_json::to_vec(stored).map_err(|error| Error::Refused(error.to_string()))?;
+        let outcome = encode_outcome(stored, self.deps.clock.wall());
+        let (id, state) = (stored.run.id().into(), compress(&json));
+        let lasts = stored.effects_expire_at(self.deps.clock.wall());
+        let put = Command::PutRun { id, expected, state, outcome, lasts };
+        match self.deps.control_log.propose(put).await {
+            Ok(CommandReply::Version(version)) => {
+                // A follower may apply the entry shortly after the leader.
+                while self.version(stored.run.id()).is_some_and(|applied| applied < version) {
+                    sleep(APPLY_POLL_INTERVAL).await;
+                }
+                Ok(version)
+            }
+            Ok(CommandReply::Refused(Rejection::Overtaken(..))) => Err(Error::Conflict),
+            Ok(other) => Err(Error::Refused(
+                other.rejection().map_or_else(|| format!("{other:?}"), ToString::to_string),
+            )),
+            Err(error) => Err(Error::Unavailable(error.to_string())),
+        }
+    }
+}

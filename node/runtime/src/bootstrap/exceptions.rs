@@ -1,0 +1,36 @@
+//! Supplies a node's detection with the cluster's committed exceptions.
+
+use actors::detection::provider::ValueProvider;
+use cluster::member::ControlLogReader;
+use detection::exceptions::Exceptions;
+use domain::lock;
+use std::sync::{Arc, Mutex};
+
+/// Reads exceptions from the control log and compiles them once per change.
+pub struct ClusterExceptions {
+    view: ControlLogReader,
+    cached: Mutex<(u64, Arc<Exceptions>)>,
+}
+
+impl ClusterExceptions {
+    pub fn new(view: ControlLogReader) -> Self {
+        Self { view, cached: Mutex::default() }
+    }
+}
+
+impl ValueProvider<Exceptions> for ClusterExceptions {
+    fn current(&self) -> Arc<Exceptions> {
+        let mut cached = lock(&self.cached);
+        let changed = self.view.read(|log| {
+            let committed = log.exceptions();
+            let is_new = committed.changed() != cached.0;
+            is_new
+                .then(|| (committed.changed(), Exceptions::new(committed.all().values().cloned())))
+        });
+        // During shutdown the log is gone, so keep the cached value.
+        if let Some(Some((version, exceptions))) = changed {
+            *cached = (version, Arc::new(exceptions));
+        }
+        Arc::clone(&cached.1)
+    }
+}

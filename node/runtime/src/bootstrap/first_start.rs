@@ -1,0 +1,95 @@
+//! A node's first start: it bootstraps a cluster or obtains an ID from an existing one.
+
+use super::Error;
+use admin::config::NodeConfig;
+use cluster::control::{self, ControlRequest, ControlResponse, call};
+use cluster::member;
+use cluster::transport::{Error as LinkError, Transport};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+
+/// The ID of the node that bootstraps a cluster.
+const BOOTSTRAP_NODE_ID: u64 = 1;
+
+/// The duration of one attempt to obtain an ID. Each failure is logged.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Attempts before the node exits, so that the failure is noticed.
+const MAX_ATTEMPTS: u32 = 6;
+
+/// The time a seed has to report whether it belongs to a cluster.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Returns the ID for a new node.
+///
+/// # Errors
+/// Fails if there are no seeds, a cluster already exists when bootstrapping, or no cluster admits
+/// the node.
+pub(super) async fn obtain_id(
+    config: &NodeConfig,
+    address: &str,
+    bootstrap: bool,
+    transport: &Arc<Transport>,
+) -> Result<u64, Error> {
+    // All nodes may share one seed list, and this node is not serving yet.
+    let others: Vec<String> = config.seeds.iter().filter(|s| *s != address).cloned().collect();
+    if bootstrap {
+        return match find_existing_cluster(others, transport).await {
+            None => Ok(BOOTSTRAP_NODE_ID),
+            Some((seed, detail)) => {
+                Err(Error::ClusterExists { name: config.name.clone(), seed, detail })
+            }
+        };
+    }
+    if others.is_empty() {
+        return Err(Error::NoSeeds(config.name.clone()));
+    }
+    let mut remaining = MAX_ATTEMPTS;
+    loop {
+        remaining -= 1;
+        match member::reserve_node_id(transport, &others, address, ATTEMPT_TIMEOUT).await {
+            Err(error @ (member::Error::Control(_) | member::Error::Undecided(_)))
+                if remaining > 0 =>
+            {
+                let seconds = remaining * ATTEMPT_TIMEOUT.as_secs() as u32;
+                tracing::warn!(
+                    "{}: no cluster takes it in yet, and it ends in {seconds} s: {error}",
+                    config.name
+                );
+            }
+            Err(error @ member::Error::Control(control::Error::Unreachable(_))) => {
+                return Err(Error::SeedsUnreachable(error));
+            }
+            id => return Ok(id?),
+        }
+    }
+}
+
+/// Returns a seed that belongs to a cluster, with a description of the evidence.
+async fn find_existing_cluster(
+    others: Vec<String>,
+    transport: &Arc<Transport>,
+) -> Option<(String, String)> {
+    let mut probes = JoinSet::new();
+    for address in others {
+        let transport = Arc::clone(transport);
+        probes.spawn(async move {
+            let status = ControlRequest::Status { digest: false };
+            (call(&transport, &address, &status, PROBE_TIMEOUT).await, address)
+        });
+    }
+    while let Some(result) = probes.join_next().await {
+        if let Ok((Err(control::Error::Link(LinkError::Refused(reason))), address)) = result {
+            return Some((address, format!("it refuses this node: {reason}")));
+        }
+
+        if let Ok((Ok(ControlResponse::Status(status)), address)) = result
+            && !status.members.is_empty()
+        {
+            let names: Vec<&str> = status.members.values().map(|m| &*m.name).collect();
+            return Some((address, format!("of {}", names.join(", "))));
+        }
+    }
+    None
+}

@@ -1,0 +1,270 @@
+//! Wires up a cluster node's detection pipeline and services.
+
+use super::exceptions::ClusterExceptions;
+use super::{Error, RunningNode, services};
+use actors::detection::models::{Learner, ModelHost};
+use actors::ports::{Clock, NoFaults, ThreadMode};
+use actors::service::Service;
+use admin::config::NodeConfig;
+use admin::node_health::HealthChecker;
+use admin::renewal::CertificateRenewer;
+use cluster::BoxFuture;
+use cluster::topology::{ClusterView, cluster_view};
+use datapath::DataPathDeps;
+use datapath::feedback::FeedbackService;
+use datapath::message::Durability;
+use detect::{LIVE_STALL_TIMEOUT, shard_count};
+use domain::SourceNames;
+use host::{SystemClock, usage};
+use ingest::nats::NatsIngest;
+use ingest::syslog::SyslogIngest;
+use models::retraining::{self, Retraining};
+use models::rollout;
+use notify::Notifier;
+use pipeline::adapters::documents::DocumentStore;
+use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
+use pipeline::recorder::{self, Bundles};
+use pipeline::rules::ReloadableRules;
+use pipeline::supervision_tree::{EDGE, PipelineDeps};
+use respond::ResponseService;
+use respond::adapters::action_executor::HostExecutor;
+use shipper::LogFollowService;
+use std::sync::{Arc, Mutex};
+use store::Store;
+
+/// The file name of the event store.
+const EVENTS_FILE: &str = "events.redb";
+
+/// The future that runs a node's actors until the node must exit.
+pub type PipelineFuture = BoxFuture<'static, Result<(), datapath::Error>>;
+
+/// Opens the store of findings, examples, models and the verdict ledger.
+pub(super) fn open_event_store(config: &NodeConfig) -> Result<Arc<Store>, Error> {
+    let path = config.data.join(EVENTS_FILE);
+    let store = Store::open(&path).map_err(|error| match error {
+        store::Error::Corrupt { detail } => Error::EventStoreCorrupt { path, detail },
+        other => other.into(),
+    })?;
+    Ok(Arc::new(store))
+}
+
+/// Prepares a node's actors. The returned future participates in the cluster and analyzes events
+/// while it is polled. The node must exit when it completes.
+///
+/// # Errors
+/// Fails if the store or the findings output cannot be opened.
+pub fn prepare_pipeline<'a>(
+    config: &'a NodeConfig,
+    running: &'a RunningNode,
+    rules: Arc<ReloadableRules>,
+) -> BoxFuture<'a, Result<PipelineFuture, Error>> {
+    Box::pin(async move {
+        let store = Arc::clone(&running.events);
+        let settings = &config.detection;
+        let bundle_store = Arc::new(Bundles(Some(Arc::clone(&store))));
+        let trained = recorder::latest_bundle(&store)?.map(Arc::new);
+        let models = ModelHost::with_learning(trained.clone());
+        models.set_trained(trained);
+        let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
+        let host = models.clone();
+        let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
+        let notifications = notifier(config, running, &view, &clock);
+        let responses = responses(config, running, &view, &clock);
+        let retraining = retraining(config, running, &models, &clock);
+        let shadowing = running.rollout.init(rollout::RolloutDeps {
+            store: Arc::clone(&store),
+            transport: Arc::clone(&running.transport),
+            view: running.member.reader(),
+            me: running.member.me().clone(),
+            host: models.clone(),
+            budget: settings.budget,
+            documents: rollout::ClusterDocuments::new(
+                DocumentStore::open(&config.data),
+                Arc::clone(&rules),
+            ),
+            document_owners: vec![notifications.clone(), responses.clone()],
+            clock: Arc::clone(&clock),
+            losses: running.monitor.losses().clone(),
+        });
+        let pipeline = PipelineDeps {
+            shards: shard_count(settings.shards),
+            rules,
+            budget: settings.budget,
+            stall_timeout: LIVE_STALL_TIMEOUT,
+            sources: SourceNames::default(),
+            restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,
+            evict_expired: true,
+            models,
+            // The feedback service applies labels on top of these models.
+            learner: Some(Learner {
+                host,
+                store: bundle_store,
+                seed: settings.seed,
+                labels: Arc::default(),
+            }),
+            exceptions: Arc::new(ClusterExceptions::new(running.member.reader())),
+            // The data path substitutes its own recorder.
+            recorder: Arc::new(recorder::NullRecorder),
+            watch: Arc::new([shadowing, retraining.clone()]),
+            // The data path also supplies the forecast data.
+            forecasts: None,
+            losses: running.monitor.losses().clone(),
+            buggify: Arc::new(NoFaults),
+            threads: ThreadMode::default(),
+            clock,
+        };
+        let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline)).service();
+        let health = Arc::new(health(config, running));
+        let own = [feedback, health.service(), log_follower(config, running).service()];
+        let deps = DataPathDeps {
+            pipeline,
+            output: open_output(config, &store)?,
+            store,
+            transport: Arc::clone(&running.transport),
+            view,
+            findings: Arc::clone(running.member.replication()),
+            traces: running.traces.clone(),
+            services: services(&running.member, &running.rollout, &running.actor_admin, own),
+            learning: retraining.services(),
+            edge: edge_services(config, running, &notifications, &responses),
+            checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
+            cpu_time: usage::cpu_time,
+        };
+        let (me, view) = (running.member.me().clone(), running.member.reader());
+        running.actor_admin.init(me, view, Arc::clone(&running.transport), health);
+        running.registry.register(&running.actor_admin);
+        running.registry.register(&running.rollout);
+        running.registry.register(&notifications);
+        running.registry.register(&responses);
+        running.registry.register(&retraining);
+        Ok(Arc::clone(&running.data).run(deps))
+    })
+}
+
+/// Returns the services of the `edge` branch: API, notifications, listeners and responses.
+fn edge_services(
+    config: &NodeConfig,
+    running: &RunningNode,
+    notifications: &Arc<Notifier>,
+    responses: &Arc<ResponseService>,
+) -> [Service; EDGE.len()] {
+    let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
+    let syslog =
+        SyslogIngest { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
+    let (api, syslog, nats) = (running.api.service(), syslog.service(), nats.service());
+    let [runs, selector] = responses.services();
+    [api, notifications.service(), syslog, nats, runs, selector]
+}
+
+fn health(config: &NodeConfig, running: &RunningNode) -> HealthChecker {
+    running.monitor.register_weak(running.member.replication());
+    running.monitor.register_weak(&running.events);
+    running.monitor.register(Arc::new(running.member.reader()));
+    running.monitor.register_weak(running.data.stats());
+    running.monitor.register_weak(&running.rollout);
+    HealthChecker {
+        monitor: Arc::clone(&running.monitor),
+        transport: Arc::clone(&running.transport),
+        replication: Arc::clone(running.member.replication()),
+        renewal: CertificateRenewer { tls: config.tls.clone(), data_dir: config.data.clone() },
+        renewal_error: Mutex::default(),
+        logged: Mutex::default(),
+    }
+}
+
+fn notifier(
+    config: &NodeConfig,
+    running: &RunningNode,
+    view: &Arc<dyn ClusterView>,
+    clock: &Arc<dyn Clock>,
+) -> Arc<Notifier> {
+    let notifications = Notifier::new(notify::NotifierDeps {
+        transport: Arc::clone(&running.transport),
+        view: running.member.reader(),
+        me: running.member.me().clone(),
+        cluster: Arc::clone(view),
+        findings: Arc::clone(running.member.replication()),
+        data: config.data.clone(),
+        losses: running.monitor.losses().clone(),
+        clock: Arc::clone(clock),
+    });
+    running.monitor.register_weak(&notifications);
+    notifications
+}
+
+fn responses(
+    config: &NodeConfig,
+    running: &RunningNode,
+    view: &Arc<dyn ClusterView>,
+    clock: &Arc<dyn Clock>,
+) -> Arc<ResponseService> {
+    ResponseService::new(respond::ResponseDeps {
+        control_log: running.member.reader(),
+        cluster: Arc::clone(view),
+        findings: Arc::clone(running.member.replication()),
+        changed: running.changed.clone(),
+        losses: running.monitor.losses().clone(),
+        io: Arc::new(HostExecutor {
+            store: Arc::clone(&running.events),
+            data: config.data.clone(),
+        }),
+        clock: Arc::clone(clock),
+    })
+}
+
+fn retraining(
+    config: &NodeConfig,
+    running: &RunningNode,
+    host: &ModelHost,
+    clock: &Arc<dyn Clock>,
+) -> Arc<Retraining> {
+    Retraining::new(retraining::RetrainingDeps {
+        transport: Arc::clone(&running.transport),
+        view: running.member.reader(),
+        me: running.member.me().clone(),
+        cluster: Arc::new(cluster_view(&running.member)),
+        findings: Arc::clone(running.member.replication()),
+        store: Arc::clone(&running.events),
+        data: config.data.clone(),
+        host: host.clone(),
+        budget: config.detection.budget,
+        clock: Arc::clone(clock),
+    })
+}
+
+fn log_follower(config: &NodeConfig, running: &RunningNode) -> LogFollowService {
+    LogFollowService {
+        transport: Arc::clone(&running.transport),
+        address: running.member.me().address.clone(),
+        positions_dir: config.data.join("sent"),
+        paths: config.logs.iter().map(|logs| (logs.path.clone(), logs.timezone.clone())).collect(),
+        source: format!("logs:{}", config.name),
+        stats: Arc::clone(running.data.stats()),
+        durability: Durability::Region,
+    }
+}
+
+fn feedback_service(
+    running: &RunningNode,
+    store: &Arc<Store>,
+    view: &Arc<dyn ClusterView>,
+    parts: &PipelineDeps,
+) -> FeedbackService {
+    FeedbackService {
+        store: Arc::clone(store),
+        transport: Arc::clone(&running.transport),
+        view: Arc::clone(view),
+        findings: Arc::clone(running.member.replication()),
+        host: parts.models.clone(),
+        bundle_store: Arc::new(Bundles(Some(Arc::clone(store)))),
+        threads: parts.threads,
+        losses: running.monitor.losses().clone(),
+    }
+}
+
+/// Reopens the findings output at its committed length.
+fn open_output(config: &NodeConfig, store: &Store) -> Result<Option<FindingsOutput>, Error> {
+    let Some(path) = &config.detection.output else { return Ok(None) };
+    let opened = FindingsOutput::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?);
+    Ok(Some(opened.map_err(|error| Error::Output { path: path.clone(), error })?))
+}

@@ -1,0 +1,322 @@
+//! The log shipper's saved positions: how far each cluster has acknowledged each log, with
+//! fingerprints that identify the log. Only a log with the same content resumes at its position.
+
+use admin::adapters::cluster_files::{self, operator_config};
+use domain::SourceId;
+use host::files::{self, read, write};
+use host::read as reading;
+use host::read::ByteSource;
+use host::rotation::{
+    Fingerprint, HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log,
+};
+use host::segment::FollowCheckpoint;
+use host::walk::InputLocation;
+use parsers::{Checkpoint, Decoder, DecoderOptions};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ffi::OsStr;
+use std::fs::File;
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// The number of saved positions that are loaded.
+const MAX_POSITIONS: usize = 20_000;
+
+/// A failure to determine a log's position.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// A position file or log file cannot be accessed.
+    #[error(transparent)]
+    Files(#[from] files::Error),
+    /// The configuration of the operator.
+    #[error(transparent)]
+    Config(#[from] cluster_files::Error),
+    /// The log cannot be read.
+    #[error(transparent)]
+    Log(#[from] reading::Error),
+}
+
+/// The acknowledged position of a log.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LogPosition {
+    /// The source name in the cluster.
+    pub source: String,
+    /// Everything before this is acknowledged.
+    pub at: Checkpoint,
+    /// Identifies the log's content.
+    #[serde(default)]
+    file: Option<LogFingerprint>,
+    /// The follower's checkpoint, if the log was followed.
+    #[serde(default)]
+    pub followed: Option<FollowCheckpoint>,
+}
+
+/// The fingerprints of a log's acknowledged content.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct LogFingerprint {
+    path: PathBuf,
+    head: Fingerprint,
+    /// The bytes before the position. Earlier releases saved none for compressed files.
+    tail: Fingerprint,
+}
+
+impl LogPosition {
+    /// Creates the position at the start of a log.
+    fn new(source: String, file: LogFingerprint) -> Self {
+        Self { source, at: start_checkpoint(), file: Some(file), followed: None }
+    }
+
+    /// Skips the acknowledged bytes. Returns `false` if the input is shorter or differs.
+    ///
+    /// # Errors
+    /// Fails if the input cannot be read.
+    pub fn skip_acknowledged(&mut self, input: &mut ByteSource) -> Result<bool, reading::Error> {
+        let saved = self.file.as_ref().map(|fingerprint| fingerprint.tail).unwrap_or_default();
+        let tail = input.skip_verified(self.at.offset, saved)?;
+        if let Some((fingerprint, tail)) = self.file.as_mut().zip(tail) {
+            fingerprint.tail = tail;
+        }
+        Ok(tail.is_some())
+    }
+
+    /// Returns whether a log without a saved position is too short to be distinguished from another
+    /// of the same name, which the cluster has analyzed up to `end`.
+    pub fn is_ambiguous(&self, end: u64) -> bool {
+        let head_len = self.file.as_ref().map_or(0, |fingerprint| fingerprint.head.len);
+        head_len < HEAD_BYTES as u32 && end > u64::from(head_len)
+    }
+
+    /// Switches to the next numbered source name.
+    pub fn rename(&mut self) {
+        self.source = next_name(&self.source);
+    }
+
+    /// Resets the position to the start of the log.
+    pub fn rewind(&mut self) {
+        self.advance(&start_checkpoint(), Fingerprint::default());
+    }
+
+    /// Moves the position to `at`. `tail` is the fingerprint of the preceding bytes.
+    pub fn advance(&mut self, at: &Checkpoint, tail: Fingerprint) {
+        if let Some(fingerprint) = &mut self.file
+            && at.offset != self.at.offset
+        {
+            fingerprint.tail = tail;
+        }
+        self.at = at.clone();
+    }
+}
+
+/// The saved positions for one cluster.
+pub struct PositionStore {
+    dir: PathBuf,
+    all: BTreeMap<String, LogPosition>,
+}
+
+impl PositionStore {
+    /// Loads the positions for an operator's cluster from a state directory. They are keyed by the
+    /// cluster's CA certificates, so a recreated cluster with the same name and address starts
+    /// afresh.
+    ///
+    /// # Errors
+    /// Fails if the configuration or the CA certificates cannot be read.
+    pub fn open(state: &Path, operator: &Path) -> Result<Self, Error> {
+        let authorities = read(&operator_config(operator)?.tls.authorities)?;
+        let hash = blake3::hash(authorities.as_bytes()).to_hex();
+        Ok(Self::load(state.join("sent").join(&hash[..16])))
+    }
+
+    /// Loads the positions in `dir`.
+    pub fn load(dir: PathBuf) -> Self {
+        // The directory may not exist yet, and a file may be half written.
+        let entries = std::fs::read_dir(&dir).into_iter().flatten().take(MAX_POSITIONS).flatten();
+        let entries =
+            entries.filter_map(|entry| serde_json::from_str(&read(&entry.path()).ok()?).ok());
+        let all =
+            entries.map(|position: LogPosition| (position.source.clone(), position)).collect();
+        Self { dir, all }
+    }
+
+    /// Returns whether `source` has a saved position.
+    pub fn has(&self, source: &str) -> bool {
+        self.all.contains_key(source)
+    }
+
+    /// Returns the latest follower checkpoint of `path`.
+    pub fn followed(&self, path: &Path) -> Option<FollowCheckpoint> {
+        let name = path.display().to_string();
+        let all = self.all.values().filter_map(|position| position.followed.as_ref());
+        all.filter(|at| at.path == name).max_by_key(|at| at.segment).cloned()
+    }
+
+    /// Returns the position of a file that belongs to the log at `log_path`, even after rotation or
+    /// compression. Files are identified by content, so a different file at the same path gets a
+    /// new source name.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read.
+    pub fn for_file(
+        &self,
+        path: &Path,
+        log_path: &Path,
+        name: Option<&str>,
+    ) -> Result<LogPosition, Error> {
+        let failed = |error| files::Error::Io { path: path.to_owned(), error };
+        let full = path.canonicalize().map_err(failed)?;
+        let mut prefix = Vec::new();
+        let file = File::open(path).map_err(failed)?;
+        file.take(MAX_PREFIX_BYTES as u64).read_to_end(&mut prefix).map_err(failed)?;
+        // Fingerprint the decompressed content, which compression does not change.
+        let mut text = ByteSource::open(&InputLocation::File(path.to_owned()))?;
+        let text = text.peek(MAX_PREFIX_BYTES)?;
+        let head = Fingerprint::new(identifying_prefix(text));
+        let log_path = log_path.canonicalize().unwrap_or_else(|_| log_path.to_owned());
+        let log_path = format!("{}:{}", hostname(), log_path.display());
+        let legacy_name =
+            format!("{log_path}#{}", short_hash(&prefix[..prefix.len().min(HEAD_BYTES)]));
+        let sibling = LogFile::at(&full).map_err(failed)?;
+        let holds = |head, tail, at: &Checkpoint| {
+            sibling.as_ref().is_some_and(|file| file.matches(head, tail, at.offset))
+        };
+        let is_match = |position: &&LogPosition| {
+            let Some(fingerprint) = &position.file else {
+                // Earlier releases saved only the name.
+                let same = position.source == name.unwrap_or(&legacy_name);
+                return same && holds(Fingerprint::default(), Fingerprint::default(), &position.at);
+            };
+            let by_name = name.map(|name| has_base_name(&position.source, name));
+            by_name.unwrap_or_else(|| fingerprint.has_similar_name(&full))
+                && fingerprint.head.len > 0
+                && fingerprint.head.matches_start(text)
+                && holds(fingerprint.head, fingerprint.tail, &position.at)
+                && (by_name.is_some()
+                    || fingerprint.path.parent() == full.parent()
+                    || !fingerprint.is_in_place(position.at.offset))
+        };
+        let found = self.all.values().filter(is_match).max_by_key(|position| position.at.offset);
+        let hash = short_hash(identifying_prefix(&prefix));
+        let fingerprint = LogFingerprint { path: full, head, tail: Fingerprint::default() };
+        Ok(match found.cloned() {
+            Some(found) => {
+                let tail = found.file.map(|fingerprint| fingerprint.tail).unwrap_or_default();
+                LogPosition { file: Some(LogFingerprint { tail, ..fingerprint }), ..found }
+            }
+            None => {
+                let name = name.map_or_else(|| format!("{log_path}#{hash}"), ToOwned::to_owned);
+                LogPosition::new(self.unused_name(name, &hash), fingerprint)
+            }
+        })
+    }
+
+    /// Returns the number of leading bytes needed to identify a piped log named `name`.
+    pub fn head_bytes(&self, name: &str) -> usize {
+        let longest = self.heads(name).map(|(_, head)| head.len as usize).max();
+        longest.unwrap_or_default().max(HEAD_BYTES)
+    }
+
+    fn heads(&self, name: &str) -> impl Iterator<Item = (&LogPosition, Fingerprint)> {
+        let by_name =
+            self.all.values().filter(move |position| has_base_name(&position.source, name));
+        by_name.filter_map(|position| Some((position, position.file.as_ref()?.head)))
+    }
+
+    /// Returns the position of a piped log, identified by its first bytes. Skipping to the position
+    /// verifies the match.
+    pub fn for_pipe(&self, prefix: &[u8], name: &str) -> LogPosition {
+        let fingerprint =
+            self.heads(name).filter(|(_, head)| head.len > 0 && head.matches_start(prefix));
+        if let Some((position, _)) = fingerprint.max_by_key(|(position, _)| position.at.offset) {
+            return position.clone();
+        }
+        let prefix = identifying_prefix(prefix);
+        let fingerprint = LogFingerprint {
+            path: "-".into(),
+            head: Fingerprint::new(prefix),
+            tail: Fingerprint::default(),
+        };
+        LogPosition::new(self.unused_name(name.to_owned(), &short_hash(prefix)), fingerprint)
+    }
+
+    /// Returns an unused source name: `name`, or `name` with a suffix.
+    fn unused_name(&self, name: String, hash: &str) -> String {
+        let mut candidate = name;
+        if self.has(&candidate) && !candidate.ends_with(hash) {
+            candidate = format!("{candidate}#{hash}");
+        }
+        while self.has(&candidate) {
+            candidate = next_name(&candidate);
+        }
+        candidate
+    }
+
+    /// Saves a log's position.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be written.
+    pub fn save(&mut self, position: &LogPosition) -> Result<(), Error> {
+        let hash = blake3::hash(position.source.as_bytes()).to_hex();
+        let path = self.dir.join(format!("{}.json", &hash[..16]));
+        let bytes = serde_json::to_vec(position)
+            .map_err(|e| files::Error::Content { path: path.clone(), reason: e.to_string() })?;
+        self.all.insert(position.source.clone(), position.clone());
+        Ok(write(&path, &bytes, false)?)
+    }
+}
+
+impl LogFingerprint {
+    /// Returns whether `path` is named like a file of this log.
+    fn has_similar_name(&self, path: &Path) -> bool {
+        let name = |path: &Path| path.file_name().and_then(OsStr::to_str).map(ToOwned::to_owned);
+        name(&self.path).zip(name(path)).is_some_and(|(one, other)| is_same_log(&one, &other))
+    }
+
+    /// Returns whether the file is still at its path. If so, identical content in another directory
+    /// is a different log; if not, rotation may have moved it there.
+    fn is_in_place(&self, offset: u64) -> bool {
+        let file = LogFile::at(&self.path).ok().flatten();
+        file.is_some_and(|file| file.matches(self.head, self.tail, offset))
+    }
+}
+
+/// Returns the checkpoint at the start of a log.
+fn start_checkpoint() -> Checkpoint {
+    Decoder::new(SourceId::default(), DecoderOptions::default()).checkpoint().clone()
+}
+
+/// Increments the numeric suffix of `name`.
+fn next_name(name: &str) -> String {
+    let numbered = name.rsplit_once('-').and_then(|(name, n)| Some((name, n.parse::<u64>().ok()?)));
+    let (name, number) = numbered.unwrap_or((name, 1));
+    format!("{name}-{}", number + 1)
+}
+
+/// Returns the short content hash used in source names.
+fn short_hash(prefix: &[u8]) -> String {
+    blake3::hash(prefix).to_hex()[..8].to_owned()
+}
+
+/// Returns whether `source` is `name`, with or without a content suffix.
+fn has_base_name(source: &str, name: &str) -> bool {
+    source.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('#'))
+}
+
+/// A file modified this recently may end in a partial line.
+const GROWTH_WINDOW: Duration = Duration::from_secs(60);
+
+/// Returns whether a file may still be being written.
+pub fn is_growing(location: &InputLocation) -> bool {
+    let InputLocation::File(path) = location else { return false };
+    let modified = std::fs::metadata(path).and_then(|meta| meta.modified());
+    modified.is_ok_and(|at| at.elapsed().is_ok_and(|since| since < GROWTH_WINDOW))
+}
+
+/// Returns the host name.
+pub fn hostname() -> String {
+    let name = read(Path::new("/proc/sys/kernel/hostname")).unwrap_or_default();
+    let name = name.trim();
+    if name.is_empty() { "host".to_owned() } else { name.to_owned() }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,109 @@
+//! Tracks committed control log entries, so that each change is recorded in the journal once, by
+//! the first node to apply it.
+
+use crate::journal::JournalEvent;
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
+use domain::Text;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Name prefix of the flags that clients write.
+pub const KEY_PREFIX: &str = "key-";
+
+/// The control log state committed so far.
+#[derive(Debug, Default)]
+pub struct CommittedState {
+    /// The hash chain value after each entry, starting at index 1.
+    chains: Vec<u64>,
+    /// Active bundle version and epoch, by region.
+    active_bundles: Vec<(u64, u64)>,
+    /// Owner and epoch, by workload.
+    pub owners: BTreeMap<u32, (Option<u64>, u64)>,
+    /// Applied writes, and the last value of each key.
+    writes: BTreeSet<(Client, u64)>,
+    values: BTreeMap<u32, u64>,
+    /// Epoch and node of the last effect, by workload.
+    pub acted: BTreeMap<u32, (u64, usize)>,
+    /// Requests that were assigned an epoch.
+    epochs: BTreeSet<(Client, u64)>,
+}
+
+impl CommittedState {
+    /// Records an applied entry. Returns `true` if no node has applied it before.
+    pub fn is_first(&mut self, index: u64, chain: u64) -> bool {
+        let known = self.chains.len() as u64;
+        if index > known {
+            self.chains.push(chain);
+            return true;
+        }
+        false
+    }
+
+    /// Returns the highest index that any node has applied.
+    pub const fn last(&self) -> u64 {
+        self.chains.len() as u64
+    }
+
+    /// Returns the hash chain value at `index`, or 0 if no node has applied that entry.
+    pub fn chain_at(&self, index: u64) -> u64 {
+        let at = index.checked_sub(1).and_then(|i| self.chains.get(i as usize));
+        at.copied().unwrap_or_default()
+    }
+
+    /// Returns whether the last recorded value of `key` differs from `value`.
+    fn is_overwritten(&self, key: u32, value: Option<&Text>) -> bool {
+        let value = value.and_then(|v| v.parse().ok());
+        self.values.get(&key).copied() != value
+    }
+
+    /// Emits the journal events for a request that is applied for the first time.
+    ///
+    /// `log` is the state after the request, `regions` are the plan's regions, and `index_of` maps
+    /// a node ID to its index in the plan.
+    pub fn record_applied(
+        &mut self,
+        (index, request, reply): (u64, &CommandRequest, &CommandReply),
+        log: &ControlLog,
+        regions: &[String],
+        index_of: impl Fn(u64) -> Option<usize>,
+        mut emit: impl FnMut(JournalEvent),
+    ) {
+        if let (Command::SetFlag { name, value }, None) = (&request.command, reply.rejection())
+            && let Some(key) = name.strip_prefix(KEY_PREFIX).and_then(|k| k.parse().ok())
+        {
+            // A retry of an applied request is not a new write.
+            let done = self.writes.insert((request.client, request.sequence));
+            let again = log.settings().flags().get(name) == value.as_ref();
+            if done || (again && self.is_overwritten(key, value.as_ref())) {
+                let value = value.as_ref().and_then(|v| v.parse().ok()).unwrap_or_default();
+                self.values.insert(key, value);
+                emit(JournalEvent::Set { index, key, value });
+            }
+        }
+        if !request.command.is_watched() {
+            return;
+        }
+        if let CommandReply::Epoch(epoch) = reply
+            && self.epochs.insert((request.client, request.sequence))
+        {
+            emit(JournalEvent::Epoch { epoch: *epoch });
+        }
+        self.active_bundles.resize(regions.len(), (0, 0));
+        for (region, name) in regions.iter().enumerate() {
+            let bundles = log.bundles();
+            let uses = (bundles.used_in(name).unwrap_or_default(), bundles.epoch());
+            if self.active_bundles[region] != uses {
+                self.active_bundles[region] = uses;
+                emit(JournalEvent::Uses { region, version: uses.0, epoch: uses.1 });
+            }
+        }
+        if let Command::AssignWorkload { workload, .. } = &request.command
+            && let Some(known) = log.workloads().all().get(workload)
+        {
+            let now = (known.owner, known.epoch);
+            if self.owners.insert(*workload, now) != Some(now) {
+                let owner = known.owner.and_then(index_of);
+                emit(JournalEvent::Assigned { workload: *workload, owner, epoch: now.1 });
+            }
+        }
+    }
+}

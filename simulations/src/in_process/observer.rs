@@ -1,0 +1,206 @@
+//! Observes nodes for the journal, through log apply hooks and periodic polling.
+
+use super::actuators::Effects;
+use super::net::SharedNetwork;
+use crate::committed::CommittedState;
+use crate::journal::{Journal, JournalEvent};
+use crate::plan::Plan;
+use cluster::consensus::{Promise, RaftObserver, RecoveredState};
+use coordination::control_log::{CommandReply, CommandRequest, ControlLog};
+use domain::codec;
+use domain::entropy::mix64;
+use domain::lock;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard};
+use store::sim::SimDisk;
+
+/// The journal and the state needed to write it.
+pub struct Observer {
+    pub effects: Effects,
+    pub plan: Arc<Plan>,
+    net: SharedNetwork,
+    /// The network time at which setup finished. Earlier events are recorded at time 0.
+    pub started: Option<u64>,
+    pub journal: Journal,
+    pub committed: CommittedState,
+    /// Node IDs, by plan index.
+    pub ids: Vec<Option<u64>>,
+    /// Nodes that have just installed a snapshot, for faults triggered by that.
+    pub installed: Vec<usize>,
+    /// Number of durability promises verified against the disks.
+    pub promises: u64,
+}
+
+/// Locks the observer. No holder can leave it in an inconsistent state.
+pub fn lock_observer(observer: &Mutex<Observer>) -> MutexGuard<'_, Observer> {
+    lock(observer)
+}
+
+impl Observer {
+    pub fn new(plan: Arc<Plan>, net: SharedNetwork) -> Self {
+        Self {
+            effects: Effects::default(),
+            ids: vec![None; plan.nodes.len()],
+            plan,
+            net,
+            started: None,
+            journal: Journal::default(),
+            committed: CommittedState::default(),
+            installed: Vec::new(),
+            promises: 0,
+        }
+    }
+
+    /// Returns the time since setup finished.
+    pub fn now(&self) -> u64 {
+        self.started.map_or(0, |started| lock(&self.net).now().saturating_sub(started))
+    }
+
+    /// Records an event at the current time.
+    pub fn record(&mut self, subject: impl Into<Option<usize>>, event: JournalEvent) {
+        let now = self.now();
+        self.journal.record(now, subject, event);
+    }
+
+    /// Returns the plan index of the node with this ID.
+    pub fn index_of(&self, id: u64) -> Option<usize> {
+        self.ids.iter().position(|known| *known == Some(id))
+    }
+
+    fn record_entry(
+        &mut self,
+        requests: &[CommandRequest],
+        replies: &[CommandReply],
+        index: u64,
+        log: &ControlLog,
+    ) {
+        let plan = Arc::clone(&self.plan);
+        let mut committed = std::mem::take(&mut self.committed);
+        let mut events = Vec::new();
+        for (request, reply) in requests.iter().zip(replies) {
+            let index_of = |id| self.index_of(id);
+            let entry = (index, request, reply);
+            committed
+                .record_applied(entry, log, &plan.regions, index_of, |event| events.push(event));
+        }
+        self.committed = committed;
+        events.into_iter().for_each(|event| self.record(None, event));
+    }
+}
+
+/// Observes the log entries that one process applies.
+pub struct LogObserver {
+    observer: Arc<Mutex<Observer>>,
+    node: usize,
+    /// Hash chain over all entries applied so far.
+    chain: Mutex<u64>,
+    /// The disks of the Raft log and its journal.
+    disks: [SimDisk; 2],
+    promised: AtomicU64,
+    inspected: Mutex<DiskSnapshot>,
+}
+
+/// The durable state at the last inspection, and the disks' change counters at that time.
+#[derive(Default)]
+struct DiskSnapshot {
+    changes: [u64; 2],
+    durable: Option<RecoveredState>,
+}
+
+/// Sampling interval for verifying log promises after the disks have changed, which takes about a
+/// millisecond.
+///
+/// Votes are always verified, and so is every promise made while the journal has unsynced data. The
+/// log itself is usually unsynced: it is checkpointed lazily, and the journal covers the
+/// difference.
+const VERIFY_ONE_IN: u64 = 512;
+
+impl LogObserver {
+    /// Creates an observer for a process whose state machine was opened at index `applied`.
+    pub fn new(
+        observer: Arc<Mutex<Observer>>,
+        node: usize,
+        applied: u64,
+        disks: [SimDisk; 2],
+    ) -> Self {
+        let chain = Mutex::new(lock_observer(&observer).committed.chain_at(applied));
+        let (promised, inspected) = (AtomicU64::new(0), Mutex::default());
+        Self { observer, node, chain, disks, promised, inspected }
+    }
+
+    fn chain(&self) -> MutexGuard<'_, u64> {
+        lock(&self.chain)
+    }
+}
+
+impl LogObserver {
+    /// Checks R4: the promised state would survive an immediate power cut.
+    fn is_durable(&self, promise: Promise) -> bool {
+        let number = self.promised.fetch_add(1, Ordering::Relaxed);
+        let changes = self.disks.each_ref().map(SimDisk::changes);
+        let mut inspected = lock(&self.inspected);
+        if inspected.durable.is_none() || inspected.changes != changes {
+            let is_vote = matches!(promise, Promise::Vote { .. });
+            let synced = self.disks[1].is_synced();
+            if synced && !is_vote && !number.is_multiple_of(VERIFY_ONE_IN) {
+                return true;
+            }
+            let copies = self.disks.each_ref().map(|disk| disk.as_synced().backend());
+            // Files that cannot be opened hold no durable state.
+            *inspected =
+                DiskSnapshot { changes, durable: RecoveredState::from_backends(copies).ok() };
+        }
+        lock_observer(&self.observer).promises += 1;
+        inspected.durable.is_some_and(|durable| durable.honors(promise))
+    }
+}
+
+impl RaftObserver for LogObserver {
+    fn on_applied(
+        &self,
+        index: u64,
+        requests: &[CommandRequest],
+        replies: &[CommandReply],
+        log: &ControlLog,
+    ) {
+        let mut chain = self.chain();
+        for request in requests {
+            // Encoding cannot fail, because the request was already sent over the network.
+            for part in codec::encode(0, request).unwrap_or_default().chunks(8) {
+                let mut word = [0; 8];
+                word[..part.len()].copy_from_slice(part);
+                *chain = mix64(*chain ^ u64::from_le_bytes(word));
+            }
+        }
+        *chain = mix64(*chain ^ index);
+        if index == 0 {
+            // The bootstrap entry, which every node has.
+            *chain = 0;
+            return;
+        }
+        // An entry must be durable before it is applied, regardless of its term.
+        self.on_promise(Promise::Log { term: u64::MAX, index });
+        let mut observer = lock_observer(&self.observer);
+        observer.record(self.node, JournalEvent::Applied { index, chain: *chain });
+        if observer.committed.is_first(index, *chain) {
+            observer.record_entry(requests, replies, index, log);
+        }
+    }
+
+    fn on_snapshot_installed(&self, index: u64, _: &ControlLog) {
+        let mut observer = lock_observer(&self.observer);
+        let chain = observer.committed.chain_at(index);
+        *self.chain() = chain;
+        observer.record(self.node, JournalEvent::Installed { index, chain });
+        observer.record(self.node, JournalEvent::Sometimes("snapshot-installed"));
+        observer.installed.push(self.node);
+    }
+
+    fn on_promise(&self, promise: Promise) {
+        if !self.is_durable(promise) {
+            let message = format!("what was promised would be lost in a power cut: {promise:?}");
+            lock_observer(&self.observer)
+                .record(self.node, JournalEvent::Broken { invariant: "R4", message });
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! T1: a failed actor restarts promptly, and undisturbed supervision trees match the declared tree.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "T1",
+    description: "an actor that failed is up again soon, and the tree is the declared one",
+    source: "chaos T1; design 6",
+    bound: Some(Duration::from_secs(10)),
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let mut down: BTreeMap<(Option<u32>, &str), usize> = BTreeMap::new();
+    let mut last_pause: BTreeMap<Option<u32>, u64> = BTreeMap::new();
+    let (mut checked, settled) = (0, case.settled_nodes());
+    let late = |since: usize, now: u64, last_pause: &BTreeMap<Option<u32>, u64>| {
+        let entry = &case.journal.entries[since];
+        let from = entry.at.max(last_pause.get(&entry.subject).copied().unwrap_or_default());
+        now.saturating_sub(from) > case.bound
+    };
+    for (pos, entry) in case.entries() {
+        match entry.event {
+            JournalEvent::Down => down.retain(|(node, _), _| *node != entry.subject),
+            JournalEvent::Paused | JournalEvent::Resumed => {
+                last_pause.insert(entry.subject, entry.at);
+            }
+            JournalEvent::ActorDown { path } => {
+                down.entry((entry.subject, path)).or_insert(pos);
+            }
+            JournalEvent::ActorUp { path } => {
+                let since = down.remove(&(entry.subject, path));
+                if let Some(since) = since.filter(|since| late(*since, entry.at, &last_pause)) {
+                    return CheckResult::broken(entry.at, format!("{path} was late"), [since, pos]);
+                }
+                checked += 1;
+            }
+            JournalEvent::TreeDiffers(ref difference)
+                if entry.subject.is_some_and(|id| settled.contains(&id)) =>
+            {
+                return CheckResult::broken(entry.at, difference.as_str(), [pos]);
+            }
+            _ => {}
+        }
+    }
+    let up = case.up_at_end();
+    for ((node, path), since) in &down {
+        let runs = node.and_then(|n| up.get(n as usize)).is_some_and(Option::is_some);
+        if runs && late(*since, case.plan.end(), &last_pause) {
+            let message = format!("{path} did not come back");
+            return CheckResult::broken(case.plan.end(), message, [*since]);
+        }
+    }
+    CheckResult::Held(checked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_missing_or_late_restart() {
+        let path = "detection/0/forest";
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Up).record(0, JournalEvent::ActorDown { path });
+        assert!(!bench.check(&INVARIANT).is_held(), "it never came back");
+        bench.record(0, JournalEvent::ActorUp { path });
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
+        bench
+            .record(0, JournalEvent::ActorDown { path })
+            .at(30_000_000)
+            .record(0, JournalEvent::ActorUp { path });
+        assert!(!bench.check(&INVARIANT).is_held(), "it was late");
+    }
+
+    #[test]
+    fn detects_incomplete_tree() {
+        let mut bench = JournalBuilder::default();
+        bench
+            .record(0, JournalEvent::Up)
+            .at(60_000_000)
+            .record(None, JournalEvent::Heals { core: vec![0] });
+        bench.at(75_000_000).record(1, JournalEvent::TreeDiffers("it was down until now".into()));
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(0, JournalEvent::TreeDiffers("node/detection/threats is missing".into()));
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

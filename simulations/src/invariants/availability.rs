@@ -1,0 +1,125 @@
+//! X2: once a healthy core exists, every kind of operation succeeds again, regardless of the other
+//! nodes' state. TigerBeetle's simulator calls this liveness mode.
+
+use super::{CheckContext, CheckResult, Invariant, one_owner};
+use crate::journal::{JournalEvent, Operation, OperationResult};
+use crate::plan::{Micros, SECOND};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "X2",
+    description: "with a healthy core every kind of operation succeeds again",
+    source: "chaos X2",
+    bound: Some(Duration::from_secs(15)),
+    check,
+};
+
+/// Only operations that start at least this long before the deadline count. A response may be lost,
+/// and clients retry only after five seconds.
+const GRACE_PERIOD: Micros = 10 * SECOND;
+
+const fn kind(operation: &Operation) -> &'static str {
+    match operation {
+        Operation::Write { .. } | Operation::Activate => "commands",
+        Operation::Read { .. } => "reads",
+        Operation::Ingest { .. } => "events",
+        Operation::Triage { .. } => "words on threats",
+    }
+}
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
+    let deadline = (healed + case.bound).min(case.plan.end());
+    // Some workloads may have no owner until then.
+    let owned = healed + one_owner::trust_delay(case);
+    let mut open = BTreeMap::new();
+    let mut invoked: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
+    let mut succeeded: BTreeMap<&str, u64> = BTreeMap::new();
+    for (pos, entry) in case.entries().filter(|(_, e)| e.at <= deadline) {
+        match &entry.event {
+            JournalEvent::Invoked { op, operation } => {
+                open.insert(*op, kind(operation));
+                let earliest =
+                    if matches!(operation, Operation::Ingest { .. }) { owned } else { healed };
+                if entry.at > healed && entry.at.max(earliest) + GRACE_PERIOD <= deadline {
+                    invoked.entry(kind(operation)).or_insert((0, pos)).0 += 1;
+                    // An earlier success is no evidence for this operation.
+                    succeeded.remove(kind(operation));
+                }
+            }
+            JournalEvent::Completed { op, result } => {
+                let completed =
+                    !matches!(result, OperationResult::Failed | OperationResult::Unknown);
+                if let Some(kind) = open.remove(op).filter(|_| completed && entry.at > healed) {
+                    *succeeded.entry(kind).or_default() += 1;
+                }
+            }
+            _ => {}
+        }
+    }
+    for (kind, (count, first)) in &invoked {
+        if !succeeded.contains_key(kind) {
+            let message = format!("{count} {kind} were asked for, and none succeeded at last");
+            return CheckResult::broken(deadline, message, [*first]);
+        }
+    }
+    CheckResult::Held(succeeded.values().sum())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_unavailable_cluster() {
+        let mut bench = JournalBuilder::default();
+        bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1, 2] });
+        bench.op(1, Operation::Read { key: 1 }, OperationResult::At { index: 1, value: None });
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.op(2, Operation::Write { key: 1, value: 1 }, OperationResult::Unknown);
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+
+    #[test]
+    fn detects_cluster_that_stops_serving() {
+        let mut bench = JournalBuilder::default();
+        bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1, 2] });
+        let read = |done| (Operation::Read { key: 1 }, done);
+        for (op, (operation, done)) in
+            [read(OperationResult::At { index: 1, value: None }), read(OperationResult::Unknown)]
+                .into_iter()
+                .enumerate()
+        {
+            bench.at(61_000_000 + op as u64 * 1_000_000).op(op as u64, operation, done);
+            assert_eq!(bench.check(&INVARIANT).is_held(), op == 0);
+        }
+    }
+
+    #[test]
+    fn ingest_may_wait_while_voters_regain_trust() {
+        for owed in [None, Some(8)] {
+            let mut bench = JournalBuilder::default();
+            bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1, 2] });
+            let operation = |end| Operation::Ingest { source: 1, start: end - 4, end };
+            bench.op(1, operation(4), OperationResult::Ingested).op(
+                2,
+                operation(8),
+                OperationResult::Unknown,
+            );
+            if let Some(beats) = owed {
+                bench.record(None, JournalEvent::HeartbeatsOwed(beats));
+            }
+            assert_eq!(bench.check(&INVARIANT).is_held(), owed.is_some());
+        }
+    }
+
+    #[test]
+    fn ignores_operations_near_deadline() {
+        let mut bench = JournalBuilder::default();
+        bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1, 2] });
+        bench.at(69_000_000).op(1, Operation::Read { key: 1 }, OperationResult::Unknown);
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(0));
+    }
+}

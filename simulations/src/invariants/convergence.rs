@@ -1,0 +1,77 @@
+//! C1, C3: connected nodes converge on the same findings soon after the links heal.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{JournalEntry, JournalEvent};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "C3",
+    description: "nodes that can talk know the same threats",
+    source: "chaos C1, C3; design 7, anti-entropy",
+    bound: Some(Duration::from_secs(10)),
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    if case.plan.links.iter().flatten().any(|link| link.loss > 0.0) {
+        // With permanent packet loss, the last updates may still be in flight.
+        return CheckResult::Held(0);
+    }
+    if !case.must_converge() {
+        return CheckResult::Held(0);
+    }
+    // A node that returns late may bring updates that have no time to spread.
+    let is_return = |e: &&JournalEntry| matches!(e.event, JournalEvent::Up | JournalEvent::Resumed);
+    let last = case.journal.entries.iter().rev().find(is_return).map(|e| e.at);
+    if last.is_some_and(|last| last + case.bound > case.plan.end()) {
+        return CheckResult::Held(0);
+    }
+    let settled = case.settled_nodes();
+    let (mut digests, mut checked): (BTreeMap<_, (u64, usize)>, _) = (BTreeMap::new(), 0);
+    for (pos, entry) in case.entries() {
+        let JournalEvent::FindingsDigest { digest, floor, findings } = entry.event else {
+            continue;
+        };
+        if !entry.subject.is_some_and(|node| settled.contains(&node)) {
+            continue;
+        }
+        checked += 1;
+        // Compare only nodes with the same GC floor. Others differ by the findings between their
+        // floors.
+        let (first, before) = *digests.entry(floor).or_insert((digest, pos));
+        if first != digest {
+            let message = format!("two nodes know different threats, the second {findings}");
+            return CheckResult::broken(entry.at, message, [before, pos]);
+        }
+    }
+    CheckResult::Held(checked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_diverged_findings() {
+        let knows = |digest| JournalEvent::FindingsDigest { digest, floor: None, findings: 1 };
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Up).record(1, JournalEvent::Up);
+        bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1] });
+        bench.at(75_000_000).record(0, knows(1)).record(1, knows(1)).record(2, knows(3));
+        assert_eq!(
+            bench.check(&INVARIANT),
+            CheckResult::Held(2),
+            "a node that is down is left out"
+        );
+        bench.record(1, knows(2));
+        assert!(!bench.check(&INVARIANT).is_held());
+        bench.plan.tuning.gossip_forgotten = 0.1;
+        assert!(bench.check(&INVARIANT).is_held(), "three comparisons each");
+        bench.plan.tuning.compare_every = 500_000;
+        assert!(!bench.check(&INVARIANT).is_held(), "thirty comparisons each");
+        bench.record(2, JournalEvent::Up);
+        assert!(bench.check(&INVARIANT).is_held(), "a node came a moment ago");
+    }
+}

@@ -1,0 +1,54 @@
+//! D2: the learned detectors resume deciding once they have recovered.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{Decider, JournalEvent};
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "D2",
+    description: "the voters decide again soon after they are back",
+    source: "chaos D2; design 5, fallback",
+    bound: Some(Duration::from_secs(10)),
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
+    let settled = case.settled_nodes();
+    let mut checked = 0;
+    for (pos, entry) in case.entries() {
+        let JournalEvent::Verdict(verdict) = entry.event else { continue };
+        let is_settled = entry.subject.is_some_and(|node| settled.contains(&node));
+        if !is_settled || verdict.dispatched < healed + case.bound {
+            continue;
+        }
+        checked += 1;
+        if verdict.by == Decider::Rules {
+            let message = "the rules decide alone although nothing is broken any more";
+            return CheckResult::broken(entry.at, message, [pos]);
+        }
+    }
+    CheckResult::Held(checked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::{JournalBuilder, verdict};
+    use super::*;
+    use crate::journal::VerdictRecord;
+
+    #[test]
+    fn detects_fallback_that_never_ends() {
+        let event =
+            |by| JournalEvent::Verdict(VerdictRecord { by, dispatched: 71_000_000, ..verdict(1) });
+        let mut bench = JournalBuilder::default();
+        bench
+            .record(0, JournalEvent::Up)
+            .at(60_000_000)
+            .record(None, JournalEvent::Heals { core: vec![0] });
+        bench.at(71_000_000).record(0, event(Decider::Ml));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
+        bench.record(0, event(Decider::Rules));
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

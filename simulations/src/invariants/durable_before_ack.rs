@@ -1,0 +1,42 @@
+//! R4: votes and log entries are durable before they are acknowledged. At each acknowledgement, the
+//! node's disks are inspected as they would be after a power cut.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "R4",
+    description: "nothing is answered or applied that a power cut would take back",
+    source: "chaos R4; Raft, figure 2",
+    bound: None,
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let mut verified = 0;
+    for (pos, entry) in case.entries() {
+        match &entry.event {
+            JournalEvent::Broken { invariant: "R4", message } => {
+                return CheckResult::broken(entry.at, message.clone(), [pos]);
+            }
+            JournalEvent::Promised(checked) => verified += checked,
+            _ => {}
+        }
+    }
+    CheckResult::Held(verified)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_ack_before_fsync() {
+        let mut bench = JournalBuilder::default();
+        bench.record(None, JournalEvent::Promised(7));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(7));
+        bench.record(1, JournalEvent::Broken { invariant: "R4", message: "a vote".into() });
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

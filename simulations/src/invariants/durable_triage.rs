@@ -1,0 +1,160 @@
+//! C4: every acknowledged triage update is present at the end, unless a newer one superseded it.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{JournalEvent, Operation, OperationResult};
+use crate::plan::Micros;
+use coordination::clock::Stamp;
+use domain::FindingId;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "C4",
+    description: "no acknowledged word of an analyst is lost",
+    source: "chaos C3; design 7, threat state",
+    bound: Some(Duration::from_secs(10)),
+    check,
+};
+
+/// The latest triage stamp that was garbage-collected, by finding.
+#[derive(Default)]
+struct Collected(BTreeMap<FindingId, Stamp>);
+
+impl Collected {
+    fn record(&mut self, finding: FindingId, stamp: Stamp) {
+        let last = self.0.entry(finding).or_insert(stamp);
+        *last = (*last).max(stamp);
+    }
+
+    fn covers(&self, finding: FindingId, stamp: Stamp) -> bool {
+        self.0.get(&finding).is_some_and(|last| *last >= stamp)
+    }
+}
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let settled = case.settled_nodes();
+    let (mut requests, mut disk_lost_at) = (BTreeMap::new(), BTreeMap::<u32, Micros>::new());
+    let mut removed = Collected::default();
+    let mut final_stamps: BTreeMap<u32, BTreeMap<_, _>> = BTreeMap::new();
+    let mut updates: Vec<(Micros, usize, _, _, usize)> = Vec::new();
+    for (at, entry) in case.entries() {
+        match &entry.event {
+            JournalEvent::Invoked { op, operation: Operation::Triage { finding, .. } } => {
+                requests.insert(*op, (entry.at, *finding));
+            }
+            JournalEvent::Completed {
+                op,
+                result: OperationResult::Triaged { stamp, node, is_latest },
+            } => {
+                if !is_latest {
+                    let message = "what was said is older than what was known: it did nothing";
+                    return CheckResult::broken(entry.at, message, [at]);
+                }
+                if let Some((since, finding)) = requests.get(op) {
+                    // The write happened between the request and its response.
+                    updates.push((*since, at, *finding, *stamp, *node));
+                }
+            }
+            JournalEvent::DiskReplaced => {
+                disk_lost_at.extend(entry.subject.map(|subject| (subject, entry.at)));
+            }
+            JournalEvent::LatestTriage { finding, stamp } => {
+                if let Some(subject) = entry.subject {
+                    final_stamps.entry(subject).or_default().insert(*finding, *stamp);
+                }
+            }
+            JournalEvent::Collected(finding, stamp) => removed.record(*finding, *stamp),
+            _ => {}
+        }
+    }
+    // With permanent packet loss, the last updates may still be in flight.
+    let is_lossy = case.plan.links.iter().flatten().any(|link| link.loss > 0.0);
+    let cutoff = if is_lossy { case.plan.end().saturating_sub(case.bound) } else { Micros::MAX };
+    let empty = BTreeMap::new();
+    let nodes: BTreeSet<u32> = settled.iter().copied().collect();
+    for (when, at, finding, stamp, node) in &updates {
+        let writer = *node as u32;
+        let gone = disk_lost_at.get(&writer).is_some_and(|lost| lost >= when);
+        if gone || !nodes.contains(&writer) {
+            // The writer may have held the only copy.
+            continue;
+        }
+        let spreads = case.must_converge() && *when <= cutoff;
+        for node in nodes.iter().filter(|node| spreads || **node == writer) {
+            let latest = final_stamps.get(node).unwrap_or(&empty).get(finding);
+            let ok = match latest {
+                // A returning node may reintroduce a collected finding without its later triage
+                // updates.
+                Some(latest) => latest >= stamp || removed.covers(*finding, *stamp),
+                // A closed finding is collected together with its earlier updates.
+                None => removed.covers(*finding, *stamp),
+            };
+            if !ok {
+                let message = format!("node {node} lacks what was said of threat {finding}");
+                return CheckResult::broken(case.plan.end(), message, [*at]);
+            }
+        }
+    }
+    CheckResult::Held(updates.len() as u64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+    use coordination::clock::Replica;
+    use domain::Timestamp;
+
+    fn stamp(n: i64) -> Stamp {
+        let replica = Replica { node: 1, incarnation: 1 };
+        Stamp { wall: Timestamp::from_micros(n), counter: 0, replica }
+    }
+
+    #[test]
+    fn detects_lost_triage_update() {
+        let finding = FindingId(7);
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Up).record(1, JournalEvent::Up);
+        let done = OperationResult::Triaged { stamp: stamp(5), is_latest: true, node: 0 };
+        bench.op(1, Operation::Triage { finding, closes: false }, done);
+        bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1] });
+        bench.at(75_000_000).record(0, JournalEvent::LatestTriage { finding, stamp: stamp(6) });
+        bench.record(1, JournalEvent::LatestTriage { finding, stamp: stamp(6) });
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(1, JournalEvent::LatestTriage { finding, stamp: stamp(4) });
+        assert!(!bench.check(&INVARIANT).is_held());
+        bench.plan.tuning.gossip_forgotten = 0.2;
+        assert!(bench.check(&INVARIANT).is_held(), "whoever was told of it forgot it");
+        bench.plan.tuning.gossip_forgotten = 0.0;
+        bench.plan.links[0][0].loss = 0.1;
+        assert!(!bench.check(&INVARIANT).is_held(), "it was said long ago");
+        bench.plan.links[0][0].loss = 0.0;
+        bench.record(0, JournalEvent::Collected(finding, stamp(4)));
+        assert!(!bench.check(&INVARIANT).is_held(), "what was removed had not heard of it");
+        bench.record(0, JournalEvent::Collected(finding, stamp(5)));
+        assert!(bench.check(&INVARIANT).is_held());
+    }
+
+    #[test]
+    fn update_may_be_lost_with_its_only_disk() {
+        let lost_at = |at: Micros| {
+            let mut bench = JournalBuilder::default();
+            bench.record(0, JournalEvent::Up).record(1, JournalEvent::Up);
+            bench.at(50_000_000).record(9, JournalEvent::Invoked { op: 1, operation: TRIAGE });
+            let result = OperationResult::Triaged { stamp: stamp(5), is_latest: true, node: 0 };
+            let answered = JournalEvent::Completed { op: 1, result };
+            // The response may be in flight when the disk is lost.
+            for (when, subject, event) in
+                [(at, 0, JournalEvent::DiskReplaced), (50_004_000, 9, answered)]
+            {
+                bench.at(when).record(subject, event);
+            }
+            bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1] });
+            bench.check(&INVARIANT).is_held()
+        };
+        assert!(lost_at(50_002_000));
+        assert!(!lost_at(49_000_000), "it was written on the new one");
+    }
+
+    const TRIAGE: Operation = Operation::Triage { finding: FindingId(7), closes: false };
+}

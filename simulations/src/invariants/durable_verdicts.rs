@@ -1,0 +1,195 @@
+//! E4: every acknowledged event is stored on a disk and counted exactly once, and replicas of the
+//! same verdicts agree.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{JournalEvent, Operation, OperationResult};
+use std::collections::BTreeMap;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "E4",
+    description: "every acknowledged event has its verdict on a disk, once",
+    source: "chaos E1, E2; design 4, durability",
+    bound: None,
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let mut requests = BTreeMap::new();
+    let mut acknowledged: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
+    // By source and workload.
+    let mut stored: BTreeMap<(u32, u32), Vec<Range>> = BTreeMap::new();
+    let mut lost_disks = 0;
+    for (at, entry) in case.entries() {
+        match &entry.event {
+            JournalEvent::Invoked { op, operation: Operation::Ingest { source, end, .. } } => {
+                requests.insert(*op, (*source, *end));
+            }
+            JournalEvent::Completed { op, result: OperationResult::Ingested } => {
+                if let Some((source, end)) = requests.get(op) {
+                    acknowledged.insert(*source, (*end, at));
+                }
+            }
+            JournalEvent::DiskReplaced => lost_disks += 1,
+            JournalEvent::StoredVerdicts { workload, source, start, end, events } => {
+                let range = Range { start: *start, end: *end, events: *events, at };
+                stored.entry((*source, *workload)).or_default().push(range);
+            }
+            _ => {}
+        }
+    }
+    let mut verdicts: BTreeMap<u32, Vec<BTreeMap<u64, CumulativeCount>>> = BTreeMap::new();
+    for ((source, _), ranges) in stored {
+        match cumulative_counts(&ranges) {
+            Ok(counts) => verdicts.entry(source).or_default().push(counts),
+            Err(Range { start, end, events, at }) => {
+                let message = format!(
+                    "a disk has {events} verdicts on source {source} from {start} to {end}, others \
+                     say otherwise"
+                );
+                return CheckResult::broken(case.plan.end(), message, [at]);
+            }
+        }
+    }
+    // Two lost disks, or one in a single-node region, may have held the only copies.
+    let alone = (0..case.plan.regions.len())
+        .any(|region| case.plan.nodes.iter().filter(|n| n.region == region).count() < 2);
+    let may_lack = lost_disks > usize::from(!alone);
+    let mut checked = 0;
+    for (source, (end, at)) in acknowledged {
+        let bounds =
+            verdicts.get(&source).into_iter().flatten().map(|counts| count_bounds(counts, end));
+        let (min, max) = bounds.fold((0, 0), |sum, (min, max)| (sum.0 + min, sum.1 + max));
+        if min > end as i64 || (max < end as i64 && !may_lack) {
+            let found = if max < end as i64 { max } else { min };
+            let message = format!(
+                "{end} events of source {source} were acknowledged, disks have {found} verdicts \
+                 on them"
+            );
+            return CheckResult::broken(case.plan.end(), message, [at]);
+        }
+        checked += end;
+    }
+    CheckResult::Held(checked)
+}
+
+/// A ledger range of one source and workload on one disk.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Range {
+    start: u64,
+    end: u64,
+    events: u64,
+    /// Index of the journal entry.
+    at: usize,
+}
+
+/// The number of verdicts up to an offset, counted from `from`, the lowest offset connected to it
+/// by ranges.
+#[derive(Clone, Copy, Debug)]
+struct CumulativeCount {
+    from: u64,
+    events: i64,
+}
+
+/// Combines all disks' ranges for one source and workload into cumulative counts by offset. Returns
+/// the first inconsistent range as the error.
+///
+/// A client that retries after a lost response may have more data to send by then. A later owner
+/// without the previous owner's verdicts then scores the same events as part of a different range.
+/// Overlapping ranges therefore do not imply duplicates, but they must agree on the count at every
+/// shared offset.
+fn cumulative_counts(ranges: &[Range]) -> Result<BTreeMap<u64, CumulativeCount>, Range> {
+    let mut edges: BTreeMap<u64, Vec<(u64, i64, Range)>> = BTreeMap::new();
+    for range in ranges {
+        let events = range.events as i64;
+        edges.entry(range.start).or_default().push((range.end, events, *range));
+        edges.entry(range.end).or_default().push((range.start, -events, *range));
+    }
+    let mut counts: BTreeMap<u64, CumulativeCount> = BTreeMap::new();
+    for from in edges.keys() {
+        if counts.contains_key(from) {
+            continue;
+        }
+        counts.insert(*from, CumulativeCount { from: *from, events: 0 });
+        let mut next = vec![(*from, 0)];
+        while let Some((offset, before)) = next.pop() {
+            for (to, more, range) in &edges[&offset] {
+                let events = before + more;
+                match counts.get(to) {
+                    Some(known) if known.events != events => return Err(*range),
+                    Some(_) => {}
+                    None => {
+                        counts.insert(*to, CumulativeCount { from: *from, events });
+                        next.push((*to, events));
+                    }
+                }
+            }
+        }
+    }
+    Ok(counts)
+}
+
+/// Returns lower and upper bounds on the number of verdicts up to `end`. The size of an overlap is
+/// unknown if the ranges share no offset.
+fn count_bounds(counts: &BTreeMap<u64, CumulativeCount>, end: u64) -> (i64, i64) {
+    let mut components: BTreeMap<u64, (u64, i64)> = BTreeMap::new();
+    for (offset, counted) in counts.range(..=end) {
+        components.insert(counted.from, (*offset, counted.events));
+    }
+    let (mut min, mut max, mut covered) = (0, 0, 0);
+    for (from, (to, events)) in components {
+        max += events;
+        if from >= covered {
+            min += events;
+        }
+        covered = covered.max(to);
+    }
+    (min, max)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    fn stored(workload: u32, start: u64, end: u64, events: u64) -> JournalEvent {
+        JournalEvent::StoredVerdicts { workload, source: 1, start, end, events }
+    }
+
+    #[test]
+    fn detects_lost_or_duplicated_event() {
+        let operation = Operation::Ingest { source: 1, start: 0, end: 8 };
+        let mut bench = JournalBuilder::default();
+        bench.op(1, operation, OperationResult::Ingested);
+        bench.record(0, stored(3, 0, 8, 5));
+        assert!(!bench.check(&INVARIANT).is_held(), "three are lost");
+        // Replicas count once, and unacknowledged events not at all.
+        bench
+            .record(1, stored(3, 0, 8, 5))
+            .record(1, stored(4, 0, 8, 3))
+            .record(2, stored(4, 8, 16, 2));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(8));
+        // Events that another owner rescored in a longer or shorter range do not count again.
+        bench.record(2, stored(4, 0, 4, 2)).record(0, stored(3, 0, 12, 5));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(8));
+        bench.record(2, stored(4, 4, 8, 3));
+        assert!(!bench.check(&INVARIANT).is_held(), "two are there twice");
+    }
+
+    #[test]
+    fn unaligned_ranges_yield_count_bounds() {
+        let operation = Operation::Ingest { source: 1, start: 0, end: 8 };
+        let mut bench = JournalBuilder::default();
+        bench.op(1, operation, OperationResult::Ingested);
+        bench.record(0, stored(3, 0, 6, 6)).record(1, stored(3, 4, 8, 4));
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(1, stored(5, 0, 8, 3));
+        assert!(!bench.check(&INVARIANT).is_held(), "six and three are more than eight");
+    }
+
+    #[test]
+    fn detects_replicas_that_disagree() {
+        let mut bench = JournalBuilder::default();
+        bench.record(0, stored(3, 0, 8, 5)).record(1, stored(3, 0, 8, 4));
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

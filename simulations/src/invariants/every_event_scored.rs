@@ -1,0 +1,88 @@
+//! E1: every acknowledged event has a verdict, and its ledger entry survives.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{JournalEvent, Operation, OperationResult};
+use std::collections::BTreeMap;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "E1",
+    description: "every acknowledged event has a verdict, and none is lost",
+    source: "chaos E1; design 4",
+    bound: None,
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let mut scored: BTreeMap<(u32, u64), u32> = BTreeMap::new();
+    let mut requests = BTreeMap::new();
+    let mut acknowledged: BTreeMap<(u32, u32), (u64, usize)> = BTreeMap::new();
+    let mut ledger: BTreeMap<(u32, u32), u64> = BTreeMap::new();
+    let (mut lost_disks, mut checked) = (0, 0);
+    for (pos, entry) in case.entries() {
+        match &entry.event {
+            JournalEvent::Verdict(verdict) => {
+                scored.insert((verdict.source, verdict.offset), verdict.workload);
+            }
+            JournalEvent::Invoked { op, operation: Operation::Ingest { source, start, end } } => {
+                requests.insert(*op, (*source, *start, *end));
+            }
+            JournalEvent::Completed { op, result: OperationResult::Ingested } => {
+                let Some(&(source, start, end)) = requests.get(op) else { continue };
+                for offset in start + 1..=end {
+                    let Some(workload) = scored.get(&(source, offset)) else {
+                        let message = format!("event {offset} of source {source} has no verdict");
+                        return CheckResult::broken(entry.at, message, [pos]);
+                    };
+                    acknowledged.insert((*workload, source), (offset, pos));
+                    checked += 1;
+                }
+            }
+            JournalEvent::DiskReplaced => lost_disks += 1,
+            JournalEvent::Ledger { workload, source, end } => {
+                let ledger_end = ledger.entry((*workload, *source)).or_default();
+                *ledger_end = (*ledger_end).max(*end);
+            }
+            _ => {}
+        }
+    }
+    // Two lost disks, or one in a single-node region, may have held the only copies.
+    let alone = (0..case.plan.regions.len())
+        .any(|region| case.plan.nodes.iter().filter(|n| n.region == region).count() < 2);
+    if lost_disks > usize::from(!alone) {
+        return CheckResult::Held(checked);
+    }
+    for ((workload, source), (offset, pos)) in acknowledged {
+        let ledger_end = ledger.get(&(workload, source)).copied().unwrap_or_default();
+        if ledger_end < offset {
+            let message = format!(
+                "event {offset} of source {source} was acknowledged, no disk knows of more than \
+                 {ledger_end}"
+            );
+            return CheckResult::broken(case.plan.end(), message, [pos]);
+        }
+    }
+    CheckResult::Held(checked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::{JournalBuilder, verdict};
+    use super::*;
+
+    #[test]
+    fn detects_missing_verdict_or_ledger_entry() {
+        let operation = Operation::Ingest { source: 1, start: 0, end: 1 };
+        let mut bench = JournalBuilder::default();
+        bench.op(1, operation.clone(), OperationResult::Ingested);
+        assert!(!bench.check(&INVARIANT).is_held(), "no verdict");
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Verdict(verdict(1))).op(
+            1,
+            operation,
+            OperationResult::Ingested,
+        );
+        assert!(!bench.check(&INVARIANT).is_held(), "in no ledger");
+        bench.record(0, JournalEvent::Ledger { workload: 3, source: 1, end: 1 });
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
+    }
+}

@@ -1,0 +1,60 @@
+//! R7: models that perform worse than their predecessors are rolled back automatically.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "R7",
+    description: "models that take everything for an attack are soon taken back",
+    source: "chaos B, models; design 8",
+    bound: Some(Duration::from_secs(30)),
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let (mut used, mut rolled_back) = (BTreeMap::new(), 0);
+    for (pos, entry) in case.entries() {
+        match entry.event {
+            JournalEvent::BadModels(version) => {
+                used.insert(version, pos);
+            }
+            JournalEvent::BadModelsGone(version) => {
+                let Some(since) = used.remove(&version) else { continue };
+                if entry.at - case.journal.entries[since].at > case.bound {
+                    let message = format!("bundle {version} was taken back late");
+                    return CheckResult::broken(entry.at, message, [since, pos]);
+                }
+                rolled_back += 1;
+            }
+            _ => {}
+        }
+    }
+    let end = case.plan.end();
+    let late = |since: &usize| case.journal.entries[*since].at + case.bound <= end;
+    match used.into_iter().find(|(_, since)| late(since)) {
+        Some((version, since)) => {
+            CheckResult::broken(end, format!("bundle {version} is still in use"), [since])
+        }
+        None => CheckResult::Held(rolled_back),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_missing_or_late_rollback() {
+        let mut bench = JournalBuilder::default();
+        bench.at(5_000_000).record(None, JournalEvent::BadModels(4));
+        assert!(!bench.check(&INVARIANT).is_held(), "they stay");
+        bench.at(20_000_000).record(None, JournalEvent::BadModelsGone(4));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
+        bench.record(None, JournalEvent::BadModels(5));
+        bench.at(55_000_000).record(None, JournalEvent::BadModelsGone(5));
+        assert!(!bench.check(&INVARIANT).is_held(), "they went late");
+    }
+}

@@ -1,0 +1,43 @@
+//! R6: epochs are unique and strictly increasing.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "R6",
+    description: "each change of owners and each activation has an epoch of its own, and they grow",
+    source: "chaos R5, O1; design 7, control log",
+    bound: None,
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let (mut last, mut checked) = ((0, 0), 0);
+    for (pos, entry) in case.entries() {
+        if let JournalEvent::Epoch { epoch } = entry.event {
+            if epoch <= last.0 {
+                let message = format!("epoch {epoch} was given out after {}", last.0);
+                return CheckResult::broken(entry.at, message, [last.1, pos]);
+            }
+            (last, checked) = ((epoch, pos), checked + 1);
+        }
+    }
+    CheckResult::Held(checked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_reused_epoch() {
+        let mut bench = JournalBuilder::default();
+        bench
+            .record(None, JournalEvent::Epoch { epoch: 7 })
+            .record(None, JournalEvent::Epoch { epoch: 8 });
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(2));
+        bench.record(None, JournalEvent::Epoch { epoch: 8 });
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

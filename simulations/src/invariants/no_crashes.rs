@@ -1,0 +1,38 @@
+//! X1: no panics, no event storms and no unreadable state.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "X1",
+    description: "no panic, no storm, nothing that a node cannot read again",
+    source: "chaos X1, X3",
+    bound: None,
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    for (pos, entry) in case.entries() {
+        // R4 violations are reported by their own checker.
+        if let JournalEvent::Broken { invariant, message } = &entry.event
+            && *invariant != "R4"
+        {
+            return CheckResult::broken(entry.at, format!("{invariant}: {message}"), [pos]);
+        }
+    }
+    CheckResult::Held(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn reports_inline_violation() {
+        let mut bench = JournalBuilder::default();
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(0, JournalEvent::Broken { invariant: "X3", message: "no snapshot".into() });
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

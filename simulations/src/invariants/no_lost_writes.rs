@@ -1,0 +1,79 @@
+//! R2: every acknowledged write is in the log of every node that is up at the end.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::{JournalEvent, Operation, OperationResult};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "R2",
+    description: "no acknowledged command is lost",
+    source: "chaos R2; features, durability",
+    bound: Some(Duration::from_secs(10)),
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let (mut requests, mut acknowledged) = (BTreeMap::new(), BTreeMap::new());
+    let (mut written, mut ends) = (BTreeMap::new(), BTreeMap::new());
+    for (pos, entry) in case.entries() {
+        match &entry.event {
+            JournalEvent::Invoked { op, operation: Operation::Write { value, .. } } => {
+                requests.insert(*op, *value);
+            }
+            JournalEvent::Completed { op, result: OperationResult::At { .. } } => {
+                if let Some(value) = requests.get(op) {
+                    acknowledged.insert(*value, pos);
+                }
+            }
+            JournalEvent::Set { value, index, .. } => {
+                written.entry(*value).or_insert(*index);
+            }
+            JournalEvent::State { index, .. } => {
+                ends.insert(entry.subject, (*index, pos));
+            }
+            _ => {}
+        }
+    }
+    let missing = acknowledged.iter().find(|(value, _)| !written.contains_key(value));
+    if let Some((value, pos)) = missing {
+        let message = format!("the write of {value} was acknowledged and is nowhere");
+        return CheckResult::broken(case.journal.entries[*pos].at, message, [*pos]);
+    }
+    let last =
+        acknowledged.iter().filter_map(|(value, pos)| Some((written.get(value)?, pos))).max();
+    let Some((last, acknowledged_at)) = last else { return CheckResult::Held(0) };
+    let settled = case.settled_nodes();
+    for (node, (index, pos)) in &ends {
+        if node.is_some_and(|w| settled.contains(&w)) && index < last {
+            let message =
+                format!("node {node:?} has the log up to {index}, {last} was acknowledged");
+            return CheckResult::broken(case.plan.end(), message, [*acknowledged_at, *pos]);
+        }
+    }
+    CheckResult::Held(acknowledged.len() as u64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_lost_write_or_lagging_node() {
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Up);
+        bench.op(
+            1,
+            Operation::Write { key: 1, value: 7 },
+            OperationResult::At { index: 5, value: None },
+        );
+        assert!(!bench.check(&INVARIANT).is_held(), "nobody applied it");
+        bench.record(None, JournalEvent::Set { index: 5, key: 1, value: 7 });
+        bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0] });
+        bench.at(75_000_000).record(0, JournalEvent::State { index: 5, digest: 1 });
+        assert!(bench.check(&INVARIANT).is_held());
+        bench.record(0, JournalEvent::State { index: 4, digest: 1 });
+        assert!(!bench.check(&INVARIANT).is_held(), "a node has less");
+    }
+}

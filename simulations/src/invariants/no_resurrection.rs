@@ -1,0 +1,45 @@
+//! C6: a closed finding is garbage-collected only after all relevant nodes know that it is closed,
+//! and is never resurrected.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::JournalEvent;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "C6",
+    description: "no threat is removed that others lack, and none comes back as it was",
+    source: "chaos C3; design 7, threat state",
+    bound: None,
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let mut collected = 0;
+    for (pos, entry) in case.entries() {
+        match &entry.event {
+            JournalEvent::Broken { invariant: "C6", message } => {
+                return CheckResult::broken(entry.at, message.clone(), [pos]);
+            }
+            JournalEvent::Sometimes("closed-threat-collected") => collected += 1,
+            _ => {}
+        }
+    }
+    CheckResult::Held(collected)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::JournalBuilder;
+    use super::*;
+
+    #[test]
+    fn detects_resurrected_finding() {
+        let mut bench = JournalBuilder::default();
+        bench.record(0, JournalEvent::Sometimes("closed-threat-collected"));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
+        bench.record(
+            1,
+            JournalEvent::Broken { invariant: "C6", message: "threat 7 came back".into() },
+        );
+        assert!(!bench.check(&INVARIANT).is_held());
+    }
+}

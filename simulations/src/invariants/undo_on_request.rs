@@ -1,0 +1,45 @@
+//! P3: effects are undone only on request, and an undone run leaves no effects behind.
+
+use super::{CheckContext, CheckResult, Invariant};
+use crate::journal::PlaybookAction::{Block, Ticket};
+use crate::journal::PlaybookEvent::{Applied, Reverted, UndoRequested, Undone};
+use std::time::Duration;
+
+pub(super) const INVARIANT: Invariant = Invariant {
+    id: "P3",
+    description: "each run of a playbook is undone as asked",
+    source: "docs/respond.md",
+    // A stopped run waits a minute for action requests that may be in flight.
+    bound: Some(Duration::from_secs(75)),
+    check,
+};
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    case.check_playbook_runs(|history, last| {
+        let mut before_request = history.iter().take_while(|event| **event != UndoRequested);
+        if before_request.any(|event| matches!(event, Reverted(_))) {
+            return Some("was undone although nobody asked");
+        }
+        let latest = |event| history.iter().rposition(|one| *one == event);
+        let remains = |action| latest(Applied(action)) > latest(Reverted(action));
+        match history.contains(&Undone) {
+            true => (remains(Block) || remains(Ticket)).then_some("is undone, and an effect stays"),
+            false => (history.contains(&UndoRequested) && case.is_overdue(last))
+                .then_some("was not undone"),
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::test_bench::holds_for;
+    use super::*;
+
+    #[test]
+    fn detects_leftover_effect_or_unrequested_undo() {
+        assert!(holds_for(&INVARIANT, &[Applied(Block), UndoRequested, Reverted(Block), Undone]));
+        assert!(!holds_for(&INVARIANT, &[UndoRequested, Undone, Applied(Block)]));
+        assert!(!holds_for(&INVARIANT, &[Applied(Block), Reverted(Block)]));
+        assert!(!holds_for(&INVARIANT, &[Applied(Block), UndoRequested]));
+    }
+}

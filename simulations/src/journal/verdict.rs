@@ -1,0 +1,54 @@
+//! Verdicts as recorded by the harness.
+
+use crate::plan::Micros;
+use serde::Serialize;
+
+/// The component that decided a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Decider {
+    /// The ensemble.
+    Ml,
+    /// The rules alone.
+    Rules,
+}
+
+/// The true nature of a generated event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum GroundTruth {
+    Benign,
+    /// Matches a rule.
+    KnownBad,
+    /// Flagged only by the learned detectors.
+    Unusual,
+}
+
+/// A verdict as produced by a workload's owner.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct VerdictRecord {
+    pub source: u32,
+    /// Offset after the event.
+    pub offset: u64,
+    pub workload: u32,
+    /// The node's ownership epoch.
+    pub epoch: u64,
+    /// Time at which the event reached the ingesting node.
+    pub taken: Micros,
+    /// Time at which the owner admitted the event.
+    #[serde(rename = "dealt")]
+    pub dispatched: Micros,
+    /// Time at which the owner reached the verdict.
+    pub decided: Micros,
+    /// Version of the bundle that scored the event.
+    pub bundle: u64,
+    /// The host that the event concerns.
+    pub host: u32,
+    pub truth: GroundTruth,
+    /// Number of ensemble voters that responded.
+    pub voted: u32,
+    pub by: Decider,
+    /// Whether the event was flagged as malicious.
+    #[serde(rename = "threat")]
+    pub flagged: bool,
+}

@@ -1,0 +1,284 @@
+//! Converts a plan back into an experiment without randomness, so that a failure can be saved as a
+//! regression test.
+
+use super::expand::{LOCAL_LINK, METRO_LINK, client_interval};
+use super::{
+    FaultAction, FaultStart, LinkScope, Micros, Plan, PlannedFault, PlannedLink, PlannedWorkload,
+    expand,
+};
+use crate::experiment::{
+    DurationRange, Experiment, FaultKind, FaultOptions, Link, Rate, SeedRange, Target, Topology,
+    Workload,
+};
+use std::time::Duration;
+
+/// Returns an experiment whose single seed expands to `plan`. Topology, faults, workloads and
+/// tuning come from the plan, and the checks from `original`.
+///
+/// # Errors
+/// Fails if part of the plan cannot be expressed in an experiment file.
+pub fn to_experiment(plan: &Plan, original: &Experiment) -> Result<Experiment, String> {
+    let topology = topology(plan)?;
+    let experiment = Experiment {
+        seeds: SeedRange { from: plan.seed, count: 1 },
+        world: plan.world,
+        duration: time(plan.duration),
+        heal: time(plan.heal),
+        core: plan.core,
+        topology,
+        links: links(plan),
+        workloads: plan.workloads.iter().map(workload).collect(),
+        faults: plan.faults.iter().map(|f| fault(plan, f)).collect(),
+        swarm: None,
+        tuning: Some(plan.tuning.clone()),
+        mutant: plan.mutant.clone(),
+        ..original.clone()
+    };
+    experiment.validate().map_err(|error| error.to_string())?;
+    let expanded = expand(&experiment, plan.seed);
+    if expanded == *plan { Ok(experiment) } else { Err(difference(plan, &expanded)) }
+}
+
+fn difference(plan: &Plan, expanded: &Plan) -> String {
+    let faults = plan.faults.iter().zip(&expanded.faults);
+    let differs = [
+        ("nodes", plan.nodes != expanded.nodes || plan.regions != expanded.regions),
+        ("links", plan.links != expanded.links),
+        ("workloads", plan.workloads != expanded.workloads),
+    ];
+    let names = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| (*name).to_owned());
+    let faults = faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault {f:?}"));
+    format!("a file cannot say what is in: {}", names.chain(faults).collect::<Vec<_>>().join(", "))
+}
+
+const fn time(micros: Micros) -> Duration {
+    Duration::from_micros(micros)
+}
+
+const fn span(micros: Micros) -> DurationRange {
+    DurationRange::exactly(time(micros))
+}
+
+fn topology(plan: &Plan) -> Result<Topology, String> {
+    let mut topology = Topology { regions: Default::default(), voters: Default::default() };
+    for node in &plan.nodes {
+        let region = plan.regions.get(node.region).ok_or("a node is of no region")?;
+        *topology.regions.entry(region.clone()).or_default() += 1;
+        *topology.voters.entry(region.clone()).or_default() += u32::from(node.voter);
+    }
+    Ok(topology)
+}
+
+fn links(plan: &Plan) -> Vec<Link> {
+    let pairs = plan
+        .links
+        .iter()
+        .enumerate()
+        .flat_map(|(from, row)| row.iter().enumerate().map(move |(to, link)| (from, to, link)));
+    let link = |(from, to, link): (usize, usize, &PlannedLink)| Link {
+        from: plan.regions[from].clone(),
+        to: plan.regions[to].clone(),
+        both: false,
+        delay: span(link.delay),
+        jitter: time(link.jitter),
+        loss: percent(link.loss),
+    };
+    // Omit links that have the default values.
+    let default_link = |from: usize, to: usize| if from == to { LOCAL_LINK } else { METRO_LINK };
+    pairs.filter(|(from, to, link)| **link != default_link(*from, *to)).map(link).collect()
+}
+
+/// Returns the percentage that parses back to exactly `fraction`. Sampled values are multiples of
+/// 0.1%.
+fn percent(fraction: f64) -> f64 {
+    let near = fraction * 100.0;
+    let whole = (near * 10.0).round() / 10.0;
+    if whole / 100.0 == fraction { whole } else { near }
+}
+
+fn workload(planned: &PlannedWorkload) -> Workload {
+    let clients = f64::from(planned.clients);
+    // Add half a microsecond if truncation would otherwise lose one.
+    let rates = [0.0, 0.5].map(|more| Rate(clients * 1e6 / (planned.every as f64 + more)));
+    let exact =
+        rates.into_iter().find(|rate| client_interval(planned.clients, *rate) == planned.every);
+    Workload {
+        kind: planned.kind,
+        rate: exact.unwrap_or(rates[0]),
+        clients: planned.clients,
+        batch: planned.batch,
+        keys: planned.keys,
+        zipf: planned.zipf,
+        mix: planned.mix,
+        only: planned.only.clone(),
+    }
+}
+
+fn fault(plan: &Plan, planned: &PlannedFault) -> FaultOptions {
+    let mut options = FaultOptions::new(FaultKind::Kill);
+    options.id = Some(planned.id.clone());
+    match planned.when {
+        FaultStart::At(at) => options.at = Some(span(at)),
+        FaultStart::After(first, plus) => {
+            options.after = plan.faults.get(first).map(|f| f.id.clone());
+            options.plus = Some(span(plus));
+        }
+        FaultStart::On(moment, plus, times) => {
+            (options.on, options.plus, options.times) =
+                (Some(moment), Some(span(plus)), Some(times));
+        }
+    }
+    set_action(plan, &planned.action, &mut options);
+    if !options.kind.is_instant() {
+        options.lasts = Some(span(planned.lasts));
+    }
+    options
+}
+
+const fn kind(action: &FaultAction) -> FaultKind {
+    match action {
+        FaultAction::Partition(..) => FaultKind::Partition,
+        FaultAction::Flap(..) => FaultKind::Flap,
+        FaultAction::Delay(..) => FaultKind::Delay,
+        FaultAction::Loss(..) => FaultKind::Loss,
+        FaultAction::Duplicate(..) => FaultKind::Duplicate,
+        FaultAction::Corrupt(..) => FaultKind::Corrupt,
+        FaultAction::Reorder(..) => FaultKind::Reorder,
+        FaultAction::Bandwidth(..) => FaultKind::Bandwidth,
+        FaultAction::Clog(_) => FaultKind::Clog,
+        FaultAction::Reset(_) => FaultKind::Reset,
+        FaultAction::HalfOpen(_) => FaultKind::HalfOpen,
+        FaultAction::Kill(..) => FaultKind::Kill,
+        FaultAction::PowerCut(..) => FaultKind::PowerCut,
+        FaultAction::DiskError(..) => FaultKind::DiskError,
+        FaultAction::DiskRot(..) => FaultKind::DiskRot,
+        FaultAction::DiskLost(..) => FaultKind::DiskLost,
+        FaultAction::Upgrade(..) => FaultKind::Upgrade,
+        FaultAction::Pause(_) => FaultKind::Pause,
+        FaultAction::DiskSlow(..) => FaultKind::DiskSlow,
+        FaultAction::DiskFull(_) => FaultKind::DiskFull,
+        FaultAction::ClockStep(..) => FaultKind::ClockStep,
+        FaultAction::ClockDrift(..) => FaultKind::ClockDrift,
+        FaultAction::ActorKill(..) => FaultKind::ActorKill,
+        FaultAction::ActorHang(..) => FaultKind::ActorHang,
+        FaultAction::CpuLimit(..) => FaultKind::CpuLimit,
+        FaultAction::MemoryLimit(..) => FaultKind::MemoryLimit,
+        FaultAction::Burst(_) => FaultKind::Burst,
+        FaultAction::BadInput => FaultKind::BadInput,
+        FaultAction::BrokenModel(_) => FaultKind::BrokenModel,
+        FaultAction::Drain(_) => FaultKind::Drain,
+        FaultAction::Intruders(_) => FaultKind::Intruders,
+        FaultAction::NewCertificates(_) => FaultKind::NewCertificates,
+        FaultAction::DoubleStart(_) => FaultKind::DoubleStart,
+        FaultAction::Zombie(_) => FaultKind::Zombie,
+    }
+}
+
+/// Sets the kind and options that describe `action`.
+fn set_action(plan: &Plan, action: &FaultAction, options: &mut FaultOptions) {
+    let nodes = |target: &Target| Some(target.clone());
+    options.kind = kind(action);
+    match action {
+        FaultAction::Partition(scope, direction) => {
+            options.direction = *direction;
+            set_scope(plan, scope, options);
+        }
+        FaultAction::Flap(scope, direction, period) => {
+            (options.direction, options.period) = (*direction, Some(span(*period)));
+            set_scope(plan, scope, options);
+        }
+        FaultAction::Delay(scope, delay) => {
+            options.delay = Some(span(*delay));
+            set_scope(plan, scope, options);
+        }
+        FaultAction::Loss(scope, fraction)
+        | FaultAction::Duplicate(scope, fraction)
+        | FaultAction::Corrupt(scope, fraction)
+        | FaultAction::Reorder(scope, fraction) => {
+            options.percent = Some(percent(*fraction));
+            set_scope(plan, scope, options);
+        }
+        FaultAction::Bandwidth(scope, kbit) => {
+            options.kbit = Some(*kbit);
+            set_scope(plan, scope, options);
+        }
+        FaultAction::Clog(scope) | FaultAction::Reset(scope) | FaultAction::HalfOpen(scope) => {
+            set_scope(plan, scope, options);
+        }
+        FaultAction::Kill(t, after)
+        | FaultAction::PowerCut(t, after)
+        | FaultAction::DiskError(t, after)
+        | FaultAction::DiskRot(t, after)
+        | FaultAction::DiskLost(t, after)
+        | FaultAction::Upgrade(t, after) => {
+            (options.target, options.restart) = (nodes(t), after.map(span))
+        }
+        FaultAction::DiskSlow(t, delay) => {
+            (options.target, options.delay) = (nodes(t), Some(span(*delay)))
+        }
+        FaultAction::ClockStep(t, by) => {
+            (options.target, options.by) = (nodes(t), Some(format!("{by}us")))
+        }
+        FaultAction::ClockDrift(t, ppm) => (options.target, options.ppm) = (nodes(t), Some(*ppm)),
+        FaultAction::ActorKill(t, fraction)
+        | FaultAction::ActorHang(t, fraction)
+        | FaultAction::CpuLimit(t, fraction) => {
+            (options.target, options.percent) = (nodes(t), Some(percent(*fraction)));
+        }
+        FaultAction::MemoryLimit(t, mib) => (options.target, options.mib) = (nodes(t), Some(*mib)),
+        FaultAction::Burst(factor) => options.factor = Some(*factor),
+        FaultAction::BadInput => {}
+        FaultAction::Pause(t)
+        | FaultAction::DiskFull(t)
+        | FaultAction::BrokenModel(t)
+        | FaultAction::Drain(t)
+        | FaultAction::Intruders(t)
+        | FaultAction::NewCertificates(t)
+        | FaultAction::DoubleStart(t)
+        | FaultAction::Zombie(t) => options.target = nodes(t),
+    }
+}
+
+/// Sets the options that describe `scope`.
+fn set_scope(plan: &Plan, scope: &LinkScope, options: &mut FaultOptions) {
+    match scope {
+        LinkScope::Sides(sides) => {
+            let names = |side: &Vec<usize>| {
+                let names = side.iter().map(|node| plan.nodes[*node].name.as_str());
+                names.collect::<Vec<_>>().join("+")
+            };
+            options.sides = sides.iter().map(names).collect();
+        }
+        LinkScope::Shape(shape, target) => {
+            (options.shape, options.target) = (Some(*shape), target.clone());
+        }
+        LinkScope::Of(target) => options.target.clone_from(target),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::library;
+
+    /// Every plan of every built-in experiment survives a round trip through a file.
+    #[test]
+    fn plans_round_trip_through_experiment_files() {
+        for (name, text) in library::EXPERIMENTS {
+            let experiment = Experiment::parse(text).unwrap();
+            for seed in 1..=200 {
+                let mut plan = expand(&experiment, seed);
+                if let Some(work) = plan.workloads.first_mut() {
+                    work.only = Some(vec![(0, seed as u32), (1, 7)]);
+                }
+                let file = to_experiment(&plan, &experiment);
+                let file = file.unwrap_or_else(|error| panic!("{name}, seed {seed}: {error}"));
+                let text = file.to_toml().unwrap();
+                let read = Experiment::parse(&text);
+                let read =
+                    read.unwrap_or_else(|error| panic!("{name}, seed {seed}: {error}\n{text}"));
+                assert_eq!(expand(&read, seed), plan, "{name}, seed {seed}:\n{text}");
+            }
+        }
+    }
+}

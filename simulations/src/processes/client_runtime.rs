@@ -1,0 +1,67 @@
+//! The harness's own network endpoint: a thread in a separate namespace that runs the clients and
+//! the node pollers.
+
+use super::namespace::Namespace;
+use super::{Error, sys};
+use std::future::Future;
+use std::net::Ipv4Addr;
+use std::os::fd::OwnedFd;
+use std::sync::mpsc;
+use tokio::runtime::{Builder, Handle};
+use tokio::sync::oneshot;
+use tokio::task::JoinHandle;
+
+/// A tokio runtime in the clients' namespace. Dropping it cancels all its tasks.
+pub struct ClientRuntime {
+    handle: Handle,
+    stop: Option<oneshot::Sender<()>>,
+    _namespace: Namespace,
+}
+
+impl ClientRuntime {
+    /// Starts the runtime at `address` and returns it with its TUN device.
+    ///
+    /// # Errors
+    /// Returns [`Error::Host`] if the namespace, device or runtime cannot be created.
+    pub fn open(address: Ipv4Addr) -> Result<(Self, OwnedFd), Error> {
+        let namespace = Namespace::open("clients", false)?;
+        let device = namespace.run(move || sys::tun(address)).get()?;
+        let device = device.map_err(|e| Error::host("a TUN device", e))?;
+        let runtime = Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(|e| Error::host("a runtime", e))?;
+        let handle = runtime.handle().clone();
+        let (stop, stopped) = oneshot::channel::<()>();
+        namespace.run(move || {
+            let _dropped = runtime.block_on(stopped);
+            runtime.shutdown_background();
+        });
+        Ok((Self { handle, stop: Some(stop), _namespace: namespace }, device))
+    }
+
+    pub fn spawn<T: Send + 'static>(
+        &self,
+        task: impl Future<Output = T> + Send + 'static,
+    ) -> JoinHandle<T> {
+        self.handle.spawn(task)
+    }
+
+    /// Runs `task` on the runtime and blocks until it completes.
+    ///
+    /// # Errors
+    /// Returns [`Error::ThreadExited`] if the runtime has stopped.
+    pub fn block_on<T: Send + 'static>(
+        &self,
+        task: impl Future<Output = T> + Send + 'static,
+    ) -> Result<T, Error> {
+        let (tx, rx) = mpsc::sync_channel(1);
+        self.spawn(async move { drop(tx.send(task.await)) });
+        rx.recv().map_err(|_| Error::ThreadExited)
+    }
+}
+
+impl Drop for ClientRuntime {
+    fn drop(&mut self) {
+        // The namespace is dropped after this and joins the thread.
+        drop(self.stop.take());
+    }
+}

@@ -1,0 +1,331 @@
+//! Collects the final state of a run: first from the running nodes, then from their disks after
+//! shutdown.
+
+use super::Error;
+use super::clients::KEY_PREFIX;
+use super::cluster::Cluster;
+use super::state::SharedState;
+use crate::ingest::stored_verdicts;
+use crate::journal::JournalEvent;
+use crate::plan::{Micros, Plan};
+use cluster::consensus::{HistoryEntry, LogHistory};
+use cluster::control::{ControlRequest, ControlResponse, call};
+use cluster::replication::{FindingQuery, FindingRank};
+use cluster::transport::Transport;
+use coordination::control_log::{Client, Command, CommandReply, ControlLog};
+use coordination::findings::TriageState;
+use domain::entropy::mix64;
+use rustix::process::Signal;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+use store::Store;
+
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Maximum response time of a node on a host that is not overloaded.
+const PROMPT_RESPONSE: Duration = Duration::from_millis(500);
+
+/// Number of attempts per request, because a busy host makes nodes slow.
+const MAX_ATTEMPTS: u32 = 3;
+
+/// Memory limit per node, in MiB.
+const MAX_MEMORY_MIB: u64 = 1_024;
+
+/// Records the control log state and findings of every running node.
+///
+/// # Errors
+/// Returns [`Error::ThreadExited`] if the client runtime has stopped.
+pub fn query_nodes(
+    cluster: &Cluster,
+    shared: &Arc<SharedState>,
+    paused: &[usize],
+    end: Micros,
+) -> Result<(), Error> {
+    let transport = cluster.new_transport()?;
+    let (mut answered, mut silent) = (Vec::new(), Vec::new());
+    for (index, _) in cluster.nodes.iter().enumerate().filter(|(_, node)| node.is_alive()) {
+        let (transport, record) = (Arc::clone(&transport), Arc::clone(shared));
+        let address = cluster.addresses[index].clone();
+        let result = if paused.contains(&index) {
+            Err(None)
+        } else {
+            let query =
+                async move { query_node(&transport, &address, &record, (index, end)).await };
+            cluster.clients.block_on(query)?.map_err(Some)
+        };
+        match result {
+            Ok(()) => answered.push(index),
+            // The node's state is unknown, so the checkers must treat it as down.
+            Err(reason) => {
+                shared.recorder.record_at(end, index, JournalEvent::Down);
+                silent.extend(reason.map(|reason| (index, reason)));
+            }
+        }
+    }
+    for (index, reason) in silent {
+        let event = if is_hung(cluster, &transport, index, &answered)? {
+            let event = format!("it answers nothing while all others do at once: {reason}");
+            JournalEvent::Broken { invariant: "X1", message: event }
+        } else {
+            let name = &cluster.nodes[index].name;
+            JournalEvent::Inconclusive(format!("{name} did not answer at the end: {reason}"))
+        };
+        shared.recorder.record_at(end, index, event);
+    }
+    Ok(())
+}
+
+/// Returns whether a node is unresponsive while all others respond promptly. An overloaded host
+/// would slow them all down.
+fn is_hung(
+    cluster: &Cluster,
+    transport: &Arc<Transport>,
+    silent: usize,
+    others: &[usize],
+) -> Result<bool, Error> {
+    let responds = |index: usize, timeout: Duration| {
+        let (transport, address) = (Arc::clone(transport), cluster.addresses[index].clone());
+        let request = async move {
+            call(&transport, &address, &ControlRequest::Status { digest: false }, timeout)
+                .await
+                .is_ok()
+        };
+        cluster.clients.block_on(request)
+    };
+    for index in others {
+        if !responds(*index, PROMPT_RESPONSE)? {
+            return Ok(false);
+        }
+    }
+    Ok(!others.is_empty() && !responds(silent, REQUEST_TIMEOUT)?)
+}
+
+async fn query_node(
+    transport: &Transport,
+    address: &str,
+    shared: &SharedState,
+    (index, end): (usize, Micros),
+) -> Result<(), String> {
+    let emit = |event| shared.recorder.record_at(end, index, event);
+    let status = match call_with_retry(transport, address, &ControlRequest::Status { digest: true })
+        .await?
+    {
+        ControlResponse::Status(status) => status,
+        other => return Err(format!("it told no status but {other:?}")),
+    };
+    let digest = |text: &str| u64::from_str_radix(text.get(..16).unwrap_or(text), 16).ok();
+    if let Some(digest) = status.digest.as_deref().and_then(digest) {
+        emit(JournalEvent::State { index: status.applied, digest });
+    }
+    let findings = &status.threats;
+    let floor = findings.floor.map(domain::Timestamp::micros);
+    if let Some(digest) = digest(&findings.digest) {
+        emit(JournalEvent::FindingsDigest { digest, floor, findings: findings.records });
+    }
+    let mut query = FindingQuery::default();
+    loop {
+        let page = match call_with_retry(
+            transport,
+            address,
+            &ControlRequest::Threats(Box::new(query.clone())),
+        )
+        .await?
+        {
+            ControlResponse::Threats(page) => page,
+            other => return Err(format!("it told no threats but {other:?}")),
+        };
+        for record in &page.records {
+            if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {
+                emit(JournalEvent::LatestTriage { finding: record.id, stamp });
+            }
+        }
+        query.after = page.records.last().map(FindingRank::from_record);
+        if page.records.is_empty() || page.matching <= page.records.len() as u64 {
+            return Ok(());
+        }
+    }
+}
+
+/// Sends a request, with retries.
+async fn call_with_retry(
+    transport: &Transport,
+    address: &str,
+    request: &ControlRequest,
+) -> Result<ControlResponse, String> {
+    let mut response = Err("it was not asked".into());
+    for _ in 0..MAX_ATTEMPTS {
+        response =
+            call(transport, address, request, REQUEST_TIMEOUT).await.map_err(|e| e.to_string());
+        if !matches!(response, Err(_) | Ok(ControlResponse::Unknown(_))) {
+            break;
+        }
+    }
+    response
+}
+
+/// Shuts all nodes down and records the contents of their disks and logs. The disks of `corrupted`
+/// nodes are allowed to be unreadable.
+///
+/// # Errors
+/// Returns [`Error`] if a disk cannot be accessed.
+pub fn inspect_disks(
+    cluster: &mut Cluster,
+    shared: &SharedState,
+    corrupted: &BTreeSet<usize>,
+    plan: &Plan,
+) -> Result<(), Error> {
+    let end = plan.end();
+    let emit = |subject: Option<usize>, event| shared.recorder.record_at(end, subject, event);
+    for node in &cluster.nodes {
+        node.signal(Signal::CONT);
+        node.signal(Signal::TERM);
+    }
+    let mut histories = Vec::new();
+    for (index, node) in cluster.nodes.iter_mut().enumerate() {
+        if node.is_alive() && !node.wait_for_exit() {
+            let event = "it did not end within 15 s of being told to".into();
+            emit(Some(index), JournalEvent::Broken { invariant: "X1", message: event });
+        }
+        let markers = ["panicked at", "the old certificates stay"];
+        let is_failure = |line: &&str| markers.iter().any(|markers| line.contains(markers));
+        if let Some(line) = node.read_log().lines().find(is_failure) {
+            emit(
+                Some(index),
+                JournalEvent::Broken { invariant: "X1", message: line.trim().to_owned() },
+            );
+        }
+        let peak = shared.observed().nodes[index].memory.div_ceil(1 << 20);
+        emit(
+            Some(index),
+            JournalEvent::Queue { name: "resident memory, in MiB", peak, limit: MAX_MEMORY_MIB },
+        );
+        let dir = node.disk.dir.clone();
+        let read = node.namespace.run(move || read(&dir)).get()?;
+        match read {
+            Ok((history, stored)) => {
+                histories.push((index, history));
+                stored.into_iter().for_each(|event| emit(Some(index), event));
+            }
+            Err(_) if corrupted.contains(&index) => emit(Some(index), JournalEvent::DiskReplaced),
+            Err(error) => {
+                let event = format!("what is on its disk cannot be read: {error}");
+                emit(Some(index), JournalEvent::Broken { invariant: "X3", message: event });
+            }
+        }
+    }
+    record_histories(&histories, emit, shared);
+    Ok(())
+}
+
+/// Reads the Raft log and the stored verdicts from a node's data directory.
+fn read(dir: &Path) -> Result<(LogHistory, Vec<JournalEvent>), String> {
+    // A node that never restarted after losing its disk has no data.
+    if !dir.join("node.json").exists() {
+        return Ok((LogHistory::default(), Vec::new()));
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let history = runtime.map_err(|e| e.to_string())?.block_on(LogHistory::read(dir));
+    let path = dir.join("events.redb");
+    let mut all = Vec::new();
+    if path.exists() {
+        let read = Store::open(&path).and_then(|store| stored_verdicts(&store));
+        all = read.map_err(|e| format!("{}: {e}", path.display()))?;
+    }
+    Ok((history.map_err(|e| e.to_string())?, all))
+}
+
+/// Records every node's applied log, and the state derived from it.
+fn record_histories(
+    histories: &[(usize, LogHistory)],
+    emit: impl Fn(Option<usize>, JournalEvent),
+    shared: &SharedState,
+) {
+    let mut merged: BTreeMap<u64, &HistoryEntry> = BTreeMap::new();
+    for (_, history) in histories {
+        let committed = history.entries.iter().filter(|e| e.index <= history.applied);
+        merged.extend(committed.map(|entry| (entry.index, entry)));
+    }
+    let first = merged.keys().next().copied().unwrap_or_default();
+    let gap = merged.keys().zip(first..).find(|(is, should)| **is != *should);
+    if merged.is_empty() || first > 1 || gap.is_some() {
+        let event = "the log was cut before it could be read: the run is too long for its rate";
+        return emit(None, JournalEvent::Inconclusive(event.into()));
+    }
+    let mut chains = BTreeMap::new();
+    let mut chain = 0;
+    for (index, entry) in &merged {
+        chain = mix64(chain ^ hash(entry));
+        chains.insert(*index, chain);
+    }
+    for (node, history) in histories {
+        let first_index = history.entries.first().map_or(0, |entry| entry.index);
+        let before = first_index.checked_sub(1).and_then(|index| chains.get(&index).copied());
+        let mut own = before.unwrap_or_default();
+        if let Some(chain) = before {
+            emit(Some(*node), JournalEvent::Installed { index: first_index - 1, chain });
+        }
+        for entry in history.entries.iter().filter(|e| e.index <= history.applied) {
+            own = mix64(own ^ hash(entry));
+            emit(Some(*node), JournalEvent::Applied { index: entry.index, chain: own });
+        }
+    }
+    replay_log(&merged, emit, shared);
+}
+
+/// Hashes a log entry.
+fn hash(entry: &HistoryEntry) -> u64 {
+    // Serializing plain data cannot fail.
+    let text = serde_json::to_vec(&entry.requests).unwrap_or_default();
+    text.chunks(8).fold(mix64(entry.index ^ entry.term << 32), |hash, bytes| {
+        let mut word = [0; 8];
+        word[..bytes.len()].copy_from_slice(bytes);
+        mix64(hash ^ u64::from_le_bytes(word))
+    })
+}
+
+/// Replays the log and records its writes, its epochs, and the state at each index that a node
+/// reported.
+fn replay_log(
+    merged: &BTreeMap<u64, &HistoryEntry>,
+    emit: impl Fn(Option<usize>, JournalEvent),
+    shared: &SharedState,
+) {
+    let reported: BTreeSet<u64> = shared.recorder.with_entries(|entries| {
+        let state = |event: &JournalEvent| match event {
+            JournalEvent::State { index, .. } => Some(*index),
+            _ => None,
+        };
+        entries.iter().filter_map(|entry| state(&entry.event)).collect()
+    });
+    let mut log = ControlLog::default();
+    let mut seen: BTreeSet<(Client, u64)> = BTreeSet::new();
+    for (index, entry) in merged {
+        for request in &entry.requests {
+            let reply = log.apply(*index, request);
+            if !seen.insert((request.client, request.sequence)) {
+                continue;
+            }
+            if let CommandReply::Epoch(epoch) = reply {
+                emit(None, JournalEvent::Epoch { epoch });
+            }
+            if let (Command::SetFlag { name, value: Some(value) }, None) =
+                (&request.command, reply.rejection())
+                && let Some(key) = name.strip_prefix(KEY_PREFIX).and_then(|k| k.parse().ok())
+                && let Ok(value) = value.parse()
+            {
+                emit(None, JournalEvent::Set { index: *index, key, value });
+            }
+        }
+        let first = |digest: [u8; 32]| {
+            let (first, _) = digest.split_first_chunk().unwrap_or((&[0; 8], &[]));
+            u64::from_be_bytes(*first)
+        };
+        if reported.contains(index)
+            && let Ok(digest) = log.digest()
+        {
+            emit(None, JournalEvent::State { index: *index, digest: first(digest) });
+        }
+    }
+}

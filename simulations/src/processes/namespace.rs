@@ -1,0 +1,74 @@
+//! A worker thread in its own network and mount namespaces. Processes that it spawns inherit them.
+//! The namespaces are anonymous, so they disappear with the thread and its children.
+
+use super::Error;
+use super::sys;
+use rustix::mount::{MountPropagationFlags, mount_change};
+use std::sync::mpsc;
+use std::thread::JoinHandle;
+
+type Job = Box<dyn FnOnce() + Send>;
+
+/// A thread that runs jobs inside its namespaces. Dropping it waits for the queued jobs.
+pub struct Namespace {
+    jobs: Option<mpsc::Sender<Job>>,
+    thread: Option<JoinHandle<()>>,
+}
+
+/// The pending result of a job.
+pub struct JobHandle<T>(mpsc::Receiver<T>);
+
+impl<T> JobHandle<T> {
+    /// Blocks until the job has finished.
+    ///
+    /// # Errors
+    /// Returns [`Error::ThreadExited`] if the thread has exited.
+    pub fn get(self) -> Result<T, Error> {
+        self.0.recv().map_err(|_| Error::ThreadExited)
+    }
+}
+
+impl Namespace {
+    /// Creates a network namespace, and also a mount namespace if `mounts` is set.
+    ///
+    /// # Errors
+    /// Returns [`Error::Host`] if the host does not permit that.
+    pub fn open(name: &str, mounts: bool) -> Result<Self, Error> {
+        let (jobs, todo) = mpsc::channel::<Job>();
+        let work = move || todo.into_iter().for_each(|job| job());
+        let host = |error| Error::host("a thread of its own", error);
+        let thread = std::thread::Builder::new().name(name.into()).spawn(work).map_err(host)?;
+        let namespace = Self { jobs: Some(jobs), thread: Some(thread) };
+        let unshared = namespace.run(move || {
+            sys::unshare(mounts)?;
+            if mounts {
+                // Keep mounts from propagating to the host.
+                let all = MountPropagationFlags::PRIVATE | MountPropagationFlags::REC;
+                mount_change("/", all)?;
+            }
+            Ok(())
+        });
+        unshared.get()?.map_err(|error| Error::host("a network namespace", error))?;
+        Ok(namespace)
+    }
+
+    /// Queues `job` to run in the namespaces. Jobs run in order.
+    pub fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> JobHandle<T> {
+        let (tx, rx) = mpsc::sync_channel(1);
+        // The caller may have discarded the result.
+        let job = move || drop(tx.send(job()));
+        if let Some(jobs) = &self.jobs {
+            let _gone = jobs.send(Box::new(job));
+        }
+        JobHandle(rx)
+    }
+}
+
+impl Drop for Namespace {
+    fn drop(&mut self) {
+        drop(self.jobs.take());
+        if let Some(thread) = self.thread.take() {
+            let _panicked = thread.join();
+        }
+    }
+}

@@ -1,0 +1,275 @@
+//! Renders the timeline as SVG: node lanes grouped by region, bands for faults, pins for
+//! violations, and charts of client metrics.
+
+use crate::invariants::CheckResult;
+use crate::journal::JournalEvent;
+use crate::plan::{Micros, SECOND};
+use crate::report::timeline::{self, NodeLifecycle, SecondStats};
+use crate::run::Run;
+use maud::{Markup, html};
+use std::collections::BTreeMap;
+
+/// Dimensions, in SVG user units.
+const LEFT: f64 = 92.0;
+const WIDTH: f64 = 1_000.0;
+const LANE: f64 = 17.0;
+const STRIP: f64 = 42.0;
+const TOP: f64 = 34.0;
+/// Approximate width of a character in small text.
+const CHAR_WIDTH: f64 = 6.5;
+
+struct Scale {
+    end: f64,
+}
+
+impl Scale {
+    fn x(&self, at: Micros) -> f64 {
+        LEFT + at as f64 / self.end * WIDTH
+    }
+
+    fn width(&self, from: Micros, to: Micros) -> f64 {
+        (self.x(to) - self.x(from)).max(0.8)
+    }
+}
+
+/// Returns the y coordinate of each node's lane, and of the bottom of the last one.
+fn lanes(run: &Run) -> (Vec<f64>, f64) {
+    let mut y = TOP;
+    let mut region = usize::MAX;
+    let mut lanes = Vec::new();
+    for node in &run.plan.nodes {
+        if node.region != region {
+            region = node.region;
+            y += 8.0;
+        }
+        lanes.push(y);
+        y += LANE;
+    }
+    (lanes, y)
+}
+
+/// Renders the timeline of a run.
+pub fn timeline(run: &Run) -> Markup {
+    let scale = Scale { end: run.plan.end().max(1) as f64 };
+    let (lanes, bottom) = lanes(run);
+    let seconds = timeline::seconds(run);
+    let strips = bottom + 16.0;
+    let height = strips + 4.0 * (STRIP + 18.0) + 20.0;
+    let view = format!("0 0 {} {height}", LEFT + WIDTH + 12.0);
+    let label = format!("timeline of {} seed {}", run.plan.experiment, run.plan.seed);
+    html! {
+        svg viewBox=(view) role="img" aria-label=(label) {
+            (nodes(run, &scale, &lanes))
+            (bands(run, &scale, bottom))
+            (strip(&scale, strips, "operations", "a second, red: failed or unknown", &seconds,
+                |s| vec![("ok", s.done as f64), ("lost", s.failed as f64)]))
+            (curve(&scale, strips + STRIP + 18.0, "slowest", "ms, of those that ended",
+                &seconds, |s| s.max_latency as f64 / 1e3))
+            (strip(&scale, strips + 2.0 * (STRIP + 18.0), "verdicts",
+                "a second, purple: by rules alone", &seconds,
+                |s| vec![("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
+            (curve(&scale, strips + 3.0 * (STRIP + 18.0), "under way", "operations", &seconds,
+                |s| s.open as f64))
+            (axis(&scale, height - 8.0))
+            (pins(run, &scale, height - 22.0))
+        }
+    }
+}
+
+fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
+    let statuses = timeline::statuses(run);
+    let owners = timeline::owners(run);
+    let end = run.plan.end();
+    let spans = |changes: &[(Micros, NodeLifecycle)]| -> Vec<(Micros, Micros, NodeLifecycle)> {
+        let next = |at: usize| changes.get(at + 1).map_or(end, |(next, _)| *next);
+        changes.iter().enumerate().map(|(at, (from, status))| (*from, next(at), *status)).collect()
+    };
+    let all = f64::from(coordination::spread::WORKLOADS);
+    let shares = |changes: &[(Micros, u32)]| -> Vec<(Micros, Micros, u32)> {
+        let next = |at: usize| changes.get(at + 1).map_or(end, |(next, _)| *next);
+        changes.iter().enumerate().map(|(at, (from, n))| (*from, next(at), *n)).collect()
+    };
+    html! {
+        @for (node, y) in run.plan.nodes.iter().zip(lanes) {
+            rect.lane x=(LEFT) y=(y) width=(WIDTH) height=(LANE - 2.0) {}
+            text x=(LEFT - 8.0) y=(y + 11.0) text-anchor="end" {
+                (node.name) @if node.voter { " •" }
+            }
+        }
+        @for (changes, y) in statuses.iter().zip(lanes) {
+            @for (from, to, status) in spans(changes) {
+                @let class = match status {
+                    NodeLifecycle::Up => "up",
+                    NodeLifecycle::Paused => "paused",
+                    NodeLifecycle::Down => "down",
+                };
+                rect class=(class) x=(scale.x(from)) y=(y) width=(scale.width(from, to))
+                    height=(LANE - 2.0) {
+                    title { (class) " from " (from as f64 / 1e6) " to " (to as f64 / 1e6) " s" }
+                }
+            }
+        }
+        @for (changes, y) in owners.iter().zip(lanes) {
+            @for (from, to, acts) in shares(changes).into_iter().filter(|(.., acts)| *acts > 0) {
+                @let tall = (f64::from(acts) / all * 16.0).clamp(1.5, 8.0);
+                rect.acts x=(scale.x(from)) y=(y + LANE - 2.0 - tall)
+                    width=(scale.width(from, to)) height=(tall) {
+                    title { "acts for " (acts) " workloads from " (from as f64 / 1e6) " s" }
+                }
+            }
+        }
+        @for (node, from, to) in timeline::leaders(run) {
+            @if let Some(y) = lanes.get(node) {
+                rect.lead x=(scale.x(from)) y=(y) width=(scale.width(from, to)) height="3" {
+                    title { "leads from " (from as f64 / 1e6) " s" }
+                }
+            }
+        }
+    }
+}
+
+/// Places each fault's label in the first row that has space. A label that does not fit is omitted,
+/// and remains available as its band's tooltip.
+fn names<'a>(
+    run: &'a Run,
+    spans: &[(usize, Micros, Micros)],
+    scale: &Scale,
+) -> Vec<(f64, f64, &'a str)> {
+    let mut faults: Vec<(Micros, usize)> = spans.iter().map(|(f, from, _)| (*from, *f)).collect();
+    faults.sort_unstable();
+    let (mut ends, mut names) = ([0.0; 2], Vec::new());
+    for (from, fault) in faults {
+        let (id, x) = (run.plan.faults[fault].id.as_str(), scale.x(from));
+        if let Some(row) = ends.iter().position(|end| *end <= x) {
+            ends[row] = x + CHAR_WIDTH * (id.len() + 1) as f64;
+            names.push((x, 10.0 + 11.0 * row as f64, id));
+        }
+    }
+    names
+}
+
+/// Renders the faults as labelled bands.
+fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
+    let mut open: BTreeMap<usize, Micros> = BTreeMap::new();
+    let mut spans: Vec<(usize, Micros, Micros)> = Vec::new();
+    for entry in &run.journal.entries {
+        match entry.event {
+            JournalEvent::FaultBegins { fault, .. } if run.plan.faults[fault].lasts > 0 => {
+                open.insert(fault, entry.at);
+            }
+            JournalEvent::FaultBegins { fault, .. } => spans.push((fault, entry.at, entry.at)),
+            JournalEvent::FaultEnds { fault } => {
+                spans.extend(open.remove(&fault).map(|from| (fault, from, entry.at)));
+            }
+            JournalEvent::Heals { .. } => {
+                spans.extend(std::mem::take(&mut open).into_iter().map(|(f, t)| (f, t, entry.at)));
+            }
+            _ => {}
+        }
+    }
+    let heal = scale.x(run.plan.duration);
+    html! {
+        @for (fault, from, to) in &spans {
+            @let id = &run.plan.faults[*fault].id;
+            rect.band x=(scale.x(*from)) y=(TOP) width=(scale.width(*from, *to))
+                height=(bottom - TOP) {
+                title { (id) ": " (from / 1_000) " to " (to / 1_000) " ms" }
+            }
+        }
+        @for (x, y, name) in names(run, &spans, scale) {
+            text.soft x=(x) y=(y) { (name) }
+        }
+        path.heal d=(format!("M{heal} {TOP}V{bottom}")) {}
+    }
+}
+
+type Bars = Vec<(&'static str, f64)>;
+
+fn titles(y: f64, name: &str, unit: &str, max: f64) -> Markup {
+    html! {
+        text x=(LEFT - 8.0) y=(y + 12.0) text-anchor="end" { (name) }
+        text.soft x=(LEFT - 8.0) y=(y + 25.0) text-anchor="end" { "≤ " (format!("{max:.0}")) }
+        text.soft x=(LEFT + WIDTH) y=(y - 3.0) text-anchor="end" { (unit) }
+        line.axis x1=(LEFT) x2=(LEFT + WIDTH) y1=(y + STRIP) y2=(y + STRIP) {}
+    }
+}
+
+fn strip(
+    scale: &Scale,
+    y: f64,
+    name: &str,
+    unit: &str,
+    seconds: &[SecondStats],
+    bars: impl Fn(&SecondStats) -> Bars,
+) -> Markup {
+    let total = |second: &SecondStats| bars(second).iter().map(|(_, n)| n).sum::<f64>();
+    let max = seconds.iter().map(total).fold(1.0, f64::max);
+    html! {
+        (titles(y, name, unit, max))
+        @for (at, second) in seconds.iter().enumerate() {
+            @let from = at as Micros * SECOND;
+            @let wide = scale.width(from, from + SECOND) - 0.6;
+            @for (low, (class, count)) in stacked(bars(second)) {
+                @if count > 0.0 {
+                    rect class=(class) x=(scale.x(from)) width=(wide)
+                        y=(y + STRIP - (low + count) / max * STRIP) height=(count / max * STRIP) {
+                        title { (at) " s: " (count) " " (class) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn stacked(bars: Bars) -> Vec<(f64, (&'static str, f64))> {
+    let mut low = 0.0;
+    let lift = |bar: (&'static str, f64)| {
+        let from = low;
+        low += bar.1;
+        (from, bar)
+    };
+    bars.into_iter().map(lift).collect()
+}
+
+fn curve(
+    scale: &Scale,
+    y: f64,
+    name: &str,
+    unit: &str,
+    seconds: &[SecondStats],
+    value: impl Fn(&SecondStats) -> f64,
+) -> Markup {
+    let max = seconds.iter().map(&value).fold(1.0, f64::max);
+    let point = |(at, second): (usize, &SecondStats)| {
+        let x = scale.x(at as Micros * SECOND + SECOND / 2);
+        format!("{x:.1},{:.1}", y + STRIP - value(second) / max * STRIP)
+    };
+    let points: Vec<String> = seconds.iter().enumerate().map(point).collect();
+    html! {
+        (titles(y, name, unit, max))
+        polyline.curve points=(points.join(" ")) {}
+    }
+}
+
+fn axis(scale: &Scale, y: f64) -> Markup {
+    let seconds = (scale.end / SECOND as f64) as u64;
+    let step = (seconds / 15).max(1).next_multiple_of(5);
+    html! {
+        @for at in (0..=seconds).step_by(step as usize) {
+            text.soft x=(scale.x(at * SECOND)) y=(y) text-anchor="middle" { (at) " s" }
+        }
+    }
+}
+
+fn pins(run: &Run, scale: &Scale, bottom: f64) -> Markup {
+    let broken = run.results.iter().filter_map(|(id, result)| match result {
+        CheckResult::Broken { at, message, .. } => Some((id, scale.x(*at), message)),
+        CheckResult::Held(_) | CheckResult::NotChecked => None,
+    });
+    html! {
+        @for (id, x, message) in broken {
+            line.pin x1=(x) x2=(x) y1=(TOP - 8.0) y2=(bottom) {}
+            circle.pinhead cx=(x) cy=(TOP - 8.0) r="5" { title { (id) ": " (message) } }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+//! Node coordination: heartbeats, failure detection, lease renewal and granting, and workload
+//! ownership.
+
+use super::node::RunningNode;
+use super::{Lane, NodeMessage, Timer, VirtualWorld};
+use crate::experiment::Trigger;
+use crate::journal::JournalEvent;
+use crate::plan::MILLI;
+use crate::schedule::FaultInjector as _;
+use coordination::lease::{LeaseRenewal, RenewalDecision};
+use domain::entropy::mix64;
+use std::rc::Rc;
+use std::time::Duration;
+
+impl VirtualWorld<'_> {
+    pub(super) fn clock(&self, run: &RunningNode) -> Duration {
+        Duration::from_micros(self.nodes[run.index].local(self.now))
+    }
+
+    /// Runs the node's periodic work, ten times a second.
+    pub(super) fn tick(&mut self, run: &mut RunningNode) {
+        let now = self.clock(run);
+        if run.coordinator.tick(now) {
+            run.requests.urgent = true;
+            self.broadcast_heartbeat(run);
+        }
+        if run.learned != run.log.applied() {
+            // Entries that affect ownership were already processed when they were applied.
+            run.ownership.on_applied(run.log.applied());
+            run.learned = run.log.applied();
+            self.update_peers(run);
+        }
+        self.send_renewals(run);
+        self.poll_duties(run);
+        self.join(run);
+        self.gossip(run);
+        self.set_timer(run, 100 * MILLI, Timer::Tick);
+    }
+
+    /// Updates the coordinator, ownership and membership from the applied log.
+    pub(super) fn sync_from_log(&mut self, run: &mut RunningNode) {
+        let now = self.clock(run);
+        run.coordinator.observe(now, &run.log, &self.shape.ids);
+        let released = run.ownership.observe(&run.log);
+        run.learned = run.log.applied();
+        if !released.is_empty() {
+            self.release_workloads(run, released);
+        }
+        self.update_peers(run);
+        self.send_renewals(run);
+    }
+
+    fn release_workloads(&mut self, run: &mut RunningNode, released: Vec<(u32, u64)>) {
+        match run.raft.leader {
+            Some(leader) if leader == run.index => run.coordinator.release(&released, &run.log),
+            Some(leader) => {
+                let body = NodeMessage::Released(Rc::new(released));
+                self.send((run.index, leader), Lane::Control, self.now, body);
+            }
+            None => {}
+        }
+    }
+
+    fn send_renewals(&mut self, run: &mut RunningNode) {
+        let due = run.ownership.due_renewals();
+        if !due.is_empty() {
+            let due = Rc::new(due);
+            match run.raft.leader {
+                Some(leader) if leader == run.index => self.renew(run, run.index, due),
+                Some(leader) => {
+                    self.send(
+                        (run.index, leader),
+                        Lane::Control,
+                        self.now,
+                        NodeMessage::Renew(due),
+                    );
+                }
+                None => {}
+            }
+        }
+        self.record_ownership(run);
+    }
+
+    fn record_ownership(&mut self, run: &mut RunningNode) {
+        let mut all = std::mem::take(&mut self.acting);
+        let mut fingerprint = 0;
+        run.ownership.for_each_lease(|workload, epoch| {
+            fingerprint = mix64(fingerprint ^ u64::from(workload) << 48 ^ epoch);
+            all.push((workload, epoch));
+        });
+        let acting = all.len() as u32;
+        // Fast path: neither this node's workloads nor any other node's have changed.
+        if run.acted == (fingerprint, self.acts) {
+            all.clear();
+        }
+        for (workload, epoch) in all.drain(..) {
+            // A lease holder acts immediately. Record an effect whenever the acting owner changes.
+            if self.committed.acted.get(&workload) != Some(&(epoch, run.index)) {
+                self.committed.acted.insert(workload, (epoch, run.index));
+                self.acts += 1;
+                self.effect(run, workload, epoch);
+            }
+        }
+        (self.acting, run.acted) = (all, (fingerprint, self.acts));
+        if acting != run.acting {
+            if acting < run.acting && self.nodes[run.index].paused.is_none() {
+                self.record(run.index, JournalEvent::Sometimes("lease-lapsed"));
+            }
+            let more = acting > run.acting;
+            run.acting = acting;
+            self.record(run.index, JournalEvent::Acts { workloads: acting });
+            if more {
+                self.on_trigger(Trigger::Owner, run.index);
+            }
+        }
+    }
+
+    pub(super) fn renew(
+        &mut self,
+        run: &mut RunningNode,
+        from: usize,
+        renewals: Rc<Vec<LeaseRenewal>>,
+    ) {
+        if run.raft.leader_term().is_some() {
+            self.confirm_grant(run, from, renewals);
+        }
+    }
+
+    /// Answers lease renewals, after leadership has been confirmed.
+    pub(super) fn grant(&mut self, run: &mut RunningNode, from: usize, renewals: &[LeaseRenewal]) {
+        let (now, Some(term)) = (self.clock(run), run.raft.leader_term()) else { return };
+        let id = self.nodes[from].id;
+        let responses = run.coordinator.grant(now, term, id, renewals, &run.log);
+        if responses.iter().any(|(_, response)| *response == RenewalDecision::NotTheOwner) {
+            self.record(run.index, JournalEvent::Sometimes("renewal-refused"));
+        }
+        if from == run.index {
+            self.renewed(run, run.log.applied(), &responses);
+        } else {
+            let body = NodeMessage::Renewed(run.log.applied(), Rc::new(responses));
+            self.send((run.index, from), Lane::Control, self.now, body);
+        }
+    }
+
+    pub(super) fn renewed(
+        &mut self,
+        run: &mut RunningNode,
+        index: u64,
+        responses: &[(LeaseRenewal, RenewalDecision)],
+    ) {
+        run.ownership.on_decisions(run.log.applied(), index, responses.to_vec());
+        self.record_ownership(run);
+    }
+
+    pub(super) fn broadcast_heartbeat(&mut self, run: &mut RunningNode) {
+        let now = self.clock(run);
+        let heartbeat = Rc::new(run.coordinator.next_heartbeat(now, &run.log));
+        for to in (0..self.nodes.len()).filter(|n| *n != run.index) {
+            self.send(
+                (run.index, to),
+                Lane::Control,
+                self.now,
+                NodeMessage::Heartbeat(Rc::clone(&heartbeat)),
+            );
+        }
+    }
+
+    /// Handles a heartbeat. Nodes that are not in the log are ignored.
+    pub(super) fn on_heartbeat(
+        &mut self,
+        run: &mut RunningNode,
+        from: usize,
+        heartbeat: &cluster::coordinator::Heartbeat,
+    ) {
+        let id = self.nodes[from].id;
+        if !run.log.nodes().members().contains_key(&id) {
+            return;
+        }
+        self.nodes[run.index].heartbeats[from].record_heartbeat(self.now);
+        let now = self.clock(run);
+        if run.coordinator.on_heartbeat(now, id, heartbeat.clone()) {
+            run.requests.urgent = true;
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Records the final state of every node in the journal.
+
+use super::{RunOutcome, VirtualWorld};
+use crate::journal::JournalEvent;
+use coordination::findings::TriageState;
+
+impl VirtualWorld<'_> {
+    /// Records a node's admission counts and queue peak, which a restart resets.
+    pub(super) fn record_queues(&mut self, node: usize, run: &super::RunningNode) {
+        let detection = &run.detection;
+        let (offered, accepted, shed) =
+            (detection.tally.offered, detection.tally.accepted, detection.tally.shed);
+        let counted = detection.counted();
+        let (peak, limit) = (detection.peak as u64, detection.capacity() as u64);
+        if offered > 0 {
+            let rooms = detection.capacity_usage();
+            self.record(node, JournalEvent::Admitted { offered, accepted, shed, counted, rooms });
+            self.record(node, JournalEvent::Queue { name: "detection", peak, limit });
+        }
+    }
+
+    /// Records the final state of every node and returns the outcome.
+    pub(super) fn finish(mut self) -> RunOutcome {
+        for node in 0..self.nodes.len() {
+            let Some(run) = self.nodes[node].run.take() else { continue };
+            self.record_queues(node, &run);
+            match run.log.digest() {
+                Ok(digest) => {
+                    let mut first = [0; 8];
+                    first.copy_from_slice(&digest[..8]);
+                    let digest = u64::from_le_bytes(first);
+                    self.record(node, JournalEvent::State { index: run.applied, digest });
+                }
+                Err(error) => {
+                    self.record_violation("X3", Some(node), format!("no digest: {error}"))
+                }
+            }
+            self.record_findings(node, &run);
+        }
+        for node in 0..self.nodes.len() {
+            let ledger = std::mem::take(&mut self.nodes[node].disk.ledger);
+            for ((workload, source), entry) in ledger {
+                self.record(node, JournalEvent::Ledger { workload, source, end: entry.end });
+            }
+        }
+        let (journal, trace, steps) = (self.journal, self.trace, self.steps);
+        RunOutcome { journal, trace, steps, skipped: Vec::new() }
+    }
+
+    fn record_findings(&mut self, node: usize, run: &super::RunningNode) {
+        self.record_digest(node, run);
+        for record in run.findings.iter() {
+            if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {
+                self.record(node, JournalEvent::LatestTriage { finding: record.id, stamp });
+            }
+            let domain::entity::Entity::Host(domain::Host::Ip(std::net::IpAddr::V4(address))) =
+                record.entity
+            else {
+                continue;
+            };
+            let host = Some(address.to_bits() - 0x0a00_0000);
+            let known_bad = record.class == domain::FindingClass::Scan;
+            for count in record.counts() {
+                let (source, verdicts) = (count.source as u32, count.verdicts);
+                self.record(node, JournalEvent::Counted { host, known_bad, source, verdicts });
+            }
+        }
+    }
+
+    /// Records the digest of a node's findings.
+    pub(super) fn record_digest(&mut self, node: usize, run: &super::RunningNode) {
+        let floor = run.findings.floor().map(domain::Timestamp::micros);
+        let (digest, findings) = (run.findings.digests().root(), run.findings.len() as u64);
+        self.record(node, JournalEvent::FindingsDigest { digest, floor, findings });
+    }
+}
+
+/// A summary of a node's state, for display.
+#[derive(Clone, Debug, Default)]
+pub struct NodeState {
+    pub name: String,
+    /// `"up"`, `"paused"` or `"down"`.
+    pub lifecycle: &'static str,
+    pub term: u64,
+    /// Whether the node believes that it is the leader.
+    pub leads: bool,
+    /// The last applied log index.
+    pub applied: u64,
+    /// Number of workloads with a valid lease.
+    pub acting: u32,
+    /// Number of findings.
+    pub findings: usize,
+}
+
+impl VirtualWorld<'_> {
+    /// Returns the current state of every node.
+    pub fn states(&self) -> Vec<NodeState> {
+        let state = |(node, planned): (&super::Node, &crate::plan::PlannedNode)| {
+            let run = node.run.as_ref();
+            NodeState {
+                name: planned.name.clone(),
+                lifecycle: match (node.paused, run) {
+                    (Some(_), _) => "paused",
+                    (None, Some(_)) => "up",
+                    (None, None) => "down",
+                },
+                term: run.map_or(node.disk.hard.term, |run| run.raft.term()),
+                leads: run.is_some_and(|run| run.raft.leader_term().is_some()),
+                applied: run.map_or(0, |run| run.applied),
+                acting: run.map_or(0, |run| run.acting),
+                findings: run.map_or(node.disk.findings.len(), |run| run.findings.len()),
+            }
+        };
+        self.nodes.iter().zip(&self.plan.nodes).map(state).collect()
+    }
+}

@@ -1,0 +1,91 @@
+//! The messages and cluster configuration of the Raft model.
+
+use crate::plan::{Micros, Tuning};
+use coordination::control_log::CommandRequest;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+/// A log entry.
+#[derive(Debug)]
+pub struct Entry {
+    pub term: u64,
+    /// The proposed requests. Empty in the first entry of a term.
+    pub requests: Vec<Rc<CommandRequest>>,
+    /// A value that is unique to this entry.
+    pub fingerprint: u64,
+}
+
+/// An `AppendEntries` request.
+#[derive(Debug)]
+pub struct Append {
+    pub term: u64,
+    pub before: (u64, u64),
+    pub entries: Vec<Rc<Entry>>,
+    pub commit: u64,
+    /// The confirmation round and the request ID, which the reply echoes.
+    pub round: (u64, u64),
+}
+
+/// A snapshot of the state machine.
+#[derive(Clone, Debug)]
+pub struct Snapshot {
+    /// Index and term of the last included entry.
+    pub last: (u64, u64),
+    /// The encoded state.
+    pub state: Rc<Vec<u8>>,
+}
+
+/// A Raft message.
+#[derive(Clone, Debug)]
+pub enum Message {
+    Vote { term: u64, last: (u64, u64) },
+    Voted { term: u64, granted: bool },
+    Append(Rc<Append>),
+    Install { term: u64, snapshot: Snapshot, round: (u64, u64) },
+    Appended { term: u64, matched: Option<u64>, end: u64, round: (u64, u64) },
+}
+
+/// The output of one Raft step.
+#[derive(Debug, Default)]
+pub struct StepOutput {
+    /// Messages to send, each with the time at which the state that it reports is durable.
+    pub sends: Vec<(usize, Message, Micros)>,
+    /// Whether the node granted a vote.
+    pub voted: bool,
+    /// Whether the node became the leader.
+    pub leads: bool,
+    /// A snapshot to install.
+    pub installed: Option<Snapshot>,
+    /// The time at which this step's writes are durable and the node must be stepped again.
+    pub synced: Option<Micros>,
+}
+
+/// The cluster configuration shared by all nodes.
+#[derive(Debug)]
+pub struct RaftConfig {
+    pub nodes: usize,
+    pub voters: Vec<usize>,
+    /// Indices of the voters that lost their disk. Their replacements have no vote.
+    pub lost: BTreeSet<usize>,
+    /// The voters' node IDs.
+    pub ids: BTreeSet<u64>,
+    pub tuning: Tuning,
+}
+
+impl RaftConfig {
+    pub fn new(nodes: usize, voters: Vec<usize>, tuning: Tuning) -> Self {
+        let ids = voters.iter().map(|v| *v as u64 + 1).collect();
+        Self { nodes, voters, lost: BTreeSet::new(), ids, tuning }
+    }
+
+    /// Returns the highest value that a majority of the voters has reached.
+    pub fn quorum_value(&self, value_of: impl Fn(usize) -> u64) -> u64 {
+        let all = || self.voters.iter().filter(|v| !self.lost.contains(v)).map(|v| value_of(*v));
+        let reached = |min: u64| all().filter(|number| *number >= min).count();
+        all().filter(|number| reached(*number) >= self.majority()).max().unwrap_or_default()
+    }
+
+    pub fn majority(&self) -> usize {
+        self.voters.len() / 2 + 1
+    }
+}

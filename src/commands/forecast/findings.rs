@@ -1,0 +1,254 @@
+//! `watchfire forecast --threats`: forecasts from the hourly counts of a cluster or of `detect`.
+
+use super::Arguments;
+use super::output::{print_capacity, print_forecasts};
+use ::forecast::windows::WindowRule;
+use ::forecast::{Grid, Measure, Outlook, Series};
+use admin::ClusterClient;
+use anyhow::{Context, Result, bail};
+use datapath::forecast_client::{ForecastResponse, from_state_file};
+use report::forecasting::capacity::{UnitCosts, daily_capacity};
+use report::forecasting::{OutlookQuery, SeriesForecast, header, rows, table};
+use report::forecasts::{MAX_SERIES, format_compact, page};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use text::{number, time, visible};
+
+/// Assumed CPU time per event in microseconds, if none was measured. It is several times the 6 to
+/// 12 µs benchmarked for flows read from files, because nodes also forward and replicate events.
+const DEFAULT_CORE_MICROS: f64 = 50.0;
+
+/// Assumed analyst minutes to review and classify a new finding, if too few findings were triaged
+/// to measure it.
+const DEFAULT_MINUTES_PER_FINDING: f64 = 15.0;
+
+#[derive(clap::Args)]
+pub struct FindingForecastArgs {
+    /// Forecast a cluster's findings and events instead of a table
+    #[arg(long, conflicts_with_all = ["input", "backtest"])]
+    pub threats: bool,
+    /// Only this region [default: all regions together]
+    #[arg(long, value_name = "NAME", requires = "threats")]
+    region: Option<String>,
+    /// Only this class of findings (scan, brute_force, ...) or events (flow, dns, ...)
+    #[arg(long, value_name = "NAME", requires = "threats")]
+    class: Option<String>,
+    /// Only events from this source
+    #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "region")]
+    source: Option<String>,
+    /// Number of hours to forecast, up to 72
+    #[arg(long, value_name = "N", requires = "threats", default_value_t = 72,
+        value_parser = clap::value_parser!(u8).range(1..=72))]
+    hours: u8,
+    /// Operator configuration with node addresses and a certificate
+    #[arg(
+        long,
+        value_name = "FILE",
+        requires = "threats",
+        default_value = "watchfire-cluster/operator.toml"
+    )]
+    cluster: PathBuf,
+    /// Query this node [default: the first that responds]
+    #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "state")]
+    node: Option<String>,
+    /// Use the counts of `watchfire detect` instead of a cluster's, from this state directory or
+    /// the default one
+    #[arg(long, value_name = "FOLDER", requires = "threats", conflicts_with = "cluster")]
+    state: Option<Option<PathBuf>>,
+    /// Forecast as of this time, such as 2026-03-01T14:00:00Z
+    #[arg(long, value_name = "TIME", requires = "threats")]
+    until: Option<String>,
+    /// Analyst minutes per new finding [default: measured from triaged findings]
+    #[arg(long, value_name = "N", requires = "threats")]
+    minutes_per_threat: Option<f64>,
+    /// CPU time per event, in microseconds [default: measured by the node]
+    #[arg(long, value_name = "N", requires = "threats")]
+    core_micros: Option<f64>,
+    /// Target CPU utilization, in percent
+    #[arg(long, value_name = "PERCENT", requires = "threats", default_value_t = 70.0)]
+    busy: f64,
+    /// Ratio of the busiest second of an hour to the hourly mean
+    #[arg(long, value_name = "FACTOR", requires = "threats", default_value_t = 3.0)]
+    peak: f64,
+}
+
+impl FindingForecastArgs {
+    fn query(&self) -> Result<OutlookQuery> {
+        let until = self.until.as_deref().map(|text| {
+            let invalid = || format!("--until {text}: a time such as 2026-03-01T14:00:00Z");
+            table::parse_timestamp(text).map(|time| time.hour()).with_context(invalid)
+        });
+        let (region, source) = (self.region.clone(), self.source.clone());
+        Ok(OutlookQuery { region, source, class: self.class.clone(), until: until.transpose()? })
+    }
+
+    /// Fetches the forecasts. Also returns the name of the node or state file that they came from.
+    fn fetch(&self, query: &OutlookQuery) -> Result<(ForecastResponse, String)> {
+        if let Some(dir) = &self.state {
+            let path = crate::paths::state_file(dir.clone());
+            // Opening the store would create it, so check that it exists first.
+            std::fs::metadata(&path).with_context(|| path.display().to_string())?;
+            let response =
+                from_state_file(&path, query).with_context(|| path.display().to_string())?;
+            return Ok((response, path.display().to_string()));
+        }
+        crate::runtime()?.block_on(async {
+            let node = ClusterClient::open(&self.cluster)?.node(self.node.as_deref()).await?;
+            let response = node.forecasts(query).await?;
+            Ok((response, self.node.clone().unwrap_or(node.address)))
+        })
+    }
+
+    fn costs(&self, measured: (Option<f64>, Option<f64>)) -> UnitCosts {
+        UnitCosts {
+            minutes_per_finding: self
+                .minutes_per_threat
+                .or(measured.0)
+                .unwrap_or(DEFAULT_MINUTES_PER_FINDING),
+            core_micros: self.core_micros.or(measured.1).unwrap_or(DEFAULT_CORE_MICROS),
+            utilisation: self.busy / 100.0,
+            peak_to_mean: self.peak,
+        }
+    }
+}
+
+pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<ExitCode> {
+    let args = &arguments.seen;
+    let query = args.query()?;
+    let (ForecastResponse { outlooks, core_micros, minutes_per_finding }, origin) =
+        args.fetch(&query)?;
+    let measured = (minutes_per_finding, core_micros);
+    let outlooks = remove_duplicates(outlooks);
+    let Some(first) = outlooks.first() else { bail!("{}", no_data_message(&query, &origin)) };
+    let end = first.series.end();
+    let subjects: Vec<Measure> = outlooks.iter().map(|o| o.subject.measure).collect();
+    let (mut results, mut skipped) = (Vec::new(), Vec::new());
+    let mut measures = Vec::new();
+    for (outlook, measure) in outlooks.into_iter().zip(subjects) {
+        let name = visible(&outlook.subject.to_string());
+        match SeriesForecast::from_outlook(
+            with_levels(outlook, arguments)?,
+            args.hours.into(),
+            rule,
+        ) {
+            Ok(result) => {
+                measures.push(measure);
+                results.push(result);
+            }
+            Err(reason) => skipped.push(format!("{name}: {reason}")),
+        }
+    }
+    let totals =
+        |measure| measures.iter().position(|m| *m == measure).and_then(|at| results.get(at));
+    let costs = args.costs(measured);
+    let inputs = totals(Measure::Events(None)).zip(totals(Measure::Findings(None)));
+    let capacity = match inputs {
+        Some((events, findings)) => daily_capacity(events, findings, &costs)?,
+        None => Vec::new(),
+    };
+    if let Some(path) = &arguments.output {
+        let mut output = super::create(path)?;
+        let levels: Vec<f64> =
+            results.first().iter().flat_map(|m| &m.forecast.bands).map(|b| b.level).collect();
+        output.write_all(header(&levels).as_bytes())?;
+        for result in &results {
+            output.write_all(rows(result, Grid::HOURLY).as_bytes())?;
+        }
+        output.flush()?;
+    }
+    if let Some(path) = &arguments.report {
+        let shown = &results[..results.len().min(MAX_SERIES)];
+        let text = page(shown, results.len(), &format!("what {origin} has seen"), &capacity);
+        std::fs::write(path, text).with_context(|| path.display().to_string())?;
+    }
+    if arguments.output.is_none() {
+        println!("What {} has seen before {}:", visible(&origin), time(end));
+        if !results.is_empty() {
+            print_forecasts(&results, results.len())?;
+        }
+        skipped.iter().for_each(|reason| println!("no forecast of {reason}"));
+        if !capacity.is_empty() {
+            print_capacity(&capacity)?;
+            println!("{}", describe_costs(args, &costs, measured));
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Removes each class whose series equals the total, since its forecast would be a duplicate.
+fn remove_duplicates(outlooks: Vec<Outlook>) -> Vec<Outlook> {
+    let totals: Vec<(Measure, Series)> = outlooks
+        .iter()
+        .filter(|o| o.subject.measure.class().is_none())
+        .map(|o| (o.subject.measure, o.series.clone()))
+        .collect();
+    let repeats = |o: &Outlook| {
+        let measure = o.subject.measure;
+        measure.class().is_some() && totals.contains(&(measure.all_classes(), o.series.clone()))
+    };
+    outlooks.into_iter().filter(|o| !repeats(o)).collect()
+}
+
+/// Restricts the forecast's bands to the requested levels, computing any that are missing.
+fn with_levels(mut outlook: Outlook, arguments: &Arguments) -> Result<Outlook> {
+    let levels: Vec<f64> = arguments.levels.iter().map(|level| level / 100.0).collect();
+    if let Some(level) = levels.iter().find(|level| !(**level > 0.0 && **level < 1.0)) {
+        bail!("--levels: {}% is not between 0 and 100", level * 100.0);
+    }
+    if let Ok(forecast) = &mut outlook.forecast {
+        let has = |level: &f64| forecast.bands.iter().any(|band| band.level == *level);
+        // The levels that the forecaster tracks are calibrated online. Other levels come straight
+        // from the model.
+        let extra =
+            levels.iter().filter(|l| !has(l)).map(|l| forecast.band(*l)).collect::<Vec<_>>();
+        forecast.bands.retain(|band| levels.contains(&band.level));
+        forecast.bands.extend(extra);
+    }
+    Ok(outlook)
+}
+
+fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
+    let OutlookQuery { region, source, class, .. } = query;
+    let named = |kind, name: &Option<String>| name.as_ref().map(|name| format!("{kind} {name}"));
+    let named: Vec<String> =
+        [named("region", region), named("source", source), named("class", class)]
+            .into_iter()
+            .flatten()
+            .collect();
+    let filter = if named.is_empty() { String::new() } else { format!(" of {}", named.join(", ")) };
+    format!(
+        "{origin} has counted nothing{filter} in the last thirteen weeks. An hour is available a quarter \
+         of an hour after its end; --until TIME forecasts from older counts"
+    )
+}
+
+/// Describes the inputs of the capacity calculation.
+fn describe_costs(
+    args: &FindingForecastArgs,
+    costs: &UnitCosts,
+    measured: (Option<f64>, Option<f64>),
+) -> String {
+    let source = |given: Option<f64>, measured: Option<f64>, method: &'static str| match given {
+        Some(_) => "given",
+        None if measured.is_some() => method,
+        None => "assumed",
+    };
+    let minutes = source(
+        args.minutes_per_threat,
+        measured.0,
+        "measured: the median from assignment to closing",
+    );
+    let micros = source(
+        args.core_micros,
+        measured.1,
+        "measured: the node's processor time by the events that it judged",
+    );
+    format!(
+        "calculated with {} min for a new threat ({minutes}), {} us of a core for an event \
+         ({micros}), {}% utilisation of a core, and peaks of {} times the mean",
+        format_compact(costs.minutes_per_finding),
+        number(costs.core_micros.round() as u64),
+        args.busy,
+        costs.peak_to_mean
+    )
+}

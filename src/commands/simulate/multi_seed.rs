@@ -1,0 +1,397 @@
+//! Commands that run many seeds: `run`, `explore` and `mutants`.
+
+use super::{ExploreArgs, MutantsArgs, Output, Run, background, load_experiment, real, single_run};
+use anyhow::{Context, Result, bail};
+use domain::lock;
+use domain::mutants::Mutant;
+use indicatif::{ProgressBar, ProgressStyle};
+use serde_json::json;
+use simulations::campaign::{self, Campaign};
+use simulations::experiment::{Experiment, OnFail, SeedRange, WorldKind};
+use simulations::invariants::{CATALOGUE, CheckResult, SOMETIMES, is_checked, is_observable};
+use simulations::mutants;
+use simulations::report;
+use simulations::run::{Run as One, RunVerdict};
+use simulations::shrink;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+/// Maximum number of failed runs that get a report.
+const MAX_FAILURE_REPORTS: usize = 10;
+
+/// Interval between checks of an experiment's stop conditions.
+const STOP_CHECK_INTERVAL: Duration = Duration::from_millis(100);
+
+pub fn run(arguments: &Run) -> Result<RunVerdict> {
+    let mut experiment = load_experiment(&arguments.experiment)?;
+    experiment.world = arguments.world.unwrap_or(experiment.world);
+    let seeds = arguments.seeds.unwrap_or(experiment.seeds);
+    if experiment.world != WorldKind::All {
+        return run_in_world(&experiment, seeds, arguments, &arguments.output);
+    }
+    let mut worst = RunVerdict::Pass;
+    for (world, subdir) in [
+        (WorldKind::Virtual, "virtual"),
+        (WorldKind::InProcess, "in-process"),
+        (WorldKind::Processes, "processes"),
+    ] {
+        experiment.world = world;
+        let out = arguments.output.out.join(subdir);
+        let name = arguments.output.traces.as_ref().and_then(|path| path.file_name());
+        let traces = name.map(|name| out.join(name));
+        let output = Output { out, traces, ..arguments.output.clone() };
+        worst = worst.max(run_in_world(&experiment, seeds, arguments, &output)?);
+    }
+    Ok(worst)
+}
+
+/// Runs an experiment in its configured world.
+fn run_in_world(
+    experiment: &Experiment,
+    seeds: SeedRange,
+    arguments: &Run,
+    output: &Output,
+) -> Result<RunVerdict> {
+    match experiment.world {
+        WorldKind::Processes => real::run(experiment, seeds, arguments, output),
+        _ if output.beside => run_campaign(experiment, seeds, output, &background::enter()),
+        _ => run_campaign(experiment, seeds, output, &AtomicBool::new(false)),
+    }
+}
+
+pub fn explore(arguments: &ExploreArgs) -> Result<RunVerdict> {
+    let experiment = exploration(arguments.world)?;
+    let duration = Duration::try_from_secs_f64(arguments.minutes * 60.0).context("--minutes")?;
+    let seeds = SeedRange { from: arguments.from, count: u64::MAX - arguments.from };
+    let (stop, finished) = (AtomicBool::new(false), AtomicBool::new(false));
+    std::thread::scope(|scope| {
+        scope.spawn(|| {
+            let until = Instant::now() + duration;
+            while Instant::now() < until && !finished.load(Ordering::Relaxed) {
+                std::thread::sleep(Duration::from_millis(50));
+            }
+            stop.store(true, Ordering::Relaxed);
+        });
+        let result = run_campaign(&experiment, seeds, &arguments.output, &stop);
+        finished.store(true, Ordering::Relaxed);
+        result
+    })
+}
+
+/// Returns the built-in exploration experiment for `world`.
+fn exploration(world: WorldKind) -> Result<Experiment> {
+    match world {
+        WorldKind::Virtual => load_experiment("explore"),
+        WorldKind::InProcess => load_experiment("explore-in-process"),
+        _ => bail!("faults are drawn by seed in the worlds virtual and in-process"),
+    }
+}
+
+/// Runs the seeds, writes the reports and prints the result.
+fn run_campaign(
+    experiment: &Experiment,
+    seeds: SeedRange,
+    output: &Output,
+    stop: &AtomicBool,
+) -> Result<RunVerdict> {
+    std::fs::create_dir_all(&output.out)
+        .with_context(|| format!("{} cannot be created", output.out.display()))?;
+    let bar = progress(seeds.count);
+    let (failed, traces) = (AtomicU64::new(0), Mutex::new(BTreeMap::new()));
+    let tally = background::VerdictTally::default();
+    let on_run = |run: &One| {
+        if output.beside {
+            tally.record(run.verdict());
+        }
+        if output.traces.is_some() {
+            let mut traces = lock(&traces);
+            traces.insert(run.plan.seed, run.trace);
+        }
+        if run.verdict() == RunVerdict::Fail {
+            let count = failed.fetch_add(1, Ordering::Relaxed) + 1;
+            bar.set_message(format!("{count} failed"));
+        }
+        bar.inc(1);
+    };
+    let started = Instant::now();
+    let (finished, given_up) = (AtomicBool::new(false), Mutex::new(None));
+    let mut campaign = std::thread::scope(|scope| {
+        scope.spawn(|| {
+            while !finished.load(Ordering::Relaxed) && !experiment.stop.is_never() {
+                if let Some(limit) = experiment.stop.reached(started, None) {
+                    *lock(&given_up) = Some(*limit);
+                    return stop.store(true, Ordering::Relaxed);
+                }
+                std::thread::sleep(STOP_CHECK_INTERVAL);
+            }
+        });
+        let all = campaign::run(experiment, seeds, output.threads(), stop, (&|_| (), &on_run));
+        finished.store(true, Ordering::Relaxed);
+        all
+    });
+    campaign.aborted_by = given_up.into_inner().unwrap_or_else(PoisonError::into_inner);
+    bar.finish_and_clear();
+    if let Some(path) = &output.traces {
+        let traces = traces.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let lines = traces.iter().map(|(seed, trace)| format!("{seed} {trace:016x}\n"));
+        write_file(path, &lines.collect::<String>())?;
+    }
+    let written = write(experiment, &campaign, output)?;
+    let verdict = campaign.verdict(experiment);
+    if output.beside {
+        println!("{}", as_json(experiment, &campaign, verdict, &written));
+    } else if output.json {
+        println!("{:#}", as_json(experiment, &campaign, verdict, &written));
+    } else {
+        print_summary(experiment, &campaign, verdict, &written, started.elapsed());
+    }
+    Ok(verdict)
+}
+
+fn progress(count: u64) -> ProgressBar {
+    let (bar, template) = if count > u64::MAX / 2 {
+        (ProgressBar::new_spinner(), "{pos} seeds, {per_sec}  {msg}")
+    } else {
+        (ProgressBar::new(count), "{bar:30} {pos}/{len} seeds, {per_sec}, {eta} left  {msg}")
+    };
+    // The template is valid; a test of this command exercises it.
+    bar.with_style(ProgressStyle::with_template(template).unwrap_or(ProgressStyle::default_bar()))
+}
+
+/// Returns the runs that get a report: the failures, and the first passing and inconclusive runs.
+fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &One> {
+    let failures =
+        campaign.failures.values().flat_map(|runs| runs.values()).take(MAX_FAILURE_REPORTS);
+    failures.chain(campaign.examples.values()).map(|run| &**run)
+}
+
+/// Writes the reports of a campaign.
+fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Result<Vec<PathBuf>> {
+    let mut written = Vec::new();
+    for run in runs_to_report(campaign) {
+        let control = One::execute(&run.plan.control(), experiment);
+        written.extend(write_one(experiment, run, Some(&control), output)?);
+    }
+    Ok(written)
+}
+
+/// Writes the reports of a run.
+pub fn write_one(
+    experiment: &Experiment,
+    run: &One,
+    control: Option<&One>,
+    output: &Output,
+) -> Result<Vec<PathBuf>> {
+    let name = format!("{}-{}", experiment.name, run.plan.seed);
+    let file = report::build(run, experiment, control);
+    let mut written = Vec::new();
+    if experiment.report.json {
+        let path = output.out.join(format!("{name}.json"));
+        write_file(&path, &serde_json::to_string(&file)?)?;
+        written.push(path);
+    }
+    if experiment.report.html {
+        let path = output.out.join(format!("{name}.html"));
+        write_file(&path, &report::html::page(run, &file))?;
+        written.push(path);
+    }
+    if run.verdict() == RunVerdict::Fail {
+        let on_fail = &experiment.report.on_fail;
+        if on_fail.contains(&OnFail::Trace) {
+            let path = output.out.join(format!("{name}.trace"));
+            let lines =
+                run.journal.entries.iter().map(|e| single_run::format_entry(&run.plan, e) + "\n");
+            write_file(&path, &lines.collect::<String>())?;
+            written.push(path);
+        }
+        if on_fail.contains(&OnFail::Shrink)
+            && run.plan.world != WorldKind::Processes
+            && let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS)
+        {
+            let path = output.out.join(format!("{name}-small.toml"));
+            write_file(&path, &small.regression(experiment).map_err(anyhow::Error::msg)?)?;
+            written.push(path);
+        }
+    }
+    Ok(written)
+}
+
+/// Writes a file, naming its path in the error.
+pub fn write_file(path: &Path, text: &str) -> Result<()> {
+    std::fs::write(path, text).with_context(|| format!("{} cannot be written", path.display()))
+}
+
+pub fn verdict_name(verdict: RunVerdict) -> &'static str {
+    match verdict {
+        RunVerdict::Pass => "pass",
+        RunVerdict::Inconclusive => "inconclusive",
+        RunVerdict::Fail => "fail",
+    }
+}
+
+pub fn as_json(
+    experiment: &Experiment,
+    campaign: &Campaign,
+    verdict: RunVerdict,
+    written: &[PathBuf],
+) -> serde_json::Value {
+    json!({
+        "experiment": experiment.name,
+        "verdict": verdict_name(verdict),
+        "seeds": campaign.seeds,
+        "passed": campaign.passed,
+        "inconclusive": campaign.inconclusive,
+        "failed": campaign.failed,
+        "broken": campaign.broken,
+        "sometimes": campaign.sometimes,
+        "missed": campaign.missed_goals(experiment),
+        "not_judged": CATALOGUE
+            .iter()
+            .filter(|i| !is_checked(i.id, experiment.world))
+            .map(|i| i.id)
+            .collect::<Vec<_>>(),
+        "doubts": campaign.inconclusive_reasons,
+        "given_up": campaign.aborted_by,
+        "operations": campaign.tally,
+        "reports": written,
+        "runs": runs_to_report(campaign).map(run_summary).collect::<Vec<_>>(),
+    })
+}
+
+/// Summarizes a run as JSON.
+fn run_summary(run: &One) -> serde_json::Value {
+    let broken = run.first_violation().map(|(id, finding)| {
+        let description = CATALOGUE.iter().find(|i| i.id == id).map_or("", |i| i.description);
+        let (at, detail) = match finding {
+            CheckResult::Broken { at, message: detail, .. } => (*at, &**detail),
+            CheckResult::Held(_) | CheckResult::NotChecked => (0, ""),
+        };
+        json!({ "invariant": id, "says": description, "seconds": at as f64 / 1e6, "what": detail })
+    });
+    let verdict = verdict_name(run.verdict());
+    json!({ "seed": run.plan.seed, "verdict": verdict, "broken": broken, "doubts": run.inconclusive_reasons })
+}
+
+pub fn print_summary(
+    experiment: &Experiment,
+    campaign: &Campaign,
+    verdict: RunVerdict,
+    written: &[PathBuf],
+    elapsed: Duration,
+) {
+    let hours = campaign.virtual_time as f64 / 3.6e9;
+    let minutes = elapsed.as_secs_f64() / 60.0;
+    println!("{}: {}", experiment.name, verdict_name(verdict));
+    println!(
+        "  {} seeds: {} passed, {} inconclusive, {} failed",
+        campaign.seeds, campaign.passed, campaign.inconclusive, campaign.failed
+    );
+    println!(
+        "  {hours:.1} cluster-hours in {:.1} s ({:.0} seeds and {:.1} cluster-hours a minute)",
+        elapsed.as_secs_f64(),
+        campaign.seeds as f64 / minutes,
+        hours / minutes
+    );
+    let tally = campaign.tally;
+    println!(
+        "  operations: {} ok, {} refused, {} failed, {} unknown",
+        tally.ok, tally.refused, tally.failed, tally.unknown
+    );
+    for (id, count) in &campaign.broken {
+        let description = CATALOGUE.iter().find(|i| i.id == *id).map_or("", |i| i.description);
+        println!("  {id} broken in {count} seeds: {description}");
+        for (seed, run) in campaign.failures.get(id).into_iter().flatten() {
+            if let Some((_, CheckResult::Broken { at, message: detail, .. })) =
+                run.first_violation()
+            {
+                println!("    seed {seed}, {:.3} s: {detail}", *at as f64 / 1e6);
+            }
+        }
+    }
+    for (doubt, count) in campaign.inconclusive_reasons.iter().take(5) {
+        println!("  in {count} seeds: {doubt}");
+    }
+    if let Some(limit) = &campaign.aborted_by {
+        println!("  stopped early: {limit}");
+    }
+    let not_judged = CATALOGUE.iter().filter(|i| !is_checked(i.id, experiment.world));
+    let not_judged: Vec<&str> = not_judged.map(|i| i.id).collect();
+    if experiment.world != WorldKind::Virtual {
+        println!("  not judged in this world: {}", not_judged.join(", "));
+    }
+    let goals: Vec<_> =
+        SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
+    let reached = goals.iter().filter(|(id, _)| campaign.sometimes.contains_key(id)).count();
+    println!("  goals reached: {reached} of {}", goals.len());
+    for (goal, description) in goals {
+        match campaign.sometimes.get(goal) {
+            Some(count) => println!("    {count:7} {goal}"),
+            None => println!("          - {goal}: never {description}"),
+        }
+    }
+    for goal in campaign.missed_goals(experiment) {
+        println!("  required goal {goal} was not reached by any seed");
+    }
+    for path in written {
+        println!("  {}", path.display());
+    }
+}
+
+/// Maximum number of runs that shrinking may use.
+const MAX_SHRINK_RUNS: u64 = 300;
+
+pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
+    if !mutants::COMPILED {
+        bail!("this program has no planted bugs: build it with `--features mutants`");
+    }
+    let (explore, in_process) =
+        (exploration(WorldKind::Virtual)?, exploration(WorldKind::InProcess)?);
+    let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let (mut caught, mut all) = (0, 0);
+    println!(
+        "{:24} {:7} {:>6} of {:>5}  {:5} what is wrong",
+        "planted bug", "class", "seed", "most", "by"
+    );
+    for mutant in Mutant::ALL.iter().filter(fits) {
+        let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
+        let experiment = match mutant.world() {
+            domain::mutants::MutantWorld::Virtual => &explore,
+            domain::mutants::MutantWorld::InProcess => &in_process,
+        };
+        let found = mutants::hunt(experiment, *mutant, max_seeds, threads);
+        all += 1;
+        caught += u64::from(found.caught_by.is_some());
+        let class = format!("{:?}", mutant.class()).to_lowercase();
+        let (seed, by) = match &found.caught_by {
+            Some((seed, run)) => {
+                (seed.to_string(), run.first_violation().map(|(id, _)| id).unwrap_or_default())
+            }
+            None => ("-".into(), "-"),
+        };
+        println!(
+            "{:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:5} {}",
+            mutant.name(),
+            mutant.says()
+        );
+        if let Some((_, run)) = found.caught_by.as_ref().filter(|_| arguments.shrink) {
+            let started = Instant::now();
+            if let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) {
+                println!(
+                    "{:24} {} of {} faults, {} operations, {} runs, {:.1} s",
+                    "  shrunk",
+                    small.plan.faults.len(),
+                    run.plan.faults.len(),
+                    small.operations,
+                    small.runs,
+                    started.elapsed().as_secs_f64()
+                );
+            }
+        }
+    }
+    println!("{caught} of {all} found");
+    Ok(if caught == all { RunVerdict::Pass } else { RunVerdict::Fail })
+}

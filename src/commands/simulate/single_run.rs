@@ -1,0 +1,220 @@
+//! Commands that work on a single run: `replay` and `shrink`.
+
+use super::{ReplayArgs, ShrinkArgs, background, multi_seed, real};
+use anyhow::{Context, Result, bail};
+use simulations::experiment::WorldKind as Place;
+use simulations::in_process;
+use simulations::invariants::CheckResult;
+use simulations::journal::JournalEntry;
+use simulations::plan::Plan;
+use simulations::report::{FORMAT_VERSION, RunReport, name};
+use simulations::run::{Run, RunVerdict};
+use simulations::shrink;
+use simulations::world::{NodeState, VirtualWorld};
+use std::io::Write as _;
+use std::path::Path;
+use std::time::Instant;
+
+fn read(path: &Path) -> Result<RunReport> {
+    let text = std::fs::read_to_string(path)
+        .with_context(|| format!("{} cannot be read", path.display()))?;
+    let file: RunReport = serde_json::from_str(&text)
+        .with_context(|| format!("{} is no report of a run", path.display()))?;
+    if file.format != FORMAT_VERSION {
+        bail!("{}: format {} is not {FORMAT_VERSION}", path.display(), file.format);
+    }
+    Ok(file)
+}
+
+pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
+    if arguments.beside {
+        background::enter_and_exit_on_stop();
+    }
+    let file = read(&arguments.report)?;
+    if file.plan.world == Place::Processes {
+        return replay_real(&file, arguments);
+    }
+    let run = Run::execute(&file.plan, &file.experiment);
+    let trace = format!("{:016x}", run.trace);
+    if trace == file.trace_hash {
+        println!("seed {}: the same {} events again, trace {trace}", file.seed, run.steps);
+    } else {
+        if file.plan.world == Place::InProcess && !in_process::IS_DETERMINISTIC {
+            println!("this build cannot repeat runs of nodes in one process exactly");
+        }
+        println!(
+            "seed {}: not the same run: trace {trace}, the report has {}. Other versions of the \
+             program run a plan differently",
+            file.seed, file.trace_hash
+        );
+        print_first_difference(&file, &run);
+    }
+    let broken = run.first_violation();
+    let until = arguments.until.or(match broken {
+        Some((_, CheckResult::Broken { at, .. })) => Some(*at),
+        _ => None,
+    });
+    let until = until.unwrap_or(file.plan.end()).min(file.plan.end());
+    let states = match file.plan.world {
+        Place::InProcess => in_process::states(&file.plan, until).map_err(anyhow::Error::msg)?,
+        _ => {
+            let mut world = VirtualWorld::new(&file.plan);
+            world.run_until(until);
+            world.states()
+        }
+    };
+    let before = run.journal.entries.partition_point(|entry| entry.at <= until);
+    show(&file.plan, &run.journal.entries[..before], until, arguments);
+    show_states(&states);
+    if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
+        println!("\n{id} is broken at {:.6} s: {detail}", *at as f64 / 1e6);
+    }
+    Ok(run.verdict())
+}
+
+/// Runs the same plan with real nodes again. The replay is not deterministic.
+fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
+    println!(
+        "seed {}: running the same plan with real nodes again. This is no exact replay, because \
+         processors, disks and timers vary",
+        file.seed
+    );
+    let run = real::again(&file.plan, &file.experiment, arguments.upgrade_from.clone())?;
+    let broken = run.first_violation();
+    let end = match broken {
+        Some((_, CheckResult::Broken { at, .. })) => *at,
+        _ => file.plan.end(),
+    };
+    let end = arguments.until.unwrap_or(end);
+    println!("the last events before {:.6} s:", end as f64 / 1e6);
+    let upto = run.journal.entries.partition_point(|entry| entry.at <= end);
+    for entry in &run.journal.entries[upto.saturating_sub(arguments.last)..upto] {
+        println!("{}", format_entry(&file.plan, entry));
+    }
+    let verdict = run.verdict();
+    println!(
+        "\nbefore: {}, now: {}",
+        multi_seed::verdict_name(file.verdict),
+        multi_seed::verdict_name(verdict)
+    );
+    if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
+        println!("{id} is broken at {:.6} s: {detail}", *at as f64 / 1e6);
+    }
+    for doubt in &run.inconclusive_reasons {
+        println!("inconclusive: {doubt}");
+    }
+    Ok(verdict)
+}
+
+/// Prints the first entry of the report's timeline that differs in `run`.
+fn print_first_difference(file: &RunReport, run: &Run) {
+    for line in &file.timeline {
+        let now = run.journal.entries.get(line.index);
+        let same = now.is_some_and(|entry| {
+            entry.at == line.at
+                && serde_json::to_value(&entry.event).is_ok_and(|detail| detail == line.event)
+        });
+        if !same {
+            println!(
+                "  first difference, event {}: {:.6} s {}",
+                line.index,
+                line.at as f64 / 1e6,
+                line.event
+            );
+            if let Some(entry) = now {
+                println!("  is now:         {}", format_entry(&file.plan, entry));
+            }
+            return;
+        }
+    }
+}
+
+/// Formats a journal entry as one line.
+pub fn format_entry(plan: &Plan, entry: &JournalEntry) -> String {
+    let actor = entry.subject.map(|actor| name(plan, actor)).unwrap_or_default();
+    let detail = serde_json::to_string(&entry.event).unwrap_or_default();
+    format!("{:12.6} s  {actor:10} {detail}", entry.at as f64 / 1e6)
+}
+
+fn show(plan: &Plan, entries: &[JournalEntry], until: u64, arguments: &ReplayArgs) {
+    let first = entries.len().saturating_sub(arguments.last);
+    println!("\nthe last events before {:.6} s:", until as f64 / 1e6);
+    for entry in &entries[first..] {
+        println!("{}", format_entry(plan, entry));
+        if arguments.step {
+            let _ = std::io::stdout().flush();
+            let mut line = String::new();
+            if std::io::stdin().read_line(&mut line).unwrap_or(0) == 0 {
+                break;
+            }
+        }
+    }
+}
+
+fn show_states(states: &[NodeState]) {
+    println!(
+        "\n{:12} {:7} {:>6} {:>8} {:>7} {:>8}",
+        "node", "is", "term", "applied", "acts", "threats"
+    );
+    for state in states {
+        println!(
+            "{:12} {:7} {:>6} {:>8} {:>7} {:>8}{}",
+            state.name,
+            state.lifecycle,
+            state.term,
+            state.applied,
+            state.acting,
+            state.findings,
+            if state.leads { "  leads" } else { "" }
+        );
+    }
+}
+
+pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
+    let file = read(&arguments.report)?;
+    if file.plan.world == Place::Processes {
+        return real::no_shrinking();
+    }
+    let started = Instant::now();
+    let Some(shrunk) = shrink::shrink(&file.plan, &file.experiment, arguments.runs) else {
+        println!("seed {} breaks no invariant: there is nothing to shrink", file.seed);
+        return Ok(RunVerdict::Pass);
+    };
+    let run = Run::execute(&shrunk.plan, &file.experiment);
+    println!(
+        "{} is still broken with {} of {} faults and {} operations; {} runs in {:.1} s",
+        shrunk.invariant,
+        shrunk.plan.faults.len(),
+        file.plan.faults.len(),
+        shrunk.operations,
+        shrunk.runs,
+        started.elapsed().as_secs_f64()
+    );
+    for fault in &shrunk.plan.faults {
+        println!(
+            "  {} {:?} for {} ms: {:?}",
+            fault.id,
+            fault.when,
+            fault.lasts / 1_000,
+            fault.action
+        );
+    }
+    let out = arguments.out.clone().unwrap_or_else(|| {
+        let stem = arguments.report.file_stem().unwrap_or_default().to_string_lossy();
+        arguments.report.with_file_name(format!("{stem}-small.json"))
+    });
+    let small = simulations::report::build(&run, &file.experiment, None);
+    let out = out.with_extension("json");
+    multi_seed::write_file(&out, &serde_json::to_string(&small)?)?;
+    println!("  {}: the report, for `replay`", out.display());
+    let experiment_path = out.with_extension("toml");
+    multi_seed::write_file(
+        &experiment_path,
+        &shrunk.regression(&file.experiment).map_err(anyhow::Error::msg)?,
+    )?;
+    println!(
+        "  {}: the experiment, for `run`, also with other versions",
+        experiment_path.display()
+    );
+    Ok(RunVerdict::Fail)
+}

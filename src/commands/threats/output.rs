@@ -1,0 +1,86 @@
+//! Formats findings as text.
+
+use domain::Example;
+use domain::evidence::matched_rules;
+use node::bootstrap::{ReplicatedFinding, Stamp};
+use pipeline::findings::view::{classification_name, severity_name, status_name, voters};
+use report::evidence::rule_name;
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use text::{number, span, time, truncate, value, visible};
+
+/// Maximum characters of an example's summary.
+const MAX_EXAMPLE_CHARS: usize = 200;
+
+/// Maximum characters of an entity in a list.
+const MAX_ENTITY_CHARS: usize = 28;
+
+/// The header line of a list.
+pub const HEADING: &str = "id            severity       status       verdicts  last seen  \
+     \x20          entity                        class";
+
+/// Formats a finding as one line of a list.
+pub fn line(r: &ReplicatedFinding) -> String {
+    let label = r.triage().and_then(|h| h.classification.get()).copied().flatten();
+    let label = label.map_or_else(String::new, |l| format!(" ({})", classification_name(Some(l))));
+    format!(
+        "{:.12}  {:13}  {:11}  {:>8}  {:20}  {:28}  {}{label}",
+        r.id.to_string(),
+        severity_name(r.effective_severity()),
+        status_name(r.status()),
+        number(r.verdicts()),
+        time(r.last_seen),
+        truncate(&visible(&r.entity.to_string()), MAX_ENTITY_CHARS),
+        r.class.name()
+    )
+}
+
+/// Formats all details of a finding.
+pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
+    let mut out = String::new();
+    let mut row = |key: &str, text: String| _ = writeln!(out, "{key:15} {text}");
+    let list = |texts: &mut dyn Iterator<Item = String>| texts.collect::<Vec<_>>().join(", ");
+    row("threat", r.id.to_string());
+    row(r.entity.kind(), visible(&r.entity.to_string()));
+    let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(t)));
+    row("class", format!("{}{}", r.class.name(), technique.unwrap_or_default()));
+    let is_overridden = r.effective_severity() != r.severity;
+    let verdicts = format!(
+        "{}, set by an analyst; verdicts: {}",
+        severity_name(r.effective_severity()),
+        severity_name(r.severity)
+    );
+    row("severity", if is_overridden { verdicts } else { severity_name(r.severity) });
+    row("score", value(r.score));
+    row("seen", span(r.first_seen, r.last_seen));
+    let logs = r.counts().len();
+    row("verdicts", format!("{} from {logs} logs", number(r.verdicts())));
+    row("voters", list(&mut voters(r).iter().map(|v| (*v).to_owned())));
+    let targets = list(&mut r.targets.iter().map(|t| visible(t)));
+    row("targets", format!("{targets} ({} in all)", number(r.targets.distinct())));
+    let matched = matched_rules(examples);
+    let titles: BTreeSet<_> = r.rules.iter().chain(matched.iter().map(|m| &m.hit.title)).collect();
+    row("rules", list(&mut titles.into_iter().map(|t| visible(t))));
+    for (n, rule) in matched.iter().enumerate() {
+        let name = format!("{}: {}", severity_name(rule.hit.severity), rule_name(rule));
+        row(if n == 0 { "evidence" } else { "" }, name);
+        let summary = truncate(&visible(&rule.example.summary), MAX_EXAMPLE_CHARS);
+        row("", format!("  {} {summary}", time(rule.example.time)));
+    }
+    let by = |stamp: Option<Stamp>| {
+        stamp.map_or_else(String::new, |s| {
+            format!(", since {} by node {}", time(s.wall), s.replica.node)
+        })
+    };
+    let triage = r.triage().cloned().unwrap_or_default();
+    row("status", format!("{}{}", status_name(r.status()), by(triage.status.stamp())));
+    if let Some(assignee) = triage.assignee.get() {
+        let name = assignee.as_ref().map_or_else(|| "nobody".into(), |n| visible(n));
+        row("assignee", format!("{name}{}", by(triage.assignee.stamp())));
+    }
+    if let Some(label) = triage.classification.get() {
+        let stamp = by(triage.classification.stamp());
+        row("classification", format!("{}{stamp}", classification_name(*label)));
+    }
+    out
+}

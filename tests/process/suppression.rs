@@ -1,0 +1,66 @@
+//! Tests of the `exceptions` and `indicators` commands.
+
+use crate::command::watchfire;
+use crate::conn::{Conn, SCAN_EVERY};
+use serde_json::Value;
+use std::path::Path;
+
+/// Runs a command that must succeed, and returns its standard output.
+fn run_ok(dir: &Path, arguments: &[&str]) -> String {
+    let output = watchfire(dir).args(arguments).output().unwrap();
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{arguments:?}: {errors}");
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+fn json(dir: &Path, arguments: &[&str]) -> Value {
+    serde_json::from_str(&run_ok(dir, arguments)).unwrap()
+}
+
+#[test]
+fn exception_suppresses_finding_until_removed() {
+    let dir = tempfile::tempdir().unwrap();
+    let dir = dir.path();
+    std::fs::write(dir.join("scan.log"), Conn::log(7, 0.2, true, SCAN_EVERY + 200)).unwrap();
+    let detect = || json(dir, &["detect", "--quiet", "--json", "scan.log"]);
+    let before = detect();
+    let listed = json(dir, &["threats", "list", "--state", "--output", "json"]);
+    let id = listed["threats"][0]["id"].as_str().unwrap().to_owned();
+
+    let proposed = run_ok(dir, &["exceptions", "add", "--finding", &id]);
+    assert!(proposed.contains("would have hidden"), "{proposed}");
+    assert!(run_ok(dir, &["exceptions", "list"]).starts_with("no exceptions"));
+    let added = ["exceptions", "add", "--finding", &id, "--reason", "our scanner"];
+    let added = json(dir, &[&added[..], &["--output", "json"]].concat());
+
+    let after = detect();
+    let hidden = after["hidden"]["verdicts"].as_u64().unwrap();
+    assert!(hidden > 0 && before["hidden"]["verdicts"] == 0);
+    assert!(after["findings"].as_u64() < before["findings"].as_u64());
+    let list = run_ok(dir, &["exceptions", "list"]);
+    assert!(list.contains("our scanner") && list.contains("has hidden"), "{list}");
+
+    run_ok(dir, &["exceptions", "remove", added["added"].as_str().unwrap()]);
+    assert_eq!(detect()["findings"], before["findings"]);
+}
+
+#[test]
+fn stored_indicator_list_is_used_by_detect() {
+    let dir = tempfile::tempdir().unwrap();
+    let dir = dir.path();
+    std::fs::write(dir.join("feed.csv"), "ip,malware\n203.0.113.9,Emotet\n10.0.0.1,x\n").unwrap();
+    let added = run_ok(dir, &["indicators", "add", "feed", "feed.csv"]);
+    assert!(added.contains("1 addresses") && added.contains("private"), "{added}");
+    let log = "{\"_path\":\"conn\",\"ts\":1767600000.5,\"uid\":\"C1\",\"id.orig_h\":\"10.0.0.9\",\
+               \"id.orig_p\":40000,\"id.resp_h\":\"203.0.113.9\",\"id.resp_p\":443,\
+               \"proto\":\"tcp\",\"conn_state\":\"SF\"}\n";
+    std::fs::write(dir.join("conn.log"), log).unwrap();
+    let found = |more: &[&str]| {
+        let run = json(dir, &[&["detect", "--quiet", "--json", "conn.log"], more].concat());
+        run["findings"].as_u64().unwrap()
+    };
+    assert_eq!(found(&[]), 1);
+    run_ok(dir, &["indicators", "remove", "feed"]);
+    assert_eq!(found(&[]), 0);
+    assert_eq!(found(&["--indicators", "feed.csv"]), 1);
+}
