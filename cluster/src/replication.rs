@@ -1,8 +1,8 @@
 //! Replication of findings. Each node holds all records in memory and on disk, pushes its changes
 //! to the peers, and repairs losses by anti-entropy.
 //!
-//! Writes need no consensus. Records are CRDTs ([`coordination::findings`]), so a partitioned node keeps
-//! accepting writes, and they spread when the link heals. Closed records are removed after a
+//! Writes need no consensus. Records are CRDTs ([`coordination::findings`]), so a partitioned node
+//! keeps accepting writes, and they spread when the link heals. Closed records are removed after a
 //! retention period, once all nodes have them ([`coordination::findings::gc`]).
 
 mod disk;
@@ -62,9 +62,9 @@ pub type GcObserver = Arc<dyn Fn(FindingId, Stamp) + Send + Sync>;
 pub enum Error {
     /// The database is corrupt.
     #[error(
-        "{path} is corrupt ({reason}), and this node does not start with it. Move it away and start \
-         the node again: it takes the threats from the other nodes. What this node alone knew is \
-         in the file that was moved",
+        "{path} is corrupt ({reason}), and this node does not start with it. Move it away and \
+         start the node again: it takes the threats from the other nodes. What this node alone \
+         knew is in the file that was moved",
         path = .path.display()
     )]
     Corrupt { path: PathBuf, reason: String },

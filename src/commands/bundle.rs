@@ -219,7 +219,8 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
                     name,
                     json!({ "node": s.node, "region": s.region, "applied": s.applied,
                             "uses": s.uses, "meant": s.assigned, "bundle": s.bundle,
-                            "lagging": is_lagging(s), "held": s.local_state, "reports": s.reports }),
+                            "lagging": is_lagging(s), "held": s.local_state,
+                            "reports": s.reports }),
                 ),
                 Err(error) => (name, json!({ "unreachable": error.to_string() })),
             })

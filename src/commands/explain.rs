@@ -71,7 +71,12 @@ async fn explain(args: &Arguments) -> Result<ExitCode> {
         let incident =
             incident.map(|(incident, examples)| with_timeline_json(&incident, &examples));
         let view = FindingView::from(&record);
-        let example = |e: &ExplainedVerdict| json!({ "verdict": StoredVerdict::from(&e.example), "models": e.models });
+        let example = |e: &ExplainedVerdict| {
+            json!({
+                "verdict": StoredVerdict::from(&e.example),
+                "models": e.models,
+            })
+        };
         let examples: Vec<_> = explained.iter().map(example).collect();
         print_json(&json!({
             "threat": view, "examples": examples, "incident": incident, "missing": missing,

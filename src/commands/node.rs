@@ -34,8 +34,8 @@ Examples:
   watchfire node --config us-1.toml            join through the seeds, or rejoin";
 
 /// The hint that is printed while no user can sign in.
-const INVITE_HINT: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` makes a \
-                      link for the first administrator";
+const INVITE_HINT: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` \
+                      makes a link for the first administrator";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]

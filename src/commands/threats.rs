@@ -269,7 +269,8 @@ async fn list(args: &ListArgs) -> Result<ExitCode> {
     if args.common.output == Output::Json {
         let all: Vec<FindingView> = listing.records.iter().map(FindingView::from).collect();
         print_json(&json!({
-            "node": listing.node, "known": listing.total, "matching": listing.matching, "threats": all,
+            "node": listing.node, "known": listing.total, "matching": listing.matching,
+            "threats": all,
         }))?;
         return Ok(ExitCode::SUCCESS);
     }

@@ -81,7 +81,7 @@ impl Snapshot {
     /// Fetches all parts of the snapshot concurrently.
     pub async fn fetch(findings: &FindingSource, cluster: &ClusterClient, now: Timestamp) -> Self {
         let open = FindingQuery { open: true, ..FindingQuery::default() };
-        let (nodes, health, regions, actors, bundles, audit, incidents, open_findings) = tokio::join!(
+        let (nodes, health, regions, actors, bundles, audit, incidents, findings) = tokio::join!(
             cluster.statuses(),
             cluster.health(),
             regions(cluster),
@@ -94,7 +94,7 @@ impl Snapshot {
         let mut missing = Vec::new();
         let health = health.unwrap_or_default();
         let nodes = nodes.map(|all| all.into_iter().map(|one| node(one, &health)).collect());
-        let handled = open_findings.map(|list| {
+        let handled = findings.map(|list| {
             let handled = list.records.iter().filter(|one| one.triage().is_some());
             handled.map(|one| (one.id, status_name(one.status()).to_owned())).collect()
         });

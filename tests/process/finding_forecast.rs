@@ -20,8 +20,8 @@ fn log() -> String {
             let host = if n < guesses { 200 + day % 5 } else { n % 9 };
             writeln!(
                 text,
-                "Jan {day} {hour:02}:{minute:02}:00 gate sshd[{id}]: {outcome} password for root from \
-                 10.0.0.{host} port {} ssh2",
+                "Jan {day} {hour:02}:{minute:02}:00 gate sshd[{id}]: {outcome} password for root \
+                 from 10.0.0.{host} port {} ssh2",
                 2_000 + n
             )
             .unwrap();

@@ -158,8 +158,8 @@ fn records_are_consumed_from_nats_stream() {
 
     let failed = |attacker_id: u32, n: u32| {
         format!(
-            "Jan  5 10:{:02}:{:02} gate1 sshd[7]: Failed password for root from 198.51.100.{attacker_id} \
-             port 40001 ssh2",
+            "Jan  5 10:{:02}:{:02} gate1 sshd[7]: Failed password for root from \
+             198.51.100.{attacker_id} port 40001 ssh2",
             n / 60,
             n % 60
         )

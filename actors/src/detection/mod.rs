@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! dispatcher ─credits─> features ──> ensemble ⇄ detector[kind] (one abandonable thread each)
-//!                                       └─────> findings (re-sequenced) ──> store, outputs, learning
+//!                                       └──> findings (re-sequenced) ──> store, outputs, learning
 //! ```
 //!
 //! The decision logic is in the `detection` and `flow` crates. This module only passes messages and

@@ -347,7 +347,9 @@ async fn run_node_loop(inner: &Arc<Inner>) {
                 continue;
             }
             _ = beat.tick() => broadcast_heartbeat(inner, &mut tasks),
-            () = inner.coordination.send_heartbeat.notified() => broadcast_heartbeat(inner, &mut tasks),
+            () = inner.coordination.send_heartbeat.notified() => {
+                broadcast_heartbeat(inner, &mut tasks);
+            }
             Some(_) = tasks.join_next() => continue,
         }
         let released = inner.observe();

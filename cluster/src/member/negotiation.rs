@@ -114,7 +114,8 @@ impl Inner {
     }
 
     /// Records the lowest level of a survey if it is higher than the cluster's. On the leader only.
-    /// Levels up to [`FeatureLevel::LEGACY`] are not recorded, because such nodes cannot decode the entry.
+    /// Levels up to [`FeatureLevel::LEGACY`] are not recorded, because such nodes cannot decode the
+    /// entry.
     async fn raise_level(&self, survey: &Survey) -> Result<(), Error> {
         let recorded = self.cluster_level().max(FeatureLevel::LEGACY);
         let Some(level) = survey.lowest().filter(|level| *level > recorded) else { return Ok(()) };

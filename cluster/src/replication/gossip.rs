@@ -1,4 +1,5 @@
-//! The gossip loop: pushes changes and runs anti-entropy as [`coordination::gossip`] schedules them.
+//! The gossip loop: pushes changes and runs anti-entropy as [`coordination::gossip`] schedules
+//! them.
 
 use super::limits::{
     MAX_PUSH_BYTES, MAX_PUSH_RECORDS, MAX_PUSHES_PER_TICK, PUSH_INTERVAL, REPAIR_BYTES_PER_SEC,

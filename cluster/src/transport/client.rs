@@ -318,7 +318,9 @@ async fn fail_until(queue: &mut mpsc::Receiver<QueuedRequest>, until: Instant, r
             biased;
             () = sleep_until(until) => return,
             request = queue.recv() => match request {
-                Some(request) => drop(request.reply_tx.send(Err(Error::NotConnected(reason.into())))),
+                Some(request) => {
+                    drop(request.reply_tx.send(Err(Error::NotConnected(reason.into()))));
+                }
                 None => return,
             },
         }

@@ -79,8 +79,8 @@ pub enum Error {
     Refused(TokenRejection),
     /// Too many wrong secrets were presented.
     #[error(
-        "{MAX_WRONG_SECRETS} wrong tokens were tried: somebody else tries to join. The invitation has ended; \
-         make a new one that only the new node can reach"
+        "{MAX_WRONG_SECRETS} wrong tokens were tried: somebody else tries to join. The invitation \
+         has ended; make a new one that only the new node can reach"
     )]
     Guessed,
     /// A certificate, key or frame is invalid.
@@ -217,7 +217,8 @@ impl Inviter {
                             continue;
                         };
                         running.retain(|task| !task.is_finished());
-                        if running.len() >= MAX_CONNECTIONS && let Some(oldest) = running.pop_front() {
+                        if running.len() >= MAX_CONNECTIONS
+                            && let Some(oldest) = running.pop_front() {
                             oldest.abort();
                         }
                         let inviter = Arc::clone(&self);

@@ -88,7 +88,7 @@ impl Vitals {
                  it, since of two changes of a threat the later one counts"
             )
         });
-        let disk = self.free_bytes.filter(|free_bytes| *free_bytes < MIN_FREE_BYTES).map(|free_bytes| {
+        let disk = self.free_bytes.filter(|free| *free < MIN_FREE_BYTES).map(|free_bytes| {
             format!(
                 "{} MiB are free on the disk with the data of this node, and a full disk ends it: \
                  make room",

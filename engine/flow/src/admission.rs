@@ -203,7 +203,11 @@ mod tests {
                 };
                 prop_assert!(Priority::ALL.map(is_accepted).is_sorted());
                 match admission.offer(priority, events, policy) {
-                    AdmissionDecision::Accept => { offered += events; accepted += events; held += 1 }
+                    AdmissionDecision::Accept => {
+                        offered += events;
+                        accepted += events;
+                        held += 1;
+                    }
                     AdmissionDecision::Shed(_) => { prop_assert!(!waits); offered += events }
                     AdmissionDecision::Wait => prop_assert!(waits),
                 }

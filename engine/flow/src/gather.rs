@@ -331,7 +331,8 @@ mod tests {
             g.step(ms(ticket), GatherInput::Down { voter: 1 }, &mut out);
         }
         let open = out.iter().any(|e| {
-            matches!(e, GatherEffect::Completed { results, .. } if results[&1] == Err(Absence::BreakerOpen))
+            matches!(e, GatherEffect::Completed { results, .. }
+                if results[&1] == Err(Absence::BreakerOpen))
         });
         assert!(open);
         for ticket in 20..40 {
@@ -357,7 +358,10 @@ mod tests {
                         next += 1;
                         GatherInput::Submit { ticket: next - 1, voters: vec![0, 1, 2] }
                     }
-                    2 => GatherInput::Responded { ticket: step % next.max(1), voter, result: Ok(1) },
+                    2 => {
+                        let ticket = step % next.max(1);
+                        GatherInput::Responded { ticket, voter, result: Ok(1) }
+                    }
                     3 => GatherInput::Down { voter },
                     _ => GatherInput::Tick,
                 };

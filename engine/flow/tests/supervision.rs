@@ -101,9 +101,8 @@ fn fatal_exit_escalates_immediately() {
     for restart in [Restart::Permanent, Restart::Temporary] {
         let mut s = supervision(Strategy::OneForOne, &[restart; 2]);
         let actions = exit(&mut s, MS, 1, ExitReason::Fatal("the disk failed".into()));
-        assert!(
-            matches!(&actions[..], [SupervisionAction::Escalate { reason }] if reason.contains("disk"))
-        );
+        assert!(matches!(&actions[..], [SupervisionAction::Escalate { reason }]
+                if reason.contains("disk")));
         assert!(s.has_escalated());
     }
 }

@@ -350,7 +350,8 @@ pub(super) mod tests {
         ) {
             let mut rng = Rng::new(seed);
             let (up, down) = if small { (up % 40, down % 40) } else { (up, down) };
-            let shape = FlowShape { turns, server_first, timestamps, ..FlowShape::new(up, down, 0.03) };
+            let shape =
+                FlowShape { turns, server_first, timestamps, ..FlowShape::new(up, down, 0.03) };
             let state = ConnState::ALL[state];
             use ConnState::{RSTO, RSTR, S1, S2, S3, SF};
             if matches!(state, S1 | S2 | S3 | SF | RSTO | RSTR) {

@@ -46,7 +46,8 @@ pub enum Error {
         known: u64,
     },
     /// The ID prefix matches several objects.
-    #[error("{matching} {kind} begin with {prefix}, give more digits:\n  {}", .examples.join("\n  "))]
+    #[error("{matching} {kind} begin with {prefix}, give more digits:\n  {}",
+        .examples.join("\n  "))]
     Ambiguous {
         /// The kind of object.
         kind: &'static str,

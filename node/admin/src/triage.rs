@@ -108,7 +108,8 @@ pub(super) fn single_match(
 }
 
 impl NodeClient {
-    /// Returns up to [`FindingQuery::most`] findings that match `query`, fetching as many pages as needed.
+    /// Returns up to [`FindingQuery::most`] findings that match `query`, fetching as many pages as
+    /// needed.
     ///
     /// # Errors
     /// Fails if the node cannot be reached or rejects the request.

@@ -45,7 +45,8 @@ pub struct AuditEntries {
     path = "/api/v1/audit",
     tag = "access",
     params(AuditQuery),
-    responses((status = 200, description = "The entries after the given one.", body = AuditEntries)),
+    responses((status = 200, description = "The entries after the given one.",
+        body = AuditEntries)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn audit(

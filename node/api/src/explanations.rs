@@ -130,7 +130,8 @@ struct FeatureDifference {
     path = "/api/ml/explain-prediction",
     tag = "findings",
     request_body = ExplainPredictionRequest,
-    responses((status = 200, description = "Why it was reported.", body = ExplainPredictionResponse)),
+    responses((status = 200, description = "Why it was reported.",
+        body = ExplainPredictionResponse)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn explain(

@@ -101,9 +101,9 @@ pub async fn drift_detection(State(api): State<Arc<ApiState>>) -> Result<Json<Va
     let insights = api.cluster()?.insights().await?;
     let action =
         if insights.classes.iter().any(|class| class.drifted) { "retrain" } else { "none" };
-    Ok(Json(
-        json!({ "bundle": insights.bundle, "classes": insights.classes, "suggestedAction": action }),
-    ))
+    Ok(Json(json!({
+        "bundle": insights.bundle, "classes": insights.classes, "suggestedAction": action
+    })))
 }
 
 /// Start a training cycle

@@ -392,7 +392,8 @@ impl Api {
                 Err(error) if !warned => {
                     warned = true;
                     tracing::warn!(
-                        "no API yet: {listen_address}: {error}; `listen` under [api] names another place"
+                        "no API yet: {listen_address}: {error}; `listen` under [api] names \
+                         another place"
                     );
                 }
                 Err(_) => {}
@@ -403,7 +404,9 @@ impl Api {
         let tls = tls.map(|tls| TlsAcceptor::from(Arc::new(tls)));
         let losses = self.state.monitor.losses();
         tokio::select! {
-            () = server::serve(Box::new(listener), tls, app, self.shutdown_requested.subscribe(), losses) => {}
+            () = server::serve(
+                Box::new(listener), tls, app, self.shutdown_requested.subscribe(), losses
+            ) => {}
             () = self.poll_changes() => {}
         }
         self.shutdown_complete.send_replace(true);

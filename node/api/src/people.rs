@@ -299,7 +299,8 @@ pub async fn keys(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<KeyView>>
     path = "/api/v1/keys",
     tag = "access",
     request_body = CreateKeyRequest,
-    responses((status = 201, description = "The key, which is told once.", body = CreateKeyResponse)),
+    responses((status = 201, description = "The key, which is told once.",
+        body = CreateKeyResponse)),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn make_key(

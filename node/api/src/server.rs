@@ -77,7 +77,9 @@ pub async fn serve(
                 // A connection that does not fit is dropped immediately.
                 Ok(stream) if connections.make_room(losses) => {
                     let authenticated = AuthenticatedFlag::default();
-                    let task = serve_connection(stream, tls.clone(), app.clone(), authenticated.clone(), shutdown.clone());
+                    let task = serve_connection(
+                        stream, tls.clone(), app.clone(), authenticated.clone(), shutdown.clone(),
+                    );
                     connections.0.push_back((authenticated, tasks.spawn(task)));
                 }
                 Ok(_) => {}

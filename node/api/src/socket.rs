@@ -106,10 +106,12 @@ async fn serve_socket(api: &ApiState, credentials: &HeaderMap, socket: &mut WebS
                     Err(_) => return,
                 },
                 received = socket.recv() => match received {
-                    Some(Ok(Message::Text(text))) => match handle_message(api, &mut channels, &text) {
-                        Ok(()) => continue,
-                        Err(error) => json!({ "error": error }).to_string(),
-                    },
+                    Some(Ok(Message::Text(text))) => {
+                        match handle_message(api, &mut channels, &text) {
+                            Ok(()) => continue,
+                            Err(error) => json!({ "error": error }).to_string(),
+                        }
+                    }
                     Some(Ok(Message::Close(_)) | Err(_)) | None => return,
                     Some(Ok(_)) => continue,
                 },

@@ -15,7 +15,9 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
         all => format!("You may look at everything, and change {}.", all.join(", ")),
     };
     let head = html! {
-        div.head #head { div { h1 { (name) } p.lede { "Role " b { (request.role) } ". " (permissions) } } }
+        div.head #head {
+            div { h1 { (name) } p.lede { "Role " b { (request.role) } ". " (permissions) } }
+        }
     };
     let password = html! {
         section.panel #password aria-labelledby="password-title" {

@@ -218,7 +218,8 @@ fn problem_list(
             @if problems.is_empty() { p.none {
                 "None. What is stuck, restarts or falls behind appears \
                                                 here." } }
-            ol.lints #problems data-hold { @for (at, problem) in problems.iter().take(MAX_PROBLEMS) {
+            ol.lints #problems data-hold { @for (at, problem)
+                in problems.iter().take(MAX_PROBLEMS) {
                 @let is = selected.is_some_and(|selected| selected.key() == at.key());
                 li id={ "lint-" (at.key()) } tabindex="-1" data-row
                     aria-current=[is.then_some("true")] {
@@ -383,7 +384,8 @@ fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
         (class, if class == "v" { height } else { height.max(8.0) }, own().next().is_some())
     };
     html! {
-        svg.strip viewBox=(format!("0 0 {STRIP_WIDTH} 18")) width=(STRIP_WIDTH) height="18" aria-hidden="true" {
+        svg.strip viewBox=(format!("0 0 {STRIP_WIDTH} 18"))
+            width=(STRIP_WIDTH) height="18" aria-hidden="true" {
             @for (n, node) in nodes.iter().enumerate() {
                 @let (class, height, is_present) = bar(node);
                 @let x = format!("{:.1}", n as f64 * each);

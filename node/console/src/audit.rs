@@ -51,7 +51,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
                         } }
                 tbody #rows data-hold { @for (number, entry, _) in shown { tr id={ "entry-" (number)
                     } {
-                    td.num { (time_tag(entry.at, now)) } th scope="row" { b { (visible(&entry.actor)) } }
+                    td.num { (time_tag(entry.at, now)) }
+                    th scope="row" { b { (visible(&entry.actor)) } }
                     td { (visible(&changes::describe(entry))) }
                     td.mono.soft { details { summary { (visible(&entry.action)) }
                         (visible(&entry.detail)) } }
@@ -59,10 +60,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
                 } } } } }
             }
             @if matching.len() > PAGE_SIZE { footer.foot {
-                span { (from + 1) " to " (from + shown.len()) " of " (number(matching.len() as u64)) }
+                span {
+                    (from + 1) " to " (from + shown.len()) " of " (number(matching.len() as u64))
+                }
                 span.acts {
                     @if from > 0 { a href=(page_url(from.saturating_sub(PAGE_SIZE))) { "Newer" } }
-                    @if from + PAGE_SIZE < matching.len() { a href=(page_url(from + PAGE_SIZE)) { "Older" } }
+                    @if from + PAGE_SIZE < matching.len() {
+                        a href=(page_url(from + PAGE_SIZE)) { "Older" }
+                    }
                 }
             } }
         }

@@ -93,8 +93,10 @@ fn run_panel(
 ) -> Fragment {
     let Some(run) = run else {
         let choose = html! { "Choose an experiment and start it." };
-        return html! { section.panel #run { (empty_state("loop", "", "Nothing to show yet", &choose)) } }
-            .into();
+        return html! {
+            section.panel #run { (empty_state("loop", "", "Nothing to show yet", &choose)) }
+        }
+        .into();
     };
     let (params, progress) = (&run.request, &run.progress);
     html! {
@@ -106,8 +108,9 @@ fn run_panel(
             }
             div.body.stack {
                 (counts(run))
-                @if let Some(reason) = &run.abort_reason { p.say.warn { (icon("warn", "warn")) span {
-                    (visible(reason)) } } }
+                @if let Some(reason) = &run.abort_reason {
+                    p.say.warn { (icon("warn", "warn")) span { (visible(reason)) } }
+                }
                 @if run.running { form.acts method="post" action="/do/stop-experiment" {
                     input type="hidden" name="run" value=(run.number);
                     input type="hidden" name="back" value={ "/chaos?run=" (run.number) };
@@ -131,7 +134,9 @@ fn counts(run: &ExperimentRun) -> Markup {
     html! {
         div {
             dl.figures {
-                div { dt { "Seeds" } dd { (number(run.progress.done())) " " span.soft { (total) } } }
+                div {
+                    dt { "Seeds" } dd { (number(run.progress.done())) " " span.soft { (total) } }
+                }
                 div { dt { "Passed" } dd { (number(passed)) } }
                 div { dt { "Failed" } dd.bad[failed > 0] { (number(failed)) } }
                 div { dt { "Inconclusive" } dd.warn[inconclusive > 0] { (number(inconclusive)) } }

@@ -192,7 +192,8 @@ fn nodes(
     html! {
         section.panel #nodes aria-labelledby="nodes-title" {
             header { h2 #nodes-title { "Nodes" }
-                span.soft { (reachable) " of " (snapshot.members.len()) " respond" } (freshness(survey, now)) }
+                span.soft { (reachable) " of " (snapshot.members.len()) " respond" }
+                (freshness(survey, now)) }
             div.body.cols.three {
                 @for (name, region) in &snapshot.regions.regions {
                     section aria-label={ "Region " (name) } {

@@ -46,10 +46,12 @@ pub fn render_docs(spec: &Value) -> DocsPage {
                 "curl -H \"Authorization: Bearer $KEY\" \\\n  "
                 "'http://127.0.0.1:8300/api/v1/findings?severity=high&open=true'"
             }
-            @for (section, about) in TAGS.iter().filter(|(section, _)| !routes(section).is_empty()) {
+            @for (section, about) in TAGS.iter().filter(|(tag, _)| !routes(tag).is_empty()) {
                 h2 id=(section) { (section) }
                 p.soft { (about) }
-                @for (method, path, operation) in routes(section) { (render_route(&method, path, operation, spec)) }
+                @for (method, path, operation) in routes(section) {
+                    (render_route(&method, path, operation, spec))
+                }
             }
         }
     })
@@ -79,7 +81,9 @@ fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Ma
                 span.soft { (text(&operation["summary"])) }
             }
             div {
-                @if operation["description"].is_string() { p { (render_description(&operation["description"])) } }
+                @if operation["description"].is_string() {
+                    p { (render_description(&operation["description"])) }
+                }
                 p.soft { "Permission: " code { (text(&operation["x-permission"])) } }
                 @if !parameters.is_empty() {
                     table {

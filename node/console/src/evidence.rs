@@ -60,7 +60,9 @@ pub fn votes(example: &Example) -> Markup {
                             (if flagged { "threat" } else { "benign" }) }
                     }
                     Ballot::Abstained(reason) => { td.soft colspan="3" { (abstention(reason)) } }
-                    Ballot::Missing(reason) => { td.warn colspan="3" { "missing: " (absence(reason)) } }
+                    Ballot::Missing(reason) => {
+                        td.warn colspan="3" { "missing: " (absence(reason)) }
+                    }
                 }
             } } }
         }
@@ -176,7 +178,8 @@ pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
     let found = all.iter().find(|c| outside(c).is_some())?;
     Some(html! {
         p.reason {
-            (feature_name(&found.feature)) ": " strong.high { (observed_text(found)) } ", usually " (baseline_text(found))
+            (feature_name(&found.feature)) ": " strong.high { (observed_text(found)) }
+            ", usually " (baseline_text(found))
         }
     })
 }

@@ -118,7 +118,8 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Frag
                         td { form method="post" action="/do/unexcept" {
                             input type="hidden" name="back" value="/exceptions";
                             input type="hidden" name="id" value=(one.id);
-                            button.btn.small disabled[!can_write] aria-label={ "Remove the exception for "
+                            button.btn.small disabled[!can_write]
+                                aria-label={ "Remove the exception for "
                                 (visible(&one.scope)) } { "Remove" }
                         } }
                     }
@@ -170,8 +171,11 @@ fn add_form(
                     (preview(draft, hidden, scanned))
                     label.field { span { "Reason" } input name="reason" required maxlength="500"
                         placeholder="e.g. our own scanner"; }
-                    label.field { span { "For" } select name="days" { @for (days, name) in LIFETIMES {
-                        option value=(days) selected[days == DEFAULT_DAYS] { (name) } } } }
+                    label.field { span { "For" } select name="days" {
+                        @for (days, name) in LIFETIMES {
+                            option value=(days) selected[days == DEFAULT_DAYS] { (name) }
+                        }
+                    } }
                     div.acts { button.btn.main disabled[!can_write] { "Add exception" } }
                 } }
                 @if !can_write { (super::findings::not_allowed(request)) }
@@ -192,7 +196,9 @@ fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> 
                     a href={ "/threats/" (record.id) } { (record.class.title()) " · "
                         (visible(&record.entity.to_string())) }
                 } }
-                @if hidden.len() > MAX_LISTED { li { (number((hidden.len() - MAX_LISTED) as u64)) " more" } }
+                @if hidden.len() > MAX_LISTED {
+                    li { (number((hidden.len() - MAX_LISTED) as u64)) " more" }
+                }
                 @if hidden.is_empty() { li { "None of the kept findings is covered whole by "
                     (visible(&draft.scope())) "." } }
             }

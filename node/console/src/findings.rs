@@ -167,8 +167,13 @@ fn head(
                     @for (view, name) in views {
                         @let current = (*view == filter.view).then_some("true");
                         a.chip aria-current=[current]
-                            href=(url_with(request, "view", if *view == "open" { "" } else { view })) {
-                            (if filter.is_standalone && *view == "closed" { "Labelled" } else { name })
+                            href=(url_with(request, "view",
+                                if *view == "open" { "" } else { view })) {
+                            (if filter.is_standalone && *view == "closed" {
+                                "Labelled"
+                            } else {
+                                name
+                            })
                             // Only a per-user rendering knows the count for "Mine".
                             @if *view != "mine" || filter.user.is_some() { " " i {
                                 (number(count(view))) } }
@@ -359,7 +364,8 @@ fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
     html! {
         div.bulk {
             b { span data-picked { "Selected" } }
-            @for (choice, name, _) in triage_actions(is_standalone, request.param("view") == "closed") {
+            @let is_closed = request.param("view") == "closed";
+            @for (choice, name, _) in triage_actions(is_standalone, is_closed) {
                 button.btn name="say" value=(choice) disabled[!can_write] { (name) }
             }
             @if !can_write { (not_allowed(request)) }
@@ -438,8 +444,12 @@ fn preview_pane(
                     @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
                     @if let Some(technique) = &first.technique { dt { "Technique" } dd {
                         (visible(technique)) } }
-                    @if let Some(subject) = row.assignee() { dt { "Assignee" } dd { (visible(subject)) } }
-                    @if let Some(label) = row.label() { dt { "Label" } dd { (classification_label(label)) } }
+                    @if let Some(subject) = row.assignee() {
+                        dt { "Assignee" } dd { (visible(subject)) }
+                    }
+                    @if let Some(label) = row.label() {
+                        dt { "Label" } dd { (classification_label(label)) }
+                    }
                 }
                 form.acts method="post" action="/do/triage" {
                     input type="hidden" name="back" value=(url_with(request, "", ""));

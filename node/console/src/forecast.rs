@@ -133,8 +133,9 @@ fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Fragment
                 (plot::hourly_chart(view.outlook, LARGE_CHART, critical, now))
                 (plot::legend(view.outlook.forecast.as_ref().ok()))
                 @match (&view.analysis, &view.outlook.forecast) {
-                    (Some(analysis), _) => { ul.notes { @for note in notes(analysis) { li { (visible(&note))
-                        } } } }
+                    (Some(analysis), _) => {
+                        ul.notes { @for note in notes(analysis) { li { (visible(&note)) } } }
+                    }
                     (None, Err(reason)) => { p.note { "No forecast yet: " (visible(reason)) "." } }
                     _ => {}
                 }

@@ -356,8 +356,8 @@ fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timesta
             }
             @if all.is_empty() { p.none { "None is kept any more." } }
             ol.raw { @for example in all.iter().take(MAX_RAW_RECORDS) { li {
-                span.soft { (short_time(example.time, now)) " · " (visible(&example.source)) ", line "
-                    (number(example.position.line)) }
+                span.soft { (short_time(example.time, now)) " · " (visible(&example.source))
+                    ", line " (number(example.position.line)) }
                 pre tabindex="0" { (visible_record(&truncate(&example.raw, MAX_RAW_CHARS))) }
             } } }
         }
@@ -413,7 +413,8 @@ fn next_steps_panel(
                     input type="hidden" name="back" value=(page_url(records));
                     (finding_fields(records))
                     @for (choice, name, key) in work {
-                        button.btn.main[*choice == "take" && owner.is_none()] name="say" value=(choice)
+                        button.btn.main[*choice == "take" && owner.is_none()]
+                            name="say" value=(choice)
                             data-key=(key) disabled[!can_write] {
                             (name) (count_suffix(records)) " " kbd { (key) }
                         }
@@ -434,8 +435,10 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
         section.panel #label aria-labelledby="label-title" {
             header {
                 h2 #label-title { "Label" }
-                span.more { @if let Some(current) = current { (classification_label(current)) } @else {
-                    "models learn from it" } }
+                span.more {
+                    @if let Some(current) = current { (classification_label(current)) }
+                    @else { "models learn from it" }
+                }
             }
             form.body.stack.choice method="post" action="/do/triage" {
                 input type="hidden" name="back" value=(page_url(records));
@@ -472,7 +475,8 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                     }
                 }
                 div.acts { button.btn disabled[!can_write] {
-                    (if is_standalone { "Label" } else { "Label and close" }) (count_suffix(records)) } }
+                    (if is_standalone { "Label" } else { "Label and close" })
+                    (count_suffix(records)) } }
                 @if !can_write { (not_allowed(request)) }
             }
         }

@@ -50,8 +50,9 @@ pub fn inspect(
                 header.inspected {
                     div {
                         p.path { (at.node) " / "
-                            @if !parent.is_empty() { a href=(actor_url(at.node, parent)) { (display_path(parent))
-                                } " /" } }
+                            @if !parent.is_empty() {
+                                a href=(actor_url(at.node, parent)) { (display_path(parent)) } " /"
+                            } }
                         h2 #inspect-title { (visible(name)) }
                     }
                     (fresh)
@@ -86,8 +87,8 @@ pub fn inspect(
                 @if !actor.failures.is_empty() {
                     h3 { "Last failures" }
                     ul.failures { @for failure in actor.failures.iter().take(MAX_FAILURES) { li {
-                        span.soft { (coarse_duration(Duration::from_millis(failure.ms_ago / 10_000 * 10_000)))
-                            " ago" }
+                        @let age = Duration::from_millis(failure.ms_ago / 10_000 * 10_000);
+                        span.soft { (coarse_duration(age)) " ago" }
                         " " (visible(&truncate(&failure.reason, 300))) } } }
                 }
                 p.note { "On other nodes: " @for other in others {
@@ -152,8 +153,9 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
                     div.acts { button.btn.main disabled[!can_write] { (name) " on " (at.node) } }
                 }
             } }
-            @if !can_write { p.soft { "Your role " (request.role) " may look; a platform operator may act." }
-                }
+            @if !can_write {
+                p.soft { "Your role " (request.role) " may look; a platform operator may act." }
+            }
         } }
     }
 }

@@ -110,9 +110,11 @@ fn bundles(
                 thead { tr { th scope="col" { "Bundle" }
                     @for (_, title) in STAGES { th scope="col" { (title) } } th scope="col" { "Now"
                         } } }
-                tbody #ladder data-hold { @for (version, bundle) in rollouts.latest.bundles.iter().rev() {
-                    (bundle_row(*version, bundle, selected == Some(*version)))
-                } }
+                tbody #ladder data-hold {
+                    @for (version, bundle) in rollouts.latest.bundles.iter().rev() {
+                        (bundle_row(*version, bundle, selected == Some(*version)))
+                    }
+                }
             } } }
         }
     }
@@ -186,7 +188,8 @@ fn evidence(version: u64, rollouts: &Rollouts, cached: &CachedRollouts, now: Dur
                     "Nothing is measured: it is in no trial, or no event came." } }
                 @else {
                     table.plain.gauges { tbody {
-                        (gauge("New alerts", percent(share(pairs.new)), share(pairs.new) / MIN_TOLERATED_ALARM_RATE,
+                        (gauge("New alerts", percent(share(pairs.new)),
+                            share(pairs.new) / MIN_TOLERATED_ALARM_RATE,
                             format!("of {}", percent(MIN_TOLERATED_ALARM_RATE))))
                         (gauge("Missing votes", percent(more), more / MAX_EXTRA_MISSING_RATE,
                             format!("of {}", percent(MAX_EXTRA_MISSING_RATE))))
@@ -247,8 +250,9 @@ fn usage_panel(rollouts: &Rollouts, cached: &CachedRollouts, now: Duration) -> F
                     }
                     span { (words(nodes)) }
                 } }
-                @if !unreachable.is_empty() { li.bad { b {} span { (unreachable.join(", ")) ": no response" }
-                    } }
+                @if !unreachable.is_empty() {
+                    li.bad { b {} span { (unreachable.join(", ")) ": no response" } }
+                }
             }
         }
     }
@@ -315,8 +319,10 @@ fn steps_panel(
                             name="region" value=(region); }
                         input type="hidden" name="back" value={ "/models?bundle=" (version) };
                         div.plan { h3 { "What will happen" } ul { li {
-                            @match rollouts.plan(version, step) { Ok(description) => { (visible(&description)) "." }
-                                Err(reason) => { (visible(&reason.to_string())) } } } } }
+                            @match rollouts.plan(version, step) {
+                                Ok(description) => { (visible(&description)) "." }
+                                Err(reason) => { (visible(&reason.to_string())) }
+                            } } } }
                         (reason_field("misses the port 3389 case"))
                         div.acts { button.btn.main disabled[!can_write] { (name) } }
                     }

@@ -420,7 +420,8 @@ fn recent_changes(api: &Console, now: Timestamp) -> Fragment {
             ol.log {
                 @for (number, at, user, description) in last.iter().rev() {
                     li id={ "change-" (number) } {
-                        (super::widgets::time_tag(*at, now)) p { b { (visible(user)) } " " (visible(description))
+                        (super::widgets::time_tag(*at, now))
+                        p { b { (visible(user)) } " " (visible(description))
                             }
                     }
                 }

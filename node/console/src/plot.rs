@@ -101,8 +101,8 @@ pub fn hourly_chart(
                 }
                 @for (n, band) in bands().enumerate().collect::<Vec<_>>().into_iter().rev() {
                     @let class = if n == 0 { "usual" } else { "usual wide" };
-                    polygon class=(class)
-                        points=(scale.band(observed.len(), &band.low[..next], &band.high[..next])) {}
+                    @let (low, high) = (&band.low[..next], &band.high[..next]);
+                    polygon class=(class) points=(scale.band(observed.len(), low, high)) {}
                 }
                 polyline.line points=(scale.points(0, observed)) {}
                 polyline.expected points=(scale.points(observed.len(), mean)) {}
@@ -130,7 +130,7 @@ pub fn rate_chart(all: &[(f64, f64)], height: f64) -> Markup {
         figure {
             svg.plot viewBox=(format!("0 0 {WIDTH} {height}")) height=(height)
                 preserveAspectRatio="none" role="img"
-                aria-label=(format!("events in a second, at most {}", format_compact(max.round()))) {
+                aria-label={ "events in a second, at most " (format_compact(max.round())) } {
                 path.grid d=(grid(height)) {}
                 polyline.line points=(points.join(" ")) {}
             }

@@ -73,8 +73,12 @@ fn head(request: &PageRequest, headline: &str) -> Markup {
                     input type="hidden" name="back" value="/responses";
                     p { "Nothing more is done on any node. What was done stays until you undo it." }
                     div.acts {
-                        button.btn.bad name="act" value="stop-all" disabled[!can_write] { "Stop all" }
-                        button.btn name="act" value="resume" disabled[!can_write] { "Let them go on" }
+                        button.btn.bad name="act" value="stop-all" disabled[!can_write] {
+                            "Stop all"
+                        }
+                        button.btn name="act" value="resume" disabled[!can_write] {
+                            "Let them go on"
+                        }
                     }
                 }
             }
@@ -123,18 +127,21 @@ fn title(run: &RunSummary) -> Markup {
 fn run_details(request: &PageRequest, run: &RunDetail) -> Markup {
     let is_open = matches!(&*run.summary.status, "waiting" | "running");
     html! {
-        details id={ "run-" (run.summary.id) } open[is_open || request.param("run") == run.summary.id] {
+        details id={ "run-" (run.summary.id) }
+            open[is_open || request.param("run") == run.summary.id] {
             summary { (title(&run.summary)) }
             @if !is_open && !run.summary.detail.is_empty() { p { (visible(&run.summary.detail)) } }
             @for question in &run.questions { (prompt_form(request, &run.summary.id, question)) }
             (graph(&run.graph))
             @if !run.effects.is_empty() { ul { @for effect in &run.effects { li {
-                (visible(&effect.description)) @if let Some(until) = &effect.until { " until " (until) }
+                (visible(&effect.description))
+                @if let Some(until) = &effect.until { " until " (until) }
             } } } }
             form.acts method="post" action="/do/respond" {
                 input type="hidden" name="back" value="/responses";
                 input type="hidden" name="run" value=(run.summary.id);
-                button.btn name="act" value="undo" disabled[!request.can_write(Resource::Approvals)] {
+                button.btn name="act" value="undo"
+                    disabled[!request.can_write(Resource::Approvals)] {
                     @if is_open { "Stop and undo" } @else { "Undo" }
                 }
             }
@@ -188,7 +195,9 @@ pub fn proposals(
                     details open[at == 0] {
                         summary { b { (visible(&proposal.playbook)) } " "
                             span.soft { (visible(&proposal.rationale)) } }
-                        @if !proposal.description.is_empty() { p { (visible(&proposal.description)) } }
+                        @if !proposal.description.is_empty() {
+                            p { (visible(&proposal.description)) }
+                        }
                         ul { @for step in &proposal.plan.steps { li { (visible(step)) } } }
                         @if let Some(minutes) = proposal.minutes { p.soft {
                             "Takes about " (plural(minutes as u64, "minute", "minutes"))
@@ -204,7 +213,8 @@ pub fn proposals(
                 }
                 @if !others.is_empty() { details { summary { "Not for this finding" }
                     ul { @for proposal in others { li { (visible(&proposal.playbook)) ": "
-                        (visible(proposal.plan.problems.first().unwrap_or(&proposal.rationale))) } } }
+                        (visible(proposal.plan.problems.first().unwrap_or(&proposal.rationale)))
+                    } } }
                 } }
             }
         }

@@ -130,7 +130,8 @@ fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Fragmen
                 thead { tr { th scope="col" { "Kind" } th.r scope="col" { "Now" }
                     th.r scope="col" { "Before" } } }
                 tbody { @for (kind, now, previous) in all { tr {
-                    th scope="row" { (kind) } td.r { (number(now)) } td.r.soft { (number(previous)) }
+                    th scope="row" { (kind) } td.r { (number(now)) }
+                    td.r.soft { (number(previous)) }
                 } } }
             } }
         }

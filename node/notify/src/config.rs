@@ -110,7 +110,8 @@ impl ChannelConfig {
     ) -> Result<Self, String> {
         if !is_channel_name(name) {
             return Err(format!(
-                "{name:?}: names have up to {MAX_CHANNEL_NAME_BYTES} lower-case letters, digits, - and _"
+                "{name:?}: names have up to {MAX_CHANNEL_NAME_BYTES} lower-case letters, digits, \
+                 - and _"
             ));
         }
         spec.check()?;

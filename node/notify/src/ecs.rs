@@ -27,13 +27,15 @@ pub fn document(change: &FindingUpdate) -> Value {
         "event": {
             "kind": "alert", "category": ["intrusion_detection"], "type": ["info"],
             "module": "watchfire", "dataset": "watchfire.finding", "provider": "watchfire",
-            "id": change.id(), "action": class.name(), "severity": numeric_severity(record.effective_severity()),
+            "id": change.id(), "action": class.name(),
+            "severity": numeric_severity(record.effective_severity()),
             "start": time(record.first_seen), "end": time(record.last_seen),
         },
         "observer": { "vendor": "Watchfire", "product": "Watchfire", "version": host::VERSION },
         "watchfire": {
             "finding": record.id.to_string(), "change": activity_name(change.activity),
-            "severity": severity_name(record.effective_severity()), "status": status_name(record.status()),
+            "severity": severity_name(record.effective_severity()),
+            "status": status_name(record.status()),
             "verdicts": record.verdicts(), "score": record.score,
             "targets": record.targets.iter().map(|target| &**target).collect::<Vec<_>>(),
         },

@@ -38,14 +38,17 @@ pub fn page(
         header { div.hero {
             h1 { "What comes next" }
             p.lede { (visible(subject)) ": " (number(total as u64)) " series"
-                @if results.len() < total { ", of which " (number(results.len() as u64)) " are shown" }
+                @if results.len() < total {
+                    ", of which " (number(results.len() as u64)) " are shown"
+                }
                 "." }
         } }
         main {
             p.key {
                 span { i {} "history" }
                 span { i.m {} "forecast" }
-                @for (n, band) in results.first().iter().flat_map(|m| &m.forecast.bands).enumerate() {
+                @for (n, band)
+                    in results.first().iter().flat_map(|m| &m.forecast.bands).enumerate() {
                     span { i.b.wide[n > 0] {} (percent(band.level)) "% band" }
                 }
                 span { i.p {} "past forecasts" }
@@ -149,7 +152,8 @@ fn series(result: &SeriesForecast) -> Markup {
                     tbody { @for window in &result.critical { tr {
                         td { (time(window.start)) } td { (time(window.end)) }
                         td { (format!("{:.0}%", window.probability * 100.0)) }
-                        td { (format_compact(window.expected)) } td { (format_compact(window.upper)) }
+                        td { (format_compact(window.expected)) }
+                        td { (format_compact(window.upper)) }
                     } } }
                 }
             }
@@ -237,7 +241,9 @@ fn plot(result: &SeriesForecast) -> Markup {
             aria-label=(format!("history and forecast of {}", visible(&result.window.name()))) {
             @for level in levels {
                 line.grid x1=(LEFT) x2=(WIDTH - RIGHT) y1=(frame.y(level)) y2=(frame.y(level)) {}
-                text x=(LEFT - 6.0) y=(frame.y(level) + 4.0) text-anchor="end" { (format_compact(level)) }
+                text x=(LEFT - 6.0) y=(frame.y(level) + 4.0) text-anchor="end" {
+                    (format_compact(level))
+                }
             }
             @for at in ticks {
                 text x=(format!("{:.1}", frame.x(at))) y=(HEIGHT - 6.0) text-anchor="middle" {

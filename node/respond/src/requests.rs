@@ -155,7 +155,10 @@ impl ResponseService {
             .questions(stored)
             .first()
             .map(|question| self.question_view(stored, question).text);
-        let has_remaining_effects = matches!(stored.run.outcome(), Some(RunOutcome::Stopped { left, .. }) if !left.is_empty());
+        let has_remaining_effects = matches!(
+            stored.run.outcome(),
+            Some(RunOutcome::Stopped { left, .. }) if !left.is_empty()
+        );
         let (status, detail) = match (stored.run.outcome(), pending) {
             (Some(RunOutcome::Succeeded), _) => ("succeeded", String::new()),
             (Some(RunOutcome::Failed { reason }), _) => ("failed", redact_urls(reason)),

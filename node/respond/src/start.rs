@@ -23,8 +23,8 @@ use std::net::IpAddr;
 const MIN_ID_PREFIX_LEN: usize = 6;
 
 /// The error returned until the site has configured responses.
-pub const NOT_CONFIGURED: &str = "nothing may respond yet: `watchfire respond setup --example` prints \
-                              a configuration to begin with";
+pub const NOT_CONFIGURED: &str = "nothing may respond yet: `watchfire respond setup --example` \
+                              prints a configuration to begin with";
 
 /// Returns how many runs may be unfinished when one of this kind starts. Approvals wait for up to a
 /// day, so each more urgent kind has room that the others cannot take.

@@ -84,8 +84,8 @@ pub enum Error {
     NoSeeds(String),
     /// `--found` was given, but a seed already belongs to a cluster.
     #[error(
-        "{seed} belongs to a cluster already ({detail}): --found would make a second one beside it. \
-         Start {name} without --found, and it joins. If it was a member and lost its disk, \
+        "{seed} belongs to a cluster already ({detail}): --found would make a second one beside \
+         it. Start {name} without --found, and it joins. If it was a member and lost its disk, \
          remove it first (`watchfire cluster remove {name}`)"
     )]
     ClusterExists {
@@ -119,9 +119,9 @@ pub enum Error {
     },
     /// The event store is corrupt.
     #[error(
-        "{path} is corrupt ({detail}), and this node does not start with it. Move it away and start \
-         the node again: it goes on with an empty one. Verdicts that were acknowledged as `local` \
-         are in the file that was moved; others have those of `region` and `global`",
+        "{path} is corrupt ({detail}), and this node does not start with it. Move it away and \
+         start the node again: it goes on with an empty one. Verdicts that were acknowledged as \
+         `local` are in the file that was moved; others have those of `region` and `global`",
         path = .path.display()
     )]
     EventStoreCorrupt { path: PathBuf, detail: String },

@@ -19,7 +19,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             // A truncated record may still parse.
             if scored < whole || scored + quarantined != records {
                 let message = format!(
-                    "of {records} records {whole} were whole; {scored} judged, {quarantined} set aside"
+                    "of {records} records {whole} were whole; {scored} judged, {quarantined} set \
+                     aside"
                 );
                 return CheckResult::broken(entry.at, message, [pos]);
             }

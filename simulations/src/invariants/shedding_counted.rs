@@ -6,7 +6,8 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M2",
-    description: "offered = accepted + shed as the node counts it, and room is held for what is in hand",
+    description: "offered = accepted + shed as the node counts it, and room is held for what \
+                  is in hand",
     source: "chaos M2; design 4, admission",
     bound: None,
     check,

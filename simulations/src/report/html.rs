@@ -26,7 +26,9 @@ pub fn page(run: &Run, file: &RunReport) -> String {
                 meta http-equiv="Content-Security-Policy" content=(policy);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
-                title { (file.plan.experiment) " seed " (file.seed) ": " (verdict_label(file.verdict)) }
+                title {
+                    (file.plan.experiment) " seed " (file.seed) ": " (verdict_label(file.verdict))
+                }
                 style nonce=(nonce) { (PreEscaped(STYLE)) }
             }
             body {

@@ -1,6 +1,6 @@
 //! Replication of findings: gossip of changes, anti-entropy for lost updates, and garbage
-//! collection of closed findings. The production [`coordination::gossip`] code makes the decisions, and
-//! this module carries the messages.
+//! collection of closed findings. The production [`coordination::gossip`] code makes the decisions,
+//! and this module carries the messages.
 
 use super::consensus::Requester;
 use super::node::RunningNode;

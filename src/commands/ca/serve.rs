@@ -52,7 +52,8 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
         lifetime: Duration::from_secs(args.days * 24 * 3_600),
     };
     crate::runtime()?.block_on(async {
-        let listener = PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
+        let listener =
+            PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
         let address = listener.address()?.to_string();
         let serving = authority.open(listener).with_context(|| dir.display().to_string())?;
         emit(args.printed.output, &json!({ "address": address }), || {
@@ -60,7 +61,9 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
         })?;
         tokio::select! {
             never = serving => match never {},
-            stopped = crate::commands::detect::stop_signal() => Ok(stopped.map(|()| ExitCode::SUCCESS)?),
+            stopped = crate::commands::detect::stop_signal() => {
+                Ok(stopped.map(|()| ExitCode::SUCCESS)?)
+            }
         }
     })
 }

@@ -217,8 +217,8 @@ fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
             .collect();
     let filter = if named.is_empty() { String::new() } else { format!(" of {}", named.join(", ")) };
     format!(
-        "{origin} has counted nothing{filter} in the last thirteen weeks. An hour is available a quarter \
-         of an hour after its end; --until TIME forecasts from older counts"
+        "{origin} has counted nothing{filter} in the last thirteen weeks. An hour is available a \
+         quarter of an hour after its end; --until TIME forecasts from older counts"
     )
 }
 

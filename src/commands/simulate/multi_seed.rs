@@ -272,7 +272,10 @@ fn run_summary(run: &One) -> serde_json::Value {
         json!({ "invariant": id, "says": description, "seconds": at as f64 / 1e6, "what": detail })
     });
     let verdict = verdict_name(run.verdict());
-    json!({ "seed": run.plan.seed, "verdict": verdict, "broken": broken, "doubts": run.inconclusive_reasons })
+    json!({
+        "seed": run.plan.seed, "verdict": verdict, "broken": broken,
+        "doubts": run.inconclusive_reasons,
+    })
 }
 
 pub fn print_summary(

@@ -166,7 +166,9 @@ proptest! {
     /// Arbitrary call times, even decreasing ones, cause no panic, and each change starts from the
     /// previous state.
     #[test]
-    fn state_changes_are_contiguous(calls in prop::collection::vec((0u64..100_000, 0u64..4), 0..200)) {
+    fn state_changes_are_contiguous(
+        calls in prop::collection::vec((0u64..100_000, 0u64..4), 0..200),
+    ) {
         let mut detector = FailureDetector::new(FailureDetectorConfig::default());
         (0..2).for_each(|p| detector.watch(Duration::ZERO, p).unwrap());
         let mut changes = Vec::new();

@@ -148,7 +148,8 @@ proptest! {
     #[test]
     fn score_at_inverts_tail(seed: u64, distribution in 0..DISTRIBUTIONS.len(), tail in 0f32..8.0) {
         let mut rng = Rng::new(seed);
-        let scores: Vec<f32> = (0..500).map(|_| (DISTRIBUTIONS[distribution].1)(&mut rng)).collect();
+        let scores: Vec<f32> =
+            (0..500).map(|_| (DISTRIBUTIONS[distribution].1)(&mut rng)).collect();
         let c = Calibrator::fit(&scores).unwrap();
         let score = c.score_at(tail);
         prop_assert!(c.tail(score) >= tail - 1e-4, "{score} {} {tail}", c.tail(score));

@@ -92,9 +92,8 @@ const STREAM_LENGTHS: (usize, usize) = (10_000, 10_000);
 #[test]
 fn vanished_field_is_reported() {
     let reported = run_stream(1, STREAM_LENGTHS, |_, e| flow(e).orig_bytes = None);
-    assert!(
-        matches!(single_change(&reported, "orig_bytes"), QualityChange::Missing { before } if before < 0.01)
-    );
+    assert!(matches!(single_change(&reported, "orig_bytes"), QualityChange::Missing { before }
+            if before < 0.01));
     assert!(reported[0].cases == reported[0].looked_at && reported[0].until.is_none());
     let reported = run_stream(2, STREAM_LENGTHS, |r, e| {
         if r.chance(0.1) {
@@ -120,7 +119,12 @@ fn out_of_range_values_are_reported() {
         f.duration = f.duration.map(|d| d * 1e6);
     });
     assert!(reported.iter().all(|n| n.field.as_deref() == Some("duration")), "{reported:?}");
-    let far = |n: &QualityIssue| matches!(n.change, QualityChange::Outside { now_high: Some(h), .. } if h > 1e4);
+    let far = |issue: &QualityIssue| {
+        matches!(
+            issue.change,
+            QualityChange::Outside { now_high: Some(high), .. } if high > 1e4
+        )
+    };
     assert!(reported.iter().any(far), "{reported:?}");
     // Seconds converted to hours stay within the baseline extremes.
     let reported = run_stream(2, STREAM_LENGTHS, |_, e| {

@@ -22,8 +22,10 @@ pub(super) const MIN_INDEXED_PATTERNS: usize = 64;
 const SPECIAL_CASE_LETTERS: [char; 2] = ['\u{17f}', '\u{3a3}'];
 
 /// Strings that occur in most process and logon records.
-const COMMON_STRINGS: &str = r"c:\windows\system32\cmd.exe /c microsoft corporation nt authority\system \
-    security s-1-5-21- program files windows powershell https://";
+const COMMON_STRINGS: &str = concat!(
+    r"c:\windows\system32\cmd.exe /c microsoft corporation nt authority\system \",
+    "\n    security s-1-5-21- program files windows powershell https://",
+);
 
 /// The position of a test's field and pattern in the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

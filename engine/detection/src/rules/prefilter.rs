@@ -511,8 +511,13 @@ mod tests {
             if evaluate_rule(&rule, &view).is_some() {
                 for min_patterns in [usize::MAX, 0] {
                     let mut candidates = 0;
-                    RuleIndex::new(vec![prefilter.clone()], min_patterns).for_each_candidate(&view, &mut |_| candidates += 1);
-                    prop_assert!(candidates == 1, "{min_patterns} {prefilter:?} {:?}", rule.detections);
+                    RuleIndex::new(vec![prefilter.clone()], min_patterns)
+                        .for_each_candidate(&view, &mut |_| candidates += 1);
+                    prop_assert!(
+                        candidates == 1,
+                        "{min_patterns} {prefilter:?} {:?}",
+                        rule.detections
+                    );
                 }
             }
         }

@@ -16,7 +16,8 @@ pub struct AttackClassifier {
 }
 
 impl AttackClassifier {
-    /// Trains on an encoded block with one label per row. Columns beyond [`MAX_FEATURES`] are ignored.
+    /// Trains on an encoded block with one label per row. Columns beyond [`MAX_FEATURES`] are
+    /// ignored.
     ///
     /// # Errors
     /// Returns an [`Error`] if there are more labels than the posterior supports.

@@ -80,7 +80,10 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
 
 /// Removes and splits `unmapped` if it contains Watchfire's extension object.
 fn take_extension<'a>(fields: &mut Fields<'a>) -> Option<WatchfireExtension<'a>> {
-    let has_extension = |v: &Json<'_>| matches!(v, Json::Map(m) if matches!(json::get(m, EXTENSION_KEY), Some(Json::Map(_))));
+    let has_extension = |v: &Json<'_>| match v {
+        Json::Map(m) => matches!(json::get(m, EXTENSION_KEY), Some(Json::Map(_))),
+        _ => false,
+    };
     let index = fields.iter().position(|(n, v)| n == "unmapped" && has_extension(v))?;
     let Json::Map(mut extra) = fields.remove(index).1 else { return None };
     let index = extra.iter().position(|(n, _)| n == EXTENSION_KEY)?;

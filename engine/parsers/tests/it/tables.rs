@@ -287,7 +287,8 @@ proptest! {
                 .collect::<Vec<Vec<String>>>()
         };
         let summarize = |text: &str| -> Vec<String> {
-            let summarize = |e: &Event| format!("{:?} {:?} {:?} {:?}", e.time, e.src, e.dst, e.body);
+            let summarize = |e: &Event|
+                format!("{:?} {:?} {:?} {:?}", e.time, e.src, e.dst, e.body);
             events(text).iter().map(summarize).collect()
         };
         let (plain, serialized) = (serialize(&table(0), [0; 5]), serialize(&table(time), dialect));

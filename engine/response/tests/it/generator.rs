@@ -94,7 +94,9 @@ pub fn playbook(specs: &[StepSpec], shared: bool) -> Value {
                         "step_variables": { "__own__": { "type": "integer", "value": "0" } } })
             }
             "switch-condition" => {
-                json!({ "switch": "__shared__:value", "cases": { "0": edge(0), "default": edge(1) } })
+                json!({
+                    "switch": "__shared__:value", "cases": { "0": edge(0), "default": edge(1) }
+                })
             }
             _ => json!({ "playbook_id": id("playbook", 2) }),
         };

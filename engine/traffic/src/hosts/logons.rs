@@ -111,8 +111,9 @@ fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &
     runner.log("security", 4624, data);
     if elevated {
         let mut data = runner.subject(account);
-        let privileges = "SeSecurityPrivilege\r\n\t\t\tSeBackupPrivilege\r\n\t\t\tSeRestorePrivilege\
-            \r\n\t\t\tSeTakeOwnershipPrivilege\r\n\t\t\tSeDebugPrivilege\r\n\t\t\t\
+        let privileges = "SeSecurityPrivilege\r\n\t\t\tSeBackupPrivilege\r\n\t\t\t\
+            SeRestorePrivilege\r\n\t\t\tSeTakeOwnershipPrivilege\r\n\t\t\t\
+            SeDebugPrivilege\r\n\t\t\t\
             SeSystemEnvironmentPrivilege\r\n\t\t\tSeLoadDriverPrivilege\r\n\t\t\t\
             SeImpersonatePrivilege";
         data.push(("PrivilegeList", privileges.to_owned()));

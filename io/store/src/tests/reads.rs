@@ -225,7 +225,8 @@ proptest! {
     #[test]
     fn lists_are_sorted_filtered_and_paged(
         moves in proptest::collection::vec((0u32..30, 0usize..5, 0i64..6), 1..60),
-        min_severity in 0usize..5, since in proptest::option::of(0i64..6), page in 1usize..7, latest: bool,
+        min_severity in 0usize..5, since in proptest::option::of(0i64..6),
+        page in 1usize..7, latest: bool,
     ) {
         let s = store();
         let mut model = std::collections::BTreeMap::new();

@@ -126,8 +126,10 @@ proptest! {
                 let to = (from + PART).min(length);
                 let range = (std::mem::replace(&mut from, to), to);
                 let copies = (range.0 < to).then(|| log.analyze(owner, range))?;
-                let others = (0..NODES).filter(|n| *n != owner && receivers[part % 4] >> n & 1 == 1);
-                let replicated = others.map(|n| log.ledgers[n].merge_remote(copies.clone()).unwrap()).count();
+                let others =
+                    (0..NODES).filter(|n| *n != owner && receivers[part % 4] >> n & 1 == 1);
+                let replicated =
+                    others.map(|n| log.ledgers[n].merge_remote(copies.clone()).unwrap()).count();
                 // The next message is only sent once this one is acknowledged.
                 (replicated > 0).then_some(to)
             });

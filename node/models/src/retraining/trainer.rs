@@ -109,7 +109,11 @@ impl Retraining {
         cause: CycleTrigger,
     ) -> Result<(), Error> {
         let (number, started) = (state.next_cycle(), self.deps.clock.wall());
-        tracing::info!(target: "learning", "learning cycle {number} begins {}", cause.description());
+        tracing::info!(
+            target: "learning",
+            "learning cycle {number} begins {}",
+            cause.description()
+        );
         self.set_step("gathering rows");
         self.save.notify_one();
         let (mut recent, mut missing) = (self.samples().await, 0);

@@ -1,4 +1,5 @@
-//! Requests and responses about bundles and playbooks; raw bytes follow them ([`cluster::framing`]).
+//! Requests and responses about bundles and playbooks; raw bytes follow them
+//! ([`cluster::framing`]).
 
 use cluster::framing;
 use cluster::rpc::{Error, Message};

@@ -15,7 +15,8 @@ const MAX_JSON_BYTES: usize = 1 << 20;
 pub enum Error {
     /// The text is not an ID, an ID prefix or a JSON object.
     #[error(
-        "{0:?} is not a finding id: give at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or its JSON"
+        "{0:?} is not a finding id: give at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or \
+         its JSON"
     )]
     NotAnId(String),
     /// The JSON is not a Watchfire finding.

@@ -123,8 +123,8 @@ impl Sorter {
         };
         (late * LATE_RATIO > events).then(|| {
             format!(
-                "it {symptom} and was not judged fully: {late} of {events} records came over a minute \
-                 after later ones; {advice}"
+                "it {symptom} and was not judged fully: {late} of {events} records came over a \
+                 minute after later ones; {advice}"
             )
         })
     }

@@ -255,7 +255,9 @@ fn rules(hits: &[RuleHit]) -> Markup {
                                 @if h.correlation { span.soft { " (correlation)" } } }
                             td { (badge(h.severity)) }
                             td { @for (name, value) in &h.fields {
-                                span.pair { (t(name)) " = " code { (t(&truncate(value, 120))) } } " "
+                                span.pair {
+                                    (t(name)) " = " code { (t(&truncate(value, 120))) }
+                                } " "
                             } }
                         }
                     }

@@ -149,7 +149,9 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     h4 { "Targets" }
                     @if targets.is_empty() { p.soft { "none named" } }
                     @else { (name_list(&targets, targets.len() as u64)) }
-                    @if omitted > 0 { p.soft { (plural(omitted, "sighting", "sightings")) " of others" } }
+                    @if omitted > 0 {
+                        p.soft { (plural(omitted, "sighting", "sightings")) " of others" }
+                    }
                 }
                 div {
                     h4 { "When" }

@@ -107,7 +107,9 @@ pub(super) fn new_devices(r: &RunReport) -> Markup {
                     } } }
                 } } }
             }
-            @if let Some(more) = digest::overflow_note(&r.new_devices, MAX_ENTITIES) { p { (more) } }
+            @if let Some(more) = digest::overflow_note(&r.new_devices, MAX_ENTITIES) {
+                p { (more) }
+            }
         }
     }
 }
@@ -220,7 +222,9 @@ fn problems(s: &SourceReport) -> Markup {
         @if has_problems {
             h3 { "Problems in " code { (t(&s.name)) } }
             ul.troubles {
-                @if !s.counts.is_balanced() { li { "The counts do not add up. Please report this." } }
+                @if !s.counts.is_balanced() {
+                    li { "The counts do not add up. Please report this." }
+                }
                 @for p in &s.problems { li { (t(p)) } }
                 @for q in s.quarantined.iter().take(shown) {
                     li { "Line " (number(q.line)) ": " (t(&q.reason))

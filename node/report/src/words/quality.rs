@@ -76,7 +76,8 @@ pub fn quality(note: &QualityIssue) -> String {
             format!("{field} has 1 distinct value in {records} {during} (before: {before})")
         }
         QualityChange::Varied { before, new } => format!(
-            "{field} has {} new distinct values, in {now} of {records}, {during} (before: {} values)",
+            "{field} has {} new distinct values, in {now} of {records}, {during} (before: {} \
+             values)",
             approximate(*new),
             number(*before)
         ),

@@ -118,7 +118,10 @@ proptest! {
         let (values, queries) = (rows(count), rows(40));
         let points = PointIndex::new(&values, width);
         for row in queries.chunks_exact(width).chain(values.chunks_exact(width)) {
-            prop_assert_eq!(points.nearest::<NEAREST>(row), points.nearest_brute_force::<NEAREST>(row));
+            prop_assert_eq!(
+                points.nearest::<NEAREST>(row),
+                points.nearest_brute_force::<NEAREST>(row)
+            );
             prop_assert_eq!(points.nearest::<4>(row), points.nearest_brute_force::<4>(row));
         }
     }

@@ -96,7 +96,10 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn arbitrary_bytes_never_panic(input: Vec<u8>, lengths in proptest::collection::vec(1usize..50, 1..8)) {
+    fn arbitrary_bytes_never_panic(
+        input: Vec<u8>,
+        lengths in proptest::collection::vec(1usize..50, 1..8),
+    ) {
         let (_, decoder) = run(new_decoder(), &input, &lengths);
         assert_accounted(&decoder, input.len());
     }
@@ -117,12 +120,18 @@ proptest! {
         }
         let (whole, first) = run(new_decoder(), &input, &[input.len()]);
         let (pieces, second) = run(new_decoder(), &input, &lengths);
-        prop_assert_eq!(assert_accounted(&first, input.len()), assert_accounted(&second, input.len()));
+        prop_assert_eq!(
+            assert_accounted(&first, input.len()),
+            assert_accounted(&second, input.len())
+        );
         prop_assert_eq!(first.quarantine(), second.quarantine());
         prop_assert_eq!(debug_text(&whole), debug_text(&pieces));
         for batch in &whole {
             for event in &batch.events {
-                prop_assert_eq!(without_position(round_trip(event)), without_position(event.clone()));
+                prop_assert_eq!(
+                    without_position(round_trip(event)),
+                    without_position(event.clone())
+                );
             }
         }
     }

@@ -151,12 +151,14 @@ mod tests {
                 MAX_CHUNKS * (1 + 3 * LANES),
             ),
             used in 1..=MAX_CHUNKS,
-            rounding_error in prop::collection::vec(prop_oneof![0..400i16, Just(i16::MIN)], 3 * LANES),
+            rounding_error in
+                prop::collection::vec(prop_oneof![0..400i16, Just(i16::MIN)], 3 * LANES),
         ) {
             let (row, words) = words.split_at(MAX_CHUNKS);
             let words: Vec<[u64; WORDS]> = words.as_chunks().0.to_vec();
             let points: Vec<GroupChunk> = words.as_chunks().0.to_vec();
-            let (points, rounding_error) = (&points[..3 * used], rounding_error.as_chunks::<LANES>().0);
+            let (points, rounding_error) =
+                (&points[..3 * used], rounding_error.as_chunks::<LANES>().0);
             let sums = |kernel: SadKernel| {
                 let mut out = [GroupSums::default(); 3];
                 kernel(points, row, rounding_error, &mut out);

@@ -211,9 +211,8 @@ fn rule_number_conflict_picks_another(cloud: &Cloud) {
 fn instance_is_protected_under_any_name(cloud: &Cloud) {
     let id = cloud.instance.as_str();
     let by_id = json!({ "action": "contain", "target": { "device": { "device_id": id } } });
-    assert!(
-        matches!(cloud.dry_run(&cloud.site(), &by_id), ExecutionStep::Planned(all) if all.len() == 1)
-    );
+    assert!(matches!(cloud.dry_run(&cloud.site(), &by_id), ExecutionStep::Planned(all)
+            if all.len() == 1));
     for (host, protected) in [(id, "web1"), ("10.0.1.5", id), ("ip-10-0-1-5", "10.0.1.6")] {
         let mut site = cloud.site();
         site.safety.nodes.push(protected.parse().unwrap());
