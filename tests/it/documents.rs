@@ -26,10 +26,8 @@ fn relative_links_resolve() {
 #[test]
 fn invariants_refer_to_existing_tests() {
     let all = crate::workspace::sources();
-    let architecture = text("ARCHITECTURE.md");
-    let (_, table) = architecture.split_once("\n## Invariants").expect("the invariants");
-    let table = table.split("\n## ").next().unwrap_or_default();
-    let names: Vec<&str> = table
+    let invariants = text("docs/invariants.md");
+    let names: Vec<&str> = invariants
         .split('`')
         .skip(1)
         .step_by(2)
