@@ -1,5 +1,5 @@
-# What a person should know of a Watchfire cluster. Each alert is tried by alerts.test.yml.
-# The job has to be named watchfire, as in prometheus.yml.
+# Alerting rules for a Watchfire cluster. alerts.test.yml tests each of them.
+# The scrape job must be named watchfire, as in prometheus.yml.
 groups:
   - name: watchfire
     rules:
