@@ -1,8 +1,10 @@
-//! Adapters for the host's clock, files, sockets and environment. No other part of the crate
-//! accesses them directly.
+//! Access to the host: the clock, files, sockets, HTTP clients and the environment.
 //!
-//! The adapters make no decisions about events. Start with [`walk`] (input discovery), [`read`],
-//! [`follow`] and [`datagrams`] (reading), [`paths`] (state directories) and [`clock`].
+//! This crate makes no decisions about events. Decompression is in `unpacking`, and I/O that only
+//! one subsystem needs is in that subsystem's `adapters` module.
+//!
+//! Start with [`walk`] (input discovery), then [`read`], [`follow`] and [`datagrams`] (reading).
+//! [`paths`] locates state directories, and [`clock`] provides the time.
 
 pub mod address;
 pub mod clock;

@@ -1,8 +1,12 @@
-//! Administrative operations, each a function with typed arguments, result and error. The CLI and
-//! the HTTP API are thin layers over them. Most changes can be planned as a dry run first.
+//! Administrative operations, each a function with typed arguments, result and error. Most changes
+//! can be planned as a dry run first. The crate also holds the node [`config`], certificate
+//! [`renewal`] and the [`actor_admin`] service.
 //!
-//! The receiving node authorizes each request by the role in the caller's certificate
-//! ([`cluster::transport::Role`]) and audits changes under the certificate's name.
+//! Argument parsing and rendering are left to the CLI, `api` and `console`. The receiving node
+//! authorizes each request by the role in the caller's certificate ([`cluster::transport::Role`])
+//! and audits changes under the certificate's name.
+//!
+//! Start with [`ClusterClient`], which sends requests to one node, to the leader or to all nodes.
 
 mod access;
 pub mod actor_admin;

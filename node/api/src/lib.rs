@@ -1,8 +1,11 @@
-//! The HTTP API: what the command line can do, for people with browsers and for programs.
+//! The HTTP API: REST routes, log ingest, event streams, authentication and the OpenAPI document.
 //!
-//! A handler is a function with its description for OpenAPI in the file of its resource, and calls
-//! the [operations](admin) that commands call, too. What holds for all requests stands
-//! in `around`, connections are in `serving`.
+//! Each resource has a module of handlers with their OpenAPI descriptions. Handlers call the same
+//! [`admin`] operations as the CLI. HTML pages are left to `console`, which plugs in as a
+//! [`Frontend`].
+//!
+//! Start with [`Api`] and the route table in `api_routes`. A request passes through `server`
+//! (connections), `common` (middleware) and [`guard`] (access control) to its handler.
 
 mod actor_commands;
 pub mod adapters;

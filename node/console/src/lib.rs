@@ -1,9 +1,11 @@
 //! The web console: server-rendered pages on top of the same operations as the API.
 //!
 //! A page consists of fragments, which are elements with an ID. The same function renders them for
-//! the initial response and for live updates to all viewers of that page ([`live`]). Changes are
-//! submitted as forms, which [`actions`] turns into API requests, so they pass the API's
-//! authorization and auditing.
+//! the initial response and for live updates to all viewers of that page (`live`). Changes are
+//! submitted as forms, which `actions` turns into API requests. Authorization, auditing and the
+//! HTTP server are therefore left to `api`.
+//!
+//! Start with the table of pages in `pages`, then read one page, such as `audit`.
 
 mod account;
 mod actions;

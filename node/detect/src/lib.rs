@@ -1,4 +1,8 @@
-//! A standalone detection run, from request to report.
+//! Standalone detection: runs the pipeline over local inputs, without a cluster, and builds the
+//! report. It implements `watchfire detect` and the workload of `watchfire bench` ([`mod@bench`]).
+//!
+//! The actors are in `pipeline`, and rendering is in `report`. Start with [`run`], which takes a
+//! [`RunRequest`].
 
 pub mod bench;
 mod report_builder;

@@ -1,5 +1,8 @@
 //! Collects the losses, warnings and metrics of a node's subsystems for `cluster status` and
 //! `/metrics`.
+//!
+//! Each subsystem detects its own problems and implements [`Reporter`]. The kinds of loss are
+//! declared in `actors`, and the HTTP endpoint is in `api`. Start with [`Monitor`].
 
 pub mod control_log;
 mod metrics;

@@ -1,8 +1,9 @@
-//! What a run found, for a person: the [`RunReport`] that the assembly fills, and the HTML page
-//! made of it. The terminal summary of the same report is in [`crate::terminal`], the
-//! machine-readable findings in [`pipeline::findings`].
+//! Renders results for people: the report of a detection run, explanations of findings, evaluations
+//! and forecasts, as terminal text, JSON or self-contained HTML.
 //!
-//! Nothing here reads a clock or a file: a report is a value, and the page a function of it.
+//! A report is a plain value that `detect` builds, and rendering it reads no clock or file.
+//! Machine-readable findings are in [`pipeline::findings`]. Start with [`RunReport`], then see
+//! [`terminal`] and [`page`].
 
 pub mod accounts;
 pub mod digest;

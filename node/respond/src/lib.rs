@@ -7,6 +7,9 @@
 //!
 //! Users can send requests to any node. Their answers update the stored state, which the owner
 //! polls.
+//!
+//! Playbook semantics, the safety policy and the actuator protocols are left to `response`. Start
+//! with [`ResponseService`], then see `driver` for the life of a run.
 
 pub mod adapters;
 mod automatic;

@@ -1,5 +1,9 @@
-//! The log shipper. It sends files to a cluster, to their end or as they grow, and merges them by
-//! time. Acknowledged positions are saved, so that shipping resumes after any interruption.
+//! The log shipper behind `watchfire send`. It sends files to a cluster, to their end or as they
+//! grow, and merges them by time. Acknowledged positions are saved, so that shipping resumes after
+//! any interruption.
+//!
+//! Reading and log rotation are left to `host`, and analysis to the receiving node's `datapath`.
+//! Start with [`LogShipper`]. [`LogFollowService`] runs it inside a node.
 
 pub mod adapters;
 mod feed;
