@@ -208,22 +208,11 @@ impl Inner {
             ControlRequest::Call { service, body } => {
                 ControlResponse::Return(self.call(&service, caller, &body).await?)
             }
-            ControlRequest::Models(body) => {
-                let (service, body) = legacy::unnest(&body);
-                let body = self.call(service, caller, body).await?;
-                ControlResponse::Models(legacy::nest(service, &body).unwrap_or(body))
-            }
+            ControlRequest::Models(body) => self.call_nested(caller, &body).await?,
             ControlRequest::Actors(body) => {
                 ControlResponse::Actors(self.call("actors", caller, &body).await?)
             }
-            ControlRequest::Profile(theirs) => {
-                let ours = self.profile.name();
-                if theirs != ours {
-                    let other = &caller.identity;
-                    tracing::warn!("{other} has profile {theirs:?}, this node {ours:?}");
-                }
-                ControlResponse::Profile(ours.to_owned())
-            }
+            ControlRequest::Profile(theirs) => self.compare_profile(caller, &theirs),
             ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
             ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
             ControlRequest::Beat(beat) => self.on_heartbeat(caller, *beat),
@@ -259,6 +248,27 @@ impl Inner {
                 ControlResponse::Renewed(index, decisions)
             }
         })
+    }
+
+    /// Serves a service call in the legacy encoding, which nests it in a rollout request.
+    async fn call_nested(
+        &self,
+        caller: &Caller,
+        body: &[u8],
+    ) -> Result<ControlResponse, HandlerError> {
+        let (service, body) = legacy::unnest(body);
+        let body = self.call(service, caller, body).await?;
+        Ok(ControlResponse::Models(legacy::nest(service, &body).unwrap_or(body)))
+    }
+
+    /// Returns this node's timing profile and logs a warning if the caller's differs.
+    fn compare_profile(&self, caller: &Caller, theirs: &str) -> ControlResponse {
+        let ours = self.profile.name();
+        if theirs != ours {
+            let other = &caller.identity;
+            tracing::warn!("{other} has profile {theirs:?}, this node {ours:?}");
+        }
+        ControlResponse::Profile(ours.to_owned())
     }
 
     /// Serves a linearizable read of the control log.

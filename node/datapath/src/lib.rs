@@ -148,17 +148,7 @@ impl DataPath {
     /// Fails if an actor failure escalates or the disk fails. The node must then exit.
     pub fn run(self: Arc<Self>, deps: DataPathDeps) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
-            let DataPathDeps {
-                mut pipeline,
-                store,
-                output,
-                transport,
-                view,
-                findings,
-                services,
-                ..
-            } = deps;
-            let DataPathDeps { checkpoint_interval, cpu_time, traces, learning, edge, .. } = deps;
+            let DataPathDeps { mut pipeline, store, transport, view, findings, traces, .. } = deps;
             let (threads, forecaster) = (pipeline.threads, Inbox::new());
             let checkpoints =
                 CheckpointStore::open(Arc::clone(&store), threads, pipeline.losses.clone())?;
@@ -172,7 +162,7 @@ impl DataPath {
                 Arc::clone(&ledger),
                 Arc::clone(&findings),
                 Arc::clone(&view),
-                output,
+                deps.output,
                 completed_tx,
                 (threads, Arc::clone(&pipeline.clock)),
             ));
@@ -181,14 +171,6 @@ impl DataPath {
             let hours = HourlyCounts::new(&store, &transport, &view, threads);
             pipeline.forecasts =
                 Some(ForecastDeps { hours: Arc::new(hours), inbox: forecaster.clone() });
-            let replicator = CheckpointReplicator {
-                transport: Arc::clone(&transport),
-                view: Arc::clone(&view),
-                writer: Arc::clone(&writer),
-                checkpoints: Arc::clone(&checkpoints),
-                clock: Arc::clone(&pipeline.clock),
-            };
-            let replicator = replicator.service(deltas_rx).with_observer(observe_queue(&deltas_tx));
             let engine_deps = EngineDeps {
                 pipeline: pipeline.clone(),
                 writer: Arc::clone(&writer),
@@ -197,17 +179,19 @@ impl DataPath {
                 view: Arc::clone(&view),
                 transport: Arc::clone(&transport),
                 checkpoints: Arc::clone(&checkpoints),
-                checkpoint_interval,
+                checkpoint_interval: deps.checkpoint_interval,
                 deltas: deltas_tx,
             };
+            let replicator = checkpoint_replicator(&engine_deps).service(deltas_rx);
+            let replicator = replicator.with_observer(observe_queue(&engine_deps.deltas));
             let actors = ActorHandles::new(pipeline.shards);
             let (engine, dispatch_loop) = Engine::new(engine_deps, &actors);
             let cluster_services = ClusterServices {
-                cluster: services.into_iter().chain([copies, replicator]).collect(),
+                cluster: deps.services.into_iter().chain([copies, replicator]).collect(),
                 dispatcher: Service::once("dealer", Box::pin(async { Ok(dispatch_loop.await?) }))
                     .with_observer(engine.queue_gauge()),
-                learning,
-                edge,
+                learning: deps.learning,
+                edge: deps.edge,
             };
             let (rules, clock) = (Arc::clone(&pipeline.rules), Arc::clone(&pipeline.clock));
             let node =
@@ -223,7 +207,7 @@ impl DataPath {
                 findings,
                 checkpoints,
                 writer,
-                cpu_time,
+                cpu_time: deps.cpu_time,
                 forecaster,
                 forecasts: Semaphore::new(MAX_CONCURRENT_FORECASTS),
                 explanations: Arc::new(Semaphore::new(MAX_CONCURRENT_EXPLANATIONS)),
@@ -523,6 +507,16 @@ impl RequestHandler for DataPath {
         Box::pin(
             async move { message::encode_response(&self.handle_request(caller, request).await) },
         )
+    }
+}
+
+fn checkpoint_replicator(deps: &EngineDeps) -> CheckpointReplicator {
+    CheckpointReplicator {
+        transport: Arc::clone(&deps.transport),
+        view: Arc::clone(&deps.view),
+        writer: Arc::clone(&deps.writer),
+        checkpoints: Arc::clone(&deps.checkpoints),
+        clock: Arc::clone(&deps.pipeline.clock),
     }
 }
 

@@ -222,12 +222,7 @@ pub fn start(
         let credentials = credentials(config)?;
         let stored = cluster_files::load_identity(config)?;
         check_start(config, stored.is_some(), bootstrap)?;
-        let listen = |error| Error::Listen { address: config.listen.clone(), error };
-        let listener = PeerListener::bind(&config.listen).await.map_err(listen)?;
-        let address = match &config.advertise {
-            Some(advertised) => advertised.clone(),
-            None => listener.address().map_err(listen)?.to_string(),
-        };
+        let (listener, address) = bind_listener(config).await?;
         // The files are locked from here on, so two processes cannot run as one node.
         files::create_private_dir(&config.data)?;
         let (storage, findings) = open_storage(config, fatal)?;
@@ -305,6 +300,17 @@ fn check_start(config: &NodeConfig, is_member: bool, bootstrap: bool) -> Result<
         (false, false) if config.seeds.is_empty() => Err(Error::NoSeeds(config.name.clone())),
         _ => Ok(()),
     }
+}
+
+/// Binds the peer listener and returns it with the address to advertise.
+async fn bind_listener(config: &NodeConfig) -> Result<(PeerListener, String), Error> {
+    let listen = |error| Error::Listen { address: config.listen.clone(), error };
+    let listener = PeerListener::bind(&config.listen).await.map_err(listen)?;
+    let address = match &config.advertise {
+        Some(advertised) => advertised.clone(),
+        None => listener.address().map_err(listen)?.to_string(),
+    };
+    Ok((listener, address))
 }
 
 /// Marks the storage as restored if the node starts from a copy of its directory.

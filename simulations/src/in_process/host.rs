@@ -123,15 +123,14 @@ impl Host {
         Ok(())
     }
 
-    fn start(
+    /// Opens the Raft storage and the replicated finding store on this host's disks.
+    fn open_storage(
         &self,
         env: &SharedEnv,
-        seed: u64,
-    ) -> Result<impl Future<Output = ()> + Send + 'static + use<>, String> {
+    ) -> Result<(ConsensusStorage, replication::ReplicaStorage), String> {
         let (plan, at) = (&env.plan, self.index);
-        let process = Arc::clone(&self.process);
-        let fatal = ProcessState::fatal(&process);
-        let Disks { log, journal, state, findings, events, max_latency, .. } = &self.disks;
+        let fatal = ProcessState::fatal(&self.process);
+        let Disks { log, journal, state, findings, max_latency, .. } = &self.disks;
         let backends = [log.backend(), journal.backend(), state.backend()];
         let storage = ConsensusStorage::with_backends(backends, max_latency.clone(), fatal.clone());
         let storage = storage.map_err(|e| format!("files of consensus: {e}"))?;
@@ -155,6 +154,17 @@ impl Host {
             .with_observer(Arc::new(move |id, last| {
                 lock_observer(&all).record(at, JournalEvent::Collected(id, last))
             }));
+        Ok((storage, findings))
+    }
+
+    fn start(
+        &self,
+        env: &SharedEnv,
+        seed: u64,
+    ) -> Result<impl Future<Output = ()> + Send + 'static + use<>, String> {
+        let (plan, at) = (&env.plan, self.index);
+        let process = Arc::clone(&self.process);
+        let (storage, findings) = self.open_storage(env)?;
         let from = SimConnector {
             net: Arc::clone(&env.net),
             host: at,
@@ -171,7 +181,7 @@ impl Host {
         let detection =
             (env.has_ingest() || plan.has_workload(WorkloadKind::Responses)).then(|| {
                 let node_parts = (at, Arc::clone(&data), Arc::clone(&self.fault_points));
-                DetectionDeps::open(node_parts, events, env, Arc::clone(&wall))
+                DetectionDeps::open(node_parts, &self.disks.events, env, Arc::clone(&wall))
             });
         let detection = detection.transpose().map_err(|e| format!("file of events: {e}"))?;
         let node = &plan.nodes[at];

@@ -27,18 +27,8 @@ fn scan() -> Vec<u8> {
     text.into_bytes()
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn remote_finding_is_explained_and_its_label_applied() {
-    let cluster = TestCluster::new(&[(1, "eu"), (2, "us")]);
-    let nodes = [cluster.start(1).await, cluster.start(2).await];
-    assert!(cluster.send(&scan(), &[1], Durability::Local, &mut SendProgress::default()).await);
-    let mut records = Vec::new();
-    for node in &nodes {
-        records.extend(node.findings.list(&FindingQuery::default()).await.records);
-    }
-    let record = records.iter().find(|r| r.entity.to_string() == "10.0.0.7").unwrap().clone();
-    let id = record.id;
-    // The node that produced the finding explains it.
+/// Asks both nodes to explain a finding and checks that the explanations are verified.
+async fn assert_explained(cluster: &TestCluster, id: domain::FindingId) {
     let operator = cluster.transport(&Identity::operator("acme", "me").unwrap());
     let mut explained = Vec::new();
     for node in ["1", "2"] {
@@ -55,6 +45,21 @@ async fn remote_finding_is_explained_and_its_label_applied() {
         !explained.is_empty() && explained.iter().all(|one| one.is_verified()),
         "{explained:?}"
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn remote_finding_is_explained_and_its_label_applied() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "us")]);
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    assert!(cluster.send(&scan(), &[1], Durability::Local, &mut SendProgress::default()).await);
+    let mut records = Vec::new();
+    for node in &nodes {
+        records.extend(node.findings.list(&FindingQuery::default()).await.records);
+    }
+    let record = records.iter().find(|r| r.entity.to_string() == "10.0.0.7").unwrap().clone();
+    let id = record.id;
+    // The node that produced the finding explains it.
+    assert_explained(&cluster, id).await;
     // A node that saw none of the events learns from the false positive label.
     let store = Arc::new(cluster.store(9));
     let transport = cluster.transport(&Identity::node("acme", "ap", "n-9").unwrap());

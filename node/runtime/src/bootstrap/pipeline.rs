@@ -21,7 +21,7 @@ use ingest::syslog::SyslogIngest;
 use models::retraining::{self, Retraining};
 use models::rollout;
 use notify::Notifier;
-use pipeline::adapters::documents::DocumentStore;
+use pipeline::adapters::documents::{DocumentOwner, DocumentStore};
 use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::recorder::{self, Bundles};
 use pipeline::rules::ReloadableRules;
@@ -71,21 +71,9 @@ pub fn prepare_pipeline<'a>(
         let notifications = notifier(config, running, &view, &clock);
         let responses = responses(config, running, &view, &clock);
         let retraining = retraining(config, running, &models, &clock);
-        let shadowing = running.rollout.init(rollout::RolloutDeps {
-            store: Arc::clone(&store),
-            transport: Arc::clone(&running.transport),
-            view: running.member.reader(),
-            me: running.member.me().clone(),
-            host: models.clone(),
-            budget: settings.budget,
-            documents: rollout::ClusterDocuments::new(
-                DocumentStore::open(&config.data),
-                Arc::clone(&rules),
-            ),
-            document_owners: vec![notifications.clone(), responses.clone()],
-            clock: Arc::clone(&clock),
-            losses: running.monitor.losses().clone(),
-        });
+        let owners = vec![notifications.clone() as _, responses.clone() as _];
+        let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
+        let shadowing = running.rollout.init(rollout);
         let pipeline = PipelineDeps {
             shards: shard_count(settings.shards),
             rules,
@@ -154,6 +142,31 @@ fn edge_services(
     let (api, syslog, nats) = (running.api.service(), syslog.service(), nats.service());
     let [runs, selector] = responses.services();
     [api, notifications.service(), syslog, nats, runs, selector]
+}
+
+fn rollout_deps(
+    config: &NodeConfig,
+    running: &RunningNode,
+    models: &ModelHost,
+    rules: &Arc<ReloadableRules>,
+    document_owners: Vec<Arc<dyn DocumentOwner>>,
+    clock: &Arc<dyn Clock>,
+) -> rollout::RolloutDeps {
+    rollout::RolloutDeps {
+        store: Arc::clone(&running.events),
+        transport: Arc::clone(&running.transport),
+        view: running.member.reader(),
+        me: running.member.me().clone(),
+        host: models.clone(),
+        budget: config.detection.budget,
+        documents: rollout::ClusterDocuments::new(
+            DocumentStore::open(&config.data),
+            Arc::clone(rules),
+        ),
+        document_owners,
+        clock: Arc::clone(clock),
+        losses: running.monitor.losses().clone(),
+    }
 }
 
 fn health(config: &NodeConfig, running: &RunningNode) -> HealthChecker {
