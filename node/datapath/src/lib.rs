@@ -11,6 +11,10 @@
 //!
 //! Every queue is bounded, so backpressure reaches the sender. Requests are idempotent: events that
 //! already have a verdict are recognized by their offset.
+//!
+//! Scoring is left to `pipeline`, workload ownership to `cluster`, and receivers such as syslog to
+//! the `ingest` crate. Start with [`DataPath`], then follow a request through the modules `ingest`,
+//! `engine` and `verdict_writer`.
 
 pub mod accounting;
 pub mod adapters;
