@@ -4,11 +4,13 @@
 //! An action request becomes an [`ActionExecution`], which has one [`ActuatorTask`] per actuator. A
 //! task checks whether its effect already exists, applies the change, and verifies it. The safety
 //! policy and the budget are checked along the way and cannot be bypassed.
+//!
+//! To add an actuator, implement the two traits in `task.rs` and add a row to the table in
+//! `site.rs`.
 
 pub mod accounts;
 pub mod aws;
 pub mod crowdsec;
-mod display;
 mod execution;
 mod host;
 pub mod http;

@@ -5,10 +5,15 @@
 //! script runs on the machine, with the account and key passed as arguments and never interpolated.
 //! Locks do not expire, and open sessions are not terminated.
 
+use super::host::Endpoint;
+use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
-use super::{ExecutionHost, IoReply, IoRequest, Progress};
+use super::task::{ActuatorDriver, Attempt, Operation};
+use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 /// The script that runs on the machine: `SCRIPT look|lock|unlock DIR KEY ACCOUNT`.
 const SCRIPT: &str = include_str!("accounts/accounts.sh");
@@ -33,6 +38,52 @@ impl Default for Accounts {
     }
 }
 
+impl ActuatorDriver for Accounts {
+    fn endpoint(&self) -> Option<Endpoint<'_>> {
+        self.place.endpoint()
+    }
+
+    fn plan(&self, command: &OpenC2Command, _: u32) -> Result<Arc<dyn Operation>, &'static str> {
+        match (command.action, &command.subject) {
+            (OpenC2Action::Deny, OpenC2Target::Account(account)) => {
+                Ok(Arc::new(LockAccount { accounts: self.clone(), account: account.clone() }))
+            }
+            _ => Err("do anything but deny accounts"),
+        }
+    }
+}
+
+/// Locks an account until it is undone.
+struct LockAccount {
+    accounts: Accounts,
+    account: String,
+}
+
+impl Operation for LockAccount {
+    fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        policy.check(&AffectedResource::Account(self.account.as_str().into()))
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        let description = format!("{}: account {:?} locked", attempt.actuator(), self.account);
+        let locked = self.accounts.lock(attempt.key(), &self.account, replies);
+        locked.map(|()| attempt.effect(description, UndoToken::Keyed))
+    }
+
+    fn undo(
+        &self,
+        key: &ActionKey,
+        _: Option<&UndoToken>,
+        replies: &[IoReply],
+    ) -> Option<Progress<()>> {
+        Some(self.accounts.unlock(key, &self.account, replies))
+    }
+
+    fn describe(&self, actuator: &str) -> String {
+        format!("{actuator}: lock account {:?}", self.account)
+    }
+}
+
 /// The observed state of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct LockState {
@@ -45,15 +96,6 @@ impl Accounts {
     pub fn lock(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<()> {
         let reconciler = Lock { accounts: self, key, account, should_lock: true };
         reconcile(&reconciler, &self.place.classify_replies(replies))
-    }
-
-    /// Returns whether the action request still holds a lock on the account.
-    pub fn probe(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<bool> {
-        match self.place.classify_replies(replies).last().map(parse_state) {
-            None => Progress::Request(self.run("look", key, account, false)),
-            Some(Ok(observed)) => Progress::Done(observed.is_owner && observed.is_locked),
-            Some(Err(reason)) => Progress::Unknown(reason),
-        }
     }
 
     /// Releases the lock of one action request. Releasing the last lock restores the account's

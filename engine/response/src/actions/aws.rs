@@ -13,12 +13,17 @@ mod tags;
 
 pub(super) use instance::is_id;
 
-use super::{IoReply, Progress};
+use super::host::Endpoint;
+use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
+use super::task::{ActuatorDriver, Attempt, Operation};
+use super::traffic::{Traffic, format_net};
+use super::{AppliedEffect, IoReply, Progress, UndoToken};
 use crate::action_request::ActionKey;
-use crate::safety::SafetyPolicy;
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use session::Ec2Session;
+use std::sync::Arc;
 
 /// The highest rule number that AWS permits in a network ACL.
 const MAX_RULE_NUMBER: u16 = 32_766;
@@ -60,19 +65,20 @@ impl Default for Aws {
 
 /// A change to apply in a VPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum VpcChange {
+enum VpcChange {
     /// Makes `group` the only security group of an instance, identified by ID, name or address.
     Quarantine { host: String, group: String },
     /// Drops all traffic from and to `network` in the given ACL.
     Deny { network: IpNet, acl: String },
 }
 
-impl Aws {
-    /// Rejects a configuration that would fail when it is used.
-    pub(super) fn check(&self) -> Result<(), &'static str> {
+impl ActuatorDriver for Aws {
+    fn check(&self) -> Result<(), &'static str> {
         let fits = |kind, id: &Option<String>| id.as_ref().is_none_or(|id| is_id(kind, id));
         let [first, last] = self.rules;
-        if self.region.is_empty() {
+        if self.program.is_empty() {
+            Err("has no program")
+        } else if self.region.is_empty() {
             Err("has no `region`")
         } else if self.quarantine_group.is_none() && self.network_acl.is_none() {
             Err("has neither `quarantine_group` nor `network_acl`")
@@ -87,25 +93,102 @@ impl Aws {
         }
     }
 
-    /// Applies a change completely or not at all, and returns the ID of the instance or ACL. If
-    /// `is_retry` is set, the change may already be partly applied.
-    pub(super) fn apply(
+    fn endpoint(&self) -> Option<Endpoint<'_>> {
+        self.endpoint.as_deref().map(Endpoint::Url)
+    }
+
+    fn plan(&self, command: &OpenC2Command, _: u32) -> Result<Arc<dyn Operation>, &'static str> {
+        if command.seconds.is_some() {
+            return Err(
+                "let anything lapse: leave out `duration` and `stop_time`, and undo the run",
+            );
+        }
+        let quarantine = |host: &str| {
+            let group = self.quarantine_group.clone().ok_or("contain without `quarantine_group`");
+            group.map(|group| VpcChange::Quarantine { host: host.to_owned(), group })
+        };
+        let change = match (command.action, &command.subject) {
+            (OpenC2Action::Contain, OpenC2Target::Instance { id, .. }) => quarantine(id)?,
+            (OpenC2Action::Contain, OpenC2Target::Resource(AffectedResource::Host(name))) => {
+                quarantine(name)?
+            }
+            (OpenC2Action::Deny, OpenC2Target::Traffic(Traffic::Network(network))) => {
+                let acl = self.network_acl.clone().ok_or("deny without `network_acl`")?;
+                VpcChange::Deny { network: *network, acl }
+            }
+            _ => return Err("do anything but contain instances and deny networks"),
+        };
+        Ok(Arc::new(VpcOperation { aws: self.clone(), change }))
+    }
+}
+
+/// Applies a VPC change until it is undone.
+struct VpcOperation {
+    aws: Aws,
+    change: VpcChange,
+}
+
+impl Operation for VpcOperation {
+    fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        policy.check(&match &self.change {
+            VpcChange::Quarantine { host, .. } => AffectedResource::Host(host.as_str().into()),
+            VpcChange::Deny { network, .. } => AffectedResource::Network(*network),
+        })
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        self.aws.apply(attempt, &self.change, replies).map(|id| {
+            let name = attempt.actuator();
+            let description = match self.change {
+                VpcChange::Quarantine { .. } => format!("{name}: {id} in quarantine"),
+                VpcChange::Deny { network, .. } => format!("{name}: deny {}", format_net(network)),
+            };
+            AppliedEffect { output: id, ..attempt.effect(description, UndoToken::Keyed) }
+        })
+    }
+
+    fn undo(
         &self,
         key: &ActionKey,
+        _: Option<&UndoToken>,
+        replies: &[IoReply],
+    ) -> Option<Progress<()>> {
+        Some(self.aws.undo(key, &self.change, replies))
+    }
+
+    fn describe(&self, actuator: &str) -> String {
+        match &self.change {
+            VpcChange::Quarantine { host, .. } => format!(
+                "{actuator}: quarantine instance {host:?} until it is undone; \
+                 open connections go on"
+            ),
+            VpcChange::Deny { network, acl } => {
+                format!("{actuator}: deny {} in {acl} until it is undone", format_net(*network))
+            }
+        }
+    }
+}
+
+impl Aws {
+    /// Applies a change completely or not at all, and returns the ID of the instance or ACL. On a
+    /// retry, the change may already be partly applied.
+    fn apply(
+        &self,
+        attempt: &Attempt<'_>,
         change: &VpcChange,
-        (policy, is_retry): (&SafetyPolicy, bool),
         replies: &[IoReply],
     ) -> Progress<String> {
+        let key = attempt.key();
         let mut session = Ec2Session::new(self, key, replies);
         let result = session::into_progress(match change {
             VpcChange::Quarantine { host, group } => {
-                quarantine::apply(&mut session, host, group, policy)
+                quarantine::apply(&mut session, host, group, attempt.policy)
             }
             VpcChange::Deny { network, acl } => acl::apply(&mut session, acl, *network, self.rules),
         });
         match result {
             // Failed action requests are never undone later, so roll back now.
-            Progress::Failed(reason) if is_retry || session.has_changed() => {
+            Progress::Failed(reason) if attempt.is_retry || session.has_changed() => {
                 match self.undo(key, change, session.remaining_replies()) {
                     Progress::Request(request) => Progress::Request(request),
                     Progress::Done(()) => Progress::Failed(reason),
@@ -118,29 +201,9 @@ impl Aws {
         }
     }
 
-    /// Returns whether the change of an action request is still in force.
-    pub(super) fn probe(
-        &self,
-        key: &ActionKey,
-        change: &VpcChange,
-        replies: &[IoReply],
-    ) -> Progress<bool> {
-        let mut session = Ec2Session::new(self, key, replies);
-        let is_active = match change {
-            VpcChange::Quarantine { group, .. } => quarantine::is_active(&mut session, group),
-            VpcChange::Deny { network, .. } => acl::is_active(&mut session, *network),
-        };
-        session::into_progress(is_active.map_err(session::Interrupt::into_unknown))
-    }
-
     /// Undoes the change of an action request on every resource that has its tag. The change is
     /// reverted when its last owner is undone.
-    pub(super) fn undo(
-        &self,
-        key: &ActionKey,
-        change: &VpcChange,
-        replies: &[IoReply],
-    ) -> Progress<()> {
+    fn undo(&self, key: &ActionKey, change: &VpcChange, replies: &[IoReply]) -> Progress<()> {
         let mut session = Ec2Session::new(self, key, replies);
         session::into_progress(match change {
             VpcChange::Quarantine { .. } => quarantine::undo(&mut session),

@@ -3,15 +3,20 @@
 //! The scenario name contains the action key, which is used to find and delete the decisions.
 //! CrowdSec does not validate its input or deduplicate requests.
 
+use super::host::Endpoint;
+use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
-use super::traffic::format_net;
-use super::{IoReply, IoRequest, Progress};
+use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation};
+use super::traffic::{Traffic, format_net};
+use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::document::Secret;
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use domain::Timestamp;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::sync::Arc;
 
 /// The origin recorded on CrowdSec decisions.
 const ORIGIN: &str = "watchfire";
@@ -30,6 +35,88 @@ pub struct Crowdsec {
     pub password: Secret,
 }
 
+impl ActuatorDriver for Crowdsec {
+    fn endpoint(&self) -> Option<Endpoint<'_>> {
+        Some(Endpoint::Url(&self.url))
+    }
+
+    fn plan(
+        &self,
+        command: &OpenC2Command,
+        seconds: u32,
+    ) -> Result<Arc<dyn Operation>, &'static str> {
+        let OpenC2Target::Traffic(Traffic::Network(network)) = command.subject else {
+            return Err("act on anything but networks");
+        };
+        match command.action {
+            OpenC2Action::Deny => Ok(Arc::new(Ban { server: self.clone(), network, seconds })),
+            OpenC2Action::Delete => Ok(Arc::new(Unban { server: self.clone(), network })),
+            _ => Err("do anything but deny and delete"),
+        }
+    }
+}
+
+/// Bans a network for a limited time.
+struct Ban {
+    server: Crowdsec,
+    network: IpNet,
+    seconds: u32,
+}
+
+impl Operation for Ban {
+    fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        policy.check(&AffectedResource::Network(self.network))
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        if self.seconds == 0 {
+            return Progress::Failed(ALREADY_EXPIRED.to_owned());
+        }
+        let description = format!("{}: deny {}", attempt.actuator(), format_net(self.network));
+        let period = (self.seconds, attempt.now);
+        self.server.apply(attempt.key(), self.network, period, replies).map(|left| AppliedEffect {
+            expires: Some(attempt.expiry(left)),
+            ..attempt.effect(description, UndoToken::Keyed)
+        })
+    }
+
+    fn undo(
+        &self,
+        key: &ActionKey,
+        _: Option<&UndoToken>,
+        replies: &[IoReply],
+    ) -> Option<Progress<()>> {
+        Some(self.server.undo(key, replies))
+    }
+
+    fn describe(&self, actuator: &str) -> String {
+        let (network, minutes) = (format_net(self.network), self.seconds.div_ceil(60));
+        format!("{actuator}: deny {network} for {minutes} minutes")
+    }
+}
+
+/// Removes all of Watchfire's bans on a network.
+struct Unban {
+    server: Crowdsec,
+    network: IpNet,
+}
+
+impl Operation for Unban {
+    /// Lifting a block cannot cut off a protected resource.
+    fn check(&self, _: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        Ok(())
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        let deleted = self.server.delete(self.network, replies);
+        deleted.map(|()| attempt.effect(self.describe(attempt.actuator()), UndoToken::Irreversible))
+    }
+
+    fn describe(&self, actuator: &str) -> String {
+        format!("{actuator}: no longer deny {}", format_net(self.network))
+    }
+}
+
 /// Active decisions, as the banned value and the seconds remaining.
 #[derive(Clone, Debug, PartialEq)]
 struct Decisions(Vec<(String, u32)>);
@@ -46,16 +133,6 @@ impl Crowdsec {
         self.with_token(replies, |token, replies| {
             let reconciler = Put { server: self, token, key, network, seconds, now };
             reconcile(&reconciler, replies)
-        })
-    }
-
-    /// Returns the seconds remaining on the action request's decision, or `None` if it is not
-    /// active.
-    pub fn probe(&self, key: &ActionKey, replies: &[IoReply]) -> Progress<Option<u32>> {
-        self.with_token(replies, |token, replies| match replies.first().map(Decisions::read) {
-            None => Progress::Request(self.find(token, &by_key(key))),
-            Some(Ok(found)) => Progress::Done(found.0.first().map(|(_, seconds)| *seconds)),
-            Some(Err(reason)) => Progress::Unknown(reason),
         })
     }
 

@@ -1,6 +1,7 @@
 //! Runs programs locally or on a remote machine over SSH.
 
 use super::{IoReply, IoRequest};
+use crate::safety;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::fmt;
@@ -68,6 +69,23 @@ impl SshLogin {
     }
 }
 
+/// The remote end of an actuator.
+#[derive(Clone, Copy)]
+pub(super) enum Endpoint<'a> {
+    Ssh(&'a SshLogin),
+    Url(&'a str),
+}
+
+impl<'a> Endpoint<'a> {
+    /// Returns the host name or address, which is empty for an invalid URL.
+    pub fn host(self) -> &'a str {
+        match self {
+            Self::Ssh(login) => &login.host,
+            Self::Url(url) => safety::host(url).unwrap_or_default(),
+        }
+    }
+}
+
 /// The machine on which a program runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -87,6 +105,14 @@ impl ExecutionHost {
             Self::Ssh(login) => {
                 IoRequest::Ssh { login: login.clone(), line: shell_join(&argv), input, mutates }
             }
+        }
+    }
+
+    /// Returns the machine as an endpoint if it is remote.
+    pub(super) const fn endpoint(&self) -> Option<Endpoint<'_>> {
+        match self {
+            Self::Here => None,
+            Self::Ssh(login) => Some(Endpoint::Ssh(login)),
         }
     }
 

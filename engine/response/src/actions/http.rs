@@ -4,11 +4,13 @@
 //! can undo its effects. A request that may already have been sent is repeated only if its method
 //! is idempotent.
 
-use super::{IoReply, IoRequest, Progress, redact_urls};
+use super::task::{Attempt, Operation};
+use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken, redact_urls};
 use crate::action_request::ActionKey;
 use crate::document::{Http, Target};
-use crate::safety::is_host_name;
-use base64::{Engine, engine::general_purpose::STANDARD};
+use crate::safety::{PolicyViolation, SafetyPolicy, is_host_name};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use std::fmt;
 use std::net::Ipv6Addr;
 
@@ -134,6 +136,28 @@ impl HttpCall {
                 (_, Some(reason)) => Progress::Failed(reason),
             },
         }
+    }
+}
+
+impl Operation for HttpCall {
+    /// The effect is opaque, so the policy cannot restrict it.
+    fn check(&self, _: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        Ok(())
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        self.send(attempt.is_retry, replies).map(|output| AppliedEffect {
+            output,
+            ..attempt.effect(self.to_string(), UndoToken::Irreversible)
+        })
+    }
+
+    fn undo(&self, _: &ActionKey, _: Option<&UndoToken>, _: &[IoReply]) -> Option<Progress<()>> {
+        (!self.is_mutating()).then_some(Progress::Done(()))
+    }
+
+    fn describe(&self, _: &str) -> String {
+        self.to_string()
     }
 }
 

@@ -10,12 +10,17 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+use super::host::Endpoint;
+use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
-use super::traffic::FirewallRule;
-use super::{ExecutionHost, IoReply, IoRequest, Progress};
+use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation};
+use super::traffic::{FirewallRule, FirewallVerdict};
+use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
+use crate::safety::{PolicyViolation, SafetyPolicy};
 use batch::Change;
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 use table::Table;
 
 /// An actuator for nftables 1.0 or later.
@@ -34,6 +39,99 @@ impl Default for Nftables {
     }
 }
 
+impl ActuatorDriver for Nftables {
+    fn check(&self) -> Result<(), &'static str> {
+        if self.program.is_empty() { Err("has no program") } else { Ok(()) }
+    }
+
+    fn endpoint(&self) -> Option<Endpoint<'_>> {
+        self.place.endpoint()
+    }
+
+    fn plan(
+        &self,
+        command: &OpenC2Command,
+        seconds: u32,
+    ) -> Result<Arc<dyn Operation>, &'static str> {
+        let OpenC2Target::Traffic(traffic) = &command.subject else {
+            return Err("act on anything but networks and connections");
+        };
+        let rule = |verdict| FirewallRule { verdict, traffic: traffic.clone() };
+        let add = |verdict| AddRule { firewall: self.clone(), rule: rule(verdict), seconds };
+        match command.action {
+            OpenC2Action::Deny => Ok(Arc::new(add(FirewallVerdict::Deny))),
+            OpenC2Action::Allow => Ok(Arc::new(add(FirewallVerdict::Allow))),
+            OpenC2Action::Delete => Ok(Arc::new(RemoveRule {
+                firewall: self.clone(),
+                rule: rule(FirewallVerdict::Deny),
+            })),
+            OpenC2Action::Contain | OpenC2Action::Query | OpenC2Action::Other => {
+                Err("do anything but deny, allow and delete")
+            }
+        }
+    }
+}
+
+/// Enforces a rule for a limited time.
+pub(super) struct AddRule {
+    firewall: Nftables,
+    rule: FirewallRule,
+    pub seconds: u32,
+}
+
+impl Operation for AddRule {
+    fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        self.rule.traffic.check(policy, self.rule.verdict)
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        if self.seconds == 0 {
+            return Progress::Failed(ALREADY_EXPIRED.to_owned());
+        }
+        let description = format!("{}: {}", attempt.actuator(), self.rule);
+        let applied = self.firewall.apply(attempt.key(), &self.rule, self.seconds, replies);
+        applied.map(|left| AppliedEffect {
+            expires: Some(attempt.expiry(left)),
+            ..attempt.effect(description, UndoToken::Keyed)
+        })
+    }
+
+    fn undo(
+        &self,
+        key: &ActionKey,
+        _: Option<&UndoToken>,
+        replies: &[IoReply],
+    ) -> Option<Progress<()>> {
+        Some(self.firewall.remove(Some(key), &self.rule, replies))
+    }
+
+    fn describe(&self, actuator: &str) -> String {
+        format!("{actuator}: {} for {} minutes", self.rule, self.seconds.div_ceil(60))
+    }
+}
+
+/// Removes a rule for all owners.
+struct RemoveRule {
+    firewall: Nftables,
+    rule: FirewallRule,
+}
+
+impl Operation for RemoveRule {
+    /// Lifting a block cannot cut off a protected resource.
+    fn check(&self, _: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        Ok(())
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        let removed = self.firewall.remove(None, &self.rule, replies);
+        removed.map(|()| attempt.effect(self.describe(attempt.actuator()), UndoToken::Irreversible))
+    }
+
+    fn describe(&self, actuator: &str) -> String {
+        format!("{actuator}: no longer {}", self.rule)
+    }
+}
+
 impl Nftables {
     /// Enforces a rule for `seconds`. Returns the seconds remaining.
     pub fn apply(
@@ -47,20 +145,6 @@ impl Nftables {
             &Put { firewall: self, key, rule, seconds },
             &self.place.classify_replies(replies),
         )
-    }
-
-    /// Returns the seconds remaining on the action request's rule, or `None` if it is not in force.
-    pub fn probe(
-        &self,
-        key: &ActionKey,
-        rule: &FirewallRule,
-        replies: &[IoReply],
-    ) -> Progress<Option<u32>> {
-        match self.place.classify_replies(replies).last().map(Table::read) {
-            None => Progress::Request(self.list()),
-            Some(Ok(table)) => Progress::Done(table.in_force(key, rule)),
-            Some(Err(reason)) => Progress::Unknown(reason),
-        }
     }
 
     /// Removes the rule for `key`, or for all owners if `key` is `None`. Other owners' rules stay

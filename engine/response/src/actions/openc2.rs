@@ -1,10 +1,11 @@
 //! OpenC2 commands: parses them for the built-in actuators and sends them to external ones.
 
-use super::aws;
 use super::http::HttpCall;
-use super::traffic::{Connection, Protocol, Traffic};
-use super::{IoReply, Progress, UndoToken};
-use crate::safety::AffectedResource;
+use super::task::{Attempt, Operation};
+use super::traffic::{Connection, FirewallVerdict, Protocol, Traffic};
+use super::{AppliedEffect, IoReply, Progress, UndoToken, aws};
+use crate::action_request::ActionKey;
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use domain::Timestamp;
 use ipnet::IpNet;
 use serde_json::{Value, json};
@@ -174,6 +175,56 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     };
     let millis = millis.ok_or("the times of OpenC2 are whole milliseconds")?.max(0);
     Ok(Some(u32::try_from(millis.saturating_add(999) / 1_000).unwrap_or(u32::MAX)))
+}
+
+/// Sends a command to an external actuator.
+pub(super) struct OpenC2Call {
+    pub call: HttpCall,
+    pub command: OpenC2Command,
+}
+
+impl Operation for OpenC2Call {
+    fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        let check_host =
+            |name: &String| policy.check(&AffectedResource::Host(name.as_str().into()));
+        match (self.command.action, &self.command.subject) {
+            (OpenC2Action::Delete | OpenC2Action::Query, _) | (_, OpenC2Target::Other) => Ok(()),
+            (OpenC2Action::Allow, OpenC2Target::Traffic(traffic)) => {
+                traffic.check(policy, FirewallVerdict::Allow)
+            }
+            (OpenC2Action::Allow, _) => Ok(()),
+            (_, OpenC2Target::Traffic(traffic)) => traffic.check(policy, FirewallVerdict::Deny),
+            (_, OpenC2Target::Account(name)) => {
+                policy.check(&AffectedResource::Account(name.as_str().into()))
+            }
+            (_, OpenC2Target::Instance { id, name }) => {
+                name.iter().chain([id]).try_for_each(check_host)
+            }
+            (_, OpenC2Target::Resource(resource)) => policy.check(resource),
+        }
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        send(&self.call, attempt.is_retry, replies).map(|outcome| AppliedEffect {
+            expires: self.command.seconds.map(|seconds| attempt.expiry(seconds)),
+            output: outcome.output,
+            ..attempt.effect(self.call.to_string(), outcome.undo_token)
+        })
+    }
+
+    fn undo(
+        &self,
+        _: &ActionKey,
+        token: Option<&UndoToken>,
+        replies: &[IoReply],
+    ) -> Option<Progress<()>> {
+        let UndoToken::Rule { profile, number } = token? else { return None };
+        Some(undo(&self.call, profile, *number, replies))
+    }
+
+    fn describe(&self, _: &str) -> String {
+        self.call.to_string()
+    }
 }
 
 /// The result of a command sent to an external actuator.

@@ -1,11 +1,8 @@
 //! A site's actuator configuration.
 
-use super::accounts::Accounts;
-use super::aws::Aws;
-use super::crowdsec::Crowdsec;
-use super::host::ExecutionHost;
-use super::nftables::Nftables;
-use crate::safety::{self, ProtectedEntry, SafetyPolicy};
+use super::host::Endpoint;
+use super::task::ActuatorDriver;
+use crate::safety::{ProtectedEntry, SafetyPolicy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -46,9 +43,9 @@ impl SiteConfig {
     /// Returns the safety policy, extended to protect the actuators' hosts and login accounts.
     pub fn policy(&self) -> SafetyPolicy {
         let mut policy = self.safety.clone();
-        for actuator in self.actuators.values() {
-            policy.actuators.extend(actuator.host().and_then(|host| host.parse().ok()));
-            if let Some(ExecutionHost::Ssh(login)) = actuator.execution_host() {
+        for endpoint in self.actuators.values().filter_map(|it| it.driver().endpoint()) {
+            policy.actuators.extend(endpoint.host().parse().ok());
+            if let Endpoint::Ssh(login) = endpoint {
                 policy.accounts.extend(login.user.as_deref().map(Into::into));
             }
         }
@@ -66,18 +63,9 @@ impl SiteConfig {
             }
         }
         for (name, actuator) in &self.actuators {
-            let lacks_program = match actuator {
-                Actuator::Nftables(nftables) => nftables.program.is_empty(),
-                Actuator::Aws(aws) => aws.program.is_empty(),
-                Actuator::Accounts(_) | Actuator::Crowdsec(_) => false,
-            };
-            if lacks_program {
-                return Err(format!("{name} has no program"));
-            }
-            if let Actuator::Aws(aws) = actuator {
-                aws.check().map_err(|reason| format!("{name} {reason}"))?;
-            }
-            let host = actuator.host();
+            let driver = actuator.driver();
+            driver.check().map_err(|reason| format!("{name} {reason}"))?;
+            let host = driver.endpoint().map(Endpoint::host);
             if host.is_some_and(|host| host.parse::<ProtectedEntry>().is_err()) {
                 return Err(format!("{name} is at {host:?}, which is neither name nor address"));
             }
@@ -86,37 +74,34 @@ impl SiteConfig {
     }
 }
 
-/// A built-in actuator.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "type", rename_all = "snake_case")]
-pub enum Actuator {
-    /// The Linux nftables firewall.
-    Nftables(Nftables),
-    /// CrowdSec and its bouncers.
-    Crowdsec(Crowdsec),
-    /// The local accounts of a Linux machine.
-    Accounts(Accounts),
-    /// An AWS VPC.
-    Aws(Aws),
+/// Generates [`Actuator`] from one row per actuator type.
+macro_rules! actuators {
+    ($($(#[doc = $doc:tt])* $variant:ident($module:ident::$settings:ident),)*) => {
+        /// A built-in actuator.
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        #[serde(tag = "type", rename_all = "snake_case")]
+        pub enum Actuator {
+            $($(#[doc = $doc])* $variant(super::$module::$settings),)*
+        }
+
+        impl Actuator {
+            pub(super) const fn driver(&self) -> &dyn ActuatorDriver {
+                match self {
+                    $(Self::$variant(settings) => settings,)*
+                }
+            }
+        }
+    };
 }
 
-impl Actuator {
-    /// Returns the machine that runs the actuator's programs, if it has any.
-    const fn execution_host(&self) -> Option<&ExecutionHost> {
-        match self {
-            Self::Nftables(nftables) => Some(&nftables.place),
-            Self::Accounts(accounts) => Some(&accounts.place),
-            Self::Crowdsec(_) | Self::Aws(_) => None,
-        }
-    }
-
-    /// Returns the actuator's host if it is remote.
-    fn host(&self) -> Option<&str> {
-        match (self, self.execution_host()) {
-            (Self::Crowdsec(crowdsec), _) => Some(safety::host(&crowdsec.url).unwrap_or_default()),
-            (Self::Aws(aws), _) => Some(safety::host(aws.endpoint.as_ref()?).unwrap_or_default()),
-            (_, Some(ExecutionHost::Ssh(login))) => Some(&login.host),
-            (_, Some(ExecutionHost::Here) | None) => None,
-        }
-    }
+// The variant's name in snake case is the `type` in the configuration.
+actuators! {
+    /// The Linux nftables firewall.
+    Nftables(nftables::Nftables),
+    /// CrowdSec and its bouncers.
+    Crowdsec(crowdsec::Crowdsec),
+    /// The local accounts of a Linux machine.
+    Accounts(accounts::Accounts),
+    /// An AWS VPC.
+    Aws(aws::Aws),
 }

@@ -4,8 +4,10 @@
 //! it is never run twice. Variables are quoted when the action request is created.
 
 use super::http::{host, port};
-use super::{ExecutionHost, IoReply, IoRequest, Progress, SshLogin};
+use super::task::{Attempt, Operation};
+use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, SshLogin, UndoToken};
 use crate::document::Target;
+use crate::safety::{PolicyViolation, SafetyPolicy};
 use std::fmt;
 
 /// A shell command and the machine to run it on.
@@ -71,6 +73,24 @@ impl ShellCommand {
                 IoRequest::Ssh { login: login.clone(), line: self.text.clone(), input, mutates }
             }
         }
+    }
+}
+
+impl Operation for ShellCommand {
+    /// The effect is opaque, so the policy cannot restrict it.
+    fn check(&self, _: &SafetyPolicy) -> Result<(), PolicyViolation> {
+        Ok(())
+    }
+
+    fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
+        self.run(attempt.is_retry, replies).map(|output| AppliedEffect {
+            output,
+            ..attempt.effect(self.to_string(), UndoToken::Irreversible)
+        })
+    }
+
+    fn describe(&self, _: &str) -> String {
+        self.to_string()
     }
 }
 

@@ -2,6 +2,17 @@ use super::*;
 use crate::actions::SshLogin;
 use crate::actions::tests::{TempDir, key, run, run_to_end, succeeded};
 
+impl Accounts {
+    /// Returns whether the action request still holds a lock on the account.
+    fn probe(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<bool> {
+        match self.place.classify_replies(replies).last().map(parse_state) {
+            None => Progress::Request(self.run("look", key, account, false)),
+            Some(Ok(observed)) => Progress::Done(observed.is_owner && observed.is_locked),
+            Some(Err(reason)) => Progress::Unknown(reason),
+        }
+    }
+}
+
 /// A copy of the machine's `/etc` with two extra accounts. Test programs run in their own mount
 /// namespace and see the copy instead of the real accounts.
 struct Machine(TempDir);

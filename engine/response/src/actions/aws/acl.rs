@@ -34,6 +34,7 @@ pub(super) fn apply(
 }
 
 /// Returns whether the action request still denies `network`.
+#[cfg(test)]
 pub(super) fn is_active(session: &mut Ec2Session<'_>, network: IpNet) -> Result<bool, Interrupt> {
     let found = session.list(ACLS, &tags::tagged(session.key))?;
     Ok(found.iter().map(|one| Acl::read(one, network)).any(|acl| {

@@ -47,6 +47,7 @@ pub(super) fn apply(
 }
 
 /// Returns whether the action request has all interfaces of its instance quarantined.
+#[cfg(test)]
 pub(super) fn is_active(session: &mut Ec2Session<'_>, group: &str) -> Result<bool, Interrupt> {
     let Some(id) = tagged_instance(session)? else { return Ok(false) };
     let found = session.list(INTERFACES, &filter_params(&[(ATTACHED, &id)]))?;

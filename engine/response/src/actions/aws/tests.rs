@@ -1,14 +1,28 @@
 mod cloud;
 mod scenarios;
 
+use super::session::{self, Ec2Session};
+use super::{VpcChange, VpcOperation, acl, quarantine};
 use crate::action_request::ActionRequest;
 use crate::actions::tests::{failed, key, run_to_end, succeeded};
-use crate::actions::{ActuatorTask, Progress, SiteConfig, tasks};
+use crate::actions::{ActuatorTask, IoReply, Progress, SiteConfig, tasks};
 use crate::run::{Run, RunEffect, RunParams};
 use domain::Timestamp;
 use serde_json::{Value, json};
 
 const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
+
+impl ActuatorTask {
+    /// Returns whether the task's VPC change is in force.
+    fn probe(&self, replies: &[IoReply]) -> Progress<bool> {
+        let VpcOperation { aws, change } = self.operation().unwrap();
+        let mut session = Ec2Session::new(aws, self.key(), replies);
+        session::into_progress(match change {
+            VpcChange::Quarantine { group, .. } => quarantine::is_active(&mut session, group),
+            VpcChange::Deny { network, .. } => acl::is_active(&mut session, *network),
+        })
+    }
+}
 
 fn site(more: &Value) -> SiteConfig {
     let mut aws = json!({

@@ -2,6 +2,18 @@ use super::*;
 use crate::actions::tests::{Namespace, TempDir, key, run, run_to_end};
 use std::process::{Child, Command, Stdio};
 
+impl Crowdsec {
+    /// Returns the seconds remaining on the action request's decision, or `None` if it is not
+    /// active.
+    fn probe(&self, key: &ActionKey, replies: &[IoReply]) -> Progress<Option<u32>> {
+        self.with_token(replies, |token, replies| match replies.first().map(Decisions::read) {
+            None => Progress::Request(self.find(token, &by_key(key))),
+            Some(Ok(found)) => Progress::Done(found.0.first().map(|(_, seconds)| *seconds)),
+            Some(Err(reason)) => Progress::Unknown(reason),
+        })
+    }
+}
+
 const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
 
 /// An offline CrowdSec server on the loopback interface of its own network namespace.

@@ -5,6 +5,22 @@ use std::cell::RefCell;
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
+impl Nftables {
+    /// Returns the seconds remaining on the action request's rule, or `None` if it is not in force.
+    fn probe(
+        &self,
+        key: &ActionKey,
+        rule: &FirewallRule,
+        replies: &[IoReply],
+    ) -> Progress<Option<u32>> {
+        match self.place.classify_replies(replies).last().map(Table::read) {
+            None => Progress::Request(self.list()),
+            Some(Ok(table)) => Progress::Done(table.in_force(key, rule)),
+            Some(Err(reason)) => Progress::Unknown(reason),
+        }
+    }
+}
+
 fn deny(network: &str) -> FirewallRule {
     let traffic = Traffic::Network(network.parse().unwrap());
     FirewallRule { verdict: FirewallVerdict::Deny, traffic }

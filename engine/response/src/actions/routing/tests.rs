@@ -1,4 +1,5 @@
 use super::*;
+use crate::actions::nftables::AddRule;
 use crate::actions::tests::{failed, key, run, run_to_end, succeeded};
 use crate::actions::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken};
 use crate::document::Variables;
@@ -167,8 +168,7 @@ fn block_duration_follows_playbook_and_site_limits() {
         });
         let action = action_request(json!({ "type": "", "name": "edge" }), command);
         let task = tasks(&action, site, NOW).unwrap().remove(0);
-        let Operation::AddRule(_, _, seconds) = task.operation() else { panic!("no rule") };
-        *seconds
+        task.operation::<AddRule>().unwrap().seconds
     };
     let site = SiteConfig { minutes: 30, longest_minutes: 60, ..site() };
     assert_eq!(duration_secs(json!({}), &site), 1_800);
