@@ -1,19 +1,30 @@
-//! The channel types. Each is implemented in a sibling module.
+//! The channel types. Each is implemented in a submodule.
 
-use super::elastic::ElasticChannel;
-use super::file::FileChannel;
-use super::jira::JiraChannel;
-use super::mail::MailChannel;
-use super::pagerduty::PagerDutyChannel;
+pub mod elastic;
+pub mod file;
+pub mod jira;
+pub mod mail;
+pub mod pagerduty;
+pub mod slack;
+pub mod splunk;
+pub mod syslog;
+pub mod teams;
+pub mod webhook;
+
 use super::protocol::{HumanChannel, MachineChannel};
-use super::slack::SlackChannel;
-use super::splunk::SplunkChannel;
-use super::syslog::SyslogChannel;
-use super::teams::TeamsChannel;
-use super::webhook::WebhookChannel;
+use elastic::ElasticChannel;
+use file::FileChannel;
 use host::address::EgressPolicy;
+use jira::JiraChannel;
+use mail::MailChannel;
+use pagerduty::PagerDutyChannel;
 use serde::{Deserialize, Serialize};
+use slack::SlackChannel;
+use splunk::SplunkChannel;
+use syslog::SyslogChannel;
+use teams::TeamsChannel;
 use utoipa::ToSchema;
+use webhook::WebhookChannel;
 
 /// The type and destination of a notification channel.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]

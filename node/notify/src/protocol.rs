@@ -1,7 +1,7 @@
 //! The sans-I/O interface of channels: the payloads to send, and the interpretation of responses.
 
 use super::change::FindingUpdate;
-use super::mail::Email;
+use super::channel::mail::Email;
 use super::notices::IncidentNotice;
 use domain::Timestamp;
 

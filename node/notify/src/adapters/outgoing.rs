@@ -1,7 +1,7 @@
 //! Sends notifications over HTTP, syslog, SMTP or to a file, with SSRF protection on every
 //! connection.
 
-use crate::mail::{Email, SmtpTls};
+use crate::channel::mail::{Email, SmtpTls};
 use crate::protocol::{ChannelResponse, HttpRequest, Payload, StreamPayload};
 use host::address::EgressPolicy;
 use host::http;

@@ -1,10 +1,10 @@
 //! Delivers to Elasticsearch and compatible services through `_bulk`. Each document uses its
 //! message ID, so retries are idempotent.
 
-use super::change::FindingUpdate;
-use super::config::Secret;
-use super::ecs;
-use super::protocol::{
+use crate::change::FindingUpdate;
+use crate::config::Secret;
+use crate::ecs;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
     SendOutcome, classify_response,
 };

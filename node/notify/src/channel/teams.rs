@@ -1,8 +1,8 @@
 //! Delivers to Microsoft Teams by posting an Adaptive Card to a workflow.
 
-use super::config::Secret;
-use super::notices::IncidentNotice;
-use super::protocol::{
+use crate::config::Secret;
+use crate::notices::IncidentNotice;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
 };
 use host::address::{EgressPolicy, url_host};

@@ -1,9 +1,9 @@
 //! Delivers to a webhook, signed according to Standard Webhooks 1.0. Each change of a finding is
 //! one request.
 
-use super::change::FindingUpdate;
-use super::config::Secret;
-use super::protocol::{
+use crate::change::FindingUpdate;
+use crate::config::Secret;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, single_request,
 };
 use base64::Engine as _;
@@ -83,7 +83,7 @@ impl MachineChannel for WebhookChannel {
         responses: &[ChannelResponse],
     ) -> DeliveryStep {
         let Some(change) = changes.first() else {
-            return DeliveryStep::Done(super::protocol::SendOutcome::Accepted);
+            return DeliveryStep::Done(crate::protocol::SendOutcome::Accepted);
         };
         single_request(responses, || {
             let kind = match change.activity {

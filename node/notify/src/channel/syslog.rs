@@ -1,9 +1,9 @@
 //! Delivers to a SIEM as RFC 5424 syslog over TLS or TCP, with octet-counted framing (RFC 5425, RFC
 //! 6587).
 
-use super::change::FindingUpdate;
-use super::format::OutputFormat;
-use super::protocol::{
+use crate::change::FindingUpdate;
+use crate::format::OutputFormat;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
     StreamPayload,
 };

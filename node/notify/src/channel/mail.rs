@@ -1,8 +1,8 @@
 //! Delivers plain-text email over SMTP.
 
-use super::config::Secret;
-use super::notices::IncidentNotice;
-use super::protocol::{
+use crate::config::Secret;
+use crate::notices::IncidentNotice;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HumanChannel, Payload, SendOutcome,
 };
 use host::address::EgressPolicy;

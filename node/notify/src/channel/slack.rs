@@ -1,8 +1,8 @@
 //! Delivers to Slack through an incoming webhook.
 
-use super::config::Secret;
-use super::notices::IncidentNotice;
-use super::protocol::{
+use crate::config::Secret;
+use crate::notices::IncidentNotice;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
 };
 use host::address::{EgressPolicy, url_host};

@@ -1,9 +1,9 @@
 //! Delivers to PagerDuty through its Events API v2. Each incident is one alert, which is resolved
 //! when the incident is closed.
 
-use super::config::Secret;
-use super::notices::{IncidentNotice, NoticeReason};
-use super::protocol::{
+use crate::config::Secret;
+use crate::notices::{IncidentNotice, NoticeReason};
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
 };
 use domain::Severity;

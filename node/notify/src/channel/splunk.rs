@@ -1,9 +1,9 @@
 //! Delivers to Splunk through its HTTP Event Collector.
 
-use super::change::FindingUpdate;
-use super::config::Secret;
-use super::format::ocsf;
-use super::protocol::{
+use crate::change::FindingUpdate;
+use crate::config::Secret;
+use crate::format::ocsf;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
     SendOutcome, classify_response,
 };

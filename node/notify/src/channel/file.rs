@@ -1,8 +1,8 @@
 //! Delivers to a file in the sending node's data directory, for log collectors.
 
-use super::change::FindingUpdate;
-use super::format::OutputFormat;
-use super::protocol::{
+use crate::change::FindingUpdate;
+use crate::format::OutputFormat;
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
 };
 use serde::{Deserialize, Serialize};

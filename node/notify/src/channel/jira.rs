@@ -1,9 +1,9 @@
 //! Delivers to Jira Cloud through its REST API v3. Each incident is one issue, and updates are
 //! comments.
 
-use super::config::Secret;
-use super::notices::{IncidentNotice, NoticeReason};
-use super::protocol::{
+use crate::config::Secret;
+use crate::notices::{IncidentNotice, NoticeReason};
+use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, Payload,
     SendOutcome, classify_response,
 };
