@@ -7,33 +7,10 @@ use domain::{Severity, Timestamp};
 use host::address::EgressPolicy;
 use pipeline::adapters::documents::{MAX_CHANNEL_NAME_BYTES, is_channel_name};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use utoipa::ToSchema;
 
 /// The document format version.
 const FORMAT: u32 = 1;
-
-/// A string that never appears in responses, logs or errors.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct Secret(String);
-
-impl Secret {
-    pub const fn new(text: String) -> Self {
-        Self(text)
-    }
-
-    /// Returns the secret text.
-    pub fn expose(&self) -> &str {
-        &self.0
-    }
-}
-
-impl fmt::Debug for Secret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Secret")
-    }
-}
 
 /// A notification channel to add.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]

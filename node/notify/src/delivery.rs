@@ -12,10 +12,10 @@ use super::limits::{
 };
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
 use super::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
+use super::notifier::Notifier;
 use super::protocol::{ChannelResponse, DeliveryContext, DeliveryStep, SendOutcome};
 use super::redaction::Redactor;
 use super::rejections::{RejectionDecision, Rejections};
-use super::service::Notifier;
 use super::test_message;
 use crate::adapters::outgoing::ChannelClient;
 use actors::losses::Loss;

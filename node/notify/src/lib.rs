@@ -28,14 +28,16 @@ pub mod limits;
 pub mod message;
 mod monitoring;
 pub mod notices;
+mod notifier;
 mod parties;
 pub mod protocol;
 mod redaction;
 mod rejections;
+pub mod secret;
 mod service;
 mod test_message;
 
-pub use service::{Notifier, NotifierDeps};
+pub use notifier::{Notifier, NotifierDeps};
 
 #[cfg(test)]
 mod tests;

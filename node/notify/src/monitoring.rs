@@ -1,7 +1,7 @@
 //! Delivery metrics and warnings of the notification channels.
 
 use super::message::{ChannelStatus, DeliveryOutcome};
-use super::service::Notifier;
+use super::notifier::Notifier;
 use domain::lock;
 use monitor::{Metrics, Reporter};
 

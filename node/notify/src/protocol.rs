@@ -1,9 +1,10 @@
 //! The sans-I/O interface of channels: the payloads to send, and the interpretation of responses.
 
 use super::change::FindingUpdate;
-use super::channel::mail::Email;
 use super::notices::IncidentNotice;
+use super::secret::Secret;
 use domain::Timestamp;
+use lettre::address::Envelope;
 
 /// One unit of outbound data.
 #[derive(Clone, PartialEq)]
@@ -24,6 +25,29 @@ pub struct StreamPayload {
     /// Whether to use TLS.
     pub tls: bool,
     pub bytes: Vec<u8>,
+}
+
+/// The TLS mode of an SMTP connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SmtpTls {
+    None,
+    /// TLS from the start of the connection.
+    Implicit,
+    /// Mandatory `STARTTLS`.
+    StartTls,
+}
+
+/// An email with its delivery settings.
+#[derive(Clone, PartialEq)]
+pub struct Email {
+    /// The server's `host:port`.
+    pub server: String,
+    pub tls: SmtpTls,
+    /// The user name and password.
+    pub account: Option<(String, Secret)>,
+    pub envelope: Envelope,
+    /// The formatted message, including headers.
+    pub text: Vec<u8>,
 }
 
 /// An HTTP request. It contains secrets, so it does not implement `Debug`.

@@ -1,8 +1,7 @@
 //! Sends notifications over HTTP, syslog, SMTP or to a file, with SSRF protection on every
 //! connection.
 
-use crate::channel::mail::{Email, SmtpTls};
-use crate::protocol::{ChannelResponse, HttpRequest, Payload, StreamPayload};
+use crate::protocol::{ChannelResponse, Email, HttpRequest, Payload, SmtpTls, StreamPayload};
 use host::address::EgressPolicy;
 use host::http;
 use lettre::address::Envelope;

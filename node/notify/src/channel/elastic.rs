@@ -2,12 +2,12 @@
 //! message ID, so retries are idempotent.
 
 use crate::change::FindingUpdate;
-use crate::config::Secret;
 use crate::ecs;
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
     SendOutcome, classify_response,
 };
+use crate::secret::Secret;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use host::address::{EgressPolicy, url_host};

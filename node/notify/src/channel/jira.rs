@@ -1,12 +1,12 @@
 //! Delivers to Jira Cloud through its REST API v3. Each incident is one issue, and updates are
 //! comments.
 
-use crate::config::Secret;
 use crate::notices::{IncidentNotice, NoticeReason};
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, Payload,
     SendOutcome, classify_response,
 };
+use crate::secret::Secret;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use host::address::{EgressPolicy, url_host};

@@ -1,10 +1,11 @@
 //! Delivers plain-text email over SMTP.
 
-use crate::config::Secret;
 use crate::notices::IncidentNotice;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HumanChannel, Payload, SendOutcome,
+    ChannelResponse, DeliveryContext, DeliveryStep, Email, HumanChannel, Payload, SendOutcome,
+    SmtpTls,
 };
+use crate::secret::Secret;
 use host::address::EgressPolicy;
 use lettre::Address;
 use lettre::address::Envelope;
@@ -45,29 +46,6 @@ pub struct MailChannel {
     /// Connect without TLS.
     #[serde(default)]
     tcp: bool,
-}
-
-/// The TLS mode of an SMTP connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SmtpTls {
-    None,
-    /// TLS from the start of the connection.
-    Implicit,
-    /// Mandatory `STARTTLS`.
-    StartTls,
-}
-
-/// An email with its delivery settings.
-#[derive(Clone, PartialEq)]
-pub struct Email {
-    /// The server's `host:port`.
-    pub server: String,
-    pub tls: SmtpTls,
-    /// The user name and password.
-    pub account: Option<(String, Secret)>,
-    pub envelope: Envelope,
-    /// The formatted message, including headers.
-    pub text: Vec<u8>,
 }
 
 impl MailChannel {

@@ -1,11 +1,11 @@
 //! Delivers to PagerDuty through its Events API v2. Each incident is one alert, which is resolved
 //! when the incident is closed.
 
-use crate::config::Secret;
 use crate::notices::{IncidentNotice, NoticeReason};
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
 };
+use crate::secret::Secret;
 use domain::Severity;
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};

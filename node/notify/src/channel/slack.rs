@@ -1,10 +1,10 @@
 //! Delivers to Slack through an incoming webhook.
 
-use crate::config::Secret;
 use crate::notices::IncidentNotice;
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
 };
+use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -1,12 +1,12 @@
 //! Delivers to Splunk through its HTTP Event Collector.
 
 use crate::change::FindingUpdate;
-use crate::config::Secret;
 use crate::format::ocsf;
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
     SendOutcome, classify_response,
 };
+use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

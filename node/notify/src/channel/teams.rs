@@ -1,10 +1,10 @@
 //! Delivers to Microsoft Teams by posting an Adaptive Card to a workflow.
 
-use crate::config::Secret;
 use crate::notices::IncidentNotice;
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
 };
+use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -2,10 +2,10 @@
 //! one request.
 
 use crate::change::FindingUpdate;
-use crate::config::Secret;
 use crate::protocol::{
     ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, single_request,
 };
+use crate::secret::Secret;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use host::address::{EgressPolicy, url_host};

@@ -1,0 +1,251 @@
+//! The state that the service and the delivery loops share: channel configurations, statuses and
+//! replicated delivery state.
+
+use super::config::ChannelConfig;
+use super::delivery_state::{DeliveryState, DeliveryUpdate};
+use super::limits::{MAX_CHANNELS, PAGE_SIZE, PEER_TIMEOUT, PRUNE_AFTER_MS};
+use super::message::{
+    ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
+};
+use crate::adapters::delivery_store::{DeliveryStore, Error};
+use actors::losses::Losses;
+use actors::ports::Clock;
+use cluster::member::{ControlLogReader, LocalNode};
+use cluster::replication::Replication;
+use cluster::rpc;
+use cluster::topology::ClusterView;
+use cluster::transport::Transport;
+use coordination::control_log::ControlLog;
+use domain::entity::hash_bytes;
+use domain::{FindingId, lock};
+use futures_util::future::join_all;
+use pipeline::adapters::documents::{DocumentStore, channel_document, target_of};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+use tokio::sync::Notify;
+
+/// The dependencies of a [`Notifier`].
+pub struct NotifierDeps {
+    pub transport: Arc<Transport>,
+    /// The control log.
+    pub view: ControlLogReader,
+    pub me: LocalNode,
+    pub cluster: Arc<dyn ClusterView>,
+    /// The replicated findings.
+    pub findings: Arc<Replication>,
+    /// The node's data directory.
+    pub data: PathBuf,
+    /// Counts dropped notifications.
+    pub losses: Losses,
+    pub clock: Arc<dyn Clock>,
+}
+
+/// Delivers findings to notification channels and serves requests about them.
+pub struct Notifier {
+    pub(super) deps: NotifierDeps,
+    pub(super) store: DeliveryStore,
+    pub(super) statuses: Mutex<BTreeMap<String, ChannelStatus>>,
+    /// Delivery attempts since the start, by channel and outcome.
+    pub(super) deliveries: Mutex<BTreeMap<String, BTreeMap<DeliveryOutcome, u64>>>,
+    /// Snapshots of delivery state that peers are reading page by page.
+    snapshots: Mutex<BTreeMap<String, Arc<DeliveryState>>>,
+    /// Signalled after a channel test, so that its pending notifications are retried immediately.
+    pub(super) tested: Notify,
+}
+
+impl Notifier {
+    pub fn new(deps: NotifierDeps) -> Arc<Self> {
+        let store = DeliveryStore::new(&deps.data);
+        let (statuses, deliveries, snapshots) = Default::default();
+        Arc::new(Self { deps, store, statuses, deliveries, snapshots, tested: Notify::new() })
+    }
+
+    /// Returns the committed channels, each with its document's hash and author.
+    pub(super) fn committed_channels(&self) -> BTreeMap<String, (String, String)> {
+        let visit = |log: &ControlLog| {
+            let all = log.documents().all().iter();
+            let channels = all.filter_map(|(name, document)| {
+                let hash = blake3::Hash::from(document.hash).to_string();
+                Some((target_of(name)?.to_owned(), (hash, document.by.to_string())))
+            });
+            channels.take(MAX_CHANNELS).collect()
+        };
+        self.deps.view.read(visit).unwrap_or_default()
+    }
+
+    /// Returns a channel's committed configuration, if its document is present and valid.
+    pub(super) fn config(&self, name: &str, hash: &str) -> Option<ChannelConfig> {
+        let text = DocumentStore::open(&self.deps.data).text(&channel_document(name), hash)?;
+        match ChannelConfig::read(name, &text) {
+            Ok(config) => Some(config),
+            Err(reason) => {
+                self.update_status(name, |status| status.problem = Some(reason));
+                None
+            }
+        }
+    }
+
+    /// Returns whether this node delivers to a channel.
+    pub(super) fn is_sender(&self, name: &str) -> bool {
+        let cluster = &self.deps.cluster;
+        let shard = hash_bytes(name.as_bytes()) % cluster.shards().max(1) as u64;
+        cluster.owner(shard as usize).is_some_and(|owner| cluster.has_lease(owner.workload))
+    }
+
+    /// Updates a channel's status.
+    pub(super) fn update_status(&self, name: &str, change: impl FnOnce(&mut ChannelStatus)) {
+        let mut statuses = lock(&self.statuses);
+        let status = statuses.entry(name.to_owned()).or_default();
+        status.node.clone_from(&self.deps.me.name);
+        change(status);
+    }
+
+    /// Clears the status of a channel that has moved to another node.
+    pub(super) fn clear_status(&self, name: &str) {
+        lock(&self.statuses).remove(name);
+    }
+
+    /// Appends to the delivery log.
+    pub(super) fn log(&self, entries: &[DeliveryLogEntry]) {
+        if let Err(error) = self.store.log(entries) {
+            tracing::warn!("what became of messages is not noted: {error}");
+        }
+    }
+
+    /// Returns the wall-clock time in milliseconds.
+    pub(super) fn now(&self) -> i64 {
+        self.deps.clock.wall().millis()
+    }
+
+    /// Runs `act` on the blocking thread pool.
+    pub(super) async fn with_store<T: Send + 'static>(
+        self: &Arc<Self>,
+        act: impl FnOnce(&DeliveryStore) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let notifier = Arc::clone(self);
+        tokio::task::spawn_blocking(move || act(&notifier.store)).await?
+    }
+
+    /// Replicates a delivery state update to all peers, since any of them may take over the
+    /// channel.
+    pub(super) async fn replicate(&self, name: &str, update: DeliveryUpdate) {
+        let request = NotifyRequest::UpdateState(name.to_owned(), update);
+        let send = |address: String| {
+            let request = &request;
+            async move {
+                // A peer that misses this repeats some messages after a takeover, with the same
+                // IDs.
+                let _ =
+                    rpc::call::<Self>(&self.deps.transport, &address, request, PEER_TIMEOUT).await;
+            }
+        };
+        let peers = self.deps.cluster.peers();
+        join_all(peers.into_iter().map(|peer| send(peer.address))).await;
+    }
+
+    /// Returns a channel's delivery state, merged from all reachable nodes.
+    ///
+    /// # Errors
+    /// Fails if the local state cannot be read or written.
+    pub(super) async fn merged_state(self: &Arc<Self>, name: &str) -> Result<DeliveryState, Error> {
+        let mut state = self.local_state(name).await?;
+        let peers = self.deps.cluster.peers();
+        let all = peers.into_iter().map(|peer| self.fetch_state(name, peer.address));
+        for update in join_all(all).await.into_iter().flatten() {
+            state.merge(&update);
+        }
+        self.replace(name, state).await
+    }
+
+    async fn replace(
+        self: &Arc<Self>,
+        name: &str,
+        state: DeliveryState,
+    ) -> Result<DeliveryState, Error> {
+        let name = name.to_owned();
+        self.with_store(move |store| store.replace(&name, &state).map(|()| state)).await
+    }
+
+    /// Returns this node's delivery state for a channel, pruned of deleted findings.
+    async fn local_state(self: &Arc<Self>, name: &str) -> Result<DeliveryState, Error> {
+        let channel = name.to_owned();
+        let mut state = self.with_store(move |store| store.load(&channel)).await?;
+        let (mut existing, before) = (BTreeSet::new(), self.now() - PRUNE_AFTER_MS);
+        self.deps.findings.for_each(|record| _ = existing.insert(record.id)).await;
+        if state.prune(before, |id| existing.contains(&id)) {
+            return self.replace(name, state).await;
+        }
+        Ok(state)
+    }
+
+    /// Returns one page of delivery state for a peer. All pages come from the snapshot taken for
+    /// the first.
+    pub(super) async fn page(
+        self: &Arc<Self>,
+        name: String,
+        after: Option<FindingId>,
+    ) -> Result<DeliveryUpdate, Error> {
+        let known = after.and_then(|_| lock(&self.snapshots).get(&name).cloned());
+        let state = match known {
+            Some(state) => state,
+            None => Arc::new(self.local_state(&name).await?),
+        };
+        let page = state.page(after, PAGE_SIZE);
+        let mut snapshots = lock(&self.snapshots);
+        if page.findings.len() < PAGE_SIZE {
+            snapshots.remove(&name);
+        } else {
+            snapshots.insert(name, state);
+        }
+        Ok(page)
+    }
+
+    async fn fetch_state(&self, name: &str, address: String) -> Vec<DeliveryUpdate> {
+        let (mut all, mut after) = (Vec::new(), None);
+        loop {
+            let request = NotifyRequest::GetState(name.to_owned(), after);
+            let call = rpc::call::<Self>(&self.deps.transport, &address, &request, PEER_TIMEOUT);
+            let Ok(NotifyResponse::State(update)) = call.await else { return all };
+            let last: Option<FindingId> = update.findings.last().map(|(id, _)| *id);
+            let is_last = update.findings.len() < PAGE_SIZE;
+            all.push(update);
+            if is_last {
+                return all;
+            }
+            after = last;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::delivery_state::{DeliveryEntry, FindingState};
+    use crate::tests::TestNode;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn pages_come_from_one_snapshot() {
+        let node = TestNode::start().await;
+        let notifier = Arc::clone(&node.sinks);
+        let entry =
+            DeliveryEntry { at: notifier.now(), notified_at: 1, state: FindingState::default() };
+        let all: Vec<_> =
+            (1..=2 * PAGE_SIZE as u128 + 1).map(|id| (FindingId(id), entry)).collect();
+        notifier
+            .store
+            .append("soc", &DeliveryUpdate { findings: all.clone(), gone: None })
+            .unwrap();
+        let (mut pages, mut after) = (Vec::new(), None);
+        while pages.len() < all.len() {
+            let page = notifier.page("soc".into(), after).await.unwrap();
+            after = page.findings.last().map(|(id, _)| *id);
+            assert!(after.is_some(), "{} of {}", pages.len(), all.len());
+            pages.extend(page.findings);
+            notifier.store.replace("soc", &DeliveryState::default()).unwrap();
+        }
+        assert_eq!(pages, all);
+        assert!(lock(&notifier.snapshots).is_empty());
+        node.end().await;
+    }
+}
