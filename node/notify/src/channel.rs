@@ -1,4 +1,8 @@
-//! The channel types. Each is implemented in a submodule.
+//! The channel types.
+//!
+//! To add one, implement [`NotificationChannel`] in a submodule and add a row to the table below.
+//! Name a credential field `secret`, `token`, `key` or `password`, so that it is redacted from
+//! errors.
 
 pub mod elastic;
 pub mod file;
@@ -11,108 +15,77 @@ pub mod syslog;
 pub mod teams;
 pub mod webhook;
 
-use super::protocol::{HumanChannel, MachineChannel};
-use elastic::ElasticChannel;
-use file::FileChannel;
+use super::protocol::{ChannelDriver, NotificationChannel};
 use host::address::EgressPolicy;
-use jira::JiraChannel;
-use mail::MailChannel;
-use pagerduty::PagerDutyChannel;
 use serde::{Deserialize, Serialize};
-use slack::SlackChannel;
-use splunk::SplunkChannel;
-use syslog::SyslogChannel;
-use teams::TeamsChannel;
 use utoipa::ToSchema;
-use webhook::WebhookChannel;
 
-/// The type and destination of a notification channel.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
-#[serde(tag = "kind", rename_all = "lowercase")]
-#[schema(as = Target)]
-pub enum Channel {
-    /// A webhook with signed requests.
-    Webhook(WebhookChannel),
-    /// A Slack channel.
-    Slack(SlackChannel),
-    /// A Microsoft Teams channel.
-    Teams(TeamsChannel),
-    /// A PagerDuty service.
-    PagerDuty(PagerDutyChannel),
-    /// A Jira Cloud project.
-    Jira(JiraChannel),
-    /// Email.
-    Mail(MailChannel),
-    /// A SIEM, over syslog.
-    Syslog(SyslogChannel),
-    /// Splunk.
-    Splunk(SplunkChannel),
-    /// Elasticsearch.
-    Elastic(ElasticChannel),
-    /// A file in the data directory of the sending node.
-    File(FileChannel),
+/// Generates [`Channel`] from one row per channel type.
+macro_rules! channels {
+    ($($(#[doc = $doc:tt])* $variant:ident($module:ident::$settings:ident),)*) => {
+        /// The type and destination of a notification channel.
+        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+        #[serde(tag = "kind", rename_all = "lowercase")]
+        #[schema(as = Target)]
+        pub enum Channel {
+            $($(#[doc = $doc])* $variant($module::$settings),)*
+        }
+
+        impl Channel {
+            /// Returns the name of the channel type, as it is serialized.
+            pub fn kind(&self) -> String {
+                match self {
+                    $(Self::$variant(_) => stringify!($variant).to_lowercase(),)*
+                }
+            }
+
+            const fn settings(&self) -> &dyn NotificationChannel {
+                match self {
+                    $(Self::$variant(settings) => settings,)*
+                }
+            }
+        }
+    };
 }
 
-/// A channel's delivery interface.
-pub enum ChannelDriver<'a> {
-    /// Receives one message per incident.
-    Human(&'a dyn HumanChannel),
-    /// Receives every change of every finding.
-    Machine(&'a dyn MachineChannel),
+// The variant's name in lowercase is the `kind` in JSON.
+channels! {
+    /// A webhook with signed requests.
+    Webhook(webhook::WebhookChannel),
+    /// A Slack channel.
+    Slack(slack::SlackChannel),
+    /// A Microsoft Teams channel.
+    Teams(teams::TeamsChannel),
+    /// A PagerDuty service.
+    PagerDuty(pagerduty::PagerDutyChannel),
+    /// A Jira Cloud project.
+    Jira(jira::JiraChannel),
+    /// Email.
+    Mail(mail::MailChannel),
+    /// A SIEM, over syslog.
+    Syslog(syslog::SyslogChannel),
+    /// Splunk.
+    Splunk(splunk::SplunkChannel),
+    /// Elasticsearch.
+    Elastic(elastic::ElasticChannel),
+    /// A file in the data directory of the sending node.
+    File(file::FileChannel),
 }
 
 impl Channel {
     /// Returns the channel's delivery interface.
-    pub const fn driver(&self) -> ChannelDriver<'_> {
-        match self {
-            Self::Webhook(it) => ChannelDriver::Machine(it),
-            Self::Slack(it) => ChannelDriver::Human(it),
-            Self::Teams(it) => ChannelDriver::Human(it),
-            Self::PagerDuty(it) => ChannelDriver::Human(it),
-            Self::Jira(it) => ChannelDriver::Human(it),
-            Self::Mail(it) => ChannelDriver::Human(it),
-            Self::Syslog(it) => ChannelDriver::Machine(it),
-            Self::Splunk(it) => ChannelDriver::Machine(it),
-            Self::Elastic(it) => ChannelDriver::Machine(it),
-            Self::File(it) => ChannelDriver::Machine(it),
-        }
+    pub fn driver(&self) -> ChannelDriver<'_> {
+        self.settings().driver()
     }
 
     /// Returns whether people read this channel.
-    pub const fn is_human(&self) -> bool {
+    pub fn is_human(&self) -> bool {
         matches!(self.driver(), ChannelDriver::Human(_))
-    }
-
-    /// Returns the name of the channel type.
-    pub const fn kind(&self) -> &'static str {
-        match self {
-            Self::Webhook(_) => "webhook",
-            Self::Slack(_) => "slack",
-            Self::Teams(_) => "teams",
-            Self::PagerDuty(_) => "pagerduty",
-            Self::Jira(_) => "jira",
-            Self::Mail(_) => "mail",
-            Self::Syslog(_) => "syslog",
-            Self::Splunk(_) => "splunk",
-            Self::Elastic(_) => "elastic",
-            Self::File(_) => "file",
-        }
     }
 
     /// Returns the destination without secrets, for display.
     pub fn destination(&self) -> String {
-        match self {
-            Self::Webhook(it) => it.destination(),
-            Self::Slack(it) => it.destination(),
-            Self::Teams(it) => it.destination(),
-            Self::PagerDuty(it) => it.destination(),
-            Self::Jira(it) => it.destination(),
-            Self::Mail(it) => it.destination(),
-            Self::Syslog(it) => it.destination(),
-            Self::Splunk(it) => it.destination(),
-            Self::Elastic(it) => it.destination(),
-            Self::File(_) => "the folder notify of the node that sends".into(),
-        }
+        self.settings().destination()
     }
 
     /// Validates the settings.
@@ -120,17 +93,6 @@ impl Channel {
     /// # Errors
     /// Returns a description that contains no secrets.
     pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        match self {
-            Self::Webhook(it) => it.check(policy),
-            Self::Slack(it) => it.check(policy),
-            Self::Teams(it) => it.check(policy),
-            Self::PagerDuty(it) => it.check(policy),
-            Self::Jira(it) => it.check(policy),
-            Self::Mail(it) => it.check(policy),
-            Self::Syslog(it) => it.check(policy),
-            Self::Splunk(it) => it.check(policy),
-            Self::Elastic(it) => it.check(policy),
-            Self::File(_) => Ok(()),
-        }
+        self.settings().check(policy)
     }
 }

@@ -68,7 +68,7 @@ impl ChannelSpec {
     }
 
     /// Returns the default minimum severity.
-    pub const fn default_severity(&self) -> Severity {
+    pub fn default_severity(&self) -> Severity {
         if self.target.is_human() { Severity::Medium } else { Severity::Informational }
     }
 }

@@ -2,7 +2,7 @@
 //! on one node at a time.
 
 use super::change::FindingUpdate;
-use super::channel::{Channel, ChannelDriver};
+use super::channel::Channel;
 use super::config::ChannelConfig;
 use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate, FindingState};
 use super::limits::{
@@ -13,7 +13,7 @@ use super::limits::{
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
 use super::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
 use super::notifier::Notifier;
-use super::protocol::{ChannelResponse, DeliveryContext, DeliveryStep, SendOutcome};
+use super::protocol::{ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, SendOutcome};
 use super::redaction::Redactor;
 use super::rejections::{RejectionDecision, Rejections};
 use super::test_message;

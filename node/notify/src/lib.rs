@@ -10,8 +10,8 @@
 //! Delivery is at least once: a notification sent just before a takeover is repeated with the same
 //! ID.
 //!
-//! Each channel type has a module that builds its payloads without I/O. Channel configurations are
-//! cluster-wide documents ([`config`]).
+//! Start with [`channel`]: each channel type has a module there that builds its payloads without
+//! I/O. Channel configurations are cluster-wide documents ([`config`]).
 
 pub mod adapters;
 mod cef;

@@ -76,7 +76,7 @@ impl ChannelView {
         let mut filter = config.spec.filter.clone();
         filter.severity = Some(filter.severity.unwrap_or(config.spec.default_severity()));
         let target = &config.spec.target;
-        let (kind, destination) = (target.kind().into(), target.destination());
+        let (kind, destination) = (target.kind(), target.destination());
         Self {
             name: config.name.clone(),
             kind,

@@ -4,6 +4,7 @@ use super::change::FindingUpdate;
 use super::notices::IncidentNotice;
 use super::secret::Secret;
 use domain::Timestamp;
+use host::address::EgressPolicy;
 use lettre::address::Envelope;
 
 /// One unit of outbound data.
@@ -126,6 +127,29 @@ pub struct DeliveryContext<'a> {
     pub now: Timestamp,
     /// The name of the sending node.
     pub node: &'a str,
+}
+
+/// A type of notification channel, implemented by its settings.
+pub trait NotificationChannel {
+    /// Returns the channel's delivery interface.
+    fn driver(&self) -> ChannelDriver<'_>;
+
+    /// Validates the settings.
+    ///
+    /// # Errors
+    /// Returns a description of the invalid value that contains no secrets.
+    fn check(&self, policy: EgressPolicy) -> Result<(), String>;
+
+    /// Returns the destination without secrets, for display.
+    fn destination(&self) -> String;
+}
+
+/// A channel's delivery interface.
+pub enum ChannelDriver<'a> {
+    /// Receives one message per incident.
+    Human(&'a dyn HumanChannel),
+    /// Receives every change of every finding.
+    Machine(&'a dyn MachineChannel),
 }
 
 /// A channel that notifies people of incidents.

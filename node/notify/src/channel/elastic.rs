@@ -4,8 +4,8 @@
 use crate::change::FindingUpdate;
 use crate::ecs;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
-    SendOutcome, classify_response,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel,
+    NotificationChannel, Payload, SendOutcome, classify_response,
 };
 use crate::secret::Secret;
 use base64::Engine as _;
@@ -47,23 +47,6 @@ impl ElasticChannel {
         Self { url, index, key }
     }
 
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-_.".contains(&b);
-        if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
-            return Err("index: lower-case letters, digits, and - _ . in between".into());
-        }
-        policy.check_url(&self.url)
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        format!("{}, index {}", url_host(&self.url), self.index)
-    }
-
     fn authorization(&self) -> String {
         match self.key.expose() {
             account if account.contains(':') => format!("Basic {}", STANDARD.encode(account)),
@@ -94,6 +77,24 @@ fn bulk_outcome(response: &ChannelResponse, sent: usize) -> SendOutcome {
         refused.push((index, message));
     }
     if refused.is_empty() { SendOutcome::Accepted } else { SendOutcome::Partial(refused) }
+}
+
+impl NotificationChannel for ElasticChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Machine(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-_.".contains(&b);
+        if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
+            return Err("index: lower-case letters, digits, and - _ . in between".into());
+        }
+        policy.check_url(&self.url)
+    }
+
+    fn destination(&self) -> String {
+        format!("{}, index {}", url_host(&self.url), self.index)
+    }
 }
 
 impl MachineChannel for ElasticChannel {

@@ -3,8 +3,10 @@
 use crate::change::FindingUpdate;
 use crate::format::OutputFormat;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel,
+    NotificationChannel, Payload, SendOutcome,
 };
+use host::address::EgressPolicy;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -24,6 +26,20 @@ pub struct FileChannel {
 impl FileChannel {
     pub const fn new(format: OutputFormat) -> Self {
         Self { format }
+    }
+}
+
+impl NotificationChannel for FileChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Machine(self)
+    }
+
+    fn check(&self, _: EgressPolicy) -> Result<(), String> {
+        Ok(())
+    }
+
+    fn destination(&self) -> String {
+        "the folder notify of the node that sends".into()
     }
 }
 

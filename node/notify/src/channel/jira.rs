@@ -3,8 +3,8 @@
 
 use crate::notices::{IncidentNotice, NoticeReason};
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, Payload,
-    SendOutcome, classify_response,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel,
+    NotificationChannel, Payload, SendOutcome, classify_response,
 };
 use crate::secret::Secret;
 use base64::Engine as _;
@@ -53,26 +53,6 @@ impl JiraChannel {
     ) -> Self {
         let (user, token) = account;
         Self { url, project, user, token, issue: issue.unwrap_or_else(default_issue_type) }
-    }
-
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        let fits = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
-        if self.project.is_empty() || !self.project.chars().all(fits) {
-            return Err("project: the key of a project, such as SOC".into());
-        }
-        if self.user.is_empty() || self.token.expose().is_empty() {
-            return Err("user, token: a mail address and an API token of it".into());
-        }
-        policy.check_url(&self.url)
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        format!("{}, project {}", url_host(&self.url), self.project)
     }
 
     /// Returns a POST request, or a GET request if there is no body.
@@ -158,6 +138,27 @@ fn document(notice: &IncidentNotice) -> Value {
     let lines = std::iter::once(line("Watchfire", notice.title()))
         .chain(facts.map(|(name, value)| line(name, value)));
     json!({ "type": "doc", "version": 1, "content": lines.collect::<Vec<_>>() })
+}
+
+impl NotificationChannel for JiraChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Human(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        let fits = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
+        if self.project.is_empty() || !self.project.chars().all(fits) {
+            return Err("project: the key of a project, such as SOC".into());
+        }
+        if self.user.is_empty() || self.token.expose().is_empty() {
+            return Err("user, token: a mail address and an API token of it".into());
+        }
+        policy.check_url(&self.url)
+    }
+
+    fn destination(&self) -> String {
+        format!("{}, project {}", url_host(&self.url), self.project)
+    }
 }
 
 impl HumanChannel for JiraChannel {

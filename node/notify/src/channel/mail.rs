@@ -2,8 +2,8 @@
 
 use crate::notices::IncidentNotice;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, Email, HumanChannel, Payload, SendOutcome,
-    SmtpTls,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, Email, HumanChannel,
+    NotificationChannel, Payload, SendOutcome, SmtpTls,
 };
 use crate::secret::Secret;
 use host::address::EgressPolicy;
@@ -59,26 +59,6 @@ impl MailChannel {
         Self { user: Some(user), password, ..self }
     }
 
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        if self.to.is_empty() || self.to.len() > MAX_RECIPIENTS {
-            return Err(format!("to: one to {MAX_RECIPIENTS} addresses"));
-        }
-        let invalid = |address: &&String| address.parse::<Address>().is_err();
-        if let Some(invalid) = self.to.iter().chain([&self.from]).find(invalid) {
-            return Err(format!("{invalid:?} is no address of mail"));
-        }
-        policy.check_server(&self.server, self.tcp)
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        format!("{} by {}", self.to.join(", "), self.server)
-    }
-
     fn build_email(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> Option<Email> {
         let address = |text: &String| text.parse::<Address>().ok();
         let (from, to) = (address(&self.from)?, self.to.iter().filter_map(address));
@@ -111,6 +91,27 @@ impl MailChannel {
             envelope: Envelope::new(Some(from), to).ok()?,
             text: builder.body(text).ok()?.formatted(),
         })
+    }
+}
+
+impl NotificationChannel for MailChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Human(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        if self.to.is_empty() || self.to.len() > MAX_RECIPIENTS {
+            return Err(format!("to: one to {MAX_RECIPIENTS} addresses"));
+        }
+        let invalid = |address: &&String| address.parse::<Address>().is_err();
+        if let Some(invalid) = self.to.iter().chain([&self.from]).find(invalid) {
+            return Err(format!("{invalid:?} is no address of mail"));
+        }
+        policy.check_server(&self.server, self.tcp)
+    }
+
+    fn destination(&self) -> String {
+        format!("{} by {}", self.to.join(", "), self.server)
     }
 }
 

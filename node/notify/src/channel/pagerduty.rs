@@ -3,7 +3,8 @@
 
 use crate::notices::{IncidentNotice, NoticeReason};
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel,
+    NotificationChannel, single_request,
 };
 use crate::secret::Secret;
 use domain::Severity;
@@ -43,22 +44,6 @@ impl PagerDutyChannel {
         Self { key, url: url.unwrap_or_else(default_url) }
     }
 
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        if self.key.expose().is_empty() {
-            return Err("key: the integration key of a service".into());
-        }
-        policy.check_url(&self.url)
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        url_host(&self.url)
-    }
-
     fn body(&self, notice: &IncidentNotice) -> Value {
         let key = format!("watchfire-{}", notice.lead);
         if notice.reason == NoticeReason::Closed {
@@ -86,6 +71,23 @@ impl PagerDutyChannel {
                 "custom_details": facts,
             },
         })
+    }
+}
+
+impl NotificationChannel for PagerDutyChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Human(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        if self.key.expose().is_empty() {
+            return Err("key: the integration key of a service".into());
+        }
+        policy.check_url(&self.url)
+    }
+
+    fn destination(&self) -> String {
+        url_host(&self.url)
     }
 }
 

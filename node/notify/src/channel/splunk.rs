@@ -3,8 +3,8 @@
 use crate::change::FindingUpdate;
 use crate::format::ocsf;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, Payload,
-    SendOutcome, classify_response,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel,
+    NotificationChannel, Payload, SendOutcome, classify_response,
 };
 use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
@@ -40,22 +40,6 @@ impl SplunkChannel {
         Self { url, token, index }
     }
 
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        if self.token.expose().is_empty() {
-            return Err("token: that of an HTTP Event Collector".into());
-        }
-        policy.check_url(&self.url)
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        url_host(&self.url)
-    }
-
     fn event(&self, change: &FindingUpdate, node: &str) -> String {
         let mut event = json!({
             "time": change.record.last_seen.millis() as f64 / 1e3,
@@ -66,6 +50,23 @@ impl SplunkChannel {
             event["index"] = index.clone().into();
         }
         event.to_string()
+    }
+}
+
+impl NotificationChannel for SplunkChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Machine(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        if self.token.expose().is_empty() {
+            return Err("token: that of an HTTP Event Collector".into());
+        }
+        policy.check_url(&self.url)
+    }
+
+    fn destination(&self) -> String {
+        url_host(&self.url)
     }
 }
 

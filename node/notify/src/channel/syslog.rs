@@ -4,8 +4,8 @@
 use crate::change::FindingUpdate;
 use crate::format::OutputFormat;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
-    StreamPayload,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel,
+    NotificationChannel, Payload, SendOutcome, StreamPayload,
 };
 use domain::Severity;
 use host::address::EgressPolicy;
@@ -39,19 +39,6 @@ impl SyslogChannel {
     pub const fn new(server: String, format: OutputFormat, tcp: bool) -> Self {
         Self { server, format, tcp }
     }
-
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        policy.check_server(&self.server, self.tcp)
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        self.server.clone()
-    }
 }
 
 /// Formats a syslog message with its length prefix.
@@ -66,6 +53,20 @@ fn message(text: &str, severity: Severity, ctx: DeliveryContext<'_>) -> String {
     let (priority, at) = (FACILITY * 8 + severity, time(ctx.now));
     let message = format!("<{priority}>1 {at} {} watchfire - finding - {text}", ctx.node);
     format!("{} {message}", message.len())
+}
+
+impl NotificationChannel for SyslogChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Machine(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        policy.check_server(&self.server, self.tcp)
+    }
+
+    fn destination(&self) -> String {
+        self.server.clone()
+    }
 }
 
 impl MachineChannel for SyslogChannel {

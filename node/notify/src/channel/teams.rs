@@ -2,7 +2,8 @@
 
 use crate::notices::IncidentNotice;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, single_request,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel,
+    NotificationChannel, single_request,
 };
 use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
@@ -23,19 +24,6 @@ pub struct TeamsChannel {
 impl TeamsChannel {
     pub const fn new(url: Secret) -> Self {
         Self { url }
-    }
-
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        policy.check_url(self.url.expose())
-    }
-
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
-        url_host(self.url.expose())
     }
 }
 
@@ -63,6 +51,20 @@ fn body(notice: &IncidentNotice) -> Value {
             },
         }],
     })
+}
+
+impl NotificationChannel for TeamsChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Human(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+        policy.check_url(self.url.expose())
+    }
+
+    fn destination(&self) -> String {
+        url_host(self.url.expose())
+    }
 }
 
 impl HumanChannel for TeamsChannel {

@@ -3,7 +3,8 @@
 
 use crate::change::FindingUpdate;
 use crate::protocol::{
-    ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, single_request,
+    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel,
+    NotificationChannel, single_request,
 };
 use crate::secret::Secret;
 use base64::Engine as _;
@@ -58,19 +59,20 @@ impl WebhookChannel {
         let bytes = STANDARD.decode(self.secret.expose().strip_prefix(SECRET_PREFIX)?).ok()?;
         KEY_BYTES.contains(&bytes.len()).then_some(bytes)
     }
+}
 
-    /// Validates the settings.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self, policy: EgressPolicy) -> Result<(), String> {
+impl NotificationChannel for WebhookChannel {
+    fn driver(&self) -> ChannelDriver<'_> {
+        ChannelDriver::Machine(self)
+    }
+
+    fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         policy.check_url(self.url.expose())?;
         let invalid = "secret: `whsec_` and 24 to 64 random bytes as Base64";
         self.key().map(drop).ok_or_else(|| invalid.to_owned())
     }
 
-    /// Returns the destination, for display.
-    pub fn destination(&self) -> String {
+    fn destination(&self) -> String {
         url_host(self.url.expose())
     }
 }
