@@ -7,7 +7,6 @@
 mod candidate;
 mod duration;
 mod experience;
-mod hours;
 #[cfg(test)]
 mod simulation_tests;
 #[cfg(test)]
@@ -16,7 +15,6 @@ mod tests;
 pub use candidate::{AuthorEstimates, Candidate};
 pub use duration::DurationEstimate;
 pub use experience::{Experience, OutcomeRecord, SuccessEstimate};
-pub use hours::{ResponseOption, allocate_hours};
 
 use domain::{FindingClass, Text, Timestamp};
 use serde::{Deserialize, Serialize};

@@ -22,7 +22,7 @@ proptest! {
     #[test]
     fn accepted_playbook_never_stalls(specs in specs(), seed: u64) {
         // Loops that never change their condition are rejected.
-        if let Some(playbook) = accepted(&playbook(&specs, true)) { eprintln!("ACC");
+        if let Some(playbook) = accepted(&playbook(&specs, true)) {
             Simulation::new(playbook, &inner(), seed, false).finish();
         }
     }
