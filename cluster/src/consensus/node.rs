@@ -253,15 +253,6 @@ impl Consensus {
         request: CommandRequest,
         within: Duration,
     ) -> BoxFuture<'static, Result<CommandReply, Error>> {
-        self.proposal(request, within)
-    }
-
-    /// Equivalent to [`Self::propose`]. The future is `'static` and can be spawned.
-    pub fn proposal(
-        &self,
-        request: CommandRequest,
-        within: Duration,
-    ) -> BoxFuture<'static, Result<CommandReply, Error>> {
         let proposals = self.proposals.clone();
         Box::pin(async move {
             let encoded = domain::codec::encode(0, &request).map_err(store::Error::from)?;

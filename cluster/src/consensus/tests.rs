@@ -72,7 +72,7 @@ fn leader_killed_mid_write_is_replaced_quickly() {
             // The last of these writes may reach only one of the followers.
             let write = |n| {
                 let request = CommandRequest { client: client(n), sequence: 1, command: flag(n) };
-                tokio::spawn(leader.proposal(request, TIMEOUT))
+                tokio::spawn(leader.propose(request, TIMEOUT))
             };
             let _writes: Vec<_> = (1..50).map(write).collect();
             sleep(Duration::from_millis(2 + seed % 9)).await;

@@ -258,7 +258,7 @@ impl Inner {
         for chunk in commands.chunks(MAX_CONCURRENT_COMMANDS) {
             let mut tasks = JoinSet::new();
             for request in chunk.iter().map(|command| self.new_request(command.clone())) {
-                tasks.spawn(consensus.proposal(request, ROUND_TIMEOUT));
+                tasks.spawn(consensus.propose(request, ROUND_TIMEOUT));
             }
             while let Some(Ok(result)) = tasks.join_next().await {
                 match result {

@@ -67,7 +67,7 @@ async fn run_gc(inner: &Inner) {
         }
         let Some(command) = replication.next_floor_command() else { continue };
         // The result takes effect through the control log.
-        if let Ok(reply) = consensus.proposal(inner.new_request(command), ROUND_TIMEOUT).await
+        if let Ok(reply) = consensus.propose(inner.new_request(command), ROUND_TIMEOUT).await
             && !inner.renew_if_evicted(&reply)
             && let Some(rejection) = reply.rejection()
         {
