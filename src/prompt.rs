@@ -3,6 +3,7 @@
 use admin::ClusterClient;
 use anyhow::Result;
 use clap::{Args, ValueEnum};
+use domain::Severity;
 use report::terminal::TerminalStyle;
 use serde_json::{Value, json};
 use std::io::{IsTerminal as _, Write as _};
@@ -100,4 +101,10 @@ pub fn emit_field(output: Output, name: &str, text: &str) -> Result<()> {
 /// Pretty-prints `value` as JSON.
 pub fn print_json(value: &Value) -> Result<()> {
     print(&(serde_json::to_string_pretty(value)? + "\n"))
+}
+
+/// Parses the value of a severity option.
+pub fn parse_severity(text: &str) -> Result<Severity, String> {
+    let levels = Severity::ALL.map(text::severity_key).join(", ");
+    Severity::parse(text).ok_or_else(|| format!("one of {levels}"))
 }

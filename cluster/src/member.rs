@@ -372,7 +372,7 @@ impl Inner {
             let members: BTreeMap<_, _> = log.nodes().members().iter().map(view).collect();
             // Cannot fail for a log within its limits.
             let digest = digest.then(|| log.digest().unwrap_or_default());
-            (members, digest.map(|d| d.iter().map(|b| format!("{b:02x}")).collect()))
+            (members, digest.map(|d| text::hex(&d)))
         });
         let server = self.server.get().and_then(std::sync::Weak::upgrade);
         let stats = server.map(|g| g.stats()).unwrap_or_default();

@@ -2,7 +2,7 @@
 
 use crate::commands::rules::RuleStore;
 use crate::dates::DateArgs;
-use crate::prompt::style;
+use crate::prompt::{parse_severity, style};
 use crate::{exit, paths, runtime};
 use admin::FindingSource;
 use anyhow::{Context, Result, bail};
@@ -111,11 +111,6 @@ pub struct Arguments {
     /// Hide the progress bar
     #[arg(long, short)]
     quiet: bool,
-}
-
-pub fn parse_severity(text: &str) -> Result<Severity, String> {
-    Severity::parse(text)
-        .ok_or_else(|| "one of informational, low, medium, high, critical".to_owned())
 }
 
 /// Parses a loopback address. Remote clients must use a node, which supports TLS.

@@ -1,6 +1,6 @@
 //! `watchfire notify`: manages notification channels.
 
-use crate::prompt::{ClusterArgs, emit};
+use crate::prompt::{ClusterArgs, emit, parse_severity};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand, ValueEnum};
 use domain::{FindingClass, Severity, Text};
@@ -235,11 +235,6 @@ impl From<FormatArg> for OutputFormat {
             FormatArg::Ecs => Self::Ecs,
         }
     }
-}
-
-fn parse_severity(text: &str) -> Result<Severity, String> {
-    let all = || Severity::ALL.map(|level| level.name().to_lowercase()).join(", ");
-    Severity::parse(text).ok_or_else(|| format!("one of {}", all()))
 }
 
 fn parse_class(text: &str) -> Result<FindingClass, String> {

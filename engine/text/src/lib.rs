@@ -122,6 +122,11 @@ pub fn truncate(text: &str, max: usize) -> String {
     out
 }
 
+/// Encodes bytes as lowercase hexadecimal.
+pub fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
 /// Returns the lowercase severity name, for use as a CSS class or key.
 pub const fn severity_key(s: Severity) -> &'static str {
     match s {

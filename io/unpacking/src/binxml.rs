@@ -286,12 +286,15 @@ fn json(kind: u8, bytes: &[u8]) -> Json {
         (0x89 | 0x8a | 0x8c | 0x91 | 0x95, _) => each(8),
         (0x8f | 0x92, _) => each(16),
         (_, 0) => Json::Null,
-        _ => bytes.iter().map(|b| format!("{b:02X}")).collect::<String>().into(),
+        _ => hex(bytes).into(),
     }
 }
 
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|b| format!("{b:02X}")).collect()
+}
+
 fn guid(bytes: &[u8]) -> String {
-    let hex = |bytes: &[u8]| bytes.iter().map(|b| format!("{b:02X}")).collect::<String>();
     let (a, b) = (unsigned(&bytes[..4]), unsigned(&bytes[4..6]));
     let c = unsigned(&bytes[6..8]);
     format!("{a:08X}-{b:04X}-{c:04X}-{}-{}", hex(&bytes[8..10]), hex(&bytes[10..]))

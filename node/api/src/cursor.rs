@@ -4,15 +4,10 @@ use super::problem::Problem;
 use axum::http::StatusCode;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use std::fmt::Write as _;
 
 /// Encodes a list position as a cursor (hex-encoded JSON).
 pub fn encode_cursor(position: &impl Serialize) -> String {
-    let bytes = serde_json::to_vec(position).unwrap_or_default();
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
+    text::hex(&serde_json::to_vec(position).unwrap_or_default())
 }
 
 /// Decodes a cursor into a list position.

@@ -26,7 +26,7 @@ pub struct Arguments {
     #[arg(value_name = "TEXT")]
     text: Option<String>,
     /// Only rules of this level or above: informational, low, medium, high or critical
-    #[arg(long, value_parser = crate::commands::detect::parse_severity)]
+    #[arg(long, value_parser = crate::prompt::parse_severity)]
     level: Option<Severity>,
     /// Only rules for this ATT&CK technique, such as T1003
     #[arg(long)]

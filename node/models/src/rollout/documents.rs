@@ -13,6 +13,7 @@ use pipeline::adapters::documents::{DocumentStore, decompress, is_private, is_va
 use pipeline::rules::ReloadableRules;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use text::hex;
 use text::visible;
 
 /// A node's local state of the cluster-wide documents.
@@ -54,7 +55,7 @@ impl ClusterDocuments {
 
     fn is_missing(&self, name: &str, hash: Hash) -> bool {
         let refused = self.problems.get(name).is_some_and(|(known, _)| *known == hash);
-        !refused && !self.files.has(name, &hex(hash))
+        !refused && !self.files.has(name, &hex(&hash))
     }
 
     /// Returns the stored documents with secrets that the control log does not reference.
@@ -76,7 +77,7 @@ impl ClusterDocuments {
             compressed: compressed.to_vec(),
             previous,
         };
-        match self.files.put(name, &hex(hash), compressed) {
+        match self.files.put(name, &hex(&hash), compressed) {
             Ok(()) if is_private(name) => {}
             Ok(()) => self.added.push(new),
             Err(error) => self.reject(name, hash, error.to_string()),
@@ -117,7 +118,7 @@ impl ClusterDocuments {
         new.iter()
             .try_for_each(|document| self.revert(&document.name, document.previous.as_ref()))?;
         for AddedDocument { name, hash, compressed, previous } in new {
-            self.files.put(&name, &hex(hash), &compressed)?;
+            self.files.put(&name, &hex(&hash), &compressed)?;
             if let Err(reason) = self.rules.reload() {
                 self.revert(&name, previous.as_ref())?;
                 self.reject(&name, hash, reason);
@@ -146,10 +147,6 @@ impl ClusterDocuments {
         let reverted = self.revert(name, previous.as_ref()).map_err(|error| error.to_string());
         read.and(reverted)
     }
-}
-
-fn hex(hash: Hash) -> String {
-    blake3::Hash::from(hash).to_string()
 }
 
 impl RolloutCore {

@@ -4,6 +4,7 @@ use super::message::{BundleView, PlaybookView, RolloutStatus};
 use super::{BundleState, RolloutCore, lock};
 use coordination::control_log::{BundleRecord, BundleStage, ControlLog};
 use coordination::rollout::auto_flag;
+use text::hex;
 
 /// Returns the display name of a stage.
 const fn stage_name(stage: &BundleStage) -> &'static str {
@@ -15,10 +16,6 @@ const fn stage_name(stage: &BundleStage) -> &'static str {
         BundleStage::Former => "former",
         BundleStage::RolledBack => "rolled back",
     }
-}
-
-fn hex(hash: &[u8; 32]) -> String {
-    hash.iter().map(|b| format!("{b:02x}")).collect()
 }
 
 fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleView {
