@@ -17,7 +17,12 @@ const PLAYBOOK: &str = r#"{
   "created_by": "identity--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ac",
   "created": "2026-01-05T08:00:00.000Z", "modified": "2026-01-05T08:00:00.000Z",
   "workflow_start": "start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad",
-  "workflow": { "start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad": { "type": "start" } }
+  "workflow": {
+    "start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad": {
+      "type": "start", "on_completion": "end--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ae"
+    },
+    "end--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ae": { "type": "end" }
+  }
 }"#;
 
 pub fn run(dir: &Path, arguments: &[&str]) -> Result<String, String> {
@@ -105,7 +110,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
 
     std::fs::write(dir.join("isolate.json"), r#"{"type":"playbook"}"#).unwrap();
     let refused = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap_err();
-    assert!(refused.contains("\"workflow\" is missing"), "{refused}");
+    assert!(refused.contains("workflow is missing"), "{refused}");
     std::fs::write(dir.join("isolate.json"), PLAYBOOK).unwrap();
     let plan = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap();
     assert!(plan.contains("3 nodes store a new version of isolate beside the 0"), "{plan}");

@@ -1,5 +1,6 @@
 //! The limits of a node's rollout service and the reasons for their values.
 
+pub use response::check::MAX_PLAYBOOK_BYTES;
 use std::time::Duration;
 
 /// Blob bytes per upload or download request. This is an eighth of a frame, so other traffic on the
@@ -8,9 +9,6 @@ pub const CHUNK_BYTES: usize = 512 << 10;
 
 /// The largest bundle, equal to the codec's limit for one value.
 pub const MAX_BUNDLE_BYTES: usize = domain::limits::MAX_CODEC_BYTES;
-
-/// The largest playbook. Playbooks are written and reviewed by people.
-pub const MAX_PLAYBOOK_BYTES: usize = 1 << 20;
 
 /// Concurrent uploads per node. They are held in memory, and the oldest is evicted.
 pub const MAX_UPLOADS: usize = 2;

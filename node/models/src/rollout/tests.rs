@@ -425,7 +425,10 @@ async fn restarted_node_catches_up_and_missing_bundle_is_reported() {
         "created_by": "identity--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ac",
         "created": "2026-01-05T08:00:00.000Z", "modified": "2026-01-05T08:00:00.000Z",
         "workflow_start": "start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad",
-        "workflow": {"start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad": {"type": "start"}}}"#;
+        "workflow": {
+            "start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad": {"type": "start",
+                "on_completion": "end--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ae"},
+            "end--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ae": {"type": "end"}}}"#;
     for _ in 0..2 {
         let published = client::publish(&operator, "us-1", playbook).await.unwrap();
         assert_eq!(published, ("isolate".to_owned(), 1));

@@ -20,27 +20,47 @@ fn validate(document: &Value) -> Result<String, String> {
     playbook_name(document.to_string().as_bytes())
 }
 
-#[test]
-fn error_names_each_missing_or_invalid_property() {
-    let uuid = "4f0c2a9e-5d1b-4c3a-8e7f-0123456789ab";
-    let start = format!("start--{uuid}");
-    let mut good = json!({
-        "type": "playbook", "spec_version": "cacao-2.0", "id": format!("playbook--{uuid}"),
-        "name": "isolate", "created_by": format!("identity--{uuid}"),
+fn minimal_playbook() -> Value {
+    let id = |kind| format!("{kind}--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ab");
+    json!({
+        "type": "playbook", "spec_version": "cacao-2.0", "id": id("playbook"),
+        "name": "isolate", "created_by": id("identity"),
         "created": "2026-01-05T08:00:00.000Z", "modified": "2026-01-05T08:00:00.000Z",
-        "workflow_start": start,
-    });
-    good["workflow"][&start] = json!({ "type": "start" });
-    assert_eq!(validate(&good).unwrap(), "isolate");
+        "workflow_start": id("start"),
+        "workflow": {
+            id("start"): { "type": "start", "on_completion": id("end") },
+            id("end"): { "type": "end" },
+        },
+    })
+}
+
+#[test]
+fn invalid_header_is_rejected() {
+    for (name, value) in
+        [("type", "report"), ("spec_version", "1.1"), ("name", ""), ("modified", "now")]
+    {
+        let mut playbook = minimal_playbook();
+        playbook[name] = json!(value);
+        assert!(validate(&playbook).is_err(), "{name}");
+    }
+}
+
+#[test]
+fn edge_to_missing_step_is_rejected() {
+    let mut playbook = minimal_playbook();
+    playbook["workflow"].as_object_mut().unwrap().retain(|id, _| id.starts_with("start"));
+    let reason = validate(&playbook).unwrap_err();
+    assert!(reason.contains("there is no step end--"), "{reason}");
+}
+
+#[test]
+fn error_names_each_missing_property() {
+    assert_eq!(validate(&minimal_playbook()).unwrap(), "isolate");
     for name in REQUIRED {
-        let mut without = good.clone();
+        let mut without = minimal_playbook();
         without.as_object_mut().unwrap().remove(name);
         let reason = validate(&without).unwrap_err();
-        assert!(reason.contains(&format!("{name:?} is missing")), "{reason}");
-        let mut wrong = good.clone();
-        wrong[name] = json!(["--"]);
-        let reason = validate(&wrong).unwrap_err();
-        assert!(reason.contains(&format!("{name:?} is not ")), "{reason}");
+        assert!(reason.contains(&format!("{name} is missing")), "{reason}");
     }
     let all = validate(&json!({})).unwrap_err();
     assert_eq!(all.matches("is missing").count(), REQUIRED.len(), "{all}");
@@ -48,7 +68,7 @@ fn error_names_each_missing_or_invalid_property() {
 
 #[test]
 fn malformed_or_oversized_document_is_rejected() {
-    for (bad, reason) in [("[", "JSON"), ("[]", "type"), ("7", "workflow")] {
+    for (bad, reason) in [("[", "JSON"), ("[]", "an object"), ("7", "an object")] {
         assert!(playbook_name(bad.as_bytes()).unwrap_err().contains(reason), "{bad}");
     }
     let large = vec![b' '; MAX_PLAYBOOK_BYTES + 1];
