@@ -11,7 +11,8 @@
 //! ID.
 //!
 //! Start with [`channel`]: each channel type has a module there that builds its payloads without
-//! I/O. Channel configurations are cluster-wide documents ([`config`]).
+//! I/O. Channel configurations are cluster-wide documents ([`config`]). Replicating the findings is
+//! left to `cluster`, and the HTTP routes to `api`.
 
 pub mod adapters;
 mod cef;
