@@ -5,7 +5,7 @@
 //! by one [`net::TICK`] at a time or by up to [`net::MAX_LAG`] while idle, so a plan always
 //! produces the same run.
 //!
-//! Only I/O and time are replaced: [`cluster::fabric::Transport`], redb's `StorageBackend`
+//! Only I/O and time are replaced: [`cluster::transport::Transport`], redb's `StorageBackend`
 //! ([`store::sim`]), the wall clock and the lease clock. Killing a process drops its runtime. A
 //! paused process is not stepped.
 //!

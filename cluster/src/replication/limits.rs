@@ -1,4 +1,4 @@
-//! Replication limits. Those of links and sync sessions are in [`regions::gossip`].
+//! Replication limits. Those of links and sync sessions are in [`coordination::gossip`].
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The messages of [`Lane::GossipRequest`](crate::transport::Lane::GossipRequest).
+//! The messages of [`Lane::Gossip`](crate::transport::Lane::Gossip).
 
 use coordination::anti_entropy::SyncMessage;
 use coordination::findings::ReplicatedFinding;

@@ -122,7 +122,7 @@ impl FailureDetector {
         }
     }
 
-    /// Starts watching a peer, which has [`GRACE_PERIOD`] until its first heartbeat is due.
+    /// Starts watching a peer, which has [`limits::GRACE_PERIOD`] until its first heartbeat is due.
     ///
     /// # Errors
     /// Returns [`Error::Full`] if [`MAX_PEERS`] peers are already watched.

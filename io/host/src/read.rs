@@ -194,7 +194,7 @@ impl ByteSource {
     }
 
     /// Returns the raw bytes read so far, before decompression. Compare with
-    /// [`Input::size`](super::walk::Input::size) for progress.
+    /// [`InputFile::size`](super::walk::InputFile::size) for progress.
     pub fn consumed(&self) -> u64 {
         self.consumed.load(Ordering::Relaxed)
     }

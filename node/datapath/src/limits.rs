@@ -19,8 +19,8 @@ pub const MAX_MESSAGE_BYTES: usize = 1 << 20;
 /// Raw bytes after which a new message always starts. A typical batch still fits after this many.
 pub const PART_BYTES: usize = MAX_MESSAGE_BYTES / 2;
 
-/// The [weight](intake::weight) per message to an owner, for events that are much larger than their
-/// raw bytes. It leaves room in the frame for a few hundred bytes of overhead per event.
+/// The [weight](parsers::weight()) per message to an owner, for events that are much larger than
+/// their raw bytes. It leaves room in the frame for a few hundred bytes of overhead per event.
 pub const MAX_MESSAGE_WEIGHT: usize = 5 << 19;
 
 /// The weight analyzed per request; the sender resends the rest. Typical records weigh two to three

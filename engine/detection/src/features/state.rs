@@ -179,7 +179,8 @@ pub(super) fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Err
     if state.is_valid() { Ok(state) } else { Err(Error::Invalid(S::KIND)) }
 }
 
-/// Returns `true` if `history` is valid for the alphabet at this index of [`Source::histories`].
+/// Returns `true` if `history` is valid for the alphabet at this index of
+/// [`SourceState::histories`].
 fn is_valid_history(history: &History, class: usize) -> bool {
     const ALPHABETS: [Token; super::source_state::TOKEN_CLASSES] = [
         tokens::FLOW_TOKENS,

@@ -9,7 +9,7 @@ use domain::{Event, EventClass, Text};
 pub(super) const MAX_TYPED_FIELDS: usize = 20;
 /// Maximum number of untyped fields monitored per class, enough for a sensor's schema.
 pub(super) const MAX_EXTRA_FIELDS: usize = 32;
-/// The bit of the first untyped field in [`Readings::members`].
+/// The bit of the first untyped field in [`Readings::present`].
 pub(super) const FIRST_EXTRA: usize = 32;
 
 /// A typed field.
@@ -119,7 +119,7 @@ const FILE: [Field; 7] = [
 
 const ANOMALY: [Field; 2] = [kind("name"), field("detail")];
 
-/// Returns the typed field of `class` at a bit of [`Readings::members`].
+/// Returns the typed field of `class` at a bit of [`Readings::present`].
 pub(super) fn typed_field(class: EventClass, bit: usize) -> Option<Field> {
     let own: &[Field] = match class {
         EventClass::Flow => &FLOW,

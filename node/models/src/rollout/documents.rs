@@ -1,7 +1,6 @@
-//! Rules and lists of indicators that all nodes of the cluster got: from the hashes of the control
-//! log to files in this node's folder, and to the rules that are in use. The targets that are told
-//! of findings come in the same way, and are read by [`notify`]; so does what responses act
-//! with, for [`respond`].
+//! Distributes cluster-wide rules and indicator lists: from their hashes in the control log to
+//! files in this node's directory, and into the active rule set. Notification channels and the
+//! response configuration arrive the same way; the `notify` and `respond` crates read them.
 
 use super::limits::MAX_BUNDLE_BYTES;
 use super::message::{DocumentView, ModelResponse};
