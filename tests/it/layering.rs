@@ -8,6 +8,7 @@ use std::process::Command;
 
 /// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
 const LAYERS: &[&[&str]] = &[
+    &["testkit"],
     &["domain", "unpacking"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers", "detection"],
@@ -161,7 +162,8 @@ fn members_depend_only_on_lower_layers() {
             let is_test = dependency.kind == DependencyKind::Development;
             let leaves_engine =
                 ENGINE.contains(name) && layer(other).is_some() && !ENGINE.contains(&other);
-            let is_forbidden = !is_test && (forbidden.contains(&other) || leaves_engine);
+            let is_forbidden =
+                !is_test && (forbidden.contains(&other) || leaves_engine || other == "testkit");
             assert!(is_below && !is_forbidden, "{name} must not use {other}");
         }
     }

@@ -85,8 +85,12 @@ pub fn kill(dir: &Path, node: &str) {
 fn check_metrics(metrics: &str) {
     assert!(metrics.contains("\nwatchfire_raft_is_leader "), "{metrics}");
     assert!(metrics.contains("watchfire_actor_up{actor=\"node\"} 1\n"), "{metrics}");
-    let checked = Command::new("promtool").args(["check", "metrics"]).stdin(Stdio::piped()).spawn();
-    if let Ok(mut promtool) = checked {
+    if testkit::require_program("promtool") {
+        let mut promtool = Command::new("promtool")
+            .args(["check", "metrics"])
+            .stdin(Stdio::piped())
+            .spawn()
+            .unwrap();
         promtool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();
         assert!(promtool.wait().unwrap().success(), "{metrics}");
     }

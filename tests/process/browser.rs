@@ -40,9 +40,10 @@ impl Drop for Driver {
 impl Driver {
     /// Starts `chromedriver` on an ephemeral port. Returns `None` if it is not installed.
     pub fn start() -> Option<Self> {
+        testkit::require_program("chromedriver").then_some(())?;
         let mut command = Command::new("chromedriver");
         command.arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null());
-        let mut child = command.spawn().ok()?;
+        let mut child = command.spawn().unwrap();
         let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
         let port = lines.find_map(|line| {
             let line = line.ok()?;

@@ -35,8 +35,7 @@ impl Drop for Terminal<'_> {
 
 #[test]
 fn incident_can_be_opened_and_labelled() {
-    if Command::new("tmux").arg("-V").output().is_err() {
-        println!("left out: there is no tmux");
+    if !testkit::require_program("tmux") {
         return;
     }
     let temp = tempfile::tempdir().unwrap();

@@ -155,15 +155,11 @@ fn image_is_self_contained() {
     };
     let version = match run(&["--version"]) {
         Ok(output) => output,
-        Err(error) => {
-            eprintln!("skipped: no unshare here: {error}");
-            return;
-        }
+        Err(error) => return testkit::skip(&format!("cannot run unshare: {error}")),
     };
     let printed = String::from_utf8_lossy(&version.stderr).into_owned();
     if printed.contains("unshare failed") || printed.contains("Operation not permitted") {
-        eprintln!("skipped: {printed}");
-        return;
+        return testkit::skip(&format!("cannot create a user namespace: {printed}"));
     }
     assert!(version.status.success(), "{printed}");
     // Creating a CA shows that threads, files and signatures work in the image too.
@@ -209,8 +205,7 @@ fn compose_cluster_is_reachable_from_the_host() {
     run_ok(Command::new(dir.join("prepare")).arg(env!("CARGO_BIN_EXE_watchfire")));
     let root = Command::new("unshare").args(["--mount", "chroot", "/", "true"]).status();
     if !root.is_ok_and(|status| status.success()) {
-        eprintln!("skipped: only root can enter the image as its user");
-        return;
+        return testkit::skip("only root can enter the image as its user");
     }
     // The configured ports are fixed, so replace them with free ones.
     let port = ports(34);

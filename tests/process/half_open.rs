@@ -50,8 +50,7 @@ fn half_open_flood_has_bounded_memory_and_spares_members() {
     let mut world = ThreeNodes::start();
     world.commit_flag("before");
     if !raise_file_limit(CONNECTIONS + 2_000) {
-        eprintln!("skipped: this process may not open {CONNECTIONS} sockets");
-        return;
+        return testkit::skip(&format!("cannot raise the file limit for {CONNECTIONS} sockets"));
     }
     let name = "eu-1";
     let member = |world: &ThreeNodes| world.status()[name].clone();

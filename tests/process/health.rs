@@ -145,8 +145,7 @@ fn certificate_expiry_is_reported_before_and_after() {
 fn only_the_skewed_node_warns_of_clock_skew() {
     let mut world = ThreeNodes::start();
     let Some(_) = &world.shim else {
-        eprintln!("skipped: there is no C compiler, so no clock can be off");
-        return;
+        return testkit::skip("cannot compile the shim that skews the clock");
     };
     world.stop("us-1");
     let mut command = world.command("us-1");

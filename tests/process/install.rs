@@ -28,7 +28,7 @@ fn on_machines(scripts: &[String]) -> Option<String> {
         for tool in dpkg-shlibdeps systemd-analyze runuser; do command -v $tool; done";
     let probe = unshare().args(["sh", "-ec", needed]).output();
     if !probe.as_ref().is_ok_and(|probe| probe.status.success()) {
-        eprintln!("skipped: it takes root, iproute2, dpkg-dev and systemd's tools: {probe:?}");
+        testkit::skip(&format!("requires root, iproute2, dpkg-dev and systemd's tools: {probe:?}"));
         return None;
     }
     let temp = tempfile::tempdir().unwrap();

@@ -44,8 +44,7 @@ fn check_installation(root: &Path) {
 
 #[test]
 fn packages_run_outside_of_the_checkout() {
-    if Command::new("dpkg-shlibdeps").arg("--version").output().is_err() {
-        eprintln!("skipped: it takes dpkg-dev");
+    if !testkit::require_program("dpkg-shlibdeps") {
         return;
     }
     let temp = tempfile::tempdir().unwrap();

@@ -20,10 +20,7 @@ fn invite(dir: &Path, name: &str, role: &str) -> String {
 
 #[test]
 fn analyst_sees_new_finding_and_labels_it() {
-    let Some(driver) = Driver::start() else {
-        println!("skipped: there is no chromedriver");
-        return;
-    };
+    let Some(driver) = Driver::start() else { return };
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let first = ports(8);
@@ -86,10 +83,7 @@ fn analyst_sees_new_finding_and_labels_it() {
 
 #[test]
 fn operator_actions_are_visible_to_other_users() {
-    let Some(driver) = Driver::start() else {
-        println!("skipped: there is no chromedriver");
-        return;
-    };
+    let Some(driver) = Driver::start() else { return };
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 4_000)).unwrap();
@@ -141,10 +135,7 @@ fn operator_actions_are_visible_to_other_users() {
 #[cfg(feature = "simulate")]
 #[test]
 fn user_runs_experiment_and_opens_its_report() {
-    let Some(driver) = Driver::start() else {
-        println!("skipped: there is no chromedriver");
-        return;
-    };
+    let Some(driver) = Driver::start() else { return };
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let _up = TestCluster::start(dir, ports(7), &["--regions", "eu"]);

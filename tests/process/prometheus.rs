@@ -58,14 +58,14 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 
 #[test]
 fn prometheus_has_data_for_each_panel_and_each_alert() {
+    if !["promtool", "prometheus"].into_iter().all(testkit::require_program) {
+        return;
+    }
     let deploy = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy");
     let alerts = deploy.join("prometheus");
     let mut tested = Command::new("promtool");
     tested.args(["test", "rules", "alerts.test.yml"]).current_dir(&alerts);
-    let Ok(tested) = tested.output() else {
-        println!("left out: there is no promtool");
-        return;
-    };
+    let tested = tested.output().unwrap();
     assert!(tested.status.success(), "{}", text(&tested.stderr));
 
     let temp = tempfile::tempdir().unwrap();

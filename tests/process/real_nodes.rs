@@ -47,19 +47,20 @@ for = "7s"
 target = "all"
 "#;
 
-/// Returns whether this host can run real nodes, and prints the missing capability otherwise.
+/// Returns whether this host can run real nodes, and reports a skip otherwise.
 fn can_run_real_nodes(dir: &Path) -> bool {
     let output = watchfire(dir).args(["simulate", "probe", "--json"]).output().unwrap();
     assert!(output.status.success(), "{}", text(&output.stderr));
     let all: Vec<Value> = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(!all.is_empty(), "the probe lists no capabilities");
     let needed = ["root", "network namespaces", "TUN devices"];
     let missing = all.iter().find(|a| {
         needed.iter().any(|name| a["ability"] == *name) && a["can"] == Value::Bool(false)
     });
     if let Some(missing) = missing {
-        eprintln!("skipped: no real nodes here: {} {}", missing["ability"], missing["seen"]);
+        testkit::skip(&format!("real nodes require {}: {}", missing["ability"], missing["seen"]));
     }
-    missing.is_none() && !all.is_empty()
+    missing.is_none()
 }
 
 /// Counts the node processes whose configuration is under `below`.

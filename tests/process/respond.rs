@@ -33,7 +33,7 @@ impl Site {
             && is_installed("ip")
             && Command::new("ip").args(["netns", "add", &name]).status().unwrap().success();
         if !created {
-            println!("left out: there is no nft, or no namespace can be made");
+            testkit::skip("cannot run nft in a network namespace");
             return None;
         }
         let temp = tempfile::tempdir().unwrap();

@@ -19,8 +19,7 @@ impl Drop for ChildGuard {
 
 #[test]
 fn attack_shipped_by_rsyslog_is_detected() {
-    if Command::new("rsyslogd").arg("-v").output().is_err() {
-        println!("left out: there is no rsyslogd");
+    if !testkit::require_program("rsyslogd") {
         return;
     }
     let temp = tempfile::tempdir().unwrap();
@@ -83,6 +82,9 @@ action(type="omelasticsearch" server="127.0.0.1" serverport="{port}" bulkmode="o
 
 #[test]
 fn syslog_is_accepted_over_tcp_and_tls() {
+    if !testkit::require_program("openssl") {
+        return;
+    }
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let (first, syslog_port) = (ports(7), ports(9));
@@ -142,8 +144,7 @@ pub fn publish(port: u16, messages: &[(&str, String)]) -> Option<()> {
 
 #[test]
 fn records_are_consumed_from_nats_stream() {
-    if Command::new("nats-server").arg("--version").output().is_err() {
-        println!("left out: there is no nats-server");
+    if !testkit::require_program("nats-server") {
         return;
     }
     let temp = tempfile::tempdir().unwrap();

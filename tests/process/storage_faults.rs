@@ -45,8 +45,7 @@ fn corrupt(path: &Path) {
 fn failed_fsync_stops_node_until_restart() {
     let mut world = ThreeNodes::start();
     if world.shim.is_none() {
-        eprintln!("skipped: there is no C compiler, so no sync can be made to fail");
-        return;
+        return testkit::skip("cannot compile the shim that fails syncs");
     }
     for (n, name) in (0..).zip(NODE_NAMES) {
         let fault = world.dir().join(format!("{name}.fault"));
@@ -183,8 +182,7 @@ fn full_disk_stops_node_until_space_is_freed() {
     let saved = world.dir().join("kept");
     fs::rename(&data, &saved).unwrap();
     let Some(disk) = SmallDisk::mount(&data, "48m") else {
-        eprintln!("skipped: no small disk can be mounted here");
-        return;
+        return testkit::skip("cannot mount a tmpfs in a user namespace");
     };
     run_ok(disk.inside("cp").arg("-a").arg(saved.join(".")).arg(&data));
     let inside = |world: &ThreeNodes| {

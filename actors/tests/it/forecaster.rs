@@ -11,7 +11,6 @@ use domain::{CounterKind, EventClass, FindingClass, HourCounts, Timestamp};
 use forecast::forecasters::ForecastersSnapshot;
 use forecast::{ForecastConfig, History, Measure, Outlook, Subject};
 use ractor::{Actor, ActorRef};
-use std::path::Path;
 use std::sync::atomic::{AtomicI64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -206,16 +205,19 @@ async fn historical_query_does_not_change_state() {
 
 /// Loads the hourly attack counts of nine honeypots, with one source per honeypot.
 fn honeypots() -> Option<(Arc<FixedStore>, Vec<String>)> {
-    let path = "../../shared/data/honeypot/attacks-per-hour.csv";
-    let text = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).ok()?;
+    let text = std::fs::read_to_string(testkit::data("honeypot/attacks-per-hour.csv")?).unwrap();
     let mut lines = text.lines();
-    let names: Vec<String> = lines.next()?.split(',').skip(1).map(str::to_owned).collect();
+    let names: Vec<String> = lines.next().unwrap().split(',').skip(1).map(str::to_owned).collect();
     let names = names[..names.len() - 1].to_vec();
     let mut history = History::default();
     for (hour, line) in (HONEYPOT_START..).zip(lines) {
         let mut counts = HourCounts { hour, node: 1, ..HourCounts::default() };
         for (name, count) in names.iter().zip(line.split(',').skip(1)) {
-            counts.add(name, CounterKind::Attacks(FindingClass::BruteForce), count.parse().ok()?);
+            counts.add(
+                name,
+                CounterKind::Attacks(FindingClass::BruteForce),
+                count.parse().unwrap(),
+            );
         }
         history.add(&counts);
     }
@@ -227,10 +229,7 @@ const HONEYPOT_START: i64 = 378_432;
 
 #[tokio::test(flavor = "current_thread")]
 async fn intervals_reach_nominal_coverage_on_honeypot_data() {
-    let Some((hours, names)) = honeypots() else {
-        println!("skipped: the data of the honeypots is not there");
-        return;
-    };
+    let Some((hours, names)) = honeypots() else { return };
     let from = HONEYPOT_START + 4 * WEEK;
     let harness = Harness::start(hours, from).await;
     for hour in from..=from + WEEK {

@@ -86,8 +86,7 @@ mod tests {
     #[test]
     fn named_zone_follows_daylight_saving_time() {
         let Ok(zone) = "America/New_York".parse::<Timezone>() else {
-            println!("skipped: tzdata is not installed");
-            return;
+            return testkit::skip("tzdata is not installed");
         };
         let (january, july) = (1_767_600_000, 1_783_000_000);
         let offset = |secs: i64| zone.offset_at(Timestamp::from_micros(secs * 1_000_000));

@@ -294,8 +294,7 @@ mod tests {
         let path = dir.path().join("pipe");
         let status = std::process::Command::new("mkfifo").arg(&path).status();
         if !status.is_ok_and(|s| s.success()) {
-            println!("skipped: no mkfifo here");
-            return;
+            return testkit::skip("mkfifo cannot create a pipe");
         }
         let w = walk(&[path]);
         assert_eq!(w.inputs[0].size, None);

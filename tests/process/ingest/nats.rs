@@ -17,16 +17,13 @@ impl NatsServer {
     /// Starts a server and configures the site's first node for it. Returns `None` if
     /// `nats-server` is not installed.
     pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Option<Self> {
+        testkit::require_program("nats-server").then_some(())?;
         let (port, file) = (ports(2), site.dir.join("nats.conf"));
         std::fs::write(&file, format!("max_payload: 8MB\n{config}")).unwrap();
         let mut server = Command::new("nats-server");
         server.args(["-js", "-a", "127.0.0.1", "-p", &port.to_string(), "-c"]).arg(file);
         let server = server.arg("-sd").arg(site.dir.join("bus")).stderr(Stdio::null()).spawn();
-        let Ok(server) = server else {
-            println!("skipped: nats-server is not installed");
-            return None;
-        };
-        let bus = Self { port, _server: ChildGuard(server) };
+        let bus = Self { port, _server: ChildGuard(server.unwrap()) };
         let stream = json!({ "name": "logs", "subjects": ["logs.>"], "storage": "file" });
         bus.create("STREAM.CREATE.logs", &stream, "logs");
         let consumer = json!({ "stream_name": "logs", "config": {

@@ -2,7 +2,7 @@
 //! quiet on attack-free days and find attacks among normal traffic.
 
 use crate::support::days::{run_logs, run_scenario};
-use crate::support::{data, files_under};
+use crate::support::files_under;
 use detection::rules::RuleSet;
 use domain::{FindingClass, Severity};
 use std::sync::Arc;
@@ -46,10 +46,7 @@ fn tunnel_and_beacon_are_found_among_busy_hosts() {
 
 #[test]
 fn attackers_in_public_captures_are_found() {
-    let Some(captures) = data("zeek") else {
-        eprintln!("left out: there are no public captures beside the project");
-        return;
-    };
+    let Some(captures) = testkit::data("zeek") else { return };
     let rules = built_in_rules();
     for (capture, attacker, class) in [
         ("portscan-002", "172.16.1.11", FindingClass::Scan),

@@ -1,7 +1,7 @@
 //! Tests that every public SigmaHQ positive sample whose rule is available fires through
 //! Watchfire's event view and routing. Skipped if the data is absent.
 
-use crate::support::{data, events, files_under};
+use crate::support::{events, files_under};
 use detection::rules::{EventView, RuleSet, WindowValues};
 use std::collections::BTreeSet;
 use std::fs;
@@ -25,7 +25,7 @@ fn rule_ids(info: &str) -> Vec<String> {
 
 #[test]
 fn public_positives_fire() {
-    let Some(root) = data("sigma") else { return println!("skipped: no sigma data") };
+    let Some(root) = testkit::data("sigma") else { return };
     let files: Vec<(String, String)> = files_under(&root.join("rules"), "yml")
         .into_iter()
         .map(|p| (p.display().to_string(), fs::read_to_string(&p).expect("readable rule")))

@@ -8,17 +8,8 @@ use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-fn root() -> Option<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
-    if !root.is_dir() {
-        println!("skipped: no shared data here");
-        return None;
-    }
-    Some(root)
-}
-
 fn collect_files(dir: &Path, into: &mut Vec<PathBuf>) {
-    let Ok(entries) = std::fs::read_dir(dir) else { return };
+    let entries = std::fs::read_dir(dir).unwrap();
     let mut paths: Vec<PathBuf> = entries.flatten().map(|e| e.path()).collect();
     paths.sort();
     for path in paths {
@@ -73,10 +64,10 @@ const MALFORMED: [(&str, u64, &str); 5] = [
 
 #[test]
 fn real_logs_quarantine_only_malformed_records() {
-    let Some(root) = root() else { return };
     let mut all = Vec::new();
-    for dir in ["zeek", "zeek-json", "suricata", "sshd", "iot-23"] {
-        collect_files(&root.join(dir), &mut all);
+    for name in ["zeek", "zeek-json", "suricata", "sshd", "iot-23"] {
+        let Some(dir) = testkit::data(name) else { return };
+        collect_files(&dir, &mut all);
     }
     let mut classes: BTreeMap<EventClass, u64> = BTreeMap::new();
     for path in all {
@@ -125,9 +116,9 @@ fn real_logs_quarantine_only_malformed_records() {
 
 #[test]
 fn sigma_regression_events_have_flat_field_names() {
-    let Some(root) = root() else { return };
+    let Some(dir) = testkit::data("sigma/regression") else { return };
     let mut all = Vec::new();
-    collect_files(&root.join("sigma/regression"), &mut all);
+    collect_files(&dir, &mut all);
     let mut read = 0;
     for path in all.iter().filter(|p| p.extension().is_some_and(|e| e == "json")) {
         let (decoder, events) = decode(&bytes(path));
@@ -147,8 +138,7 @@ fn sigma_regression_events_have_flat_field_names() {
 
 #[test]
 fn real_sshd_logon_counts_match_line_counts() {
-    let Some(root) = root() else { return };
-    let path = root.join("sshd/OpenSSH_2k.log");
+    let Some(path) = testkit::data("sshd/OpenSSH_2k.log") else { return };
     let text = String::from_utf8_lossy(&bytes(&path)).into_owned();
     let lines = |word: &str| text.lines().filter(|l| l.contains(word)).count();
     let (_, events) = decode(text.as_bytes());

@@ -87,7 +87,7 @@ impl Drop for TempDir {
 pub struct Namespace(String);
 
 impl Namespace {
-    /// Creates a namespace in which `program` can run. Prints a skip message and returns `None` if
+    /// Creates a namespace in which `program` can run. Reports a skip and returns `None` if
     /// that is impossible.
     pub fn with(program: &str) -> Option<Self> {
         static COUNT: AtomicU32 = AtomicU32::new(0);
@@ -99,7 +99,7 @@ impl Namespace {
         let found = run(&words(&["sh", "-c", "command -v \"$0\"", program]), "");
         let error = created.error().or_else(|| found.error());
         if let Some(error) = &error {
-            eprintln!("skipped: {program} cannot be run in a network namespace: {error}");
+            testkit::skip(&format!("cannot run {program} in a network namespace: {error}"));
         }
         error.is_none().then_some(namespace)
     }

@@ -8,12 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Reads an example, or returns `None` if the public data set is missing.
 fn example(name: &str) -> Option<String> {
-    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/cacao/soarca/examples");
-    let text = std::fs::read_to_string(format!("{dir}/{name}-playbook.json")).ok();
-    if text.is_none() {
-        println!("skipped: no example {name}");
-    }
-    text
+    let path = testkit::data(&format!("cacao/soarca/examples/{name}-playbook.json"))?;
+    Some(std::fs::read_to_string(path).unwrap())
 }
 
 /// Imports an example.

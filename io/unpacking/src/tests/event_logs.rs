@@ -220,9 +220,8 @@ fn recursive_template_terminates() {
 }
 
 /// Returns the paths of event logs from real attacks.
-fn real_logs() -> Vec<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/evtx-mitre");
-    let dirs = std::fs::read_dir(&root).into_iter().flatten().flatten();
+fn real_logs(root: &Path) -> Vec<PathBuf> {
+    let dirs = std::fs::read_dir(root).unwrap().flatten();
     let files = dirs.filter_map(|dir| std::fs::read_dir(dir.path()).ok()).flatten();
     let mut files: Vec<_> = files.flatten().map(|file| file.path()).collect();
     files.retain(|file| file.extension().is_some_and(|e| e == "evtx"));
@@ -232,10 +231,9 @@ fn real_logs() -> Vec<PathBuf> {
 
 #[test]
 fn real_logs_are_read_without_problems() {
-    let files = real_logs();
-    if files.is_empty() {
-        println!("skipped: no event logs beside this folder");
-    }
+    let Some(root) = testkit::data("evtx-mitre") else { return };
+    let files = real_logs(&root);
+    assert!(!files.is_empty());
     for path in files {
         let read = file(std::fs::read(&path).unwrap());
         assert!(read.error.is_none() && read.problems.is_empty(), "{path:?}: {:?}", read.problems);

@@ -132,8 +132,7 @@ mod tests {
     fn write_error_names_file_and_devices_skip_sync() {
         let full = Path::new("/dev/full");
         if !full.exists() {
-            println!("skipped: no /dev/full here");
-            return;
+            return testkit::skip("/dev/full does not exist");
         }
         let error = FindingsOutput::create(full).unwrap().append("one\n").unwrap_err();
         assert!(error.to_string().starts_with("/dev/full: No space"), "{error}");

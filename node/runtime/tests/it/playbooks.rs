@@ -80,9 +80,8 @@ fn malformed_or_oversized_document_is_rejected() {
 
 #[test]
 fn third_party_playbooks_are_accepted() {
-    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/cacao/soarca/examples");
-    let Ok(files) = std::fs::read_dir(dir) else { return println!("skipped: no playbooks") };
-    for file in files {
+    let Some(dir) = testkit::data("cacao/soarca/examples") else { return };
+    for file in std::fs::read_dir(dir).unwrap() {
         let path = file.unwrap().path();
         let name = playbook_name(&std::fs::read(&path).unwrap());
         assert!(name.is_ok(), "{}: {name:?}", path.display());

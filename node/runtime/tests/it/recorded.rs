@@ -10,12 +10,7 @@ use std::path::PathBuf;
 
 /// Returns the files of data set `name` that have the given suffix, grouped by parent directory.
 fn recordings(name: &str, suffix: &str) -> Option<BTreeMap<PathBuf, Vec<InputLocation>>> {
-    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
-    let root = PathBuf::from(root).join(name);
-    if !root.is_dir() {
-        println!("skipped: no {name}");
-        return None;
-    }
+    let root = testkit::data(name)?;
     let mut found: BTreeMap<PathBuf, Vec<InputLocation>> = BTreeMap::new();
     for input in walk(&[root]).inputs {
         let path = PathBuf::from(input.location.to_string());

@@ -9,13 +9,6 @@ use parsers::{Decoder, DecoderOptions};
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
 
-/// Returns a directory of the public data sets next to the project, if it exists.
-pub fn data(name: &str) -> Option<PathBuf> {
-    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
-    let path = Path::new(root).join(name);
-    path.is_dir().then_some(path)
-}
-
 /// Returns all files with `extension` under `dir`, sorted.
 pub fn files_under(dir: &Path, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();

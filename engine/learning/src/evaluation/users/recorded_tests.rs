@@ -5,8 +5,6 @@ use super::*;
 use crate::evaluation::metrics::RankingMetrics;
 use domain::entropy::Rng;
 
-const COMMANDS: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/masquerade/commands");
 const SEEDS: u64 = 12;
 const TRAINING_BLOCKS: usize = 25;
 
@@ -15,16 +13,15 @@ type Blocks = Vec<Vec<String>>;
 /// Loads the 50 clean blocks of each account.
 #[expect(clippy::disallowed_methods, reason = "a public set is read by its test")]
 fn recorded() -> Option<Vec<Blocks>> {
-    let read = |n| std::fs::read_to_string(format!("{COMMANDS}/user{n}.txt")).ok();
+    let dir = testkit::data("masquerade/commands")?;
+    let read = |n| std::fs::read_to_string(dir.join(format!("user{n}.txt"))).ok();
     let blocks = |text: String| {
         let commands: Vec<String> = text.lines().take(5_000).map(Into::into).collect();
         commands.chunks(100).map(<[_]>::to_vec).collect()
     };
     let all: Vec<Blocks> = (0..40).filter_map(read).map(blocks).collect();
-    if all.is_empty() {
-        println!("not run: {COMMANDS} is not there");
-    }
-    (!all.is_empty()).then_some(all)
+    assert_eq!(all.len(), 35, "the data set is incomplete");
+    Some(all)
 }
 
 /// Inserts a run of impostor blocks into each account, where `run[i]` is the number of impostor

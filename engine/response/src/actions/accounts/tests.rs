@@ -29,7 +29,7 @@ impl Machine {
         let add = run(&machine.argv(&["sh", "-c", add]), "");
         let error = copy.error().or(add.error());
         if let Some(error) = &error {
-            eprintln!("skipped: accounts cannot be tried on a copy: {error}");
+            testkit::skip(&format!("cannot create accounts in a copy of /etc: {error}"));
         }
         error.is_none().then_some(machine)
     }

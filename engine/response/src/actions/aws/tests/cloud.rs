@@ -31,7 +31,7 @@ impl Moto {
         let mut stdout = BufReader::new(child.stdout.take().unwrap());
         let is_ready = stdout.read_line(&mut String::new()).unwrap() > 0;
         if !is_ready {
-            eprintln!("skipped: Python lacks moto's server or awscli");
+            testkit::skip("Python lacks moto's server or awscli");
         }
         is_ready.then_some(Self { child: RefCell::new((child, stdout)), namespace })
     }
