@@ -1,6 +1,7 @@
 //! Tests of the HTTP API on a multi-process cluster, as used by API clients and browsers.
 
 use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::command::signal_process;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -76,8 +77,7 @@ pub fn admin_session(dir: &Path, first: u16) -> String {
 /// Kills a node with SIGKILL.
 pub fn kill(dir: &Path, node: &str) {
     for id in processes(dir, node) {
-        let killed = Command::new("kill").args(["-9", &id.to_string()]).status().unwrap();
-        assert!(killed.success());
+        assert!(signal_process(id, "KILL"));
     }
 }
 

@@ -1,14 +1,14 @@
 //! Tests of multi-process clusters: consensus, surviving SIGKILL of the leader, and resuming after
 //! a full shutdown. Also holds the helpers that start such clusters.
 
-use crate::command::{signal, watchfire};
+use crate::command::{signal, signal_process, watchfire};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::Read as _;
 use std::net::TcpListener;
 use std::path::Path;
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Output, Stdio};
 use std::sync::{Mutex, PoisonError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -150,8 +150,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
     // After the leader is killed, the others still commit and report the missing node.
     let killed = leader(dir).unwrap();
     let [process] = processes(dir, &killed)[..] else { panic!("which process is it?") };
-    let kill = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
-    assert!(kill.success());
+    assert!(signal_process(process, "KILL"));
     until("the others agree", || cluster(dir, &["flag", "second", "2"]).ok());
     let printed = cluster(dir, &["status"]).unwrap_err();
     assert!(printed.contains(&format!("{killed:12} unreachable")), "{printed}");

@@ -18,8 +18,14 @@ pub fn watchfire(dir: &Path) -> Command {
 
 /// Sends the named signal to `child`.
 pub fn signal(child: &Child, name: &str) {
-    let sent = Command::new("kill").args([format!("-{name}"), child.id().to_string()]).status();
-    assert!(sent.unwrap().success());
+    assert!(signal_process(child.id(), name));
+}
+
+/// Sends the named signal to a process and returns whether that succeeded. Uses the shell's
+/// built-in `kill`, because minimal systems lack the program.
+#[must_use]
+pub fn signal_process(id: u32, name: &str) -> bool {
+    Command::new("sh").args(["-c", &format!("kill -s {name} {id}")]).status().unwrap().success()
 }
 
 fn run(dir: &Path, arguments: &[&str]) -> Output {

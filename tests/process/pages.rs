@@ -2,9 +2,9 @@
 
 use crate::browser::Driver;
 use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::command::signal_process;
 use crate::conn::Conn;
 use std::path::Path;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 /// Time limit for a log line to appear as a finding, and for one user's action to be visible to
@@ -73,8 +73,7 @@ fn analyst_sees_new_finding_and_labels_it() {
     // When the serving node dies, the page fails over to another node.
     let here = ann.url();
     for id in processes(dir, "eu-1") {
-        let killed = Command::new("kill").args(["-9", &id.to_string()]).status().unwrap();
-        assert!(killed.success());
+        assert!(signal_process(id, "KILL"));
     }
     until("another node has the page", || (ann.url() != here).then_some(()));
     ann.wait_for_text("h1", "ws1.corp.example");

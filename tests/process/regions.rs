@@ -1,11 +1,11 @@
 //! Tests of region failover, drain and failback with real processes.
 
 use crate::cluster::{TestCluster, leader, ports, processes, run, until};
-use crate::command::watchfire;
+use crate::command::{signal_process, watchfire};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 /// Time limit for a failover on a machine that is also running other tests.
@@ -48,8 +48,7 @@ fn killed_region_fails_over_in_time_and_fails_back() {
     // Kill the leader, which is also the only node of its region.
     let killed = leader(dir).unwrap();
     let [process] = processes(dir, &killed)[..] else { panic!("which process is it?") };
-    let kill = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
-    assert!(kill.success());
+    assert!(signal_process(process, "KILL"));
     let since = Instant::now();
     until("others act for all", || {
         let all = workloads(dir)?;

@@ -1,6 +1,7 @@
 //! Tests of response actions against a real firewall, in a dedicated network namespace.
 
 use crate::cluster::{text, until};
+use crate::command::signal_process;
 use serde_json::Value;
 use std::fs::{self, File};
 use std::os::unix::fs::PermissionsExt as _;
@@ -70,7 +71,7 @@ impl Site {
     /// Kills the node with SIGKILL.
     fn kill(&mut self) {
         for id in crate::cluster::processes(&self.dir, "eu-1") {
-            let _gone = Command::new("kill").args(["-9", &id.to_string()]).status();
+            let _gone = signal_process(id, "KILL");
         }
         if let Some(mut up) = self.up.take() {
             let _ended = up.kill().and_then(|()| up.wait());

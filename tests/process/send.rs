@@ -2,14 +2,14 @@
 //! acknowledged event has a verdict on the surviving nodes' disks.
 
 use crate::cluster::{TestCluster, ports, processes, until};
-use crate::command::watchfire;
+use crate::command::{signal_process, watchfire};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs;
 use std::io::Write as _;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 use store::Store;
@@ -62,8 +62,7 @@ pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -
 
 pub fn kill(dir: &Path, node: &str) {
     for process in processes(dir, node) {
-        let status = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
-        assert!(status.success());
+        assert!(signal_process(process, "KILL"));
     }
 }
 
