@@ -1,8 +1,9 @@
 //! Tests of role permissions and sessions.
 
 use crate::api::{API_PORT_OFFSET, http_request};
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::limits::key;
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -30,7 +31,7 @@ fn post(port: u16, path: &str, auth: &str, content_type: &str, body: &str) -> u1
 #[test]
 fn shipper_key_can_only_send_logs() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(11));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     wait_for_api(port);
     let auth = key(dir, "shipper");
@@ -72,7 +73,7 @@ fn sign_in_by_link(dir: &Path, port: u16) -> String {
 #[test]
 fn password_change_requires_current_password_or_new_link() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(16));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &["--regions", "eu"]);
     wait_for_api(port);
     let set = |session: &str, body| {

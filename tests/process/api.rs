@@ -1,7 +1,8 @@
 //! Tests of the HTTP API on a multi-process cluster, as used by API clients and browsers.
 
-use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, processes, run, text, until};
 use crate::command::signal_process;
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -100,7 +101,7 @@ fn check_metrics(metrics: &str) {
 fn any_node_serves_the_api_even_after_the_first_fails() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    let first = ports(32);
+    let first = reserve_ports();
     let _up = TestCluster::start(dir, first, &[]);
     let cookie = admin_session(dir, first);
 

@@ -1,9 +1,10 @@
 //! Bundle rollout in a multi-process cluster: a good bundle reaches all nodes, and a poisoned one
 //! is rolled back.
 
-use crate::cluster::{TestCluster, ports, text, until};
+use crate::cluster::{TestCluster, text, until};
 use crate::command::watchfire;
 use crate::conn::Conn;
+use crate::ports::reserve_ports;
 use detection::bundle::Bundle;
 use detection::calibration::Calibrator;
 use serde_json::Value;
@@ -68,7 +69,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     }
     run(dir, &["train", "good.log", "--output", "good.model"]).unwrap();
     poison(dir);
-    let _up = TestCluster::start(dir, ports(28), &[]);
+    let _up = TestCluster::start(dir, reserve_ports(), &[]);
     run(dir, &["bundle", "register", "nothing.model"]).unwrap_err();
     let refused = run(dir, &["bundle", "register", "good.log"]).unwrap_err();
     assert!(refused.contains("does not pass its test"), "{refused}");

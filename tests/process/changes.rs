@@ -2,8 +2,9 @@
 //! playbook runs.
 
 use crate::api::{http_request, kill};
-use crate::cluster::{TestCluster, leader, ports, run, text, until};
+use crate::cluster::{TestCluster, leader, run, text, until};
 use crate::limits::{key, loss_count, metrics, value, warnings};
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -16,7 +17,7 @@ fn succeed(dir: &Path, arguments: &[&str]) -> String {
 #[test]
 fn exactly_one_conditional_change_wins_across_nodes() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(17));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     let auth = key(dir, "analyst");
     let line = |n| {
@@ -78,7 +79,7 @@ fn write_playbook(dir: &Path, port: u16) {
 #[test]
 fn change_that_times_out_has_an_unknown_outcome() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (&temp.path().canonicalize().unwrap(), ports(18));
+    let (dir, port) = (&temp.path().canonicalize().unwrap(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     write_playbook(dir, port);
     std::fs::write(dir.join("list.txt"), "203.0.113.9\n").unwrap();
@@ -106,7 +107,7 @@ fn change_that_times_out_has_an_unknown_outcome() {
 #[test]
 fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(19));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &["--regions", "eu"]);
     // The single node leaves the second reserved port unused.
     write_playbook(dir, port + 1);

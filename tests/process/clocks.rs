@@ -1,8 +1,9 @@
 //! Tests that wrong clocks and backfills neither hide attacks nor cause false ones.
 
-use crate::cluster::{TestCluster, ports, until};
+use crate::cluster::{TestCluster, until};
 use crate::floods::{entities, failure, findings, output, sshd};
 use crate::limits::{key, loss_count, metrics, warnings};
+use crate::ports::reserve_ports;
 use std::path::Path;
 
 const DAY: i64 = 86_400;
@@ -32,7 +33,7 @@ fn typos(day: i64, address: &str) -> impl Iterator<Item = String> {
 #[test]
 fn cluster_finds_only_real_attacks_despite_clock_skew() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(16));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     let attackers = ["45.0.0.1", "45.0.0.2", "45.0.0.3", "45.0.0.4"];
     for (ahead, attacker) in [90, 7_200, 365 * DAY].into_iter().zip(attackers) {

@@ -2,14 +2,13 @@
 //! a full shutdown. Also holds the helpers that start such clusters.
 
 use crate::command::{signal, signal_process, watchfire};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::Read as _;
-use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Output, Stdio};
-use std::sync::{Mutex, PoisonError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -41,20 +40,6 @@ pub fn until<T>(description: &str, mut poll: impl FnMut() -> Option<T>) -> T {
         assert!(since.elapsed() < WAIT_TIMEOUT, "not within {WAIT_TIMEOUT:?}: {description}");
         sleep(Duration::from_millis(50));
     }
-}
-
-/// Reserves three consecutive free ports that no other test in this run has received. They should
-/// stay below 32,768, where the ephemeral port range starts.
-pub fn ports(thousand: u16) -> u16 {
-    static RESERVED: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
-    let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
-    let first = thousand * 1_000 + (std::process::id() % 300) as u16 * 3;
-    let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
-    let mut all = (first..first + 999).step_by(3);
-    let found = all.find(|p| !reserved.contains(p) && (*p..p + 3).all(free));
-    let found = found.expect("there are three free ports");
-    reserved.insert(found);
-    found
 }
 
 /// A `watchfire up` cluster that is killed on drop.
@@ -122,7 +107,7 @@ pub fn leader(dir: &Path) -> Option<String> {
 fn cluster_survives_leader_kill_and_full_restart() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let port = ports(21);
+    let port = reserve_ports();
     let up = TestCluster::start(dir, port, &[]);
     // A second `up` reports the running process and changes nothing.
     let config = || std::fs::read(dir.join("watchfire-cluster/eu-1.toml")).unwrap();
@@ -202,7 +187,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
 fn first_node_rejoins_after_losing_its_disk() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let port = ports(35);
+    let port = reserve_ports();
     let stop = |mut up: TestCluster| {
         signal(&up.child, "TERM");
         up.child.wait().unwrap();
@@ -267,7 +252,7 @@ fn setup_errors_are_actionable() {
     for file in ["ca.pem", "eu-1.pem", "eu-1.key"] {
         std::fs::copy(dir.join("ca").join(file), dir.join("etc").join(file)).unwrap();
     }
-    let port = ports(23);
+    let port = reserve_ports();
     let config = std::fs::read_to_string(dir.join("etc/eu-1.toml")).unwrap();
     let config = config.replace("0.0.0.0:7800", &format!("127.0.0.1:{port}"));
     let seeds = config.lines().find(|line| line.starts_with("seeds")).unwrap();

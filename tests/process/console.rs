@@ -1,6 +1,7 @@
 //! Tests of the terminal console, driven by key presses through tmux.
 
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
@@ -40,7 +41,7 @@ fn incident_can_be_opened_and_labelled() {
     }
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let _up = TestCluster::start(dir, ports(9), &[]);
+    let _up = TestCluster::start(dir, reserve_ports(), &[]);
     let cleared = serde_json::json!({
         "EventTime": "2026-12-22T05:00:00Z", "Hostname": "ws1.corp.example", "EventID": 1102,
         "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",

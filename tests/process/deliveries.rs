@@ -1,8 +1,9 @@
 //! Tests that notifications survive recoverable rejections, and that delivery failures are visible.
 
 use crate::api::http_request;
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::limits::{key, loss_count, metrics, value, warnings};
+use crate::ports::reserve_ports;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
@@ -147,7 +148,7 @@ struct Cluster {
 
 impl Cluster {
     fn start() -> Self {
-        let (temp, port) = (tempfile::tempdir().unwrap(), ports(15));
+        let (temp, port) = (tempfile::tempdir().unwrap(), reserve_ports());
         let up = TestCluster::start(temp.path(), port, &[]);
         Self { _up: up, auth: key(temp.path(), "admin"), temp, port }
     }

@@ -1,10 +1,10 @@
 //! Tests of the files in `deploy/`: the templates boot, and the image's root file system runs both
 //! on its own and as configured for Compose.
 
-use crate::cluster::{ports, until};
+use crate::cluster::until;
 use crate::command::{signal, watchfire};
+use crate::ports::reserve_ports;
 use std::fs;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
@@ -60,15 +60,13 @@ fn wait_ready(dir: &Path, name: &str) {
 }
 
 /// Boots a template on loopback by running the commands that `config template` prints.
-fn boot_template(regions: &str, names: &[&str], thousand: u16) {
+fn boot_template(regions: &str, names: &[&str]) {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     let template = ["config", "template", regions, "--cluster", "prod", "--out", "etc"];
     let printed = run_ok(watchfire(dir).args(template));
     // The "Edit the addresses" step.
-    let first = thousand * 1_000 + (std::process::id() % 100) as u16 * 8;
-    let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
-    let port = (first..first + 990).find(|p| (*p..p + 5).all(free)).unwrap();
+    let port = reserve_ports();
     for file in names.iter().chain(&["operator"]) {
         let path = dir.join("etc").join(file).with_extension("toml");
         let mut config = fs::read_to_string(&path).unwrap();
@@ -127,17 +125,17 @@ fn check_rejoin(dir: &Path, name: &str, founder: &mut Node) {
 
 #[test]
 fn one_region_template_boots() {
-    boot_template("1-region", &["eu-1", "eu-2", "eu-3"], 31);
+    boot_template("1-region", &["eu-1", "eu-2", "eu-3"]);
 }
 
 #[test]
 fn three_region_template_boots() {
-    boot_template("3-region", &["eu-1", "us-1", "ap-1"], 32);
+    boot_template("3-region", &["eu-1", "us-1", "ap-1"]);
 }
 
 #[test]
 fn five_region_template_boots() {
-    boot_template("5-region", &["eu-1", "us-1", "ap-1", "sa-1", "af-1"], 33);
+    boot_template("5-region", &["eu-1", "us-1", "ap-1", "sa-1", "af-1"]);
 }
 
 #[test]
@@ -208,7 +206,7 @@ fn compose_cluster_is_reachable_from_the_host() {
         return testkit::skip("only root can enter the image as its user");
     }
     // The configured ports are fixed, so replace them with free ones.
-    let port = ports(34);
+    let port = reserve_ports();
     for file in ["operator.toml", "eu-1/eu-1.toml", "us-1/us-1.toml", "ap-1/ap-1.toml"] {
         let mut config = fs::read_to_string(dir.join("etc").join(file)).unwrap();
         for n in 0..3 {

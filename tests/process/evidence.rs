@@ -2,8 +2,9 @@
 //! severity.
 
 use crate::api::{API_PORT_OFFSET, admin_session, http_request};
-use crate::cluster::{TestCluster, ports, until};
+use crate::cluster::{TestCluster, until};
 use crate::floods::{failure, findings, json, output, sshd};
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -113,7 +114,7 @@ fn console_page(port: u16, path: &str, session: &str) -> String {
 #[test]
 fn three_nodes_show_every_rule_and_every_incident() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(17));
+    let (dir, port) = (temp.path(), reserve_ports());
     write_logs(dir);
     let _up = TestCluster::start(dir, port, &[]);
     let (session, cluster) =

@@ -1,7 +1,8 @@
 //! Tests of `up --feed` and of logs that a node follows, including resuming after a restart.
 
-use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, processes, run, text, until};
 use crate::command::{signal, watchfire};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::fs;
@@ -34,7 +35,7 @@ fn feed_resumes_after_restart_without_duplicates() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     fs::write(dir.join("auth.log"), log()).unwrap();
-    let port = ports(13);
+    let port = reserve_ports();
     // A missing log must not stop the feed of an existing one.
     let feed = ["--feed", "auth.log", "--feed", "missing.log"];
     let up = TestCluster::start(dir, port, &feed);
@@ -62,7 +63,7 @@ fn feed_resumes_after_restart_without_duplicates() {
 fn node_follows_configured_logs() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    drop(TestCluster::start(dir, ports(11), &["--regions", "eu", "--nodes", "1"]));
+    drop(TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]));
     until("it has ended", || processes(dir, "eu-1").is_empty().then_some(()));
     let config = "watchfire-cluster/eu-1.toml";
     let original = fs::read_to_string(dir.join(config)).unwrap();

@@ -1,7 +1,8 @@
 //! Tests of `forecast --threats`, using the counts of a cluster node or of a standalone state file.
 
-use crate::cluster::{TestCluster, ports};
+use crate::cluster::TestCluster;
 use crate::command::watchfire;
+use crate::ports::reserve_ports;
 use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
@@ -47,7 +48,7 @@ fn stdout_of(output: &Output) -> String {
 fn node_forecasts_from_its_hourly_counts() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let up = TestCluster::start(dir, ports(28), &["--regions", "eu", "--nodes", "1"]);
+    let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]);
     fs::write(dir.join("auth.log"), log()).unwrap();
     let sent = run(dir, &["send", "auth.log", "--source", "gate", "--year", "2026"]);
     stdout_of(&sent);

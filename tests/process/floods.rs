@@ -1,6 +1,7 @@
 //! Tests that a flood yields one finding about its target and does not hide other attacks.
 
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
@@ -92,7 +93,7 @@ fn three_nodes_report_a_flood_as_one_finding() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     write_logs(dir);
-    let _up = TestCluster::start(dir, ports(15), &[]);
+    let _up = TestCluster::start(dir, reserve_ports(), &[]);
     output(dir, &["send", "conn.log"]);
     output(dir, &["send", "auth.log"]);
     for node in ["eu-1", "us-1", "ap-1"] {

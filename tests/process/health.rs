@@ -1,8 +1,9 @@
 //! Tests of a node's early warnings: its log, certificate expiry and clock skew.
 
-use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, processes, run, text, until};
 use crate::command::{signal, watchfire};
 use crate::nodes::ThreeNodes;
+use crate::ports::reserve_ports;
 use admin::adapters::cluster_files::{credentials, node_config, write_key_pair};
 use admin::renewal::CertificateRenewer;
 use cluster::tcp::TcpConnector;
@@ -52,7 +53,7 @@ fn wait_for_line(log: &Path, needle: &str) -> String {
 fn node_logs_only_timestamped_warnings() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let port = ports(13);
+    let port = reserve_ports();
     let up = TestCluster::start(dir, port, &["--regions", "eu", "--nodes", "2"]);
     let ca = ["ca", "issue", "ann", "--operator", "--folder", "watchfire-cluster"];
     assert!(run(dir, &ca).status.success());
@@ -114,7 +115,7 @@ fn node_status(dir: &Path) -> Value {
 fn certificate_expiry_is_reported_before_and_after() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let up = TestCluster::start(dir, ports(14), &["--regions", "eu"]);
+    let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]);
     let now = node_status(dir);
     assert_eq!((&now["certificate_days_left"], &now["warnings"]), (&json!(364), &json!([])));
     drop(up);
@@ -185,7 +186,7 @@ fn serve(dir: &Path) -> (Node, String) {
 fn node_renews_and_uses_its_certificate() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    drop(TestCluster::start(dir, ports(15), &["--regions", "eu"]));
+    drop(TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]));
     let (ca, address) = serve(dir);
     let config = dir.join("watchfire-cluster/eu-1.toml");
     let set_renewal_address = |address: &str| {

@@ -2,9 +2,9 @@
 //! `ss`, and needs an otherwise idle machine.
 
 use crate::cluster::{TestCluster, processes, run, until};
+use crate::ports::{MAX_NODES, reserve_ports};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::TcpListener;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -27,20 +27,13 @@ fn idle_nodes_cost_from_3_to_24_nodes() {
     }
 }
 
-/// Returns the first of `count` consecutive free ports.
-fn ports(count: usize) -> u16 {
-    let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
-    let mut firsts = (10_000..12_000).step_by(count);
-    let found = firsts.find(|first| (*first..first + count as u16).all(free));
-    found.expect("there are no free ports")
-}
-
 fn measure(per_region: usize) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let count = per_region * REGIONS.len();
+    assert!(count <= usize::from(MAX_NODES));
     let started = Instant::now();
-    let _up = TestCluster::start(dir, ports(count), &["--nodes", &per_region.to_string()]);
+    let _up = TestCluster::start(dir, reserve_ports(), &["--nodes", &per_region.to_string()]);
     let ready = started.elapsed();
     let names = || REGIONS.iter().flat_map(|r| (1..=per_region).map(move |n| (*r, n)));
     let mut regions: BTreeMap<u32, &str> = BTreeMap::new();

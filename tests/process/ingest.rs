@@ -4,10 +4,11 @@ mod accounting;
 mod nats;
 
 use crate::api::API_PORT_OFFSET;
-use crate::cluster::{TestCluster, ports, run, until};
+use crate::cluster::{TestCluster, run, until};
 use crate::conn::{Conn, HEADER};
 use crate::kills::NodeProcesses;
 use crate::limits::{key, metrics, value, warnings};
+use crate::ports::reserve_ports;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
@@ -31,7 +32,7 @@ struct Site {
 impl Site {
     fn start() -> (Self, TestCluster) {
         let directory = tempfile::tempdir().unwrap();
-        let (dir, port) = (directory.path().canonicalize().unwrap(), ports(3));
+        let (dir, port) = (directory.path().canonicalize().unwrap(), reserve_ports());
         let up = TestCluster::start(&dir, port, &[]);
         let (shipper, viewer) = (key(&dir, "shipper"), key(&dir, "viewer"));
         (Self { _directory: directory, dir, port, shipper, viewer }, up)
@@ -242,7 +243,7 @@ fn each_protocol_names_the_cause_when_nothing_is_parsed() {
 #[test]
 fn local_times_use_the_zone_configured_for_their_source() {
     let (site, up) = Site::start();
-    let syslog = ports(2);
+    let syslog = reserve_ports();
     std::fs::write(site.dir.join("auth.log"), attack("198.51.100.4", 100)).unwrap();
     site.configure(&format!(
         "[api.timezones]\nshipper = \"-05:00\"\n\

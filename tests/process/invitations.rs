@@ -1,7 +1,8 @@
 //! Tests of joining a multi-process cluster with an invitation token.
 
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::command::watchfire;
+use crate::ports::reserve_ports;
 use admin::adapters::enrollment::JoinToken;
 use serde_json::Value;
 use std::fs;
@@ -64,7 +65,7 @@ fn assert_refused(dir: &Path, token: &str, expected: &str) {
 fn node_joins_with_single_use_token() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let port = ports(12);
+    let port = reserve_ports();
     let _up = TestCluster::start(dir, port, &["--regions", "eu"]);
     let own = format!("127.0.0.1:{}", port + 1);
     let invitation = Invitation::start(dir, "watchfire-cluster", &[]);

@@ -1,8 +1,9 @@
 //! Repeatedly kills followers, the leader or all nodes while clients write to the control log. No
 //! acknowledged write may be lost or applied twice, and all logs must be equal at the end.
 
-use crate::cluster::{TestCluster, leader, ports, run, until};
+use crate::cluster::{TestCluster, leader, run, until};
 use crate::command::{signal, watchfire};
+use crate::ports::reserve_ports;
 use admin::operator;
 use domain::entropy::Rng;
 use host::entropy::random;
@@ -33,13 +34,13 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[test]
 fn node_kills_lose_no_acknowledged_write() {
-    run_kill_cycles(ports(14), &["--nodes", "1"], 6);
+    run_kill_cycles(reserve_ports(), &["--nodes", "1"], 6);
 }
 
 #[test]
 #[ignore = "takes six minutes or more: nine nodes, two hundred kills"]
 fn two_hundred_kills_lose_nothing_acknowledged() {
-    run_kill_cycles(ports(15), &["--nodes", "3"], 200);
+    run_kill_cycles(reserve_ports(), &["--nodes", "3"], 200);
 }
 
 /// State shared with the clients: their acknowledged writes and the stop flag.

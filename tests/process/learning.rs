@@ -3,10 +3,11 @@
 
 use crate::api::{admin_session, http_request, kill};
 use crate::bundle::{list, run, versions_in_use};
-use crate::cluster::{TestCluster, leader, ports, processes, until};
+use crate::cluster::{TestCluster, leader, processes, until};
 use crate::command::watchfire;
 use crate::conn::Conn;
 use crate::digest;
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{Seek, SeekFrom};
@@ -94,7 +95,7 @@ fn activate_manually(dir: &Path) {
 #[test]
 fn retrained_bundle_rolls_out_despite_kills() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (&temp.path().canonicalize().unwrap(), ports(4));
+    let (dir, port) = (&temp.path().canonicalize().unwrap(), reserve_ports());
     let up = TestCluster::start(dir, port, &[]);
     let cookie = admin_session(dir, port);
     assert!(run_line(dir, "learning run").contains("no class of events has enough"));
@@ -193,7 +194,7 @@ fn check_model_api(dir: &Path, port: u16, cookie: &str, version: u64) {
 #[test]
 fn schedule_and_labels_trigger_cycles() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (&temp.path().canonicalize().unwrap(), ports(5));
+    let (dir, port) = (&temp.path().canonicalize().unwrap(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     let cookie = admin_session(dir, port);
     let ask = |request_line: &str, body| http_request(port, request_line, &cookie, &body).unwrap();

@@ -2,9 +2,10 @@
 //! `detect`.
 
 use crate::api::{API_PORT_OFFSET, http_request};
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::command::watchfire;
 use crate::floods::{failure, json as json_output, output, sshd};
+use crate::ports::reserve_ports;
 use actors::losses::Loss;
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -66,7 +67,7 @@ fn limits_page_lists_exactly_the_kinds_of_loss() {
 #[test]
 fn new_cluster_exports_every_loss_counter_as_zero() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(14));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     let auth = key(dir, "viewer");
     for node in port..port + 3 {
@@ -81,7 +82,7 @@ fn new_cluster_exports_every_loss_counter_as_zero() {
 #[test]
 fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(14));
+    let (dir, port) = (temp.path(), reserve_ports());
     let mut up = TestCluster::start(dir, port, &["--regions", "eu"]);
     let auth = key(dir, "admin");
     crate::command::signal(&up.child, "TERM");
@@ -128,7 +129,7 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
 #[test]
 fn refusals_at_limits_reach_metrics_and_status() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(14));
+    let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
     let auth = key(dir, "admin");
     let create_key = |number: u16| {
@@ -198,7 +199,7 @@ fn detect_summary_counts_its_losses() {
 #[test]
 fn three_nodes_warn_of_dropped_hits_and_of_an_unusable_list() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(14));
+    let (dir, port) = (temp.path(), reserve_ports());
     write_indicator_logs(dir);
     let _up = TestCluster::start(dir, port, &[]);
     let auth = key(dir, "admin");

@@ -41,6 +41,7 @@ mod nodes;
 mod notify;
 mod packages;
 mod pages;
+mod ports;
 mod prometheus;
 mod quality;
 #[cfg(feature = "simulate")]

@@ -3,13 +3,12 @@
 
 use crate::cluster::{text, until};
 use crate::command::{signal, watchfire};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
 
 pub const NODE_NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
@@ -38,17 +37,6 @@ int clock_gettime(clockid_t clock, struct timespec *now) {
     return failed;
 }
 "#;
-
-/// Returns the first of three free ports from 20,000 upward. Successive callers in this process get
-/// different ranges.
-fn ports() -> u16 {
-    static CALLERS: AtomicU16 = AtomicU16::new(0);
-    let first = 20_000 + CALLERS.fetch_add(1, Ordering::Relaxed) % 8 * 120;
-    let start = first + (std::process::id() % 30) as u16 * 3;
-    let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
-    let found = (start..first + 118).step_by(3).find(|p| (*p..p + 3).all(free));
-    found.expect("there are no three free ports")
-}
 
 /// Three node processes in three regions.
 pub struct ThreeNodes {
@@ -88,7 +76,7 @@ impl ThreeNodes {
         let dir = temp.path();
         run_ok(watchfire(dir).args(["config", "template", "3-region", "--cluster", "prod"]));
         run_ok(watchfire(dir).args(["ca", "init", "prod", "--folder", "."]));
-        let port = ports();
+        let port = reserve_ports();
         for name in NODE_NAMES {
             let region = name.split('-').next().unwrap();
             run_ok(watchfire(dir).args(["ca", "issue", name, "--region", region, "--folder", "."]));

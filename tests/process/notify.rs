@@ -1,7 +1,8 @@
 //! Tests that a webhook receives every finding in a signed request, even across outages.
 
 use crate::api::http_request;
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
+use crate::ports::reserve_ports;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use ring::hmac;
@@ -120,7 +121,8 @@ fn assert_no_secret_leaks(dir: &Path, secrets: &[&str]) {
 fn signed_webhook_gets_every_finding_despite_outage() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let first = ports(5);
+    // The webhook closes its port for a while, so an ephemeral one could be taken in the meantime.
+    let (first, webhook_port) = (reserve_ports(), reserve_ports());
     let _up = TestCluster::start(dir, first, &[]);
     let created =
         text(&run(dir, &["access", "key", "shipper", "--role", "platform-operator"]).stdout);
@@ -128,7 +130,7 @@ fn signed_webhook_gets_every_finding_despite_outage() {
     // Findings that predate the channel are not sent.
     clear_log(first, &key, "before.example");
 
-    let webhook = TcpListener::bind("127.0.0.1:0").unwrap();
+    let webhook = TcpListener::bind(("127.0.0.1", webhook_port)).unwrap();
     let address = webhook.local_addr().unwrap();
     let url = format!("http://{address}/path-secret");
     let refused = run(dir, &["notify", "add", "soar", "webhook", &url]);

@@ -1,9 +1,10 @@
 //! Browser tests of the web console on a multi-process cluster.
 
 use crate::browser::Driver;
-use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, processes, run, text, until};
 use crate::command::signal_process;
 use crate::conn::Conn;
+use crate::ports::reserve_ports;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -23,7 +24,7 @@ fn analyst_sees_new_finding_and_labels_it() {
     let Some(driver) = Driver::start() else { return };
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let first = ports(8);
+    let first = reserve_ports();
     let _up = TestCluster::start(dir, first, &[]);
     let (ann, ben) = (driver.browser(dir), driver.browser(dir));
     for (browser, name) in [(&ann, "ann"), (&ben, "ben")] {
@@ -88,7 +89,7 @@ fn operator_actions_are_visible_to_other_users() {
     std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 4_000)).unwrap();
     let trained = run(dir, &["train", "good.log", "--output", "good.model"]);
     assert!(trained.status.success(), "{}", text(&trained.stderr));
-    let _up = TestCluster::start(dir, ports(8), &[]);
+    let _up = TestCluster::start(dir, reserve_ports(), &[]);
     for step in ["register good.model", "shadow 1"] {
         let arguments: Vec<&str> = ["bundle"].into_iter().chain(step.split(' ')).collect();
         assert!(run(dir, &arguments).status.success(), "{step}");
@@ -137,7 +138,7 @@ fn user_runs_experiment_and_opens_its_report() {
     let Some(driver) = Driver::start() else { return };
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let _up = TestCluster::start(dir, ports(7), &["--regions", "eu"]);
+    let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]);
     let ann = driver.browser(dir);
     ann.open(&invite(dir, "ann", "chaos-operator"));
     ann.wait_for_text("h1", "Nothing needs you");

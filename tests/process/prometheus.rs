@@ -1,8 +1,9 @@
 //! Tests that a real Prometheus can scrape a cluster using the configuration in `deploy`.
 
 use crate::api::{API_PORT_OFFSET, http_request};
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::conn::Conn;
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -70,7 +71,7 @@ fn prometheus_has_data_for_each_panel_and_each_alert() {
 
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let first = ports(6);
+    let first = reserve_ports();
     let _up = TestCluster::start(dir, first, &[]);
     // Delivery metrics exist per channel.
     assert!(run(dir, &["notify", "add", "archive", "file"]).status.success());

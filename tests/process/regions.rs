@@ -1,7 +1,8 @@
 //! Tests of region failover, drain and failback with real processes.
 
-use crate::cluster::{TestCluster, leader, ports, processes, run, until};
+use crate::cluster::{TestCluster, leader, processes, run, until};
 use crate::command::{signal_process, watchfire};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -41,7 +42,7 @@ fn run_ok(dir: &Path, arguments: &[&str]) -> String {
 fn killed_region_fails_over_in_time_and_fails_back() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let _up = TestCluster::start(dir, ports(29), &[]);
+    let _up = TestCluster::start(dir, reserve_ports(), &[]);
     let before = wait_until_home(dir);
     let printed = run_ok(dir, &["region", "status"]);
     assert!(printed.contains("balance 0.99"), "{printed}");
@@ -91,7 +92,7 @@ fn killed_region_fails_over_in_time_and_fails_back() {
 fn region_commands_match_their_plans() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let _up = TestCluster::start(dir, ports(30), &[]);
+    let _up = TestCluster::start(dir, reserve_ports(), &[]);
     let before = wait_until_home(dir);
     for order in ["drain", "failover", "isolate"] {
         let plan = run_ok(dir, &["region", order, "us", "--plan"]);

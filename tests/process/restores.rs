@@ -1,8 +1,9 @@
 //! Tests that acknowledged control log writes survive lost disks and restores from old backups
 //! under write load.
 
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::kills::{NodeProcesses, WriteLoad};
+use crate::ports::reserve_ports;
 use domain::entropy::Rng;
 use serde_json::Value;
 use std::fs;
@@ -15,13 +16,13 @@ const SEVERAL_ELECTIONS: Duration = Duration::from_secs(3);
 
 #[test]
 fn old_backups_and_lost_disks_lose_no_write() {
-    run_cycles(ports(12), 2);
+    run_cycles(reserve_ports(), 2);
 }
 
 #[test]
 #[ignore = "takes three minutes: twenty older folders, twenty lost disks"]
 fn twenty_old_backups_and_lost_disks_lose_no_write() {
-    run_cycles(ports(13), 20);
+    run_cycles(reserve_ports(), 20);
 }
 
 fn run_cycles(port: u16, cycles: usize) {

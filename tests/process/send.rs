@@ -1,8 +1,9 @@
 //! Sends events to a multi-process cluster while nodes are killed, and checks that every
 //! acknowledged event has a verdict on the surviving nodes' disks.
 
-use crate::cluster::{TestCluster, ports, processes, until};
+use crate::cluster::{TestCluster, processes, until};
 use crate::command::{signal_process, watchfire};
+use crate::ports::reserve_ports;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -142,7 +143,7 @@ fn logons(first: u32, count: u32) -> String {
 fn different_log_with_known_name_is_analyzed_in_full() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let _up = TestCluster::start(dir, ports(22), &["--regions", "eu", "--nodes", "1"]);
+    let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]);
     let counts = |result: &Value| {
         let count = |name: &str| result[name].as_u64().unwrap_or(u64::MAX);
         [count("events"), count("earlier"), count("judged"), count("left_out")]
@@ -191,7 +192,7 @@ fn different_log_with_known_name_is_analyzed_in_full() {
 fn send_times_out_without_acknowledgement() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let port = ports(31);
+    let port = reserve_ports();
     let up = TestCluster::start(dir, port, &["--regions", "eu", "--nodes", "1"]);
     let logs = ["1.log", "2.log", "3.log", "4.log", "5.log"];
     for (n, log) in (0..).zip(logs) {
@@ -221,12 +222,12 @@ const NODES: [&str; 3] = ["eu-1", "eu-2", "eu-3"];
 
 #[test]
 fn global_durability_survives_region_loss() {
-    send_with_kill(ports(24), &[], &REGIONS, "global", 700);
+    send_with_kill(reserve_ports(), &[], &REGIONS, "global", 700);
 }
 
 #[test]
 fn region_durability_survives_node_loss() {
-    send_with_kill(ports(25), &["--regions", "eu", "--nodes", "3"], &NODES, "region", 451);
+    send_with_kill(reserve_ports(), &["--regions", "eu", "--nodes", "3"], &NODES, "region", 451);
 }
 
 #[test]
@@ -234,8 +235,14 @@ fn region_durability_survives_node_loss() {
 fn fifty_regions_and_nodes_killed_without_losing_events() {
     for round in 0..50 {
         let after = 50 + round * 37;
-        send_with_kill(ports(26), &[], &REGIONS, "global", after);
-        send_with_kill(ports(27), &["--regions", "eu", "--nodes", "3"], &NODES, "region", after);
+        send_with_kill(reserve_ports(), &[], &REGIONS, "global", after);
+        send_with_kill(
+            reserve_ports(),
+            &["--regions", "eu", "--nodes", "3"],
+            &NODES,
+            "region",
+            after,
+        );
         println!("round {round} held");
     }
 }

@@ -1,15 +1,17 @@
 //! Follows a growing, rotating log into a cluster while the sender and a node are killed. Every
 //! line must be scored exactly once.
 
-use crate::cluster::{TestCluster, ports, processes, run, text, until};
+use crate::cluster::{TestCluster, processes, run, text, until};
 use crate::command::{signal, watchfire};
 use crate::follow::{wait, writer};
+use crate::ports::reserve_ports;
 use crate::send::{kill, scored_events};
 use std::fs::File;
 use std::path::Path;
 use std::process::{Child, Stdio};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::SeqCst;
 use std::thread::{sleep, spawn};
 use std::time::Duration;
 
@@ -37,7 +39,7 @@ fn follow_survives_rotation_kills_and_node_loss() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let names = ["eu-1", "eu-2", "eu-3"];
-    let up = TestCluster::start(dir, ports(20), &["--regions", "eu", "--nodes", "3"]);
+    let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "3"]);
     let stop = Arc::new(AtomicBool::new(false));
     let writing = spawn({
         let (dir, stop) = (dir.clone(), Arc::clone(&stop));

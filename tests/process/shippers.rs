@@ -1,8 +1,9 @@
 //! Tests that common log shippers work without any additional software.
 
 use crate::api::{API_PORT_OFFSET, http_request};
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::command::watchfire;
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
@@ -24,7 +25,7 @@ fn attack_shipped_by_rsyslog_is_detected() {
     }
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let first = ports(7);
+    let first = reserve_ports();
     let _up = TestCluster::start(dir, first, &[]);
     let created =
         text(&run(dir, &["access", "key", "shipper", "--role", "platform-operator"]).stdout);
@@ -87,7 +88,7 @@ fn syslog_is_accepted_over_tcp_and_tls() {
     }
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let (first, syslog_port) = (ports(7), ports(9));
+    let (first, syslog_port) = (reserve_ports(), reserve_ports());
     drop(TestCluster::start(dir, first, &["--regions", "eu"]));
     // The cluster's own CA issued the certificates of both the server and the client.
     let listeners = format!(
@@ -149,7 +150,7 @@ fn records_are_consumed_from_nats_stream() {
     }
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let (first, bus) = (ports(7), ports(9));
+    let (first, bus) = (reserve_ports(), reserve_ports());
     drop(TestCluster::start(dir, first, &["--regions", "eu"]));
     let config = dir.join("watchfire-cluster/eu-1.toml");
     let existing = std::fs::read_to_string(&config).unwrap();

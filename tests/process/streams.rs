@@ -2,8 +2,9 @@
 //! reconnects to another.
 
 use crate::api::{API_PORT_OFFSET, http_request};
-use crate::cluster::{TestCluster, ports, run, text, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::kills::NodeProcesses;
+use crate::ports::reserve_ports;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead as _, BufReader, Write as _};
@@ -15,13 +16,13 @@ use std::time::Duration;
 
 #[test]
 fn client_misses_nothing_when_switching_nodes() {
-    follow_with_kills(ports(10), 4);
+    follow_with_kills(reserve_ports(), 4);
 }
 
 #[test]
 #[ignore = "takes five minutes: fifty kills"]
 fn client_misses_nothing_across_fifty_kills() {
-    follow_with_kills(ports(33), 50);
+    follow_with_kills(reserve_ports(), 50);
 }
 
 /// An event stream client and the findings that it has received.

@@ -1,8 +1,9 @@
 //! Measures leader election and region failover times over many kills, and checks them against the
 //! documented bounds. Run these tests on an otherwise idle machine.
 
-use crate::cluster::{TestCluster, leader, ports, until};
+use crate::cluster::{TestCluster, leader, until};
 use crate::kills::{NodeProcesses, WriteLoad};
+use crate::ports::reserve_ports;
 use crate::regions::{wait_until_home, workloads};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -16,25 +17,25 @@ const REGION_KILLS: usize = 12;
 #[test]
 #[ignore = "it measures: three minutes alone"]
 fn a_killed_leader_is_replaced_within_a_second() {
-    measure_leader_failover(ports(16), &[], Duration::from_secs(1));
+    measure_leader_failover(reserve_ports(), &[], Duration::from_secs(1));
 }
 
 #[test]
 #[ignore = "it measures: six minutes alone"]
 fn a_killed_leader_is_replaced_within_3500_ms_over_wan() {
-    measure_leader_failover(ports(17), &["--wan", "80ms"], Duration::from_millis(3_500));
+    measure_leader_failover(reserve_ports(), &["--wan", "80ms"], Duration::from_millis(3_500));
 }
 
 #[test]
 #[ignore = "it measures: four minutes alone"]
 fn all_workloads_fail_over_within_five_seconds() {
-    measure_region_failover(ports(18), &[], Duration::from_secs(5));
+    measure_region_failover(reserve_ports(), &[], Duration::from_secs(5));
 }
 
 #[test]
 #[ignore = "it measures: five minutes alone"]
 fn all_workloads_fail_over_within_ten_seconds_over_wan() {
-    measure_region_failover(ports(19), &["--wan", "80ms"], Duration::from_secs(10));
+    measure_region_failover(reserve_ports(), &["--wan", "80ms"], Duration::from_secs(10));
 }
 
 /// Prints the distribution of `times` and returns its p95: the second longest of thirty, or the

@@ -1,6 +1,7 @@
 //! Tests the cross-node traces that an OTLP collector receives.
 
-use crate::cluster::{TestCluster, ports, run, until};
+use crate::cluster::{TestCluster, run, until};
+use crate::ports::reserve_ports;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
@@ -61,7 +62,7 @@ fn text(attributes: &[KeyValue], key: &str) -> String {
 fn trace_spans_two_nodes_from_ingest_to_finding() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let first = ports(7);
+    let first = reserve_ports();
     let two = ["--regions", "eu,us"];
     drop(TestCluster::start(dir, first, &two));
     let collector = TcpListener::bind("127.0.0.1:0").unwrap();

@@ -1,7 +1,8 @@
 //! Tests that `up` resumes a cluster with the user's edits and without removed nodes.
 
-use crate::cluster::{TestCluster, leader, ports, run, text, until};
+use crate::cluster::{TestCluster, leader, run, text, until};
 use crate::command::signal;
+use crate::ports::reserve_ports;
 use std::fs;
 
 fn stop(mut up: TestCluster) {
@@ -12,7 +13,7 @@ fn stop(mut up: TestCluster) {
 #[test]
 fn edits_survive_a_restart() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(16));
+    let (dir, port) = (temp.path(), reserve_ports());
     stop(TestCluster::start(dir, port, &["--regions", "eu"]));
     let files = ["eu-1.toml", "operator.toml"].map(|name| dir.join("watchfire-cluster").join(name));
     let read = || files.each_ref().map(|path| fs::read_to_string(path).unwrap());
@@ -32,7 +33,7 @@ fn edits_survive_a_restart() {
 #[test]
 fn cluster_resumes_without_a_removed_node() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), ports(16));
+    let (dir, port) = (temp.path(), reserve_ports());
     let up = TestCluster::start(dir, port, &[]);
     // A leader cannot be removed.
     let leader = until("there is a leader", || leader(dir));

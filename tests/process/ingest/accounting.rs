@@ -3,9 +3,10 @@
 
 use super::nats::NatsServer;
 use super::{HEC, LOGS, Site, failure};
-use crate::cluster::{ports, until};
+use crate::cluster::until;
 use crate::kills::NodeProcesses;
 use crate::limits::{key, metrics, value, warnings};
+use crate::ports::reserve_ports;
 use serde_json::json;
 use std::io::Write as _;
 use std::net::TcpStream;
@@ -43,7 +44,7 @@ fn count(all: &[String], source: &str, outcome: &str) -> u64 {
 #[test]
 fn received_equals_analyzed_plus_rejected_for_each_source() {
     let (site, up) = Site::start();
-    let (syslog, splunk) = (ports(2), key(&site.dir, "platform-operator"));
+    let (syslog, splunk) = (reserve_ports(), key(&site.dir, "platform-operator"));
     site.configure(&format!("[[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\n"));
     let bus = NatsServer::start(&site, "", 60);
     let _nodes = NodeProcesses::take_over(up, &site.dir);

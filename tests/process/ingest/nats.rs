@@ -1,8 +1,9 @@
 //! Tests against a real NATS server that redelivered messages are counted once.
 
 use super::{Site, attack, failure};
-use crate::cluster::{ports, until};
+use crate::cluster::until;
 use crate::kills::NodeProcesses;
+use crate::ports::reserve_ports;
 use crate::shippers::{ChildGuard, publish};
 use serde_json::{Value, json};
 use std::process::{Command, Stdio};
@@ -18,7 +19,7 @@ impl NatsServer {
     /// `nats-server` is not installed.
     pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Option<Self> {
         testkit::require_program("nats-server").then_some(())?;
-        let (port, file) = (ports(2), site.dir.join("nats.conf"));
+        let (port, file) = (reserve_ports(), site.dir.join("nats.conf"));
         std::fs::write(&file, format!("max_payload: 8MB\n{config}")).unwrap();
         let mut server = Command::new("nats-server");
         server.args(["-js", "-a", "127.0.0.1", "-p", &port.to_string(), "-c"]).arg(file);
