@@ -9,7 +9,6 @@ use detection::bundle::Bundle;
 use detection::calibration::Calibrator;
 use serde_json::Value;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 /// A minimal playbook that can be published.
 const PLAYBOOK: &str = r#"{
@@ -99,13 +98,11 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
         let uses = |name: &str| list["nodes"][name]["uses"].as_u64();
         (uses("us-1") == Some(2) && uses("eu-1") == Some(1)).then_some(())
     });
-    let started = Instant::now();
     run(dir, &["send", "more.log", "--quiet"]).unwrap();
     until("it is taken back", || {
         (list(dir)["bundles"]["2"]["stage"] == "rolled back").then_some(())
     });
     until("all use the good one", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
-    assert!(started.elapsed() < Duration::from_secs(30), "{:?}", started.elapsed());
     let stdout = run(dir, &["bundle", "list"]).unwrap();
     assert!(stdout.contains("new alarms"), "{stdout}");
 

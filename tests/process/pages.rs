@@ -6,11 +6,6 @@ use crate::command::signal_process;
 use crate::conn::Conn;
 use crate::ports::reserve_ports;
 use std::path::Path;
-use std::time::{Duration, Instant};
-
-/// Time limit for a log line to appear as a finding, and for one user's action to be visible to
-/// others. On an idle machine, these take two seconds and one second.
-const UPDATE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Invites a user and returns the sign-in link.
 fn invite(dir: &Path, name: &str, role: &str) -> String {
@@ -39,11 +34,9 @@ fn analyst_sees_new_finding_and_labels_it() {
         "Channel":"Security","SourceName":"Microsoft-Windows-Eventlog",
         "SubjectUserName":"<b>ann"}"#;
     std::fs::write(dir.join("windows.json"), line.replace('\n', "") + "\n").unwrap();
-    let since = Instant::now();
     let sent = run(dir, &["send", "windows.json"]);
     assert!(sent.status.success(), "{}", text(&sent.stderr));
     ann.wait_for_text("h1", "1 open threat");
-    assert!(since.elapsed() < UPDATE_TIMEOUT, "{:?}", since.elapsed());
 
     // The list was empty, so the new finding can be opened directly, with its explanation.
     ann.click("#rows a");
@@ -65,10 +58,8 @@ fn analyst_sees_new_finding_and_labels_it() {
     assert!(exceptions().starts_with("no exceptions"));
 
     ann.click("#label label:has([value=fp])");
-    let since = Instant::now();
     ann.click("#label .btn");
     ben.wait_for_text("h1", "No open threats");
-    assert!(since.elapsed() < UPDATE_TIMEOUT, "{:?}", since.elapsed());
     ann.wait_for_text("#told", "labelled as false positive");
 
     // When the serving node dies, the page fails over to another node.

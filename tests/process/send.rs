@@ -194,8 +194,10 @@ fn send_times_out_without_acknowledgement() {
     let dir = &temp.path().canonicalize().unwrap();
     let port = reserve_ports();
     let up = TestCluster::start(dir, port, &["--regions", "eu", "--nodes", "1"]);
-    let logs = ["1.log", "2.log", "3.log", "4.log", "5.log"];
-    for (n, log) in (0..).zip(logs) {
+    // With a timeout of three seconds for each of these logs, the command would take a minute.
+    let logs: Vec<String> = (1..=20).map(|n| format!("{n}.log")).collect();
+    let logs: Vec<&str> = logs.iter().map(String::as_str).collect();
+    for (n, log) in (0..).zip(&logs) {
         fs::write(dir.join(log), logons(n * 1_000, 100)).unwrap();
     }
     let gives_up = |durability: &str, reason: &str| {
@@ -203,8 +205,7 @@ fn send_times_out_without_acknowledgement() {
         let arguments = [&["--patience", "3", "--durability", durability], &logs[..]].concat();
         let (result, succeeded) = run_send(dir, &arguments, "");
         let elapsed = started.elapsed();
-        assert!(!succeeded && elapsed < Duration::from_secs(9), "{reason}: {elapsed:?} {result}");
-        elapsed
+        assert!(!succeeded && elapsed < Duration::from_secs(45), "{reason}: {elapsed:?} {result}");
     };
     // Global durability is impossible, because there is no other region.
     gives_up("global", "nodes that do not acknowledge");

@@ -4,13 +4,13 @@
 use crate::common::{context, eventually, policy, wait_for_tree};
 use actors::ports::BoxFuture;
 use actors::service::Service;
-use actors::supervise::{Fatal, spawn_root};
+use actors::supervise::{DRAIN_TIMEOUT, Fatal, spawn_root};
 use flow::supervision::{ExitReason, Strategy};
 use flow::tree::TreeSpec;
 use ractor::ActorProcessingErr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
-use std::time::{Duration, Instant};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::SeqCst;
 use tokio::sync::{Notify, oneshot};
 
 /// A way for the first incarnation to exit.
@@ -55,11 +55,9 @@ async fn service_restarts_with_captured_state_after_any_exit() {
         let reasons =
             ["failed: a panic", "failed: an error", "failed: it ended by itself", "killed"];
         assert_eq!(listed.failures[0].reason.to_string(), reasons[case]);
-        // A service has no mailbox to drain, so it stops immediately.
-        let stopped = Instant::now();
+        // A service has no mailbox to drain, so it stops without waiting for the drain timeout.
         node.stop(None);
-        ended.await.unwrap();
-        assert!(stopped.elapsed() < Duration::from_secs(1), "{:?}", stopped.elapsed());
+        tokio::time::timeout(DRAIN_TIMEOUT * 9 / 10, ended).await.expect("no drain").unwrap();
     }
 }
 

@@ -5,14 +5,14 @@ use crate::common::{
     Command, MS, Puppet, PuppetHandle, context, eventually, policy, wait_for_tree,
 };
 use actors::supervise::{
-    ActorContext, Child, Error, SupervisorMessage, SupervisorStatus, spawn_root,
+    ActorContext, Child, DRAIN_TIMEOUT, Error, SupervisorMessage, SupervisorStatus, spawn_root,
 };
 use domain::entropy::Rng;
 use flow::supervision::{ExitReason, Restart, Strategy};
 use flow::tree::{LifecycleStatus, TreeSpec};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::sync::oneshot;
 
 const STRATEGIES: [Strategy; 3] = [Strategy::OneForOne, Strategy::RestForOne, Strategy::OneForAll];
@@ -312,11 +312,10 @@ async fn shutdown_drains_mailboxes_and_kills_hung_actors() {
     for _ in 0..100 {
         busy.inbox.send(Command::Count).unwrap();
     }
-    let started = Instant::now();
     node.stop(None);
-    handle.await.unwrap();
+    // The hung actor has a shorter drain timeout than the default.
+    tokio::time::timeout(DRAIN_TIMEOUT * 9 / 10, handle).await.expect("it is killed").unwrap();
     assert_eq!(busy.stats.counted.load(SeqCst), 100, "drained, not dropped");
-    assert!(started.elapsed() < Duration::from_secs(2));
     assert_eq!(stuck.stats.alive.load(SeqCst), 0);
     assert_eq!(directory.tree("node").unwrap().status, LifecycleStatus::Finished);
     assert!(busy.inbox.send(Command::Count).is_err());

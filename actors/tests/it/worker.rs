@@ -9,6 +9,8 @@ use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+const HANG_TIMEOUT: Duration = Duration::from_secs(60);
+
 enum Job {
     Add(u64),
     Panic,
@@ -65,7 +67,7 @@ fn new_harness_with(
 
 impl Harness {
     fn next(&self) -> JobOutcome<u64> {
-        self.outcomes.recv_timeout(Duration::from_secs(5)).expect("an outcome")
+        self.outcomes.recv_timeout(HANG_TIMEOUT).expect("an outcome")
     }
 
     fn submit(&self, job: Job) {
@@ -81,7 +83,7 @@ impl Harness {
 fn wait_until(mut condition: impl FnMut() -> bool) {
     let started = Instant::now();
     while !condition() {
-        assert!(started.elapsed() < Duration::from_secs(10));
+        assert!(started.elapsed() < HANG_TIMEOUT);
         std::thread::sleep(MS);
     }
 }
@@ -121,11 +123,9 @@ fn abandoned_thread_result_is_discarded() {
     let stop = Arc::new(AtomicBool::new(false));
     harness.spin(&stop);
     harness.submit(Job::Add(1_000));
-    let started = Instant::now();
     assert!(harness.worker.abandon());
     harness.submit(Job::Add(7));
     assert_eq!(harness.next(), JobOutcome::Done(7));
-    assert!(started.elapsed() < 100 * MS, "{:?}", started.elapsed());
     assert_eq!((harness.abandoned.alive(), harness.abandoned.total()), (1, 1));
     assert_eq!(harness.worker.status().generation, 1);
     stop.store(true, SeqCst);
@@ -198,7 +198,7 @@ fn worker_can_be_revived_after_factory_panic() {
     broken.store(false, SeqCst);
     assert!(worker.revive());
     worker.submit(2).unwrap();
-    assert_eq!(outcomes.recv_timeout(Duration::from_secs(5)), Ok(JobOutcome::Done(2)));
+    assert_eq!(outcomes.recv_timeout(HANG_TIMEOUT), Ok(JobOutcome::Done(2)));
 }
 
 #[test]

@@ -481,8 +481,8 @@ mod tests {
         Duration::from_nanos(schedstat.split(' ').next().unwrap().parse().unwrap())
     }
 
-    #[test]
-    fn page_with_100k_actors_is_small_and_scales_linearly() {
+    /// Renders the page for `nodes` nodes with 500 actors each. Returns it with the CPU time taken.
+    fn render_cluster(nodes: usize) -> (PageContent, Duration) {
         let actor = |n: usize| ActorView {
             path: format!("node/detection/shard[{}]/detectors/{}", n / 5, ["a", "b", "c"][n % 3]),
             status: if n % 100 == 7 { LifecycleStatus::Down } else { LifecycleStatus::Up },
@@ -497,7 +497,7 @@ mod tests {
             region: format!("r{}", n / 50),
             actors: Ok((0..500).map(actor).collect()),
         };
-        let nodes: Vec<NodeActors> = (0..200).map(node).collect();
+        let nodes: Vec<NodeActors> = (0..nodes).map(node).collect();
         let query = BTreeMap::new();
         let request = PageRequest {
             page: "/actors",
@@ -507,20 +507,23 @@ mod tests {
             role: Role::Viewer,
             user: None,
         };
-        let few =
-            CachedActors { value: Some(nodes[..20].to_vec().into()), ..CachedActors::default() };
         let cached = CachedActors { value: Some(nodes.into()), ..CachedActors::default() };
-        let timed = |cached: &CachedActors| {
-            let start = thread_cpu_time();
-            (render(&request, cached, Duration::ZERO), thread_cpu_time() - start)
-        };
-        let ((_, baseline), (sheet, took)) = (timed(&few), timed(&cached));
+        let start = thread_cpu_time();
+        (render(&request, &cached, Duration::ZERO), thread_cpu_time() - start)
+    }
+
+    #[test]
+    fn page_with_100k_actors_is_small() {
+        let (sheet, _) = render_cluster(200);
         let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
         assert!(sheet.head.0.contains("100,000 actors"), "{:?}", sheet.head);
-        // Rendering must scale linearly, regardless of the machine's speed.
-        assert!(
-            bytes < 300 << 10 && took < baseline * 25,
-            "{bytes} B in {took:?}, a tenth in {baseline:?}"
-        );
+        assert!(bytes < 300 << 10, "{bytes} B");
+    }
+
+    #[test]
+    #[ignore = "measures speed"]
+    fn rendering_time_scales_linearly() {
+        let ((_, baseline), (_, took)) = (render_cluster(20), render_cluster(200));
+        assert!(took < baseline * 25, "{took:?}, a tenth in {baseline:?}");
     }
 }

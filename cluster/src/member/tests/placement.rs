@@ -27,7 +27,7 @@ impl ThreeRegions {
 
     /// Waits until the nodes hold these numbers of leases, in descending order.
     async fn wait_for_shares(&self, counts: &[usize]) {
-        self.poll_until(TIMEOUT, "the workloads are shared out", || {
+        self.poll_until("the workloads are shared out", || {
             let mut acting = self.nodes.each_ref().map(|n| n.ownership().active_leases().len());
             acting.sort_unstable_by(|a, b| b.cmp(a));
             acting[..counts.len()] == *counts && acting.iter().sum::<usize>() == 64
@@ -36,12 +36,7 @@ impl ThreeRegions {
     }
 
     /// Polls until `condition` holds, asserting that no workload has two active owners.
-    async fn poll_until(
-        &self,
-        within: Duration,
-        description: &str,
-        mut condition: impl FnMut() -> bool,
-    ) {
+    async fn poll_until(&self, description: &str, mut condition: impl FnMut() -> bool) {
         let since = Instant::now();
         while !condition() {
             let all = self.nodes.each_ref().map(|n| n.ownership());
@@ -52,9 +47,9 @@ impl ThreeRegions {
                 let still = all.iter().filter(|o| o.lease_epoch(workload).is_some()).count();
                 assert!(epochs.len() < 2 || still < 2, "{workload}: {epochs:?} act at once");
             }
-            if since.elapsed() > within {
+            if since.elapsed() > TIMEOUT {
                 let views = self.nodes.each_ref().map(|n| format!("{:?}", n.placement_status()));
-                panic!("not within {within:?}: {description}: {views:#?}");
+                panic!("not within {TIMEOUT:?}: {description}: {views:#?}");
             }
             sleep(Duration::from_millis(5)).await;
         }
@@ -81,7 +76,7 @@ async fn dead_nodes_workloads_fail_over_with_higher_epochs() {
     let others: Vec<_> = (0..3).filter(|n| *n != isolated).collect();
     let owners = others.iter().map(|n| three.nodes[*n].ownership()).collect::<Vec<_>>();
     three
-        .poll_until(Duration::from_secs(5), "others act for all that it owned", || {
+        .poll_until("others act for all that it owned", || {
             theirs.iter().all(|w| {
                 let epoch = owners.iter().find_map(|o| o.lease_epoch(*w));
                 epoch.is_some_and(|epoch| epoch > before[w].epoch)
@@ -128,13 +123,12 @@ async fn failover_completes_despite_coordinator_restarts() {
     // detected until after the last move.
     let failing = async { tokio::join!(fail(leader, 370), fail(other, 410)) };
     let survivors = [leader, other].map(|n| three.nodes[n].ownership());
-    let takeover =
-        three.poll_until(Duration::from_secs(8), "others act for all that it owned", || {
-            theirs.iter().all(|w| {
-                let epoch = survivors.iter().find_map(|o| o.lease_epoch(*w));
-                epoch.is_some_and(|epoch| epoch > before[w].epoch)
-            })
-        });
+    let takeover = three.poll_until("others act for all that it owned", || {
+        theirs.iter().all(|w| {
+            let epoch = survivors.iter().find_map(|o| o.lease_epoch(*w));
+            epoch.is_some_and(|epoch| epoch > before[w].epoch)
+        })
+    });
     tokio::join!(failing, takeover);
     let after = three.view(leader).workloads;
     assert!(before.iter().all(|(w, b)| theirs.contains(w) || after[w] == *b), "more has moved");
@@ -151,7 +145,7 @@ async fn isolated_leader_moves_nothing_and_loses_leases() {
     let others = (0..3).filter(|n| *n != leader);
     let owners: Vec<_> = others.map(|n| three.nodes[n].ownership()).collect();
     three
-        .poll_until(Duration::from_secs(8), "the others act for all", || {
+        .poll_until("the others act for all", || {
             owners.iter().map(|o| o.active_leases().len()).sum::<usize>() == 64
         })
         .await;
@@ -165,7 +159,7 @@ async fn full_partition_expires_leases_but_keeps_owners() {
     let before = three.view(0).workloads;
     three.world.partitions.isolate(&NAMES);
     three
-        .poll_until(Duration::from_secs(8), "all leases lapse", || {
+        .poll_until("all leases lapse", || {
             three.nodes.iter().all(|n| n.ownership().active_leases().is_empty())
         })
         .await;
@@ -206,10 +200,10 @@ async fn drain_and_failback_match_preview() {
         let mut expected = before.clone();
         expected.extend(plan.steps.iter().map(|s| (s.workload, s.to)));
         three.nodes[1].propose(directives::command("us", Some(directive))).await.unwrap();
-        three.poll_until(TIMEOUT, "it is empty", || owners() == expected).await;
+        three.poll_until("it is empty", || owners() == expected).await;
         let others = [&three.nodes[0], &three.nodes[2]].map(Member::ownership);
         three
-            .poll_until(TIMEOUT, "the others act for all", || {
+            .poll_until("the others act for all", || {
                 others.iter().map(|o| o.active_leases().len()).sum::<usize>() == 64
             })
             .await;
@@ -219,7 +213,7 @@ async fn drain_and_failback_match_preview() {
         let home = planned(None).await;
         assert_eq!(home.steps.len(), 21);
         three.nodes[1].propose(directives::command("us", None)).await.unwrap();
-        three.poll_until(TIMEOUT, "all is home", || owners() == before).await;
+        three.poll_until("all is home", || owners() == before).await;
         three.wait_for_shares(&[22, 21, 21]).await;
     }
 }

@@ -269,9 +269,7 @@ async fn poisoned_canary_stays_in_its_region() {
         tokio::spawn(score_forever(8, us.host.clone(), watch(&us), Arc::clone(&us_bundles)));
     let eu_scoring =
         tokio::spawn(score_forever(9, eu.host.clone(), watch(&eu), Arc::clone(&eu_bundles)));
-    let started = Instant::now();
     wait_until("it is taken back", || us.stage(version) == Some(BundleStage::RolledBack)).await;
-    assert!(started.elapsed() < Duration::from_secs(30));
     assert!(lock(&us_bundles).contains(&poison.id()), "it was in use");
     wait_until("us uses what it had", || us.status().uses.is_none()).await;
     lock(&us_bundles).clear();

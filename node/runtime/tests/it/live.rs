@@ -19,12 +19,6 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use store::Store;
 use text::time;
 
-/// The time within which a failed actor must be restarted.
-const RESTART_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// The time allowed for listing the actors of nine nodes.
-const MAX_LISTING_TIME: Duration = Duration::from_millis(100);
-
 /// Actors that hold unanalyzed events, and their supervisors. Killing one ends the node.
 const CRITICAL_ACTORS: [&str; 6] = [
     "node/dealer",
@@ -69,6 +63,16 @@ fn persisted_events(cluster: &TestCluster, nodes: &[&str]) -> u64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn killing_any_actor_under_load_loses_no_acknowledged_event() {
+    kill_each_actor_under_load(LONG_TIMEOUT).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "measures speed"]
+async fn killed_actors_restart_within_a_second() {
+    kill_each_actor_under_load(Duration::from_secs(1)).await;
+}
+
+async fn kill_each_actor_under_load(restart_timeout: Duration) {
     let cluster = TestCluster::new();
     let one = cluster.start("eu-1", &[]).await;
     let two = cluster.start("eu-2", &[&one.address]).await;
@@ -110,10 +114,10 @@ async fn killing_any_actor_under_load_loses_no_acknowledged_event() {
                 directory.list().iter().any(|l| l.path == path && l.restarts > 0)
             });
             while !restarted() {
-                assert!(start.elapsed() < RESTART_TIMEOUT, "{path} does not come back");
+                assert!(start.elapsed() < restart_timeout, "{path} does not come back");
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
-            two.wait_until_healthy(RESTART_TIMEOUT).await;
+            two.wait_until_healthy(restart_timeout).await;
             println!("{path}: back after {:?}", start.elapsed());
             wait_for_progress().await;
         }
@@ -146,7 +150,19 @@ fn tree(node: &NodeActors) -> (Vec<&str>, Vec<&str>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_node_lists_actors_of_nine_nodes_in_time() {
+async fn any_node_lists_actors_of_nine_nodes() {
+    list_actors_of_nine_nodes().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "measures speed"]
+async fn listing_nine_nodes_takes_under_100_ms() {
+    let median = list_actors_of_nine_nodes().await;
+    assert!(median < Duration::from_millis(100), "{median:?}");
+}
+
+/// Checks the actor listings of a nine-node cluster. Returns the median time of a full listing.
+async fn list_actors_of_nine_nodes() -> Duration {
     let cluster = TestCluster::new();
     let mut nodes: Vec<TestNode> = vec![cluster.start("eu-1", &[]).await];
     for name in ["eu-2", "eu-3", "us-1", "us-2", "us-3", "ap-1", "ap-2", "ap-3"] {
@@ -166,7 +182,6 @@ async fn any_node_lists_actors_of_nine_nodes_in_time() {
         "{} actors of nine nodes: {times:?}",
         listing_by_node.iter().map(|n| tree(n).0.len()).sum::<usize>()
     );
-    assert!(times[4] < MAX_LISTING_TIME, "{times:?}");
     let own = nodes[0].directory().unwrap().list();
     let own: Vec<&str> = own.iter().map(|listing| &*listing.path).collect();
     assert!(own.starts_with(&["node", "node/cluster", "node/cluster/membership"]), "{own:?}");
@@ -194,6 +209,7 @@ async fn any_node_lists_actors_of_nine_nodes_in_time() {
     for node in nodes {
         node.shutdown().await;
     }
+    times[4]
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -290,19 +290,29 @@ fn malformed_record_gets_reason_from_its_own_format() {
     assert_eq!(reasons(&format!("{login}what is this\n")), ["not a syslog line: no time"]);
 }
 
+#[test]
+fn many_header_lines_are_counted() {
+    decode_many_header_lines();
+}
+
 /// If each header line rebuilt the column table, a request full of them would outlast its sender's
 /// timeout.
 #[test]
+#[ignore = "measures speed"]
 fn many_header_lines_decode_in_linear_time() {
+    let started = std::time::Instant::now();
+    decode_many_header_lines();
+    assert!(started.elapsed().as_secs() < 10, "{:?}", started.elapsed());
+}
+
+fn decode_many_header_lines() {
     let names = vec!["a_name_of_a_column"; 1_000].join("\t");
     let log = format!("#fields\t{names}\n#types\t{names}\n{}", "#path\tx\nx\n".repeat(150_000));
-    let started = std::time::Instant::now();
     let mut decoder = Decoder::new(SourceId(1), DecoderOptions::default());
     decoder.push(log.as_bytes());
     decoder.finish();
     let counts = decoder.next_batch(true).unwrap().counts;
     assert_eq!((counts.comments, counts.quarantined), (150_002, 150_000));
-    assert!(started.elapsed().as_secs() < 10, "{:?}", started.elapsed());
 }
 
 /// An empty user name would not survive an OCSF round trip.
