@@ -27,9 +27,6 @@ const NO_LEADER_RETRY_DELAY: Duration = Duration::from_millis(50);
 /// The prefix with which every release rejects a request that it cannot decode.
 pub(crate) const UNDECODABLE: &str = "not a message";
 
-/// The refusal of [`ControlRequest::HandleIf`] when its condition fails.
-pub const CONFLICT: &str = "the finding was changed since you read it; read it again";
-
 /// A request on the control lane. Followers answer "leader only" requests with
 /// [`ControlResponse::Elsewhere`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -124,7 +121,7 @@ pub enum ControlRequest {
     Reach,
     /// The node's release and feature level. See [`capabilities`].
     Capabilities,
-    /// As [`Self::Handle`], but refused with [`CONFLICT`] if the finding's triage has changed.
+    /// As [`Self::Handle`], unless the finding's triage has changed.
     /// Only nodes send it; any node passes it on to the leader.
     HandleIf {
         /// The finding as the caller read it.
@@ -183,6 +180,8 @@ pub enum ControlResponse {
     Capabilities(Capabilities),
     /// The result of a [`ControlRequest::Call`].
     Return(Vec<u8>),
+    /// The condition of a [`ControlRequest::HandleIf`] failed.
+    Conflict,
 }
 
 /// A node's release and feature level. Every later release must decode this, so its fields never
@@ -269,13 +268,8 @@ pub enum Error {
 impl Error {
     /// Returns whether the request may have reached a node although no answer came back.
     pub fn may_have_arrived(&self) -> bool {
-        match self {
-            Self::Link(LinkError::NotConnected(reason)) => {
-                reason == crate::transport::CONNECTION_ENDED
-            }
-            Self::Link(LinkError::Timeout | LinkError::Io(_)) | Self::Codec(_) => true,
-            _ => false,
-        }
+        use LinkError::{ConnectionEnded, Io, Timeout};
+        matches!(self, Self::Link(ConnectionEnded | Timeout | Io(_)) | Self::Codec(_))
     }
 }
 

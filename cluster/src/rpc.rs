@@ -95,6 +95,13 @@ pub enum Error {
 /// the prefix carries the distinction through their formats.
 const OUTCOME_UNKNOWN: &str = "outcome unknown; it may have been applied: ";
 
+/// A validation message means that the request was rejected.
+impl From<String> for Error {
+    fn from(reason: String) -> Self {
+        Self::Rejected(reason)
+    }
+}
+
 impl Error {
     pub fn malformed(error: impl Display) -> Self {
         Self::Malformed(error.to_string())

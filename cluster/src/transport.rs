@@ -38,8 +38,5 @@ pub use server::{RequestHandler, ServerStats, TransportServer};
 pub use stream::{BoxStream, Connector, Listener, Stream};
 pub use tls::{Credentials, verify_certificate};
 
-/// The error text for a request that was sent before its connection closed.
-pub(crate) const CONNECTION_ENDED: &str = "the connection ended";
-
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,7 @@
 use super::handlers::HandlerError;
 use super::{COMMIT_TIMEOUT, Inner};
 use crate::consensus::Error;
-use crate::control::{self, CONFLICT, ControlRequest, ControlResponse, UNDECODABLE};
+use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
 use crate::replication::{ReplicatedFinding, TriageUpdate};
 
 impl Inner {
@@ -46,7 +46,7 @@ impl Inner {
         let merged = self.replication.merge(vec![seen]).await;
         merged.map_err(|error| HandlerError::Refused(error.to_string()))?;
         if self.replication.get(id).is_some_and(|record| record.triage() != expected.as_ref()) {
-            return Err(HandlerError::Refused(CONFLICT.into()));
+            return Ok(ControlResponse::Conflict);
         }
         Ok(self.apply_triage(id, update).await)
     }

@@ -356,7 +356,7 @@ impl PendingRequests {
 
     fn fail_all(&mut self) {
         for (_, reply_tx) in std::mem::take(&mut self.senders) {
-            let _ = reply_tx.send(Err(Error::NotConnected(super::CONNECTION_ENDED.into())));
+            let _ = reply_tx.send(Err(Error::ConnectionEnded));
         }
     }
 }

@@ -58,6 +58,9 @@ pub enum Error {
     /// There is no connection. The text is the error of the last attempt.
     #[error("not connected: {0}")]
     NotConnected(String),
+    /// The connection closed after the request was sent.
+    #[error("not connected: the connection ended")]
+    ConnectionEnded,
     /// The limit on concurrent links is reached.
     #[error("too many pending requests: the limit is {0}")]
     Full(usize),

@@ -2,7 +2,7 @@
 
 use super::client::{call, unexpected};
 use super::{Error, NodeClient};
-use cluster::control::{CONFLICT, ControlRequest, ControlResponse};
+use cluster::control::{ControlRequest, ControlResponse};
 use cluster::replication::{
     FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
 };
@@ -175,7 +175,13 @@ impl NodeClient {
         id: FindingId,
         update: &TriageUpdate,
     ) -> Result<ReplicatedFinding, Error> {
-        self.send_triage(&ControlRequest::Handle { id, update: Box::new(update.clone()) }).await
+        match self
+            .send_triage(&ControlRequest::Handle { id, update: Box::new(update.clone()) })
+            .await?
+        {
+            ControlResponse::Threat(record) => Ok(*record),
+            other => unexpected(&other),
+        }
     }
 
     /// Applies a triage update unless any node has conditionally changed the finding since it was
@@ -190,18 +196,17 @@ impl NodeClient {
     ) -> Result<Option<ReplicatedFinding>, Error> {
         let request =
             ControlRequest::HandleIf { seen: Box::new(seen), update: Box::new(update.clone()) };
-        match self.send_triage(&request).await {
-            Err(Error::Declined(reason)) if reason == CONFLICT => Ok(None),
-            result => result.map(Some),
+        match self.send_triage(&request).await? {
+            ControlResponse::Threat(record) => Ok(Some(*record)),
+            ControlResponse::Conflict => Ok(None),
+            other => unexpected(&other),
         }
     }
 
-    async fn send_triage(&self, request: &ControlRequest) -> Result<ReplicatedFinding, Error> {
+    async fn send_triage(&self, request: &ControlRequest) -> Result<ControlResponse, Error> {
         match call(&self.transport, &self.address, request, NODE_TIMEOUT).await {
-            Ok(ControlResponse::Threat(record)) => Ok(*record),
-            Ok(other) => unexpected(&other),
             Err(Error::Control(error)) => Err(Error::OutcomeUnknown(error.to_string())),
-            Err(error) => Err(error),
+            result => result,
         }
     }
 }

@@ -11,7 +11,6 @@ use axum::extract::{Path, Query, State};
 use axum::http::header::{ETAG, HeaderMap, IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse, Response};
-use cluster::control::CONFLICT;
 use cluster::replication::{FindingQuery as Wanted, FindingRank, ReplicatedFinding, TriageUpdate};
 use coordination::findings::TriageStatus;
 use detection::calibration::Budget;
@@ -308,7 +307,8 @@ pub async fn triage(
     let _guard = api.triage_lock.lock().await;
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
     let view = FindingView::from(&record);
-    let conflict = || Problem::new(StatusCode::PRECONDITION_FAILED, CONFLICT);
+    let detail = "the finding was changed since you read it; read it again";
+    let conflict = || Problem::new(StatusCode::PRECONDITION_FAILED, detail);
     let condition = headers.get(IF_MATCH).filter(|known| *known != "*");
     if condition.is_some_and(|known| !is_triage_unchanged(known, &view)) {
         return Err(conflict());

@@ -314,7 +314,7 @@ impl rpc::Service for Rollout {
                 ModelRequest::Upload { .. } => {
                     let allowed =
                         can_write(Resource::Playbooks).or_else(|_| can_write(Resource::Bundles));
-                    allowed.map_err(rpc::Error::Rejected)?;
+                    allowed?;
                 }
                 _ => {}
             }

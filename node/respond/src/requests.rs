@@ -6,7 +6,7 @@ use super::message::{
 };
 use super::stored::{Error, StoredRun};
 use super::{RETRY_DELAY, ResponseService, questions};
-use cluster::transport::{Caller, Permission, Principal, Resource};
+use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use domain::Text;
 use response::actions::redact_urls;
@@ -19,43 +19,40 @@ use tokio::time::sleep;
 const MAX_ATTEMPTS: usize = 10;
 
 impl ResponseService {
-    /// Authorizes and handles a request.
-    async fn process(&self, caller: &Caller, request: PlaybookRequest) -> PlaybookResponse {
-        let is_node = matches!(caller.identity.principal, Principal::Node { .. });
-        let name = |forwarded: String| match caller.operator() {
-            Some(name) if !is_node => name.to_owned(),
-            _ => forwarded,
-        };
-        let result = match request {
-            PlaybookRequest::List => Ok(PlaybookResponse::Runs(self.list())),
-            PlaybookRequest::Show(id) => {
-                self.show(&id).map(|detail| PlaybookResponse::Run(Box::new(detail)))
-            }
+    async fn process(
+        &self,
+        caller: &Caller,
+        request: PlaybookRequest,
+    ) -> Result<PlaybookResponse, rpc::Error> {
+        // A node forwards the name of the user of its API.
+        let name = |forwarded: String| caller.operator().map_or(forwarded, str::to_owned);
+        Ok(match request {
+            PlaybookRequest::List => PlaybookResponse::Runs(self.list()),
+            PlaybookRequest::Show(id) => PlaybookResponse::Run(Box::new(self.show(&id)?)),
             PlaybookRequest::Propose(finding) => {
-                self.propose(&finding).await.map(PlaybookResponse::Proposals)
+                PlaybookResponse::Proposals(self.propose(&finding).await?)
             }
-            PlaybookRequest::Plan(start) => self.plan(start).await.map(PlaybookResponse::Plan),
+            PlaybookRequest::Plan(start) => PlaybookResponse::Plan(self.plan(start).await?),
             PlaybookRequest::Compare(names) => {
-                self.compare(&names).await.map(PlaybookResponse::Compared)
+                PlaybookResponse::Compared(self.compare(&names).await?)
             }
             PlaybookRequest::Replay(replay) => {
-                self.replay(replay).await.map(PlaybookResponse::Replayed)
+                PlaybookResponse::Replayed(self.replay(replay).await?)
             }
             PlaybookRequest::Start(start, by) => {
-                self.start_run(start, &name(by)).await.map(PlaybookResponse::Started)
+                PlaybookResponse::Started(self.start_run(start, &name(by)).await?)
             }
             PlaybookRequest::Answer { run, reply, by } => {
                 let by = name(by);
-                self.deliver(&run, |stored| self.answer_input(stored, &reply, &by))
-                    .await
-                    .map(|()| PlaybookResponse::Done)
+                self.deliver(&run, |stored| self.answer_input(stored, &reply, &by)).await?;
+                PlaybookResponse::Done
             }
             PlaybookRequest::Stop { run, by } => {
                 let input = RunInput::Stopped { by: name(by).as_str().into() };
-                self.deliver(&run, |_| Ok(input.clone())).await.map(|()| PlaybookResponse::Done)
+                self.deliver(&run, |_| Ok(input.clone())).await?;
+                PlaybookResponse::Done
             }
-        };
-        result.unwrap_or_else(PlaybookResponse::Failed)
+        })
     }
 
     /// Converts a reply to an input for the run in its current state.
@@ -84,14 +81,13 @@ impl ResponseService {
         &self,
         id: &str,
         input: impl Fn(&StoredRun) -> Result<RunInput, String>,
-    ) -> Result<(), String> {
+    ) -> Result<(), rpc::Error> {
         // Set once a write gets no response. The write may have been applied, which makes later
         // attempts look invalid.
         let mut lost = None;
         let result = self.update(id, input, &mut lost).await;
-        result.map_err(|reason| {
-            lost.map_or(reason, |cause| rpc::Error::OutcomeUnknown(cause).to_string())
-        })
+        result
+            .map_err(|reason| lost.map_or(rpc::Error::Rejected(reason), rpc::Error::OutcomeUnknown))
     }
 
     async fn update(
@@ -250,13 +246,7 @@ impl rpc::Service for ResponseService {
         caller: &Caller,
         request: PlaybookRequest,
     ) -> BoxFuture<'_, Result<PlaybookResponse, rpc::Error>> {
-        Box::pin(async move {
-            let response = self.process(caller, request).await;
-            match response {
-                PlaybookResponse::Failed(reason) => Err(rpc::Error::from_reason(reason)),
-                response => Ok(response),
-            }
-        })
+        Box::pin(async move { self.process(caller, request).await })
     }
 
     fn audit(request: &PlaybookRequest) -> Option<String> {

@@ -44,7 +44,7 @@ impl ResponseService {
         &self,
         request: StartRunRequest,
         by: &str,
-    ) -> Result<String, String> {
+    ) -> Result<String, rpc::Error> {
         let (metadata, run) = self.prepare_run(&request, by).await?;
         let id = run.id().to_owned();
         let stored = StoredRun::new(metadata, run);
@@ -53,8 +53,8 @@ impl ResponseService {
         match self.save(None, &stored).await {
             // A conflict means that the same run was just started elsewhere.
             Ok(_) | Err(Error::Conflict) => Ok(id),
-            Err(Error::Refused(reason)) => Err(reason),
-            Err(Error::Unavailable(reason)) => Err(rpc::Error::outcome_unknown(reason).to_string()),
+            Err(Error::Refused(reason)) => Err(rpc::Error::Rejected(reason)),
+            Err(Error::Unavailable(reason)) => Err(rpc::Error::OutcomeUnknown(reason)),
         }
     }
 

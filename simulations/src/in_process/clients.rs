@@ -13,6 +13,7 @@ use crate::operations::{bundle_step, request, triage_update, write, zipf_key};
 use crate::plan::{MILLI, Micros, Plan, SECOND, unit};
 use cluster::control::{self, ControlResponse};
 use cluster::member::ControlLogReader;
+use cluster::transport::Error as LinkError;
 use cluster::transport::Transport;
 use coordination::control_log::Client as Name;
 use coordination::findings::{TriageState, TriageStatus};
@@ -253,8 +254,8 @@ impl Client {
             Ok(ControlResponse::Elsewhere { .. }) => AttemptResult::Retry,
             Ok(ControlResponse::Refused(_)) => AttemptResult::Done(OperationResult::Refused),
             Ok(_) => AttemptResult::Unknown,
-            // Without a connection, the request was never sent.
-            Err(control::Error::Link(cluster::transport::Error::NotConnected(_))) => {
+            // Another node may be reachable.
+            Err(control::Error::Link(LinkError::NotConnected(_) | LinkError::ConnectionEnded)) => {
                 AttemptResult::Retry
             }
             Err(_) => AttemptResult::Unknown,

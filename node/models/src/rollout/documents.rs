@@ -206,7 +206,7 @@ impl RolloutCore {
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
         let text = decompress(&bytes).map_err(|error| format!("{name}: {error}"));
-        let text = text.map_err(rpc::Error::Rejected)?;
+        let text = text?;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
             None if is_valid_name(&name) => {
@@ -218,7 +218,7 @@ impl RolloutCore {
             }
             None => Err(format!("{name} is not a document of this version")),
         };
-        checked.map_err(rpc::Error::Rejected)?;
+        checked?;
         self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
         let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
         let put = Command::PutDocument { name, expected, hash: Some(hash), by };

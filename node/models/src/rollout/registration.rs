@@ -42,7 +42,7 @@ impl RolloutCore {
         hash: Hash,
         bytes: Vec<u8>,
     ) -> Result<ModelResponse, rpc::Error> {
-        let name = playbook_name(&bytes).map_err(rpc::Error::Rejected)?;
+        let name = playbook_name(&bytes)?;
         let known = self.deps.view.read(|log| {
             let known = log.playbooks().all().get(&*name);
             let newest = known.and_then(|p| p.versions.last_key_value());
