@@ -12,6 +12,9 @@ pub fn describe(entry: &AuditEntry) -> String {
     if let Some(status) = entry.detail.strip_prefix("not done: ") {
         return format!("was refused ({status}): {method} {path}");
     }
+    if let Some(status) = entry.detail.strip_prefix("outcome unknown: ") {
+        return format!("got no result ({status}): {method} {path}");
+    }
     match (method, segments.as_slice()) {
         ("POST", ["findings", "changes"]) => describe_triage(&entry.detail, "findings"),
         ("PATCH", ["findings", id]) => {
@@ -114,6 +117,8 @@ mod tests {
         assert_eq!(many, "labelled findings as false positive");
         let order = description("PUT /api/v1/regions/ap/order", r#"{"order":"drain"}"#);
         assert_eq!(order, "ordered region ap: drain");
+        let unknown = description("PUT /api/v1/regions/ap/order", "outcome unknown: 503");
+        assert_eq!(unknown, "got no result (503): PUT /api/v1/regions/ap/order");
         assert_eq!(description("PUT /api/v1/new", ""), "PUT /api/v1/new");
         let pass = description("AddPass", r#"done: { pass: Pass { kind: Link, name: "ann" } }"#);
         assert_eq!(pass, "by certificate: add pass, ann");
