@@ -137,9 +137,12 @@ fn send_http(method: &str, url: &str, headers: &[(String, String)], body: &[u8])
     };
     match http::guarded_client(allowed, HTTP_TIMEOUT).run(request) {
         Ok(mut response) => {
-            let read = response.body_mut().with_config().limit(MAX_OUTPUT_BYTES).read_to_vec();
-            let body = String::from_utf8_lossy(&read.unwrap_or_default()).into_owned();
-            IoReply::Http { status: response.status().as_u16(), body }
+            let status = response.status().as_u16();
+            match response.body_mut().with_config().limit(MAX_OUTPUT_BYTES).read_to_vec() {
+                Ok(body) => IoReply::Http { status, body: String::from_utf8_lossy(&body).into() },
+                // An empty body would read as an actuator that has no entries.
+                Err(error) => IoReply::Lost(format!("HTTP {status}, but no whole body: {error}")),
+            }
         }
         Err(error) if was_not_sent(&error) => IoReply::Unsent(error.to_string()),
         Err(error) => IoReply::Lost(error.to_string()),
@@ -158,5 +161,24 @@ fn was_not_sent(error: &ureq::Error) -> bool {
             matches!(error.kind(), ErrorKind::ConnectionRefused | ErrorKind::Other)
         }
         _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::net::TcpListener;
+
+    #[test]
+    fn truncated_response_body_is_not_taken_for_an_empty_one() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("http://{}/", listener.local_addr().unwrap());
+        let server = thread::spawn(move || {
+            let (mut stream, _) = listener.accept().unwrap();
+            assert!(stream.read(&mut [0; 4096]).unwrap() > 0);
+            stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 100\r\n\r\n[").unwrap();
+        });
+        assert!(matches!(send_http("GET", &url, &[], b""), IoReply::Lost(_)));
+        server.join().unwrap();
     }
 }
