@@ -48,12 +48,14 @@ pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
 }
 
 /// The page's sections in order, as (OpenAPI tag, description).
-pub const TAGS: [(&str, &str); 8] = [
+pub const TAGS: [(&str, &str); 10] = [
     ("findings", "What was found, why, and what became of it."),
     ("logs", "What is to be judged."),
     ("events", "What changes, as it changes."),
     ("notify", "Who is told of findings elsewhere."),
     ("cluster", "Nodes, regions, models, actors and forecasts."),
+    ("responses", "Playbook runs and approvals."),
+    ("learning", "Model status, drift and retraining."),
     ("chaos", "Experiments that break simulated clusters."),
     ("access", "Who may sign in, and what they changed."),
     ("node", "The node that answers."),

@@ -380,6 +380,10 @@ fn openapi_has_valid_references_and_unique_operation_ids() {
     for name in named.flatten() {
         assert!(all["components"]["schemas"].get(name).is_some(), "there is no {name}");
     }
+    // The documentation page only shows the routes of known tags.
+    for tag in text.split("\"tags\":[\"").skip(1).filter_map(|rest| rest.split('"').next()) {
+        assert!(openapi::TAGS.iter().any(|(known, _)| *known == tag), "{tag} is not in TAGS");
+    }
     // Generated clients derive their method names from operation IDs.
     let mut names: Vec<&str> = text
         .split("\"operationId\":\"")
