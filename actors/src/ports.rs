@@ -12,6 +12,8 @@ use std::pin::Pin;
 use std::time::Duration;
 use tokio::task::JoinError;
 
+pub use domain::time::Clock;
+
 /// A boxed `Send` future, as returned by the asynchronous methods of a port.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
@@ -27,15 +29,6 @@ pub enum Error {
     /// The submitted work panicked.
     #[error("panicked: {0}")]
     Panicked(String),
-}
-
-/// A monotonic clock and a wall clock.
-pub trait Clock: Send + Sync + fmt::Debug {
-    /// Returns the monotonic time since the node started, for deadlines and ages.
-    fn now(&self) -> Duration;
-
-    /// Returns the wall time, for display and records. It may jump, so do not use it for deadlines.
-    fn wall(&self) -> Timestamp;
 }
 
 /// The place to run blocking work, such as scoring and disk I/O.

@@ -15,7 +15,7 @@ mod status;
 mod table;
 
 pub use checkpoints::CheckpointAges;
-pub use clock::{Clock, TokioClock};
+pub use clock::{BootClock, Clock, TokioClock};
 pub use heartbeat::{Heartbeat, NodeLoad};
 pub use ownership::{Ownership, SharedFence};
 pub use status::{

@@ -59,6 +59,15 @@ impl Timestamp {
     }
 }
 
+/// A monotonic clock and a wall clock.
+pub trait Clock: Send + Sync + std::fmt::Debug {
+    /// Returns the monotonic time since the node started, for deadlines and ages.
+    fn now(&self) -> std::time::Duration;
+
+    /// Returns the wall time, for display and records. It may jump, so do not use it for deadlines.
+    fn wall(&self) -> Timestamp;
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

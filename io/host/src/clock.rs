@@ -3,7 +3,7 @@
 use domain::Timestamp;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-pub use actors::ports::Clock;
+pub use domain::time::Clock;
 
 /// Returns the UTC year of `time`, or 1970 if it is out of range.
 pub fn year(time: Timestamp) -> i16 {
@@ -54,38 +54,6 @@ impl Clock for SystemClock {
     }
 }
 
-/// A monotonic clock that includes time spent in suspend (`CLOCK_BOOTTIME`) on Linux. Elsewhere it
-/// may exclude that time.
-#[derive(Clone, Copy, Debug)]
-pub struct BootClock {
-    #[cfg(not(target_os = "linux"))]
-    start: Instant,
-}
-
-impl BootClock {
-    pub fn start() -> Self {
-        Self {
-            #[cfg(not(target_os = "linux"))]
-            start: Instant::now(),
-        }
-    }
-}
-
-impl cluster::coordinator::Clock for BootClock {
-    #[cfg(target_os = "linux")]
-    fn now(&self) -> Duration {
-        let time = rustix::time::clock_gettime(rustix::time::ClockId::Boottime);
-        // Time since boot is never negative.
-        let secs = u64::try_from(time.tv_sec).unwrap_or_default();
-        Duration::new(secs, u32::try_from(time.tv_nsec).unwrap_or_default())
-    }
-
-    #[cfg(not(target_os = "linux"))]
-    fn now(&self) -> Duration {
-        self.start.elapsed()
-    }
-}
-
 /// Returns the wall-clock time, for timestamping user updates.
 pub fn wall() -> Timestamp {
     SystemClock::start().wall()
@@ -109,15 +77,5 @@ mod tests {
         assert!(a <= b && b < Duration::from_secs(60));
         // After 2020, before 2200.
         assert!((1_577_836_800..7_258_118_400).contains(&clock.wall().secs()));
-    }
-
-    #[test]
-    fn boot_clock_tracks_elapsed_time() {
-        use cluster::coordinator::Clock as _;
-        let (clock, since) = (BootClock::start(), Instant::now());
-        let before = clock.now();
-        std::thread::sleep(Duration::from_millis(20));
-        let (counted, passed) = (clock.now() - before, since.elapsed());
-        assert!(counted >= Duration::from_millis(20) && counted <= passed + passed / 10);
     }
 }
