@@ -56,7 +56,7 @@ impl Losses {
         if counter.last_log.is_none_or(|at| now - at >= LOG_INTERVAL) {
             counter.last_log = Some(now);
             drop(counters);
-            tracing::warn!(kind = kind.name(), total, "{}", kind.what());
+            tracing::warn!(kind = kind.name(), total, "{}", kind.description());
         }
     }
 
@@ -77,7 +77,7 @@ impl Losses {
             let age = counter.last_loss?.elapsed();
             (age < WARNING_DURATION).then(|| {
                 let (description, total, minutes) =
-                    (kind.what(), counter.total, age.as_secs() / 60);
+                    (kind.description(), counter.total, age.as_secs() / 60);
                 let (name, advice) = (kind.name(), kind.advice());
                 format!(
                     "{description}: {total} since start, last {minutes} min ago ({name}); {advice}"

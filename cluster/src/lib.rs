@@ -15,7 +15,7 @@ pub mod member;
 pub mod replication;
 pub mod rpc;
 pub mod tcp;
-#[cfg(feature = "sim")]
+#[cfg(any(test, feature = "sim"))]
 pub mod testing;
 pub mod topology;
 pub mod transport;

@@ -131,18 +131,20 @@ impl Error {
 
 /// Calls the service `S` of the node at `address`, and waits at most `timeout`.
 pub fn call<'a, S: Service>(
-    fabric: &'a Transport,
+    transport: &'a Transport,
     address: &'a str,
     request: &'a S::Request,
     timeout: Duration,
 ) -> BoxFuture<'a, Result<S::Response, Error>> {
     Box::pin(async move {
-        S::Response::decode(&call_raw(fabric, address, S::NAME, request.encode()?, timeout).await?)
+        S::Response::decode(
+            &call_raw(transport, address, S::NAME, request.encode()?, timeout).await?,
+        )
     })
 }
 
 fn call_raw<'a>(
-    fabric: &'a Transport,
+    transport: &'a Transport,
     address: &'a str,
     service: &'a str,
     body: Vec<u8>,
@@ -151,13 +153,13 @@ fn call_raw<'a>(
     Box::pin(async move {
         let deadline = Instant::now() + timeout;
         let request = ControlRequest::Call { service: service.to_owned(), body: body.clone() };
-        let mut response = control::call(fabric, address, &request, timeout).await?;
+        let mut response = control::call(transport, address, &request, timeout).await?;
         // An older node has not acted on a request that it cannot decode, so the retry is safe.
         if matches!(&response, ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE))
             && let Some(request) = legacy::wrap_request(service, body)
         {
             let remaining = deadline.saturating_duration_since(Instant::now());
-            response = control::call(fabric, address, &request, remaining).await?;
+            response = control::call(transport, address, &request, remaining).await?;
         }
         match response {
             ControlResponse::Return(body) => Ok(body),
@@ -167,3 +169,6 @@ fn call_raw<'a>(
         }
     })
 }
+
+#[cfg(test)]
+mod tests;

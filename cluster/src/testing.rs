@@ -39,7 +39,7 @@ pub struct MemberSpec<'a> {
 /// A running member that has been admitted.
 pub struct TestMember {
     pub member: Member,
-    pub fabric: Arc<Transport>,
+    pub transport: Arc<Transport>,
     pub services: Arc<Registry>,
     _tasks: JoinSet<()>,
 }
@@ -70,12 +70,12 @@ impl TestNetwork {
     ) -> TestMember {
         let MemberSpec { name, id, incarnation, seed } = spec;
         let region = name.split('-').next().unwrap().to_owned();
-        let fabric = self.connect(&Identity::node(CLUSTER, &region, name).unwrap());
+        let transport = self.connect(&Identity::node(CLUSTER, &region, name).unwrap());
         let is_voter = seed.is_empty();
         let seeds = if is_voter { Vec::new() } else { vec![seed.to_owned()] };
         let id = match id {
             Some(id) => id,
-            None => reserve_node_id(&fabric, &seeds, name, TIMEOUT).await.unwrap(),
+            None => reserve_node_id(&transport, &seeds, name, TIMEOUT).await.unwrap(),
         };
         let me = LocalNode {
             id,
@@ -87,7 +87,7 @@ impl TestNetwork {
         };
         let (fatal, services) = (FatalHandler::new(|error| panic!("{error}")), Arc::default());
         let parts = MemberDeps {
-            transport: Arc::clone(&fabric),
+            transport: Arc::clone(&transport),
             listener: Box::new(self.transport.listen(name)),
             storage: ConsensusStorage::open(dir, fatal.clone()).unwrap(),
             findings: replication::ReplicaStorage::open(dir, CLUSTER, fatal).unwrap(),
@@ -103,6 +103,6 @@ impl TestNetwork {
         let member = Member::start(me, parts, is_voter && incarnation == 1).await.unwrap();
         let _tasks = member.spawn_services();
         tokio::time::timeout(TIMEOUT, member.wait_admitted()).await.unwrap();
-        TestMember { member, fabric, services, _tasks }
+        TestMember { member, transport, services, _tasks }
     }
 }

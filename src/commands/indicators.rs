@@ -60,6 +60,7 @@ pub enum IndicatorsCommand {
     },
 }
 
+/// The location of the indicator lists.
 #[derive(Args)]
 pub struct ListStoreArgs {
     #[command(flatten)]

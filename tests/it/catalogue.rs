@@ -59,10 +59,7 @@ fn every_invariant_and_experiment_is_registered() {
     for module in modules(INVARIANTS).into_iter().filter(|m| m != "test_bench") {
         assert!(catalogue.contains(&format!("    {module},")), "{module} is not in CATALOGUE");
         let file = text(&format!("{INVARIANTS}{module}.rs"));
-        assert!(
-            file.contains("is_seen() {") || file.contains("are_seen() {"),
-            "{module}: no violation"
-        );
+        assert!(file.contains("fn detects_"), "{module} has no test that detects a violation");
     }
     let library = text("simulations/src/library.rs");
     let experiments = crate::workspace::files();

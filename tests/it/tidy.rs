@@ -1,5 +1,4 @@
-//! How files look. Formatting, the length of functions, `unwrap` and the
-//! engine's forbidden calls are rustfmt's and clippy's; here is what those cannot see.
+//! Source conventions that rustfmt and clippy cannot check.
 
 use crate::workspace::{DependencyGraph, files, is_test, shipped, sources, text};
 

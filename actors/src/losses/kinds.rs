@@ -1,11 +1,11 @@
 //! The table of losses. Each row is also a row of `docs/limits.md`.
 
 macro_rules! losses {
-    ($($variant:ident, $name:literal, $what:literal, $advice:literal;)*) => {
+    ($($variant:ident, $name:literal, $description:literal, $advice:literal;)*) => {
         /// A kind of data that a node discarded, or a limit that it reached.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Loss {
-            $(#[doc = $what] $variant,)*
+            $(#[doc = $description] $variant,)*
         }
 
         impl Loss {
@@ -18,8 +18,8 @@ macro_rules! losses {
             }
 
             /// Returns a plural noun phrase that describes the counted items.
-            pub const fn what(self) -> &'static str {
-                match self { $(Self::$variant => $what,)* }
+            pub const fn description(self) -> &'static str {
+                match self { $(Self::$variant => $description,)* }
             }
 
             /// Returns the recommended operator action.

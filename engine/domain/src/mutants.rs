@@ -26,11 +26,11 @@ pub enum MutantWorld {
 }
 
 macro_rules! mutants {
-    ($($name:ident $class:ident $world:ident $says:literal,)+) => {
+    ($($name:ident $class:ident $world:ident $description:literal,)+) => {
         /// A deliberate bug.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Mutant {
-            $(#[doc = $says] $name,)+
+            $(#[doc = $description] $name,)+
         }
 
         impl Mutant {
@@ -41,8 +41,8 @@ macro_rules! mutants {
             }
 
             /// Describes the faulty behavior.
-            pub const fn says(self) -> &'static str {
-                match self { $(Self::$name => $says,)+ }
+            pub const fn description(self) -> &'static str {
+                match self { $(Self::$name => $description,)+ }
             }
 
             pub const fn class(self) -> MutantClass {

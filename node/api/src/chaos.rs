@@ -1,5 +1,5 @@
-//! Chaos experiments that people start on a node: what they may ask for, how far a run is, and what
-//! came of it. [The host](crate::adapters::experiments) runs them in processes of their own.
+//! The requests, progress and results of chaos experiments that users start on a node. [An
+//! adapter](crate::adapters::experiments) runs them in separate processes.
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -5,7 +5,7 @@ use super::ApiState;
 use super::problem::Problem;
 use crate::adapters::audit::AuditFile;
 use admin::FindingSource;
-use admin::actor_admin::message::{ActorView, HealthView, judged};
+use admin::actor_admin::message::{ActorView, HealthView, event_counts};
 use axum::extract::State;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
@@ -162,7 +162,7 @@ pub async fn read_metrics(
         }
         let local_actors = cluster.actors(Some(&status.name), true).await?;
         for node in local_actors {
-            if let Some((events, attacks)) = judged(&node) {
+            if let Some((events, attacks)) = event_counts(&node) {
                 metrics.one(("events_total", "counter", "Events that were judged."), events as f64);
                 let help = "Events that were judged to be threats.";
                 metrics.one(("attacks_total", "counter", help), attacks as f64);

@@ -16,7 +16,11 @@ pub struct Page {
 
 macro_rules! page {
     ($path:literal, $section:literal, $render:path) => {
-        Page { path: $path, section: $section, render: |api, ask| Box::pin($render(api, ask)) }
+        Page {
+            path: $path,
+            section: $section,
+            render: |console, request| Box::pin($render(console, request)),
+        }
     };
 }
 

@@ -1,7 +1,7 @@
 //! Per-node event rates, derived from the growth of the nodes' counters.
 
 use super::cluster_cache::Cached;
-use admin::actor_admin::message::{NodeActors, judged};
+use admin::actor_admin::message::{NodeActors, event_counts};
 use domain::lock;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;
@@ -87,7 +87,7 @@ impl ThroughputTracker {
 }
 
 fn count(node: &NodeActors, at: Duration) -> Option<CounterSample> {
-    judged(node).map(|(events, flagged)| CounterSample { at, events, flagged })
+    event_counts(node).map(|(events, flagged)| CounterSample { at, events, flagged })
 }
 
 fn rate(counts: &VecDeque<CounterSample>) -> Option<NodeRate> {

@@ -1,4 +1,5 @@
-//! The requests and responses of the data lane; raw bytes follow them ([`cluster::framing`]).
+//! The requests and responses of the data lane. A raw payload may follow a request
+//! ([`cluster::framing`]).
 
 use super::events;
 use super::limits::{MAX_PART_EVENTS, MAX_QUARANTINE_SAMPLES};

@@ -150,7 +150,7 @@ pub fn describe_parse_error(error: &serde_json::Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use pipeline::adapters::documents::{channel_document, target_of};
+    use pipeline::adapters::documents::{channel_document, channel_of_document};
 
     #[test]
     fn config_hides_secrets_and_rejects_newer_format() {
@@ -172,7 +172,10 @@ mod tests {
             let error = serde_json::from_str::<ChannelSpec>(invalid).unwrap_err();
             assert!(!describe_parse_error(&error).contains("secret"));
         }
-        assert_eq!(target_of(&channel_document("soc")), Some("soc"));
-        assert_eq!((target_of("notify/../a.json"), target_of("rules.json")), (None, None));
+        assert_eq!(channel_of_document(&channel_document("soc")), Some("soc"));
+        assert_eq!(
+            (channel_of_document("notify/../a.json"), channel_of_document("rules.json")),
+            (None, None)
+        );
     }
 }

@@ -19,7 +19,7 @@ use coordination::control_log::ControlLog;
 use domain::entity::hash_bytes;
 use domain::{FindingId, lock};
 use futures_util::future::join_all;
-use pipeline::adapters::documents::{DocumentStore, channel_document, target_of};
+use pipeline::adapters::documents::{DocumentStore, channel_document, channel_of_document};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -67,7 +67,7 @@ impl Notifier {
             let all = log.documents().all().iter();
             let channels = all.filter_map(|(name, document)| {
                 let hash = blake3::Hash::from(document.hash).to_string();
-                Some((target_of(name)?.to_owned(), (hash, document.by.to_string())))
+                Some((channel_of_document(name)?.to_owned(), (hash, document.by.to_string())))
             });
             channels.take(MAX_CHANNELS).collect()
         };
@@ -227,7 +227,7 @@ mod tests {
     #[tokio::test(flavor = "multi_thread")]
     async fn pages_come_from_one_snapshot() {
         let node = TestNode::start().await;
-        let notifier = Arc::clone(&node.sinks);
+        let notifier = Arc::clone(&node.service);
         let entry =
             DeliveryEntry { at: notifier.now(), notified_at: 1, state: FindingState::default() };
         let all: Vec<_> =

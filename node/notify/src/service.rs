@@ -15,7 +15,7 @@ use actors::service::Service;
 use cluster::transport::{Caller, Permission, Principal, Resource};
 use cluster::{BoxFuture, rpc};
 use domain::lock;
-use pipeline::adapters::documents::{DocumentOwner, is_channel_name, target_of};
+use pipeline::adapters::documents::{DocumentOwner, channel_of_document, is_channel_name};
 use ractor::ActorProcessingErr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -222,7 +222,7 @@ impl rpc::Service for Notifier {
 
 impl DocumentOwner for Notifier {
     fn owns(&self, name: &str) -> bool {
-        target_of(name).is_some()
+        channel_of_document(name).is_some()
     }
 
     fn prepare<'a>(
@@ -231,7 +231,7 @@ impl DocumentOwner for Notifier {
         text: &'a [u8],
     ) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
-            let channel = target_of(name).unwrap_or(name);
+            let channel = channel_of_document(name).unwrap_or(name);
             ChannelConfig::read(channel, text)?;
             self.prepare_channel(channel).await
         })

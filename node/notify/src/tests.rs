@@ -113,7 +113,7 @@ pub fn golden(name: &str, actual: &str) {
 
 /// The notification service of a single-node cluster.
 pub struct TestNode {
-    pub sinks: Arc<Notifier>,
+    pub service: Arc<Notifier>,
     pub running: TestMember,
     _dir: tempfile::TempDir,
 }
@@ -124,8 +124,8 @@ impl TestNode {
         let spec = MemberSpec { name: "eu-1", id: Some(1), incarnation: 1, seed: "" };
         let running = TestNetwork::default().start(spec, dir.path(), Arc::new(NoopHandler)).await;
         let member = &running.member;
-        let sinks = Notifier::new(NotifierDeps {
-            transport: Arc::clone(&running.fabric),
+        let service = Notifier::new(NotifierDeps {
+            transport: Arc::clone(&running.transport),
             view: member.reader(),
             me: member.me().clone(),
             cluster: Arc::new(cluster_view(member)),
@@ -134,7 +134,7 @@ impl TestNode {
             losses: Default::default(),
             clock: Arc::new(SystemClock::start()),
         });
-        Self { sinks, running, _dir: dir }
+        Self { service, running, _dir: dir }
     }
 
     pub async fn end(self) {

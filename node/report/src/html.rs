@@ -1,9 +1,9 @@
-//! The report as one self-contained HTML page: no request leaves it, nothing is loaded into it.
+//! Renders the run report as a self-contained HTML page that makes no network requests.
 //!
-//! Everything that came from a log is hostile: it passes through [`text::visible`] and maud's
-//! escaping, and a content security policy with a nonce made of the report's own hash lets no other
-//! script or style run, even if an escape were missed. Style attributes are not used for the same
-//! reason. Parts are in files of their own: incident cards, findings, charts, tables.
+//! All text from logs is untrusted and passes through [`text::visible`] and maud's escaping. As
+//! defense in depth, a Content Security Policy with a nonce derived from the report's hash blocks
+//! every other script and style; the page therefore uses no `style` attributes. Incident cards,
+//! findings, charts and tables have their own submodules.
 
 mod charts;
 mod findings;

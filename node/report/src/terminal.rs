@@ -290,7 +290,10 @@ fn overload(page: &mut TextPage, r: &RunReport) {
         page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(reason)));
     }
     for (kind, count) in r.lost() {
-        page.note("Limit", &format!("{}: {}; {}", kind.what(), number(count), kind.advice()));
+        page.note(
+            "Limit",
+            &format!("{}: {}; {}", kind.description(), number(count), kind.advice()),
+        );
     }
 }
 

@@ -23,6 +23,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(400);
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// A client that starts playbook runs and answers their questions.
 pub struct Responder {
     context: Arc<ClientContext>,
     run: u64,

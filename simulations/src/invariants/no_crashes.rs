@@ -29,7 +29,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reports_inline_violation() {
+    fn detects_inline_violation() {
         let mut bench = JournalBuilder::default();
         assert!(bench.check(&INVARIANT).is_held());
         bench.record(0, JournalEvent::Broken { invariant: "X3", message: "no snapshot".into() });

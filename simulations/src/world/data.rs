@@ -1,6 +1,5 @@
-//! The way of events: a node takes a batch in, hands each event to the owner of its entity, the
-//! owner judges it, writes the verdict down, has copies placed and answers. As `datapath`
-//! does it.
+//! A model of the `datapath` crate. A node accepts a batch and dispatches each event to its
+//! entity's owner. The owner scores the event, stores and replicates the verdict, and responds.
 
 use super::consensus::Requester;
 use super::node::RunningNode;

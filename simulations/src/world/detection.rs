@@ -25,6 +25,7 @@ pub const PATHS: [&str; 3] = ["detection/0/forest", "detection/0/sequence", "det
 /// Timeout for a voter that makes no progress, as in production.
 const VOTER_TIMEOUT: Duration = Duration::from_millis(80);
 
+/// The health of a simulated detector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VoterState {
     Up,

@@ -378,7 +378,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
         println!(
             "{:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:5} {}",
             mutant.name(),
-            mutant.says()
+            mutant.description()
         );
         if let Some((_, run)) = found.caught_by.as_ref().filter(|_| arguments.shrink) {
             let started = Instant::now();

@@ -159,7 +159,7 @@ const COUNTS: &str = "/detection/threats";
 
 /// Returns the number of events that a node has analyzed since it started, and how many were
 /// malicious.
-pub fn judged(node: &NodeActors) -> Option<(u64, u64)> {
+pub fn event_counts(node: &NodeActors) -> Option<(u64, u64)> {
     let actor = node.actors.as_ref().ok()?.iter().find(|actor| actor.path.ends_with(COUNTS))?;
     let state: serde_json::Value = serde_json::from_str(actor.state.as_deref()?).ok()?;
     Some((state["events"].as_u64()?, state["threats"].as_u64()?))

@@ -1,6 +1,6 @@
-//! Distributes cluster-wide rules and indicator lists: from their hashes in the control log to
-//! files in this node's directory, and into the active rule set. Notification channels and the
-//! response configuration arrive the same way; the `notify` and `respond` crates read them.
+//! Applies cluster-wide documents: it resolves the hashes in the control log to local files and
+//! reloads the rules and indicators. The configuration of notification channels and responses is
+//! distributed in the same way.
 
 use super::limits::MAX_BUNDLE_BYTES;
 use super::message::{DocumentView, ModelResponse};

@@ -1,4 +1,4 @@
-//! Requests and responses about bundles and playbooks; raw bytes follow them
+//! Requests and responses about bundles and playbooks. A raw payload may follow them
 //! ([`cluster::framing`]).
 
 use cluster::framing;

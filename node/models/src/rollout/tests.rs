@@ -98,7 +98,7 @@ impl TestCluster {
         let store = Arc::new(Store::open(&path.join("events.redb")).unwrap());
         let watch = rollout.init(RolloutDeps {
             store: Arc::clone(&store),
-            transport: Arc::clone(&running.fabric),
+            transport: Arc::clone(&running.transport),
             view,
             me: me.clone(),
             host: host.clone(),

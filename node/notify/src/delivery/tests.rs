@@ -23,7 +23,7 @@ async fn rejected_message_does_not_block_others() {
     let config =
         ChannelConfig::new("soc", spec, "me", Timestamp::default(), "salt".into()).unwrap();
     let mut delivery =
-        DeliveryLoop::new(Arc::clone(&node.sinks), Arc::new(config), DeliveryState::default());
+        DeliveryLoop::new(Arc::clone(&node.service), Arc::new(config), DeliveryState::default());
     for _ in 0..3 {
         delivery.round().await;
     }

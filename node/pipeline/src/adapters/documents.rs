@@ -84,7 +84,7 @@ pub fn is_valid_name(name: &str) -> bool {
 /// Returns whether a document holds secrets that only nodes may read: a notification channel or the
 /// response integrations. These are never loaded as rules.
 pub fn is_private(name: &str) -> bool {
-    target_of(name).is_some() || name == RESPONSE_CONFIG
+    channel_of_document(name).is_some() || name == RESPONSE_CONFIG
 }
 
 /// Compresses a document for upload.
@@ -234,13 +234,13 @@ impl DocumentStore {
     }
 }
 
-/// The name of the document of a target.
+/// Returns the name of a channel's document.
 pub fn channel_document(name: &str) -> String {
     format!("{CHANNELS}{name}{CHANNEL_SUFFIX}")
 }
 
 /// Returns the channel name if `document` is a channel's document.
-pub fn target_of(document: &str) -> Option<&str> {
+pub fn channel_of_document(document: &str) -> Option<&str> {
     let name = document.strip_prefix(CHANNELS)?.strip_suffix(CHANNEL_SUFFIX)?;
     is_channel_name(name).then_some(name)
 }

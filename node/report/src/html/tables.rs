@@ -276,7 +276,7 @@ fn overload(r: &RunReport) -> Markup {
             dt { "Shed" } dd { (plural(*n, "event", "events")) ": " (t(reason)) }
         }
         @for (kind, count) in r.lost() {
-            dt { "Limit" } dd { (kind.what()) ": " (number(count)) "; " (kind.advice()) }
+            dt { "Limit" } dd { (kind.description()) ": " (number(count)) "; " (kind.advice()) }
         }
         @if o.backpressure_stalls > 0 {
             dt { "Held back" } dd { (plural(o.backpressure_stalls, "time", "times"))

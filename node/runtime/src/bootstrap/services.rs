@@ -6,8 +6,8 @@ use cluster::member::{self, Member};
 use models::rollout::Rollout;
 use std::sync::Arc;
 
-/// All of it but what belongs to the way of events, in the order of
-/// [`SERVICES`](pipeline::supervision_tree::SERVICES); `own` begins with the teacher.
+/// Returns the node's cluster services, except those of the data path, in their declared order.
+/// `own` starts with the feedback service.
 pub fn services(
     member: &Member,
     rollout: &Arc<Rollout>,

@@ -1,0 +1,49 @@
+use super::*;
+use crate::testing::{CLUSTER, MemberSpec, TestNetwork};
+use crate::transport::{Identity, NoopHandler, Resource, Role};
+
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Returns each request, except for two that fail. It has a name that older releases know.
+struct Echo;
+
+impl Service for Echo {
+    const NAME: &'static str = "notify";
+    type Request = Vec<u8>;
+    type Response = Vec<u8>;
+
+    fn permission(request: &Vec<u8>) -> Permission {
+        if request == b"write" { Permission::Write(Resource::Members) } else { Permission::Read }
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        _: &Caller,
+        request: Vec<u8>,
+    ) -> BoxFuture<'_, Result<Vec<u8>, Error>> {
+        let is_slow = request == b"slow";
+        Box::pin(async move {
+            if is_slow { Err(Error::outcome_unknown("timeout")) } else { Ok(request) }
+        })
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn registry_serves_current_and_legacy_calls() {
+    let (network, dir) = (TestNetwork::default(), tempfile::tempdir().unwrap());
+    let spec = MemberSpec { name: "eu-1", id: Some(1), incarnation: 1, seed: "" };
+    let node = network.start(spec, dir.path(), Arc::new(NoopHandler)).await;
+    let viewer = network.connect(&Identity::operator_as(CLUSTER, "ann", Role::Viewer).unwrap());
+    let echo = async |body: &[u8]| call::<Echo>(&viewer, "eu-1", &body.to_vec(), TIMEOUT).await;
+    assert!(matches!(echo(b"early").await, Err(Error::Rejected(_))));
+
+    node.services.register(&Arc::new(Echo));
+    assert_eq!(echo(b"read").await.unwrap(), b"read");
+    assert!(matches!(echo(b"write").await, Err(Error::Rejected(reason)) if reason.contains("ann")));
+    assert!(matches!(echo(b"slow").await, Err(Error::OutcomeUnknown(cause)) if cause == "timeout"));
+
+    let request = legacy::wrap_request(Echo::NAME, b"old".to_vec()).unwrap();
+    let response = control::call(&viewer, "eu-1", &request, TIMEOUT).await.unwrap();
+    assert_eq!(legacy::unwrap_response(response).unwrap(), b"old");
+    node.member.shutdown().await.unwrap();
+}
