@@ -5,11 +5,8 @@
 //! [`Recorder`](crate::detection::recorder::Recorder) persists results, and
 //! [`BundleStore`](crate::detection::models::BundleStore) persists trained models.
 
-use domain::Timestamp;
-use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
-use std::time::Duration;
 use tokio::task::JoinError;
 
 pub use domain::time::Clock;

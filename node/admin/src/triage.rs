@@ -108,7 +108,7 @@ pub(super) fn single_match(
 }
 
 impl NodeClient {
-    /// Returns up to [`FindingQuery::most`] findings that match `query`, fetching as many pages as
+    /// Returns up to [`FindingQuery::limit`] findings that match `query`, fetching as many pages as
     /// needed.
     ///
     /// # Errors

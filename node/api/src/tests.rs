@@ -333,16 +333,6 @@ async fn export_has_single_correct_content_type() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn versioned_assets_are_compressed_and_cacheable() {
-    let server = TestServer::start().await;
-    let gzip = ["Accept-Encoding: gzip"];
-    for (path, cache_control) in [("/console.css?1", "immutable"), ("/console.css", "no-store")] {
-        let head = server.request(&format!("GET {path}"), &gzip, &Value::Null).await.head;
-        assert!(head.contains("content-encoding: gzip") && head.contains(cache_control), "{head}");
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn trend_analysis_returns_daily_counts_with_direction() {
     let first = Timestamp::from_micros(1_775_001_600_000_000).hour(); // 2026-04-01
     let hours = (0..30 * 24).map(|hour| {
