@@ -1,13 +1,10 @@
 //! Loading of the inputs that several subcommands share: logs, rules, bundles and state.
 
-use crate::commands::rules::{RuleLibrary, RuleStore};
 use anyhow::{Context, Result, bail};
 use detection::bundle::Bundle;
-use detection::rules::{LoadProblem, RuleSet};
+use detection::rules::LoadProblem;
 use host::{InputLocation, WalkResult, walk};
-use indicators::IndicatorSet;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use unpacking::{Source, Unpacked};
 
 /// The readable inputs with their sizes, and the unreadable ones with the reason.
@@ -65,30 +62,6 @@ pub fn explain_no_input(paths: &[PathBuf]) -> String {
         (true, false) => "none of the files can be read as a log".to_owned(),
         (true, true) => "there are no files here".to_owned(),
     }
-}
-
-/// Loads the active Sigma rules: those in `paths`, those added to `store` and, if `built_in` is
-/// set, the built-in rules. Rules that fail to load or can never fire are reported on standard
-/// error and do not affect the others. The returned set also matches `indicators`.
-pub fn load_rules(
-    paths: &[PathBuf],
-    built_in: bool,
-    store: RuleStore,
-    indicators: IndicatorSet,
-) -> Result<Arc<RuleSet>> {
-    let library = RuleLibrary::load_enabled(paths, built_in, store)?;
-    let unread = library.rules.unsupported_sources();
-    if !unread.is_empty() && !library.has_added() {
-        let rules: usize = unread.iter().map(|(_, rules)| rules).sum();
-        let first: Vec<&str> = unread.iter().take(10).map(|(source, _)| source.as_str()).collect();
-        let more = if unread.len() > 10 { ", ..." } else { "" };
-        eprintln!(
-            "watchfire: {rules} rules can never fire, because no supported log has their log \
-             source: {}{more}",
-            first.join(", ")
-        );
-    }
-    Ok(Arc::new(library.rules.with_indicators(Arc::new(indicators))))
 }
 
 /// Prints rule loading problems to standard error.

@@ -10,20 +10,24 @@ mod kind;
 mod stop;
 mod target;
 mod topology;
+mod tuning;
 mod units;
 mod workload;
 
-pub use check::{InvariantConfig, ProbeMode, SteadyState, SteadyStateProbe, Threshold};
+pub use check::{
+    InvariantConfig, LIVENESS_INVARIANTS, ProbeMode, SOMETIMES, SteadyState, SteadyStateProbe,
+    Threshold,
+};
 pub use fault::{Direction, FaultOptions, PartitionShape, Trigger};
 pub use kind::FaultKind;
 pub use stop::{Limit, StopConditions};
 pub(crate) use stop::{host_available_memory, parse_proc_bytes};
 pub use target::{Role, Target, matches};
 pub use topology::{Link, Topology};
-pub use units::{DurationRange, Rate, ValueRange};
+pub use tuning::Tuning;
+pub use units::{DurationRange, MILLI, Micros, Rate, SECOND, ValueRange};
 pub use workload::{OperationMix, Workload, WorkloadKind};
 
-use crate::plan::Tuning;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -138,7 +138,7 @@ pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
 
 impl InProcessWorld {
     fn new(plan: &Plan) -> Result<Self, String> {
-        crate::mutants::activate(plan);
+        plan.activate_mutant();
         cluster::consensus::seed_thread(plan.seed);
         let plan = Arc::new(plan.clone());
         let net = Arc::new(Mutex::new(SimNetwork::new(Arc::clone(&plan))));

@@ -36,6 +36,8 @@ mod stale_replies;
 mod two_of_three;
 mod undo_on_request;
 
+pub use crate::experiment::SOMETIMES;
+
 use crate::experiment::{InvariantConfig, WorldKind};
 use crate::journal::{Journal, JournalEntry, JournalEvent, PlaybookEvent};
 use crate::plan::{Micros, Plan};
@@ -224,28 +226,6 @@ catalogue![
     availability,
 ];
 
-/// Coverage goals: situations that some run should reach for the results to be meaningful.
-pub const SOMETIMES: [(&str, &str); 18] = [
-    ("leader-changed", "another node began to lead"),
-    ("split-vote", "an election ended without a leader"),
-    ("stale-owner-refused", "an effect of a former owner was refused"),
-    ("lease-lapsed", "an owner stopped since its lease had lapsed"),
-    ("renewal-refused", "a node asked for a lease of what it does not own"),
-    ("snapshot-installed", "a node was so far behind that it got a snapshot"),
-    ("shed", "events found no room and were shed"),
-    ("known-record-told-again", "a record was told that was known"),
-    ("difference-repaired", "a comparison repaired a difference"),
-    ("closed-threat-collected", "a closed threat was removed for good"),
-    ("removed-threat-closed-again", "a removed threat was told of again, and closed again"),
-    ("gossip-of-another-floor-refused", "nodes with different floors met"),
-    ("event-known-by-its-offset", "events came again and were not judged again"),
-    ("supervisor-escalated", "a supervisor gave up and its own one mended it"),
-    ("disk-error-ended-node", "a disk failed and its node ended"),
-    ("rules-decided", "the rules decided alone"),
-    ("outcome-unknown", "a person was asked whether an order was carried out"),
-    ("run-taken-over", "two nodes acted for one run of a playbook"),
-];
-
 /// Invariants that can be checked by observing real processes from outside.
 const PROCESS_INVARIANTS: &[&str] =
     &["R1", "R2", "R3", "R6", "R7", "C3", "C4", "E4", "O2", "M1", "M3", "A1", "A2", "X1", "X2"];
@@ -325,6 +305,13 @@ mod test_bench;
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::LIVENESS_INVARIANTS;
+
+    #[test]
+    fn liveness_list_matches_catalogue() {
+        let bounded = CATALOGUE.iter().filter(|i| i.bound.is_some());
+        assert_eq!(bounded.map(|i| i.id).collect::<Vec<_>>(), LIVENESS_INVARIANTS);
+    }
 
     #[test]
     fn ids_are_unique_and_lists_use_known_ids() {

@@ -13,12 +13,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// Whether this build includes the injected bugs.
 pub const COMPILED: bool = domain::mutants::COMPILED;
 
-/// Enables the plan's mutant on this thread, or disables all mutants if the plan has none.
-pub(crate) fn activate(plan: &Plan) {
-    let named = |m: &&Mutant| plan.mutant.as_deref() == Some(m.name());
-    domain::mutants::set_live(Mutant::ALL.iter().find(named).copied());
-}
-
 /// The result of searching for a mutant.
 #[derive(Debug)]
 pub struct MutantResult {

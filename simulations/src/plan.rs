@@ -9,6 +9,7 @@ mod expand;
 mod export;
 mod swarm;
 
+pub use crate::experiment::{MILLI, Micros, SECOND, Tuning};
 pub use expand::expand;
 pub use export::to_experiment;
 
@@ -16,14 +17,8 @@ use crate::experiment::{
     Direction, HealthyCore, OperationMix, PartitionShape, Target, Trigger, WorkloadKind, WorldKind,
 };
 use domain::entropy::mix64;
+use domain::mutants::Mutant;
 use serde::{Deserialize, Serialize};
-
-/// Microseconds of simulation time since the start of a run.
-pub type Micros = u64;
-
-pub const SECOND: Micros = 1_000_000;
-
-pub const MILLI: Micros = 1_000;
 
 /// A node in a plan.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -194,51 +189,6 @@ pub struct PlannedFault {
     pub action: FaultAction,
 }
 
-/// Node-internal parameters. They are randomized so that runs hit limits and thresholds as often as
-/// the common case.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Tuning {
-    /// Raft heartbeat interval, minimum election timeout and maximum election timeout.
-    pub consensus: (Micros, Micros, Micros),
-    /// Number of log entries after which a snapshot is taken and the log truncated.
-    pub snapshot_entries: u64,
-    /// Maximum entries per append message.
-    pub append_entries: usize,
-    /// Minimum and maximum fsync latency.
-    pub sync: (Micros, Micros),
-    /// Maximum records per gossip message.
-    #[serde(rename = "told_records")]
-    pub gossip_records: usize,
-    /// Fraction of gossip that the sender drops, from 0 to 1.
-    pub gossip_forgotten: f64,
-    /// Retention period of closed findings.
-    pub retention: Micros,
-    /// Minimum interval between anti-entropy rounds with a random peer. The maximum is twice this.
-    pub compare_every: Micros,
-    /// Number of batches that a node's detection pipeline admits at once.
-    pub room: usize,
-    /// Fraction of responses lost on the way to a client, from 0 to 1. The client then retries.
-    #[serde(default)]
-    pub answers_lost: f64,
-}
-
-impl Default for Tuning {
-    fn default() -> Self {
-        Self {
-            consensus: (50 * MILLI, 200 * MILLI, 400 * MILLI),
-            snapshot_entries: 1_000,
-            append_entries: 64,
-            sync: (200, 2 * MILLI),
-            gossip_records: 4_096,
-            gossip_forgotten: 0.0,
-            retention: 3_600 * SECOND,
-            compare_every: 5 * SECOND,
-            room: 64,
-            answers_lost: 0.0,
-        }
-    }
-}
-
 /// The complete description of one run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Plan {
@@ -266,6 +216,12 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// Enables the plan's mutant on this thread, or disables all mutants if the plan has none.
+    pub(crate) fn activate_mutant(&self) {
+        let named = |m: &&Mutant| self.mutant.as_deref() == Some(m.name());
+        domain::mutants::set_live(Mutant::ALL.iter().find(named).copied());
+    }
+
     /// Returns whether the plan has a workload of this kind.
     pub fn has_workload(&self, kind: WorkloadKind) -> bool {
         self.workloads.iter().any(|work| work.kind == kind)

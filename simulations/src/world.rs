@@ -100,7 +100,7 @@ pub struct RunOutcome {
 impl<'a> VirtualWorld<'a> {
     /// Creates the world at time zero.
     pub fn new(plan: &'a Plan) -> Self {
-        crate::mutants::activate(plan);
+        plan.activate_mutant();
         let nodes = plan.nodes.len();
         let voters = (0..nodes).filter(|n| plan.nodes[*n].voter).collect();
         let initial_log = Rc::new(node::initial_log(plan));

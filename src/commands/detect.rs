@@ -146,7 +146,7 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
         crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
     let shipped = !arguments.no_shipped_rules;
     let local_rules = RuleStore::open(arguments.state.clone())?;
-    let rules = paths::load_rules(&arguments.rules, shipped, local_rules, indicators)?;
+    let rules = super::rules::load_rules(&arguments.rules, shipped, local_rules, indicators)?;
     let total: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
     let options = arguments.dates.options();
     let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));

@@ -15,9 +15,9 @@ use host::{ByteSource, InputLocation};
 use indicatif::{ProgressBar, ProgressStyle};
 use report::forecasting::table::{self, SeriesWindow};
 use report::forecasting::{
-    BacktestSummary, ForecastRequest, forecast_window, header, percent, rows,
+    BacktestSummary, ForecastRequest, forecast_window, format_compact, header, percent, rows,
 };
-use report::forecasts::{MAX_SERIES, format_compact, page};
+use report::forecasts::{MAX_SERIES, page};
 use std::fs::File;
 use std::io::{BufReader, BufWriter, IsTerminal as _, Write};
 use std::path::{Path, PathBuf};

@@ -177,7 +177,7 @@ fn load_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> 
     let dirs = [data.to_owned(), documents::documents_dir(data)];
     let indicators = crate::commands::indicators::load_set(&detection.indicators, &dirs)?;
     let [local, cluster_wide] = dirs.map(|dir| RuleStore::open(Some(dir)));
-    crate::paths::load_rules(&detection.rules, true, local?.merge(cluster_wide?), indicators)
+    super::rules::load_rules(&detection.rules, true, local?.merge(cluster_wide?), indicators)
 }
 
 /// Waits for a stop signal or, with `while_stdin`, the end of standard input. Reloads certificates

@@ -14,7 +14,7 @@ mod test;
 use anyhow::Result;
 use cases::is_case_file;
 use clap::Subcommand;
-pub use library::RuleLibrary;
+pub use library::load_rules;
 pub use rule_store::RuleStore;
 use std::process::ExitCode;
 

@@ -9,6 +9,7 @@ mod catalogue;
 mod documents;
 mod layering;
 mod licences;
+mod modules;
 mod tidy;
 #[cfg(feature = "registered")]
 mod tree;

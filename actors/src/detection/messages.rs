@@ -6,10 +6,10 @@
 
 use crate::mailbox::MessageGuard;
 use detection::bundle::Bundle;
+use detection::detector::BatchScores;
 use detection::features::state::StateEntry;
 use detection::features::{EventContext, FeatureBatch, TableLosses};
 use detection::rules::{CorrelationInput, RuleMatches, RuleSet};
-use detection::scorers::BatchScores;
 use domain::verdict::Absence;
 use domain::{DetectorKind, EventBatch, Verdict};
 use std::sync::Arc;

@@ -4,6 +4,7 @@ use crate::control::ControlRequest;
 use crate::transport::{Permission, Resource};
 use coordination::control_log::Command;
 use coordination::control_log::limits::MAX_EVIDENCE_BYTES;
+use coordination::flags::flag_resource;
 
 /// Returns the permission that a request requires.
 pub(super) fn required(request: &ControlRequest) -> Permission {
@@ -45,7 +46,7 @@ fn resource(command: &Command) -> Resource {
         | Command::ActivatePlaybook { .. }
         | Command::WithdrawPlaybook { .. }
         | Command::PutDocument { .. } => Resource::Playbooks,
-        Command::SetFlag { name, .. } => Resource::for_flag(name),
+        Command::SetFlag { name, .. } => flag_resource(name),
         Command::AddException(_) | Command::RemoveException(_) => Resource::Threats,
         Command::PutPerson { .. }
         | Command::PutPersonIn { .. }

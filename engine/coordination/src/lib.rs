@@ -23,8 +23,8 @@ pub mod digest;
 pub mod directives;
 pub mod failover;
 pub mod failure_detector;
-pub mod features;
 pub mod findings;
+pub mod flags;
 pub mod gossip;
 pub mod health;
 pub mod lease;
@@ -33,6 +33,8 @@ pub mod placement;
 pub mod roles;
 pub mod rollout;
 pub mod spread;
+
+pub use control_log::features;
 
 #[cfg(test)]
 mod test_bench;

@@ -1,9 +1,6 @@
 //! Role-based access control (RBAC). An operator's role is in their certificate; a certificate
 //! without a role grants `admin`. The roles of users and API keys are in the control log.
 
-use crate::control_log::RESPONSES_STOPPED_FLAG;
-use crate::directives;
-use crate::rollout::{LEARNING_FLAG_PREFIX, is_auto_flag};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
@@ -32,18 +29,6 @@ pub enum Resource {
     Keys,
     /// Users, API keys and their roles.
     People,
-}
-
-impl Resource {
-    /// Returns the resource that a flag controls. Some flags steer regions, models or responses.
-    pub fn for_flag(name: &str) -> Self {
-        match name {
-            _ if directives::is_flag(name) => Self::Regions,
-            _ if is_auto_flag(name) || name.starts_with(LEARNING_FLAG_PREFIX) => Self::Bundles,
-            RESPONSES_STOPPED_FLAG => Self::Approvals,
-            _ => Self::Flags,
-        }
-    }
 }
 
 /// The permission that a request requires, written as `resource:action`.

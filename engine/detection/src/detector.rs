@@ -40,6 +40,10 @@ pub enum RowScore {
     Abstain,
 }
 
+/// A detector's scores for a feature batch: per block, one score per row, or `None` if the detector
+/// does not apply to the block's class or has no model for it.
+pub type BatchScores = Vec<Option<Vec<RowScore>>>;
+
 /// Training options.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TrainOptions {

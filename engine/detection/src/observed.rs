@@ -1,8 +1,8 @@
 //! Formats a row's columns for explanations, using descriptions and native units.
 
 use crate::block::Block;
+use crate::descriptions;
 use crate::encoder::Encoder;
-use crate::features::descriptions;
 use text::{share, value};
 
 /// A row together with the encoder that produced its encoded columns.

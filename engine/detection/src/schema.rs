@@ -36,6 +36,10 @@ pub const HABITS: &str = "account_habits";
 /// The numeric column for the account's risk.
 pub const RISK: &str = "account_risk";
 
+/// Number of days on which a value must recur after its first use to become a habit. That takes at
+/// least 60 hours, the length of a weekend.
+pub const HABIT_DAYS: u8 = 3;
+
 /// A numeric feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NumericFeature {

@@ -2,15 +2,11 @@
 //! bundle changes.
 
 use crate::bundle::Bundle;
-use crate::detector::{Error, RowScore, Scorer};
+use crate::detector::{BatchScores, Error, Scorer};
 use crate::ensemble::detectors_for;
 use crate::features::FeatureBatch;
 use domain::{DetectorKind, EventClass};
 use std::collections::BTreeMap;
-
-/// A detector's scores for a feature batch: per block, one score per row, or `None` if the detector
-/// does not apply to the block's class or has no model for it.
-pub type BatchScores = Vec<Option<Vec<RowScore>>>;
 
 /// One detector's scorers, by event class.
 pub struct Scorers {

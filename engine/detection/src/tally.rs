@@ -4,7 +4,8 @@
 mod accounts;
 mod digest;
 mod names;
-pub use accounts::{AccountRisk, RiskLevel, RiskyAccounts};
+pub use crate::features::account::RiskLevel;
+pub use accounts::{AccountRisk, RiskyAccounts};
 pub use digest::{NewDevice, NewDeviceDigest, UnusualEvent};
 pub use names::{HostNames, short_name};
 

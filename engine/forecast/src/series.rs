@@ -5,7 +5,6 @@ mod rows;
 pub use rows::{DuplicatePolicy, GapPolicy, NanPolicy, NegativePolicy, RowPolicy, RowStats};
 
 use crate::limits::{FITTED_SEASONS, MAX_LONG_SEASON, MAX_STEPS, MAX_VALUE};
-use crate::member::Observations;
 use crate::scale::Scale;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -118,6 +117,39 @@ impl Grid {
     pub fn time_of(&self, step: i64) -> Timestamp {
         let secs = step.saturating_mul(i64::from(self.step_secs));
         Timestamp::from_micros(secs.saturating_mul(1_000_000))
+    }
+}
+
+/// The input of a member: the values up to an origin, on the modelling scale.
+#[derive(Clone, Copy, Debug)]
+pub struct Observations<'a> {
+    /// One value per step, in time order and without gaps.
+    pub z: &'a [f64],
+    /// Position of the first value within the long season.
+    pub phase: usize,
+    /// The lengths of the seasons, in steps.
+    pub seasons: Seasons,
+}
+
+impl<'a> Observations<'a> {
+    /// Returns the position of index `at` within the long season. `at` may be in the future.
+    pub fn long(&self, at: usize) -> usize {
+        (self.phase + at) % self.seasons.long
+    }
+
+    /// Returns the position of index `at` within the short season. `at` may be in the future.
+    pub fn short(&self, at: usize) -> usize {
+        self.long(at) % self.seasons.short
+    }
+
+    /// Truncates to the first `values` values.
+    pub fn until(self, values: usize) -> Self {
+        Self { z: &self.z[..values.min(self.z.len())], ..self }
+    }
+
+    /// Returns up to `values` of the most recent values.
+    pub fn last(&self, values: usize) -> &'a [f64] {
+        &self.z[self.z.len().saturating_sub(values)..]
     }
 }
 

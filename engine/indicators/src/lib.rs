@@ -5,13 +5,10 @@
 //! all active lists and matches them against events ([`IndicatorSet::hits`]). The crate performs no
 //! I/O; callers fetch and store the feeds.
 
-mod columns;
-mod misp;
 mod pattern;
 mod read;
 mod set;
 mod sightings;
-mod stix;
 pub mod time;
 mod value;
 

@@ -1,7 +1,11 @@
 //! Feed parsing: detects the format, extracts the indicators and reports skipped entries by reason.
 
+mod columns;
+mod misp;
+mod stix;
+
 use crate::value::{IndicatorKind, IndicatorValue};
-use crate::{Indicator, IndicatorMetadata, columns, misp, stix};
+use crate::{Indicator, IndicatorMetadata};
 use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -14,6 +14,7 @@ pub mod cycle;
 pub mod dataset;
 pub mod evaluation;
 pub mod gate;
+mod holdout;
 pub mod insight;
 pub mod labels;
 mod perturbation;

@@ -9,17 +9,16 @@ use crate::detect::{read, trim_record};
 use crate::error::Error;
 use crate::formats::auditd::PendingSyscall;
 use crate::formats::syslog::LastLogon;
+use crate::formats::wrapper::Envelope;
 use crate::formats::zeek_tsv::Layouts;
-use crate::formats::{Format, Headers, ParseContext, csv};
+use crate::formats::{DecoderOptions, Format, Headers, ParseContext, csv};
 use crate::frame::{Frame, Framer};
 use crate::quarantine::Quarantine;
 use crate::record::Parsed;
 use crate::sender::SenderHeaders;
-use crate::table::DateOrder;
 use crate::weight::weight;
-use crate::wrapper::Envelope;
 use domain::event::{Position, RawRef};
-use domain::limits::{MAX_BATCH_EVENTS, MAX_BATCH_SPAN_SECS, MAX_RECORD_BYTES};
+use domain::limits::MAX_BATCH_SPAN_SECS;
 use domain::{Event, EventBatch, IntakeCounts, SourceId, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -31,45 +30,6 @@ pub const MAX_BATCH_WEIGHT: usize = 3 << 18;
 /// The longest records weigh two or three times their length. An event of this weight still fits
 /// into one message between nodes, together with the rest of its batch.
 pub const MAX_EVENT_WEIGHT: usize = 3 << 20;
-
-/// The options of a [`Decoder`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DecoderOptions {
-    /// The year assumed for syslog dates without one.
-    pub reference_year: i16,
-    /// A syslog date without a year that would fall after this time is moved to the previous year,
-    /// because a log read in January may still contain December. `None` always uses the reference
-    /// year.
-    #[serde(default)]
-    pub not_after: Option<Timestamp>,
-    /// The offset, in seconds east of UTC, of local times without one.
-    pub utc_offset_seconds: i32,
-    /// The day and month order of dates in tables, or `None` to infer it from the first rows. It is
-    /// not serialized, because nodes on the previous release lack this field.
-    #[serde(skip)]
-    pub date_order: Option<DateOrder>,
-    /// The only format to accept, or `None` to detect it from content. Detection is per record, so
-    /// formats may be mixed.
-    pub format: Option<Format>,
-    /// The size above which a record is quarantined without being buffered.
-    pub max_record_bytes: usize,
-    /// The maximum number of events in a batch.
-    pub batch_events: usize,
-}
-
-impl Default for DecoderOptions {
-    fn default() -> Self {
-        Self {
-            reference_year: 1970,
-            not_after: None,
-            utc_offset_seconds: 0,
-            date_order: None,
-            format: None,
-            max_record_bytes: MAX_RECORD_BYTES,
-            batch_events: MAX_BATCH_EVENTS,
-        }
-    }
-}
 
 /// The state of a decoder at the end of a batch, sufficient to resume from there.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -1,12 +1,11 @@
 //! Per-record format detection. A record is parsed in the format of its predecessor if possible,
 //! and otherwise in any other format that accepts it.
 
-use crate::decoder::DecoderOptions;
 use crate::error::Error;
-use crate::formats::{Format, Headers, ParseContext};
+use crate::formats::wrapper::strip_colors;
+use crate::formats::{DecoderOptions, Format, Headers, ParseContext};
 use crate::frame::{Frame, Framer};
 use crate::record::Parsed;
-use crate::wrapper::strip_colors;
 use domain::event::Position;
 
 /// The number of records that [`Format::sniff`] inspects, because banners and comments may come
@@ -108,23 +107,26 @@ fn rejection_reason(record: &[u8]) -> Error {
     }
 }
 
-/// Returns the format of the first recognized record.
-pub(crate) fn sniff(prefix: &[u8]) -> Option<Format> {
-    let options = DecoderOptions::default();
-    let headers = Headers::default();
-    let mut framer = Framer::new(0, 0, options.max_record_bytes);
-    framer.push(prefix);
-    framer.finish();
-    for _ in 0..SNIFFED_RECORDS {
-        let (position, Frame::Record { start, end }) = framer.next()? else { continue };
-        let record = trim_record(&framer.bytes()[start..end], position);
-        if is_blank(record) {
-            continue;
+impl Format {
+    /// Returns the format of the first recognized record in `prefix`.
+    pub fn sniff(prefix: &[u8]) -> Option<Self> {
+        let options = DecoderOptions::default();
+        let headers = Headers::default();
+        let mut framer = Framer::new(0, 0, options.max_record_bytes);
+        framer.push(prefix);
+        framer.finish();
+        for _ in 0..SNIFFED_RECORDS {
+            let (position, Frame::Record { start, end }) = framer.next()? else { continue };
+            let record = trim_record(&framer.bytes()[start..end], position);
+            if is_blank(record) {
+                continue;
+            }
+            let found =
+                Self::ALL.into_iter().find(|f| f.matches_record(record, &headers, &options));
+            if found.is_some() {
+                return found;
+            }
         }
-        let found = Format::ALL.into_iter().find(|f| f.matches_record(record, &headers, &options));
-        if found.is_some() {
-            return found;
-        }
+        None
     }
-    None
 }

@@ -3,6 +3,8 @@
 //! Users read these messages in the quarantine, so each describes the record's defect and no
 //! program internals. The record's position is stored separately.
 
+use crate::limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS, MAX_JSON_NAME_BYTES};
+
 /// The reason a record could not be parsed into an event.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
@@ -18,14 +20,14 @@ pub enum Error {
     Json(String),
     #[error("not XML: {0}")]
     Xml(String),
-    /// The nesting is deeper than [`MAX_JSON_DEPTH`](crate::json::MAX_JSON_DEPTH).
-    #[error("nested deeper than {} levels", crate::json::MAX_JSON_DEPTH)]
+    /// The nesting is deeper than [`MAX_JSON_DEPTH`].
+    #[error("nested deeper than {} levels", MAX_JSON_DEPTH)]
     Depth,
-    /// The record has more than [`MAX_JSON_MEMBERS`](crate::json::MAX_JSON_MEMBERS) members.
-    #[error("more than {} members", crate::json::MAX_JSON_MEMBERS)]
+    /// The record has more than [`MAX_JSON_MEMBERS`] members.
+    #[error("more than {} members", MAX_JSON_MEMBERS)]
     Members,
-    /// The member names total more than [`MAX_JSON_NAME_BYTES`](crate::json::MAX_JSON_NAME_BYTES).
-    #[error("names of members over {} bytes", crate::json::MAX_JSON_NAME_BYTES)]
+    /// The member names total more than [`MAX_JSON_NAME_BYTES`].
+    #[error("names of members over {} bytes", MAX_JSON_NAME_BYTES)]
     Names,
     /// The record is within the size limit, but the parsed event is not.
     #[error("as it is kept the record takes {0} bytes, which is over the limit")]

@@ -5,6 +5,7 @@
 //! mappers: a table cell is a `Json::Text`, and the accessors parse numbers from text too.
 
 use crate::error::{Error, abbreviate};
+use crate::limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS, MAX_JSON_NAME_BYTES};
 use crate::number::{float_to_u64, format_float};
 use domain::event::Value;
 use domain::{Host, Text, Timestamp};
@@ -12,17 +13,6 @@ use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::fmt;
-
-/// The maximum nesting depth of a record. Real records stay under ten, and each level uses stack.
-pub const MAX_JSON_DEPTH: usize = 32;
-
-/// The maximum number of members in a record, across all levels. The widest real records (process
-/// events, configuration dumps) have a few hundred, and lookups are linear.
-pub const MAX_JSON_MEMBERS: usize = 4_096;
-
-/// The maximum total size of the flattened member names. A long object name appears once in the
-/// record but is repeated for each of its members after flattening.
-pub const MAX_JSON_NAME_BYTES: usize = 1 << 20;
 
 /// The initial capacity of the field list, so that a typical record allocates it once.
 const TYPICAL_FIELDS: usize = 28;

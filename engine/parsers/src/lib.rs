@@ -20,6 +20,7 @@ mod extractor;
 pub mod formats;
 mod frame;
 mod json;
+mod limits;
 mod number;
 mod quarantine;
 mod record;
@@ -27,18 +28,15 @@ mod sender;
 pub mod table;
 mod time;
 mod weight;
-mod wrapper;
 mod zeek;
 mod zeek_slots;
 
 pub use datagram::datagram_priority;
-pub use decoder::{
-    Checkpoint, Decoder, DecoderOptions, FieldCoverage, MAX_BATCH_WEIGHT, MAX_EVENT_WEIGHT,
-};
+pub use decoder::{Checkpoint, Decoder, FieldCoverage, MAX_BATCH_WEIGHT, MAX_EVENT_WEIGHT};
 pub use emit::emit;
 pub use error::Error;
-pub use formats::Format;
-pub use json::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS};
+pub use formats::{DecoderOptions, Format};
+pub use limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS};
 pub use quarantine::{Quarantine, QuarantinedRecord};
 pub use sender::SenderHeaders;
 pub use table::DateOrder;

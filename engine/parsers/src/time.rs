@@ -4,7 +4,9 @@
 //!
 //! There is no clock or time zone database here. Offsets come from the text or the caller.
 
-use crate::table::{ParsedDate, date};
+pub(crate) mod dates;
+
+use dates::ParsedDate;
 use domain::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
@@ -163,7 +165,7 @@ pub(crate) fn standard(text: &str, offset_seconds: i32) -> Option<Timestamp> {
 
 /// Parses any unambiguous time: ISO 8601, epoch or a localized date.
 pub(crate) fn any(text: &str, offset_seconds: i32) -> Option<Timestamp> {
-    standard(text, offset_seconds).or_else(|| match date(text, offset_seconds, None)? {
+    standard(text, offset_seconds).or_else(|| match dates::read(text, offset_seconds, None)? {
         ParsedDate::At(time) => Some(time),
         ParsedDate::Ambiguous => None,
     })

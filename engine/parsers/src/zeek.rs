@@ -6,7 +6,7 @@
 use crate::error::Error;
 use crate::json::{self, Fields, Json};
 use crate::record::EventDraft;
-use crate::zeek_slots::Slot;
+use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{number, time};
 use domain::event::{
     AuthActivity, AuthOutcome, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http,
@@ -58,20 +58,6 @@ pub(crate) fn path_by_keys(fields: &Fields<'_>) -> &'static str {
     let entry =
         IDENTIFYING_KEYS.iter().find(|(_, keys)| keys.iter().all(|key| json::has(fields, key)));
     entry.map_or("unknown", |(path, _)| path)
-}
-
-/// A Zeek log type. All except `Other` have typed fields.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ZeekLog {
-    Conn,
-    Dns,
-    Http,
-    Ssl,
-    Ssh,
-    Notice,
-    Files,
-    Weird,
-    Other,
 }
 
 impl ZeekLog {

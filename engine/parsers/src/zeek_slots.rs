@@ -2,7 +2,19 @@
 //!
 //! The lookup is separate from the assignment, so that a table does it once per header.
 
-use crate::zeek::ZeekLog;
+/// A Zeek log type. All except `Other` have typed fields.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ZeekLog {
+    Conn,
+    Dns,
+    Http,
+    Ssl,
+    Ssh,
+    Notice,
+    Files,
+    Weird,
+    Other,
+}
 
 /// The typed event field that a log field fills. The log type determines which body it belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 //!
 //! Counts and times are updated as records are yielded, so the labels always match the output.
 
-use super::campaign::CampaignKind;
 use super::record::{RecordBody, TrafficRecord};
+use crate::scenario::campaign::CampaignKind;
 use domain::entity::Entity;
 use domain::{Text, Timestamp};
 use std::collections::BTreeSet;

@@ -11,7 +11,6 @@
 mod attacks;
 mod benign;
 mod calendar;
-mod campaign;
 mod client;
 mod conn;
 pub mod corruption;
@@ -31,9 +30,9 @@ pub mod writers;
 #[cfg(test)]
 mod tests;
 
-pub use campaign::{Campaign, CampaignKind, KINDS, ScanShape, TunnelRecord};
 pub use label::{Label, MAX_TARGETS};
 pub use record::{CampaignId, RecordBody, TrafficRecord};
+pub use scenario::campaign::{Campaign, CampaignKind, KINDS, ScanShape, TunnelRecord};
 pub use scenario::{
     Error, MAX_CAMPAIGNS, MAX_DURATION, MAX_HOSTS, MAX_RATE, MAX_USERS, MIN_HOSTS, Scenario,
 };

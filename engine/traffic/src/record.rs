@@ -74,8 +74,20 @@ impl Uid {
 impl fmt::Display for Uid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut line = Vec::with_capacity(24);
-        super::writers::line::base62(&mut line, b'C', *self);
+        base62(&mut line, b'C', *self);
         f.write_str(&String::from_utf8_lossy(&line))
+    }
+}
+
+/// Appends a connection or file ID as Zeek prints it: a letter followed by base-62 digits.
+pub(crate) fn base62(line: &mut Vec<u8>, letter: u8, uid: Uid) {
+    const DIGITS: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    line.push(letter);
+    for mut part in [uid.high, u64::from(uid.low)] {
+        while part > 0 {
+            line.push(DIGITS[(part % 62) as usize]);
+            part /= 62;
+        }
     }
 }
 

@@ -1,8 +1,10 @@
 //! Scenario configuration: seed, time span, organization size, rate and campaigns. It is parsed
 //! from command-line style settings and validated before generation.
 
+pub(crate) mod campaign;
+
 use super::calendar::CivilTime;
-use super::campaign::Campaign;
+use campaign::Campaign;
 use domain::Timestamp;
 
 /// Minimum number of machines, enough for the roles that every office has (servers, printer, admin
@@ -36,7 +38,7 @@ pub enum Error {
     #[error("{name} must be from {min} to {max}, not {value}")]
     Range { name: &'static str, min: f64, max: f64, value: f64 },
     /// An unknown campaign kind.
-    #[error("unknown campaign `{0}`; known are {known}", known = super::campaign::kind_names())]
+    #[error("unknown campaign `{0}`; known are {known}", known = campaign::kind_names())]
     Campaign(String),
     /// An option that the campaign kind does not support.
     #[error("campaign {kind} has no option `{option}`; it has {known}")]
@@ -192,7 +194,7 @@ pub(super) fn check_range(name: &'static str, value: f64, min: f64, max: f64) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::campaign::CampaignKind;
+    use crate::scenario::campaign::CampaignKind;
 
     #[test]
     fn parses_settings() {

@@ -7,13 +7,13 @@
 
 mod current;
 
-use super::read::{self, ByteSource};
+use super::fingerprint::Fingerprint;
+use super::read::{self, ByteSource, InputLocation};
 use super::rotation::{
-    FileId, Fingerprint, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, id, ignore_missing_dir,
-    modified, rotated_files,
+    FileId, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, id, ignore_missing_dir, modified,
+    rotated_files,
 };
 use super::segment::{FollowCheckpoint, Segment};
-use super::walk::InputLocation;
 use current::{OpenFile, Reader};
 use std::fs::File;
 use std::io;

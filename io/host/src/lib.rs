@@ -12,6 +12,7 @@ pub mod datagrams;
 pub mod entropy;
 pub mod file_range;
 pub mod files;
+mod fingerprint;
 pub mod follow;
 pub mod http;
 pub mod paths;
@@ -25,13 +26,12 @@ pub mod web;
 
 pub use clock::{Clock, SystemClock};
 pub use datagrams::{DatagramStats, UdpReceiver};
+pub use fingerprint::{END_BYTES, Fingerprint};
 pub use follow::{FollowStart, Follower, Step};
-pub use read::{ByteSource, Error as ReadError};
-pub use rotation::END_BYTES;
-pub use rotation::Fingerprint;
+pub use read::{ByteSource, Error as ReadError, InputLocation};
 pub use segment::{FollowCheckpoint, Segment};
 pub use unpacking::Packing;
-pub use walk::{InputFile, InputLocation, WalkProblem, WalkResult, walk, walk_followable};
+pub use walk::{InputFile, WalkProblem, WalkResult, walk, walk_followable};
 
 /// The version of the program, as reports and findings name it.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

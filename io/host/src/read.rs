@@ -2,16 +2,35 @@
 //!
 //! Chunks are not aligned to lines. All valid data before an error is returned before the error.
 
-use super::rotation::{END_BYTES, Fingerprint};
-use super::walk::InputLocation;
+use super::fingerprint::{END_BYTES, Fingerprint};
+use std::fmt;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use unpacking::{CorruptInput, Error as Refusal, Packing, Source, Unpacked};
 
 /// The read size: large enough to amortize system calls, and small enough to stay in the L2 cache.
 pub const CHUNK_BYTES: usize = 128 << 10;
+
+/// The location of an input.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum InputLocation {
+    /// Standard input.
+    Stdin,
+    /// A file or named pipe.
+    File(PathBuf),
+}
+
+impl fmt::Display for InputLocation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Stdin => f.write_str("-"),
+            Self::File(path) => write!(f, "{}", path.display()),
+        }
+    }
+}
 
 /// A failure to read an input.
 #[derive(Debug, thiserror::Error)]

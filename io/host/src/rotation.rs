@@ -4,9 +4,8 @@
 //! and Zeek (`conn.2025-01-01-00-00-00.log`). A file is identified by its first and last bytes as
 //! well as its inode, because inodes are reused and copies get new ones.
 
-use super::read::ByteSource;
-use super::walk::InputLocation;
-use serde::{Deserialize, Serialize};
+use super::fingerprint::{END_BYTES, Fingerprint};
+use super::read::{ByteSource, InputLocation};
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
@@ -16,10 +15,6 @@ use std::path::{Path, PathBuf};
 
 /// Leading bytes that distinguish one file from another: more than the header of most logs.
 pub const HEAD_BYTES: usize = 1_024;
-
-/// Bytes fingerprinted before a shipped log's position. This covers whole lines, even in wide
-/// tables whose last columns never change.
-pub const END_BYTES: usize = 4 << 10;
 
 /// The longest prefix that is fingerprinted, for tables with very long headers.
 pub const MAX_PREFIX_BYTES: usize = 64 << 10;
@@ -32,40 +27,6 @@ const MAX_DIR_ENTRIES: usize = 20_000;
 
 /// The extensions of compressed rotated files.
 const COMPRESSED_EXTENSIONS: [&str; 4] = ["gz", "zst", "xz", "bz2"];
-
-/// The length and hash of a byte range in a file.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Fingerprint {
-    /// The length in bytes. An empty fingerprint matches anything.
-    pub len: u32,
-    /// The first half of the BLAKE3 hash.
-    pub hash: [u8; 16],
-}
-
-impl Fingerprint {
-    pub fn new(bytes: &[u8]) -> Self {
-        let mut hash = [0; 16];
-        hash.copy_from_slice(&blake3::hash(bytes).as_bytes()[..16]);
-        Self { len: bytes.len() as u32, hash }
-    }
-
-    /// Fingerprints the last [`END_BYTES`] of `bytes`.
-    pub fn from_tail(bytes: &[u8]) -> Self {
-        Self::new(&bytes[bytes.len().saturating_sub(END_BYTES)..])
-    }
-
-    /// Returns whether `bytes` ends with the fingerprinted bytes.
-    pub(crate) fn matches_end(&self, bytes: &[u8]) -> bool {
-        let start = bytes.len().checked_sub(self.len as usize);
-        self.len == 0 || start.is_some_and(|start| Self::new(&bytes[start..]) == *self)
-    }
-
-    /// Returns whether `bytes` starts with the fingerprinted bytes.
-    pub fn matches_start(&self, bytes: &[u8]) -> bool {
-        let head = bytes.get(..self.len as usize);
-        self.len == 0 || head.is_some_and(|head| Self::new(head) == *self)
-    }
-}
 
 /// Returns the prefix that identifies a log: a kilobyte or two lines, whichever is longer. A
 /// table's header line alone can exceed a kilobyte and is the same every day.

@@ -1,6 +1,7 @@
 //! The files of a followed log, and positions in them that survive rotation.
 
-use super::rotation::{FileId, Fingerprint, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, modified};
+use super::fingerprint::Fingerprint;
+use super::rotation::{FileId, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, modified};
 use domain::codec;
 use serde::{Deserialize, Serialize};
 use std::fs::File;

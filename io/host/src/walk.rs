@@ -3,9 +3,9 @@
 //! Directories are walked in sorted order, so the same tree gives the same run. An unreadable path
 //! is reported as a problem and never aborts the run.
 
+use super::read::InputLocation;
 use super::rotation::is_rotated;
 use std::collections::BTreeSet;
-use std::fmt;
 use std::fs::{self, File, Metadata};
 use std::io::Read;
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
@@ -20,24 +20,6 @@ pub const MAX_DEPTH: usize = 32;
 
 /// Problems retained, so that a run over the wrong directory cannot fill the screen or memory.
 pub const MAX_PROBLEMS: usize = 1_000;
-
-/// The location of an input.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum InputLocation {
-    /// Standard input.
-    Stdin,
-    /// A file or named pipe.
-    File(PathBuf),
-}
-
-impl fmt::Display for InputLocation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Stdin => f.write_str("-"),
-            Self::File(path) => write!(f, "{}", path.display()),
-        }
-    }
-}
 
 /// An input found by [`walk`].
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,10 +1,12 @@
 //! Decompression, with errors that identify the format and the defect.
 
-use crate::frames::{Xz, Zstd};
+mod frames;
+
 use crate::packing::Packing;
 use bzip2::bufread::MultiBzDecoder;
 use flate2::bufread::MultiGzDecoder;
-use std::io::{self, BufReader, Read};
+use frames::{Xz, Zstd};
+use std::io::{self, BufReader, Read, Seek};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The size of the input buffer in front of a decoder.
@@ -12,6 +14,11 @@ const INPUT_BUFFER_BYTES: usize = 64 << 10;
 
 /// A boxed byte stream.
 pub(crate) type ByteStream = Box<dyn Read + Send>;
+
+/// A source that supports random access.
+pub trait Seekable: Read + Seek + Send {}
+
+impl<T: Read + Seek + Send> Seekable for T {}
 
 /// A truncated or corrupt input. All data before the defect has already been returned.
 ///

@@ -4,8 +4,8 @@
 //! so the oldest record may be anywhere in the file.
 
 use crate::binxml::RecordDecoder;
+use crate::codec::Seekable;
 use crate::diagnostics::Diagnostics;
-use crate::open::Seekable;
 use flate2::Crc;
 use std::io::{self, Read, SeekFrom};
 use std::iter::Chain;

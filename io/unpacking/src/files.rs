@@ -1,6 +1,6 @@
 //! Reads the files of a zip archive individually, for content other than logs.
 
-use crate::members::Archive as _;
+use crate::archive::Archive as _;
 use crate::packing::Packing;
 use crate::zip::Zip;
 use std::io::{self, Read};

@@ -7,23 +7,22 @@
 //!
 //! Parsing the text into events is left to the `parsers` crate. Start reading at [`Unpacked`].
 
+mod archive;
 mod binxml;
 mod codec;
 mod diagnostics;
 mod event_log;
 mod files;
-mod frames;
 mod journal;
-mod members;
 mod open;
 mod packing;
 mod tar;
 mod text;
 mod zip;
 
-pub use codec::CorruptInput;
+pub use codec::{CorruptInput, Seekable};
 pub use files::ZipFiles;
-pub use open::{Error, Seekable, Source, Unpacked};
+pub use open::{Error, Source, Unpacked};
 pub use packing::{Packing, SNIFF_BYTES, sniff};
 
 #[cfg(test)]

@@ -1,15 +1,17 @@
 //! Builds the chain of readers that turns a source into text.
 
-use crate::codec::{ByteStream, Decompressor};
+mod members;
+
+use crate::codec::{ByteStream, Decompressor, Seekable};
 use crate::diagnostics::{Diagnostics, TOO_MANY_ZEROS};
 use crate::event_log::{EventLog, MAX_SPOOLED_BYTES};
 use crate::journal::JournalExport;
-use crate::members::Members;
 use crate::packing::{Encoding, Packing, SNIFF_BYTES, encoding, sniff};
 use crate::tar::Tar;
 use crate::text::{CrToLf, Utf16Reader, WithoutZeros, has_cr_line_endings};
 use crate::zip::Zip;
-use std::io::{self, Cursor, Read, Seek};
+use members::Members;
+use std::io::{self, Cursor, Read};
 
 /// The maximum nesting of archives, which allows a collection of collected logs.
 const MAX_ARCHIVE_DEPTH: u8 = 2;
@@ -40,11 +42,6 @@ pub enum Error {
     #[error("{0}")]
     Unsupported(&'static str),
 }
-
-/// A source that supports random access.
-pub trait Seekable: Read + Seek + Send {}
-
-impl<T: Read + Seek + Send> Seekable for T {}
 
 /// The input to unpack.
 pub enum Source {

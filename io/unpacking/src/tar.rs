@@ -1,8 +1,8 @@
 //! A streaming tar reader. Each file has a 512-byte header and is padded to a multiple of 512
 //! bytes.
 
+use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, CorruptInput};
-use crate::members::{Archive, Member};
 use crate::packing::Packing;
 use std::io::{self, Read};
 

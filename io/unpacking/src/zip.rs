@@ -1,8 +1,8 @@
 //! A streaming zip reader. It uses the local file headers instead of the central directory, so it
 //! can read pipes and truncated archives.
 
+use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, CorruptInput};
-use crate::members::{Archive, Member};
 use crate::packing::Packing;
 use flate2::{Crc, Decompress, FlushDecompress, Status};
 use std::io::{self, BufRead, BufReader, Read};

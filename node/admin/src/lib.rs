@@ -54,10 +54,9 @@ pub use findings::{
     label_of,
 };
 pub use members::{DenyList, MembershipChange, MembershipPlan};
+pub use placement::WorkloadStatus;
 pub use playbooks::PublishedPlaybook;
-pub use regions::{
-    MoveOutcome, MovePlan, NodeInRegion, RegionStatus, RegionsStatus, WorkloadStatus,
-};
+pub use regions::{MoveOutcome, MovePlan, NodeInRegion, RegionStatus, RegionsStatus};
 pub use sources::SourceProgress;
 pub use status::MemberStatus;
 pub use survey::{ClusterSurvey, MemberSummary, NodeReport};

@@ -1,6 +1,5 @@
 //! Periodic health checks that log warnings about impending problems on this node.
 
-use crate::actor_admin::message::HealthView;
 use crate::renewal::CertificateRenewer;
 use actors::service::Service;
 use cluster::replication::Replication;
@@ -9,12 +8,22 @@ use coordination::health::{Vitals, WarningThrottle};
 use domain::lock;
 use host::{clock, usage};
 use monitor::Monitor;
+use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 use tokio::time::sleep;
 
 /// Much shorter than the time a disk takes to fill up after the first warning.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
+
+/// A node's warnings about impending problems.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HealthView {
+    /// The seconds until the node's certificate expires, or `None` if it does not expire.
+    pub certificate_secs: Option<u64>,
+    /// Human-readable warnings.
+    pub warnings: Vec<String>,
+}
 
 /// The health checker and its inputs.
 pub struct HealthChecker {

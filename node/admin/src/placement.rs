@@ -1,12 +1,30 @@
 //! A snapshot of regions, workloads and leases, assembled from the responses of all nodes.
 
 use super::client::{NODE_TIMEOUT, call, unexpected};
-use super::{ClusterClient, Error, NodeResults, WorkloadStatus};
+use super::{ClusterClient, Error, NodeResults};
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
 use cluster::coordinator::{PlacementStatus, PlannedMove, WorkloadView};
 use cluster::transport::Transport;
+use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+
+/// The status of a workload, with node names resolved.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct WorkloadStatus {
+    pub home: String,
+    /// The region that takes over if the home region fails.
+    pub failover: String,
+    pub shards: u32,
+    /// The name of the owning node.
+    pub owner: Option<String>,
+    /// The owner's region.
+    pub region: Option<String>,
+    /// The ownership epoch.
+    pub epoch: u64,
+    /// Whether the owner holds its lease.
+    pub served: bool,
+}
 
 /// The placement state as reported by every node.
 pub(super) struct PlacementSnapshot {

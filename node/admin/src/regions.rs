@@ -1,7 +1,7 @@
 //! Region health, and the operations that drain, fail over or isolate a whole region.
 
 use super::client::unexpected;
-use super::placement::PlacementSnapshot;
+use super::placement::{PlacementSnapshot, WorkloadStatus};
 use super::{ClusterClient, Error};
 use cluster::control::{ControlRequest, ControlResponse};
 use cluster::coordinator::{MovePreview, PlacementStatus};
@@ -81,23 +81,6 @@ pub struct NodeInRegion {
     pub state: Liveness,
     /// The age of the node's last heartbeat at the leader.
     pub heard_ms: Option<u64>,
-}
-
-/// The status of a workload, with node names resolved.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct WorkloadStatus {
-    pub home: String,
-    /// The region that takes over if the home region fails.
-    pub failover: String,
-    pub shards: u32,
-    /// The name of the owning node.
-    pub owner: Option<String>,
-    /// The owner's region.
-    pub region: Option<String>,
-    /// The ownership epoch.
-    pub epoch: u64,
-    /// Whether the owner holds its lease.
-    pub served: bool,
 }
 
 /// A plan of workload moves.

@@ -160,7 +160,8 @@ impl StreamCursor {
             return Some(first);
         }
         let before = self.next;
-        let (missed, found) = api.hub.next_matching(&mut self.next, &self.filter);
+        let (missed, found) =
+            api.hub.next_matching(&mut self.next, |event| self.filter.matches(event));
         if missed > 0 {
             api.monitor.losses().record(Loss::StreamEventMissed, missed);
             // Rewind so that the next call returns the event just found.

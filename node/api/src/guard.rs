@@ -243,6 +243,12 @@ pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
     Err(Problem::new(StatusCode::FORBIDDEN, "another site sent this: changes come from here alone"))
 }
 
+/// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
+pub fn build_cookie(api: &ApiState, name: &str, secret: &str, seconds: f64) -> String {
+    let secure = if api.secure { "; Secure" } else { "" };
+    format!("{name}={secret}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
+}
+
 /// Returns the request's secret: the bearer token if there is an `Authorization` header, otherwise
 /// the session cookie.
 pub fn extract_secret<'a>(headers: &'a HeaderMap, cookie: &str) -> Option<&'a str> {

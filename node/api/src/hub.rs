@@ -6,7 +6,6 @@
 //! different node replays from the watermark.
 
 use super::coalescer::{CoalescedChange, Coalescer, FindingGroup, GroupKey};
-use super::events::StreamFilter;
 use super::limits::{
     COALESCE_WINDOW, CONVERGENCE_TIME, MAX_BUFFERED_BYTES, MAX_BUFFERED_EVENTS, MAX_STREAMS,
 };
@@ -246,14 +245,14 @@ impl EventHub {
     pub fn next_matching(
         &self,
         next: &mut u64,
-        filter: &StreamFilter,
+        filter: impl Fn(&StreamEvent) -> bool,
     ) -> (u64, Option<(u64, Arc<StreamEvent>)>) {
         let ring = lock(&self.ring);
         let missed = ring.first.saturating_sub(*next);
         *next = (*next).max(ring.first);
         while let Some(event) = ring.events.get((*next - ring.first) as usize) {
             *next += 1;
-            if filter.matches(event) {
+            if filter(event) {
                 return (missed, Some((*next, Arc::clone(event))));
             }
         }

@@ -9,7 +9,8 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::limits::MAX_FLAG_BYTES;
-use coordination::roles::{Permission, Resource};
+use coordination::flags::flag_resource;
+use coordination::roles::Permission;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -250,7 +251,7 @@ impl ApiState {
         name: &str,
         value: Option<&str>,
     ) -> Result<StatusCode, Problem> {
-        let required = Permission::Write(Resource::for_flag(name));
+        let required = Permission::Write(flag_resource(name));
         if !caller.role.allows(required) {
             let detail = format!("the role {} has no permission for {required}", caller.role);
             return Err(Problem::new(StatusCode::FORBIDDEN, detail));

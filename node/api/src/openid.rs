@@ -4,11 +4,10 @@
 //! cookie. Any node can therefore complete a login that another started, and only the browser that
 //! started it can do so.
 
-use super::guard::extract_secret;
+use super::guard::{build_cookie, extract_secret};
 use super::issuer::{DiscoveryDocument, Issuer};
 use super::limits::{OIDC_LOGIN_TTL_SECS, OIDC_SESSION_TTL_SECS};
 use super::problem::Problem;
-use super::sessions::build_cookie;
 use super::{ApiState, tokens};
 use crate::adapters::issuer::{Error, get, post};
 use actors::ports::ThreadMode;

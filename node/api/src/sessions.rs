@@ -1,7 +1,7 @@
 //! Endpoints for sessions and passwords.
 
 use super::body::Object;
-use super::guard::extract_secret;
+use super::guard::{build_cookie, extract_secret};
 use super::limits::{OIDC_SESSION_TTL_SECS, SESSION_TTL_SECS};
 use super::problem::Problem;
 use super::{ApiState, openid, tokens};
@@ -152,12 +152,6 @@ pub async fn sign_in(
     api.audit(&caller, "POST /api/v1/sessions", format!("signed in by {method}")).await?;
     cookies.push((SET_COOKIE, build_cookie(&api, &api.cookie, &secret, seconds)));
     Ok((StatusCode::CREATED, AppendHeaders(cookies), Json(current_user(&caller))))
-}
-
-/// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
-pub fn build_cookie(api: &ApiState, name: &str, secret: &str, seconds: f64) -> String {
-    let secure = if api.secure { "; Secure" } else { "" };
-    format!("{name}={secret}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
 }
 
 /// Sign out

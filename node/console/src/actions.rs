@@ -40,7 +40,7 @@ pub type FormFields = Vec<(String, String)>;
 
 /// An API request made on a user's behalf.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct ApiCall {
+struct ApiCall {
     pub method: &'static str,
     pub path: String,
     pub body: Value,
@@ -116,7 +116,7 @@ pub async fn handle_form(
         "order" => plan_region_order(field("region"), field("order"), field("reason")),
         "bundle" => plan_bundle_stage(&field),
         "act" => plan_actor_command(&field),
-        "experiment" | "stop-experiment" | "replay" => super::chaos::plan(action, &field),
+        "experiment" | "stop-experiment" | "replay" => plan_experiment(action, &field),
         "except" => plan_add_exception(&field),
         "unexcept" => plan_remove_exception(field("id")),
         "playbook" => plan_playbook_activation(&field),
@@ -223,7 +223,7 @@ fn with_cookies(response: &Response, mut redirect: Response) -> Response {
 }
 
 /// The calls to make, the confirmation message, and the calls that undo them.
-pub(super) type ActionPlan = Result<(Vec<ApiCall>, String, Vec<ApiCall>), String>;
+type ActionPlan = Result<(Vec<ApiCall>, String, Vec<ApiCall>), String>;
 
 fn plan_password(
     new: Option<&String>,
@@ -374,6 +374,39 @@ fn plan_bundle_stage<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionP
     let path = format!("/api/v1/bundles/{version}/stage");
     let message = format!("Bundle {version}: {}", stage.replace('-', " "));
     Ok((vec![ApiCall { method: "PUT", path, body }], message, Vec::new()))
+}
+
+/// Translates a form of this page into API calls.
+fn plan_experiment<'a>(action: &str, field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
+    let count = |name: &str| -> Result<u64, String> {
+        let text = field(name).and_then(|text| text.trim().parse().ok());
+        text.ok_or_else(|| format!("{name}: a whole number"))
+    };
+    let post = |path: String, body: Value| vec![ApiCall { method: "POST", path, body }];
+    let runs = "/api/v1/experiments/runs";
+    let (calls, message) = match action {
+        "experiment" => {
+            let name = field("experiment").ok_or("name an experiment")?;
+            let body = json!({
+                "experiment": name,
+                "world": field("world"),
+                "first": count("first")?,
+                "seeds": count("seeds")?,
+                "minutes": count("minutes")?,
+            });
+            (post(runs.into(), body), format!("{name} has begun"))
+        }
+        "stop-experiment" => {
+            let run = count("run")?;
+            (post(format!("{runs}/{run}/stop"), json!({})), format!("Run {run} ends"))
+        }
+        _ => {
+            let (run, seed) = (count("run")?, count("seed")?);
+            let body = json!({ "seed": seed });
+            (post(format!("{runs}/{run}/replays"), body), format!("Seed {seed} runs again"))
+        }
+    };
+    Ok((calls, message, Vec::new()))
 }
 
 /// Plans a region operation, or its end if `order` is `None`.

@@ -1,12 +1,14 @@
 //! The actors page: problems first, then one supervision tree for all nodes, and the selected
 //! actor's details.
 
-use super::inspect::inspect;
+mod inspect;
+
 use super::widgets::{coarse_duration, error_state, freshness, icon, url_encode};
 use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
 use admin::actor_admin::message::{ActorView, NodeActors};
 use flow::tree::LifecycleStatus;
+use inspect::inspect;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -2,7 +2,7 @@
 
 use super::cluster_cache::Cached;
 use super::finding_cache::FindingSnapshot;
-use super::overview::{incident_url, waiting_time};
+use super::widgets::{incident_url, waiting_time};
 use admin::actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterSurvey, Error, NodeResults, assignee, label_of};
 use domain::{Incident, Severity, Timestamp};

@@ -1,7 +1,6 @@
 //! The chaos page: start an experiment on a simulated cluster, follow it, and inspect violated
 //! invariants.
 
-use super::actions::{ActionPlan, ApiCall};
 use super::widgets::{bar, empty_state, icon, time_tag};
 use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
@@ -13,7 +12,6 @@ use api::chaos::{
 use coordination::roles::Resource;
 use domain::Timestamp;
 use maud::{Markup, html};
-use serde_json::{Value, json};
 use text::{number, plural, visible};
 
 /// The run in progress, with the seed if it is a replay.
@@ -268,37 +266,4 @@ fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> 
             @if !can_write { p.soft { "A chaos operator may start it." } }
         }
     }
-}
-
-/// Translates a form of this page into API calls.
-pub fn plan<'a>(action: &str, field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let count = |name: &str| -> Result<u64, String> {
-        let text = field(name).and_then(|text| text.trim().parse().ok());
-        text.ok_or_else(|| format!("{name}: a whole number"))
-    };
-    let post = |path: String, body: Value| vec![ApiCall { method: "POST", path, body }];
-    let runs = "/api/v1/experiments/runs";
-    let (calls, message) = match action {
-        "experiment" => {
-            let name = field("experiment").ok_or("name an experiment")?;
-            let body = json!({
-                "experiment": name,
-                "world": field("world"),
-                "first": count("first")?,
-                "seeds": count("seeds")?,
-                "minutes": count("minutes")?,
-            });
-            (post(runs.into(), body), format!("{name} has begun"))
-        }
-        "stop-experiment" => {
-            let run = count("run")?;
-            (post(format!("{runs}/{run}/stop"), json!({})), format!("Run {run} ends"))
-        }
-        _ => {
-            let (run, seed) = (count("run")?, count("seed")?);
-            let body = json!({ "seed": seed });
-            (post(format!("{runs}/{run}/replays"), body), format!("Seed {seed} runs again"))
-        }
-    };
-    Ok((calls, message, Vec::new()))
 }

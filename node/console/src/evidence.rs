@@ -2,7 +2,7 @@
 
 use super::widgets::{bar, severity_tag};
 use detection::counterfactual::{FeatureChange, FeatureValue};
-use detection::features::descriptions::describe_column;
+use detection::descriptions::describe_column;
 use domain::{Ballot, Contribution, Example, RuleHit, Vote};
 use maud::{Markup, html};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};

@@ -8,8 +8,7 @@ use domain::Timestamp;
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Measure, Outlook};
 use maud::{Markup, html};
-use report::forecasting::{SeriesForecast, notes};
-use report::forecasts::format_compact;
+use report::forecasting::{SeriesForecast, format_compact, notes};
 use text::{list, visible};
 
 /// Chart sizes. The large chart shows a week of history and the full forecast.

@@ -2,8 +2,9 @@
 
 use super::finding_cache::FindingSnapshot;
 use super::findings::{classification_label, not_allowed, triage_actions};
-use super::overview::incident_url;
-use super::widgets::{badge, error_state, icon, severity_tag, short_time, time_tag, url_encode};
+use super::widgets::{
+    badge, error_state, icon, incident_url, severity_tag, short_time, time_tag, url_encode,
+};
 use super::{Fragment, PageContent, PageRequest, evidence, responses};
 use crate::Console;
 use admin::{DEFAULT_EXCEPTION_DAYS, Error, assignee, group_incidents};

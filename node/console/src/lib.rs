@@ -24,7 +24,6 @@ mod findings;
 mod forecast;
 mod graph;
 mod incident;
-mod inspect;
 mod layout;
 mod learning;
 mod live;

@@ -7,8 +7,7 @@ use super::findings::{classification_label, pagination};
 use super::plot::{self, ChartSize};
 use super::throughput::NodeRate;
 use super::widgets::{
-    Lanes, coarse_duration, empty_state, error_state, freshness, icon, severity_tag, short_time,
-    yes_no,
+    Lanes, empty_state, error_state, freshness, icon, incident_url, severity_tag, yes_no,
 };
 use super::{Fragment, PageContent, PageRequest, changes};
 use crate::Console;
@@ -22,9 +21,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 use text::{number, plural, visible};
-
-/// Beyond this age in seconds, the start time is shown instead of the duration.
-const MAX_RELATIVE_SECS: f64 = 2.0 * 24.0 * 3_600.0;
 
 const PAGE_SIZE: usize = 20;
 
@@ -266,11 +262,6 @@ fn table(
     }
 }
 
-/// Returns an incident's URL, which is that of its most severe finding.
-pub fn incident_url(incident: &Incident) -> String {
-    incident.findings.first().map_or_else(|| "/threats".into(), |id| format!("/threats/{id}"))
-}
-
 fn row(
     snapshot: &FindingSnapshot,
     incident: &Incident,
@@ -429,14 +420,4 @@ fn recent_changes(api: &Console, now: Timestamp) -> Fragment {
         }
     }
     .into()
-}
-
-/// Returns the time elapsed since `from` and the start time, as text.
-pub fn waiting_time(from: Timestamp, now: Timestamp) -> (String, String) {
-    let (secs, clock) = (now.since(from).max(0.0), short_time(from, now));
-    if secs > MAX_RELATIVE_SECS {
-        // An old log's timestamps do not reflect how long the item has been waiting.
-        return (clock, String::new());
-    }
-    (coarse_duration(Duration::from_secs_f64(secs)), format!("since {clock}"))
 }

@@ -5,7 +5,7 @@ use domain::Timestamp;
 use forecast::windows::CriticalWindow;
 use forecast::{Forecast, Outlook};
 use maud::{Markup, html};
-use report::forecasts::format_compact;
+use report::forecasting::format_compact;
 use std::fmt::Write as _;
 
 /// The width of the view box. The chart is stretched to fit its container.

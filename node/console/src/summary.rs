@@ -3,8 +3,7 @@
 
 use super::finding_cache::FindingSnapshot;
 use super::findings::classification_label;
-use super::overview::incident_url;
-use super::widgets::{badge, error_state, time_tag};
+use super::widgets::{badge, error_state, incident_url, time_tag};
 use super::{Fragment, PageContent, PageRequest};
 use crate::Console;
 use admin::{assignee, group_incidents, label_of};

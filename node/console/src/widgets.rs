@@ -1,7 +1,7 @@
 //! Small widgets shared by all pages: icons, severities, times and freshness indicators.
 
 use super::cluster_cache::Cached;
-use domain::{Severity, Text, Timestamp};
+use domain::{Incident, Severity, Text, Timestamp};
 use jiff::Timestamp as Instant;
 use maud::{Markup, html};
 use std::collections::BTreeSet;
@@ -14,6 +14,9 @@ const SLOW_STALE_AFTER: Duration = Duration::from_secs(40);
 /// The staleness threshold for data that is polled every second. Nodes may take two seconds to
 /// respond.
 const STALE_AFTER: Duration = Duration::from_secs(5);
+
+/// Beyond this age in seconds, the start time is shown instead of the duration.
+const MAX_RELATIVE_SECS: f64 = 2.0 * 24.0 * 3_600.0;
 
 /// Renders an icon from the console's sprite.
 pub fn icon(name: &str, class: &str) -> Markup {
@@ -93,6 +96,16 @@ pub fn short_time(at: Timestamp, now: Timestamp) -> String {
         (false, true) => at.strftime("%-d %b %H:%M").to_string(),
         (false, false) => at.strftime("%-d %b %Y").to_string(),
     }
+}
+
+/// Returns the time elapsed since `from` and the start time, as text.
+pub fn waiting_time(from: Timestamp, now: Timestamp) -> (String, String) {
+    let (secs, clock) = (now.since(from).max(0.0), short_time(from, now));
+    if secs > MAX_RELATIVE_SECS {
+        // An old log's timestamps do not reflect how long the item has been waiting.
+        return (clock, String::new());
+    }
+    (coarse_duration(Duration::from_secs_f64(secs)), format!("since {clock}"))
 }
 
 /// Renders a short time, with the full timestamp as a tooltip.
@@ -193,6 +206,11 @@ impl Lanes {
             }
         }
     }
+}
+
+/// Returns an incident's URL, which is that of its most severe finding.
+pub fn incident_url(incident: &Incident) -> String {
+    incident.findings.first().map_or_else(|| "/threats".into(), |id| format!("/threats/{id}"))
 }
 
 /// Percent-encodes a URL component.

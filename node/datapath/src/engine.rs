@@ -7,10 +7,11 @@ mod sources;
 
 use super::checkpoint_replication::StateDelta;
 use super::checkpoints::CheckpointStore;
+use super::job::Job;
 use super::ledger::Ledger;
 use super::limits::{CLAIM_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS, MAX_TRACKED_SOURCES};
 use super::message::{Durability, OwnerBatch, Share};
-use super::verdict_writer::{CompletedJob, JOB_KEY, Job, VerdictWriter};
+use super::verdict_writer::{CompletedJob, JOB_KEY, VerdictWriter};
 use actors::observe::Directory;
 use actors::service::observe_queue;
 use actors::supervise::ChildContext;

@@ -3,7 +3,7 @@
 //! It is keyed by source and workload. Everything before its end offset has a verdict, so events
 //! that are retried after a lost response are recognized and counted once.
 
-use super::verdict_writer::Job;
+use super::job::Job;
 use actors::detection::recorder::BatchReceipt;
 use coordination::control_log::limits::MAX_WORKLOADS;
 use std::collections::BTreeMap;

@@ -23,12 +23,12 @@ mod checkpoint_replication;
 mod checkpoints;
 pub mod client;
 mod engine;
-mod events;
 pub mod feedback;
 mod finding_counts;
 pub mod forecast_client;
 mod hourly_counts;
 mod ingest;
+mod job;
 mod ledger;
 pub mod limits;
 pub mod message;
@@ -40,8 +40,8 @@ mod verdict_replication;
 mod verdict_writer;
 
 pub use engine::Error;
-pub use events::read as read_events;
 pub use hourly_counts::history;
+pub use message::events::read as read_events;
 pub use split::{Portion, Route, group_by_part, parts, split};
 
 use crate::accounting::IngestStats;

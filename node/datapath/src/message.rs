@@ -1,15 +1,17 @@
 //! The requests and responses of the data lane. A raw payload may follow a request
 //! ([`cluster::framing`]).
 
-use super::events;
+pub(crate) mod events;
+
+pub use super::split::OwnerBatch;
+
 use super::limits::{MAX_PART_EVENTS, MAX_QUARANTINE_SAMPLES};
-use super::registers::Register;
 use super::split::Portion;
 use actors::response::forecaster::OutlookQuery;
 use cluster::framing;
 use coordination::findings::ReplicatedFinding;
 use domain::exception::{ExceptionId, SuppressionCounts};
-use domain::{Event, EventBatch, Example, FindingId, HourCounts, IntakeCounts, Text, codec};
+use domain::{Example, FindingId, HourCounts, IntakeCounts, Text, Timestamp, codec};
 use forecast::Outlook;
 use pipeline::explanation::ExplainedVerdict;
 use serde::{Deserialize, Serialize};
@@ -133,6 +135,17 @@ pub enum DataRequest {
     WriteRegister(Register),
 }
 
+/// A named value; see [`registers`](super::registers).
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Register {
+    pub(crate) name: String,
+    /// A hybrid logical clock in microseconds. The greater version wins.
+    pub(crate) version: i64,
+    pub(crate) expires: Timestamp,
+    /// JSON, so that later releases can add fields.
+    pub(crate) value: String,
+}
+
 /// One source's section of a multi-source append.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SourceSection {
@@ -171,31 +184,6 @@ pub struct VerdictCopies {
     /// The findings that include those verdicts.
     #[serde(rename = "threats")]
     pub findings: Vec<ReplicatedFinding>,
-}
-
-/// The events of one batch that have the same owner.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct OwnerBatch {
-    /// The source offset at which the batch starts.
-    pub start: u64,
-    /// The source offset at which the batch ends.
-    pub end: u64,
-    /// The events; `raw` points into `bytes`.
-    pub events: Vec<Event>,
-    /// The raw records.
-    pub bytes: Vec<u8>,
-}
-
-impl OwnerBatch {
-    /// Converts this into a batch for detection.
-    pub fn into_batch(self) -> EventBatch {
-        EventBatch {
-            events: self.events,
-            bytes: self.bytes,
-            end_offset: self.end,
-            ..EventBatch::default()
-        }
-    }
 }
 
 /// A response on the data lane.

@@ -8,13 +8,13 @@
 
 use super::ingest::Ingest;
 use super::limits::REPLICATION_TIMEOUT;
-use super::message::{DataRequest, DataResponse, decode_response, encode};
+use super::message::{DataRequest, DataResponse, Register, decode_response, encode};
 use actors::ports::{Clock, ThreadMode};
 use cluster::topology::ClusterView;
 use cluster::transport::{Lane, Transport};
 use domain::{Timestamp, codec, lock};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicI64;
@@ -35,17 +35,6 @@ const MAX_REGISTERS: usize = 32;
 
 /// Time between two scans for expired registers.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
-
-/// A named value.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Register {
-    name: String,
-    /// A hybrid logical clock in microseconds. The greater version wins.
-    version: i64,
-    expires: Timestamp,
-    /// JSON, so that later releases can add fields.
-    value: String,
-}
 
 /// A failed read or write. A failed write may still take effect.
 #[derive(Debug, thiserror::Error)]

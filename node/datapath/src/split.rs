@@ -1,7 +1,6 @@
 //! Splits a source's batches by owner.
 
 use super::limits::{MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, PART_BYTES};
-use super::message::OwnerBatch;
 use domain::limits::MAX_BATCH_EVENTS;
 use domain::{Event, EventBatch};
 use parsers::MAX_BATCH_WEIGHT;
@@ -16,6 +15,31 @@ pub enum Route {
     Done,
     /// The shard has no owner.
     Unowned,
+}
+
+/// The events of one batch that have the same owner.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct OwnerBatch {
+    /// The source offset at which the batch starts.
+    pub start: u64,
+    /// The source offset at which the batch ends.
+    pub end: u64,
+    /// The events; `raw` points into `bytes`.
+    pub events: Vec<Event>,
+    /// The raw records.
+    pub bytes: Vec<u8>,
+}
+
+impl OwnerBatch {
+    /// Converts this into a batch for detection.
+    pub fn into_batch(self) -> EventBatch {
+        EventBatch {
+            events: self.events,
+            bytes: self.bytes,
+            end_offset: self.end,
+            ..EventBatch::default()
+        }
+    }
 }
 
 /// The events of a batch that go to one node, in batch order.

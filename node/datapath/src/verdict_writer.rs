@@ -1,6 +1,7 @@
 //! Persists the results of analysis: findings, examples and the [`ledger`](super::ledger).
 
 use super::finding_counts::{self, FindingHit};
+use super::job::Job;
 use super::ledger::Ledger;
 use super::message::{Durability, VerdictCopies};
 use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
@@ -8,7 +9,7 @@ use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
 use coordination::findings::{self, TriageStatus, TriageUpdate};
-use domain::{Classification, Finding, SourceId, Text};
+use domain::{Classification, Finding};
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::recorder::{CommitBuilder, HourlyCounter, ReportingMode, writers};
 use std::collections::BTreeMap;
@@ -22,22 +23,6 @@ const REOPEN_GRACE_SECS: f64 = 60.0;
 
 /// The checkpoint key that holds the last job of a record.
 pub const JOB_KEY: &str = "job";
-
-/// A job that awaits its verdicts.
-#[derive(Debug)]
-pub struct Job {
-    pub source: Text,
-    /// The node-local ID of the source.
-    pub id: SourceId,
-    /// The source range. The job holds all events in it that this node owns.
-    pub range: (u64, u64),
-    /// The workload and source offset of each dispatched event, by batch.
-    pub events: Vec<Vec<(u32, u64)>>,
-    pub durability: Durability,
-    /// Earlier results for retried events, whose replication may have failed.
-    pub copies: VerdictCopies,
-    pub reply: oneshot::Sender<Result<(), String>>,
-}
 
 /// A job whose verdicts are durable on this node.
 #[derive(Debug)]

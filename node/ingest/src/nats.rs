@@ -5,65 +5,15 @@
 
 mod reader;
 
+pub use crate::adapters::nats::NatsConfig;
+
 use crate::gateway::Gateway;
 use actors::service::{Service, observe_state};
-use host::timezone::Timezone;
 use reader::Reader;
-use serde::{Deserialize, Serialize};
-use std::path::PathBuf;
+use serde::Serialize;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use tokio::task::JoinSet;
-
-/// A `[[nats]]` entry of a node's configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct NatsConfig {
-    /// A server, such as `nats://bus.example.net:4222`, or `tls://` for TLS.
-    pub server: String,
-    /// The name of an existing stream.
-    pub stream: String,
-    /// The durable consumer. It is created if missing, and shared by all nodes that name it.
-    #[serde(default = "default_consumer")]
-    pub consumer: String,
-    /// An optional subject filter, such as `logs.>`. It only applies when the consumer is created.
-    pub subject: Option<String>,
-    /// A NATS credentials file (`.creds`).
-    pub credentials: Option<PathBuf>,
-    /// CA certificates in PEM, in addition to the host's.
-    pub authorities: Option<PathBuf>,
-    /// The time zone of timestamps that have none; UTC by default.
-    #[serde(default)]
-    pub timezone: Timezone,
-}
-
-fn default_consumer() -> String {
-    "watchfire".into()
-}
-
-impl NatsConfig {
-    /// Returns the server's address without any credentials.
-    fn display_address(&self) -> &str {
-        self.server.rsplit(['@', '/']).next().unwrap_or_default()
-    }
-
-    /// Validates the settings without contacting the server.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
-    pub fn check(&self) -> Result<(), String> {
-        let rest = ["nats://", "tls://"].iter().find_map(|scheme| self.server.strip_prefix(scheme));
-        if rest.is_none_or(str::is_empty) {
-            return Err(format!("{:?} is no server such as nats://HOST:4222", self.server));
-        }
-        let names = [("stream", &self.stream), ("consumer", &self.consumer)];
-        let is_invalid = |name: &str| name.is_empty() || name.contains(['.', '*', '>', ' ', '/']);
-        match names.into_iter().find(|(_, name)| is_invalid(name)) {
-            Some((kind, name)) => Err(format!("{name:?} is no name of a {kind}")),
-            None => Ok(()),
-        }
-    }
-}
 
 /// The counters shown as the actor's state.
 #[derive(Debug, Default, Serialize)]

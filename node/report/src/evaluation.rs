@@ -5,7 +5,7 @@
 //! input tables is untrusted, as in the run report: it passes through `visible` and maud's
 //! escaping, and the Content Security Policy allows only the page's own stylesheet.
 
-use super::html::{head, style_only_policy};
+use super::document::{head, style_only_policy};
 use learning::evaluation::metrics::Confusion;
 use learning::evaluation::{Evaluation, ScorerMetrics};
 use maud::{DOCTYPE, Markup, html};

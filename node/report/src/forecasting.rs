@@ -18,6 +18,7 @@ use forecast::windows::{self, WindowRule};
 use forecast::{Forecast, ForecastConfig, Grid, Model, Outlook, RowPolicy, Series};
 use std::fmt::Write as _;
 use table::SeriesWindow;
+use text::number;
 
 /// Number of earlier origins, one horizon apart, whose forecasts the HTML page shows.
 const PAST_ORIGINS: usize = 3;
@@ -136,6 +137,20 @@ pub fn header(levels: &[f64]) -> String {
         let _ = write!(header, ",lo{percent},hi{percent}");
     }
     header + "\n"
+}
+
+/// Formats a value with about three significant digits.
+pub fn format_compact(value: f64) -> String {
+    let size = value.abs();
+    if size >= 1e15 || (size > 0.0 && size < 1e-3) {
+        return format!("{value:.2e}");
+    }
+    let digits = if size >= 100.0 || value == value.trunc() { 0 } else { 2 };
+    let text = format!("{value:.digits$}");
+    match text.parse::<i64>() {
+        Ok(whole) if whole >= 1_000 => number(whole.unsigned_abs()),
+        _ => text,
+    }
 }
 
 /// Converts an interval level to a percentage, rounded so that it prints without floating-point

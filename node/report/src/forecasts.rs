@@ -1,9 +1,9 @@
 //! Renders forecasts as a self-contained HTML page with history, forecast bands, past forecasts and
 //! critical windows. The page has no scripts or external resources.
 
-use super::html::{head, style_only_policy};
+use super::document::{head, style_only_policy};
 use crate::forecasting::capacity::DailyCapacity;
-use crate::forecasting::{SeriesForecast, notes, percent};
+use crate::forecasting::{SeriesForecast, format_compact, notes, percent};
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Outlook};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
@@ -158,20 +158,6 @@ fn series(result: &SeriesForecast) -> Markup {
                 }
             }
         }
-    }
-}
-
-/// Formats a value with about three significant digits.
-pub fn format_compact(value: f64) -> String {
-    let size = value.abs();
-    if size >= 1e15 || (size > 0.0 && size < 1e-3) {
-        return format!("{value:.2e}");
-    }
-    let digits = if size >= 100.0 || value == value.trunc() { 0 } else { 2 };
-    let text = format!("{value:.digits$}");
-    match text.parse::<i64>() {
-        Ok(whole) if whole >= 1_000 => number(whole.unsigned_abs()),
-        _ => text,
     }
 }
 

@@ -7,6 +7,7 @@
 
 pub mod accounts;
 pub mod digest;
+mod document;
 pub mod evaluation;
 pub mod evidence;
 pub mod explanation;

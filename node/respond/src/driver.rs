@@ -1,25 +1,17 @@
 //! Drives a run while this node owns it. Progress is committed to the control log before any effect
 //! is performed.
 
-use super::executor::ActionContext;
+use super::executor::{ActionContext, ActionResult};
 use super::stored::{Error, StoredRun};
 use super::{POLL_INTERVAL, RETRY_DELAY, ResponseService};
 use domain::Timestamp;
 use response::action_request::{ActionKey, ActionRequest};
-use response::actions;
 use response::run::{RunEffect, RunInput, Undo};
 use response::safety::{EffectBudget, SafetyPolicy};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
-
-/// The result of an action.
-pub(super) struct ActionResult {
-    pub input: RunInput,
-    /// The applied effects, stored for a later undo.
-    pub effects: Vec<actions::AppliedEffect>,
-}
 
 /// The actions and undos in flight for a run.
 #[derive(Default)]
@@ -270,11 +262,5 @@ impl ResponseService {
                 in_flight.wake = Some(at);
             }
         }
-    }
-}
-
-impl ActionResult {
-    pub(super) fn failed(key: &ActionKey, reason: String) -> Self {
-        Self { input: RunInput::Failed { key: key.clone(), reason }, effects: Vec::new() }
     }
 }

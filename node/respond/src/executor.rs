@@ -1,6 +1,5 @@
 //! Executes and undoes action requests by performing their actuators' I/O.
 
-use super::driver::ActionResult;
 use super::{POLL_INTERVAL, ResponseService};
 use actors::losses::Loss;
 use response::action_request::{ActionKey, ActionRequest};
@@ -13,6 +12,19 @@ use tokio::time::sleep;
 
 /// Maximum agent output stored in variables, which limits the size of a run's state.
 const MAX_OUTPUT_BYTES: usize = 8 << 10;
+
+/// The result of an action.
+pub(super) struct ActionResult {
+    pub input: RunInput,
+    /// The applied effects, stored for a later undo.
+    pub effects: Vec<AppliedEffect>,
+}
+
+impl ActionResult {
+    pub(super) fn failed(key: &ActionKey, reason: String) -> Self {
+        Self { input: RunInput::Failed { key: key.clone(), reason }, effects: Vec::new() }
+    }
+}
 
 /// The run to which an action belongs.
 #[derive(Clone)]

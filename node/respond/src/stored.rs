@@ -1,9 +1,11 @@
 //! The state of a run in the control log. Updates use compare-and-swap on the run's version.
 
+pub(crate) mod outcome;
+
 use super::ResponseService;
-use super::experience::encode_outcome;
 use coordination::control_log::{Command, CommandReply, ControlLog, Rejection};
 use domain::{FindingId, Text, Timestamp};
+use outcome::encode_outcome;
 use pipeline::adapters::documents::{compress, decompress};
 use response::action_request::ActionKey;
 use response::actions::{AppliedEffect, UndoToken};

@@ -1,12 +1,36 @@
 //! Conditions that an experiment checks: steady-state probes, liveness bounds and coverage goals.
 
-use super::Error;
-use super::units;
-use crate::invariants;
+use super::{Error, units};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::str::FromStr;
 use std::time::Duration;
+
+/// The IDs of the invariants that have a time bound, which an experiment may override.
+pub const LIVENESS_INVARIANTS: &[&str] =
+    &["R2", "R7", "C3", "C4", "C5", "O2", "D1", "D2", "T1", "A2", "P2", "P3", "X2"];
+
+/// Coverage goals: situations that some run should reach for the results to be meaningful.
+pub const SOMETIMES: [(&str, &str); 18] = [
+    ("leader-changed", "another node began to lead"),
+    ("split-vote", "an election ended without a leader"),
+    ("stale-owner-refused", "an effect of a former owner was refused"),
+    ("lease-lapsed", "an owner stopped since its lease had lapsed"),
+    ("renewal-refused", "a node asked for a lease of what it does not own"),
+    ("snapshot-installed", "a node was so far behind that it got a snapshot"),
+    ("shed", "events found no room and were shed"),
+    ("known-record-told-again", "a record was told that was known"),
+    ("difference-repaired", "a comparison repaired a difference"),
+    ("closed-threat-collected", "a closed threat was removed for good"),
+    ("removed-threat-closed-again", "a removed threat was told of again, and closed again"),
+    ("gossip-of-another-floor-refused", "nodes with different floors met"),
+    ("event-known-by-its-offset", "events came again and were not judged again"),
+    ("supervisor-escalated", "a supervisor gave up and its own one mended it"),
+    ("disk-error-ended-node", "a disk failed and its node ended"),
+    ("rules-decided", "the rules decided alone"),
+    ("outcome-unknown", "a person was asked whether an order was carried out"),
+    ("run-taken-over", "two nodes acted for one run of a playbook"),
+];
 
 /// The period over which a probe is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -120,18 +144,17 @@ impl InvariantConfig {
 
     pub(super) fn validate(&self) -> Result<(), Error> {
         for (id, bound) in &self.liveness {
-            if !invariants::CATALOGUE.iter().any(|i| i.id == id && i.bound.is_some()) {
-                let all = invariants::CATALOGUE.iter().filter(|i| i.bound.is_some());
-                let all: Vec<&str> = all.map(|i| i.id).collect();
-                let reason = format!("`{id}` has no bound; {} have one", all.join(", "));
+            if !LIVENESS_INVARIANTS.contains(&id.as_str()) {
+                let all = LIVENESS_INVARIANTS.join(", ");
+                let reason = format!("`{id}` has no bound; {all} have one");
                 return Err(Error::invalid("invariants.liveness", reason));
             }
             units::parse(bound)
                 .map_err(|reason| Error::invalid(format!("invariants.{id}"), reason))?;
         }
         for goal in &self.sometimes {
-            if !invariants::SOMETIMES.iter().any(|(id, _)| id == goal) {
-                let all = invariants::SOMETIMES.map(|(id, _)| id).join(", ");
+            if !SOMETIMES.iter().any(|(id, _)| id == goal) {
+                let all = SOMETIMES.map(|(id, _)| id).join(", ");
                 let reason = format!("`{goal}` is no goal; there are {all}");
                 return Err(Error::invalid("invariants.sometimes", reason));
             }

@@ -6,6 +6,13 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
+/// Microseconds of simulation time since the start of a run.
+pub type Micros = u64;
+
+pub const SECOND: Micros = 1_000_000;
+
+pub const MILLI: Micros = 1_000;
+
 /// Time units, longest suffix first.
 const UNITS: [(&str, u64); 6] =
     [("ms", 1_000), ("us", 1), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000), ("", 0)];

@@ -2,8 +2,7 @@
 
 use anyhow::Result;
 use report::forecasting::capacity::{DailyCapacity, DemandEstimate};
-use report::forecasting::{SeriesForecast, notes};
-use report::forecasts::format_compact;
+use report::forecasting::{SeriesForecast, format_compact, notes};
 use std::io::Write;
 use text::{time, visible};
 

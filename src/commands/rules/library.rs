@@ -6,8 +6,10 @@ use crate::paths;
 use anyhow::{Result, bail};
 use detection::rules::pack::PACK;
 use detection::rules::{LoadProblem, RuleInfo, RuleSet};
+use indicators::IndicatorSet;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 /// Maximum titles listed when a name is ambiguous.
 const MAX_TITLES: usize = 5;
@@ -108,4 +110,28 @@ impl RuleLibrary {
             }
         }
     }
+}
+
+/// Loads the active Sigma rules: those in `rule_paths`, those added to `store` and, if `built_in`
+/// is set, the built-in rules. Rules that fail to load or can never fire are reported on standard
+/// error and do not affect the others. The returned set also matches `indicators`.
+pub fn load_rules(
+    rule_paths: &[PathBuf],
+    built_in: bool,
+    store: RuleStore,
+    indicators: IndicatorSet,
+) -> Result<Arc<RuleSet>> {
+    let library = RuleLibrary::load_enabled(rule_paths, built_in, store)?;
+    let unread = library.rules.unsupported_sources();
+    if !unread.is_empty() && !library.has_added() {
+        let rules: usize = unread.iter().map(|(_, rules)| rules).sum();
+        let first: Vec<&str> = unread.iter().take(10).map(|(source, _)| source.as_str()).collect();
+        let more = if unread.len() > 10 { ", ..." } else { "" };
+        eprintln!(
+            "watchfire: {rules} rules can never fire, because no supported log has their log \
+             source: {}{more}",
+            first.join(", ")
+        );
+    }
+    Ok(Arc::new(library.rules.with_indicators(Arc::new(indicators))))
 }

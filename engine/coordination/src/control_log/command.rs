@@ -1,11 +1,11 @@
 //! Control log commands. Variants of [`Command`] are encoded by position, so new ones go at the
 //! end. [`Command::feature`] declares which releases understand each one.
 
+use super::GcFloor;
 use super::access::{AccessToken, TokenId};
 use super::approvals::ApprovalId;
 use super::audit::AuditEntry;
-use crate::features::FeatureLevel;
-use crate::findings::gc::GcFloor;
+use crate::control_log::features::FeatureLevel;
 use crate::roles::Role;
 use domain::exception::{Exception, ExceptionId};
 use domain::{Text, Timestamp};

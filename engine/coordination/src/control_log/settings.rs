@@ -1,4 +1,4 @@
-//! Cluster flags, and keys wrapped for individual nodes.
+//! Cluster flags, including the garbage collection floor, and keys wrapped for individual nodes.
 
 use super::limits::{MAX_FLAG_BYTES, MAX_FLAGS, MAX_KEYS, MAX_WRAPPED_KEY_BYTES};
 use super::nodes::Nodes;
@@ -6,10 +6,41 @@ use super::reply::{
     ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
     unknown,
 };
-use crate::findings::gc::GcFloor;
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The committed garbage collection horizon.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct GcFloor {
+    /// Closed records last triaged at or before this time are removed.
+    pub at: Timestamp,
+    /// Members that collection does not wait for.
+    pub away: BTreeSet<u64>,
+}
+
+impl GcFloor {
+    /// The control log flag that stores the floor. Only [`Command::RaiseFloor`] may set it.
+    ///
+    /// [`Command::RaiseFloor`]: crate::control_log::Command::RaiseFloor
+    pub const FLAG: &str = "threats.floor";
+
+    /// Returns the committed floor, if any.
+    pub fn from_settings(settings: &ClusterSettings) -> Option<Self> {
+        let (at, away) = settings.flags().get(Self::FLAG)?.split_once(' ')?;
+        let away = away.split(',').filter(|id| !id.is_empty()).map(str::parse);
+        Some(Self {
+            at: Timestamp::from_micros(at.parse().ok()?),
+            away: away.collect::<Result<_, _>>().ok()?,
+        })
+    }
+
+    /// Formats the floor as a flag value.
+    fn to_flag_value(&self) -> Text {
+        let away: Vec<String> = self.away.iter().map(u64::to_string).collect();
+        format!("{} {}", self.at.micros(), away.join(",")).into()
+    }
+}
 
 /// Flags and wrapped keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -43,49 +43,18 @@
 //!
 //! [`limits::MAX_TOMBSTONES`]: super::limits::MAX_TOMBSTONES
 
+pub use crate::control_log::GcFloor;
+
 use super::limits::FLOOR_STEPS;
 use super::{FindingReplica, ReplicatedFinding, StoredRecord, TriageStatus, hash};
 use crate::clock::Stamp;
-use crate::control_log::ClusterSettings;
 use crate::digest::BucketId;
 use domain::mutants::{Mutant, is_live};
-use domain::{FindingId, Text, Timestamp};
+use domain::{FindingId, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-
-/// The committed garbage collection horizon.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct GcFloor {
-    /// Closed records last triaged at or before this time are removed.
-    pub at: Timestamp,
-    /// Members that collection does not wait for.
-    pub away: BTreeSet<u64>,
-}
-
-impl GcFloor {
-    /// The control log flag that stores the floor. Only [`Command::RaiseFloor`] may set it.
-    ///
-    /// [`Command::RaiseFloor`]: crate::control_log::Command::RaiseFloor
-    pub const FLAG: &str = "threats.floor";
-
-    /// Returns the committed floor, if any.
-    pub fn from_settings(settings: &ClusterSettings) -> Option<Self> {
-        let (at, away) = settings.flags().get(Self::FLAG)?.split_once(' ')?;
-        let away = away.split(',').filter(|id| !id.is_empty()).map(str::parse);
-        Some(Self {
-            at: Timestamp::from_micros(at.parse().ok()?),
-            away: away.collect::<Result<_, _>>().ok()?,
-        })
-    }
-
-    /// Formats the floor as a flag value.
-    pub(crate) fn to_flag_value(&self) -> Text {
-        let away: Vec<String> = self.away.iter().map(u64::to_string).collect();
-        format!("{} {}", self.at.micros(), away.join(",")).into()
-    }
-}
 
 /// The point up to which a peer has persisted all local changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

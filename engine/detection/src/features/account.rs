@@ -7,7 +7,7 @@
 use super::geo::{self, GeoPoint};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{HOUR, TEN_MINUTES};
-use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField as W, WindowValues};
 use domain::event::{AuthActivity, AuthOutcome, Authentication};
 use domain::{Event, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -261,6 +261,43 @@ impl AccountState {
         }
         let hours = event.time.since(at).abs().max(MIN_TRAVEL_SECONDS) / HOUR;
         (distance / hours) as f32
+    }
+}
+
+/// The level of an account's risk, which is measured in nats. The steps correspond to odds of about
+/// 20, 400 (the threshold of the built-in rules) and 100,000 to one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RiskLevel {
+    /// Below 3 nats, such as an occasional change of workstation.
+    Low,
+    /// At least 3 nats.
+    Medium,
+    /// At least 6 nats.
+    High,
+    /// At least 12 nats.
+    Critical,
+}
+
+impl RiskLevel {
+    /// Returns the level of a risk in nats.
+    pub fn from_risk(risk: f32) -> Self {
+        match risk {
+            r if r >= 12.0 => Self::Critical,
+            r if r >= 6.0 => Self::High,
+            r if r >= 3.0 => Self::Medium,
+            _ => Self::Low,
+        }
+    }
+
+    /// Returns the lowercase name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Low => "low",
+            Self::Medium => "medium",
+            Self::High => "high",
+            Self::Critical => "critical",
+        }
     }
 }
 

@@ -4,13 +4,10 @@
 //! Days are counted instead of logons, so repetition alone cannot create a habit. The result is
 //! stored in the row, so a score remains a function of the row and the bundle.
 
+use crate::schema::HABIT_DAYS;
 use domain::Timestamp;
 use domain::entropy::mix64;
 use serde::{Deserialize, Serialize};
-
-/// Number of days on which a value must recur after its first use. That takes at least 60 hours,
-/// the length of a weekend.
-pub const HABIT_DAYS: u8 = 3;
 
 /// Number of hours after which a use counts as another day. People do not start work at the same
 /// minute.

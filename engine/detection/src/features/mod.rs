@@ -6,10 +6,8 @@
 
 pub mod account;
 pub mod cross_shard;
-pub mod descriptions;
 pub mod geo;
 pub mod habits;
-pub mod phrases;
 pub mod population;
 pub mod rows;
 pub mod schemas;
@@ -17,7 +15,6 @@ pub mod sketch;
 pub mod source_state;
 pub mod state;
 pub mod table;
-pub mod tokens;
 
 mod featurizer;
 #[cfg(test)]

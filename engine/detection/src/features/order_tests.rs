@@ -1,7 +1,7 @@
 //! Tests that features do not depend on the order in which a log's records were written.
 
 use super::{CrossShardState, FeatureLimits, Featurizer};
-use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField as W, WindowValues};
 use domain::entropy::Rng;
 use domain::event::{AuthOutcome, Authentication, ConnState, Flow, Origin};
 use domain::limits::LATE_SECONDS;

@@ -5,7 +5,7 @@
 //! a program looks the same everywhere.
 
 use super::rows::{FeatureRow, entropy};
-use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField as W, WindowValues};
 use domain::Event;
 use domain::entity::hash_bytes;
 use domain::event::{Process, file_name};

@@ -139,12 +139,12 @@ const PROCESS_KINDS: &[CategorySpec] = &[
 
 fn specs(class: EventClass) -> (&'static [NumericSpec], &'static [CategorySpec], /* tokens */ u16) {
     match class {
-        EventClass::Flow => (FLOW, FLOW_KINDS, super::tokens::FLOW_TOKENS),
-        EventClass::Dns => (DNS, DNS_KINDS, super::tokens::DNS_TOKENS),
-        EventClass::Http => (HTTP, HTTP_KINDS, super::tokens::HTTP_TOKENS),
-        EventClass::Tls => (TLS, TLS_KINDS, super::tokens::TLS_TOKENS),
+        EventClass::Flow => (FLOW, FLOW_KINDS, crate::tokens::FLOW_TOKENS),
+        EventClass::Dns => (DNS, DNS_KINDS, crate::tokens::DNS_TOKENS),
+        EventClass::Http => (HTTP, HTTP_KINDS, crate::tokens::HTTP_TOKENS),
+        EventClass::Tls => (TLS, TLS_KINDS, crate::tokens::TLS_TOKENS),
         EventClass::Authentication => {
-            (AUTHENTICATION, AUTHENTICATION_KINDS, super::tokens::AUTHENTICATION_TOKENS)
+            (AUTHENTICATION, AUTHENTICATION_KINDS, crate::tokens::AUTHENTICATION_TOKENS)
         }
         EventClass::Finding | EventClass::File | EventClass::Anomaly | EventClass::Generic => {
             (RECORD, RECORD_KINDS, 0)

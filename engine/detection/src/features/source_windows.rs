@@ -3,7 +3,7 @@
 
 use super::rows;
 use super::source_state::{HOUR, MINUTE, SourceState, TEN_MINUTES};
-use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField as W, WindowValues};
 use domain::Event;
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;

@@ -12,10 +12,11 @@ use super::packed::{pack, unpack};
 use super::population::{HostProfile, Prevalence, SiteHosts};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{CompactState, PairState, SourceState};
-use super::tokens;
 use crate::block::{HISTORY_TOKENS, History, Token};
+use crate::tokens;
 use domain::{EntityId, codec};
-use serde::{Serialize, de::DeserializeOwned};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 /// Format version of an entry. Bump it whenever a table's state or its meaning changes. Entries of
 /// another version are rejected, and their entities start cold.

@@ -8,7 +8,7 @@
 use super::field::{Field, TypedField};
 use super::taxonomy::field_aliases;
 use super::typed_value::typed_value;
-use super::window_fields::WindowValues;
+use crate::window_fields::WindowValues;
 use domain::event::Value;
 use domain::{Endpoint, Event, Host, Text};
 use rsigma_eval::EventValue;

@@ -5,7 +5,7 @@
 //! Other names are looked up in the event's untyped fields. Value lookup is in `event_view`.
 
 use super::field_names::{NAMES, RAW_FIRST};
-use super::window_fields::{WINDOW_PREFIX, WindowField};
+use crate::window_fields::{WINDOW_PREFIX, WindowField};
 
 /// A typed field of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

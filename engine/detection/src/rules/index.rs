@@ -8,7 +8,7 @@
 use super::event_view::EventView;
 use super::field::Field;
 use super::prefilter::{FieldTest, Prefilter, ValueCheck};
-use super::window_fields::WindowField;
+use crate::window_fields::WindowField;
 use aho_corasick::{AhoCorasick, MatchKind};
 use rsigma_eval::EventValue;
 use std::cell::OnceCell;

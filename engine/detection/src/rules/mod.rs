@@ -3,7 +3,7 @@
 //! [`RuleSet`] holds the loaded rules by log source and matches single events statelessly in each
 //! shard. [`Correlator`] holds the correlation state, once per node, and receives the shards'
 //! matches in batch order from the [`Resequencer`]. [`EventView`] exposes an event to the rules.
-//! The built-in rules are in [`pack`] and use the [`window_fields`] that the feature stage
+//! The built-in rules are in [`pack`] and use the [`WINDOW_FIELDS`] that the feature stage
 //! computes.
 //!
 //! rsigma does the parsing and evaluation. This module reads neither files nor a clock.
@@ -27,8 +27,8 @@ mod semantics;
 mod set;
 mod taxonomy;
 mod typed_value;
-pub mod window_fields;
 
+pub use crate::window_fields::{WINDOW_FIELDS, WindowField, WindowValues};
 pub use correlator::{CorrelationInput, Correlator, CorrelatorCounts, FieldValue};
 pub use diagnosis::{Diagnosis, ItemResult, RuleDiagnoser, SelectionResult, field_names};
 pub use event_view::EventView;
@@ -38,4 +38,3 @@ pub use logsource::OWN_PRODUCT;
 pub use provenance::Provenance;
 pub use resequencer::{Error, MAX_PENDING_BATCHES, ReleasedBatch, Resequencer};
 pub use set::{RuleInfo, RuleMatches, RuleSet};
-pub use window_fields::{WINDOW_FIELDS, WindowField, WindowValues};

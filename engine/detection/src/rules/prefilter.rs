@@ -8,7 +8,7 @@
 use super::field::Field;
 use super::index::{FieldLookups, IndexSlot};
 use super::literals::required_literals;
-use super::window_fields::WindowField;
+use crate::window_fields::WindowField;
 use rsigma_eval::compiler::compile_detection;
 use rsigma_eval::{CompiledDetection, CompiledMatcher, EventValue};
 use rsigma_parser::{

@@ -3,51 +3,14 @@
 //! `features` computes the risk. This module keeps each account's peak, so that a report can rank
 //! accounts, including those without a finding.
 
-use crate::features::account::{HOUR_BITS, MAX_TRAVEL_SPEED};
-use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::features::account::{HOUR_BITS, MAX_TRAVEL_SPEED, RiskLevel};
+use crate::window_fields::{WindowField as W, WindowValues};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Maximum number of tracked accounts. The one with the lowest risk is evicted.
 pub const MAX_ACCOUNTS: usize = 4_096;
-
-/// The level of an account's risk, which is measured in nats. The steps correspond to odds of about
-/// 20, 400 (the threshold of the built-in rules) and 100,000 to one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RiskLevel {
-    /// Below 3 nats, such as an occasional change of workstation.
-    Low,
-    /// At least 3 nats.
-    Medium,
-    /// At least 6 nats.
-    High,
-    /// At least 12 nats.
-    Critical,
-}
-
-impl RiskLevel {
-    /// Returns the level of a risk in nats.
-    pub fn from_risk(risk: f32) -> Self {
-        match risk {
-            r if r >= 12.0 => Self::Critical,
-            r if r >= 6.0 => Self::High,
-            r if r >= 3.0 => Self::Medium,
-            _ => Self::Low,
-        }
-    }
-
-    /// Returns the lowercase name.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Low => "low",
-            Self::Medium => "medium",
-            Self::High => "high",
-            Self::Critical => "critical",
-        }
-    }
-}
 
 /// The risk summary of one account.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -4,7 +4,7 @@
 //! No other detector reads tokens, so this one decides alone at its own calibrated threshold.
 
 use super::units::{self, Error, ScoredUnits};
-use crate::training::hold_out;
+use crate::holdout::hold_out;
 use detection::block::{Block, History, Token};
 use detection::calibration::Budget;
 use detection::schema::Schema;

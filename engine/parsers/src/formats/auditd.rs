@@ -12,10 +12,12 @@ mod fields;
 mod syscalls;
 
 use super::ParseContext;
+use crate::DecoderOptions;
 use crate::error::Error;
 use crate::json::Fields;
 use crate::record::Parsed;
-use crate::{DecoderOptions, table, time};
+use crate::time;
+use crate::time::dates::{self, DateOrder, ParsedDate};
 use builder::{AuditEventBuilder, AuditPath};
 use domain::{Text, Timestamp};
 use fields::{decode_value, fields, is_argument};
@@ -175,11 +177,11 @@ fn parse_ausearch_time(text: &str, options: &DecoderOptions) -> Option<Timestamp
     let (date, clock) = text.split_once(' ')?;
     let (rest, year) = date.rsplit_once('/')?;
     let century = if year.len() == 2 { "20" } else { "" };
-    let order = options.date_order.or(Some(table::DateOrder::MonthFirst));
+    let order = options.date_order.or(Some(DateOrder::MonthFirst));
     let text = format!("{rest}/{century}{year} {clock}");
-    match table::date(&text, options.utc_offset_seconds, order)? {
-        table::ParsedDate::At(time) => Some(time),
-        table::ParsedDate::Ambiguous => None,
+    match dates::read(&text, options.utc_offset_seconds, order)? {
+        ParsedDate::At(time) => Some(time),
+        ParsedDate::Ambiguous => None,
     }
 }
 

@@ -5,7 +5,6 @@
 //! cell must not contain a line break, because one stray quote would then swallow the following
 //! rows.
 
-use crate::DecoderOptions;
 use crate::error::Error;
 use crate::json::Json;
 use crate::number::parse_digits;
@@ -13,8 +12,8 @@ use crate::record::{EventDraft, Parsed};
 pub(crate) use crate::table::header::Header;
 use crate::table::names::ColumnKind;
 use crate::table::{is_absent, state, text};
-use crate::zeek::{self, ZeekLog};
-use crate::zeek_slots::Slot;
+use crate::zeek_slots::{Slot, ZeekLog};
+use crate::{DecoderOptions, zeek};
 use domain::event::{Body, ConnState, Flow, Protocol};
 use domain::{Host, Timestamp};
 use std::sync::Arc;

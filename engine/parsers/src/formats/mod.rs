@@ -10,18 +10,21 @@ pub(crate) mod csv;
 pub(crate) mod eve;
 pub(crate) mod ndjson;
 pub(crate) mod ocsf;
+mod options;
 pub(crate) mod syslog;
 pub(crate) mod windows;
+pub(crate) mod wrapper;
 pub(crate) mod zeek_json;
 pub(crate) mod zeek_tsv;
 
-use crate::DecoderOptions;
+pub use options::DecoderOptions;
+
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
-use crate::wrapper::Envelope;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use wrapper::Envelope;
 
 /// A supported log format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -100,11 +103,6 @@ impl Format {
     /// Parses a [`name`](Self::name).
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|f| f.name() == name)
-    }
-
-    /// Returns the format of the first recognized record in `prefix`.
-    pub fn sniff(prefix: &[u8]) -> Option<Self> {
-        crate::detect::sniff(prefix)
     }
 
     /// Returns whether `record` looks like this format, without parsing it into an event.

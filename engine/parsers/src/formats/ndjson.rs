@@ -3,10 +3,11 @@
 //! envelopes around other records are unwrapped by `wrapper`.
 
 use super::ParseContext;
+use crate::common;
 use crate::error::Error;
+use crate::formats::wrapper;
 use crate::json::{self, Fields};
 use crate::record::{EventDraft, Parsed};
-use crate::{common, wrapper};
 use domain::event::Body;
 
 /// Parses one record, flattening nested objects to dotted names.

@@ -9,12 +9,11 @@ mod zone;
 
 use super::{ParseContext, auditd};
 use crate::auth_message::{self, AuthMessage};
-use crate::commands;
 use crate::error::Error;
+use crate::formats::wrapper::{self, Envelope};
 use crate::json::Json;
 use crate::record::{EventDraft, Parsed};
-use crate::wrapper::{self, Envelope};
-use crate::{DecoderOptions, time};
+use crate::{DecoderOptions, commands, time};
 use domain::event::{AuthOutcome, Authentication, Body, Value};
 use domain::{Host, Text, Timestamp};
 use std::borrow::Cow;

@@ -7,8 +7,8 @@
 use crate::error::Error;
 use crate::json::{self, Fields, Json};
 use crate::record::Parsed;
-use crate::zeek::{self, SCRIPTS_PATH, ZeekLog};
-use crate::zeek_slots::{Slot, field_slot};
+use crate::zeek::{self, SCRIPTS_PATH};
+use crate::zeek_slots::{Slot, ZeekLog, field_slot};
 use domain::Text;
 
 /// Returns whether `fields` have keys that only Zeek uses.

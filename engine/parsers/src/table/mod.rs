@@ -5,19 +5,17 @@
 //! forecast series are all read through it, so every command accepts the same files.
 
 mod cells;
-mod dates;
 pub(crate) mod header;
 pub(crate) mod names;
 pub(crate) mod state;
 
+pub use crate::time::dates::DateOrder;
 pub use cells::is_absent;
 pub(crate) use cells::text;
-pub use dates::DateOrder;
 
 use crate::error::{Error, abbreviate};
+use crate::time::dates::{OrderHint, ParsedDate, order_hint, parse_compact, read as date};
 use cells::{Cells, SEPARATORS, has_open_quote, normalize_decimal, strip_grouping};
-use dates::{OrderHint, order_hint, parse_compact};
-pub(crate) use dates::{ParsedDate, read as date};
 use domain::{Text, Timestamp};
 use names::{ColumnKind, classify, normalize};
 use std::borrow::Cow;

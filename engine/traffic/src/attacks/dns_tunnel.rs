@@ -2,14 +2,13 @@
 //! and the answers carry commands in. The tunnel alternates between bursts and idle polling.
 
 use super::{AttackContext, Behaviours, attacker_domain, host};
-use crate::Behaviour;
-use crate::campaign::TunnelRecord;
 use crate::client::Client;
 use crate::distributions::{between, geometric, lognormal, one_of};
 use crate::label::Label;
-use crate::names;
 use crate::net::Network;
 use crate::record::{QType, RCode};
+use crate::scenario::campaign::TunnelRecord;
+use crate::{Behaviour, names};
 use domain::{Text, Timestamp};
 
 pub(super) fn plan(

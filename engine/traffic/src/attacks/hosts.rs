@@ -2,9 +2,9 @@
 //! a web shell on a Linux server. Like benign host activity, their steps are scripted as stories.
 
 use super::{AttackContext, Behaviours, attacker_domain, host};
-use crate::campaign::CampaignKind;
 use crate::hosts::AttackStory;
 use crate::label::Label;
+use crate::scenario::campaign::CampaignKind;
 use crate::world::{Machine, Role};
 use domain::entity::{Entity, Host};
 use domain::entropy::Rng;

@@ -11,12 +11,12 @@ mod lateral;
 mod scan;
 
 use super::Behaviour;
-use super::campaign::{Campaign, CampaignKind};
 use super::client::Client;
 use super::label::Label;
 use super::record::CampaignId;
 use super::scenario::Scenario;
 use super::world::{Machine, Role, World};
+use crate::scenario::campaign::{Campaign, CampaignKind};
 use domain::Timestamp;
 use domain::entity::{Entity, Host};
 use domain::entropy::Rng;

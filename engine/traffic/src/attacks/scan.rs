@@ -2,12 +2,12 @@
 
 use super::{AttackContext, Behaviours, host};
 use crate::Behaviour;
-use crate::campaign::ScanShape;
 use crate::client::Client;
 use crate::conn::half_open;
 use crate::distributions::one_of;
 use crate::label::Label;
 use crate::net::Network;
+use crate::scenario::campaign::ScanShape;
 use crate::world::Machine;
 use domain::Timestamp;
 use domain::event::{ConnState, Protocol};

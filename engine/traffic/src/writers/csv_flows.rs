@@ -1,9 +1,9 @@
 //! Connections as CSV in the style of public flow datasets, with a header, Zeek's column names and
 //! label columns. Unset values are empty.
 
-use super::line::{base62, int, ip, micros, seconds};
+use super::line::{int, ip, micros, seconds};
 use super::{Label, Writer, campaign};
-use crate::record::{RecordBody, TrafficRecord};
+use crate::record::{RecordBody, TrafficRecord, base62};
 use crate::world::is_local;
 use domain::Timestamp;
 use std::io::{self, Write};

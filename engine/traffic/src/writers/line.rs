@@ -1,8 +1,7 @@
-//! Appends integers, times, addresses, IDs and JSON strings to a line buffer. The digits are
+//! Appends integers, times, addresses and JSON strings to a line buffer. The digits are
 //! written directly, because `fmt` would dominate the generator's run time.
 
 use crate::calendar::CivilTime;
-use crate::record::Uid;
 use domain::Timestamp;
 use std::io::Write;
 use std::net::IpAddr;
@@ -73,18 +72,6 @@ pub(super) fn text(line: &mut Vec<u8>, args: std::fmt::Arguments<'_>) {
     let _ = line.write_fmt(args);
 }
 
-/// Appends a connection or file ID as Zeek prints it: a letter followed by base-62 digits.
-pub(crate) fn base62(line: &mut Vec<u8>, letter: u8, uid: Uid) {
-    const DIGITS: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    line.push(letter);
-    for mut part in [uid.high, u64::from(uid.low)] {
-        while part > 0 {
-            line.push(DIGITS[(part % 62) as usize]);
-            part /= 62;
-        }
-    }
-}
-
 /// Appends the low `bytes` bytes of `n` in hex, with an optional separator.
 pub(super) fn hex(line: &mut Vec<u8>, n: u128, bytes: usize, separator: Option<u8>) {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
@@ -132,6 +119,7 @@ pub(crate) fn iso(line: &mut Vec<u8>, t: Timestamp) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::record::{Uid, base62};
     use proptest::prelude::*;
 
     fn line(write: impl FnOnce(&mut Vec<u8>)) -> String {

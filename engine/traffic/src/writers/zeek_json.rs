@@ -1,9 +1,9 @@
 //! Zeek logs as JSON lines: one object per record, with dotted `id.*` keys, times in seconds, and
 //! unset fields omitted.
 
-use super::line::{base62, hex, int, ip, json, micros, seconds};
+use super::line::{hex, int, ip, json, micros, seconds};
 use super::{Label, Writer, ZeekLog, campaign, reason_phrase};
-use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord};
+use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, base62};
 use crate::world::is_local;
 use domain::Timestamp;
 use std::io::{self, Write};

@@ -1,10 +1,10 @@
 //! Zeek's ASCII logs as documented for its logging framework: header lines, then tab-separated
 //! values, with `-` for unset and `(empty)` for empty.
 
-use super::line::{base62, hex, int, ip, micros, seconds};
+use super::line::{hex, int, ip, micros, seconds};
 use super::{Label, Writer, ZeekLog, campaign, reason_phrase};
 use crate::calendar::CivilTime;
-use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, Uid};
+use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, Uid, base62};
 use crate::world::is_local;
 use domain::Timestamp;
 use std::io::{self, Write};

@@ -1,5 +1,7 @@
 //! The messages of the actor administration protocol.
 
+pub use crate::node_health::HealthView;
+
 use cluster::rpc::{Error, Message};
 use domain::codec;
 use flow::tree::LifecycleStatus;
@@ -61,15 +63,6 @@ pub enum ActorAdminResponse {
     Health(HealthView),
     /// The command was executed.
     Done,
-}
-
-/// A node's warnings about impending problems.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HealthView {
-    /// The seconds until the node's certificate expires, or `None` if it does not expire.
-    pub certificate_secs: Option<u64>,
-    /// Human-readable warnings.
-    pub warnings: Vec<String>,
 }
 
 /// The actors of a node.

@@ -6,7 +6,7 @@ use crate::checkpoint_replication::part_len;
 use crate::limits::{MAX_PART_STATE_BYTES, REPLICATION_TIMEOUT};
 use crate::message::{DataRequest, DataResponse};
 use ::detection::features::FeatureBatch;
-use ::detection::rules::window_fields::WindowField;
+use ::detection::window_fields::WindowField;
 use actors::detection::observer::VerdictObserver;
 use cluster::topology::Peer;
 use domain::Verdict;

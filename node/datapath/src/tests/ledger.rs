@@ -2,7 +2,7 @@
 //! messages.
 
 use super::*;
-use crate::verdict_writer::Job;
+use crate::job::Job;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord};
 use proptest::prelude::*;
 use store::Commit;

@@ -1,12 +1,13 @@
 //! A NATS JetStream pull consumer, built on the JetStream API's plain NATS requests.
 
-use crate::nats::NatsConfig;
 use async_nats::{Client, ConnectOptions, StatusCode, Subscriber};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures_util::StreamExt as _;
+use host::timezone::Timezone;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -32,6 +33,56 @@ const NO_MESSAGE_FOUND: u64 = 10_037;
 /// The time after which an unacknowledged message is redelivered. It covers several owner
 /// failovers.
 const ACK_WAIT: Duration = Duration::from_secs(60);
+
+/// A `[[nats]]` entry of a node's configuration.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NatsConfig {
+    /// A server, such as `nats://bus.example.net:4222`, or `tls://` for TLS.
+    pub server: String,
+    /// The name of an existing stream.
+    pub stream: String,
+    /// The durable consumer. It is created if missing, and shared by all nodes that name it.
+    #[serde(default = "default_consumer")]
+    pub consumer: String,
+    /// An optional subject filter, such as `logs.>`. It only applies when the consumer is created.
+    pub subject: Option<String>,
+    /// A NATS credentials file (`.creds`).
+    pub credentials: Option<PathBuf>,
+    /// CA certificates in PEM, in addition to the host's.
+    pub authorities: Option<PathBuf>,
+    /// The time zone of timestamps that have none; UTC by default.
+    #[serde(default)]
+    pub timezone: Timezone,
+}
+
+fn default_consumer() -> String {
+    "watchfire".into()
+}
+
+impl NatsConfig {
+    /// Returns the server's address without any credentials.
+    pub(crate) fn display_address(&self) -> &str {
+        self.server.rsplit(['@', '/']).next().unwrap_or_default()
+    }
+
+    /// Validates the settings without contacting the server.
+    ///
+    /// # Errors
+    /// Returns a description of the invalid value.
+    pub fn check(&self) -> Result<(), String> {
+        let rest = ["nats://", "tls://"].iter().find_map(|scheme| self.server.strip_prefix(scheme));
+        if rest.is_none_or(str::is_empty) {
+            return Err(format!("{:?} is no server such as nats://HOST:4222", self.server));
+        }
+        let names = [("stream", &self.stream), ("consumer", &self.consumer)];
+        let is_invalid = |name: &str| name.is_empty() || name.contains(['.', '*', '>', ' ', '/']);
+        match names.into_iter().find(|(_, name)| is_invalid(name)) {
+            Some((kind, name)) => Err(format!("{name:?} is no name of a {kind}")),
+            None => Ok(()),
+        }
+    }
+}
 
 /// A durable consumer of a stream.
 pub struct Consumer {

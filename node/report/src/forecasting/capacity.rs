@@ -1,8 +1,7 @@
 //! Capacity planning: derives the analyst time and compute needed in the coming days from a
 //! forecast.
 
-use super::SeriesForecast;
-use crate::forecasts::format_compact;
+use super::{SeriesForecast, format_compact};
 use forecast::capacity::{self, Demand, Error, estimate};
 use std::fmt;
 use std::ops::Range;

@@ -1,7 +1,6 @@
 //! Notes that qualify the numbers of a forecast.
 
-use super::{SeriesForecast, percent};
-use crate::forecasts::format_compact;
+use super::{SeriesForecast, format_compact, percent};
 use forecast::series::RowStats;
 use forecast::shift::Shift;
 use forecast::strength::{Strength, WEAK};

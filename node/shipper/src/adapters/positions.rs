@@ -4,13 +4,10 @@
 use admin::adapters::cluster_files::{self, operator_config};
 use domain::SourceId;
 use host::files::{self, read, write};
-use host::read as reading;
 use host::read::ByteSource;
-use host::rotation::{
-    Fingerprint, HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log,
-};
+use host::rotation::{HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log};
 use host::segment::FollowCheckpoint;
-use host::walk::InputLocation;
+use host::{Fingerprint, InputLocation, read as reading};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -6,7 +6,7 @@
 //! surprisal.
 
 use crate::block::Token;
-use crate::features::tokens::{TokenPart, values};
+use crate::tokens::{TokenPart, values};
 
 /// Returns each component's share of the surprisal of `token`, given its `class` and the class
 /// `probabilities`. The last class covers all tokens that are not in `seen`. It is assumed to share

@@ -21,10 +21,10 @@ mod tests;
 
 use crate::block::{Block, Token};
 use crate::detector::{CatalogueEntry, Error, Explanation, Model, Scorer, TrainOptions, Trainer};
-use crate::features::phrases::{describe_events, describe_history};
-use crate::features::tokens;
 use crate::observed::ObservedRow;
+use crate::phrases::{describe_events, describe_history};
 use crate::schema::Schema;
+use crate::tokens;
 use domain::entropy::Rng;
 use domain::{DetectorKind, codec};
 use lstm::{Cell, LANES, Weights};

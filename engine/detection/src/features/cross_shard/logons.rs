@@ -95,7 +95,7 @@ fn reporter_id(log: SourceId, event: &Event, auth: &Authentication) -> u32 {
 #[cfg(test)]
 mod tests {
     use crate::features::cross_shard::CrossShardState;
-    use crate::rules::window_fields::WindowField;
+    use crate::window_fields::WindowField;
     use domain::event::{AuthOutcome, Authentication, Origin};
     use domain::{Body, Endpoint, Event, EventBatch, Host, Timestamp};
 

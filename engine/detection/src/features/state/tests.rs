@@ -233,7 +233,7 @@ fn restore_merges_destinations_and_keeps_longer_account() {
     two.checkpoint.clear();
     let next = batches(&[logon(3, 6)]);
     let contexts = two.cross_shard.observe(&next[0]);
-    use crate::rules::window_fields::WindowField as W;
+    use crate::window_fields::WindowField as W;
     assert_eq!(contexts[0].window.get(W::DstSources10m).round(), 4.0, "each source counts once");
     assert!(two.take_checkpoint() > 0);
     let entry_for =

@@ -1,5 +1,5 @@
 use crate::features::{CrossShardState, FeatureLimits, Featurizer};
-use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField as W, WindowValues};
 use domain::event::{AuthOutcome, Authentication, ConnState, Flow, Origin};
 use domain::{Body, Endpoint, Event, EventBatch, Host, SourceId, Timestamp};
 use std::sync::Arc;

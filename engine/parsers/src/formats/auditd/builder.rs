@@ -2,9 +2,9 @@
 
 use super::{fields, syscalls};
 use crate::error::Error;
+use crate::formats::wrapper::Envelope;
 use crate::json::Json;
 use crate::record::{EventDraft, Parsed};
-use crate::wrapper::Envelope;
 use domain::event::{AuthActivity, AuthOutcome, Authentication, Body};
 use domain::{Host, Text, Timestamp};
 use std::borrow::Cow;

@@ -2,7 +2,8 @@
 //! Linux. They are converted to the structure of a JSON export.
 
 use crate::error::{Error, abbreviate};
-use crate::json::{Fields, Json, MAX_JSON_MEMBERS};
+use crate::json::{Fields, Json};
+use crate::limits::MAX_JSON_MEMBERS;
 use roxmltree::{Document, Node, ParsingOptions};
 use std::borrow::Cow;
 

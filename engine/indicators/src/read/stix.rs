@@ -1,6 +1,6 @@
 //! Parses indicators from STIX 2.1 bundles.
 
-use crate::read::{Collector, join_non_empty, reason};
+use super::{Collector, join_non_empty, reason};
 use crate::value::IndicatorValue;
 use crate::{Conjunction, IndicatorMetadata, pattern, time};
 use domain::entity::hash_bytes;

@@ -3,7 +3,7 @@
 //! The syntax is `kind[:item,item,...]`, where an item is a variant such as `vertical`, or
 //! `key=value`. The behaviour of each kind is in `attacks`.
 
-use super::scenario::{Error, check_range, parse_seconds, parse_value};
+use super::{Error, check_range, parse_seconds, parse_value};
 use domain::FindingClass;
 
 /// An attack to include in a scenario.

@@ -1,9 +1,9 @@
 //! The actor details panel: mailbox statistics, reported state, failures and commands.
 
-use super::actors::{NodeActor, diagnose, display_path};
-use super::cluster::reason_field;
-use super::widgets::{coarse_duration, icon, url_encode};
-use super::{Fragment, PageRequest};
+use super::{NodeActor, diagnose, display_path};
+use crate::cluster::reason_field;
+use crate::widgets::{coarse_duration, icon, url_encode};
+use crate::{Fragment, PageRequest};
 use coordination::roles::Resource;
 use flow::supervision::Strategy;
 use flow::tree::LifecycleStatus;

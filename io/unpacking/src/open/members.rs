@@ -1,28 +1,12 @@
 //! Concatenates the members of an archive into one text stream.
 
+use super::{Nesting, Source, open};
+use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, Decompressor};
 use crate::diagnostics::Diagnostics;
-use crate::open::{Nesting, Source, open};
 use crate::packing::Packing;
 use std::io::{self, Cursor, Read};
 use std::sync::{Arc, Mutex, PoisonError};
-
-/// An archive that is read sequentially as a stream.
-pub(crate) trait Archive: Send {
-    /// Skips the rest of the current file and advances to the next.
-    fn next(&mut self) -> io::Result<Option<Member>>;
-
-    /// Reads from the current file.
-    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize>;
-}
-
-/// A file in an archive.
-pub(crate) struct Member {
-    /// The path within the archive.
-    pub name: String,
-    /// The compression that remains on the bytes read, or the reason the file is unreadable.
-    pub packing: Result<Packing, &'static str>,
-}
 
 /// A reader for the current member of a shared archive.
 struct CurrentMember(Arc<Mutex<dyn Archive>>);

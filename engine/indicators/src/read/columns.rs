@@ -1,9 +1,8 @@
 //! Delimited tables: detects which columns hold indicators and which hold metadata.
 
-use crate::IndicatorMetadata;
-use crate::read::{Collector, join_non_empty, reason};
-use crate::time;
+use super::{Collector, join_non_empty, reason};
 use crate::value::{IndicatorKind, IndicatorValue};
+use crate::{IndicatorMetadata, time};
 use csv::{ReaderBuilder, StringRecord};
 use std::borrow::Cow;
 

@@ -1,6 +1,6 @@
 //! Compact field encodings: integers as LEB128 and addresses in binary.
 
-use super::super::limits::MAX_PART_EVENTS;
+use crate::limits::MAX_PART_EVENTS;
 use domain::event::{ConnState, Endpoint, Flow, Host, Origin, Position, Protocol};
 use domain::{Text, Timestamp};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};

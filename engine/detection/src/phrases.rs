@@ -1,8 +1,8 @@
 //! Renders event tokens as English phrases.
 
-use super::tokens::{parts, values};
 use crate::block::Token;
 use crate::schema::Schema;
+use crate::tokens::{parts, values};
 use text::{list, number};
 
 /// Placeholder for a token's last component when the grouped events differ in it.
@@ -232,7 +232,8 @@ fn article(words: &str) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::features::{schemas, tokens};
+    use crate::features::schemas;
+    use crate::tokens;
     use domain::EventClass;
     use domain::event::{AuthOutcome, Authentication, ConnState, Dns, Flow, Http, Protocol};
     use std::collections::BTreeMap;

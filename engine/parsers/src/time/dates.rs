@@ -4,7 +4,7 @@
 //! `01/02/2026` may be in January or February. The parser never guesses: the caller either passes a
 //! [`DateOrder`] or learns that one is needed.
 
-use crate::time::{civil, fraction, zone};
+use super::{civil, fraction, zone};
 use domain::Timestamp;
 
 /// The order of day and month in a numeric date.

@@ -1,6 +1,6 @@
 //! Multi-member Zstandard and XZ readers, built on decoders that handle one member.
 
-use crate::codec::CorruptInput;
+use super::CorruptInput;
 use crate::packing::Packing;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};

@@ -6,9 +6,9 @@
 
 mod field;
 
-use super::limits::MAX_PART_EVENTS;
-use super::message::{Error, OwnerBatch};
-use super::split::Portion;
+use super::{Error, OwnerBatch};
+use crate::limits::MAX_PART_EVENTS;
+use crate::split::Portion;
 use cluster::framing;
 use domain::event::{Body, Flow, Origin, RawRef};
 use domain::{Event, codec};
@@ -164,8 +164,8 @@ field::by_fields!(BatchHeader { start, end, origins, events, length });
 
 #[cfg(test)]
 mod tests {
-    use super::super::split::{Route, split};
     use super::*;
+    use crate::split::{Route, split};
     use domain::event::{ConnState, Dns, Endpoint, Host, Position, Value};
     use domain::{EventBatch, Text, Timestamp};
     use proptest::prelude::*;

@@ -1,7 +1,7 @@
 //! Parses MISP attributes from event files, feeds and API responses.
 
-use crate::read::{Collector, join_non_empty, reason};
-use crate::{IndicatorMetadata, stix};
+use super::{Collector, join_non_empty, reason, stix};
+use crate::IndicatorMetadata;
 use serde::Deserialize;
 use serde_json::Value as Json;
 

@@ -1,0 +1,16 @@
+//! Maps cluster flags to the resources that they control, for authorization.
+
+use crate::control_log::RESPONSES_STOPPED_FLAG;
+use crate::directives;
+use crate::roles::Resource;
+use crate::rollout::{LEARNING_FLAG_PREFIX, is_auto_flag};
+
+/// Returns the resource that a flag controls. Some flags steer regions, models or responses.
+pub fn flag_resource(name: &str) -> Resource {
+    match name {
+        _ if directives::is_flag(name) => Resource::Regions,
+        _ if is_auto_flag(name) || name.starts_with(LEARNING_FLAG_PREFIX) => Resource::Bundles,
+        RESPONSES_STOPPED_FLAG => Resource::Approvals,
+        _ => Resource::Flags,
+    }
+}

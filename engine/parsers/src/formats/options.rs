@@ -1,0 +1,46 @@
+//! The options that control how a source is decoded.
+
+use super::Format;
+use crate::table::DateOrder;
+use domain::Timestamp;
+use domain::limits::{MAX_BATCH_EVENTS, MAX_RECORD_BYTES};
+use serde::{Deserialize, Serialize};
+
+/// The options of a [`Decoder`](crate::Decoder).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DecoderOptions {
+    /// The year assumed for syslog dates without one.
+    pub reference_year: i16,
+    /// A syslog date without a year that would fall after this time is moved to the previous year,
+    /// because a log read in January may still contain December. `None` always uses the reference
+    /// year.
+    #[serde(default)]
+    pub not_after: Option<Timestamp>,
+    /// The offset, in seconds east of UTC, of local times without one.
+    pub utc_offset_seconds: i32,
+    /// The day and month order of dates in tables, or `None` to infer it from the first rows. It is
+    /// not serialized, because nodes on the previous release lack this field.
+    #[serde(skip)]
+    pub date_order: Option<DateOrder>,
+    /// The only format to accept, or `None` to detect it from content. Detection is per record, so
+    /// formats may be mixed.
+    pub format: Option<Format>,
+    /// The size above which a record is quarantined without being buffered.
+    pub max_record_bytes: usize,
+    /// The maximum number of events in a batch.
+    pub batch_events: usize,
+}
+
+impl Default for DecoderOptions {
+    fn default() -> Self {
+        Self {
+            reference_year: 1970,
+            not_after: None,
+            utc_offset_seconds: 0,
+            date_order: None,
+            format: None,
+            max_record_bytes: MAX_RECORD_BYTES,
+            batch_events: MAX_BATCH_EVENTS,
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! The head and stylesheet that all HTML pages share.
+
+use maud::{Markup, PreEscaped, html};
+
+const STYLE: &str = concat!(include_str!("look.css"), include_str!("html/style.css"));
+
+/// Renders the `<head>` element with the given Content Security Policy, the shared stylesheet and
+/// the page's own styles.
+pub(super) fn head(title: &str, policy: &str, nonce: &str, page_style: &str) -> Markup {
+    html! {
+        head {
+            meta charset="utf-8";
+            meta http-equiv="Content-Security-Policy" content=(policy);
+            meta name="viewport" content="width=device-width, initial-scale=1";
+            meta name="color-scheme" content="light dark";
+            meta name="referrer" content="no-referrer";
+            title { "Watchfire: " (title) }
+            style nonce=(nonce) { (PreEscaped(STYLE)) (PreEscaped(page_style)) }
+        }
+    }
+}
+
+/// Returns a Content Security Policy that allows only the page's stylesheet.
+pub(super) fn style_only_policy(nonce: &str) -> String {
+    format!("default-src 'none'; style-src 'nonce-{nonce}'; base-uri 'none'; form-action 'none'")
+}
