@@ -51,7 +51,7 @@ impl ConsensusConfig {
         }
     }
 
-    pub(super) fn to_openraft(&self) -> Result<Config, Error> {
+    pub(super) fn to_openraft(self) -> Result<Config, Error> {
         let millis = |d: Duration| u64::try_from(d.as_millis()).unwrap_or(u64::MAX);
         let config = Config {
             cluster_name: "watchfire".into(),

@@ -202,9 +202,7 @@ impl Inner {
                 findings_response(self.replication.found_in(source, start, &query).await)
             }
             ControlRequest::Handle { id, update } => self.apply_triage(id, &update).await,
-            ControlRequest::HandleIf { seen, update } => {
-                self.triage_if_unchanged(seen, update).await?
-            }
+            ControlRequest::HandleIf { seen, update } => self.triage_if(seen, update).await?,
             ControlRequest::Call { service, body } => {
                 ControlResponse::Return(self.call(&service, caller, &body).await?)
             }

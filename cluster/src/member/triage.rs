@@ -9,7 +9,7 @@ use crate::replication::{ReplicatedFinding, TriageUpdate};
 
 impl Inner {
     /// Applies `update` unless the finding's triage has changed since the caller read `seen`.
-    pub(super) async fn triage_if_unchanged(
+    pub(super) async fn triage_if(
         &self,
         seen: Box<ReplicatedFinding>,
         update: Box<TriageUpdate>,

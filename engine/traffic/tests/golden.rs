@@ -2,7 +2,7 @@
 //!
 //! `UPDATE_GOLDEN=1` rewrites the files. Review the diff before committing it.
 
-#![allow(missing_docs, clippy::unwrap_used, reason = "a test binary")]
+#![allow(clippy::disallowed_methods, clippy::unwrap_used, reason = "a test binary")]
 
 use domain::Timestamp;
 use domain::event::{ConnState, Protocol};

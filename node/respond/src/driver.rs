@@ -77,11 +77,7 @@ impl ResponseService {
             let now = self.deps.clock.wall();
             let effects = match result.input {
                 // No in-flight work was lost, so leave the deadlines unchanged.
-                RunInput::Restarted if !in_flight.has_lost(&stored) => {
-                    stored.run.step(now, RunInput::Woken);
-                    let wake = stored.run.wake().map(RunEffect::WakeAt);
-                    stored.run.pending_effects().into_iter().chain(wake).collect()
-                }
+                RunInput::Restarted if !in_flight.has_lost(&stored) => resume(&mut stored, now),
                 _ => stored.run.step(now, result.input.clone()),
             };
             let budget_guard = self.budget_lock.lock().await;
@@ -263,4 +259,11 @@ impl ResponseService {
             }
         }
     }
+}
+
+/// Returns the effects that a run still waits for, without resetting its deadlines.
+fn resume(stored: &mut StoredRun, now: Timestamp) -> Vec<RunEffect> {
+    stored.run.step(now, RunInput::Woken);
+    let wake = stored.run.wake().map(RunEffect::WakeAt);
+    stored.run.pending_effects().into_iter().chain(wake).collect()
 }
