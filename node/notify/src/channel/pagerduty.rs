@@ -31,7 +31,7 @@ pub struct PagerDutyChannel {
     /// The events endpoint. Use `https://events.eu.pagerduty.com/v2/enqueue` for accounts in
     /// Europe.
     #[serde(default = "default_url")]
-    #[schema(default = "https://default_url.pagerduty.com/v2/enqueue")]
+    #[schema(default = "https://events.pagerduty.com/v2/enqueue")]
     url: String,
 }
 
