@@ -3,7 +3,7 @@
 //! Only behavior that needs a real process is tested here; internals are tested in their own
 //! crates. `cargo test --test process -- --ignored` runs fifty kills instead of ten.
 
-#![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod access;
 mod api;

@@ -1,6 +1,6 @@
 //! Integration tests that run real actors on a Tokio runtime.
 
-#![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod common;
 mod cost;

@@ -1,5 +1,5 @@
 //! Regression tests for failures found by simulation.
 
-#![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod regressions;

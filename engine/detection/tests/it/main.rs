@@ -1,7 +1,6 @@
 //! Integration tests of the rules against crafted events and public regression data.
 
 #![allow(
-    missing_docs,
     clippy::unwrap_used,
     clippy::expect_used,
     clippy::disallowed_methods,

@@ -1,7 +1,6 @@
 //! Integration tests of the decoder: golden files, properties, timestamps and real logs.
 
 #![allow(
-    missing_docs,
     clippy::unwrap_used,
     clippy::expect_used,
     clippy::disallowed_methods,

@@ -1,7 +1,6 @@
 //! End-to-end tests that run third-party and generated playbooks from the document to completion.
 
 #![allow(
-    missing_docs,
     clippy::unwrap_used,
     clippy::expect_used,
     clippy::disallowed_methods,

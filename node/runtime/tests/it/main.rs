@@ -1,6 +1,6 @@
 //! In-process integration tests of the whole pipeline and its output.
 
-#![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod bad_input;
 #[path = "../../../../tests/process/conn.rs"]
