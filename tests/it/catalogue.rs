@@ -82,7 +82,9 @@ fn every_detector_file_is_in_the_catalogue() {
 #[test]
 fn every_format_module_is_registered() {
     let registered = text(&format!("{FORMATS}mod.rs"));
-    let modules = modules(FORMATS);
+    let mut modules = modules(FORMATS);
+    // These two serve all formats.
+    modules.retain(|module| module != "options" && module != "wrapper");
     assert_eq!(modules.len(), Format::ALL.len());
     for module in modules {
         assert!(registered.contains(&format!("{module}::read(")), "{module} has no Format");
