@@ -48,6 +48,13 @@ pub struct TestCluster {
 }
 
 impl TestCluster {
+    /// Stops the cluster and waits until its nodes have released their ports and files. After a
+    /// drop, the nodes are still exiting.
+    pub fn stop(mut self) {
+        crate::command::signal(&self.child, "TERM");
+        self.child.wait().unwrap();
+    }
+
     pub fn start(dir: &Path, port: u16, extra_args: &[&str]) -> Self {
         let out = File::create(dir.join("up.out")).unwrap();
         let error = out.try_clone().unwrap();

@@ -63,7 +63,7 @@ fn feed_resumes_after_restart_without_duplicates() {
 fn node_follows_configured_logs() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    drop(TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]));
+    TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]).stop();
     until("it has ended", || processes(dir, "eu-1").is_empty().then_some(()));
     let config = "watchfire-cluster/eu-1.toml";
     let original = fs::read_to_string(dir.join(config)).unwrap();

@@ -77,7 +77,7 @@ fn node_logs_only_timestamped_warnings() {
         let warnings = log.lines().filter(|l| l.contains("WARN") || l.contains("ERROR"));
         assert!(warnings.clone().all(|line| line.contains("is barred")), "{log}");
     }
-    drop(up);
+    up.stop();
     // The same warning in JSON format.
     let _node = Node::start(dir, &["--log-format", "json"], "json.log");
     until("it answers", || run(dir, &["cluster", "members"]).status.success().then_some(()));
@@ -118,7 +118,7 @@ fn certificate_expiry_is_reported_before_and_after() {
     let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]);
     let now = node_status(dir);
     assert_eq!((&now["certificate_days_left"], &now["warnings"]), (&json!(364), &json!([])));
-    drop(up);
+    up.stop();
     issue_backdated(dir, "eu-1", 70);
     let node = Node::start(dir, &[], "eu-1.log");
     let warned = wait_for_line(&dir.join("eu-1.log"), "ends in 19 days");
@@ -186,7 +186,7 @@ fn serve(dir: &Path) -> (Node, String) {
 fn node_renews_and_uses_its_certificate() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    drop(TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]));
+    TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]).stop();
     let (ca, address) = serve(dir);
     let config = dir.join("watchfire-cluster/eu-1.toml");
     let set_renewal_address = |address: &str| {

@@ -89,7 +89,7 @@ fn syslog_is_accepted_over_tcp_and_tls() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let (first, syslog_port) = (reserve_ports(), reserve_ports());
-    drop(TestCluster::start(dir, first, &["--regions", "eu"]));
+    TestCluster::start(dir, first, &["--regions", "eu"]).stop();
     // The cluster's own CA issued the certificates of both the server and the client.
     let listeners = format!(
         "[[syslog]]\nlisten = \"127.0.0.1:{syslog_port}\"\n[[syslog]]\nlisten = \"127.0.0.1:{}\"\n\
@@ -151,7 +151,7 @@ fn records_are_consumed_from_nats_stream() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let (first, bus) = (reserve_ports(), reserve_ports());
-    drop(TestCluster::start(dir, first, &["--regions", "eu"]));
+    TestCluster::start(dir, first, &["--regions", "eu"]).stop();
     let config = dir.join("watchfire-cluster/eu-1.toml");
     let existing = std::fs::read_to_string(&config).unwrap();
     let stream = format!("\n[[nats]]\nserver = \"nats://127.0.0.1:{bus}\"\nstream = \"logs\"\n");

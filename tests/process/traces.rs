@@ -64,7 +64,7 @@ fn trace_spans_two_nodes_from_ingest_to_finding() {
     let dir = &temp.path().canonicalize().unwrap();
     let first = reserve_ports();
     let two = ["--regions", "eu,us"];
-    drop(TestCluster::start(dir, first, &two));
+    TestCluster::start(dir, first, &two).stop();
     let collector = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = collector.local_addr().unwrap().port();
     for node in ["eu-1", "us-1"] {
