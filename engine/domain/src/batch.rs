@@ -11,8 +11,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 )]
 pub struct SourceId(pub u32);
 
-/// The names of a node's sources, by ID. Clones share the table, because sources can be added at
-/// runtime.
+/// A node's source names by ID. Clones share the table, as sources can be added at runtime.
 #[derive(Clone, Debug, Default)]
 pub struct SourceNames(Arc<RwLock<Vec<Text>>>);
 
@@ -48,15 +47,11 @@ impl FromIterator<Text> for SourceNames {
 /// The record counts of a source, where `read = events + quarantined + comments`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IntakeCounts {
-    /// Lines or rows read.
     pub read: u64,
-    /// Records that became events.
     pub events: u64,
-    /// Records quarantined as malformed.
     pub quarantined: u64,
     /// Header, comment and blank lines.
     pub comments: u64,
-    /// The total size of all records read.
     pub bytes: u64,
 }
 
@@ -66,7 +61,6 @@ impl IntakeCounts {
         self.read == self.events + self.quarantined + self.comments
     }
 
-    /// Adds another source's counts.
     pub fn add(&mut self, other: &Self) {
         self.read += other.read;
         self.events += other.events;
@@ -101,7 +95,6 @@ pub struct EventBatch {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BatchSpan {
     pub source: SourceId,
-    /// The segment of the source.
     pub segment: u64,
     /// The offset in the segment after this batch.
     pub end_offset: u64,
@@ -137,7 +130,6 @@ impl EventBatch {
         span.map_or(self.source, |span| span.source)
     }
 
-    /// Returns the raw record of an event in this batch.
     pub fn raw(&self, event: &Event) -> &[u8] {
         let start = event.raw.start as usize;
         self.bytes.get(start..start + event.raw.len as usize).unwrap_or_default()
@@ -152,7 +144,6 @@ impl EventBatch {
         self.latest().map(|latest| latest.min(earliest_end))
     }
 
-    /// Returns the latest event time in the batch.
     pub fn latest(&self) -> Option<Timestamp> {
         self.events.iter().map(|e| e.time).max()
     }

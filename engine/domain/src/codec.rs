@@ -16,18 +16,15 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 /// An encoding or decoding error.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The frame is larger than [`MAX_CODEC_BYTES`].
     #[error("{0} bytes are over the limit of {MAX_CODEC_BYTES}")]
     TooLarge(usize),
     #[error("empty frame")]
     Empty,
-    /// The frame has a different format version.
     #[error(
         "frame has version {found}, this build reads {expected}{}",
         if found > expected { "; a newer release wrote it" } else { "" }
     )]
     Version { found: u8, expected: u8 },
-    /// Bytes remain after the value.
     #[error("{0} bytes follow the value")]
     Trailing(usize),
     #[error("cannot encode: {0}")]
@@ -122,8 +119,7 @@ fn read<T: DeserializeOwned>(version: u8, bytes: &[u8], config: impl Config) -> 
     if used == body.len() { Ok(value) } else { Err(Error::Trailing(body.len() - used)) }
 }
 
-/// Appends a varint-encoded value without a version byte. It shares the version of the preceding
-/// frame.
+/// Appends a varint-encoded value, which shares the version byte of the preceding frame.
 pub fn append<T: Serialize>(value: &T, out: &mut Vec<u8>) -> Result<(), Error> {
     bincode::serde::encode_into_writer(value, VecWriter(out), varint_config())?;
     Ok(())

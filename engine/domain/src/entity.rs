@@ -77,7 +77,6 @@ impl Host {
     }
 }
 
-/// The length of the longest IPv4 address in text form.
 const MAX_IPV4_TEXT_LEN: usize = 15;
 
 /// Formats an address like [`Ipv4Addr`]'s `Display`, but five times faster. Every event sent to
@@ -159,8 +158,7 @@ pub fn hash_bytes(bytes: &[u8]) -> u64 {
     h
 }
 
-/// The entity that owns an event's state: the source host, or the user of an authentication or
-/// command.
+/// The owner of an event's state: the source host, or the user of an authentication or command.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Entity {
@@ -211,7 +209,6 @@ impl Entity {
         }
     }
 
-    /// Returns `host`, `user` or `source`.
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Host(_) => "host",

@@ -1,5 +1,4 @@
-//! Seeded randomness for everything that must be reproducible: training, sampling, generation and
-//! jitter.
+//! Seeded randomness for reproducible training, sampling, generation and jitter.
 //!
 //! Seeds are expanded with SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number
 //! generators", OOPSLA 2014). The generator is xoshiro256++ (Blackman, Vigna: "Scrambled linear
@@ -29,14 +28,9 @@ impl Rng {
         Self { state }
     }
 
-    /// Creates an independent stream for a named task, so that the draws of one task never affect
-    /// another.
+    /// Creates an independent stream for a named task, so that tasks cannot affect each other.
     pub fn fork(seed: u64, name: &str) -> Self {
-        let mut h = mix64(seed);
-        for b in name.bytes() {
-            h = mix64(h ^ u64::from(b));
-        }
-        Self::new(h)
+        Self::new(name.bytes().fold(mix64(seed), |h, b| mix64(h ^ u64::from(b))))
     }
 
     pub fn next_u64(&mut self) -> u64 {

@@ -30,14 +30,11 @@ pub struct Event {
     pub src: Option<Endpoint>,
     /// The responder, such as the server or the machine logged on to.
     pub dst: Option<Endpoint>,
-    /// The account involved.
     pub user: Option<Text>,
     /// The sensor's ID for the connection or record (Zeek `uid`, Suricata `flow_id`).
     pub uid: Option<Text>,
-    /// The ground truth from a labeled capture, verbatim. Used only for evaluation, never as a
-    /// feature.
+    /// A labeled capture's ground truth, verbatim. Used for evaluation, never as a feature.
     pub label: Option<Text>,
-    /// The class-specific fields.
     pub body: Body,
     /// The untyped fields under their original names, in record order.
     pub extra: Vec<(Text, Value)>,
@@ -50,7 +47,6 @@ pub struct Event {
 /// The position of a record in its source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
-    /// The byte offset of the record.
     pub offset: u64,
     /// 1-based line number.
     pub line: u64,
@@ -113,13 +109,9 @@ pub enum Body {
     Http(Box<Http>),
     Dns(Box<Dns>),
     Tls(Box<Tls>),
-    /// A logon, logoff or account switch.
     Authentication(Box<Authentication>),
-    /// An alert from another product.
     Finding(Box<ExternalAlert>),
-    /// A file observed on the network.
     File(Box<NetworkFile>),
-    /// A protocol anomaly.
     Anomaly(Box<ProtocolAnomaly>),
     /// All fields are in `extra`.
     Generic,
@@ -175,8 +167,7 @@ impl Event {
         }
     }
 
-    /// Returns the ID of [`Self::entity`] without cloning the source host's name. Most stages need
-    /// only the ID.
+    /// Returns the ID of [`Self::entity`] without cloning the source host's name.
     #[inline]
     pub fn entity_id(&self) -> EntityId {
         match &self.src {

@@ -29,7 +29,6 @@ pub enum EventClass {
 }
 
 impl EventClass {
-    /// All classes, in a fixed order.
     pub const ALL: [Self; 10] = [
         Self::Flow,
         Self::Http,
@@ -73,7 +72,6 @@ impl EventClass {
         }
     }
 
-    /// Parses a [`name`](Self::name).
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|c| c.name() == name)
     }

@@ -48,11 +48,7 @@ impl ExampleCoverage {
         }
         // More severe examples of known rules must not use the slots reserved for new rules.
         let has_new_rule = titles(verdict).any(|title| !self.rules.contains_key(title));
-        let limit = if has_new_rule {
-            MAX_FINDING_EXAMPLES
-        } else {
-            MAX_FINDING_EXAMPLES - MAX_FINDING_RULES
-        };
+        let limit = MAX_FINDING_EXAMPLES - if has_new_rule { 0 } else { MAX_FINDING_RULES };
         if self.examples >= limit {
             return Selection::LimitReached;
         }
@@ -60,7 +56,6 @@ impl ExampleCoverage {
         Selection::Keep
     }
 
-    /// Adds the verdict of an example.
     pub fn add(&mut self, verdict: &Verdict) {
         self.examples += 1;
         for title in titles(verdict) {
@@ -73,7 +68,6 @@ impl ExampleCoverage {
 /// A rule that matched, with its most severe example.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct MatchedRule<'a> {
-    /// The rule, as it matched the example.
     pub hit: &'a RuleHit,
     /// The earliest of the rule's most severe examples.
     pub example: &'a Example,

@@ -1,5 +1,4 @@
-//! Exceptions, which suppress known benign findings for a host, account, address or rule until they
-//! expire.
+//! Expiring exceptions, which suppress benign findings for a host, account, address or rule.
 
 use crate::entity::hash_bytes;
 use crate::{Text, Timestamp};
@@ -13,8 +12,7 @@ pub const MODELS: &str = "models";
 /// The width of an ID: twelve hexadecimal digits, short enough to type.
 const ID_BITS: u32 = 48;
 
-/// The limit on the total text of an exception: enough for a finding's rule titles and a short
-/// reason.
+/// Maximum total text of an exception: enough for a finding's rule titles and a short reason.
 pub const MAX_EXCEPTION_BYTES: usize = 4_096;
 
 /// The ID of an exception, which is a hash of its scope. Adding an exception with the same scope
@@ -34,18 +32,15 @@ impl fmt::Debug for ExceptionId {
     }
 }
 
-/// A rule that suppresses the verdicts matching all of its conditions. An absent condition matches
-/// every verdict.
+/// A rule that suppresses the verdicts that match all of the conditions that it sets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exception {
     /// The host that would be reported, as a name, address or network.
     pub host: Option<Text>,
-    /// The account of the event.
     pub account: Option<Text>,
     /// An address or network on either side of the event.
     pub address: Option<Text>,
-    /// The rules to suppress, by ID or title, or [`MODELS`] for the models' vote. Other rules are
-    /// still reported.
+    /// The only rules to suppress, by ID or title, or [`MODELS`] for the models' vote.
     pub rules: BTreeSet<Text>,
     pub reason: Text,
     /// The user that added the exception.
@@ -58,12 +53,10 @@ pub struct Exception {
 /// The reason an exception is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Error {
-    /// The exception has no conditions and would suppress everything.
     #[error("an exception needs a host, an account, an address or a rule")]
     HidesAll,
     #[error("an exception needs a reason")]
     NoReason,
-    /// The exception expires before it starts.
     #[error("the exception ends before it begins")]
     EndsBefore,
     #[error("the texts of the exception have {0} bytes, more than {MAX_EXCEPTION_BYTES}")]
@@ -78,10 +71,6 @@ impl Exception {
         ExceptionId(hash_bytes(parts.join("\0").as_bytes()) >> (u64::BITS - ID_BITS))
     }
 
-    /// Validates the exception.
-    ///
-    /// # Errors
-    /// Returns the first [`Error`] that applies.
     pub fn validate(&self) -> Result<(), Error> {
         let named = [&self.host, &self.account, &self.address];
         if named.iter().all(|part| part.is_none()) && self.rules.is_empty() {
@@ -105,9 +94,8 @@ impl Exception {
             let rules: Vec<&str> = self.rules.iter().map(Text::as_str).collect();
             parts.push(format!("rule {}", rules.join(", ")));
         }
-        for (word, part) in
-            [("host", &self.host), ("account", &self.account), ("address", &self.address)]
-        {
+        let named = [("host", &self.host), ("account", &self.account), ("address", &self.address)];
+        for (word, part) in named {
             parts.extend(part.as_ref().map(|part| format!("{word} {part}")));
         }
         parts.join(" · ")
@@ -126,7 +114,6 @@ pub struct SuppressionCounts {
 }
 
 impl SuppressionCounts {
-    /// Adds the counts from another node or period.
     pub fn add(&mut self, other: &Self) {
         self.verdicts += other.verdicts;
         self.partly += other.partly;

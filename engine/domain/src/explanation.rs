@@ -13,7 +13,6 @@ pub struct Contribution {
     pub share: f32,
     /// The observed value as text, in the feature's unit.
     pub observed: Text,
-    /// The observed value, if numeric.
     pub value: Option<f32>,
     /// The 5th, 50th and 95th percentiles in the benign training rows, if numeric.
     pub baseline: Option<[f32; 3]>,
@@ -24,8 +23,7 @@ pub struct Contribution {
 impl Contribution {
     /// Describes how common the observed category is, or returns `None` for a numeric feature.
     ///
-    /// Account features are compared with the account's own history, and all others with the benign
-    /// rows.
+    /// Account features are compared with the account's history, and others with the benign rows.
     pub fn describe_frequency(&self) -> Option<String> {
         let frequency = self.frequency?;
         let account_feature = self.feature.strip_prefix("account_");
@@ -48,8 +46,7 @@ impl Contribution {
     }
 }
 
-/// The complete model input for one event. Re-scoring it with the same bundle gives bit-identical
-/// results.
+/// The complete model input for one event. It re-scores bit for bit with the same bundle.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Replay {
     /// Numeric features, in schema order.
@@ -68,7 +65,6 @@ pub struct Example {
     pub time: Timestamp,
     /// The source's name: a path, or `-`.
     pub source: Text,
-    /// The position of the record in its source.
     pub position: Position,
     /// The raw record, truncated to a limit.
     pub raw: String,
@@ -78,7 +74,6 @@ pub struct Example {
     pub verdict: Verdict,
     /// Feature contributions, largest first.
     pub contributions: Vec<Contribution>,
-    /// The model input.
     pub replay: Replay,
 }
 
@@ -87,7 +82,6 @@ pub struct Example {
 pub struct Incident {
     /// A stable ID derived from the incident's key.
     pub id: Text,
-    /// A one-line summary.
     pub title: String,
     /// The central entity, such as the infected host, the scanner or the attacked service.
     pub entity: Entity,
@@ -99,9 +93,7 @@ pub struct Incident {
     pub severity: Severity,
     /// The highest score.
     pub score: f32,
-    /// Event time of the first verdict.
     pub first_seen: Timestamp,
-    /// Event time of the last verdict.
     pub last_seen: Timestamp,
     /// The total number of verdicts in the findings.
     pub count: u64,

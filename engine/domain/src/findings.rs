@@ -99,7 +99,6 @@ const TACTICS: &[(FindingClass, &[u16])] = &[
 ];
 
 impl FindingClass {
-    /// All classes, in a fixed order.
     pub const ALL: [Self; 19] = [
         Self::Scan,
         Self::BruteForce,
@@ -147,7 +146,6 @@ impl FindingClass {
         }
     }
 
-    /// Returns the human-readable title.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Scan => "Network scan",
@@ -172,8 +170,7 @@ impl FindingClass {
         }
     }
 
-    /// Returns the default ATT&CK technique, used if the evidence has none. Broad classes have no
-    /// default.
+    /// Returns the ATT&CK technique to use if the evidence has none. Broad classes have none.
     pub const fn technique(self) -> Option<&'static str> {
         match self {
             Self::Scan => Some("T1046"),
@@ -221,8 +218,7 @@ impl FindingClass {
     }
 }
 
-/// The ID of a finding: a hash of its entity, class and event-time hour, so a replay yields the
-/// same ID.
+/// A finding's ID: a hash of its entity, class and event-time hour, and so stable across replays.
 ///
 /// Human-readable formats use 32 hex digits, because most JSON parsers lose precision on 128-bit
 /// numbers. Binary formats use the integer.
@@ -247,7 +243,6 @@ impl<'de> Deserialize<'de> for FindingId {
 }
 
 impl FindingId {
-    /// Derives the ID of the finding for `entity`, `class` and the event-time `hour`.
     pub fn new(entity: &Entity, class: FindingClass, hour: i64) -> Self {
         // The input is short, so hashing it in one call is several times faster than incrementally.
         let hour = hour.to_le_bytes();
@@ -280,8 +275,7 @@ impl std::str::FromStr for FindingId {
     }
 }
 
-/// A bounded set of indicators with their counts. Once it is full, new indicators are only counted
-/// in total.
+/// A bounded set of indicators with their counts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Indicators {
     /// The count of each stored indicator.
@@ -293,7 +287,6 @@ pub struct Indicators {
 }
 
 impl Indicators {
-    /// Adds `count` occurrences of `indicator`.
     pub fn add(&mut self, indicator: &str, count: u64) {
         self.add_within(crate::limits::MAX_FINDING_INDICATORS, indicator, count);
     }
@@ -329,9 +322,7 @@ pub struct Finding {
     pub severity: Severity,
     /// The highest score among the verdicts.
     pub score: f32,
-    /// Event time of the first verdict.
     pub first_seen: Timestamp,
-    /// Event time of the last verdict.
     pub last_seen: Timestamp,
     /// The number of verdicts.
     pub count: u64,

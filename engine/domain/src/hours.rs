@@ -40,7 +40,6 @@ pub struct HourCounts {
 }
 
 impl HourCounts {
-    /// Adds `count` to a counter.
     pub fn add(&mut self, source: &str, kind: CounterKind, count: u64) {
         let key = (source.to_owned(), kind);
         let is_known = self.counts.contains_key(&key) || self.has_source(source);
@@ -57,7 +56,6 @@ impl HourCounts {
         self.counts.keys().any(|(name, _)| name == source)
     }
 
-    /// Returns the number of named sources.
     fn source_count(&self) -> usize {
         let mut names: Vec<&str> = self.counts.keys().map(|(name, _)| name.as_str()).collect();
         names.dedup();
@@ -72,8 +70,7 @@ impl HourCounts {
         }
     }
 
-    /// Returns the sum of all counts. Of two reports for the same node and hour, the one with the
-    /// greater sum is newer.
+    /// Returns the sum of all counts, which is greater in the newer of a node's reports.
     pub fn sum(&self) -> u64 {
         self.counts.values().fold(0, |sum, count| sum.saturating_add(*count))
     }

@@ -18,7 +18,6 @@ pub struct Label {
     /// The class under which the finding was reported.
     pub class: FindingClass,
     pub classification: Classification,
-    /// The time at which the label was assigned.
     pub given: Timestamp,
     /// The finding's examples, including their model inputs.
     pub examples: Vec<Example>,

@@ -1,5 +1,4 @@
-//! Limits shared by several crates, each with its rationale. A limit that only one crate needs is
-//! defined in that crate.
+//! Limits shared by several crates. A limit that only one crate needs is defined there.
 
 /// The maximum number of events in a batch. At 256, a batch's vectors fit into the L2 cache and
 /// scoring takes under 3 ms, which leaves time for queueing within the 10 ms latency target.
@@ -30,8 +29,7 @@ pub const MAX_CODEC_BYTES: usize = 64 << 20;
 /// kilobytes of stack.
 pub const MAX_VALUE_DEPTH: usize = 40;
 
-/// The number of quarantined records stored with position and reason. Further ones are only
-/// counted.
+/// Quarantined records stored with position and reason. Further ones are only counted.
 pub const MAX_QUARANTINED_RECORDS: usize = 1_000;
 
 /// The size in bytes of the excerpt stored for a quarantined record.
@@ -53,17 +51,14 @@ pub const LATE_SECONDS: f64 = 60.0;
 /// stage busy, few enough that a batch waits under 10 ms.
 pub const SHARD_CREDITS: usize = 8;
 
-/// The number of indicators (peers, ports, names) stored per finding. Further ones are only
-/// counted.
+/// Indicators (peers, ports, names) stored per finding. Further ones are only counted.
 pub const MAX_FINDING_INDICATORS: usize = 32;
 
-/// The number of rules listed per finding, which covers one class on one entity for an hour.
-/// Further ones are only counted.
+/// Rules listed per finding, which covers only one hour. Further ones are only counted.
 pub const MAX_FINDING_RULES: usize = 128;
 
 /// The number of initial events of a finding that always become examples.
 pub const FIRST_EXAMPLES: usize = 3;
 
-/// The maximum number of examples per finding: one per rule, plus as many for increases in
-/// severity.
+/// Maximum examples per finding: one per rule, plus as many for increases in severity.
 pub const MAX_FINDING_EXAMPLES: usize = 2 * MAX_FINDING_RULES;

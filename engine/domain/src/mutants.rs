@@ -116,8 +116,7 @@ std::thread_local! {
     static LIVE: std::cell::Cell<Option<Mutant>> = const { std::cell::Cell::new(None) };
 }
 
-/// Enables `mutant` on this thread, or disables all with `None`. Does nothing in a build without
-/// mutants.
+/// Enables `mutant` on this thread, or disables all with `None`. Needs the `mutants` feature.
 pub fn set_live(mutant: Option<Mutant>) {
     #[cfg(feature = "mutants")]
     LIVE.set(mutant);
@@ -125,13 +124,11 @@ pub fn set_live(mutant: Option<Mutant>) {
     let _ = mutant;
 }
 
-/// Returns whether `mutant` is enabled on this thread.
 #[cfg(feature = "mutants")]
 pub fn is_live(mutant: Mutant) -> bool {
     LIVE.get() == Some(mutant)
 }
 
-/// Returns `false`, because this build has no mutants.
 #[cfg(not(feature = "mutants"))]
 pub const fn is_live(_mutant: Mutant) -> bool {
     false

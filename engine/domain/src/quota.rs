@@ -7,15 +7,13 @@
 use crate::{FindingClass, Severity};
 use std::collections::BTreeMap;
 
-/// The number of shares in a table. 19 classes at two severity levels use 38, which is under an
-/// eighth.
+/// Shares in a table. 19 classes at two severity levels use 38, which is under an eighth.
 const SHARES: usize = 400;
 
 /// The smallest share, so that small tables are simply first come, first served.
 const MIN_SHARE: usize = 250;
 
-/// A class, and whether the severity is at least high, so that noise cannot crowd out severe
-/// findings.
+/// A class, and whether the severity is at least high: noise must not crowd out severe findings.
 type Kind = (FindingClass, bool);
 
 /// The account to which a finding's space is charged.
@@ -42,7 +40,6 @@ pub struct Quota {
 }
 
 impl Quota {
-    /// Returns the accounts of an empty table of `capacity` units.
     pub const fn new(capacity: usize) -> Self {
         Self { capacity, used: 0, by_holder: BTreeMap::new(), by_kind: BTreeMap::new() }
     }
@@ -55,7 +52,6 @@ impl Quota {
             && (self.used < self.capacity / 8 * 7 || is_under(self.by_kind.get(&holder.kind)))
     }
 
-    /// Charges `units` to `holder`.
     pub fn charge(&mut self, holder: QuotaHolder, units: usize) {
         self.used += units;
         *self.by_holder.entry(holder).or_default() += units;

@@ -27,7 +27,6 @@ impl Severity {
     pub const ALL: [Self; 5] =
         [Self::Informational, Self::Low, Self::Medium, Self::High, Self::Critical];
 
-    /// Returns the OCSF `severity_id`.
     pub const fn id(self) -> u8 {
         self as u8
     }

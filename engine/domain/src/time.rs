@@ -11,19 +11,16 @@ const MICROS_PER_SEC: i64 = 1_000_000;
 pub struct Timestamp(i64);
 
 impl Timestamp {
-    /// Creates a timestamp from microseconds since the epoch.
     pub const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 
-    /// Creates a timestamp from seconds since the epoch. Returns `None` if `secs` is not finite or
-    /// beyond ±292,000 years.
+    /// Returns `None` if `secs` is not finite or more than 292,000 years from the epoch.
     pub fn from_secs_f64(secs: f64) -> Option<Self> {
         let micros = (secs * MICROS_PER_SEC as f64).round();
         (micros.is_finite() && micros.abs() < i64::MAX as f64).then_some(Self(micros as i64))
     }
 
-    /// Returns microseconds since the epoch.
     pub const fn micros(self) -> i64 {
         self.0
     }
@@ -33,12 +30,10 @@ impl Timestamp {
         self.0.div_euclid(1_000)
     }
 
-    /// Returns whole seconds since the epoch.
     pub const fn secs(self) -> i64 {
         self.0.div_euclid(MICROS_PER_SEC)
     }
 
-    /// Returns fractional seconds since the epoch.
     pub fn secs_f64(self) -> f64 {
         self.0 as f64 / MICROS_PER_SEC as f64
     }

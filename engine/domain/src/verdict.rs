@@ -1,11 +1,9 @@
-//! Verdicts: the pipeline's result for one event, with its votes, score, severity, rule hits and
-//! model version.
+//! Verdicts: the pipeline's result for one event.
 
 use crate::{Severity, Text};
 use serde::{Deserialize, Serialize};
 
-/// The kind of a detector. A new detector needs a variant here and an entry in the detection
-/// catalog.
+/// The kind of a detector. Each variant needs an entry in the detection catalog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DetectorKind {
@@ -48,7 +46,6 @@ pub enum Abstention {
     /// The event lacks the inputs that this voter needs.
     #[serde(rename = "nothing_to_say")]
     NotApplicable,
-    /// The bundle has no model for this event class.
     NoModel,
 }
 
@@ -58,15 +55,10 @@ pub enum Abstention {
 pub enum Absence {
     /// No bundle has been trained yet.
     Learning,
-    /// The detector's actor is down or restarting.
     Down,
-    /// The detector timed out.
     Late,
-    /// The detector returned an error.
     Failed,
-    /// The detector returned NaN.
     NotANumber,
-    /// The detector's circuit breaker is open.
     BreakerOpen,
 }
 
@@ -74,7 +66,6 @@ pub enum Absence {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ballot {
-    /// The voter scored the event.
     Voted {
         /// The detector's raw score. Higher is more anomalous.
         score: f32,
@@ -85,8 +76,14 @@ pub enum Ballot {
         flagged: bool,
     },
     Abstained(Abstention),
-    /// The voter was expected to vote and did not.
     Missing(Absence),
+}
+
+impl Ballot {
+    /// Returns whether the voter voted and flagged the event.
+    pub const fn is_flagged(self) -> bool {
+        matches!(self, Self::Voted { flagged: true, .. })
+    }
 }
 
 /// A voter and its ballot.
@@ -112,20 +109,17 @@ pub struct RuleHit {
     /// The rule's ID, or its title if it has none.
     pub id: Text,
     pub title: Text,
-    /// The rule's level.
     pub severity: Severity,
     /// The rule's ATT&CK technique, such as `T1046`, if any.
     pub technique: Option<Text>,
     /// The matched fields and their values. For a correlation, the group and the count.
     pub fields: Vec<(Text, Text)>,
-    /// Whether the rule is a correlation over several events.
     pub correlation: bool,
 }
 
 /// The pipeline's result for one event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Verdict {
-    /// The index of the event in its batch.
     pub event: u32,
     /// Whether the event is flagged. That requires two voters, or the voters combined with the
     /// labeled detector where the labels have been validated, or a rule match of at least medium
@@ -144,8 +138,7 @@ pub struct Verdict {
     /// The bundle's ID, made of the first eight bytes of its hash and its snapshot number. It is 0
     /// before the first bundle.
     pub bundle: u64,
-    /// The hash of the model inputs, which verifies that a stored finding re-scores
-    /// bit-identically.
+    /// Hash of the model inputs, to verify that a stored finding re-scores bit for bit.
     pub inputs: u64,
 }
 

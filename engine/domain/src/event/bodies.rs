@@ -11,9 +11,7 @@ use serde::{Deserialize, Serialize};
 )]
 #[serde(rename_all = "snake_case")]
 pub enum Protocol {
-    /// TCP (6).
     Tcp,
-    /// UDP (17).
     Udp,
     /// ICMP (1) or ICMPv6 (58).
     Icmp,
@@ -101,7 +99,6 @@ impl ConnState {
         Self::OTH,
     ];
 
-    /// Returns Zeek's name for the state.
     pub const fn name(self) -> &'static str {
         match self {
             Self::S0 => "S0",
@@ -120,7 +117,6 @@ impl ConnState {
         }
     }
 
-    /// Parses Zeek's name for a state.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|s| s.name() == text)
     }
@@ -144,21 +140,16 @@ pub struct Flow {
     pub orig_bytes: Option<u64>,
     /// Payload bytes from the responder.
     pub resp_bytes: Option<u64>,
-    /// Packets from the originator.
     pub orig_packets: Option<u64>,
-    /// Packets from the responder.
     pub resp_packets: Option<u64>,
     /// Bytes on the wire (with IP headers) from the originator.
     pub orig_ip_bytes: Option<u64>,
     /// Bytes on the wire (with IP headers) from the responder.
     pub resp_ip_bytes: Option<u64>,
-    /// Bytes that the sensor missed.
     pub missed_bytes: Option<u64>,
     /// Zeek's history letters.
     pub history: Option<Text>,
-    /// Whether the originator is on the local network.
     pub local_orig: Option<bool>,
-    /// Whether the responder is on the local network.
     pub local_resp: Option<bool>,
 }
 
@@ -180,19 +171,13 @@ impl Flow {
 pub struct Http {
     /// `GET`, `POST`, ...
     pub method: Option<Text>,
-    /// The `Host` header.
     pub host: Option<Text>,
     /// Path and query.
     pub uri: Option<Text>,
-    /// The `Referer` header.
     pub referrer: Option<Text>,
-    /// The `User-Agent` header.
     pub user_agent: Option<Text>,
-    /// The response status code.
     pub status: Option<u16>,
-    /// The size of the request body.
     pub request_bytes: Option<u64>,
-    /// The size of the response body.
     pub response_bytes: Option<u64>,
     /// The media type of the response.
     pub mime: Option<Text>,
@@ -201,17 +186,14 @@ pub struct Http {
 /// A DNS query and its response.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dns {
-    /// The queried name.
     pub query: Option<Text>,
     /// Record type (`A`, `TXT`).
     pub qtype: Option<Text>,
     /// Response code (`NOERROR`, `NXDOMAIN`).
     pub rcode: Option<Text>,
-    /// Answers as text.
     pub answers: Vec<Text>,
     /// Seconds from query to response.
     pub rtt: Option<f64>,
-    /// Whether the server rejected the query.
     pub rejected: Option<bool>,
 }
 
@@ -220,19 +202,14 @@ pub struct Dns {
 pub struct Tls {
     /// `TLSv12`, `TLS 1.3`, ...
     pub version: Option<Text>,
-    /// Cipher suite.
     pub cipher: Option<Text>,
     /// Server name indication.
     pub server_name: Option<Text>,
-    /// Handshake completed.
     pub established: Option<bool>,
-    /// Session resumed.
     pub resumed: Option<bool>,
     /// JA3 of the client.
     pub ja3: Option<Text>,
-    /// Certificate subject.
     pub subject: Option<Text>,
-    /// Certificate issuer.
     pub issuer: Option<Text>,
     /// The result of chain validation: `ok` or OpenSSL's error message.
     pub validation: Option<Text>,
@@ -251,7 +228,6 @@ pub enum AuthOutcome {
 }
 
 impl AuthOutcome {
-    /// Returns the lowercase name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Success => "success",
@@ -267,7 +243,6 @@ impl AuthOutcome {
 )]
 #[serde(rename_all = "snake_case")]
 pub enum AuthActivity {
-    /// A logon or logon attempt.
     #[default]
     Logon,
     Logoff,
@@ -276,7 +251,6 @@ pub enum AuthActivity {
 }
 
 impl AuthActivity {
-    /// Returns the lowercase name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Logon => "logon",
@@ -295,7 +269,6 @@ pub struct Authentication {
     pub service: Option<Text>,
     /// `password`, `publickey`, ...
     pub method: Option<Text>,
-    /// The account does not exist.
     pub invalid_user: bool,
     /// The number of attempts that this record represents, at least 1.
     pub attempts: u32,
@@ -310,9 +283,7 @@ pub struct Authentication {
 pub struct ExternalAlert {
     /// Signature or notice name.
     pub name: Text,
-    /// Category or classification.
     pub category: Option<Text>,
-    /// Signature id.
     pub rule_id: Option<Text>,
     /// The product's severity, mapped to Watchfire's scale.
     pub severity: crate::Severity,
@@ -324,7 +295,6 @@ pub struct ExternalAlert {
 /// A file observed on the network.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct NetworkFile {
-    /// Media type.
     pub mime: Option<Text>,
     pub name: Option<Text>,
     /// Bytes seen.

@@ -6,7 +6,6 @@ use serde::de::{Deserialize, Deserializer, Error};
 use std::cell::Cell;
 
 thread_local! {
-    /// The current nesting depth on this thread.
     static DEPTH: Cell<usize> = const { Cell::new(0) };
 }
 
@@ -35,10 +34,8 @@ where
     T: Deserialize<'de>,
     D: Deserializer<'de>,
 {
-    let guard = DepthGuard::enter();
-    if guard.is_none() {
-        return Err(D::Error::custom("values are nested too deep"));
-    }
+    let _guard =
+        DepthGuard::enter().ok_or_else(|| D::Error::custom("values are nested too deep"))?;
     T::deserialize(deserializer)
 }
 

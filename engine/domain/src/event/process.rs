@@ -1,5 +1,4 @@
-//! A common view of process creation events from Sysmon, the Windows Security log, auditd and
-//! Sysmon for Linux.
+//! A common view of process creation in Sysmon (Windows and Linux), the Security log and auditd.
 
 use super::{Event, Value};
 
@@ -26,7 +25,6 @@ pub struct Process<'e> {
 const CREATION_FIELDS: [&str; 2] = ["CommandLine", "NewProcessName"];
 
 impl Event {
-    /// Returns whether this is a process creation event.
     #[inline]
     pub fn is_process_start(&self) -> bool {
         self.is_host_activity() && CREATION_FIELDS.iter().any(|name| self.extra(name).is_some())
