@@ -4,234 +4,181 @@
 //! data, and a rule may use any of them. Names are resolved once, at load time ([`Field::parse`]).
 //! Other names are looked up in the event's untyped fields. Value lookup is in `event_view`.
 
-use super::field_names::{NAMES, RAW_FIRST};
 use crate::window_fields::{WINDOW_PREFIX, WindowField};
 
-/// A typed field of an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[repr(u8)]
-pub enum TypedField {
-    /// The source's address or name.
-    SrcHost,
-    SrcPort,
-    /// The destination's address or name.
-    DstHost,
-    DstPort,
-    /// Transport protocol, lower case.
-    Protocol,
-    /// Application protocol of a flow, or the service that authenticated.
-    Service,
-    /// Zeek's connection state.
-    ConnState,
-    /// Flow duration in seconds.
-    Duration,
-    /// Payload bytes from the originator.
-    OrigBytes,
-    /// Payload bytes from the responder.
-    RespBytes,
-    /// Packets from the originator.
-    OrigPackets,
-    /// Packets from the responder.
-    RespPackets,
-    /// Wire bytes from the originator.
-    OrigIpBytes,
-    /// Wire bytes from the responder.
-    RespIpBytes,
-    /// Bytes missed by the sensor.
-    MissedBytes,
-    /// Zeek's history letters.
-    History,
-    /// Whether the sensor considers the originator local.
-    LocalOrig,
-    /// Whether the sensor considers the responder local.
-    LocalResp,
-    /// The queried DNS name.
-    Query,
-    QueryType,
-    /// DNS response code.
-    ResponseCode,
-    /// List of DNS answers.
-    Answers,
-    /// DNS round-trip time in seconds.
-    RoundTrip,
-    /// Whether the DNS server rejected the query.
-    Rejected,
-    Method,
-    /// HTTP host header.
-    HttpHost,
-    /// HTTP path and query.
-    Uri,
-    /// HTTP path before the question mark.
-    UriStem,
-    /// HTTP query after the question mark.
-    UriQuery,
-    Referrer,
-    UserAgent,
-    HttpStatus,
-    /// HTTP request body size in bytes.
-    RequestBytes,
-    /// HTTP response body size in bytes.
-    ResponseBytes,
-    /// Media type of an HTTP response or a file.
-    Mime,
-    TlsVersion,
-    Cipher,
-    ServerName,
-    Established,
-    Resumed,
-    /// The client's JA3 fingerprint.
-    Ja3,
-    Subject,
-    Issuer,
-    /// Result of certificate chain validation.
-    Validation,
-    /// Whether authentication succeeded. Absent if the outcome is unknown.
-    AuthSuccess,
-    /// Authentication outcome: `success` or `failure`.
-    Status,
-    /// Authentication method.
-    AuthMethod,
-    /// Whether the account does not exist.
-    InvalidUser,
-    /// Number of attempts that the record represents.
-    Attempts,
-    /// `logon`, `logoff` or `switch`.
-    Activity,
-    Client,
-    Server,
-    /// Signature or notice name.
-    AlertName,
-    /// Classification of another product's alert.
-    AlertCategory,
-    AlertRuleId,
-    /// Severity on Suricata's scale, where 1 is worst. Derived from the normalized severity if the
-    /// record has none.
-    AlertSeverity,
-    /// OCSF severity of another product's alert, 1 to 5.
-    SeverityId,
-    /// OCSF caption of that severity, in any case.
-    SeverityName,
-    /// An alert's message, or else the whole record.
-    Message,
-    /// The action that the product took.
-    Action,
-    FileName,
-    /// File size in bytes.
-    FileBytes,
-    /// Protocol that carried the file.
-    FileSource,
-    /// MD5 in hex.
-    Md5,
-    /// SHA-1 in hex.
-    Sha1,
-    /// SHA-256 in hex.
-    Sha256,
-    /// Name of a protocol anomaly.
-    AnomalyName,
-    /// Details of a protocol anomaly.
-    AnomalyDetail,
-    /// The account.
-    User,
-    /// The sensor's record ID.
-    Uid,
-    /// Short name of the event class.
-    Class,
-    /// OCSF class number.
-    ClassUid,
-    /// Product that wrote the record.
-    Product,
-    /// The product's log name.
-    LogService,
-    /// Whether the source is an internal host.
-    SrcInternal,
-    /// Whether the destination is an internal host.
-    DstInternal,
-    /// Event time, in milliseconds.
-    Time,
+macro_rules! typed_fields {
+    ($($(#[$doc:meta])* $field:ident: $canonical:literal $(, $alias:literal)*;)+) => {
+        /// A typed field of an event.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[repr(u8)]
+        pub enum TypedField {
+            $($(#[$doc])* $field,)+
+        }
+
+        impl TypedField {
+            /// Every field with its canonical name, which is used when an event is serialized.
+            pub const CANONICAL: &[(Self, &str)] = &[$((Self::$field, $canonical)),+];
+
+            #[deny(unreachable_patterns, reason = "a name must not refer to two fields")]
+            fn parse(name: &str) -> Option<Self> {
+                match name {
+                    $($canonical $(| $alias)* => Some(Self::$field),)+
+                    _ => None,
+                }
+            }
+        }
+    };
 }
 
-impl TypedField {
-    /// Every field with its canonical name, which is used when an event is serialized.
-    pub const CANONICAL: &[(Self, &str)] = &[
-        (Self::SrcHost, "src_ip"),
-        (Self::SrcPort, "src_port"),
-        (Self::DstHost, "dst_ip"),
-        (Self::DstPort, "dst_port"),
-        (Self::Protocol, "proto"),
-        (Self::Service, "service"),
-        (Self::ConnState, "conn_state"),
-        (Self::Duration, "duration"),
-        (Self::OrigBytes, "orig_bytes"),
-        (Self::RespBytes, "resp_bytes"),
-        (Self::OrigPackets, "orig_pkts"),
-        (Self::RespPackets, "resp_pkts"),
-        (Self::OrigIpBytes, "orig_ip_bytes"),
-        (Self::RespIpBytes, "resp_ip_bytes"),
-        (Self::MissedBytes, "missed_bytes"),
-        (Self::History, "history"),
-        (Self::LocalOrig, "local_orig"),
-        (Self::LocalResp, "local_resp"),
-        (Self::Query, "query"),
-        (Self::QueryType, "qtype_name"),
-        (Self::ResponseCode, "rcode_name"),
-        (Self::Answers, "answers"),
-        (Self::RoundTrip, "rtt"),
-        (Self::Rejected, "rejected"),
-        (Self::Method, "method"),
-        (Self::HttpHost, "host"),
-        (Self::Uri, "uri"),
-        (Self::UriStem, "cs-uri-stem"),
-        (Self::UriQuery, "c-uri-query"),
-        (Self::Referrer, "referrer"),
-        (Self::UserAgent, "user_agent"),
-        (Self::HttpStatus, "status_code"),
-        (Self::RequestBytes, "request_body_len"),
-        (Self::ResponseBytes, "response_body_len"),
-        (Self::Mime, "mime_type"),
-        (Self::TlsVersion, "version"),
-        (Self::Cipher, "cipher"),
-        (Self::ServerName, "server_name"),
-        (Self::Established, "established"),
-        (Self::Resumed, "resumed"),
-        (Self::Ja3, "ja3"),
-        (Self::Subject, "subject"),
-        (Self::Issuer, "issuer"),
-        (Self::Validation, "validation_status"),
-        (Self::AuthSuccess, "auth_success"),
-        (Self::Status, "status"),
-        (Self::AuthMethod, "auth_method"),
-        (Self::InvalidUser, "invalid_user"),
-        (Self::Attempts, "auth_attempts"),
-        (Self::Activity, "activity"),
-        (Self::Client, "client"),
-        (Self::Server, "server"),
-        (Self::AlertName, "signature"),
-        (Self::AlertCategory, "classification"),
-        (Self::AlertRuleId, "signature_id"),
-        (Self::AlertSeverity, "alert.severity"),
-        (Self::SeverityId, "severity_id"),
-        (Self::SeverityName, "severity"),
-        (Self::Message, "message"),
-        (Self::Action, "action"),
-        (Self::FileName, "filename"),
-        (Self::FileBytes, "seen_bytes"),
-        (Self::FileSource, "source"),
-        (Self::Md5, "md5"),
-        (Self::Sha1, "sha1"),
-        (Self::Sha256, "sha256"),
-        (Self::AnomalyName, "name"),
-        (Self::AnomalyDetail, "addl"),
-        (Self::User, "user"),
-        (Self::Uid, "uid"),
-        (Self::Class, "class"),
-        (Self::ClassUid, "class_uid"),
-        (Self::Product, "product"),
-        (Self::LogService, "log"),
-        (Self::SrcInternal, "src_internal"),
-        (Self::DstInternal, "dst_internal"),
-        (Self::Time, "time"),
-    ];
+// Each field with its canonical name, followed by its aliases.
+typed_fields! {
+    /// The source's address or name.
+    SrcHost: "src_ip", "SourceAddress", "c-ip", "id.orig_h", "source.ip", "src",
+        "src_endpoint.hostname", "src_endpoint.ip", "srcip", "tx_hosts";
+    SrcPort: "src_port", "id.orig_p", "source.port", "src_endpoint.port", "srcport";
+    /// The destination's address or name.
+    DstHost: "dst_ip", "dest_ip", "destination.ip", "dst", "dst_endpoint.hostname",
+        "dst_endpoint.ip", "dstip", "id.resp_h", "rx_hosts", "s-ip";
+    DstPort: "dst_port", "dest_port", "destination.port", "dst_endpoint.port", "dstport",
+        "id.resp_p", "p", "s-port";
+    /// Transport protocol, lower case.
+    Protocol: "proto", "connection_info.protocol_name", "network.transport", "protocol";
+    /// Application protocol of a flow, or the service that authenticated.
+    Service: "service", "app_name", "app_proto", "network.protocol", "service.name";
+    /// Zeek's connection state.
+    ConnState: "conn_state", "network.state";
+    /// Flow duration in seconds.
+    Duration: "duration", "event.duration";
+    /// Payload bytes from the originator.
+    OrigBytes: "orig_bytes", "source.bytes", "traffic.bytes_out";
+    /// Payload bytes from the responder.
+    RespBytes: "resp_bytes", "destination.bytes", "traffic.bytes_in";
+    OrigPackets: "orig_pkts", "flow.pkts_toserver", "source.packets", "traffic.packets_out";
+    RespPackets: "resp_pkts", "destination.packets", "flow.pkts_toclient", "traffic.packets_in";
+    /// Wire bytes from the originator.
+    OrigIpBytes: "orig_ip_bytes", "flow.bytes_toserver";
+    /// Wire bytes from the responder.
+    RespIpBytes: "resp_ip_bytes", "flow.bytes_toclient";
+    MissedBytes: "missed_bytes", "traffic.bytes_missed";
+    /// Zeek's history letters.
+    History: "history", "connection_info.flag_history", "network.history";
+    /// Whether the sensor considers the originator local.
+    LocalOrig: "local_orig";
+    /// Whether the sensor considers the responder local.
+    LocalResp: "local_resp";
+    Query: "query", "dns.queries.rrname", "dns.question.name", "dns.rrname", "query.hostname";
+    QueryType: "qtype_name", "dns.queries.rrtype", "dns.question.type", "dns.rrtype", "query.type",
+        "record_type";
+    ResponseCode: "rcode_name", "dns.rcode", "dns.response.code", "dns.response_code", "rcode";
+    /// List of DNS answers.
+    Answers: "answers", "answer", "dns.answers.data", "dns.answers.rdata", "dns.rdata";
+    /// DNS round-trip time in seconds.
+    RoundTrip: "rtt";
+    Rejected: "rejected";
+    Method: "method", "cs-method", "http.http_method", "http.request.method",
+        "http_request.http_method";
+    HttpHost: "host", "cs-host", "http.hostname", "http_request.url.hostname", "r-dns";
+    /// HTTP path and query.
+    Uri: "uri", "c-uri", "cs-uri", "http.url", "http_request.url.path",
+        "http_request.url.url_string";
+    /// HTTP path before the question mark.
+    UriStem: "cs-uri-stem";
+    /// HTTP query after the question mark.
+    UriQuery: "c-uri-query", "cs-uri-query";
+    Referrer: "referrer", "cs-referer", "cs-referrer", "http.http_refer", "http_request.referrer";
+    UserAgent: "user_agent", "c-useragent", "cs-user-agent", "http.http_user_agent",
+        "http_request.user_agent", "user_agent.original";
+    HttpStatus: "status_code", "http.response.status_code", "http.status", "http_response.code",
+        "sc-status";
+    RequestBytes: "request_body_len", "cs-bytes", "http_request.length";
+    ResponseBytes: "response_body_len", "http.length", "http_response.length", "sc-bytes";
+    /// Media type of an HTTP response or a file.
+    Mime: "mime_type", "cs-content-type", "file.mime_type", "http.http_content_type",
+        "http_response.content_type", "resp_mime_types";
+    TlsVersion: "version", "tls.version";
+    Cipher: "cipher", "tls.cipher";
+    ServerName: "server_name", "tls.sni";
+    Established: "established";
+    Resumed: "resumed", "tls.session_resumed";
+    Ja3: "ja3", "tls.ja3.hash", "tls.ja3_hash.value";
+    Subject: "subject", "tls.certificate.subject", "tls.subject";
+    Issuer: "issuer", "tls.certificate.issuer", "tls.issuerdn";
+    /// Result of certificate chain validation.
+    Validation: "validation_status";
+    /// Whether authentication succeeded. Absent if the outcome is unknown.
+    AuthSuccess: "auth_success";
+    /// Authentication outcome: `success` or `failure`.
+    Status: "status", "event.outcome";
+    AuthMethod: "auth_method", "auth_protocol";
+    InvalidUser: "invalid_user";
+    /// Number of attempts that the record represents.
+    Attempts: "auth_attempts", "attempts";
+    /// `logon`, `logoff` or `switch`.
+    Activity: "activity", "activity_name";
+    Client: "client", "ssh.client.software_version";
+    Server: "server", "ssh.server.software_version";
+    /// Signature or notice name.
+    AlertName: "signature", "alert.signature", "finding_info.title", "note";
+    AlertCategory: "classification", "alert.category";
+    AlertRuleId: "signature_id", "alert.signature_id", "finding_info.analytic.uid",
+        "finding_info.uid";
+    /// Severity on Suricata's scale, where 1 is worst. Derived from the normalized severity if the
+    /// record has none.
+    AlertSeverity: "alert.severity";
+    /// OCSF severity of another product's alert, 1 to 5.
+    SeverityId: "severity_id";
+    /// OCSF caption of that severity, in any case.
+    SeverityName: "severity";
+    /// An alert's message, or else the whole record.
+    Message: "message", "msg";
+    Action: "action", "alert.action";
+    FileName: "filename", "file.name", "fileinfo.filename";
+    FileBytes: "seen_bytes", "file.size", "fileinfo.size";
+    /// Protocol that carried the file.
+    FileSource: "source";
+    /// MD5 in hex.
+    Md5: "md5", "fileinfo.md5";
+    /// SHA-1 in hex.
+    Sha1: "sha1", "fileinfo.sha1";
+    /// SHA-256 in hex.
+    Sha256: "sha256", "fileinfo.sha256";
+    AnomalyName: "name", "anomaly.event";
+    AnomalyDetail: "addl", "anomaly.layer";
+    User: "user", "actor.user.name", "cs-username", "user.name", "username";
+    /// The sensor's record ID.
+    Uid: "uid", "conn_uids", "connection_info.uid", "flow_id", "metadata.correlation_uid";
+    /// Short name of the event class.
+    Class: "class", "class_name";
+    ClassUid: "class_uid";
+    Product: "product";
+    /// The product's log name.
+    LogService: "log", "_path", "event_type";
+    SrcInternal: "src_internal";
+    DstInternal: "dst_internal";
+    /// Event time, in milliseconds.
+    Time: "time", "@timestamp", "timestamp", "ts";
 }
+
+/// Names for which the record's own value takes precedence over the typed field, because it may
+/// hold more or different data. Examples are a number beside its name, an unrecognized protocol,
+/// the second of several hosts, or a field from an unknown product.
+const RAW_FIRST: &[&str] = &[
+    "auth_attempts",
+    "conn_state",
+    "conn_uids",
+    "dst",
+    "event_type",
+    "log",
+    "p",
+    "product",
+    "proto",
+    "rcode",
+    "resp_mime_types",
+    "rx_hosts",
+    "src",
+    "time",
+    "tx_hosts",
+];
 
 /// The meaning of a field name in a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -254,10 +201,10 @@ impl Field {
         if let Some(name) = path.strip_prefix(WINDOW_PREFIX) {
             return WindowField::parse(name).map_or(Self::Untyped, Self::Window);
         }
-        match NAMES.binary_search_by(|(name, _)| (*name).cmp(path)) {
-            Ok(i) if RAW_FIRST.contains(&path) => Self::RawFirst(NAMES[i].1),
-            Ok(i) => Self::Typed(NAMES[i].1),
-            Err(_) => Self::Untyped,
+        match TypedField::parse(path) {
+            Some(typed) if RAW_FIRST.contains(&path) => Self::RawFirst(typed),
+            Some(typed) => Self::Typed(typed),
+            None => Self::Untyped,
         }
     }
 }
@@ -267,8 +214,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_sorted_and_canonical_names_resolve() {
-        assert!(NAMES.is_sorted_by(|a, b| a.0 < b.0));
+    fn canonical_names_resolve() {
         for (i, &(typed, name)) in TypedField::CANONICAL.iter().enumerate() {
             assert_eq!(typed as usize, i);
             let field = Field::parse(name);

@@ -13,7 +13,6 @@ mod correlator;
 mod diagnosis;
 mod event_view;
 mod field;
-mod field_names;
 mod hit;
 mod index;
 mod literals;
