@@ -5,7 +5,6 @@
 use std::fmt::Write;
 use std::path::Path;
 
-/// Collects the paths of all files under `dir`, sorted by name.
 fn walk(dir: &Path, paths: &mut Vec<String>) -> std::io::Result<()> {
     println!("cargo::rerun-if-changed={}", dir.display());
     let mut entries = std::fs::read_dir(dir)?.collect::<Result<Vec<_>, _>>()?;

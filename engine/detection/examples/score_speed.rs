@@ -42,9 +42,9 @@ fn main() -> Result<(), Error> {
         (0..train.len()).map(|r| r % 3 == 0 && train.encoded[(r, 0)] > 0.0).collect();
     type TrainFn<'a> = &'a dyn Fn() -> Result<Arc<dyn Model>, Error>;
     let learn: [(&str, TrainFn<'_>); 4] = [
-        ("forest", &|| forest::train(&train, &options)),
+        ("forest", &|| Ok(Arc::new(forest::Forest::train(&train, &options)?))),
         ("bayes", &|| Ok(Arc::new(Bayes::train(&train, &options)?))),
-        ("neighbours", &|| neighbours::train(&train, &options)),
+        ("neighbours", &|| Ok(Arc::new(neighbours::Neighbours::train(&train, &options)?))),
         ("labelled", &|| Ok(Arc::new(Labelled::train(&train, &attack)?))),
     ];
     for (name, learn) in learn {

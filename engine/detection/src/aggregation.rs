@@ -1,5 +1,4 @@
-//! Aggregates flagged verdicts into findings: one per entity, class and event-time hour, with
-//! counts.
+//! Aggregates flagged verdicts into findings: one per entity, class and event-time hour.
 //!
 //! A flood becomes one finding about its target, not one per source. When the table is under
 //! pressure, the class and sender that fill it share one overflow finding per hour.
@@ -11,7 +10,7 @@ use domain::limits::MAX_FINDING_RULES;
 use domain::quota::{Quota, QuotaHolder};
 use domain::{
     Ballot, Body, DetectorKind, Event, Finding, FindingClass, FindingId, Host, RuleHit, Severity,
-    SourceId, Text, Timestamp, Verdict,
+    SourceId, Text, Timestamp, Verdict, Vote,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -95,9 +94,7 @@ impl Default for FindingAggregator {
 /// The outcome of adding a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AggregateOutcome {
-    /// The verdict opened a new finding.
     New(FindingId),
-    /// The verdict updated an open finding.
     Updated(FindingId),
     /// The table was full, so the verdict was only counted.
     Rejected,
@@ -112,8 +109,7 @@ impl FindingAggregator {
         }
     }
 
-    /// Adds a flagged verdict. `repeats` is the number of earlier similar events from the same
-    /// entity.
+    /// Adds a flagged verdict. `repeats` counts the entity's earlier similar events.
     pub fn add(
         &mut self,
         source: SourceId,
@@ -178,8 +174,7 @@ impl FindingAggregator {
         Some(finding)
     }
 
-    /// Returns the findings that changed since the last call, and records `now` as their change
-    /// time.
+    /// Returns the findings changed since the last call, and records `now` as their change time.
     pub fn take_changed(&mut self, now: Duration) -> Vec<Finding> {
         let changed = std::mem::take(&mut self.changed);
         self.changed_at.extend(changed.iter().map(|id| (*id, now)));
@@ -202,7 +197,6 @@ impl FindingAggregator {
         expired.into_iter().filter_map(|id| self.remove(id)).collect()
     }
 
-    /// Returns the open findings.
     pub fn open_findings(&self) -> impl Iterator<Item = &Finding> {
         self.open.values().map(|open| &open.finding)
     }
@@ -249,30 +243,18 @@ pub fn is_expired(finding: &Finding, now: Timestamp) -> bool {
 /// take precedence, then rules with a known technique, then higher severity. Without a rule hit,
 /// the class is insider misuse or anomaly, depending on the voters.
 pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
-    let most_severe = verdict.rules.iter().max_by_key(|h| {
-        let named = h.technique.as_deref().and_then(FindingClass::from_technique).is_some();
-        (h.severity >= Severity::Medium, named, h.severity)
-    });
-    match most_severe {
-        None => {
-            let flagged_by_users = verdict.votes.iter().any(|v| {
-                v.detector == DetectorKind::Users
-                    && matches!(v.ballot, Ballot::Voted { flagged: true, .. })
-            });
-            let class =
-                if flagged_by_users { FindingClass::InsiderMisuse } else { FindingClass::Anomaly };
-            (class, class.technique().map(Text::from))
-        }
-        Some(hit) => {
-            let class = hit
-                .technique
-                .as_deref()
-                .and_then(FindingClass::from_technique)
-                .unwrap_or(FindingClass::Signature);
-            let technique = hit.technique.clone().or_else(|| class.technique().map(Text::from));
-            (class, technique)
-        }
-    }
+    let class_of = |hit: &RuleHit| hit.technique.as_deref().and_then(FindingClass::from_technique);
+    let rank =
+        |hit: &&RuleHit| (hit.severity >= Severity::Medium, class_of(hit).is_some(), hit.severity);
+    let hit = verdict.rules.iter().max_by_key(rank);
+    let by_users = |vote: &Vote| vote.detector == DetectorKind::Users && vote.ballot.is_flagged();
+    let class = match hit {
+        Some(hit) => class_of(hit).unwrap_or(FindingClass::Signature),
+        None if verdict.votes.iter().any(by_users) => FindingClass::InsiderMisuse,
+        None => FindingClass::Anomaly,
+    };
+    let technique = hit.and_then(|hit| hit.technique.clone());
+    (class, technique.or_else(|| class.technique().map(Text::from)))
 }
 
 /// Returns the entity that a verdict's finding is about.
@@ -331,9 +313,7 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
     }
     for vote in &verdict.votes {
         match vote.ballot {
-            Ballot::Voted { flagged: true, .. } => {
-                *finding.voters.entry(vote.detector).or_default() += 1;
-            }
+            ballot if ballot.is_flagged() => *finding.voters.entry(vote.detector).or_default() += 1,
             Ballot::Missing(_) => *finding.missing.entry(vote.detector).or_default() += 1,
             _ => {}
         }
@@ -356,9 +336,7 @@ pub fn event_target(event: &Event) -> Option<String> {
     };
     Some(match (dst.port, &dst.host) {
         (None, host) => host.to_string(),
-        (Some(port), host @ domain::Host::Ip(std::net::IpAddr::V6(_))) => {
-            format!("[{host}]:{port}/{protocol}")
-        }
+        (Some(port), Host::Ip(std::net::IpAddr::V6(ip))) => format!("[{ip}]:{port}/{protocol}"),
         (Some(port), host) => format!("{host}:{port}/{protocol}"),
     })
 }

@@ -31,18 +31,14 @@ pub struct Blend {
     /// Weight of the supervised detector, from 0 to 1. It is 0 if there is no such detector or its
     /// labels did not generalize.
     pub labels: f32,
-    /// Calibrates the decision statistic.
     pub decision: Calibrator,
-    /// Calibrates the ranking statistic.
     pub rank: Calibrator,
 }
 
 /// The detectors' tail scores for one row.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Tails {
-    /// Tails of the voters that did not abstain.
     pub voters: Vec<(DetectorKind, f32)>,
-    /// Tail of the supervised detector.
     pub labelled: Option<f32>,
 }
 
@@ -88,29 +84,18 @@ impl Tails {
     }
 
     fn ranking_statistic(&self, weights: &[(DetectorKind, f32)], labels: f32) -> Option<f32> {
-        Some(self.with_labels(
-            self.mean(weights)?,
-            labels.min(MAX_LABELLED_RANK_WEIGHT),
-            MAX_LABELLED_RANK_TAIL,
-        ))
+        let labels = labels.min(MAX_LABELLED_RANK_WEIGHT);
+        Some(self.with_labels(self.mean(weights)?, labels, MAX_LABELLED_RANK_TAIL))
     }
 
     fn with_labels(&self, tail: f32, labels: f32, max_tail: f32) -> f32 {
-        match self.labelled {
-            Some(labelled) if labels > 0.0 => {
-                (1.0 - labels) * tail + labels * labelled.min(max_tail)
-            }
-            _ => tail,
-        }
+        let Some(labelled) = self.labelled.filter(|_| labels > 0.0) else { return tail };
+        (1.0 - labels) * tail + labels * labelled.min(max_tail)
     }
 }
 
 impl Blend {
-    /// Calibrates on the tails of held-out benign rows. Rows with fewer than two voters are
-    /// skipped.
-    ///
-    /// # Errors
-    /// Returns [`Error`] if there are too few rows or a tail is not finite.
+    /// Calibrates on the tails of held-out benign rows that have at least two voters.
     pub fn fit(
         weights: Vec<(DetectorKind, f32)>,
         labels: f32,
@@ -157,8 +142,7 @@ impl Blend {
     pub fn decide(&self, tails: &Tails, (raw, calibrated): (f32, f32)) -> Option<BlendDecision> {
         let flagged = tails.decision_statistic(self.labels)? >= raw;
         let tail = self.rank.tail(tails.ranking_statistic(&self.weights, self.labels)?);
-        // The lowest tail that a flagged row keeps unchanged, and the highest that a benign row
-        // keeps.
+        // Flagged rows keep their tail from `over` upward, and benign rows up to `under`.
         let (over, under) =
             (calibrated * (1.0 + THRESHOLD_MARGIN), calibrated * (1.0 - THRESHOLD_MARGIN));
         let score = match flagged {

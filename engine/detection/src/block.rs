@@ -2,7 +2,7 @@
 
 use crate::schema::Schema;
 use domain::{EntityId, Timestamp};
-use ndarray::Array2;
+use ndarray::{Array2, Axis, concatenate};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -25,7 +25,6 @@ pub struct History {
 }
 
 impl History {
-    /// Returns the tokens, oldest first.
     pub fn as_slice(&self) -> &[Token] {
         &self.tokens[..usize::from(self.len).min(HISTORY_TOKENS)]
     }
@@ -61,7 +60,6 @@ pub struct Block {
     pub token: Vec<Token>,
     /// The entity's tokens that precede each row's own token.
     pub history: Vec<History>,
-    /// Event time of each row.
     pub time: Vec<Timestamp>,
 }
 
@@ -83,10 +81,8 @@ impl Block {
         self.categories.row(row).into_iter().copied().take(used)
     }
 
-    /// Concatenates blocks that share a schema. Returns `None` if there are no blocks or their
-    /// columns differ.
+    /// Concatenates blocks of one schema. Returns `None` if there are none or their columns differ.
     pub fn concat(blocks: &[Self]) -> Option<Self> {
-        use ndarray::{Axis, concatenate};
         let first = blocks.first()?;
         let raw: Vec<_> = blocks.iter().map(|b| b.raw.view()).collect();
         let categories: Vec<_> = blocks.iter().map(|b| b.categories.view()).collect();
@@ -105,7 +101,6 @@ impl Block {
 
     /// Returns a new block with the given rows, in the given order.
     pub fn select(&self, rows: &[usize]) -> Self {
-        use ndarray::Axis;
         Self {
             schema: Arc::clone(&self.schema),
             raw: self.raw.select(Axis(0), rows),

@@ -34,28 +34,21 @@ pub const MAX_DESCRIPTION_BYTES: usize = 1_024;
 /// An error from building or loading a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The bytes are not a valid bundle frame.
     #[error("bundle: {0}")]
     Codec(#[from] codec::Error),
-    /// The content does not match its hash.
     #[error("{0} does not match its hash")]
     Hash(String),
-    /// The training data description is too long.
     #[error("description of {0} bytes is over the limit of {MAX_DESCRIPTION_BYTES}")]
     Description(usize),
-    /// The components of a class are inconsistent.
     #[error("class {class}: {reason}")]
     Class { class: &'static str, reason: String },
-    /// No detector in this build can decode the artifact.
     #[error(
         "class {class}: this build has no detector {detector} of format {format}; another release \
          wrote the bundle"
     )]
     UnknownDetector { class: &'static str, detector: &'static str, format: u8 },
-    /// A detector rejected its artifact or the reference rows.
     #[error("class {class}, detector {detector}: {source}")]
     Model { class: &'static str, detector: &'static str, source: detector::Error },
-    /// A reference row scores differently here than on the node that built the bundle.
     #[error(
         "class {class}, detector {detector}: reference row {row} scores {got}, expected {expected}"
     )]
@@ -63,9 +56,7 @@ pub enum Error {
         class: &'static str,
         detector: &'static str,
         row: usize,
-        /// The score stored in the bundle, or `abstained`.
         expected: String,
-        /// The score computed locally.
         got: String,
     },
 }
@@ -74,7 +65,6 @@ pub enum Error {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Artifact {
     pub kind: DetectorKind,
-    /// Format version of `bytes`.
     pub format: u8,
     /// Hash of the model's input schema.
     pub schema_hash: [u8; 32],
@@ -82,12 +72,10 @@ pub struct Artifact {
     pub bytes: Vec<u8>,
     /// BLAKE3 hash of `bytes`.
     pub hash: [u8; 32],
-    /// Number of training rows.
     pub rows: u64,
     /// Event times of the first and last training row.
     pub window: (Timestamp, Timestamp),
     pub seed: u64,
-    /// Evaluation metrics by name.
     pub metrics: BTreeMap<String, f64>,
 }
 
@@ -128,10 +116,8 @@ pub struct ClassModels {
     pub metrics: BTreeMap<DetectorKind, BTreeMap<String, f64>>,
     /// Combines the tails into one decision.
     pub ensemble: Blend,
-    /// Rows with their expected scores.
     pub reference: ReferenceSet,
-    /// Number of training rows. For a learning cycle, the number of events that those rows
-    /// represent.
+    /// Number of training rows or, for a learning cycle, of the events that they represent.
     pub rows: u64,
     /// Event times of the first and last training row.
     pub window: (Timestamp, Timestamp),
@@ -140,7 +126,6 @@ pub struct ClassModels {
 }
 
 impl ClassModels {
-    /// Returns the model and calibrator of a detector, if the class has one.
     pub fn model(&self, kind: DetectorKind) -> Option<(&Arc<dyn Model>, &Calibrator)> {
         self.models.iter().find(|m| m.0 == kind).map(|m| (&m.1, &m.2))
     }
@@ -207,8 +192,7 @@ impl Bundle {
         self.classes.values().all(|m| !m.entities.is_empty() && !m.entities.contains(&entity))
     }
 
-    /// Returns the canonical encoding. Fails if the bundle was modified after its hash was
-    /// computed.
+    /// Returns the canonical encoding. Fails if the bundle changed after it was hashed.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         let content = self.content()?;
         if blake3::hash(&content) != self.hash {
@@ -217,8 +201,7 @@ impl Bundle {
         Ok(codec::encode(FORMAT, &SealedBundle { hash: self.hash, content })?)
     }
 
-    /// Loads a bundle: verifies every hash, decodes every model, validates the classes and runs the
-    /// self-test.
+    /// Loads a bundle: verifies the hashes, validates the classes and runs the self-test.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let SealedBundle { hash, content } = codec::decode(FORMAT, bytes)?;
         if blake3::hash(&content) != hash {

@@ -30,13 +30,10 @@ const EMPIRICAL_QUANTILE: f64 = 0.95;
 /// An error from fitting a calibrator or parsing a budget.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// Too few held-out scores.
     #[error("calibration needs {MIN_CALIBRATION_ROWS} held-out benign scores, got {0}")]
     TooFew(usize),
-    /// A score is NaN or infinite.
     #[error("score {index} of the held-out benign scores is {value}")]
     NotFinite { index: usize, value: f32 },
-    /// A budget could not be parsed.
     #[error("`{text}` is no budget: {reason}; write 5/day, 10/million or 1%")]
     Budget { text: String, reason: &'static str },
 }
@@ -64,7 +61,6 @@ pub struct Calibrator {
 /// The serialized form of a calibrator.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct CalibratorParams {
-    /// Number of held-out scores.
     rows: u64,
     /// `(score, tail)` pairs in strictly ascending order. The last is the 95th percentile.
     knots: Vec<(f32, f32)>,
@@ -128,7 +124,6 @@ impl Calibrator {
         Ok(Self { params })
     }
 
-    /// Returns the number of held-out scores used for fitting.
     pub fn rows(&self) -> u64 {
         self.params.rows
     }

@@ -34,9 +34,7 @@ pub enum FeatureValue {
 pub struct FeatureChange {
     /// Index of the encoded column. Numeric columns come first, then categories.
     pub column: usize,
-    /// The observed value.
     pub from: FeatureValue,
-    /// The counterfactual value.
     pub to: FeatureValue,
 }
 
@@ -72,13 +70,10 @@ pub fn search(
         if std::mem::replace(&mut tried[column], true) {
             continue;
         }
-        let (Some(from), Some(to)) = (row.get(column), typical_value(encoder, raw.len(), column))
-        else {
+        let typical = typical_value(encoder, raw.len(), column);
+        let Some((from, to)) = row.get(column).zip(typical).filter(|(from, to)| from != to) else {
             continue;
         };
-        if from == to {
-            continue;
-        }
         row.set(column, to);
         changes.push(FeatureChange { column, from, to });
         if !is_flagged(&row)? {
@@ -120,8 +115,7 @@ fn prune(
     }
 }
 
-/// Bisects a numeric change toward the observed value, and keeps the last value at which the row is
-/// benign.
+/// Bisects a numeric change toward the observed value, keeping the row benign.
 fn bisect_boundary(
     encoder: &Encoder,
     row: &mut Row,

@@ -1,5 +1,4 @@
-//! Human-readable descriptions of feature columns, with units. Rules and machine formats use the
-//! column names instead.
+//! Human-readable descriptions of feature columns. Rules and machine formats use the names.
 
 use crate::schema::{ACCOUNT, HABITS, HOUR, RISK, WEEKDAY};
 

@@ -14,21 +14,31 @@ use std::sync::Arc;
 /// An error from training, loading or running a detector.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// There are too few training rows.
     #[error("{detector} needs {needed} rows to learn, got {got}")]
     TooFewRows { detector: &'static str, needed: usize, got: usize },
-    /// The block's columns differ from those that the model was trained on.
     #[error("the model reads {expected} columns, the block has {got}")]
     Width { expected: usize, got: usize },
-    /// The artifact cannot be decoded.
     #[error("artifact: {0}")]
     Codec(#[from] domain::codec::Error),
-    /// The artifact decodes but violates the model's invariants.
     #[error("artifact is not a valid {detector}: {reason}")]
     Invalid { detector: &'static str, reason: String },
     /// A fault injected by a test or a chaos experiment.
     #[error("injected: {0}")]
     Injected(String),
+}
+
+impl Error {
+    pub(crate) fn check_rows(
+        detector: &'static str,
+        needed: usize,
+        got: usize,
+    ) -> Result<(), Self> {
+        if got < needed { Err(Self::TooFewRows { detector, needed, got }) } else { Ok(()) }
+    }
+
+    pub(crate) fn check_width(expected: usize, got: usize) -> Result<(), Self> {
+        if expected == got { Ok(()) } else { Err(Self::Width { expected, got }) }
+    }
 }
 
 /// A detector's output for one row.
@@ -38,6 +48,13 @@ pub enum RowScore {
     Score(f32),
     /// The detector cannot score this row.
     Abstain,
+}
+
+impl RowScore {
+    /// Returns the score, or `None` if the detector abstained.
+    pub const fn value(self) -> Option<f32> {
+        if let Self::Score(score) = self { Some(score) } else { None }
+    }
 }
 
 /// A detector's scores for a feature batch: per block, one score per row, or `None` if the detector
@@ -122,10 +139,8 @@ pub enum Trainer {
 /// An entry in the detector catalogue.
 pub struct CatalogueEntry {
     pub kind: DetectorKind,
-    /// One-sentence description of the detector.
     pub summary: &'static str,
-    /// The latest artifact format version. An artifact starts with its version byte, and earlier
-    /// versions remain readable.
+    /// The latest artifact version, which is its first byte. Earlier ones remain readable.
     pub format: u8,
     pub train: Trainer,
     /// Loads and validates an artifact.

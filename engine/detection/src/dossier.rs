@@ -3,7 +3,7 @@
 
 use crate::blend::{BlendDecision, Tails};
 use crate::block::Block;
-use crate::bundle::{Bundle, ClassModels};
+use crate::bundle::{Bundle, ClassModels, ReferenceRow};
 use crate::calibration::Budget;
 use crate::counterfactual::{self, FeatureChange};
 use crate::detector::RowScore;
@@ -14,14 +14,12 @@ use domain::verdict::Ballot;
 use domain::{DetectorKind, EventClass, Replay, Verdict};
 use serde::{Deserialize, Serialize};
 
-/// Number of nearest benign rows shown.
 pub const NEAREST: usize = 3;
 
 /// The steps by which a voter reached its score.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DecisionPath {
     pub detector: DetectorKind,
-    /// Human-readable steps.
     pub steps: Vec<String>,
     /// `(column name, contribution)` pairs, largest first.
     pub contributions: Vec<(String, f32)>,
@@ -41,9 +39,7 @@ pub struct NearestRow {
 /// The full explanation of one verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Dossier {
-    /// One decision path per voter.
     pub paths: Vec<DecisionPath>,
-    /// The nearest benign rows.
     pub nearest: Vec<NearestRow>,
     /// The changes that flip the voters' verdict. `None` if the search found none within its
     /// budget, and empty if the voters already consider the row benign.
@@ -69,9 +65,6 @@ impl Verification {
 }
 
 /// Re-scores a stored verdict and compares the scores bit for bit.
-///
-/// # Errors
-/// Fails if the bundle is incompatible with the stored inputs.
 pub fn verify(
     bundle: &Bundle,
     class: EventClass,
@@ -79,29 +72,20 @@ pub fn verify(
     replay: &Replay,
 ) -> Result<Verification, Error> {
     let (scores, inputs) = rescore(bundle, class, replay)?;
-    let recomputed = |kind| {
-        scores.iter().find(|(k, _)| *k == kind).and_then(|(_, s)| match s {
-            RowScore::Score(s) => Some(*s),
-            RowScore::Abstain => None,
-        })
-    };
-    let scores = verdict
-        .votes
-        .iter()
-        .filter_map(|vote| {
-            let Ballot::Voted { score, .. } = vote.ballot else { return None };
-            let again = recomputed(vote.detector);
-            let same = again.is_some_and(|a| a.to_bits() == score.to_bits());
-            Some((vote.detector, score, again, same))
-        })
-        .collect();
-    Ok(Verification { scores, inputs: inputs == verdict.inputs })
+    let scores = verdict.votes.iter().filter_map(|vote| {
+        let Ballot::Voted { score, .. } = vote.ballot else { return None };
+        let again = score_of(&scores, vote.detector);
+        let same = again.is_some_and(|a| a.to_bits() == score.to_bits());
+        Some((vote.detector, score, again, same))
+    });
+    Ok(Verification { scores: scores.collect(), inputs: inputs == verdict.inputs })
+}
+
+fn score_of(scores: &[(DetectorKind, RowScore)], detector: DetectorKind) -> Option<f32> {
+    scores.iter().find(|(kind, _)| *kind == detector)?.1.value()
 }
 
 /// Builds the dossier of a stored verdict under `budget`.
-///
-/// # Errors
-/// Fails if the bundle is incompatible with the stored inputs.
 pub fn dossier(
     bundle: &Bundle,
     class: EventClass,
@@ -111,38 +95,29 @@ pub fn dossier(
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let block = replay_block(bundle, class, replay)?;
     let observed = ObservedRow { block: &block, row: 0, encoder: &models.encoder };
-    let paths: Vec<DecisionPath> = detectors_for(class)
-        .into_iter()
-        .filter_map(|detector| {
-            let (model, _) = models.model(detector)?;
-            let e = model.explain(&block, 0);
-            let name = |(column, c): &(usize, f32)| (block.schema.column(*column).to_owned(), *c);
-            Some(DecisionPath {
-                detector,
-                steps: model.decision_path(&observed),
-                contributions: e.contributions.iter().map(name).collect(),
-                unattributed: e.unattributed,
-            })
+    let paths = detectors_for(class).into_iter().filter_map(|detector| {
+        let (model, _) = models.model(detector)?;
+        let explanation = model.explain(&block, 0);
+        let name = |(column, c): &(usize, f32)| (block.schema.column(*column).to_owned(), *c);
+        Some(DecisionPath {
+            detector,
+            steps: model.decision_path(&observed),
+            contributions: explanation.contributions.iter().map(name).collect(),
+            unattributed: explanation.unattributed,
         })
-        .collect();
+    });
     let order = columns_by_contribution(models, &block, class);
-    let counterfactual = counterfactual::search(
-        &models.encoder,
-        &replay.numeric,
-        &replay.categories,
-        &order,
-        |numeric, categories| {
-            let changed = Replay {
-                numeric: numeric.to_vec(),
-                categories: categories.to_vec(),
-                ..replay.clone()
-            };
-            // Treat a row that cannot be scored as not flagged.
-            decide(bundle, class, &changed, budget).is_ok_and(|a| a.is_some_and(|a| a.flagged))
-        },
-    );
+    let is_flagged = |numeric: &[f32], categories: &[u64]| {
+        let (numeric, categories) = (numeric.to_vec(), categories.to_vec());
+        let changed = Replay { numeric, categories, ..replay.clone() };
+        // Treat a row that cannot be scored as not flagged.
+        decide(bundle, class, &changed, budget).is_ok_and(|a| a.is_some_and(|a| a.flagged))
+    };
+    let Replay { numeric, categories, .. } = replay;
+    let counterfactual =
+        counterfactual::search(&models.encoder, numeric, categories, &order, is_flagged);
     Ok(Dossier {
-        paths,
+        paths: paths.collect(),
         nearest: nearest_rows(models, &block),
         counterfactual,
         columns: (0..block.schema.width()).map(|c| block.schema.column(c).to_owned()).collect(),
@@ -165,11 +140,7 @@ fn columns_by_contribution(models: &ClassModels, block: &Block, class: EventClas
     order
 }
 
-/// Returns the ensemble's decision for stored inputs under `budget`, or `None` if fewer than two
-/// voters voted.
-///
-/// # Errors
-/// Fails if the bundle is incompatible with the inputs.
+/// Returns the ensemble's decision for stored inputs, or `None` if fewer than two voted.
 pub fn decide(
     bundle: &Bundle,
     class: EventClass,
@@ -182,44 +153,29 @@ pub fn decide(
 }
 
 /// Returns each detector's tail score for stored inputs.
-///
-/// # Errors
-/// Fails if the bundle is incompatible with the inputs.
 pub fn tails(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Tails, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let (scores, _) = rescore(bundle, class, replay)?;
-    let tail = |detector| {
-        let (_, score) = *scores.iter().find(|(k, _)| *k == detector)?;
-        let RowScore::Score(score) = score else { return None };
-        Some(models.model(detector)?.1.tail(score))
-    };
+    let tail = |detector| Some(models.model(detector)?.1.tail(score_of(&scores, detector)?));
     let voters = voters(class).into_iter().filter_map(|kind| Some((kind, tail(kind)?)));
     Ok(Tails { voters: voters.collect(), labelled: tail(DetectorKind::Labelled) })
 }
 
 fn nearest_rows(models: &ClassModels, block: &Block) -> Vec<NearestRow> {
     let observed = block.encoded.row(0);
-    let mut all: Vec<NearestRow> = models
-        .reference
-        .rows
-        .iter()
-        .filter_map(|row| {
-            let mut reference = vec![0.0; models.encoder.width()];
-            let fits = row.raw.len() == block.raw.ncols();
-            fits.then(|| models.encoder.encode_row(&row.raw, &row.categories, &mut reference))?;
-            let difference = |c: usize| (observed[c] - reference[c]).abs();
-            let distance =
-                (0..reference.len()).map(difference).sum::<f32>() / reference.len().max(1) as f32;
-            let mut columns: Vec<usize> = (0..row.raw.len()).collect();
-            columns.sort_by(|&a, &b| difference(b).total_cmp(&difference(a)).then(a.cmp(&b)));
-            let differences = columns
-                .into_iter()
-                .take(3)
-                .map(|c| (block.schema.column(c).to_owned(), block.raw[(0, c)], row.raw[c]))
-                .collect();
-            Some(NearestRow { distance, differences })
-        })
-        .collect();
+    let compare = |row: &ReferenceRow| {
+        let mut reference = vec![0.0; models.encoder.width()];
+        models.encoder.encode_row(&row.raw, &row.categories, &mut reference);
+        let difference = |c: usize| (observed[c] - reference[c]).abs();
+        let sum: f32 = (0..reference.len()).map(difference).sum();
+        let mut columns: Vec<usize> = (0..row.raw.len()).collect();
+        columns.sort_by(|&a, &b| difference(b).total_cmp(&difference(a)).then(a.cmp(&b)));
+        let values = |c: usize| (block.schema.column(c).to_owned(), block.raw[(0, c)], row.raw[c]);
+        let differences = columns.into_iter().take(3).map(values).collect();
+        NearestRow { distance: sum / reference.len().max(1) as f32, differences }
+    };
+    let rows = models.reference.rows.iter().filter(|row| row.raw.len() == block.raw.ncols());
+    let mut all: Vec<NearestRow> = rows.map(compare).collect();
     all.sort_by(|a, b| a.distance.total_cmp(&b.distance));
     all.truncate(NEAREST);
     all

@@ -27,17 +27,14 @@ const BETS: usize = 4 * STAKES.len() + 1;
 /// Floor on p-values, so that one extreme score cannot raise an alarm alone.
 const MIN_P_VALUE: f64 = 1e-4;
 
-/// Average run length between false alarms. At 1,000 observations per hour, that is one false alarm
-/// in 40 days.
+/// Average run length between false alarms: 40 days at 1,000 observations per hour.
 pub const RUN_LENGTH: f64 = 1e6;
 
 /// The kind of change in the score distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DriftKind {
-    /// Higher than in training.
     Higher,
-    /// Lower than in training.
     Lower,
     /// Both extremes are more frequent.
     Wider,

@@ -49,11 +49,8 @@ impl TryFrom<StoredEncoder> for Encoder {
         if let Some(bad) = stored.numeric.iter().find(|n| !n.is_valid()) {
             return Err(format!("numeric column out of its rules: {bad:?}"));
         }
-        let categories = stored
-            .categories
-            .into_iter()
-            .map(|c| CategoryEncoder::from_parts(c, stored.rows))
-            .collect::<Result<_, _>>()?;
+        let column = |stats| CategoryEncoder::from_parts(stats, stored.rows);
+        let categories = stored.categories.into_iter().map(column).collect::<Result<_, _>>()?;
         Ok(Self { numeric: stored.numeric, categories, rows: stored.rows })
     }
 }
@@ -73,16 +70,14 @@ impl Encoder {
             FeatureGroup::Identity => CategoryEncoder::fit(Vec::new()),
             _ => CategoryEncoder::fit(values.to_vec()),
         });
-        let categories = categories.collect();
-        Self { numeric, categories, rows }
+        Self { numeric, categories: categories.collect(), rows }
     }
 
     /// Encodes rows into a `rows x (numeric + categories)` matrix.
     pub fn encode(&self, raw: ArrayView2<f32>, categories: ArrayView2<u64>) -> Array2<f32> {
         let width = self.width();
         let mut out = vec![0.0f32; raw.nrows() * width];
-        // Work column by column, which keeps each table in cache and makes the zero check
-        // predictable.
+        // Column order keeps each table in cache and makes the zero check predictable.
         for (at, (column, code)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
             out.chunks_exact_mut(width).zip(column).for_each(|(row, x)| row[at] = code.encode(*x));
         }
@@ -116,17 +111,14 @@ impl Encoder {
         self.numeric.len() + self.categories.len()
     }
 
-    /// Returns the number of numeric columns.
     pub fn numeric(&self) -> usize {
         self.numeric.len()
     }
 
-    /// Returns the number of training rows.
     pub fn rows(&self) -> u64 {
         self.rows
     }
 
-    /// Returns `true` if the column counts match `schema`.
     pub fn is_compatible(&self, schema: &Schema) -> bool {
         self.numeric.len() == schema.numeric.len()
             && self.categories.len() == schema.categories.len()

@@ -3,12 +3,11 @@
 
 use crate::bundle::Bundle;
 use crate::calibration::Budget;
-use crate::ensemble::{DetectorResults, Ensemble};
+use crate::ensemble::Ensemble;
 use crate::features::state::{self, StateEntry};
 use crate::features::{EventContext, FeatureBatch, FeatureLimits, Featurizer};
-use crate::rules::{CorrelationInput, EventView, RuleMatches, RuleSet};
-use crate::scorers::Scorers;
-use domain::verdict::Absence;
+use crate::rules::{CorrelationInput, EventView, RuleMatches, RuleSet, WindowValues};
+use crate::scorers::{Scorers, score_all};
 use domain::{DetectorKind, EventBatch, Verdict};
 use std::sync::Arc;
 
@@ -21,7 +20,6 @@ pub struct Engine {
 }
 
 impl Engine {
-    /// Creates an engine with empty state, bounded by `limits`.
     pub fn new(limits: FeatureLimits, rules: Arc<RuleSet>, budget: Budget) -> Self {
         Self {
             featurizer: Featurizer::new(limits),
@@ -37,16 +35,12 @@ impl Engine {
         self.featurizer.take_changed()
     }
 
-    /// Restores a state entry from another engine.
-    ///
-    /// # Errors
-    /// Fails without changing anything if the entry is invalid.
+    /// Restores a state entry from another engine. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), state::Error> {
         self.featurizer.restore(entry)
     }
 
-    /// Returns the features, verdicts and correlation inputs for the given rows of a batch, in
-    /// order.
+    /// Returns the features, verdicts and correlation inputs of `rows`, in order.
     pub fn process(
         &mut self,
         batch: &Arc<EventBatch>,
@@ -55,29 +49,18 @@ impl Engine {
         bundle: Option<Arc<Bundle>>,
     ) -> (FeatureBatch, Vec<Verdict>, Vec<Option<CorrelationInput>>) {
         let features = self.featurizer.extract(batch, rows, contexts, bundle);
-        let (hits, correlations) = match_rules(&self.rules, &features)
-            .into_iter()
-            .map(|m| (m.hits, m.correlation))
-            .unzip();
-        let results: DetectorResults = self
-            .scorers
-            .iter_mut()
-            .map(|s| (s.kind(), s.score(&features).map_err(|_| Absence::Failed)))
-            .collect();
+        let matches = match_rules(&self.rules, &features).into_iter();
+        let (hits, correlations) = matches.map(|m| (m.hits, m.correlation)).unzip();
+        let results = score_all(&mut self.scorers, &features);
         let verdicts = self.ensemble.decide(&features, &results, hits);
         (features, verdicts, correlations)
     }
 }
 
-/// Evaluates `rules` on each row.
 pub fn match_rules(rules: &RuleSet, features: &FeatureBatch) -> Vec<RuleMatches> {
-    features
-        .rows
-        .iter()
-        .zip(&features.windows)
-        .map(|(&at, window)| {
-            let event = &features.batch.events[at as usize];
-            rules.evaluate(&EventView::new(event, window, features.batch.raw(event)))
-        })
-        .collect()
+    let evaluate = |(&at, window): (&u32, &WindowValues)| {
+        let event = &features.batch.events[at as usize];
+        rules.evaluate(&EventView::new(event, window, features.batch.raw(event)))
+    };
+    features.rows.iter().zip(&features.windows).map(evaluate).collect()
 }

@@ -83,15 +83,11 @@ impl Ensemble {
             return;
         }
         self.bundle = bundle.id();
-        self.thresholds = bundle
-            .classes
-            .iter()
-            .map(|(&class, models)| (class, thresholds(models, &self.budget)))
-            .collect();
+        let classes = bundle.classes.iter();
+        self.thresholds = classes.map(|(&class, m)| (class, thresholds(m, &self.budget))).collect();
     }
 
-    /// Returns one verdict per row of the batch, in order. `hits` holds the rules that matched each
-    /// row.
+    /// Returns one verdict per row, in order. `hits` holds the rules that matched each row.
     pub fn decide(
         &mut self,
         features: &FeatureBatch,
@@ -119,31 +115,36 @@ impl Ensemble {
                         _ => Ballot::Abstained(Abstention::NoModel),
                     },
                 });
-                let labelled = models.zip(limits).and_then(|(models, (raw, _))| {
+                let scoring = models.zip(limits);
+                let labelled = scoring.and_then(|(models, (raw, _))| {
                     labelled_tail(models, results, (index, row), repeats, raw)
                 });
+                let decision = scoring.and_then(|(models, limits)| {
+                    Some((models.ensemble.decide(&tails(&votes, labelled), limits)?, limits.1))
+                });
+                let mut verdict = Verdict {
+                    event: features.rows[at],
+                    flagged: decision.is_some_and(|(decision, _)| decision.flagged),
+                    score: decision.map_or(0.0, |(decision, _)| decision.score),
+                    severity: Severity::Informational,
+                    source: decision.map_or(VerdictSource::Rules, |_| VerdictSource::Ml),
+                    votes,
+                    rules: std::mem::take(&mut hits[at]),
+                    bundle: features.bundle.as_ref().map_or(0, |bundle| bundle.id()),
+                    inputs: inputs_hash(block, row),
+                };
                 // Rows from a table have no events, so no rules apply.
                 let event = features.batch.events.get(features.rows[at] as usize);
                 let min_severity = event.map_or(MIN_RULE_SEVERITY, |event| {
                     min_rule_severity(event, &features.windows[at])
                 });
-                verdicts[at] = Some(build_verdict(
-                    (features.rows[at], min_severity),
-                    votes,
-                    labelled,
-                    std::mem::take(&mut hits[at]),
-                    models.zip(limits),
-                    self.bundle_id(features),
-                    inputs_hash(block, row),
-                ));
+                let threshold = decision.map_or(f32::INFINITY, |(_, threshold)| threshold);
+                finalize_verdict(&mut verdict, threshold, min_severity);
+                verdicts[at] = Some(verdict);
             }
         }
         // Every row is in exactly one block, so every row has a verdict.
         verdicts.into_iter().flatten().collect()
-    }
-
-    fn bundle_id(&self, features: &FeatureBatch) -> u64 {
-        features.bundle.as_ref().map_or(0, |b| b.id())
     }
 }
 
@@ -197,48 +198,10 @@ fn labelled_tail(
     }
     let (_, calibrator) = models.model(DetectorKind::Labelled)?;
     let scores = results.get(&DetectorKind::Labelled)?.as_ref().ok()?;
-    match scores.get(block)?.as_ref()?.get(row)? {
-        RowScore::Score(score) if score.is_finite() => {
-            Some(cap_repeat(calibrator.tail(*score), repeats, threshold))
-        }
-        _ => None,
-    }
+    let score = scores.get(block)?.as_ref()?.get(row)?.value().filter(|s| s.is_finite())?;
+    Some(cap_repeat(calibrator.tail(score), repeats, threshold))
 }
 
-fn build_verdict(
-    (event, min_severity): (u32, Severity),
-    votes: [Vote; 3],
-    labelled: Option<f32>,
-    rules: Vec<RuleHit>,
-    limits: Option<(&ClassModels, (f32, f32))>,
-    bundle: u64,
-    inputs: u64,
-) -> Verdict {
-    let mut verdict = Verdict {
-        event,
-        flagged: false,
-        score: 0.0,
-        severity: Severity::Informational,
-        source: VerdictSource::Rules,
-        votes,
-        rules,
-        bundle,
-        inputs,
-    };
-    let mut threshold = f32::INFINITY;
-    if let Some((models, limits)) = limits
-        && let Some(decision) = models.ensemble.decide(&tails(&votes, labelled), limits)
-    {
-        verdict.source = VerdictSource::Ml;
-        verdict.score = decision.score;
-        verdict.flagged = decision.flagged;
-        threshold = limits.1;
-    }
-    finalize_verdict(&mut verdict, threshold, min_severity);
-    verdict
-}
-
-/// Collects the tails of the voters and the supervised detector.
 pub fn tails(votes: &[Vote; 3], labelled: Option<f32>) -> Tails {
     let voters = votes.iter().filter_map(|vote| match vote.ballot {
         Ballot::Voted { tail, .. } => Some((vote.detector, tail)),
@@ -268,7 +231,8 @@ pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Sev
     });
 }
 
-fn raise(severity: Severity) -> Severity {
+/// Returns the next higher severity, capped at `Critical`.
+pub(crate) fn raise(severity: Severity) -> Severity {
     Severity::ALL[(severity.id() as usize).min(Severity::ALL.len() - 1)]
 }
 

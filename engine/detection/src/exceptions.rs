@@ -60,30 +60,29 @@ impl CompiledException {
             Entity::Source(name) => pattern.matches(&Host::Name(name.clone())),
             Entity::User(_) => event.src.as_ref().is_some_and(|src| pattern.matches(&src.host)),
         };
-        let ends = || event.src.iter().chain(&event.dst);
+        let address = |pattern: &HostPattern| {
+            event.src.iter().chain(&event.dst).any(|end| pattern.matches(&end.host))
+        };
         let account = |account: &Text| {
             event.user.as_ref().is_some_and(|user| user.eq_ignore_ascii_case(account))
         };
         event.time < self.exception.until
             && self.host.as_ref().is_none_or(host)
             && self.exception.account.as_ref().is_none_or(account)
-            && self
-                .address
-                .as_ref()
-                .is_none_or(|pattern| ends().any(|end| pattern.matches(&end.host)))
+            && self.address.as_ref().is_none_or(address)
     }
+}
 
-    fn covers_rule(&self, rule: &str) -> bool {
-        let rules = &self.exception.rules;
-        rules.is_empty() || rules.iter().any(|named| named.eq_ignore_ascii_case(rule))
-    }
+/// Returns `true` if `exception` names `rule`, or names no rule at all.
+fn covers_rule(exception: &Exception, rule: &str) -> bool {
+    let rules = &exception.rules;
+    rules.is_empty() || rules.iter().any(|named| named.eq_ignore_ascii_case(rule))
 }
 
 /// A flagged verdict after exceptions have been applied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SuppressedVerdict {
-    /// The verdict without the suppressed rules and votes. It stays flagged if the remainder
-    /// suffices.
+    /// The verdict without the suppressed rules and votes, still flagged if the rest suffices.
     pub verdict: Verdict,
     /// The exceptions that suppressed something.
     pub suppressed_by: Vec<ExceptionId>,
@@ -104,7 +103,6 @@ impl Exceptions {
         Self(exceptions.into_iter().map(compiled).collect())
     }
 
-    /// Returns each exception with its ID.
     pub fn all(&self) -> impl Iterator<Item = (ExceptionId, &Exception)> {
         self.0.iter().map(|compiled| (compiled.id, &compiled.exception))
     }
@@ -112,7 +110,7 @@ impl Exceptions {
     /// Returns `true` if an exception suppresses the models' vote on this event.
     pub fn suppresses_models(&self, event: &Event, verdict: &Verdict) -> bool {
         self.0.iter().any(|compiled| {
-            compiled.covers_rule(MODELS)
+            covers_rule(&compiled.exception, MODELS)
                 && compiled.covers_event(event, &finding_entity(event, verdict))
         })
     }
@@ -141,10 +139,9 @@ impl Exceptions {
         let mut suppressed_by = Vec::new();
         for compiled in matching {
             let hits = remaining.rules.len();
-            remaining
-                .rules
-                .retain(|hit| !(compiled.covers_rule(&hit.id) || compiled.covers_rule(&hit.title)));
-            let suppresses_vote = voted && compiled.covers_rule(MODELS);
+            let covers = |rule: &str| covers_rule(&compiled.exception, rule);
+            remaining.rules.retain(|hit| !(covers(&hit.id) || covers(&hit.title)));
+            let suppresses_vote = voted && covers(MODELS);
             voted &= !suppresses_vote;
             if suppresses_vote || remaining.rules.len() < hits {
                 suppressed_by.push(compiled.id);

@@ -27,13 +27,10 @@ pub const MAX_RAW_BYTES: usize = 2_048;
 /// An error from re-scoring stored inputs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The bundle has no models for the class.
     #[error("the bundle has no models for {0:?} events")]
     NoModels(EventClass),
-    /// The stored inputs do not match the bundle's schema.
     #[error("stored inputs have {got} columns, the schema has {expected}")]
     Shape { expected: usize, got: usize },
-    /// A detector failed.
     #[error(transparent)]
     Detector(#[from] crate::detector::Error),
 }
@@ -99,14 +96,11 @@ pub fn contributions(
     verdict: &Verdict,
     labels: &[Text],
 ) -> Vec<Contribution> {
-    let any = verdict.votes.iter().any(|v| matches!(v.ballot, Ballot::Voted { flagged: true, .. }));
+    let any = verdict.votes.iter().any(|vote| vote.ballot.is_flagged());
     let mut shares: BTreeMap<usize, f32> = BTreeMap::new();
     let mut account_frequency: BTreeMap<usize, f32> = BTreeMap::new();
     for vote in &verdict.votes {
-        let counted = match vote.ballot {
-            Ballot::Voted { flagged, .. } => flagged || !any,
-            _ => false,
-        };
+        let counted = matches!(vote.ballot, Ballot::Voted { flagged, .. } if flagged || !any);
         let Some((model, _)) = models.model(vote.detector).filter(|_| counted) else { continue };
         let explanation = model.explain(block, row);
         account_frequency.extend(&explanation.account_frequency);
@@ -119,16 +113,13 @@ pub fn contributions(
     let sum: f32 = shares.values().sum();
     let mut sorted: Vec<(usize, f32)> = shares.into_iter().collect();
     sorted.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
-    sorted
-        .into_iter()
-        .take(MAX_CONTRIBUTIONS)
-        .map(|(column, share)| {
-            let mut entry = contribution(models, block, row, column, share / sum, labels);
-            // The account's own frequency is more informative than the global one.
-            entry.frequency = account_frequency.get(&column).copied().or(entry.frequency);
-            entry
-        })
-        .collect()
+    let describe = |(column, share): (usize, f32)| {
+        let mut entry = contribution(models, block, row, column, share / sum, labels);
+        // The account's own frequency is more informative than the global one.
+        entry.frequency = account_frequency.get(&column).copied().or(entry.frequency);
+        entry
+    };
+    sorted.into_iter().take(MAX_CONTRIBUTIONS).map(describe).collect()
 }
 
 fn contribution(
@@ -139,34 +130,20 @@ fn contribution(
     share: f32,
     labels: &[Text],
 ) -> Contribution {
-    let feature = block.schema.column(column).into();
-    match column.checked_sub(block.schema.numeric.len()) {
-        None => {
-            let value = block.raw[(row, column)];
-            Contribution {
-                feature,
-                share,
-                observed: Text::from(format!("{value}")),
-                value: Some(value),
-                baseline: Some(models.encoder.baseline(column)),
-                frequency: None,
-            }
-        }
-        Some(category) => Contribution {
-            feature,
-            share,
-            observed: labels.get(category).map_or("?", |word| truncate(word)).into(),
-            value: None,
-            baseline: None,
-            frequency: Some(models.encoder.frequency(category, block.categories[(row, category)])),
-        },
+    let category = column.checked_sub(block.schema.numeric.len());
+    let value = category.is_none().then(|| block.raw[(row, column)]);
+    let label = category.and_then(|c| labels.get(c)).map_or("?", |label| truncate(label));
+    Contribution {
+        feature: block.schema.column(column).into(),
+        share,
+        observed: value.map_or_else(|| label.into(), |value| value.to_string().into()),
+        value,
+        baseline: value.map(|_| models.encoder.baseline(column)),
+        frequency: category.map(|c| models.encoder.frequency(c, block.categories[(row, c)])),
     }
 }
 
 /// Builds a one-row block from stored inputs.
-///
-/// # Errors
-/// Fails if the bundle has no models for the class or uses a different schema.
 pub fn replay_block(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Block, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let schema = Arc::clone(&models.schema);
@@ -198,9 +175,6 @@ pub fn replay_block(bundle: &Bundle, class: EventClass, replay: &Replay) -> Resu
 }
 
 /// Re-scores stored inputs. Returns each detector's score and the hash of the inputs.
-///
-/// # Errors
-/// Fails in the same cases as [`replay_block`], or if a detector fails.
 pub fn rescore(
     bundle: &Bundle,
     class: EventClass,

@@ -16,6 +16,7 @@
 
 mod text;
 
+use crate::ensemble::raise;
 use crate::tally::{HostNames, short_name};
 use domain::entity::Entity;
 use domain::limits::MAX_FINDING_INDICATORS;
@@ -30,8 +31,7 @@ const MIN_SWEEP_HOSTS: usize = 3;
 /// Minimum number of verdicts for such an entity. A handful of probes is noise.
 const MIN_SWEEP_VERDICTS: u64 = 20;
 
-/// Maximum number of sweepers with their own incident, most active first. The rest are listed as
-/// actors.
+/// Only the most active sweepers get their own incident. The rest are listed as actors.
 const MAX_SWEEPERS: usize = 5;
 
 /// Number of low-severity tactics on one host within an hour that exceeds normal administration.
@@ -166,13 +166,13 @@ fn target_counts<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> BTreeMa
 
 /// Returns the most targeted host, preferring internal hosts. Ties go to the smallest host.
 fn victim(finding: &Finding) -> Option<Host> {
-    let seen = target_counts([finding]);
-    seen.into_iter()
-        .max_by(|a, b| {
-            let rank = |(h, n): &(Host, u64)| (h.is_internal(), *n);
-            rank(a).cmp(&rank(b)).then_with(|| b.0.cmp(&a.0))
-        })
-        .map(|(h, _)| h)
+    let rank = |(host, count): &(Host, u64)| (host.is_internal(), *count);
+    // Among equals, `max_by_key` returns the last.
+    target_counts([finding]).into_iter().rev().max_by_key(rank).map(|(host, _)| host)
+}
+
+fn internal_targets(findings: &[&Finding]) -> usize {
+    target_counts(findings.iter().copied()).keys().filter(|host| host.is_internal()).count()
 }
 
 /// Returns the most active external entities that qualify for their own incident.
@@ -180,16 +180,13 @@ fn sweepers(
     by_entity: &BTreeMap<&Entity, Vec<&Finding>>,
     internal: &BTreeSet<&Entity>,
 ) -> BTreeSet<Entity> {
-    let mut all: Vec<(u64, &Entity)> = by_entity
-        .iter()
-        .filter(|(e, _)| !internal.contains(*e))
-        .filter_map(|(&e, ts)| {
-            let count = ts.iter().map(|t| t.count).sum();
-            let reached =
-                target_counts(ts.iter().copied()).keys().filter(|h| h.is_internal()).count();
-            (count >= MIN_SWEEP_VERDICTS && reached >= MIN_SWEEP_HOSTS).then_some((count, e))
-        })
-        .collect();
+    let external = by_entity.iter().filter(|(entity, _)| !internal.contains(*entity));
+    let sweeping = external.filter_map(|(&entity, findings)| {
+        let count = findings.iter().map(|finding| finding.count).sum();
+        let is_wide = internal_targets(findings) >= MIN_SWEEP_HOSTS;
+        (count >= MIN_SWEEP_VERDICTS && is_wide).then_some((count, entity))
+    });
+    let mut all: Vec<(u64, &Entity)> = sweeping.collect();
     all.sort_by(|a, b| b.0.cmp(&a.0).then(a.1.cmp(b.1)));
     all.into_iter().take(MAX_SWEEPERS).map(|(_, e)| e.clone()).collect()
 }
@@ -213,8 +210,7 @@ const fn is_remote_peer_class(class: FindingClass) -> bool {
     )
 }
 
-/// Returns the key of a finding. `classified` is its entity's most severe finding that is not an
-/// anomaly.
+/// Returns a finding's key. `classified` is its entity's most severe finding other than an anomaly.
 fn incident_key(
     finding: &Finding,
     classified: Option<&Finding>,
@@ -226,12 +222,9 @@ fn incident_key(
     };
     let family = ClassFamily::from_class(primary.class);
     if finding.entity.is_crowd() {
-        // A flood joins the named attackers of its target. An overflow finding has no single
-        // target.
-        return IncidentKey::Attack(
-            family,
-            finding.entity.crowd_target().and_then(|_| victim(finding)),
-        );
+        // A flood joins the named attackers of its target. An overflow finding has no one target.
+        let target = finding.entity.crowd_target().and_then(|_| victim(finding));
+        return IncidentKey::Attack(family, target);
     }
     let guessed = matches!(finding.entity, Entity::User(_)) && family == ClassFamily::Credentials;
     if context.internal.contains(&finding.entity) && !guessed {
@@ -254,7 +247,6 @@ fn incident_key(
     IncidentKey::Attack(family, victim)
 }
 
-/// Groups the findings by key.
 fn assign(findings: &[Finding]) -> Vec<FindingGroup<'_>> {
     let mut by_entity: BTreeMap<&Entity, Vec<&Finding>> = BTreeMap::new();
     for t in findings {
@@ -285,23 +277,20 @@ fn assign(findings: &[Finding]) -> Vec<FindingGroup<'_>> {
 /// `Critical`.
 fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
     let max = findings.iter().map(|t| t.severity).max().unwrap_or_default();
-    match key {
-        IncidentKey::Internal(_) => {
-            let named = findings.iter().filter(|t| t.class != FindingClass::Anomaly);
-            let (low, significant): (Vec<&&Finding>, Vec<&&Finding>) =
-                named.partition(|t| t.severity <= Severity::Low);
-            let significant: BTreeSet<FindingClass> = significant.iter().map(|t| t.class).collect();
-            let mut by_hour: BTreeMap<i64, BTreeSet<FindingClass>> = BTreeMap::new();
-            for finding in low {
-                by_hour.entry(finding.first_seen.hour()).or_default().insert(finding.class);
-            }
-            let crowded = by_hour.values().any(|tactics| tactics.len() >= LOW_SEVERITY_TACTICS);
-            let many = significant.len() > 1 || (max <= Severity::Low && crowded);
-            let raised = usize::from(max.id()) - 1 + usize::from(many);
-            Severity::ALL[raised.min(Severity::ALL.len() - 1)]
-        }
-        _ => max,
+    if !matches!(key, IncidentKey::Internal(_)) {
+        return max;
     }
+    let mut significant = BTreeSet::new();
+    let mut low_by_hour: BTreeMap<i64, BTreeSet<FindingClass>> = BTreeMap::new();
+    for finding in findings.iter().filter(|t| t.class != FindingClass::Anomaly) {
+        if finding.severity <= Severity::Low {
+            low_by_hour.entry(finding.first_seen.hour()).or_default().insert(finding.class);
+        } else {
+            significant.insert(finding.class);
+        }
+    }
+    let crowded = low_by_hour.values().any(|tactics| tactics.len() >= LOW_SEVERITY_TACTICS);
+    if significant.len() > 1 || (max <= Severity::Low && crowded) { raise(max) } else { max }
 }
 
 /// Merges the group of an address into the group of the named host that has that address.
@@ -324,7 +313,6 @@ fn join_hosts<'a>(groups: Vec<FindingGroup<'a>>, names: &HostNames) -> Vec<Findi
     others
 }
 
-/// Builds the incident for a non-empty group.
 fn build_incident(group: &FindingGroup<'_>) -> Incident {
     let ts = &group.findings;
     let main = text::primary_finding(ts);
@@ -339,8 +327,10 @@ fn build_incident(group: &FindingGroup<'_>) -> Incident {
     let mut ids: Vec<_> = ts.iter().map(|t| (Reverse(t.severity), t.id)).collect();
     ids.sort_unstable();
     let hash = blake3::hash(group.key.text().as_bytes()).to_hex();
+    let top_actors = actors.iter().take(MAX_FINDING_INDICATORS);
     Incident {
-        id: compact_id(&hash),
+        // Twelve hex digits are enough to avoid collisions within a run.
+        id: format!("inc-{}", &hash[..12]).into(),
         title: text::title(group, &actors),
         entity: match &group.key {
             IncidentKey::Internal(e) | IncidentKey::Sweep(e) => e.clone(),
@@ -357,23 +347,12 @@ fn build_incident(group: &FindingGroup<'_>) -> Incident {
         findings: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
         advice: text::advice(group, main),
-        actors: actors
-            .into_iter()
-            .take(MAX_FINDING_INDICATORS)
-            .map(|(e, n)| (e.to_string().into(), n))
-            .collect(),
+        actors: top_actors.map(|(entity, count)| (entity.to_string().into(), *count)).collect(),
     }
 }
 
-/// Returns `inc-` and twelve hex digits, enough to avoid collisions within a run.
-fn compact_id(hash: &str) -> Text {
-    let mut id = Text::from("inc-");
-    id.push_str(&hash[..12]);
-    id
-}
-
 /// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
-/// Each finding is in exactly one incident.
+/// Groups each finding into exactly one incident. Sorts by descending severity, score and count.
 pub fn group(findings: &[Finding], names: &HostNames) -> Vec<Incident> {
     let mut out = group_unsorted(findings, names);
     out.sort_by_cached_key(text::rank);

@@ -12,7 +12,6 @@ use crate::detector::{self, Model};
 use crate::detectors::bayes::Bayes;
 use crate::dossier::tails;
 use crate::explain::{self, replay_block};
-use domain::verdict::Ballot;
 use domain::{Classification, DetectorKind, EventClass, Example, Label};
 use std::sync::Arc;
 
@@ -22,31 +21,22 @@ const FEEDBACK_METRIC: &str = "taught";
 /// An error from applying labels to a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A model rejected a row.
     #[error("a labelled row: {0}")]
     Model(#[from] detector::Error),
-    /// The updated bundle is invalid.
     #[error(transparent)]
     Bundle(#[from] crate::bundle::Error),
-    /// A row is incompatible with the bundle.
     #[error("a labelled row: {0}")]
     Row(#[from] explain::Error),
 }
 
 /// Returns `true` if `bundle` was produced by [`apply_labels`].
 pub fn has_feedback(bundle: &Bundle) -> bool {
-    bundle.classes.values().any(|m| {
-        m.metrics
-            .get(&DetectorKind::Bayes)
-            .is_some_and(|metrics| metrics.contains_key(FEEDBACK_METRIC))
-    })
+    let mut metrics = bundle.classes.values().filter_map(|m| m.metrics.get(&DetectorKind::Bayes));
+    metrics.any(|metrics| metrics.contains_key(FEEDBACK_METRIC))
 }
 
 /// Returns `bundle` updated with `labels`, or `None` if they change nothing. Rows whose class or
 /// schema has no models are ignored.
-///
-/// # Errors
-/// Fails if a model rejects a row that matches its schema.
 pub fn apply_labels(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>, Error> {
     let mut classes = bundle.classes.clone();
     for (&class, models) in &mut classes {
@@ -89,8 +79,7 @@ fn labelled_examples<'a>(
 
 /// Returns `true` if at least two voters flagged the example.
 fn is_flagged_by_voters(example: &Example) -> bool {
-    let is_flagged = |b: &Ballot| matches!(b, Ballot::Voted { flagged: true, .. });
-    example.verdict.votes.iter().filter(|v| is_flagged(&v.ballot)).count() > 1
+    example.verdict.votes.iter().filter(|vote| vote.ballot.is_flagged()).count() > 1
 }
 
 fn absorb(
@@ -99,8 +88,9 @@ fn absorb(
     models: &mut ClassModels,
     benign: &[&Example],
 ) -> Result<(), Error> {
-    let index = models.models.iter().position(|m| m.0 == DetectorKind::Bayes);
-    let Some(model) = index.and_then(|at| models.models.get_mut(at)) else { return Ok(()) };
+    let Some(model) = models.models.iter_mut().find(|m| m.0 == DetectorKind::Bayes) else {
+        return Ok(());
+    };
     let mut bayes = Bayes::decode(&model.1.encode()?)?;
     for example in benign {
         bayes = bayes.absorb(&replay_block(bundle, class, &example.replay)?, 1.0)?;

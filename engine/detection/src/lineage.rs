@@ -34,7 +34,6 @@ fn key(event: &Event, id: &Value) -> Option<u64> {
 }
 
 impl Lineage {
-    /// Records the event if it is a process start.
     pub fn observe(&mut self, event: &Event) {
         let Some(process) = event.process() else { return };
         let Some(own) = process.id.and_then(|id| key(event, id)) else { return };

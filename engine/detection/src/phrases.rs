@@ -98,8 +98,7 @@ const ACTIVITIES: [Forms; 3] =
 const CREDENTIALS: [&str; 4] =
     ["", " with a password", " with a public key", " with other credentials"];
 
-/// Describes `count` events with the same token, such as "a failed logon with a password" or "3
-/// failed logons with a password".
+/// Describes `count` events with the same token, such as "3 failed logons with a password".
 pub fn describe_events(schema: &Schema, token: Token, count: usize) -> String {
     describe_group(schema, &token_components(schema, token), count)
 }
@@ -121,11 +120,8 @@ pub fn describe_history(schema: &Schema, history: &[Token]) -> String {
     }
     groups.sort_by_key(|g| std::cmp::Reverse(g.1));
     let rest: usize = groups.iter().skip(MAX_GROUPS).map(|g| g.1).sum();
-    let mut words: Vec<String> = groups
-        .iter()
-        .take(MAX_GROUPS)
-        .map(|(l, count)| describe_group(schema, l, *count))
-        .collect();
+    let named = groups.iter().take(MAX_GROUPS);
+    let mut words: Vec<_> = named.map(|(parts, n)| describe_group(schema, parts, *n)).collect();
     if rest > 0 {
         words.push(format!("{} more", number(rest as u64)));
     }

@@ -28,7 +28,6 @@ const MAX_SUSPECTS: usize = 65_536;
 /// A shard's verdict with a reference to its features.
 #[derive(Clone, Debug)]
 pub struct ShardVerdict {
-    /// The features of the shard's part of the batch.
     pub features: Arc<FeatureBatch>,
     /// The row's index in `features`.
     pub position: u32,
@@ -40,7 +39,6 @@ pub struct ShardVerdict {
 /// The final results of one batch.
 #[derive(Debug)]
 pub struct FinalizedBatch {
-    /// The batch's sequence number.
     pub sequence: u64,
     /// The batch's position in its source.
     pub span: BatchSpan,
@@ -77,7 +75,6 @@ pub struct ProcessorLosses {
     pub aggregation: AggregationLosses,
     /// Events with new evidence for a finding that already had the maximum number of examples.
     pub examples: u64,
-    /// Correlation groups that were evicted.
     pub correlation_groups: u64,
     /// Entries dropped from full correlation groups.
     pub correlation_entries: u64,
@@ -94,11 +91,8 @@ pub struct VerdictProcessor {
     provenance: Provenance,
     budget: Budget,
     thresholds: BTreeMap<(u64, EventClass), f32>,
-    /// The open findings.
     pub aggregator: FindingAggregator,
-    /// The run's counters.
     pub tally: Tally,
-    /// The active exceptions.
     pub exceptions: Arc<Exceptions>,
     examples: BTreeMap<FindingId, ExampleCoverage>,
     /// Losses that no component counts itself, and those of replaced correlators.
@@ -112,8 +106,7 @@ pub struct VerdictProcessor {
 }
 
 impl VerdictProcessor {
-    /// Creates a processor that expects batch numbers from `first`. `sources` maps the node's
-    /// source IDs to names.
+    /// Creates a processor that expects batch numbers from `first`.
     pub fn new(rules: &RuleSet, budget: Budget, first: u64, sources: SourceNames) -> Self {
         Self {
             resequencer: Resequencer::new(first),
@@ -134,15 +127,13 @@ impl VerdictProcessor {
         }
     }
 
-    /// Switches to new rules for all batches that are not yet finalized. Correlation state is
-    /// discarded.
+    /// Switches all unfinalized batches to new rules, and discards the correlation state.
     pub fn set_rules(&mut self, rules: &RuleSet) {
         self.losses = self.losses();
         self.correlator = Correlator::new(rules);
         self.provenance = rules.provenance();
     }
 
-    /// Returns the losses since startup.
     pub fn losses(&self) -> ProcessorLosses {
         let (earlier, counts) = (self.losses, self.correlator.counts());
         ProcessorLosses {
@@ -208,8 +199,8 @@ impl VerdictProcessor {
             let event = &scored.features.batch.events[row as usize];
             finalized.latest = finalized.latest.max(Some(event.time));
             let mut verdict = scored.verdict;
-            let min_severity =
-                min_rule_severity(event, &scored.features.windows[scored.position as usize]);
+            let window = &scored.features.windows[scored.position as usize];
+            let min_severity = min_rule_severity(event, window);
             if let Some(input) = &scored.correlation {
                 let hits = self.correlator.feed(input);
                 if !hits.is_empty() {
@@ -218,19 +209,15 @@ impl VerdictProcessor {
                     finalize_verdict(&mut verdict, threshold, min_severity);
                 }
             }
-            let remaining = self.apply_exceptions(
-                event,
-                (&verdict, min_severity),
-                &scored.features,
-                &mut finalized,
-            );
+            let flagging = (&verdict, min_severity);
+            let remaining =
+                self.apply_exceptions(event, flagging, &scored.features, &mut finalized);
             // Exceptions affect only reporting. Everything else uses the original verdict.
             let reported = remaining.as_ref().unwrap_or(&verdict);
             self.tally.add(event, reported);
             self.lineage.observe(event);
             finalized.count(event.time.hour(), CounterKind::Events(event.class()));
             if let Some(account) = event.user.as_ref() {
-                let window = &scored.features.windows[scored.position as usize];
                 self.tally.accounts.observe(account, event.time, window);
             }
             finalized.verdicts = mix64(
@@ -287,8 +274,7 @@ impl VerdictProcessor {
         }
     }
 
-    /// Applies the exceptions and counts any suppression. Returns the remaining verdict if
-    /// something was suppressed.
+    /// Counts what the exceptions suppress, and returns the remaining verdict if it changed.
     fn apply_exceptions(
         &mut self,
         event: &Event,
@@ -330,8 +316,7 @@ impl VerdictProcessor {
             }
             AggregateOutcome::Updated(id) => id,
         };
-        // Use the row within the original batch, so that stored data does not depend on which
-        // batches were joined.
+        // Use the row in the original batch: stored data must not depend on how batches joined.
         let row = verdict.event - finalized.span.rows.start;
         finalized.aggregated.push((id, row));
         let selection = self.examples.entry(id).or_default().select(verdict);
@@ -346,7 +331,6 @@ impl VerdictProcessor {
         }
     }
 
-    /// Drops the state of closed findings.
     pub fn remove_closed(&mut self, closed: impl Iterator<Item = FindingId>) {
         for id in closed {
             self.examples.remove(&id);

@@ -123,7 +123,6 @@ impl Default for QualityMonitor {
 }
 
 impl QualityMonitor {
-    /// Observes the source's next batch.
     pub fn observe(&mut self, batch: &EventBatch) {
         for event in &batch.events {
             let number = self.clock.records;
@@ -154,8 +153,7 @@ impl QualityMonitor {
         self.strays.observe((stray_count.max(1), stray_count), now, change, &mut self.issues);
     }
 
-    /// Tracks the malformed rate. Counts are cumulative within a file and restart when a followed
-    /// log rotates.
+    /// Tracks the malformed rate. Counts are cumulative, and restart when a followed log rotates.
     fn observe_malformed(&mut self, counts: IntakeCounts) {
         let last = self.counts.replace(counts);
         let last = last.filter(|l| l.read <= counts.read).unwrap_or_default();

@@ -64,7 +64,6 @@ pub struct CategoricalFeature {
 /// The features of one event class, in column order.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Schema {
-    /// The name of the class or table.
     pub name: String,
     /// Increases whenever a column's meaning or position changes.
     pub version: u32,
@@ -80,7 +79,6 @@ impl Schema {
         self.numeric.len() + self.categories.len()
     }
 
-    /// Returns the name of an encoded column.
     pub fn column(&self, index: usize) -> &str {
         match index.checked_sub(self.numeric.len()) {
             None => &self.numeric[index].name,

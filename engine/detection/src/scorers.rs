@@ -1,12 +1,13 @@
-//! Runs one detector on one shard, with a scorer per event class. The scorers are rebuilt when the
-//! bundle changes.
+//! Runs one detector on one shard, with a scorer per event class and bundle.
 
-use crate::bundle::Bundle;
+use crate::bundle::{Bundle, ClassModels};
 use crate::detector::{BatchScores, Error, Scorer};
-use crate::ensemble::detectors_for;
+use crate::ensemble::{DetectorResults, detectors_for};
 use crate::features::FeatureBatch;
+use domain::verdict::Absence;
 use domain::{DetectorKind, EventClass};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// One detector's scorers, by event class.
 pub struct Scorers {
@@ -30,37 +31,31 @@ impl Scorers {
             return;
         }
         self.bundle = bundle.id();
-        self.by_class = bundle
-            .classes
-            .iter()
-            .filter_map(|(&class, models)| {
-                let (model, _) = models.model(self.kind)?;
-                Some((class, std::sync::Arc::clone(model).scorer()))
-            })
-            .collect();
+        let scorer = |models: &ClassModels| Some(Arc::clone(models.model(self.kind)?.0).scorer());
+        let classes = bundle.classes.iter();
+        self.by_class = classes.filter_map(|(&class, m)| Some((class, scorer(m)?))).collect();
     }
 
-    /// Scores the blocks that this detector applies to, using the batch's bundle.
-    ///
-    /// # Errors
-    /// Returns the first scorer error. The detector then has no scores for the batch.
+    /// Scores the blocks that this detector applies to. One failing block fails the whole batch.
     pub fn score(&mut self, features: &FeatureBatch) -> Result<BatchScores, Error> {
         let Some(bundle) = &features.bundle else {
             return Ok(vec![None; features.blocks.len()]);
         };
         self.sync_bundle(bundle);
-        features
-            .blocks
-            .iter()
-            .map(|(class, block, _)| {
-                if !detectors_for(*class).contains(&self.kind) {
-                    return Ok(None);
-                }
-                let Some(scorer) = self.by_class.get_mut(class) else { return Ok(None) };
-                let mut out = Vec::with_capacity(block.len());
-                scorer.score(block, &mut out)?;
-                Ok(Some(out))
-            })
-            .collect()
+        let scores = features.blocks.iter().map(|(class, block, _)| {
+            let applies = detectors_for(*class).contains(&self.kind);
+            let Some(scorer) = self.by_class.get_mut(class).filter(|_| applies) else {
+                return Ok(None);
+            };
+            let mut out = Vec::with_capacity(block.len());
+            scorer.score(block, &mut out)?;
+            Ok(Some(out))
+        });
+        scores.collect()
     }
+}
+
+/// Scores a batch with each detector in turn.
+pub(crate) fn score_all(scorers: &mut [Scorers], features: &FeatureBatch) -> DetectorResults {
+    scorers.iter_mut().map(|s| (s.kind, s.score(features).map_err(|_| Absence::Failed))).collect()
 }

@@ -4,11 +4,10 @@
 use crate::block::Block;
 use crate::bundle::Bundle;
 use crate::calibration::Budget;
-use crate::ensemble::{DetectorResults, Ensemble};
+use crate::ensemble::Ensemble;
 use crate::features::FeatureBatch;
-use crate::scorers::Scorers;
-use domain::verdict::Absence;
-use domain::{Ballot, DetectorKind, EventClass, Severity, Verdict, VerdictSource};
+use crate::scorers::{Scorers, score_all};
+use domain::{DetectorKind, EventClass, Severity, Verdict, VerdictSource};
 use ndarray::Array2;
 use std::sync::Arc;
 
@@ -24,8 +23,7 @@ impl ShadowScorer {
         Self { scorers, ensemble: Ensemble::new(budget) }
     }
 
-    /// Returns the verdicts that `bundle` gives a batch's rows, reusing the rule hits from
-    /// `verdicts`.
+    /// Returns the verdicts that `bundle` gives a batch, reusing the rule hits from `verdicts`.
     pub fn score(
         &mut self,
         features: &FeatureBatch,
@@ -33,11 +31,7 @@ impl ShadowScorer {
         bundle: Option<&Arc<Bundle>>,
     ) -> Vec<Verdict> {
         let features = reencode(features, bundle);
-        let results: DetectorResults = self
-            .scorers
-            .iter_mut()
-            .map(|s| (s.kind(), s.score(&features).map_err(|_| Absence::Failed)))
-            .collect();
+        let results = score_all(&mut self.scorers, &features);
         let hits = verdicts.iter().map(|v| v.rules.clone()).collect();
         self.ensemble.decide(&features, &results, hits)
     }
@@ -70,6 +64,5 @@ pub fn is_model_alarm(verdict: &Verdict) -> bool {
 
 /// Returns `true` if a voter is missing or the rules decided alone.
 pub fn has_missing_votes(verdict: &Verdict) -> bool {
-    let missing = |b: Ballot| matches!(b, Ballot::Missing(_));
-    verdict.source == VerdictSource::Rules || verdict.votes.iter().any(|v| missing(v.ballot))
+    verdict.source == VerdictSource::Rules || verdict.missing().next().is_some()
 }

@@ -88,22 +88,18 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
     }
 }
 
-/// Summarizes a process start: `ws1: winword.exe > cmd.exe > powershell.exe, as ann: powershell
-/// -enc ...`
+/// Summarizes a process start: `ws1: winword.exe > powershell.exe, as ann: powershell -enc ...`
 fn summarize_process(event: &Event, process: &Process<'_>, ancestors: &[Text]) -> String {
     let mut line = event.dst.as_ref().map_or_else(String::new, |dst| format!("{}: ", dst.host));
     for program in ancestors {
-        line.push_str(program);
-        line.push_str(" > ");
+        line += &format!("{program} > ");
     }
     line.push_str(file_name(process.program));
     if !process.user.is_empty() {
-        line.push_str(", as ");
-        line.push_str(process.user);
+        line += &format!(", as {}", process.user);
     }
     if !process.command_line.is_empty() {
-        line.push_str(": ");
-        line.push_str(&abbreviate(process.command_line, MAX_COMMAND_CHARS));
+        line += &format!(": {}", abbreviate(process.command_line, MAX_COMMAND_CHARS));
     }
     line
 }

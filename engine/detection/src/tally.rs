@@ -24,8 +24,7 @@ use std::collections::BTreeMap;
 pub const BIN_WIDTH: f32 = 0.25;
 /// Number of histogram bins. The last holds all tails of 10 and above.
 pub const BINS: usize = 41;
-/// Maximum number of timeline buckets. On overflow, adjacent buckets are merged and the width
-/// doubles.
+/// Maximum number of timeline buckets. On overflow, adjacent ones merge and the width doubles.
 pub const MAX_BUCKETS: usize = 240;
 /// Maximum number of entities counted individually. The least recently seen are evicted.
 pub const MAX_ENTITIES: usize = 20_000;
@@ -110,10 +109,8 @@ pub struct EntityCount {
     /// `None` before the first event.
     pub entity: Option<Entity>,
     pub events: u64,
-    /// Number of flagged events.
     #[serde(rename = "threats")]
     pub flagged: u64,
-    /// The highest score.
     pub max_score: f32,
 }
 
@@ -127,7 +124,6 @@ pub struct LabelCount {
 
 /// All statistics of a run.
 pub struct Tally {
-    /// Number of verdicts.
     pub total: u64,
     /// Number of verdicts decided by the voters.
     pub by_voters: u64,
@@ -138,15 +134,10 @@ pub struct Tally {
     pub timeline: Timeline,
     /// Score histograms by class and detector. `None` is the ensemble.
     pub scores: BTreeMap<(EventClass, Option<DetectorKind>), ScoreHistogram>,
-    /// Counts by ground-truth label.
     pub labels: BTreeMap<Text, LabelCount>,
-    /// Score drift per voter.
     pub drift: DriftMonitor,
-    /// Accounts with risky logons.
     pub accounts: RiskyAccounts,
-    /// The most unusual events of new devices.
     pub digest: NewDeviceDigest,
-    /// Host names by address.
     pub names: HostNames,
     /// Number of verdicts suppressed by exceptions. The other counters treat them as benign.
     pub hidden_verdicts: u64,
@@ -194,7 +185,6 @@ const fn absence_name(absence: Absence) -> &'static str {
 }
 
 impl Tally {
-    /// Counts the verdict for an event.
     pub fn add(&mut self, event: &Event, verdict: &Verdict) {
         self.total += 1;
         self.first = Some(self.first.map_or(event.time, |t| t.min(event.time)));

@@ -27,18 +27,12 @@ const TLS: &[TokenPart] =
 const AUTHENTICATION: &[TokenPart] =
     &[part("activity", 3), part("outcome", 3), part("invalid_user", 2), part("method", 4)];
 
-/// Alphabet size for flows.
 pub const FLOW_TOKENS: u16 = alphabet_size(FLOW);
-/// Alphabet size for DNS.
 pub const DNS_TOKENS: u16 = alphabet_size(DNS);
-/// Alphabet size for HTTP.
 pub const HTTP_TOKENS: u16 = alphabet_size(HTTP);
-/// Alphabet size for TLS.
 pub const TLS_TOKENS: u16 = alphabet_size(TLS);
-/// Alphabet size for authentication.
 pub const AUTHENTICATION_TOKENS: u16 = alphabet_size(AUTHENTICATION);
 
-/// Returns the alphabet size for the given components.
 const fn alphabet_size(parts: &[TokenPart]) -> u16 {
     match parts.split_first() {
         Some((first, rest)) => first.values * alphabet_size(rest),
@@ -49,8 +43,7 @@ const fn alphabet_size(parts: &[TokenPart]) -> u16 {
 /// Returns the components of a schema's tokens, most significant first. The result is empty unless
 /// the tokens belong to a built-in event class.
 pub fn parts(schema: &Schema) -> &'static [TokenPart] {
-    let class = EventClass::ALL.into_iter().find(|c| c.name() == schema.name);
-    let parts = match class {
+    let parts = match EventClass::parse(&schema.name) {
         Some(EventClass::Flow) => FLOW,
         Some(EventClass::Dns) => DNS,
         Some(EventClass::Http) => HTTP,
@@ -96,7 +89,6 @@ pub fn port_class(port: Option<u16>) -> u16 {
     }
 }
 
-/// Tokenizes a flow.
 pub fn flow(flow: &Flow, port: Option<u16>) -> Token {
     let protocol = match flow.protocol {
         Protocol::Tcp => 0,
@@ -114,16 +106,10 @@ pub fn flow(flow: &Flow, port: Option<u16>) -> Token {
 }
 
 fn index_of(text: Option<&str>, known: &[&str]) -> u16 {
-    match text {
-        None => 0,
-        Some(t) => known
-            .iter()
-            .position(|k| t.eq_ignore_ascii_case(k))
-            .map_or(known.len() as u16 + 1, |i| i as u16 + 1),
-    }
+    let Some(text) = text else { return 0 };
+    1 + known.iter().position(|k| text.eq_ignore_ascii_case(k)).unwrap_or(known.len()) as u16
 }
 
-/// Tokenizes a DNS query.
 pub fn dns(dns: &Dns) -> Token {
     let qtype = index_of(dns.qtype.as_deref(), &["A", "AAAA", "PTR", "TXT", "SRV", "CNAME"]);
     let rcode = index_of(dns.rcode.as_deref(), &["NOERROR", "NXDOMAIN"]);
@@ -136,20 +122,15 @@ pub fn dns(dns: &Dns) -> Token {
     (qtype * 4 + rcode) * 4 + length
 }
 
-/// Tokenizes an HTTP request.
 pub fn http(http: &Http) -> Token {
     let method = index_of(http.method.as_deref(), &["GET", "POST", "HEAD", "PUT"]);
     let status = http.status.map_or(0, |s| (s / 100).clamp(1, 5));
-    let mime = http.mime.as_deref().map_or(0, |m| {
-        1 + ["text/", "image/", "application/json", "application/"]
-            .iter()
-            .position(|p| m.starts_with(p))
-            .unwrap_or(4) as u16
-    });
+    let prefixes = ["text/", "image/", "application/json", "application/"];
+    let kind = |mime: &str| prefixes.iter().position(|p| mime.starts_with(p)).unwrap_or(4) as u16;
+    let mime = http.mime.as_deref().map_or(0, |mime| 1 + kind(mime));
     (method * 6 + status) * 6 + mime
 }
 
-/// Tokenizes a TLS session.
 pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
     let version = match tls.version.as_deref() {
         None => 0,
@@ -175,7 +156,6 @@ pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
     ((version * 3 + outcome) * 3 + validation) * 4 + port
 }
 
-/// Tokenizes an authentication event.
 pub fn authentication(auth: &Authentication) -> Token {
     let outcome = match auth.outcome {
         AuthOutcome::Success => 0,

@@ -90,7 +90,6 @@ impl ClassModels {
         })
     }
 
-    /// Checks that the components of the class are consistent.
     pub(super) fn validate(&self, class: EventClass) -> Result<(), Error> {
         let reject =
             |reason: &str| Err(Error::Class { class: class.name(), reason: reason.to_owned() });
@@ -122,14 +121,11 @@ impl ClassModels {
         self.reference.validate(self).or_else(|reason| reject(&reason))
     }
 
-    /// Re-scores the reference rows and compares the scores bit for bit.
     pub(super) fn self_test(&self, class: EventClass) -> Result<(), Error> {
         for (kind, model, _) in &self.models {
             let (class, detector) = (class.name(), kind.name());
-            let got = self
-                .reference
-                .score(&self.schema, &self.encoder, model)
-                .map_err(|source| Error::Model { class, detector, source })?;
+            let got = self.reference.score(&self.schema, &self.encoder, model);
+            let got = got.map_err(|source| Error::Model { class, detector, source })?;
             let expected = self.reference.expected.get(kind).map_or(&[][..], Vec::as_slice);
             let differs = (0..got.len()).find(|&row| expected.get(row) != Some(&got[row]));
             if let Some(row) = differs {

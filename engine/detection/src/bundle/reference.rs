@@ -3,7 +3,7 @@
 use super::ClassModels;
 use crate::block::{Block, History, Token};
 use crate::calibration::Calibrator;
-use crate::detector::{Error, Model, RowScore};
+use crate::detector::{Error, Model};
 use crate::encoder::Encoder;
 use crate::schema::Schema;
 use domain::{DetectorKind, EntityId, Timestamp};
@@ -19,19 +19,15 @@ pub const REFERENCE_ROWS: usize = 64;
 /// One row of a [`Block`], stored for the self-test.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ReferenceRow {
-    /// Numeric features in their native units.
     pub raw: Vec<f32>,
-    /// Hash of each category's value.
     pub categories: Vec<u64>,
     pub entity: EntityId,
     pub token: Token,
-    /// The entity's preceding tokens.
     pub history: History,
     pub time: Timestamp,
 }
 
-/// Self-test rows in event order, with the bit pattern of each model's score (`None` if it
-/// abstains).
+/// Self-test rows in event order, with the bits of each model's score (`None` if it abstains).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ReferenceSet {
     pub rows: Vec<ReferenceRow>,
@@ -58,24 +54,19 @@ impl ReferenceSet {
         });
         let mut reference = Self { rows: rows.collect(), expected: BTreeMap::new() };
         for (kind, model, _) in models {
-            let scores = reference.score(&block.schema, encoder, model)?;
-            reference.expected.insert(*kind, scores);
+            reference.update_expected(*kind, (&block.schema, encoder), model)?;
         }
         Ok(reference)
     }
 
     /// Records the expected scores of a replacement model.
-    ///
-    /// # Errors
-    /// Fails if the model rejects the rows.
     pub fn update_expected(
         &mut self,
         kind: DetectorKind,
         (schema, encoder): (&Arc<Schema>, &Encoder),
         model: &Arc<dyn Model>,
     ) -> Result<(), Error> {
-        let scores = self.score(schema, encoder, model)?;
-        self.expected.insert(kind, scores);
+        self.expected.insert(kind, self.score(schema, encoder, model)?);
         Ok(())
     }
 
@@ -106,11 +97,7 @@ impl ReferenceSet {
     ) -> Result<Vec<Option<u32>>, Error> {
         let mut out = Vec::new();
         Arc::clone(model).scorer().score(&self.block(schema, encoder), &mut out)?;
-        let bits = out.iter().map(|score| match score {
-            RowScore::Score(s) => Some(s.to_bits()),
-            RowScore::Abstain => None,
-        });
-        Ok(bits.collect())
+        Ok(out.iter().map(|score| score.value().map(f32::to_bits)).collect())
     }
 
     /// Checks that the rows and expected scores have the shapes that `class` requires.

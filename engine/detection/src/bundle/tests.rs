@@ -23,8 +23,10 @@ fn class() -> ClassModels {
     let mut held_out = rows(200, 2);
     held_out.encoded = encoder.encode(held_out.raw.view(), held_out.categories.view());
     let options = TrainOptions { seed: SEED };
-    let trained: [Arc<dyn Model>; 2] =
-        [forest::train(&train, &options).unwrap(), neighbours::train(&train, &options).unwrap()];
+    let trained: [Arc<dyn Model>; 2] = [
+        Arc::new(forest::Forest::train(&train, &options).unwrap()),
+        Arc::new(neighbours::Neighbours::train(&train, &options).unwrap()),
+    ];
     let models: Vec<_> = trained
         .into_iter()
         .map(|m| {

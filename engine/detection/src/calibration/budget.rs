@@ -16,11 +16,8 @@ const MIN_PROBABILITY: f64 = 1e-12;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Budget {
-    /// False positives per day.
     PerDay(f64),
-    /// False positives per million events.
     PerMillion(f64),
-    /// False positives per hundred events.
     Percent(f64),
 }
 
@@ -39,8 +36,7 @@ impl Budget {
         p.clamp(MIN_PROBABILITY, 1.0)
     }
 
-    /// Returns the tail score above which an event is flagged: −log10 of
-    /// [`probability`](Self::probability).
+    /// Returns the tail score above which an event is flagged: −log10 of the probability.
     pub fn threshold_tail(&self, events_per_day: Option<f64>) -> f32 {
         (-self.probability(events_per_day).log10()) as f32 + 0.0
     }

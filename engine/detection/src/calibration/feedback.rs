@@ -18,8 +18,7 @@ impl Calibrator {
     /// threshold slightly, and ten move it by one decade of the budget. No label suppresses all
     /// lower scores.
     ///
-    /// Scores of at least `attack_score`, the score of a known attack, are ignored. Pass infinity
-    /// if there is none.
+    /// Scores at or above `attack_score` are ignored. Pass infinity if no attack is known.
     pub fn with_benign(&self, scores: &[f32], attack_score: f32) -> Self {
         let Some(&(last, floor)) = self.params.knots.last() else { return self.clone() };
         let is_relevant = |s: &f32| s.is_finite() && *s > last && *s < attack_score;

@@ -11,9 +11,8 @@ use crate::detector::{
     CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
 };
 use crate::observed::ObservedRow;
-use domain::DetectorKind;
-use domain::codec;
 use domain::entropy::Rng;
+use domain::{DetectorKind, codec};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -33,30 +32,25 @@ pub const MIN_FOREST_ROWS: usize = 64;
 /// index must fit in one artifact byte.
 pub const MAX_FOREST_COLUMNS: usize = 128;
 
-/// Number of rows run through one tree before the next, chosen so that rows and tree stay in L1
-/// cache.
+/// Rows run through one tree before the next, so that rows and tree stay in L1 cache.
 const TILE_ROWS: usize = 128;
 
-/// Artifact format version.
 const FORMAT: u8 = 1;
 
 const NAME: &str = "forest";
 
-/// The catalogue entry for this detector.
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Forest,
     summary: "isolation forest: how few random splits separate a row from the benign ones",
     format: FORMAT,
-    train: Trainer::Benign(train),
-    decode,
+    train: Trainer::Benign(|block, options| Ok(Arc::new(Forest::train(block, options)?))),
+    decode: |bytes| Ok(Arc::new(Forest::decode(bytes)?)),
 };
 
 /// A trained forest.
 #[derive(Debug)]
 pub struct Forest {
-    /// Number of encoded columns.
     width: usize,
-    /// Sample size per tree.
     sample: usize,
     /// The total path length that scores 0.
     baseline_length: f32,
@@ -74,23 +68,11 @@ fn invalid(reason: impl Into<String>) -> Error {
     Error::Invalid { detector: NAME, reason: reason.into() }
 }
 
-/// Trains a forest on the block's encoded columns.
-pub fn train(block: &Block, options: &TrainOptions) -> Result<Arc<dyn Model>, Error> {
-    Ok(Arc::new(Forest::train(block, options)?))
-}
-
-/// Loads a forest.
-pub fn decode(bytes: &[u8]) -> Result<Arc<dyn Model>, Error> {
-    Ok(Arc::new(Forest::decode(bytes)?))
-}
-
 impl Forest {
     /// Grows [`FOREST_TREES`] trees, each from its own random sample of rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = block.encoded.nrows();
-        if rows < MIN_FOREST_ROWS {
-            return Err(Error::TooFewRows { detector: NAME, needed: MIN_FOREST_ROWS, got: rows });
-        }
+        Error::check_rows(NAME, MIN_FOREST_ROWS, rows)?;
         let width = block.encoded.ncols();
         check_width(width)?;
         let sample = rows.min(FOREST_SAMPLE);
@@ -109,7 +91,6 @@ impl Forest {
         Ok(Self::from_trees(width, sample, trees.collect()))
     }
 
-    /// Loads a forest and validates every tree.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let stored: StoredForest = codec::decode(FORMAT, bytes)?;
         let (width, sample) = (stored.width as usize, stored.sample as usize);
@@ -123,15 +104,10 @@ impl Forest {
     }
 
     fn from_trees(width: usize, sample: usize, trees: Vec<Tree>) -> Self {
-        Self {
-            width,
-            sample,
-            baseline_length: trees.len() as f32 * average_path(sample) as f32,
-            trees,
-        }
+        let baseline_length = trees.len() as f32 * average_path(sample) as f32;
+        Self { width, sample, baseline_length, trees }
     }
 
-    /// Converts a total path length over all trees to a score.
     fn score_from_length(&self, lengths: f32) -> f32 {
         1.0 - lengths / self.baseline_length
     }
@@ -150,18 +126,16 @@ impl Forest {
             for tree in &self.trees {
                 tree.add_lengths(&tile[..walked], &mut lengths[..walked]);
             }
-            out.extend(
-                lengths[..count].iter().map(|&l| RowScore::Score(self.score_from_length(l))),
-            );
+            let scores = lengths[..count].iter().map(|&length| self.score_from_length(length));
+            out.extend(scores.map(RowScore::Score));
         }
     }
+}
 
-    fn score_into(&self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
+impl Scorer for Arc<Forest> {
+    fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
-        let got = block.encoded.ncols();
-        if got != self.width {
-            return Err(Error::Width { expected: self.width, got });
-        }
+        Error::check_width(self.width, block.encoded.ncols())?;
         let encoded = block.encoded.as_standard_layout();
         let rows = encoded.as_slice().unwrap_or(&[]);
         match self.width {
@@ -188,18 +162,14 @@ impl Model for Forest {
     }
 
     fn scorer(self: Arc<Self>) -> Box<dyn Scorer> {
-        Box::new(ForestScorer(self))
+        Box::new(self)
     }
 
     /// Attributes the score along each path (after Saabas): a split's change in expected path
     /// length is credited to the split's column.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
-        let Some(values) = block.encoded.outer_iter().nth(row).map(|r| r.to_vec()) else {
-            return Explanation::default();
-        };
-        if values.len() != self.width {
-            return Explanation::default();
-        }
+        let values = block.encoded.outer_iter().nth(row).filter(|row| row.len() == self.width);
+        let Some(values) = values.map(|row| row.to_vec()) else { return Explanation::default() };
         let scale = self.trees.len() as f64 * average_path(self.sample);
         let mut shares = vec![0.0f64; self.width];
         let (mut lengths, mut expected) = (0.0f32, 0.0f64);
@@ -241,15 +211,6 @@ impl Model for Forest {
             trees: self.trees.iter().map(Tree::to_stored).collect(),
         };
         Ok(codec::encode(FORMAT, &stored)?)
-    }
-}
-
-/// A stateless scorer.
-struct ForestScorer(Arc<Forest>);
-
-impl Scorer for ForestScorer {
-    fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
-        self.0.score_into(block, out)
     }
 }
 

@@ -24,8 +24,7 @@ mod grow;
 mod random;
 use grow::{BinnedColumns, Node, Tree};
 
-/// Number of boosted trees. At this learning rate, held-out loss on the public tables plateaus much
-/// earlier.
+/// At this learning rate, held-out loss on the public tables plateaus with far fewer trees.
 pub const LABELLED_TREES: usize = 200;
 
 /// Shrinkage applied to each tree. Many small steps generalize better than a few large ones.
@@ -57,7 +56,6 @@ const RANDOM_FORMAT: u8 = 2;
 
 const NAME: &str = "labelled";
 
-/// The catalogue entry for this detector.
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Labelled,
     summary: "trees: how much a row is like attacks that were labelled in training",
@@ -96,8 +94,7 @@ fn sigmoid(odds: f64) -> f64 {
     1.0 / (1.0 + (-odds).exp())
 }
 
-/// Returns the number of attacks, after checking that each class has `needed` rows and the width is
-/// supported.
+/// Counts the attacks, after checking the width and that each class has `needed` rows.
 fn count_attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error> {
     let attacks = attack.iter().filter(|a| **a).count();
     let got = attacks.min(block.len().saturating_sub(attacks));
@@ -111,12 +108,7 @@ fn count_attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize,
 }
 
 impl Labelled {
-    /// Trains boosted trees on rows labelled by `attack`. Training is deterministic and needs no
-    /// seed.
-    ///
-    /// # Errors
-    /// Returns [`Error::TooFewRows`] if either class has fewer than [`MIN_LABELLED_ROWS`] rows, or
-    /// [`Error::Invalid`] if there are too many columns.
+    /// Trains boosted trees on rows labelled by `attack`. This is deterministic without a seed.
     pub fn train(block: &Block, attack: &[bool]) -> Result<Self, Error> {
         let attacks = count_attacks(block, attack, MIN_LABELLED_ROWS)?;
         let share = attacks as f64 / attack.len() as f64;
@@ -147,10 +139,6 @@ impl Labelled {
     }
 
     /// Trains randomized trees. The same rows and seed give the same trees.
-    ///
-    /// # Errors
-    /// Returns [`Error::TooFewRows`] if either class is empty, or [`Error::Invalid`] if there are
-    /// too many columns.
     pub fn train_randomized(block: &Block, attack: &[bool], seed: u64) -> Result<Self, Error> {
         let attacks = count_attacks(block, attack, 1)?;
         let benign = (block.len() - attacks) as f64;
@@ -187,10 +175,6 @@ impl Labelled {
         values
     }
 
-    /// Loads a model and validates every tree.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let random = bytes.first() == Some(&RANDOM_FORMAT);
         let (format, nodes) =
@@ -208,12 +192,8 @@ impl Labelled {
         if !model.kinds.iter().all(|k| k.is_sorted_by(|a, b| a.0 < b.0)) {
             return Err(invalid("values are out of order"));
         }
-        let width = model.width();
-        if model.trees.iter().all(|t| t.is_valid(width, nodes)) {
-            Ok(model)
-        } else {
-            Err(invalid("a tree is not whole"))
-        }
+        let is_valid = model.trees.iter().all(|tree| tree.is_valid(model.width(), nodes));
+        if is_valid { Ok(model) } else { Err(invalid("a tree is not whole")) }
     }
 
     fn width(&self) -> usize {
@@ -252,14 +232,11 @@ fn attack_rates<'a>(
 ) -> Vec<(u64, f32)> {
     let mut rows: Vec<(u64, bool)> = rows.map(|(&v, &a)| (v, a)).collect();
     rows.sort_unstable();
-    rows.chunk_by(|a, b| a.0 == b.0)
-        .map(|same| {
-            let attacks = same.iter().filter(|s| s.1).count() as f64;
-            let share =
-                (attacks + CATEGORY_PRIOR * global_rate) / (same.len() as f64 + CATEGORY_PRIOR);
-            (same[0].0, share as f32)
-        })
-        .collect()
+    let rate = |same: &[(u64, bool)]| {
+        let attacks = same.iter().filter(|s| s.1).count() as f64;
+        (attacks + CATEGORY_PRIOR * global_rate) / (same.len() as f64 + CATEGORY_PRIOR)
+    };
+    rows.chunk_by(|a, b| a.0 == b.0).map(|same| (same[0].0, rate(same) as f32)).collect()
 }
 
 impl Model for Labelled {
@@ -326,7 +303,6 @@ impl Model for Labelled {
     }
 }
 
-/// A stateless scorer.
 struct LabelledScorer {
     model: Arc<Labelled>,
     row: Vec<f32>,

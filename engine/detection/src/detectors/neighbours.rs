@@ -10,9 +10,8 @@ use crate::detector::{
     CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
 };
 use crate::observed::ObservedRow;
-use domain::DetectorKind;
-use domain::codec;
 use domain::entropy::Rng;
+use domain::{DetectorKind, codec};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::value;
@@ -35,8 +34,7 @@ pub const MIN_NEIGHBOUR_ROWS: usize = 64;
 /// Maximum number of columns. It bounds the artifact size and the cost per row.
 pub const MAX_NEIGHBOUR_COLUMNS: usize = 128;
 
-/// Number of points used for the baseline distances: enough for a mean, few enough for fast
-/// training.
+/// Points used for the baseline distances: enough for a mean, few enough for fast training.
 const BASELINE_POINTS: usize = 256;
 
 /// Artifact format version. It also fixes the summation order of distances, so stored models
@@ -45,13 +43,12 @@ const FORMAT: u8 = 2;
 
 const NAME: &str = "neighbours";
 
-/// The catalogue entry for this detector.
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Neighbours,
     summary: "neighbours: the distance to the three nearest of a sample of benign rows",
     format: FORMAT,
-    train: Trainer::Benign(train),
-    decode,
+    train: Trainer::Benign(|block, options| Ok(Arc::new(Neighbours::train(block, options)?))),
+    decode: |bytes| Ok(Arc::new(Neighbours::decode(bytes)?)),
 };
 
 /// A sample of benign rows with its baseline distances.
@@ -76,27 +73,11 @@ fn invalid(reason: impl Into<String>) -> Error {
     Error::Invalid { detector: NAME, reason: reason.into() }
 }
 
-/// Draws the sample from the block's encoded columns.
-pub fn train(block: &Block, options: &TrainOptions) -> Result<Arc<dyn Model>, Error> {
-    Ok(Arc::new(Neighbours::train(block, options)?))
-}
-
-/// Loads a sample.
-pub fn decode(bytes: &[u8]) -> Result<Arc<dyn Model>, Error> {
-    Ok(Arc::new(Neighbours::decode(bytes)?))
-}
-
 impl Neighbours {
     /// Draws up to [`NEIGHBOUR_POINTS`] rows without replacement.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let count = block.encoded.nrows();
-        if count < MIN_NEIGHBOUR_ROWS {
-            return Err(Error::TooFewRows {
-                detector: NAME,
-                needed: MIN_NEIGHBOUR_ROWS,
-                got: count,
-            });
-        }
+        Error::check_rows(NAME, MIN_NEIGHBOUR_ROWS, count)?;
         let width = block.encoded.ncols();
         let mut order: Vec<u32> = (0..count as u32).collect();
         let sample_size = count.min(NEIGHBOUR_POINTS);
@@ -114,7 +95,6 @@ impl Neighbours {
         Ok(model)
     }
 
-    /// Loads a sample and validates its shape.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         Self::load(codec::decode(FORMAT, bytes)?)
     }
@@ -154,9 +134,8 @@ impl Neighbours {
             let near = self.points.nearest::<{ NEAREST + 1 }>(row);
             let skip = near.iter().position(|n| n.point as usize == own).unwrap_or(NEAREST);
             for (_, n) in near.iter().enumerate().filter(|(i, _)| *i != skip) {
-                for (sum, (a, b)) in
-                    sums.iter_mut().zip(row.iter().zip(self.point(n.point as usize)))
-                {
+                let point = self.point(n.point as usize);
+                for (sum, (a, b)) in sums.iter_mut().zip(row.iter().zip(point)) {
                     *sum += f64::from((a - b).abs());
                 }
             }
@@ -169,20 +148,16 @@ impl Neighbours {
         let width = self.stored.width as usize;
         &self.stored.values[index * width..(index + 1) * width]
     }
+}
 
-    fn score_row(&self, row: &[f32]) -> f32 {
-        mean(&self.points.nearest::<NEAREST>(row))
-    }
-
-    fn score_into(&self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
+impl Scorer for Arc<Neighbours> {
+    fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
-        let (expected, got) = (self.stored.width as usize, block.encoded.ncols());
-        if expected != got {
-            return Err(Error::Width { expected, got });
-        }
+        let width = self.stored.width as usize;
+        Error::check_width(width, block.encoded.ncols())?;
         let encoded = block.encoded.as_standard_layout();
-        let rows = encoded.as_slice().unwrap_or(&[]).chunks_exact(expected);
-        out.extend(rows.map(|row| RowScore::Score(self.score_row(row))));
+        let rows = encoded.as_slice().unwrap_or(&[]).chunks_exact(width);
+        out.extend(rows.map(|row| RowScore::Score(mean(&self.points.nearest::<NEAREST>(row)))));
         Ok(())
     }
 }
@@ -197,17 +172,14 @@ impl Model for Neighbours {
     }
 
     fn scorer(self: Arc<Self>) -> Box<dyn Scorer> {
-        Box::new(NeighboursScorer(self))
+        Box::new(self)
     }
 
     /// A column contributes its share of the distance in excess of the benign baseline.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
-        let Some(values) = block.encoded.outer_iter().nth(row).map(|r| r.to_vec()) else {
-            return Explanation::default();
-        };
-        if values.len() != self.stored.width as usize {
-            return Explanation::default();
-        }
+        let width = self.stored.width as usize;
+        let values = block.encoded.outer_iter().nth(row).filter(|row| row.len() == width);
+        let Some(values) = values.map(|row| row.to_vec()) else { return Explanation::default() };
         let near = self.points.nearest::<NEAREST>(&values);
         let mut shares: Vec<f64> = self.stored.typical.iter().map(|&t| -f64::from(t)).collect();
         let base: f64 = -shares.iter().sum::<f64>();
@@ -232,11 +204,9 @@ impl Model for Neighbours {
             let times = value(mean(&near) / usual);
             format!("its nearest benign events are {times} times as far as is usual among them")
         });
-        far.into_iter()
-            .chain(
-                near.iter().map(|n| describe_neighbour(row, &values, self.point(n.point as usize))),
-            )
-            .collect()
+        let describe =
+            |n: &Neighbour| describe_neighbour(row, &values, self.point(n.point as usize));
+        far.into_iter().chain(near.iter().map(describe)).collect()
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
@@ -249,24 +219,12 @@ fn describe_neighbour(row: &ObservedRow<'_>, values: &[f32], point: &[f32]) -> S
     let gap = |c: usize| (values[c] - point[c]).abs();
     let mut order: Vec<usize> = (0..values.len()).filter(|&c| gap(c) > 0.0).collect();
     order.sort_by(|&a, &b| gap(b).total_cmp(&gap(a)).then(a.cmp(&b)));
-    let differences: Vec<String> = order
-        .iter()
-        .take(MAX_EXPLAINED_COLUMNS)
-        .map(|&c| row.format_comparison(c, point[c]))
-        .collect();
+    order.truncate(MAX_EXPLAINED_COLUMNS);
+    let differences: Vec<_> = order.iter().map(|&c| row.format_comparison(c, point[c])).collect();
     if differences.is_empty() {
         "a benign event is the same in all that is compared".to_owned()
     } else {
         format!("a near benign event: {}", differences.join(", "))
-    }
-}
-
-/// A stateless scorer.
-struct NeighboursScorer(Arc<Neighbours>);
-
-impl Scorer for NeighboursScorer {
-    fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
-        self.0.score_into(block, out)
     }
 }
 

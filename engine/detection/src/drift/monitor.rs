@@ -14,7 +14,6 @@ const RECENT_ENTITIES: usize = 16;
 pub struct DriftStatus {
     pub class: EventClass,
     pub detector: DetectorKind,
-    /// Total number of observations.
     pub observations: u64,
     /// Number of alarms under the current bundle. Monitoring continues after each.
     pub alarms: u32,
@@ -42,8 +41,7 @@ pub struct DriftMonitor {
 }
 
 impl DriftMonitor {
-    /// Observes a verdict. Flagged events and rule matches are ignored, because they are expected
-    /// to score high.
+    /// Observes a verdict, unless it is flagged or matches a rule and so is expected to score high.
     pub fn observe(
         &mut self,
         class: EventClass,
@@ -63,11 +61,12 @@ impl DriftMonitor {
         for vote in &verdict.votes {
             let Ballot::Voted { tail, .. } = vote.ballot else { continue };
             let p = 10f64.powf(-f64::from(tail));
-            self.voters
-                .entry((class, vote.detector))
-                .and_modify(|w| w.reset_on_bundle_change(verdict.bundle))
-                .or_insert_with(|| VoterDrift::new(verdict.bundle))
-                .observe(class, vote.detector, time, p);
+            let new = || VoterDrift::new(verdict.bundle);
+            let voter = self.voters.entry((class, vote.detector)).or_insert_with(new);
+            if voter.bundle != verdict.bundle {
+                *voter = new();
+            }
+            voter.observe(class, vote.detector, time, p);
         }
     }
 
@@ -81,18 +80,8 @@ impl DriftMonitor {
 
 impl VoterDrift {
     fn new(bundle: u64) -> Self {
-        Self {
-            bundle,
-            detector_state: DriftDetector::new(RUN_LENGTH),
-            observations: 0,
-            drift: None,
-        }
-    }
-
-    fn reset_on_bundle_change(&mut self, bundle: u64) {
-        if self.bundle != bundle {
-            *self = Self::new(bundle);
-        }
+        let detector_state = DriftDetector::new(RUN_LENGTH);
+        Self { bundle, detector_state, observations: 0, drift: None }
     }
 
     fn observe(&mut self, class: EventClass, detector: DetectorKind, time: Timestamp, p: f64) {

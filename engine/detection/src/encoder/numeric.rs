@@ -46,15 +46,12 @@ pub(super) struct NumericEncoder {
 /// The serialized statistics of a numeric column.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct NumericStats {
-    /// Mean of the signed logs.
     pub(super) mean: f32,
-    /// Standard deviation of the signed logs, at least [`DEVIATION_FLOOR`]. It is 0 for a constant
-    /// column.
+    /// Standard deviation of the signed logs: at least [`DEVIATION_FLOOR`], or 0 if constant.
     pub(super) deviation: f32,
     /// The [`BASELINE`] quantiles in the feature's native unit.
     pub(super) quantiles: [f32; 3],
-    /// `(z-score, rank)` of selected training values, ascending in both. Empty for a constant
-    /// column.
+    /// `(z-score, rank)` of selected training values, ascending in both. Empty if constant.
     knots: Vec<(f32, f32)>,
 }
 
@@ -80,8 +77,7 @@ impl From<NumericEncoder> for NumericStats {
 struct RankTable {
     /// Ascending knot positions, padded with infinity.
     positions: [f32; KNOTS],
-    /// `(start, rank at start, slope)` of the segment that ends at each knot, plus one after the
-    /// last.
+    /// `(start, rank at start, slope)` of the segment before each knot and after the last.
     lines: [(f32, f32, f32); KNOTS + 1],
 }
 
@@ -153,8 +149,7 @@ impl NumericEncoder {
             && (*deviation == 0.0) == knots.is_empty()
     }
 
-    /// Computes the rank knots of sorted values as normal scores, centred on their mean over the
-    /// rows.
+    /// Computes the rank knots of sorted values as normal scores, centred on the rows' mean.
     fn knots(&self, sorted: &[f32]) -> Vec<(f32, f32)> {
         let n = sorted.len();
         let mut knots: Vec<(f32, f32)> = Vec::with_capacity(KNOTS);

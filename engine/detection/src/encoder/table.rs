@@ -116,8 +116,7 @@ impl CategoryEncoder {
     }
 }
 
-/// Returns the unmasked probe start. Fibonacci hashing (multiplying by 2^64/φ) spreads even
-/// consecutive keys.
+/// Fibonacci hashing (multiplying by 2^64/φ) spreads even consecutive keys. The caller masks.
 fn probe_start(hash: u64) -> usize {
     (hash.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as usize
 }

@@ -1,6 +1,6 @@
 //! Proposes an exception for a finding, and tests whether an exception would suppress a finding.
 
-use super::HostPattern;
+use super::{HostPattern, covers_rule};
 use crate::incidents::target_host;
 use domain::entity::Entity;
 use domain::exception::{Exception, MODELS};
@@ -60,15 +60,11 @@ pub fn suppresses(exception: &Exception, finding: &Finding) -> bool {
         };
         own || peers()
     };
-    let named = |rule: &str| {
-        let rules = &exception.rules;
-        rules.is_empty() || rules.iter().any(|named| named.eq_ignore_ascii_case(rule))
-    };
     let by_models = !finding.voters.is_empty() || finding.rules.counts.is_empty();
     finding.last_seen < exception.until
         && exception.host.as_ref().is_none_or(host)
         && exception.account.as_ref().is_none_or(account)
         && exception.address.as_ref().is_none_or(address)
-        && finding.rules.counts.keys().all(|rule| named(rule))
-        && (!by_models || named(MODELS))
+        && finding.rules.counts.keys().all(|rule| covers_rule(exception, rule))
+        && (!by_models || covers_rule(exception, MODELS))
 }

@@ -79,8 +79,7 @@ pub struct SiteNovelty {
 }
 
 impl SiteNovelty {
-    /// Returns a value that orders replicas: of two with a common origin, the greater includes the
-    /// other's observations.
+    /// Orders replicas with a common origin: the greater includes the other's observations.
     pub const fn progress(&self) -> (u32, u32) {
         (self.visits, self.new)
     }
@@ -116,8 +115,7 @@ pub fn hour_of_day(time: Timestamp) -> usize {
 }
 
 impl AccountState {
-    /// Returns a value that orders replicas: of two with a common origin, the greater includes the
-    /// other's observations.
+    /// Orders replicas with a common origin: the greater includes the other's observations.
     pub const fn progress(&self) -> (u32, Timestamp, u32) {
         (self.logons, self.failures.start(), self.failures.now)
     }
@@ -146,7 +144,6 @@ impl AccountState {
         self.risk * (-elapsed / RISK_HALF_LIFE).exp2() as f32
     }
 
-    /// Returns the start of the account's windows.
     pub(super) fn started_at(&self) -> Option<Timestamp> {
         self.failures.started_at()
     }
@@ -249,8 +246,7 @@ impl AccountState {
         }
     }
 
-    /// Returns the speed in km/h between the previous logon's location and this one. Returns 0 if a
-    /// location is missing or unchanged.
+    /// Returns the km/h since the previous logon, or 0 if a location is missing or unchanged.
     fn travel_speed(&mut self, event: &Event) -> f32 {
         let Some(here) = geo::location(event) else { return 0.0 };
         let before = self.location.replace((here, event.time));
@@ -269,18 +265,13 @@ impl AccountState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RiskLevel {
-    /// Below 3 nats, such as an occasional change of workstation.
     Low,
-    /// At least 3 nats.
     Medium,
-    /// At least 6 nats.
     High,
-    /// At least 12 nats.
     Critical,
 }
 
 impl RiskLevel {
-    /// Returns the level of a risk in nats.
     pub fn from_risk(risk: f32) -> Self {
         match risk {
             r if r >= 12.0 => Self::Critical,
@@ -290,7 +281,6 @@ impl RiskLevel {
         }
     }
 
-    /// Returns the lowercase name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Low => "low",

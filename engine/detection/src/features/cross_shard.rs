@@ -161,10 +161,8 @@ impl CrossShardState {
     /// Returns the site at the time of `event`, after adding `host` to it.
     fn site(&mut self, host: Option<u64>, owner: u64, event: &Event) -> SiteHosts {
         let Some(host) = host else {
-            return SiteHosts::TIMELINES
-                .get(&mut self.sites, SITE, event)
-                .copied()
-                .unwrap_or_default();
+            let site = SiteHosts::TIMELINES.get(&mut self.sites, SITE, event);
+            return site.copied().unwrap_or_default();
         };
         let site = SiteHosts::TIMELINES.touch(&mut self.sites, (SITE, owner), event);
         site.add(host, event.time);
@@ -220,7 +218,6 @@ impl CrossShardState {
         window.set(W::ProcessFollowers, prevalence.share_of(all));
     }
 
-    /// Records a connection from an internal host.
     fn update_flow(
         &mut self,
         event: &Event,
@@ -241,7 +238,6 @@ impl CrossShardState {
             .record_connection(to, inside, flow, event.time, &site);
     }
 
-    /// Records a DNS query from an internal host.
     fn update_dns(
         &mut self,
         event: &Event,
@@ -267,7 +263,6 @@ impl CrossShardState {
         self.lateness.reset_source(source);
     }
 
-    /// Returns the number of late events from `source`.
     pub fn late_count(&self, source: SourceId) -> u64 {
         self.lateness.count(source)
     }
@@ -276,8 +271,7 @@ impl CrossShardState {
         let (Some(dst), Some(src)) = (&event.dst, &event.src) else { return };
         let state = DESTINATIONS.touch(&mut self.destinations, (dst.host.hash64(), owner), event);
         let source = src.host.hash64();
-        state.sources.advance(event.time, TEN_MINUTES);
-        state.sources.now.add(source);
+        state.sources.record(event.time, TEN_MINUTES, source);
         state.failed.advance(event.time, TEN_MINUTES);
         state.failed_logons.advance(event.time, TEN_MINUTES);
         match &event.body {

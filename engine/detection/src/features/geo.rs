@@ -15,7 +15,6 @@ const COORDINATES: [(&str, &str); 3] = [
 /// The older OCSF coordinate pair, longitude first.
 const PAIR: &str = "src_endpoint.location.coordinates";
 
-/// Country field names.
 const COUNTRY: [&str; 3] = [
     "remote_location.country_code",
     "src_endpoint.location.country",
@@ -33,7 +32,6 @@ pub struct GeoPoint {
 }
 
 impl GeoPoint {
-    /// Creates a point. Returns `None` if a coordinate is out of range.
     pub fn new(latitude: f64, longitude: f64) -> Option<Self> {
         let valid = latitude.abs() <= 90.0 && longitude.abs() <= 180.0;
         valid.then_some(Self { latitude, longitude })
@@ -71,13 +69,9 @@ pub fn location(event: &Event) -> Option<GeoPoint> {
             return GeoPoint::new(latitude, longitude);
         }
     }
-    match event.extra(PAIR)? {
-        Value::List(pair) => match &pair[..] {
-            [longitude, latitude] => GeoPoint::new(number(latitude)?, number(longitude)?),
-            _ => None,
-        },
-        _ => None,
-    }
+    let Value::List(pair) = event.extra(PAIR)? else { return None };
+    let [longitude, latitude] = &pair[..] else { return None };
+    GeoPoint::new(number(latitude)?, number(longitude)?)
 }
 
 /// Returns the country in an event's record, if any.

@@ -9,15 +9,13 @@ use domain::Timestamp;
 use domain::entropy::mix64;
 use serde::{Deserialize, Serialize};
 
-/// Number of hours after which a use counts as another day. People do not start work at the same
-/// minute.
+/// Hours after which a use counts as another day. People do not start work at the same minute.
 const DAY_HOURS: i32 = 20;
 
 /// Number of hours after which an unused habit expires. It is longer than a holiday.
 const RETENTION_HOURS: i32 = 30 * 24;
 
-/// Maximum number of values per account: all hours and weekdays, and twice as many others, in about
-/// 1 KB.
+/// Maximum values per account: all hours and weekdays, and twice as many others, in about 1 KB.
 const MAX_VALUES: usize = 96;
 
 #[derive(Clone, Copy, Serialize, Deserialize)]

@@ -4,7 +4,6 @@
 //! followed by the number of further zero words. This is Cap'n Proto packing without its runs of
 //! dense words. The last word is zero-padded.
 
-/// Word size in bytes.
 const WORD: usize = 8;
 
 /// Appends the packed bytes to `out`.

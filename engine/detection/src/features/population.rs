@@ -16,8 +16,7 @@ use serde::{Deserialize, Serialize};
 /// Window width of the baselines. They cover between half a day and a whole day.
 const HALF_DAY: f64 = 43_200.0;
 
-/// A domain or external host used by fewer internal hosts has zero prevalence, however small the
-/// site.
+/// A domain or external host with fewer internal users has zero prevalence, even at a small site.
 const MIN_PREVALENT_HOSTS: f32 = 4.0;
 
 /// Minimum number of clients, and minimum fraction of internal hosts, for a server role.
@@ -34,8 +33,7 @@ const SWEEP_THRESHOLDS: (f32, f32) = (0.4, 8.0);
 /// Number of days with a sweep that make a host a scanner.
 const SCANNER_SWEEP_DAYS: u8 = 2;
 
-/// Length of a host's first day. Sweeps must be at least half of this apart to count as separate
-/// days.
+/// Length of a host's first day. Sweeps less than half of this apart count as the same day.
 const FIRST_DAY: f64 = 86_400.0;
 
 /// A host that gets responses from this many external hosts in ten minutes is a gateway for several
@@ -73,16 +71,11 @@ const ROLE_UPDATE_INTERVAL: u32 = 4;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[repr(u8)]
 pub enum HostRole {
-    /// A host with no other known role.
     #[default]
     Client = 0,
-    /// Resolves names for other hosts.
     Resolver = 1,
-    /// Authenticates other hosts.
     Directory = 2,
-    /// Proxies web traffic for other hosts.
     Proxy = 3,
-    /// Relays mail for other hosts.
     Mail = 4,
     /// Carries traffic for many users behind one address.
     Gateway = 5,
@@ -114,7 +107,6 @@ impl HostRole {
         Self::Scanner,
     ];
 
-    /// Converts a `src.role` value to a role.
     pub fn from_value(value: f32) -> Self {
         Self::ALL.get(value as usize).copied().unwrap_or_default()
     }
@@ -156,8 +148,7 @@ impl SiteHosts {
         Timelines { time: |site| site.hosts.started_at(), skew: PROFILE_SKEW };
 
     pub(super) fn add(&mut self, host: u64, time: Timestamp) {
-        self.hosts.advance(time, HALF_DAY);
-        self.hosts.now.add(host);
+        self.hosts.record(time, HALF_DAY, host);
     }
 
     pub(super) fn size(&self) -> f32 {
@@ -186,8 +177,7 @@ impl Prevalence {
         Timelines { time: |prevalence| prevalence.hosts.started_at(), skew: PROFILE_SKEW };
 
     pub(super) fn add(&mut self, host: u64, time: Timestamp) {
-        self.hosts.advance(time, HALF_DAY);
-        self.hosts.now.add(host);
+        self.hosts.record(time, HALF_DAY, host);
     }
 
     /// Records that `server` received a query for the domain.
@@ -204,8 +194,7 @@ impl Prevalence {
         self.resolvers.contains(&host) && time.since(self.queried_at) < TEN_MINUTES
     }
 
-    /// Returns the prevalence among the site's hosts, or 0 if fewer than [`MIN_PREVALENT_HOSTS`]
-    /// use it.
+    /// Returns the prevalence among the site's hosts, or 0 below [`MIN_PREVALENT_HOSTS`].
     pub(super) fn share(&self, site: &SiteHosts) -> f32 {
         self.share_of(site.size())
     }
@@ -216,7 +205,6 @@ impl Prevalence {
         if hosts < MIN_PREVALENT_HOSTS { 0.0 } else { (hosts / all.max(1.0)).min(1.0) }
     }
 
-    /// Returns the estimated number of hosts.
     pub(super) fn host_count(&self) -> f32 {
         self.hosts.estimate()
     }
@@ -242,8 +230,7 @@ impl Sweeps {
     /// Records a failed attempt. Only a host that sweeps on its first day can become a scanner. One
     /// that starts later has changed its behaviour.
     fn record_failure(&mut self, host: u64, time: Timestamp, site: f32) {
-        self.refused.advance(time, HOUR);
-        self.refused.now.add(host);
+        self.refused.record(time, HOUR, host);
         let wide = self.refused.estimate() >= (SWEEP_THRESHOLDS.0 * site).max(SWEEP_THRESHOLDS.1);
         if !wide {
             return;
@@ -298,7 +285,6 @@ impl HostProfile {
         skew: PROFILE_SKEW,
     };
 
-    /// Records that `client` used this host.
     pub(super) fn record_client(
         &mut self,
         client: u64,
@@ -309,18 +295,14 @@ impl HostProfile {
         let service =
             SERVICES.iter().position(|(ports, _)| to.port.is_some_and(|p| ports.contains(&p)));
         if let Some(service) = service {
-            let clients = &mut self.clients[service];
-            clients.advance(time, HALF_DAY);
-            clients.now.add(client);
+            self.clients[service].record(time, HALF_DAY, client);
         }
         if inside {
-            self.served.advance(time, HALF_DAY);
-            self.served.now.add(client);
+            self.served.record(time, HALF_DAY, client);
         }
     }
 
-    /// Records a process start. Returns `true` if the host has a baseline and the program is not in
-    /// it.
+    /// Records a process start. Returns `true` if the host has a baseline that lacks the program.
     pub(super) fn record_process(&mut self, program: u64, time: Timestamp) -> bool {
         self.programs.advance(time, HALF_DAY);
         let known = self.programs.before.may_contain(program);
@@ -342,8 +324,7 @@ impl HostProfile {
             self.reached.now.add(to);
         }
         if let Some(account) = account {
-            self.accounts.advance(time, HALF_DAY);
-            self.accounts.now.add(account);
+            self.accounts.record(time, HALF_DAY, account);
         }
         self.logons.advance(time, TEN_MINUTES);
         self.logons.now = self.logons.now.saturating_add(1);
@@ -396,8 +377,7 @@ impl HostProfile {
         }
         self.reached.now.add(host);
         if flow.received().unwrap_or(0) >= COPY_BYTES {
-            self.copied.advance(time, HALF_DAY);
-            self.copied.now.add(host);
+            self.copied.record(time, HALF_DAY, host);
         }
     }
 
@@ -410,11 +390,10 @@ impl HostProfile {
         if self.reached.start() == window_start {
             return;
         }
-        let alone = |half: &DistinctSketch<4>| half.union_estimate(&DistinctSketch::default());
-        let reaches_most =
-            alone(&reached) >= (MONITORING_THRESHOLDS.0 * site.size()).max(MONITORING_THRESHOLDS.1);
+        let many = (MONITORING_THRESHOLDS.0 * site.size()).max(MONITORING_THRESHOLDS.1);
+        let reaches_most = reached.estimate() >= many;
         self.rounds = if reaches_most { self.rounds.saturating_add(1) } else { self.rounds / 2 };
-        let crowd = alone(&outside) >= GATEWAY_MIN_HOSTS;
+        let crowd = outside.estimate() >= GATEWAY_MIN_HOSTS;
         self.crowded = if crowd { self.crowded.saturating_add(1) } else { self.crowded / 2 };
     }
 
@@ -422,10 +401,8 @@ impl HostProfile {
     fn infer_role(&self, site: f32) -> HostRole {
         let many = SERVER_THRESHOLDS.0.max(SERVER_THRESHOLDS.1 * site);
         let copied = (BACKUP_THRESHOLDS.0 * site).clamp(BACKUP_THRESHOLDS.1, BACKUP_THRESHOLDS.2);
-        let service = SERVICES
-            .iter()
-            .zip(&self.clients)
-            .find(|(_, clients)| clients.estimate().round() >= many);
+        let mut services = SERVICES.iter().zip(&self.clients);
+        let service = services.find(|(_, clients)| clients.estimate().round() >= many);
         match service {
             _ if self.sweeps.days >= SCANNER_SWEEP_DAYS => HostRole::Scanner,
             _ if self.rounds >= MONITORING_THRESHOLDS.2 => HostRole::Monitoring,
@@ -440,18 +417,14 @@ impl HostProfile {
         }
     }
 
-    /// Returns the last inferred role.
     pub(super) fn role(&self) -> HostRole {
         HostRole::from_value(f32::from(self.role))
     }
 
     /// Returns `true` if the recent failures are within the baseline for this volume of traffic.
     pub(super) fn has_usual_failures(&self) -> bool {
-        let share = if self.known == 0 {
-            FAILURE_RATE_BOUNDS.0
-        } else {
-            self.failing.max(FAILURE_RATE_BOUNDS.0)
-        };
+        let default = FAILURE_RATE_BOUNDS.0;
+        let share = if self.known == 0 { default } else { self.failing.max(default) };
         let expected = share * self.attempts.total();
         self.failed.total() <= expected + 3.0 * expected.sqrt()
     }

@@ -1,5 +1,4 @@
-//! Features of a process start: command line statistics, and the combination of program, parent,
-//! directory and account.
+//! Features of a process start: command line statistics, program, parent, directory and account.
 //!
 //! Program names are lowercased, and host- or account-specific directory components are masked, so
 //! a program looks the same everywhere.
@@ -10,8 +9,7 @@ use domain::Event;
 use domain::entity::hash_bytes;
 use domain::event::{Process, file_name};
 
-/// Maximum number of command line bytes inspected. The prefix is representative, and an attacker
-/// controls the length.
+/// Command line bytes inspected. A prefix is representative, and attackers control the length.
 const MAX_COMMAND_BYTES: usize = 4_096;
 
 pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut FeatureRow) {
@@ -40,8 +38,7 @@ pub(super) fn program_hash(process: &Process<'_>) -> u64 {
     hash_bytes(file_name(process.program).to_ascii_lowercase().as_bytes())
 }
 
-/// Returns a program's directory, with the home directory's user name and any numeric or generated
-/// components masked.
+/// Returns a program's directory, with user names and numeric or generated components masked.
 fn normalized_dir(path: &str) -> String {
     let lower = path.to_ascii_lowercase().replace('\\', "/");
     let dir = lower.rsplit_once('/').map_or("", |(dir, _)| dir);

@@ -1,5 +1,4 @@
-//! The feature schema of each event class. Changing a column's meaning or position requires a
-//! version bump.
+//! The feature schema of each event class.
 
 use crate::schema::{
     ACCOUNT, CategoricalFeature, FeatureGroup, FeatureGroup::*, HABITS, HOUR, NumericFeature, RISK,
@@ -153,30 +152,19 @@ fn specs(class: EventClass) -> (&'static [NumericSpec], &'static [CategorySpec],
     }
 }
 
-/// Returns the schema of `class`.
 pub fn for_class(class: EventClass) -> Schema {
     let (numeric, categories, tokens) = specs(class);
-    Schema {
-        name: class.name().to_owned(),
-        version: VERSION,
-        numeric: numeric
-            .iter()
-            .map(|&(name, group, unit, volume)| NumericFeature {
-                name: name.to_owned(),
-                group,
-                unit: unit.to_owned(),
-                volume,
-            })
-            .collect(),
-        categories: categories
-            .iter()
-            .map(|&(name, group)| CategoricalFeature { name: name.to_owned(), group })
-            .collect(),
-        tokens,
-    }
+    let numeric = numeric.iter().map(|&(name, group, unit, volume)| NumericFeature {
+        name: name.to_owned(),
+        group,
+        unit: unit.to_owned(),
+        volume,
+    });
+    let category = |&(name, group): &CategorySpec| CategoricalFeature { name: name.into(), group };
+    let (numeric, categories) = (numeric.collect(), categories.iter().map(category).collect());
+    Schema { name: class.name().to_owned(), version: VERSION, numeric, categories, tokens }
 }
 
-/// Returns all built-in schemas.
 pub fn all() -> BTreeMap<EventClass, Arc<Schema>> {
     EventClass::ALL.into_iter().map(|class| (class, Arc::new(for_class(class)))).collect()
 }

@@ -8,19 +8,14 @@ use crate::block::History;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// One hour, in seconds.
 pub const HOUR: f64 = 3_600.0;
-/// Ten minutes, in seconds.
 pub const TEN_MINUTES: f64 = 600.0;
-/// One minute, in seconds.
 pub const MINUTE: f64 = 60.0;
 
-/// Number of hours in a baseline: one working week, so that a single unusual hour does not become
-/// normal.
+/// Hours in a baseline: one working week, so that a single unusual hour does not become normal.
 const BASELINE_HOURS: f32 = 40.0;
 
-/// Maximum number of hours by which the current hour may be ahead of an event. It exceeds any
-/// connection's duration.
+/// How far the current hour may be ahead of an event: longer than any connection lasts.
 const MAX_HOURS_AHEAD: i64 = 7 * 24;
 
 /// The current hour's sum and the mean of earlier hours.
@@ -33,8 +28,7 @@ pub struct HourlySum {
 }
 
 impl HourlySum {
-    /// Adds `amount` to the current hour. A later hour first folds the current one into the
-    /// baseline.
+    /// Adds `amount` to the current hour. A later hour first folds it into the baseline.
     pub fn add(&mut self, hour: i64, amount: f32) {
         // An hour that far ahead came from a wrong date and would never close.
         if (self.hours == 0.0 && self.sum == 0.0)
@@ -43,16 +37,11 @@ impl HourlySum {
             (self.hour, self.sum) = (hour, 0.0);
         }
         if hour > self.hour {
-            self.close();
-            self.hour = hour;
-            self.sum = 0.0;
+            self.hours = (self.hours + 1.0).min(BASELINE_HOURS);
+            self.mean += (self.sum - self.mean) / self.hours;
+            (self.hour, self.sum) = (hour, 0.0);
         }
         self.sum += amount;
-    }
-
-    fn close(&mut self) {
-        self.hours = (self.hours + 1.0).min(BASELINE_HOURS);
-        self.mean += (self.sum - self.mean) / self.hours;
     }
 
     /// Validates state received from another node.
@@ -60,7 +49,6 @@ impl HourlySum {
         self.sum.is_finite() && self.mean.is_finite() && self.hours.is_finite()
     }
 
-    /// Returns the current hour's sum.
     pub const fn current(&self) -> f32 {
         self.sum
     }
@@ -118,17 +106,14 @@ pub struct SourceState {
 /// The state of a source's traffic to one destination and port.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct PairState {
-    /// Time of the first event.
     pub first: Timestamp,
-    /// Time of the newest event.
     pub last: Timestamp,
     pub count: u32,
     /// Seconds between events.
     pub gaps: super::sketch::Moments,
     /// Approximate median of the gaps.
     median_gap: f32,
-    /// Fraction of recent gaps near the median. It detects beacons despite jitter and bursts of
-    /// tasking.
+    /// Fraction of recent gaps near the median, which detects beacons despite jitter and bursts.
     pub regularity: f32,
     /// Bytes per event.
     pub bytes: super::sketch::Moments,
@@ -140,8 +125,7 @@ const PAIR_MEMORY: u32 = 120;
 /// Number of gaps that regularity is averaged over.
 const REGULARITY_MEMORY: f32 = 32.0;
 
-/// Relative tolerance for a gap to be near the median. It exceeds the 20% jitter of common
-/// implants.
+/// Relative tolerance around the median gap. It exceeds the 20% jitter of common implants.
 const GAP_TOLERANCE: f32 = 0.35;
 
 impl PairState {
@@ -164,7 +148,6 @@ impl PairState {
         moments && self.median_gap.is_finite() && self.regularity.is_finite()
     }
 
-    /// Adds an event.
     pub fn add(&mut self, time: Timestamp, bytes: f32) {
         if self.count == 0 {
             self.first = time;

@@ -9,7 +9,6 @@ use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::{Dns, Flow};
 
-/// Remote administration ports.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 139, 445, 3389, 5985, 5986];
 
 /// Updates the flow windows and writes their values to `w`.

@@ -33,19 +33,15 @@ pub const GROUPS: usize = 64;
 /// An error from restoring a checkpoint entry.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// This build does not know the entry's kind.
     #[error("no state of kind {0} is known")]
     UnknownKind(u8),
-    /// A cross-shard entry was passed to a shard, or the reverse.
     #[error("{0:?} is state of another table")]
     WrongTable(StateKind),
-    /// The bytes cannot be unpacked.
     #[error("{0} packed bytes are no state")]
     Packing(usize),
     /// The entry has another version or cannot be decoded.
     #[error(transparent)]
     Codec(#[from] codec::Error),
-    /// The state violates its invariants.
     #[error("{0:?} with numbers that no events give")]
     Invalid(StateKind),
 }
@@ -70,9 +66,7 @@ pub enum StateKind {
     Repeats = 6,
     /// The sources that contact a destination.
     Destination = 7,
-    /// An account.
     Account = 8,
-    /// A source of logons.
     LogonSource = 9,
     /// The site-wide novelty rate of accounts.
     Novelty = 10,
@@ -109,7 +103,6 @@ impl StateKind {
         Self::Habits,
     ];
 
-    /// Returns the kind with the given discriminant.
     pub fn from_u8(number: u8) -> Option<Self> {
         Self::ALL.get(usize::from(number)).copied()
     }
@@ -134,10 +127,6 @@ pub struct StateEntry {
 }
 
 impl StateEntry {
-    /// Returns the entry's kind.
-    ///
-    /// # Errors
-    /// Returns [`Error::UnknownKind`] if this build does not know it.
     pub fn kind(&self) -> Result<StateKind, Error> {
         StateKind::from_u8(self.kind).ok_or(Error::UnknownKind(self.kind))
     }
@@ -153,7 +142,9 @@ pub(super) trait Checkpointed: Serialize + DeserializeOwned {
     const KIND: StateKind;
 
     /// Checks the invariants that scorers rely on. The state may come from another node.
-    fn is_valid(&self) -> bool;
+    fn is_valid(&self) -> bool {
+        true
+    }
 }
 
 /// Encodes `state` as its unpacked length followed by the packed bytes.
@@ -180,8 +171,7 @@ pub(super) fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Err
     if state.is_valid() { Ok(state) } else { Err(Error::Invalid(S::KIND)) }
 }
 
-/// Returns `true` if `history` is valid for the alphabet at this index of
-/// [`SourceState::histories`].
+/// Returns `true` if `history` fits the alphabet of [`SourceState::histories`]`[class]`.
 fn is_valid_history(history: &History, class: usize) -> bool {
     const ALPHABETS: [Token; super::source_state::TOKEN_CLASSES] = [
         tokens::FLOW_TOKENS,
@@ -223,16 +213,12 @@ impl Checkpointed for PairState {
 /// Defines a checkpointed state that wraps a window of distinct-count sketches.
 macro_rules! carried_sketches {
     ($($name:ident: $words:literal),*) => {$(
-        #[doc = concat!("Of the kind ", stringify!($name), ".")]
+        #[doc = concat!("The state of [`StateKind::", stringify!($name), "`].")]
         #[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
         pub(super) struct $name(pub(super) RotatingWindow<DistinctSketch<$words>>);
 
         impl Checkpointed for $name {
             const KIND: StateKind = StateKind::$name;
-
-            fn is_valid(&self) -> bool {
-                true
-            }
         }
     )*};
 }
@@ -245,18 +231,10 @@ pub(super) struct Repeats(pub(super) u32);
 
 impl Checkpointed for Repeats {
     const KIND: StateKind = StateKind::Repeats;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for DestinationState {
     const KIND: StateKind = StateKind::Destination;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for AccountState {
@@ -277,42 +255,22 @@ impl Checkpointed for Habits {
 
 impl Checkpointed for LogonSource {
     const KIND: StateKind = StateKind::LogonSource;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for FailureReports {
     const KIND: StateKind = StateKind::FailureReports;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for SiteNovelty {
     const KIND: StateKind = StateKind::Novelty;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for SiteHosts {
     const KIND: StateKind = StateKind::Site;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for Prevalence {
     const KIND: StateKind = StateKind::Prevalence;
-
-    fn is_valid(&self) -> bool {
-        true
-    }
 }
 
 impl Checkpointed for HostProfile {

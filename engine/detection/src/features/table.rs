@@ -1,5 +1,4 @@
-//! A bounded state table with 64-bit keys and CLOCK (second chance) eviction. Insertion, lookup and
-//! eviction are amortized O(1).
+//! A bounded state table with 64-bit keys and CLOCK (second chance) eviction, in amortized O(1).
 //!
 //! Every entry belongs to the tenant whose event created it. While one tenant holds more than half
 //! of a full table, only its entries are evicted, so a flood cannot flush the state of the others.
@@ -89,7 +88,6 @@ pub struct StateTable<V> {
     tenant_counts: Vec<u32>,
     /// The tenant that holds more than half of the capacity, if there is one.
     largest: u8,
-    /// Whether change tracking is enabled.
     tracks_changes: bool,
     /// Slots changed since the last checkpoint, in order of first change.
     changed: Vec<u32>,
@@ -136,8 +134,7 @@ impl<V: Default> StateTable<V> {
         self.index.contains_key(&key)
     }
 
-    /// Returns the state of `key`, inserting `fresh()` if it is absent. An evicted entry is passed
-    /// to `evict`.
+    /// Returns the state of `key`, inserting `fresh()` if absent. `evict` gets any evicted entry.
     pub fn entry(
         &mut self,
         key: u64,
@@ -254,11 +251,6 @@ impl<V: Default> StateTable<V> {
     pub fn is_empty(&self) -> bool {
         self.slots.is_empty()
     }
-
-    /// Returns the number of evictions since the losses were last taken.
-    pub fn evicted(&self) -> u64 {
-        self.losses.evicted
-    }
 }
 
 #[cfg(test)]
@@ -322,6 +314,6 @@ mod tests {
             table.touch(key);
         }
         assert_eq!(table.get(1).copied(), Some(100));
-        assert_eq!(table.evicted(), 99 + 1);
+        assert_eq!(table.take_losses().evicted, 99 + 1);
     }
 }

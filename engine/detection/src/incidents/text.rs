@@ -10,25 +10,12 @@ use text::number;
 /// Maximum number of actors named in a title. More would obscure the verb.
 const MAX_TITLE_ACTORS: usize = 3;
 
-/// Returns an incident's primary finding. Classified findings rank above anomalies, then by
-/// severity and score.
+/// Returns the primary finding: classified before anomalous, then by severity and score.
 pub(super) fn primary_finding<'a>(findings: &[&'a Finding]) -> &'a Finding {
-    let mut best = findings[0];
-    for &t in findings {
-        let rank = |t: &Finding| {
-            (
-                t.class != FindingClass::Anomaly,
-                t.severity,
-                score_key(t.score),
-                t.count,
-                Reverse(t.id),
-            )
-        };
-        if rank(t) > rank(best) {
-            best = t;
-        }
-    }
-    best
+    let rank = |t: &Finding| {
+        (t.class != FindingClass::Anomaly, t.severity, score_key(t.score), t.count, Reverse(t.id))
+    };
+    findings.iter().fold(findings[0], |best, &t| if rank(t) > rank(best) { t } else { best })
 }
 
 /// Converts a score to an integer with the same ordering.
@@ -45,12 +32,15 @@ fn plural(n: u64, one: &str) -> String {
     if n == 1 { format!("1 {one}") } else { format!("{} {one}s", number(n)) }
 }
 
-/// Returns the findings' classes in catalogue order. Anomaly is included only if it is the sole
-/// class.
+/// Returns the findings' classes in catalogue order, omitting `Anomaly` if there are others.
 fn classes(findings: &[&Finding]) -> Vec<FindingClass> {
     let all: BTreeSet<FindingClass> = findings.iter().map(|t| t.class).collect();
     let named: Vec<_> = all.iter().copied().filter(|&c| c != FindingClass::Anomaly).collect();
     if named.is_empty() { all.into_iter().collect() } else { named }
+}
+
+fn class_list(findings: &[&Finding]) -> String {
+    classes(findings).into_iter().map(class_phrase).collect::<Vec<_>>().join(", ")
 }
 
 fn class_phrase(c: FindingClass) -> &'static str {
@@ -119,8 +109,7 @@ fn subject(e: &Entity) -> String {
     }
 }
 
-/// Returns the most frequent rule among the most severe findings, so that it matches the displayed
-/// severity.
+/// Returns the most frequent rule of the most severe findings, to match the displayed severity.
 fn top_rule(findings: &[&Finding]) -> Option<Text> {
     let mut seen: BTreeMap<&Text, u64> = BTreeMap::new();
     let worst = findings.iter().map(|t| t.severity).max();
@@ -135,7 +124,7 @@ fn top_rule(findings: &[&Finding]) -> Option<Text> {
 fn internal_title(entity: &Entity, findings: &[&Finding]) -> String {
     let name = subject(entity);
     let classes = classes(findings);
-    let list = classes.iter().map(|&c| class_phrase(c)).collect::<Vec<_>>().join(", ");
+    let list = class_list(findings);
     let reached = super::target_counts(findings.iter().copied());
     // A finding stores a limited number of targets, so the count may be a lower bound.
     let more = findings.iter().any(|t| t.targets.overflow > 0);
@@ -188,9 +177,8 @@ fn verb_phrase(family: ClassFamily, many: bool, findings: &[&Finding]) -> (Strin
             (format!("{guess} {service_prefix}credentials"), " on ")
         }
         ClassFamily::Compromise => {
-            let list: Vec<_> = classes(findings).into_iter().map(class_phrase).collect();
             let take = if many { "take" } else { "takes" };
-            (format!("{take} part in {}", list.join(", ")), " with ")
+            (format!("{take} part in {}", class_list(findings)), " with ")
         }
         ClassFamily::Misuse => {
             (format!("act{s} unlike {}", if many { "themselves" } else { "itself" }), " on ")
@@ -200,29 +188,21 @@ fn verb_phrase(family: ClassFamily, many: bool, findings: &[&Finding]) -> (Strin
             (format!("trigger{s} {name}"), " against ")
         }
         ClassFamily::Unusual => (format!("behave{s} unusually"), " towards "),
-        ClassFamily::Intrusion => {
-            let list: Vec<_> = classes(findings).into_iter().map(class_phrase).collect();
-            (format!("show{s} signs of {}", list.join(", ")), " on ")
-        }
+        ClassFamily::Intrusion => (format!("show{s} signs of {}", class_list(findings)), " on "),
     }
 }
 
 /// Formats the actors as a count such as `240 hosts`, or by name if there is only one.
 fn describe_actors(actors: &[(&Entity, u64)]) -> String {
+    let count = actors.len() as u64;
     match actors {
         [(one, _)] => one.to_string(),
-        _ => {
-            let kind = match actors.first().map(|a| a.0) {
-                Some(e) if actors.iter().all(|a| a.0.kind() == e.kind()) => match e {
-                    Entity::Host(_) => "host",
-                    Entity::User(_) => "account",
-                    Entity::Source(_) => "log",
-                },
-                _ => "entity",
-            };
-            let n = actors.len() as u64;
-            if kind == "entity" { format!("{} entities", number(n)) } else { plural(n, kind) }
-        }
+        [(first, _), ..] if actors.iter().all(|a| a.0.kind() == first.kind()) => match first {
+            Entity::Host(_) => plural(count, "host"),
+            Entity::User(_) => plural(count, "account"),
+            Entity::Source(_) => plural(count, "log"),
+        },
+        _ => format!("{} entities", number(count)),
     }
 }
 
@@ -241,10 +221,8 @@ pub(super) fn title(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> Stri
     match &group.key {
         IncidentKey::Internal(e) => internal_title(e, ts),
         IncidentKey::Sweep(e) => {
-            let n =
-                super::target_counts(ts.iter().copied()).keys().filter(|h| h.is_internal()).count();
-            let list: Vec<_> = classes(ts).into_iter().map(class_phrase).collect();
-            format!("{e} reaches {}: {}", plural(n as u64, "internal host"), list.join(", "))
+            let hosts = plural(super::internal_targets(ts) as u64, "internal host");
+            format!("{e} reaches {hosts}: {}", class_list(ts))
         }
         IncidentKey::Attack(ClassFamily::Credentials, victim)
             if actors.iter().all(|a| matches!(a.0, Entity::User(_))) =>

@@ -21,8 +21,7 @@ pub(super) enum Condition {
     Missing { before: f64 },
     /// The field is missing from a record kind that often has it.
     Vanished { before: f64 },
-    /// The value is outside `limits`. `seen` is the baseline range, and `now` the range of the
-    /// violations.
+    /// The value is outside `limits`. `seen` is the baseline's range and `now` the violations'.
     Outside { limits: (f64, f64), seen: (f64, f64), now: (f64, f64) },
     /// The value is outside the central 98% of the baseline.
     Shifted { low: f64, high: f64 },
@@ -55,21 +54,7 @@ pub(super) struct Check {
 /// minimum count. Daytime traffic has more query types than night traffic, and upgrades add a few.
 const VARIED_THRESHOLDS: (u64, u64) = (4, 20);
 
-/// Returns the estimated number of distinct values in `sketch`.
-fn distinct(sketch: &DistinctSketch<16>) -> u64 {
-    sketch.union_estimate(&DistinctSketch::default()).round() as u64
-}
-
 impl Check {
-    pub const fn new(
-        bit: usize,
-        field: Option<Text>,
-        condition: Condition,
-        rate: RateDetector,
-    ) -> Self {
-        Self { bit, field, condition, rate, issue: None }
-    }
-
     /// Returns whether `reading` is a violation, or `None` if the check does not apply to it.
     pub fn is_violation(&mut self, reading: Reading) -> Option<bool> {
         let case = match (&mut self.condition, reading) {
@@ -116,7 +101,6 @@ impl Check {
         }
     }
 
-    /// Clears the statistics of earlier violations.
     fn reset_violations(&mut self) {
         match &mut self.condition {
             Condition::Outside { now, .. } => *now = (f64::INFINITY, f64::NEG_INFINITY),
@@ -131,7 +115,7 @@ impl Check {
         match &self.condition {
             Condition::Varied { known, new } => {
                 !self.rate.is_idle()
-                    && distinct(new)
+                    && new.estimate().round() as u64
                         >= (known.len() as u64 * VARIED_THRESHOLDS.0).max(VARIED_THRESHOLDS.1)
             }
             _ => true,
@@ -141,10 +125,9 @@ impl Check {
     /// Observes one record and updates the check's issue, if it has one.
     #[inline]
     pub fn observe(&mut self, case: bool, observation: &Observation, issues: &mut IssueLog) {
-        if !case && self.rate.is_idle() {
-            return;
+        if case || !self.rate.is_idle() {
+            self.count(case, observation, issues);
         }
-        self.count(case, observation, issues);
     }
 
     fn count(&mut self, case: bool, observation: &Observation, issues: &mut IssueLog) {
@@ -170,9 +153,10 @@ impl Check {
             },
             Condition::Shifted { low, high } => QualityChange::Shifted { low: *low, high: *high },
             Condition::Constant { before, .. } => QualityChange::Constant { before: *before },
-            Condition::Varied { known, new } => {
-                QualityChange::Varied { before: known.len() as u64, new: distinct(new) }
-            }
+            Condition::Varied { known, new } => QualityChange::Varied {
+                before: known.len() as u64,
+                new: new.estimate().round() as u64,
+            },
             Condition::Replaced { known } => QualityChange::Replaced { before: known.len() as u64 },
             Condition::Backwards { usual, max, .. } => {
                 QualityChange::Backwards { seconds: *max, usual: *usual }
@@ -189,14 +173,11 @@ fn repeats_last(last: &mut u64, value: u64) -> bool {
 /// The issues of one source, at most [`MAX_ISSUES`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct IssueLog {
-    /// In reporting order.
     pub reported: Vec<QualityIssue>,
-    /// Number of issues dropped because the list was full.
     pub dropped: u64,
 }
 
-/// Maximum number of issues stored per source, more than anyone reads. Further issues are only
-/// counted.
+/// Issues stored per source, more than anyone reads. Further ones are only counted.
 pub(super) const MAX_ISSUES: usize = 64;
 
 impl IssueLog {
@@ -210,8 +191,7 @@ impl IssueLog {
         Some(self.reported.len() - 1)
     }
 
-    /// Applies the outcome of an observation at `time`: opens a new issue, or updates the one at
-    /// `index`.
+    /// Applies an observation's outcome: opens a new issue, or updates the one at `index`.
     pub fn apply_outcome(
         &mut self,
         index: &mut Option<usize>,

@@ -17,16 +17,14 @@ const RECENT_ENTITIES: usize = 16;
 /// machines are still monitored, and one flood does not dominate.
 const MAX_SKIPPED: u32 = 8;
 
-/// Number of observations after the baseline that are not sampled, so that small logs get full
-/// coverage.
+/// Observations after the baseline that are not sampled, so that small logs get full coverage.
 const UNSAMPLED_OBSERVATIONS: u64 = 10_000;
 
 /// After that, one record in this many is observed. A sample reveals any widespread corruption and
 /// keeps the overhead within 2% of the pipeline's cost.
 const SAMPLE_INTERVAL: u64 = 8;
 
-/// Number of records that the source must deliver while a class is silent before the silence is
-/// reported.
+/// A class is reported as silent only after its source has delivered this many other records.
 const MIN_RECORDS_DURING_SILENCE: u64 = 1_000;
 
 #[derive(Clone, Debug)]
@@ -210,8 +208,7 @@ impl ClassMonitor {
         false
     }
 
-    /// Returns an issue if the class stopped long before its source, which has `records` records up
-    /// to `latest`.
+    /// Reports a class that stopped long before its source, which has `records` up to `latest`.
     pub fn silence_issue(&self, records: u64, latest: Timestamp) -> Option<QualityIssue> {
         let last = self.clock.latest?;
         let seconds = latest.since(last);
@@ -239,28 +236,22 @@ pub(super) fn report_gap(
     issues: &mut IssueLog,
 ) {
     let seconds = to.since(from);
-    match index.and_then(|n| issues.reported.get_mut(n)) {
-        Some(issue) => {
-            issue.cases += 1;
-            (issue.last, issue.until) = (to, Some(to));
-            if let QualityChange::Gap { seconds: longest, .. } = &mut issue.change {
-                *longest = longest.max(seconds);
-            }
+    if let Some(issue) = index.and_then(|n| issues.reported.get_mut(n)) {
+        issue.cases += 1;
+        (issue.last, issue.until) = (to, Some(to));
+        if let QualityChange::Gap { seconds: longest, .. } = &mut issue.change {
+            *longest = longest.max(seconds);
         }
-        None => {
-            let change = QualityChange::Gap { seconds, usual };
-            let (since, last, until) = (from, to, Some(to));
-            let issue = QualityIssue {
-                class,
-                field: None,
-                change,
-                since,
-                last,
-                until,
-                looked_at: 1,
-                cases: 1,
-            };
-            *index = issues.add(issue);
-        }
+        return;
     }
+    *index = issues.add(QualityIssue {
+        class,
+        field: None,
+        change: QualityChange::Gap { seconds, usual },
+        since: from,
+        last: to,
+        until: Some(to),
+        looked_at: 1,
+        cases: 1,
+    });
 }

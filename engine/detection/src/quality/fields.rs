@@ -145,8 +145,7 @@ pub(super) enum Reading {
     Amount(f64),
     /// The hash of a value from a vocabulary that the sensor defines.
     Category(u64),
-    /// The hash of a name from the traffic, such as a host, account or program. New names are
-    /// normal.
+    /// The hash of a host, account, program or other name from the traffic. New ones are normal.
     Name(u64),
 }
 
@@ -157,9 +156,12 @@ pub(super) struct Readings {
     pub kind: u64,
     /// Presence mask: typed fields by index, then untyped fields from [`FIRST_EXTRA`].
     pub present: u64,
-    /// The values of the typed fields.
     pub values: [Reading; MAX_TYPED_FIELDS],
     filled: usize,
+}
+
+fn hash_non_empty(text: Option<&Text>) -> Option<u64> {
+    text.filter(|text| !text.is_empty()).map(|text| hash_bytes(text.as_bytes()))
 }
 
 impl Readings {
@@ -198,17 +200,11 @@ impl Readings {
     }
 
     fn category(&mut self, text: Option<&Text>) {
-        self.push(
-            text.filter(|t| !t.is_empty())
-                .map_or(Reading::Absent, |t| Reading::Category(hash_bytes(t.as_bytes()))),
-        );
+        self.push(hash_non_empty(text).map_or(Reading::Absent, Reading::Category));
     }
 
     fn name(&mut self, text: Option<&Text>) {
-        self.push(
-            text.filter(|t| !t.is_empty())
-                .map_or(Reading::Absent, |t| Reading::Name(hash_bytes(t.as_bytes()))),
-        );
+        self.push(hash_non_empty(text).map_or(Reading::Absent, Reading::Name));
     }
 
     fn count(&mut self, count: Option<u64>) {
@@ -238,12 +234,9 @@ impl Readings {
             Body::Tls(tls) => self.tls(tls),
             Body::Authentication(a) => {
                 self.push(Reading::Category(a.activity as u64));
-                let known = a.outcome != AuthOutcome::Unknown;
-                self.push(if known {
-                    Reading::Category(a.outcome as u64)
-                } else {
-                    Reading::Absent
-                });
+                let is_known = a.outcome != AuthOutcome::Unknown;
+                let outcome = Reading::Category(a.outcome as u64);
+                self.push(if is_known { outcome } else { Reading::Absent });
                 self.category(a.service.as_ref());
                 self.category(a.method.as_ref());
                 self.amount(Some(f64::from(a.attempts)));

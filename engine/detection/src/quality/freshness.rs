@@ -13,8 +13,7 @@ const GAP_FACTOR: f64 = 10.0;
 /// Shortest reported gap, in seconds. Shorter gaps are not worth investigating.
 const MIN_GAP_SECONDS: f64 = 300.0;
 
-/// Number of records needed to confirm a forward jump, or to confirm that the records ahead were
-/// strays.
+/// Records needed to confirm either a forward jump or that the records ahead were strays.
 const CONFIRMATIONS: u32 = 8;
 
 /// Seconds by which a confirming record may precede the first record after a jump. Sensors write
@@ -54,8 +53,7 @@ pub(super) struct EventClock {
 }
 
 impl EventClock {
-    /// Returns the gap length in seconds above which a gap is reported. It is infinite until the
-    /// baseline is complete.
+    /// Returns the seconds above which a gap is reported: infinite until the baseline is complete.
     pub fn limit(&self) -> f64 {
         if self.records <= REFERENCE_SIZE as u64 {
             return f64::INFINITY;

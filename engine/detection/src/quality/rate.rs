@@ -40,20 +40,16 @@ struct Bet {
 pub(super) struct ViolationRun {
     /// Time of the first violation.
     pub since: Timestamp,
-    /// Number of observations.
     pub seen: u64,
-    /// Number of violations.
     pub cases: u64,
 }
 
 /// The outcome of one observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RateOutcome {
-    /// No alarm.
     Quiet,
     /// The rate has become too high.
     Alarm(ViolationRun),
-    /// The alarm continues.
     Ongoing,
     /// The rate is within tolerance again.
     Recovered,
@@ -79,33 +75,25 @@ impl RateDetector {
     /// observations on average.
     pub fn new(tolerated: f64, threshold: f64, breadth: usize) -> Self {
         let p = tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1);
-        Self::with_rates(
-            p,
-            ALTERNATIVES.map(|step| p + (1.0 - p) * step).to_vec(),
-            threshold,
-            breadth,
-        )
+        let rates = ALTERNATIVES.map(|step| p + (1.0 - p) * step);
+        Self::with_rates(p, &rates, threshold, breadth)
     }
 
     /// Like `new`, but detects only a rate of 1.
     pub fn for_constant(tolerated: f64, threshold: f64, breadth: usize) -> Self {
-        Self::with_rates(
-            tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1),
-            vec![1.0],
-            threshold,
-            breadth,
-        )
+        let p = tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1);
+        Self::with_rates(p, &[1.0], threshold, breadth)
     }
 
-    fn with_rates(p: f64, rates: Vec<f64>, threshold: f64, breadth: usize) -> Self {
-        let bet = |q: f64| Bet {
+    fn with_rates(p: f64, rates: &[f64], threshold: f64, breadth: usize) -> Self {
+        let bet = |&q: &f64| Bet {
             case: q / p,
             other: (1.0 - q) / (1.0 - p),
             wealth: 1.0,
             run: ViolationRun::default(),
         };
         Self {
-            bets: rates.into_iter().map(bet).collect(),
+            bets: rates.iter().map(bet).collect(),
             tolerated: p,
             threshold,
             breadth: breadth.clamp(1, MIN_ENTITIES),

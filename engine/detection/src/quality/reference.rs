@@ -17,8 +17,7 @@ const MAX_KINDS: usize = 64;
 const REQUIRED_SHARE: f64 = 0.98;
 /// Fraction of a kind's records that must have a field for it to be frequent.
 const FREQUENT_SHARE: f64 = 0.1;
-/// Minimum number of records of a kind for its required fields, and for its frequent fields, to be
-/// checked.
+/// Records of a kind needed to check its required fields, and to check its frequent fields.
 const MIN_KIND_RECORDS: (u32, u32) = (20, 100);
 
 /// Violation rates that are always tolerated, because lower rates are not worth investigating.
@@ -28,13 +27,11 @@ const VARIED: f64 = 0.02;
 const SHIFTED: f64 = 0.5;
 const REPLACED: f64 = 0.5;
 const BACKWARDS: f64 = 0.01;
-/// Tolerated probability that a value repeats the previous one. About 400 equal values in a row
-/// raise an alarm.
+/// Tolerated probability of repeating the previous value. About 400 in a row raise an alarm.
 const CONSTANT: f64 = 0.95;
 /// Multiple of the baseline's upper bound that is tolerated.
 const TOLERANCE_FACTOR: f64 = 3.0;
-/// A frequent field has vanished when its presence falls to this fraction of its lowest baseline
-/// rate.
+/// A frequent field has vanished when it falls to this fraction of its lowest baseline rate.
 const VANISHED: f64 = 0.25;
 
 /// Maximum cardinality at which a field's values are tracked individually.
@@ -83,8 +80,7 @@ pub(super) struct BaselineBuilder {
 /// The shapes and checks derived from a baseline.
 pub(super) struct Baseline {
     pub shapes: Vec<(u64, Shape)>,
-    /// The shape assumed for an unknown kind: only the kind-determining fields, one of which may be
-    /// missing.
+    /// The shape of an unknown kind: only the kind-determining fields, one of which may be missing.
     pub other: Shape,
     pub checks: Vec<Check>,
     pub names: Vec<Text>,
@@ -163,7 +159,6 @@ impl BaselineBuilder {
         self.entities.insert(entity);
     }
 
-    /// Returns `true` once the baseline has enough observations.
     pub const fn is_complete(&self) -> bool {
         self.records >= REFERENCE_SIZE
     }
@@ -200,7 +195,7 @@ impl BaselineBuilder {
                 }
                 _ => RateDetector::new(tolerated, threshold, breadth),
             };
-            Check::new(bit, self.name(bit), condition, rate)
+            Check { bit, field: self.name(bit), condition, rate, issue: None }
         });
         let other = self.shape(&KindStats::new());
         Baseline { checks: checks.collect(), shapes, other, names: self.names.clone() }
@@ -278,13 +273,9 @@ impl BaselineBuilder {
             seen: (low, high),
             now: (f64::INFINITY, f64::NEG_INFINITY),
         };
-        // Among exchangeable values, a new one is the maximum with probability 1/(n + 1), and
-        // likewise the minimum.
-        conditions.push((
-            bit,
-            condition,
-            (TOLERANCE_FACTOR * 2.0 / (all.len() + 1) as f64).max(OUTSIDE),
-        ));
+        // A new exchangeable value is the maximum with probability 1/(n + 1), as for the minimum.
+        let tolerated = (TOLERANCE_FACTOR * 2.0 / (all.len() + 1) as f64).max(OUTSIDE);
+        conditions.push((bit, condition, tolerated));
         if !self.has_few_entities() {
             let edge = all.len() / 100;
             let (low, high) = (all[edge], all[all.len() - 1 - edge]);
@@ -321,7 +312,6 @@ impl BaselineBuilder {
         }
     }
 
-    /// Adds the event time checks.
     fn add_time_checks(&self, conditions: &mut Vec<(usize, Condition, f64)>) {
         let limit = (self.behind * RANGE_FACTORS.0).max(MIN_LAG_SECONDS);
         let condition = Condition::Backwards { limit, usual: self.behind, max: 0.0 };

@@ -9,7 +9,7 @@ use domain::limits::LATE_SECONDS;
 use rsigma_eval::correlation::{WindowDecision, apply_window_open};
 use rsigma_eval::{CompiledCorrelation, CorrelationAction, Event, GroupKey, WindowState};
 use rsigma_parser::{CorrelationType, WindowMode};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 /// Maximum number of groups across all correlations. At about 200 bytes per group, a flood of
 /// sources takes about 15 MB. See `evict_if_full` for the eviction policy.
@@ -29,7 +29,6 @@ pub const MAX_GROUP_ENTRIES: usize = 65_536;
 /// Counts of correlation state discarded to stay within the limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CorrelationLosses {
-    /// Groups evicted.
     pub groups: u64,
     /// Oldest entries dropped from full groups, where that can change the result.
     pub entries: u64,
@@ -120,10 +119,7 @@ impl CorrelationStates {
         let timeline = group.timeline(correlation, secs, &mut self.losses.resets);
         let fired = timeline.step(correlation, key, event, secs, &mut self.losses.entries);
         self.entries = self.entries + group.entries() - before;
-        fired.map(|value| FiredCorrelation {
-            value,
-            group: group_key.to_pairs(&correlation.group_by),
-        })
+        Some(FiredCorrelation { value: fired?, group: group_key.to_pairs(&correlation.group_by) })
     }
 
     /// If a limit is reached, evicts half the groups of the largest correlations, so that a flood
@@ -147,9 +143,8 @@ impl CorrelationStates {
         by_correlation.values_mut().for_each(|(_, ranks)| ranks.sort_unstable());
         let before = self.groups.len();
         self.groups.retain(|(index, _), group| {
-            by_correlation
-                .get(index)
-                .is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
+            let ranks = by_correlation.get(index);
+            ranks.is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
         });
         self.losses.groups += (before - self.groups.len()) as u64;
         self.entries = self.groups.values().map(CorrelationGroup::entries).sum();
@@ -289,16 +284,14 @@ fn len(window: &WindowState) -> usize {
     match window {
         WindowState::EventCount { timestamps } => timestamps.len(),
         WindowState::ValueCount { entries } => entries.len(),
-        WindowState::Temporal { rule_hits } => {
-            rule_hits.values().map(std::collections::VecDeque::len).sum()
-        }
+        WindowState::Temporal { rule_hits } => rule_hits.values().map(VecDeque::len).sum(),
         WindowState::NumericAgg { entries } => entries.len(),
     }
 }
 
 /// Drops the oldest entries beyond `limit` and returns their number.
 fn truncate_window(window: &mut WindowState, limit: usize) -> u64 {
-    fn truncate<T>(entries: &mut std::collections::VecDeque<T>, limit: usize) -> u64 {
+    fn truncate<T>(entries: &mut VecDeque<T>, limit: usize) -> u64 {
         let over = entries.len().saturating_sub(limit);
         entries.drain(..over);
         over as u64

@@ -66,8 +66,7 @@ fn truncate_with_hash(text: &str) -> Text {
     Text::from(format!("{start}#{:016x}", hash_bytes(text.as_bytes())))
 }
 
-/// The data that correlations need from one event. Rules and fields are indices into the
-/// [`RuleSet`].
+/// The data that correlations need from one event. Indices refer to the [`RuleSet`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CorrelationInput {
     pub time: Timestamp,
@@ -82,13 +81,9 @@ pub struct CorrelationInput {
 /// Counters and gauges of a [`Correlator`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CorrelatorCounts {
-    /// Number of inputs received.
     pub inputs: u64,
-    /// Number of hits emitted.
     pub hits: u64,
-    /// Current number of groups.
     pub groups: usize,
-    /// Current number of window entries.
     pub entries: usize,
     /// Groups evicted because there were too many.
     pub evicted_groups: u64,
@@ -154,16 +149,11 @@ impl Correlator {
         let mut by_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
         for (index, correlation) in set.correlations.iter().enumerate() {
             for key in &correlation.compiled.rule_refs {
-                match (key.strip_prefix('r'), key.strip_prefix('c')) {
-                    (Some(rule), _) => {
-                        let rule = rule.parse().unwrap_or(u32::MAX);
-                        by_rule.entry(rule).or_default().push(index as u16);
-                    }
-                    (_, Some(lower)) => {
-                        let lower = lower.parse().unwrap_or(u16::MAX);
-                        by_correlation.entry(lower).or_default().push(index as u16);
-                    }
-                    _ => {}
+                if let Some(rule) = key.strip_prefix('r') {
+                    by_rule.entry(rule.parse().unwrap_or(u32::MAX)).or_default().push(index as u16);
+                } else if let Some(lower) = key.strip_prefix('c') {
+                    let lower = lower.parse().unwrap_or(u16::MAX);
+                    by_correlation.entry(lower).or_default().push(index as u16);
                 }
             }
         }

@@ -47,9 +47,7 @@ pub struct Diagnosis {
     pub source: String,
     /// The record's log source, in Sigma terms.
     pub record_source: String,
-    /// Whether the two log sources match.
     pub source_holds: bool,
-    /// The rule's named selections.
     pub selections: Vec<SelectionResult>,
     /// The condition's source text.
     pub condition: String,
@@ -61,7 +59,6 @@ pub struct Diagnosis {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SelectionResult {
     pub name: String,
-    /// Whether the record matches the selection.
     pub holds: bool,
     /// The selection's items. Only the closest of several alternatives is included.
     pub items: Vec<ItemResult>,
@@ -77,13 +74,11 @@ pub struct ItemResult {
     pub field: Option<String>,
     /// The record's value, if it has the field.
     pub value: Option<String>,
-    /// Whether the value matches.
     pub holds: bool,
 }
 
 impl RuleDiagnoser {
-    /// Prepares the rule with the given ID or title from a rule file. Returns `None` if it is
-    /// missing or fails to load.
+    /// Prepares the rule with this ID or title. Returns `None` if it is missing or fails to load.
     pub fn from_yaml(yaml: &str, rule: &str) -> Option<Self> {
         let named = |r: &SigmaRule| r.id.as_deref() == Some(rule) || r.title == rule;
         let rule = parse_sigma_yaml(yaml).ok()?.rules.into_iter().find(named)?;
@@ -107,17 +102,14 @@ impl RuleDiagnoser {
 
     /// Scores how nearly the record matches, for finding the closest record.
     pub fn closeness(&self, view: &EventView<'_>) -> f32 {
-        let fractions: BTreeMap<&str, f32> = self
-            .selections
-            .iter()
-            .map(|(name, part)| (name.as_str(), part.match_fraction(view)))
-            .collect();
+        let parts = self.selections.iter();
+        let fractions =
+            parts.map(|(name, part)| (name.as_str(), part.match_fraction(view))).collect();
         let best =
             self.conditions.iter().map(|c| condition_fraction(c, &fractions)).fold(0.0, f32::max);
         if self.matches_source(view) { best + SOURCE_BONUS } else { best }
     }
 
-    /// Diagnoses the rule against one record.
     pub fn diagnose(&self, view: &EventView<'_>) -> Diagnosis {
         let mut fractions = BTreeMap::new();
         let mut selections = Vec::new();
@@ -317,15 +309,11 @@ fn collect_failures(
         ConditionExpr::Identifier(name) => because.push(format!("{name} does not hold")),
         ConditionExpr::Selector { .. } => because.push(format!("{condition} does not hold")),
         ConditionExpr::Not(part) => {
-            let holds = |(_, share): &(&str, f32)| *share >= 1.0;
-            let names: Vec<&str> = match &**part {
-                ConditionExpr::Selector { pattern, .. } => selected(fractions, pattern)
-                    .into_iter()
-                    .filter(holds)
-                    .map(|(name, _)| name)
-                    .collect(),
-                _ => Vec::new(),
-            };
+            let mut names = Vec::new();
+            if let ConditionExpr::Selector { pattern, .. } = &**part {
+                let matching = selected(fractions, pattern).into_iter().filter(|s| s.1 >= 1.0);
+                names.extend(matching.map(|(name, _)| name));
+            }
             let subject = if names.is_empty() { part.to_string() } else { names.join(" and ") };
             because.push(format!("{subject} holds, which the condition excludes"));
         }

@@ -15,6 +15,7 @@ use rsigma_eval::EventValue;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::fmt::Write;
+use std::str::Utf8Error;
 
 /// Maximum length of an IPv6 address as text (RFC 4291, with an embedded IPv4 address).
 const MAX_ADDRESS_LEN: usize = 45;
@@ -64,8 +65,7 @@ pub struct EventView<'a> {
 }
 
 impl<'a> EventView<'a> {
-    /// Creates a view of `event` with its window values and raw record. `raw` is empty if
-    /// unavailable.
+    /// `raw` is the raw record, or empty if unavailable.
     pub const fn new(event: &'a Event, window: &'a WindowValues, raw: &'a [u8]) -> Self {
         let (src, dst) = (OnceCell::new(), OnceCell::new());
         Self { event, window, raw, src, dst, spaces: OnceCell::new(), texts: OnceCell::new() }
@@ -81,18 +81,14 @@ impl<'a> EventView<'a> {
 
     /// Returns the raw record up to its first invalid UTF-8 byte.
     pub fn raw_text(&self) -> &'a str {
-        match std::str::from_utf8(self.raw) {
-            Ok(text) => text,
-            Err(e) => std::str::from_utf8(&self.raw[..e.valid_up_to()]).unwrap_or_default(),
-        }
+        let valid = |e: Utf8Error| std::str::from_utf8(&self.raw[..e.valid_up_to()]);
+        std::str::from_utf8(self.raw).or_else(valid).unwrap_or_default()
     }
 
-    /// Returns the source's address or name.
     pub(super) fn src_text(&self) -> Option<EventValue<'_>> {
         host_text(self.event.src.as_ref(), &self.src)
     }
 
-    /// Returns the destination's address or name.
     pub(super) fn dst_text(&self) -> Option<EventValue<'_>> {
         host_text(self.event.dst.as_ref(), &self.dst)
     }

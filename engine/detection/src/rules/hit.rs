@@ -8,8 +8,7 @@ use serde_json::Value;
 /// Maximum number of fields per hit. Readers look at only a few, and hits are stored with verdicts.
 pub const MAX_HIT_FIELDS: usize = 12;
 
-/// Maximum number of characters per matched value: enough for the significant part of a command
-/// line.
+/// Maximum characters per matched value: enough for the significant part of a command line.
 pub const MAX_HIT_VALUE_CHARS: usize = 200;
 
 /// The metadata shared by all hits of a rule.
@@ -24,8 +23,7 @@ pub struct HitTemplate {
 }
 
 impl HitTemplate {
-    /// Creates a template from a rule's metadata. Sigma defines no default level, so a missing
-    /// level is informational.
+    /// Sigma defines no default level, so a missing level is informational.
     pub fn new(id: Option<&str>, title: &str, level: Option<Level>, tags: &[String]) -> Self {
         Self {
             id: id.unwrap_or(title).into(),
@@ -42,7 +40,6 @@ impl HitTemplate {
         }
     }
 
-    /// Adds the rule's author and licence.
     pub fn with_credits(mut self, author: Option<&str>, license: Option<&str>) -> Self {
         let named = [("author", author), ("license", license)];
         self.credits =
@@ -50,7 +47,6 @@ impl HitTemplate {
         self
     }
 
-    /// Creates a hit of this rule.
     pub fn hit(&self, mut fields: Vec<(Text, Text)>, correlation: bool) -> RuleHit {
         fields.truncate(MAX_HIT_FIELDS);
         RuleHit {
@@ -76,11 +72,9 @@ fn technique(tags: &[String]) -> Option<Text> {
 /// sorting keeps hits deterministic.
 pub fn matched_fields(result: &EvaluationResult) -> Vec<(Text, Text)> {
     let Some(body) = result.as_detection() else { return Vec::new() };
-    let mut fields: Vec<(Text, Text)> = body
-        .matched_fields
-        .iter()
-        .map(|m| (Text::from(m.field.as_str()), format_json(&m.value)))
-        .collect();
+    let matched = body.matched_fields.iter();
+    let mut fields: Vec<(Text, Text)> =
+        matched.map(|m| (m.field.as_str().into(), format_json(&m.value))).collect();
     fields.sort_unstable();
     fields.dedup();
     fields
@@ -103,12 +97,8 @@ pub fn format_number(f: f64) -> Text {
     truncate(text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// Truncates `text` to [`MAX_HIT_VALUE_CHARS`] characters.
 pub fn truncate(text: &str) -> Text {
-    match text.char_indices().nth(MAX_HIT_VALUE_CHARS) {
-        Some((end, _)) => text[..end].into(),
-        None => text.into(),
-    }
+    text.char_indices().nth(MAX_HIT_VALUE_CHARS).map_or(text, |(end, _)| &text[..end]).into()
 }
 
 #[cfg(test)]

@@ -113,8 +113,7 @@ fn frequency(test: &FieldTest, names: &FieldTable) -> u64 {
     }
 }
 
-/// Returns the least frequent set of tests of which one must hold for the prefilter to pass, or
-/// `None` if there is no such set.
+/// Returns the least frequent set of tests of which one must hold for the prefilter to pass.
 fn rarest<'g>(
     prefilter: &'g Prefilter,
     cost: &dyn Fn(&FieldTest) -> u64,
@@ -136,8 +135,7 @@ fn rarest<'g>(
 }
 
 impl RuleIndex {
-    /// Builds an index over the prefilters. With fewer than `min_patterns` patterns, every rule is
-    /// a candidate.
+    /// With fewer than `min_patterns` patterns, no index is built and every rule is a candidate.
     pub fn new(mut prefilters: Vec<Prefilter>, min_patterns: usize) -> Self {
         let mut always = vec![0; prefilters.len().div_ceil(64)];
         let floors = prefilters.iter().map(Prefilter::floor).collect();
@@ -211,8 +209,7 @@ impl IndexedField {
         Self {
             field,
             path: path.into(),
-            // Without an automaton, assume that every pattern may occur and let the prefilters
-            // compare.
+            // Without an automaton, every pattern may occur and the prefilters compare.
             automaton: automaton.ok().filter(|_| !patterns.is_empty()),
             has_triggers: false,
             by_text: vec![Vec::new(); patterns.len()],

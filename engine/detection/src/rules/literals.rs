@@ -11,11 +11,9 @@ const MAX_LITERALS: usize = 256;
 /// Maximum size of a character class that is expanded: enough for the digits.
 const MAX_CLASS_SIZE: usize = 10;
 
-/// Returns literals of which every match contains at least one, ignoring case. Returns `None` if
-/// there are none.
+/// Returns literals of which every match contains at least one, ignoring case.
 pub(super) fn required_literals(expression: &str) -> Option<Vec<String>> {
-    // Try byte classes first. Unicode classes dominate the parse time, and few expressions need
-    // them.
+    // Try byte classes first: Unicode classes dominate the parse time and are rarely needed.
     let bytes = ParserBuilder::new().unicode(false).utf8(false).build().parse(expression);
     let found = extract(&bytes.ok().or_else(|| regex_syntax::parse(expression).ok())?);
     (shortest(&found) > 0).then_some(found)

@@ -45,7 +45,6 @@ pub(super) struct LoadedRule {
     /// Whether the rule's hits are reported. A rule that only feeds correlations is silent,
     /// following Sigma's `generate`.
     pub emits: bool,
-    /// Whether any correlation refers to the rule.
     pub feeds: bool,
 }
 
@@ -299,30 +298,23 @@ fn order_correlations(
             }
             let own_names = [rule.id.clone(), rule.name.clone(), Some(rule.title.clone())];
             resolve(&mut rule, names);
-            match compile_correlation(&rule)
-                .map_err(|e| e.to_string())
-                .and_then(validate_correlation)
-            {
+            let compiled = compile_correlation(&rule).map_err(|e| e.to_string());
+            let compiled = match compiled.and_then(validate_correlation) {
+                Ok(compiled) => compiled,
                 Err(e) => {
                     let reason = format!("{}: {e}", rule.title);
                     loaded.problems.push(LoadProblem { file, reason, loaded: false });
+                    continue;
                 }
-                Ok(compiled) => {
-                    let key = correlation_key(loaded.correlations.len());
-                    for name in own_names.into_iter().flatten() {
-                        names.entry(name).or_insert_with(|| key.clone());
-                    }
-                    let id = rule.id.as_deref();
-                    let template = HitTemplate::new(id, &rule.title, rule.level, &rule.tags)
-                        .with_credits(rule.author.as_deref(), rule.license.as_deref());
-                    loaded.correlations.push(LoadedCorrelation {
-                        compiled,
-                        template,
-                        file,
-                        emits: true,
-                    });
-                }
+            };
+            let key = correlation_key(loaded.correlations.len());
+            for name in own_names.into_iter().flatten() {
+                names.entry(name).or_insert_with(|| key.clone());
             }
+            let template =
+                HitTemplate::new(rule.id.as_deref(), &rule.title, rule.level, &rule.tags)
+                    .with_credits(rule.author.as_deref(), rule.license.as_deref());
+            loaded.correlations.push(LoadedCorrelation { compiled, template, file, emits: true });
         }
         if pending.is_empty() || pending.len() == before {
             break;
@@ -354,11 +346,8 @@ fn resolve(rule: &mut CorrelationRule, names: &BTreeMap<String, String>) {
         reference.clone_from(&names[reference.as_str()]);
     }
     for alias in &mut rule.aliases {
-        let mapping = std::mem::take(&mut alias.mapping);
-        alias.mapping = mapping
-            .into_iter()
-            .map(|(name, field)| (names.get(&name).cloned().unwrap_or(name), field))
-            .collect();
+        let resolve = |(name, field)| (names.get::<String>(&name).cloned().unwrap_or(name), field);
+        alias.mapping = std::mem::take(&mut alias.mapping).into_iter().map(resolve).collect();
     }
     if let CorrelationCondition::Extended(expr) = &mut rule.condition {
         resolve_expression(expr, names);
@@ -380,8 +369,7 @@ fn resolve_expression(expr: &mut ConditionExpr, names: &BTreeMap<String, String>
     }
 }
 
-/// Silences the inputs of correlations, unless a correlation that refers to them sets `generate:
-/// true`.
+/// Silences the inputs of correlations, unless one of those correlations sets `generate: true`.
 fn set_generation(loaded: &mut LoadedRules) {
     let mut generate: BTreeMap<String, bool> = BTreeMap::new();
     for correlation in &loaded.correlations {

@@ -12,6 +12,7 @@ use super::taxonomy::{
 };
 use domain::event::Value;
 use domain::{Event, EventClass};
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 /// The product name under which a rule matches events from every product.
@@ -37,9 +38,11 @@ impl RuleSource {
 
     /// Returns `true` if any supported log can have this log source.
     fn is_supported(&self) -> bool {
-        let class = |c: &str| EventClass::ALL.into_iter().find(|class| class.name() == c);
         if self.product.as_deref() == Some(OWN_PRODUCT) {
-            return self.category.as_deref().is_none_or(|c| c == "any" || class(c).is_some());
+            return self
+                .category
+                .as_deref()
+                .is_none_or(|c| c == "any" || EventClass::parse(c).is_some());
         }
         self.product.as_deref().is_none_or(|p| PRODUCTS.contains(&p))
             && self.category.as_deref().is_none_or(|category| {
@@ -126,29 +129,18 @@ fn index_of(sorted: &[String], name: &str) -> usize {
     sorted.binary_search_by(|s| s.as_str().cmp(name)).unwrap_or(sorted.len())
 }
 
-fn sorted_unique(names: impl Iterator<Item = String>) -> Vec<String> {
-    let mut names: Vec<String> = names.collect();
-    names.sort_unstable();
-    names.dedup();
-    names
+fn sorted_unique<'n>(names: impl Iterator<Item = &'n str>) -> Vec<String> {
+    names.collect::<BTreeSet<_>>().into_iter().map(str::to_owned).collect()
 }
 
 impl Router {
     pub fn new(sources: Vec<RuleSource>) -> Self {
-        let products = sorted_unique(
-            sources
-                .iter()
-                .filter_map(|s| s.product.clone())
-                .chain(["linux", "windows"].map(str::to_owned)),
-        );
-        let services = sorted_unique(
-            sources
-                .iter()
-                .filter_map(|s| s.service.clone())
-                .chain(ALIASES.iter().map(|(service, _)| (*service).to_owned()))
-                .chain(ALIASES.iter().flat_map(|(_, names)| *names).map(|&s| s.to_owned()))
-                .chain(CHANNELS.iter().map(|(_, s)| (*s).to_owned())),
-        );
+        let products = sources.iter().filter_map(|s| s.product.as_deref());
+        let products = sorted_unique(products.chain(["linux", "windows"]));
+        let aliases = ALIASES.iter().flat_map(|(service, names)| names.iter().chain([service]));
+        let known = aliases.chain(CHANNELS.iter().map(|(_, service)| service));
+        let services = sources.iter().filter_map(|s| s.service.as_deref());
+        let services = sorted_unique(services.chain(known.map(|name| &**name)));
         let mut channels: Vec<(String, usize)> = CHANNELS
             .iter()
             .flat_map(|&(channel, s)| [(channel, s), (s, s)])
@@ -183,12 +175,8 @@ impl Router {
             let at = (row * (self.services.len() + 1) + service) * EventClass::ALL.len();
             return self.linux_routes[at + class as usize].get_or_init(|| {
                 let service = self.services.get(service).map_or("", String::as_str);
-                self.matching_sources(&Facets {
-                    product: "linux",
-                    service,
-                    class,
-                    kind: LINUX_FIELD_CATEGORIES[row].1,
-                })
+                let kind = LINUX_FIELD_CATEGORIES[row].1;
+                self.matching_sources(&Facets { product: "linux", service, class, kind })
             });
         }
         self.cell(index_of(&self.products, &event.origin.product), service, event.class())
@@ -229,12 +217,8 @@ impl Router {
     }
 
     fn matching_sources(&self, facets: &Facets<'_>) -> Box<[u16]> {
-        self.sources
-            .iter()
-            .enumerate()
-            .filter(|(_, source)| facets.matches(source))
-            .filter_map(|(i, _)| u16::try_from(i).ok())
-            .collect()
+        let matching = self.sources.iter().enumerate().filter(|(_, source)| facets.matches(source));
+        matching.filter_map(|(i, _)| u16::try_from(i).ok()).collect()
     }
 }
 
@@ -242,7 +226,7 @@ impl Router {
 pub(super) fn describe_source(event: &Event) -> String {
     let of_kinds = EVENT_ID_CATEGORIES.iter().flat_map(|(_, _, categories)| *categories);
     let of_classes = EventClass::ALL.into_iter().flat_map(class_categories);
-    let categories = sorted_unique(of_kinds.chain(of_classes).map(|&c| c.to_owned()));
+    let categories = sorted_unique(of_kinds.chain(of_classes).copied());
     let source_for = |category: &String| RuleSource {
         category: Some(category.clone()),
         ..RuleSource::default()

@@ -12,5 +12,4 @@ const FILES: (Files, Files) = include!(concat!(env!("OUT_DIR"), "/pack.rs"));
 /// All built-in rule files, in load order.
 pub const PACK: Files = FILES.0;
 
-/// All test case files.
 pub const CASES: Files = FILES.1;

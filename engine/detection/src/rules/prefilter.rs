@@ -20,7 +20,6 @@ use std::collections::HashMap;
 /// A conservative approximation of a rule's condition.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Prefilter {
-    /// The outcome is unknown.
     Unknown,
     All(Vec<Prefilter>),
     Any(Vec<Prefilter>),
@@ -34,8 +33,7 @@ pub(super) struct FieldTest {
     pub field: Field,
     pub path: Box<str>,
     pub check: ValueCheck,
-    /// Whether the check is equivalent to the rule's condition on the field, and not merely
-    /// necessary.
+    /// Whether the check is equivalent to the rule's condition, and not merely necessary.
     pub exact: bool,
     /// The test's position in the index, if it is indexed.
     pub slot: Option<IndexSlot>,
@@ -44,7 +42,6 @@ pub(super) struct FieldTest {
 /// A condition on a field's value. Strings are lowercase and are compared ignoring ASCII case.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum ValueCheck {
-    /// The field exists.
     Present,
     Equals(Box<str>),
     StartsWith(Box<str>),
@@ -54,7 +51,6 @@ pub(super) enum ValueCheck {
     AtLeast(f64),
     /// An upper bound, for both `lte` and `lt`.
     AtMost(f64),
-    /// Numeric equality.
     Is(f64),
     Bool(bool),
 }
@@ -290,6 +286,7 @@ fn from_keyword(value: &SigmaValue, field: &FieldSpec) -> Prefilter {
     loose(from_value("", value, field))
 }
 
+/// Builds a test that is necessary for the rule's condition.
 fn test(path: &str, check: ValueCheck) -> Prefilter {
     let field = Field::parse(path);
     Prefilter::Test(FieldTest { field, path: path.into(), check, exact: false, slot: None })
@@ -382,15 +379,10 @@ fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
 
 /// Expands an option into its `windash` variants, using only the ASCII dashes.
 fn dash_variants(text: &str) -> Vec<String> {
-    let (first, rest) = text.split_once('-').unwrap_or((text, ""));
-    if first.len() == text.len() {
-        return vec![text.to_owned()];
-    }
+    let Some((first, rest)) = text.split_once('-') else { return vec![text.to_owned()] };
     let rest = dash_variants(rest);
-    ["-", "/"]
-        .iter()
-        .flat_map(|dash| rest.iter().map(move |r| format!("{first}{dash}{r}")))
-        .collect()
+    let with_dash = |dash| rest.iter().map(move |rest| format!("{first}{dash}{rest}"));
+    ['-', '/'].into_iter().flat_map(with_dash).collect()
 }
 
 #[cfg(test)]

@@ -14,10 +14,8 @@ pub const MAX_PENDING_BATCHES: usize = 8_192;
 /// The reason why a part was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The batch was already released or abandoned.
     #[error("batch {0} was released already")]
     AlreadyReleased(u64),
-    /// The parts of a batch disagree on their total, or there are too many.
     #[error("batch {sequence} has {expected} parts, not {got}")]
     PartCount {
         sequence: u64,
@@ -71,11 +69,8 @@ impl<T> Resequencer<T> {
         if sequence < self.next {
             return Err(Error::AlreadyReleased(sequence));
         }
-        let batch = self.waiting.entry(sequence).or_insert_with(|| PendingBatch {
-            parts,
-            seen: 0,
-            items: Vec::new(),
-        });
+        let new = || PendingBatch { parts, seen: 0, items: Vec::new() };
+        let batch = self.waiting.entry(sequence).or_insert_with(new);
         if batch.parts != parts || batch.seen == parts {
             let got = parts.max(batch.seen + 1);
             return Err(Error::PartCount { sequence, expected: batch.parts, got });
@@ -98,7 +93,6 @@ impl<T> Resequencer<T> {
         }
     }
 
-    /// Returns the number of buffered batches.
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }

@@ -27,32 +27,18 @@ pub(super) enum Error {
 }
 
 /// Modifiers that have their own comparison semantics.
-const COMPARISONS: &[Modifier] = &[
-    Modifier::Re,
-    Modifier::Cidr,
-    Modifier::Exists,
-    Modifier::FieldRef,
-    Modifier::Gt,
-    Modifier::Gte,
-    Modifier::Lt,
-    Modifier::Lte,
-    Modifier::Minute,
-    Modifier::Hour,
-    Modifier::Day,
-    Modifier::Week,
-    Modifier::Month,
-    Modifier::Year,
-];
+const COMPARISONS: &[Modifier] = {
+    use Modifier::{
+        Cidr, Day, Exists, FieldRef, Gt, Gte, Hour, Lt, Lte, Minute, Month, Re, Week, Year,
+    };
+    &[Re, Cidr, Exists, FieldRef, Gt, Gte, Lt, Lte, Minute, Hour, Day, Week, Month, Year]
+};
 
 /// Modifiers that re-encode a value.
-const ENCODINGS: &[Modifier] = &[
-    Modifier::Base64,
-    Modifier::Base64Offset,
-    Modifier::Wide,
-    Modifier::Utf16,
-    Modifier::Utf16be,
-    Modifier::WindAsh,
-];
+const ENCODINGS: &[Modifier] = {
+    use Modifier::{Base64, Base64Offset, Utf16, Utf16be, Wide, WindAsh};
+    &[Base64, Base64Offset, Wide, Utf16, Utf16be, WindAsh]
+};
 
 /// Rewrites the detections of a rule or filter so that the engine evaluates them correctly.
 pub(super) fn normalize(detections: &mut Detections) -> Result<(), Error> {
@@ -86,8 +72,7 @@ fn normalize_detection(it: &mut Detection) -> Result<(), Error> {
     }
 }
 
-/// Splits an `'|all':` keyword list into one item per keyword, since they may occur in different
-/// values.
+/// Splits an `'|all':` list into one item per keyword, as they may occur in different values.
 fn split_all_keywords(keywords: DetectionItem) -> Vec<DetectionItem> {
     if keywords.field.name.is_some() || !keywords.field.has_modifier(Modifier::All) {
         return vec![keywords];

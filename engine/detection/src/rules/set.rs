@@ -73,21 +73,11 @@ fn correlated_fields(
             }
         }
     }
-    let names: Vec<&str> =
-        reads.iter().flatten().copied().collect::<BTreeSet<_>>().into_iter().collect();
-    let reads = reads
-        .iter()
-        .map(|read| {
-            let read: BTreeSet<&str> = read.iter().copied().collect();
-            names
-                .iter()
-                .enumerate()
-                .filter(|(_, name)| read.contains(*name))
-                .map(|(position, _)| position as u32)
-                .collect()
-        })
-        .collect();
-    (names.into_iter().map(Box::from).collect(), reads)
+    let names: BTreeSet<&str> = reads.iter().flatten().copied().collect();
+    let positions = |read: &Vec<&str>| {
+        (0u32..).zip(&names).filter(|(_, name)| read.contains(name)).map(|(at, _)| at).collect()
+    };
+    (names.iter().copied().map(Box::from).collect(), reads.iter().map(positions).collect())
 }
 
 /// A rule's static metadata.
@@ -97,10 +87,8 @@ pub struct RuleInfo<'s> {
     pub id: &'s str,
     pub title: &'s str,
     pub severity: Severity,
-    /// The ATT&CK technique.
     pub technique: Option<&'s str>,
     pub file: &'s str,
-    /// Whether the rule is a correlation.
     pub correlation: bool,
     /// The author and licence, if specified.
     pub credits: &'s [(Text, Text)],
@@ -146,8 +134,7 @@ impl std::fmt::Debug for RuleSet {
 }
 
 impl RuleSet {
-    /// Loads the built-in rules if `pack` is set, and the given `(name, YAML)` files. Invalid rules
-    /// are reported and skipped.
+    /// Loads `(name, YAML)` files, and the built-in rules if `pack` is set. Skips invalid rules.
     pub fn load(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
         if pack && files.is_empty() {
             let (set, problems) = Self::build(built_in_files(None), std::iter::empty());
@@ -179,11 +166,8 @@ impl RuleSet {
 
         let mut by_source: BTreeMap<RuleSource, SourceGroup> = BTreeMap::new();
         for (position, loaded) in (0u32..).zip(&rules) {
-            by_source
-                .entry(RuleSource::from_sigma(&loaded.rule.logsource))
-                .or_default()
-                .rules
-                .push(position);
+            let source = RuleSource::from_sigma(&loaded.rule.logsource);
+            by_source.entry(source).or_default().rules.push(position);
         }
         let (sources, groups) = by_source.into_iter().unzip();
         let set = Self {
@@ -221,8 +205,7 @@ impl RuleSet {
         self
     }
 
-    /// Returns a content hash of all rules, including the built-in ones. File names do not affect
-    /// it.
+    /// Returns a hash of all rules, including the built-in ones, but not of their file names.
     pub fn version(&self) -> &str {
         &self.version
     }
@@ -249,8 +232,7 @@ impl RuleSet {
         }
     }
 
-    /// Makes rules that only feed correlations report hits too, so that test cases can check each
-    /// rule alone.
+    /// Reports the hits of rules that only feed correlations, so that test cases can check them.
     #[must_use]
     pub fn with_all_hits(mut self) -> Self {
         self.rules.iter_mut().for_each(|rule| rule.emits = true);
@@ -303,8 +285,7 @@ impl RuleSet {
         self.rules().enumerate().filter(is_counted).map(|(_, rule)| rule)
     }
 
-    /// Returns the log sources that no supported log can match, each with its number of rules.
-    /// These rules never fire.
+    /// Returns the log sources that no supported log can match, with their numbers of rules.
     pub fn unsupported_sources(&self) -> Vec<(String, usize)> {
         let count = |(position, source): (usize, &RuleSource)| {
             (source.to_string(), self.groups[position].rules.len())
@@ -381,14 +362,11 @@ impl RuleSet {
             rules.iter().flat_map(|&r| self.reads[r as usize].iter().copied()).collect();
         indices.sort_unstable();
         indices.dedup();
-        let fields = indices
-            .into_iter()
-            .filter_map(|position| {
-                let at = position as usize;
-                let value = view.value(self.fields[at], &self.names[at])?;
-                Some((position, FieldValue::from_event_value(&value)?))
-            })
-            .collect();
-        CorrelationInput { time: view.event().time, rules, fields, hosts: None }
+        let fields = indices.into_iter().filter_map(|position| {
+            let at = position as usize;
+            let value = view.value(self.fields[at], &self.names[at])?;
+            Some((position, FieldValue::from_event_value(&value)?))
+        });
+        CorrelationInput { time: view.event().time, rules, fields: fields.collect(), hosts: None }
     }
 }

@@ -74,8 +74,7 @@ pub(super) const EVENT_ID_CATEGORIES: &[EventIdCategories] = &[
     ),
 ];
 
-/// Categories of other Linux records (auditd, sudo and cron), keyed by a field that only such
-/// records have.
+/// Categories of other Linux records (auditd, sudo, cron), keyed by a field unique to them.
 pub(super) const LINUX_FIELD_CATEGORIES: &[(&str, &[&str])] = &[
     ("CommandLine", &["process_creation"]),
     ("TargetFilename", &["file_event"]),

@@ -1,11 +1,9 @@
-//! Reads typed fields from an event. A field is `None` if the event's class lacks it or the record
-//! omits it.
+//! Reads typed fields from an event. A field is `None` if the class or the record lacks it.
 
 use super::event_view::EventView;
 use super::field::TypedField;
-use domain::event::AuthOutcome;
 use domain::event::{
-    AuthActivity, Authentication, Dns, ExternalAlert, Flow, Http, NetworkFile, Tls,
+    AuthOutcome, Authentication, Dns, ExternalAlert, Flow, Http, NetworkFile, Tls,
 };
 use domain::{Body, Severity, Text};
 use rsigma_eval::EventValue;
@@ -27,7 +25,6 @@ fn flag(b: Option<bool>) -> Option<EventValue<'static>> {
     b.map(EventValue::Bool)
 }
 
-/// Returns the value of a typed field.
 pub(super) fn typed_value<'v>(
     view: &'v EventView<'_>,
     typed: TypedField,
@@ -149,11 +146,7 @@ fn authentication_value(auth: &Authentication, typed: TypedField) -> Option<Even
         TypedField::AuthMethod => optional_text(auth.method.as_ref()),
         TypedField::InvalidUser => flag(Some(auth.invalid_user)),
         TypedField::Attempts => count(Some(u64::from(auth.attempts))),
-        TypedField::Activity => text(match auth.activity {
-            AuthActivity::Logon => "logon",
-            AuthActivity::Logoff => "logoff",
-            AuthActivity::Switch => "switch",
-        }),
+        TypedField::Activity => text(auth.activity.name()),
         TypedField::Client => optional_text(auth.client.as_ref()),
         TypedField::Server => optional_text(auth.server.as_ref()),
         _ => None,

@@ -74,8 +74,7 @@ impl RiskyAccounts {
         add(&mut entry.journeys, window.get(W::AuthTravelSpeed) > MAX_TRAVEL_SPEED);
     }
 
-    /// Returns `true` if there is room for an account with this risk, evicting a lower-risk account
-    /// if necessary.
+    /// Makes room for an account with this risk, if a lower-risk account can be evicted.
     fn make_room(&mut self, risk: f32) -> bool {
         if self.accounts.len() < MAX_ACCOUNTS {
             return true;

@@ -9,15 +9,13 @@ use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
-/// Maximum number of tracked devices, enough for a new office. Events from further devices are only
-/// counted.
+/// Maximum tracked devices, enough for a new office. Events from further ones are only counted.
 const MAX_DEVICES: usize = 4_096;
 
 /// Maximum number of events stored across all devices, more than anyone reads.
 const MAX_EVENTS: usize = 256;
 
-/// Tails up to this value are never unusual, regardless of the budget. A third of benign events
-/// reach it.
+/// Tails up to this value are never unusual under any budget: a third of benign events reach it.
 const MIN_UNUSUAL_TAIL: f32 = 0.5;
 
 /// A high-scoring event that was not flagged.
@@ -58,16 +56,14 @@ pub struct NewDeviceDigest {
     devices: BTreeMap<EntityId, (NewDevice, f64)>,
     /// Highest score first. Ties go to the earlier event.
     events: Vec<(EntityId, UnusualEvent)>,
-    /// The admission threshold of the digest that this one was last [drained
-    /// into](Self::drain_into).
+    /// The admission threshold of the target of the last [`Self::drain_into`].
     floor: f32,
     /// Number of events from devices that did not fit.
     pub dropped: u64,
 }
 
 impl NewDeviceDigest {
-    /// Returns `true` if the event's entity is a local device. External hosts are always new, so
-    /// they are excluded.
+    /// Returns `true` if the event's entity is a local device. External hosts are always new.
     pub fn is_local_device(event: &Event) -> bool {
         let local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
         match &event.src {

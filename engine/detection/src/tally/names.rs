@@ -27,13 +27,13 @@ fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
     let dst = || event.dst.as_ref().map(|dst| &dst.host);
     match (event.origin.product.as_str(), event.origin.service.as_str()) {
         // One end of a connection logged by Sysmon is the logging host.
-        ("windows", "sysmon") => match event.extra("Initiated")? {
-            Value::Bool(false) => Some((text("Computer")?, dst()?)),
-            Value::Text(no) if no.eq_ignore_ascii_case("false") => {
-                Some((text("Computer")?, dst()?))
-            }
-            _ => Some((text("Computer")?, src()?)),
-        },
+        ("windows", "sysmon") => {
+            let is_inbound = match event.extra("Initiated")? {
+                Value::Text(text) => text.eq_ignore_ascii_case("false"),
+                other => *other == Value::Bool(false),
+            };
+            Some((text("Computer")?, if is_inbound { dst()? } else { src()? }))
+        }
         ("windows", "security") => Some((text("WorkstationName")?, src()?)),
         _ => None,
     }
@@ -46,7 +46,6 @@ impl HostNames {
         }
     }
 
-    /// Records the host name of an address.
     pub fn insert(&mut self, address: &Host, name: &str) {
         let name = short_name(&Host::parse(name)).filter(|name| !matches!(name.as_str(), "" | "-"));
         let Some(name) = name.filter(|_| !address.is_loopback()) else { return };
@@ -57,7 +56,6 @@ impl HostNames {
         }
     }
 
-    /// Returns the host name of an address.
     pub fn get(&self, address: &Host) -> Option<&Text> {
         self.by_address.get(address)
     }

@@ -1,5 +1,4 @@
-//! A mixture laid out for scoring: components in SIMD lanes, constants folded, empty components
-//! dropped.
+//! A mixture laid out for scoring: non-empty components in SIMD lanes, with constants folded.
 //!
 //! The density uses Gaussians at the posterior means (weight, mean, inverse expected precision).
 //! The exact Student's t predictive density would cost a logarithm per column and component. The
@@ -31,9 +30,8 @@ pub struct Density {
 impl Density {
     pub fn new(mixture: &Mixture, statistics: &MixtureStatistics) -> Self {
         let columns = statistics.columns;
-        let active: Vec<usize> = (0..statistics.rows.len())
-            .filter(|&k| statistics.rows[k] >= MIN_COMPONENT_ROWS)
-            .collect();
+        let is_active = |k: &usize| statistics.rows[*k] >= MIN_COMPONENT_ROWS;
+        let active: Vec<usize> = (0..statistics.rows.len()).filter(is_active).collect();
         let (mut constants, mut terms) = (Vec::new(), Vec::new());
         for group in active.chunks(LANES) {
             let mut constant = [LOG_ZERO; LANES];
@@ -56,7 +54,6 @@ impl Density {
         Self { active, constants, terms, columns }
     }
 
-    /// Returns `true` if all parameters are finite.
     pub fn is_finite(&self) -> bool {
         let terms = self.terms.iter().flat_map(|(m, h)| m.iter().chain(h));
         self.constants.as_flattened().iter().chain(terms).all(|x| x.is_finite())

@@ -16,8 +16,7 @@ pub const MAX_COMPONENTS: usize = 48;
 /// Minimum number of training rows per initial component.
 const ROWS_PER_COMPONENT: usize = 10;
 
-/// Larger training sets are sampled down to this size with the seed, so training takes about a
-/// second.
+/// Larger training sets are sampled down to this size, so that training takes about a second.
 const MAX_ROWS: usize = 20_000;
 
 const MAX_ITERATIONS: usize = 60;
@@ -37,8 +36,7 @@ const VARIANCE_FLOOR: f64 = 0.1;
 /// wider prior lets components with a few outliers cover much of the space.
 const PRIOR_RATE: f64 = 0.5;
 
-/// Pseudo-count of the prior on a component's mean. The prior mean is 0, as columns are
-/// standardized.
+/// Pseudo-count of the prior on a component's mean, which is 0 for standardized columns.
 const PRIOR_MEAN_ROWS: f64 = 1.0;
 
 /// A component this many nats below the best has zero responsibility for a row.
@@ -62,7 +60,6 @@ impl MixtureStatistics {
         Self { columns, rows: vec![0.0; components], sum: zeros.clone(), squares: zeros }
     }
 
-    /// Adds `row` to `component` with weight `share`.
     fn add(&mut self, component: usize, share: f64, row: &[f64]) {
         self.rows[component] += share;
         let at = component * self.columns;
@@ -85,8 +82,7 @@ impl MixtureStatistics {
         if !self.sum.iter().all(|x| x.is_finite()) {
             return Some("statistics are not finite");
         }
-        let amounts = self.rows.iter().chain(&self.squares);
-        if !amounts.into_iter().all(|x| x.is_finite() && *x >= 0.0) {
+        if !self.rows.iter().chain(&self.squares).all(|x| x.is_finite() && *x >= 0.0) {
             return Some("statistics are not finite or negative");
         }
         None
@@ -152,22 +148,14 @@ impl Mixture {
                 } else {
                     0.0
                 };
-                let log_precision = digamma(shape) - rate.ln();
-                columns.push(ComponentColumn {
-                    mean,
-                    variance: rate / shape,
-                    log_precision,
-                    spread,
-                });
+                let (variance, log_precision) = (rate / shape, digamma(shape) - rate.ln());
+                columns.push(ComponentColumn { mean, variance, log_precision, spread });
             }
         }
+        let log_weight = statistics.rows.iter().map(|r| digamma(r + prior) - digamma(total));
         Self {
             weight: statistics.rows.iter().map(|r| (r + prior) / total).collect(),
-            log_weight: statistics
-                .rows
-                .iter()
-                .map(|r| digamma(r + prior) - digamma(total))
-                .collect(),
+            log_weight: log_weight.collect(),
             mean_uncertainty: statistics.rows.iter().map(|r| 1.0 / (PRIOR_MEAN_ROWS + r)).collect(),
             columns,
             width: statistics.columns,
@@ -189,8 +177,7 @@ impl Mixture {
         max + sum.ln()
     }
 
-    /// Runs the E-step. Returns the statistics of `rows` under this mixture and their mean
-    /// log-likelihood.
+    /// Returns the statistics of `rows` under this mixture and their mean log-likelihood.
     pub fn e_step(&self, rows: &[f64]) -> (MixtureStatistics, f64) {
         let components = self.weight.len();
         let base: Vec<f64> = (0..components)
@@ -210,10 +197,8 @@ impl Mixture {
         for row in rows.chunks_exact(self.width) {
             parts.fill(0.0);
             for ((x, means), variances) in row.iter().zip(&means).zip(&variances) {
-                for ((squared_distance, mean), variance) in
-                    parts.iter_mut().zip(means).zip(variances)
-                {
-                    *squared_distance += (x - mean) * (x - mean) / variance;
+                for ((distance, mean), variance) in parts.iter_mut().zip(means).zip(variances) {
+                    *distance += (x - mean) * (x - mean) / variance;
                 }
             }
             likelihood += Self::responsibilities(&base, &mut parts);
@@ -259,18 +244,14 @@ fn kmeans_init(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> 
     let mut statistics = MixtureStatistics::new(components, width);
     for _ in 0..KMEANS_ITERATIONS {
         statistics = MixtureStatistics::new(components, width);
-        let (columns, mut squared_distance) =
-            (by_column(&centres, width, |c| *c), vec![0.0; components]);
+        let (columns, mut distances) = (by_column(&centres, width, |c| *c), vec![0.0; components]);
         for row in rows.chunks_exact(width) {
-            squared_distance.fill(0.0);
+            distances.fill(0.0);
             for (x, column) in row.iter().zip(&columns) {
-                squared_distance
-                    .iter_mut()
-                    .zip(column)
-                    .for_each(|(squared_distance, c)| *squared_distance += (x - c) * (x - c));
+                distances.iter_mut().zip(column).for_each(|(d, c)| *d += (x - c) * (x - c));
             }
             let mut best = (f64::INFINITY, 0);
-            for (k, &d) in squared_distance.iter().enumerate() {
+            for (k, &d) in distances.iter().enumerate() {
                 if d < best.0 {
                     best = (d, k);
                 }

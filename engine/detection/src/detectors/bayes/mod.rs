@@ -1,5 +1,4 @@
-//! Hybrid Bayesian detector: scores how unlikely an event's volumes and categories are under benign
-//! traffic.
+//! Hybrid Bayesian detector: scores how unlikely an event's volumes and categories are.
 //!
 //! Volumes are modelled by a variational Gaussian mixture (`mixture`, laid out for scoring in
 //! `density`). Categories arrive from the encoder as surprisals under Dirichlet-smoothed
@@ -29,7 +28,6 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::{one_in, share};
 
-/// The catalogue entry for this detector.
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Bayes,
     summary: "amounts of low density, or a kind of event seldom seen, among benign events",
@@ -38,7 +36,6 @@ pub const ENTRY: CatalogueEntry = CatalogueEntry {
     decode: |bytes| Ok(Arc::new(Bayes::decode(bytes)?)),
 };
 
-/// Artifact format version.
 const FORMAT: u8 = 1;
 
 /// Minimum number of rows for a density estimate.
@@ -52,7 +49,6 @@ const SURPRISAL_WEIGHT: f32 = 5.0;
 /// Values are clipped at this many standard deviations.
 const CLIP: f32 = 20.0;
 
-/// Number of columns named in an explanation.
 const MAX_EXPLAINED_COLUMNS: usize = 3;
 
 /// A trained density model of benign events.
@@ -66,13 +62,11 @@ pub struct Bayes {
 /// The serialized model. Everything else is derived from it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct BayesParams {
-    /// Number of encoded columns.
     width: usize,
     /// Number of leading columns that are numeric.
     numeric: usize,
     /// The numeric columns that the mixture models, ascending.
     columns: Vec<usize>,
-    /// Sufficient statistics of the mixture.
     statistics: MixtureStatistics,
     /// Number of rows summed in `surprisal`. It decays at the same rate as the mixture statistics.
     rows: f64,
@@ -92,15 +86,9 @@ fn invalid(reason: &str) -> Error {
 
 impl Bayes {
     /// Fits the density of benign rows.
-    ///
-    /// # Errors
-    /// Returns [`Error::TooFewRows`], or [`Error::Width`] if the rows are not encoded or have no
-    /// columns.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let (rows, width) = (block.len(), block.schema.width());
-        if rows < MIN_ROWS {
-            return Err(Error::TooFewRows { detector: "bayes", needed: MIN_ROWS, got: rows });
-        }
+        Error::check_rows("bayes", MIN_ROWS, rows)?;
         let mut params = BayesParams {
             width: width.max(1),
             numeric: block.schema.numeric.len(),
@@ -123,9 +111,6 @@ impl Bayes {
     /// Returns this model updated with more benign rows, after scaling the existing statistics by
     /// `decay` (0 to 1). Takes one variational step and does not need the old rows. An empty block
     /// changes nothing.
-    ///
-    /// # Errors
-    /// Returns [`Error::Width`] if the rows have a different schema.
     pub fn absorb(&self, block: &Block, decay: f64) -> Result<Self, Error> {
         let mut params = self.params.clone();
         let amounts = params.amounts(block)?;
@@ -141,10 +126,6 @@ impl Bayes {
         Ok(Self::from_params(params))
     }
 
-    /// Loads an artifact.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let params: BayesParams = codec::decode(FORMAT, bytes)?;
         if let Some(problem) = params.statistics.problem() {
@@ -171,7 +152,6 @@ impl Bayes {
         self.density.active.len()
     }
 
-    /// Returns the mean of the largest surprisal over benign rows.
     fn mean_surprisal(&self) -> f32 {
         (self.params.surprisal / self.params.rows) as f32
     }
@@ -179,8 +159,7 @@ impl Bayes {
 
 impl BayesParams {
     fn check_width(&self, block: &Block) -> Result<(), Error> {
-        let (expected, got) = (self.width, block.encoded.ncols());
-        if expected == got { Ok(()) } else { Err(Error::Width { expected, got }) }
+        Error::check_width(self.width, block.encoded.ncols())
     }
 
     /// Returns the clipped modelled columns of all rows, in row-major order.
@@ -201,8 +180,7 @@ impl BayesParams {
         row.extend(self.columns.iter().map(|&c| encoded[c].clamp(-CLIP, CLIP)));
     }
 
-    /// Returns the column with the largest surprisal and its value, or `None` if there are no
-    /// categories.
+    /// Returns the category column with the largest surprisal, and its value.
     #[inline]
     fn max_surprisal(&self, encoded: ArrayView1<'_, f32>) -> Option<(usize, f32)> {
         let mut best = None;
@@ -215,7 +193,6 @@ impl BayesParams {
         best
     }
 
-    /// Returns the sum of each row's largest surprisal.
     fn surprisal_sum(&self, block: &Block) -> f64 {
         let greatest = |row| self.max_surprisal(row).map_or(0.0, |(_, s)| f64::from(s));
         block.encoded.outer_iter().map(greatest).sum()
@@ -251,11 +228,8 @@ impl Bayes {
             let column = self.params.columns[d];
             let [low, high] = [mean - deviation, mean + deviation]
                 .map(|code| row.format_encoded(column, code as f32));
-            format!(
-                "{} ({}, there mostly {low} to {high})",
-                row.name(column),
-                row.format_value(column)
-            )
+            let (name, here) = (row.name(column), row.format_value(column));
+            format!("{name} ({here}, there mostly {low} to {high})")
         });
         let differences: Vec<String> = differences.collect();
         let group = share(self.mixture.weight[k]);
@@ -288,9 +262,8 @@ impl Model for Bayes {
         let responsibilities = self.density.responsibilities(amounts);
         let mut base = 0.0;
         let mut shares = vec![0.0; amounts.len()];
-        for (&responsibility, &k) in
-            responsibilities.iter().zip(&self.density.active).filter(|(p, _)| **p > 0.0)
-        {
+        let components = responsibilities.iter().zip(&self.density.active);
+        for (&responsibility, &k) in components.filter(|(p, _)| **p > 0.0) {
             base += responsibility * (responsibility.ln() - self.mixture.weight[k].ln());
             for (d, share) in shares.iter_mut().enumerate() {
                 let column = self.mixture.columns[k * amounts.len() + d];
@@ -341,14 +314,13 @@ impl Model for Bayes {
     }
 }
 
-/// Buffers reused for the lifetime of a scorer.
 #[derive(Default)]
 struct Scratch {
     row: Vec<f32>,
     logs: Vec<[f32; 8]>,
 }
 
-/// A scorer with no per-entity state.
+/// A scorer that reuses its buffers and has no per-entity state.
 struct BayesScorer {
     model: Arc<Bayes>,
     scratch: Scratch,

@@ -33,25 +33,21 @@ const Z_95: f64 = 1.959_964;
 /// Probabilities stay this far from 0 and 1, so that their logit is finite.
 const PROBABILITY_EPSILON: f64 = 1e-12;
 
-/// Encoding format version.
 const FORMAT: u8 = 1;
 
 /// An error from the supervised classifier.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The evidence has the wrong number of features.
     #[error("evidence has {got} pieces, expected {expected}")]
     FeatureCount { expected: usize, got: usize },
     /// The class limit is reached, or the class is `unknown`, which cannot be trained.
     #[error("cannot learn the class {0:?}")]
     Class(String),
-    /// The base rate is negative or not finite.
     #[error("{0} rows are no base rate")]
     Rate(f64),
     /// The shape exceeds [`MAX_FEATURES`] or [`MAX_BINS`], or a feature has no bins.
     #[error("the shape of the evidence is over its limits")]
     Shape,
-    /// The bytes cannot be decoded.
     #[error("posterior: {0}")]
     Codec(#[from] codec::Error),
     /// The bytes decode, but the counts are negative, not finite or of the wrong shape.
@@ -63,11 +59,8 @@ pub enum Error {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ClassProbability {
     pub class: String,
-    /// Posterior probability.
     pub mean: f64,
-    /// Lower end of the 95% credible interval.
     pub low: f64,
-    /// Upper end of the 95% credible interval.
     pub high: f64,
 }
 
@@ -89,9 +82,6 @@ pub struct Posterior {
 
 impl Posterior {
     /// Creates an untrained classifier. `bins[i]` is the number of bins of feature `i`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Shape`] if the shape exceeds the limits.
     pub fn new(bins: Vec<u32>) -> Result<Self, Error> {
         let fits = bins.len() <= MAX_FEATURES && bins.iter().all(|b| (1..=MAX_BINS).contains(b));
         if fits { Ok(Self { bins, classes: BTreeMap::new() }) } else { Err(Error::Shape) }
@@ -102,9 +92,6 @@ impl Posterior {
     }
 
     /// Adds one labelled row. An out-of-range bin means that the feature is missing.
-    ///
-    /// # Errors
-    /// Returns [`Error::FeatureCount`] or [`Error::Class`].
     pub fn observe(&mut self, label: &str, evidence: &[u32]) -> Result<(), Error> {
         self.check(evidence)?;
         let full = self.classes.len() >= MAX_CLASSES && !self.classes.contains_key(label);
@@ -125,9 +112,6 @@ impl Posterior {
     /// Sets the count behind a class's base rate and leaves its likelihoods unchanged. This
     /// corrects for prior shift, where attacks look as they did in training but occur at a
     /// different rate.
-    ///
-    /// # Errors
-    /// Returns [`Error::Class`] if the class is unknown, or [`Error::Rate`] if `rows` is invalid.
     pub fn set_rate(&mut self, label: &str, rows: f64) -> Result<(), Error> {
         if !(rows.is_finite() && rows >= 0.0) {
             return Err(Error::Rate(rows));
@@ -147,9 +131,6 @@ impl Posterior {
     /// The interval reflects only the uncertainty of the counts. The variance of a log Dirichlet
     /// share is a difference of trigammas. These are summed over the evidence and mapped to the
     /// logit by the delta method, where a normal interval is taken.
-    ///
-    /// # Errors
-    /// Returns [`Error::FeatureCount`] if `evidence` has the wrong length.
     pub fn posterior(&self, evidence: &[u32]) -> Result<Vec<ClassProbability>, Error> {
         self.check(evidence)?;
         let empty = self.empty_counts();
@@ -179,18 +160,10 @@ impl Posterior {
         Ok(beliefs)
     }
 
-    /// Returns the canonical encoding.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] if encoding fails.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         Ok(codec::encode(FORMAT, self)?)
     }
 
-    /// Decodes the output of [`Posterior::encode`].
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`], [`Error::Shape`] or [`Error::Counts`].
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let decoded: Self = codec::decode(FORMAT, bytes)?;
         let shape = Self::new(decoded.bins.clone())?.empty_counts();

@@ -19,8 +19,7 @@ const LEAF: u8 = u8::MAX;
 
 const _: () = assert!(FOREST_SAMPLE == SLOTS);
 
-/// A split. A row goes right if its value is at least the threshold. An infinite threshold is a
-/// no-op.
+/// A split. A row goes right if its value reaches the threshold, so infinity is a no-op.
 #[derive(Clone, Copy, Debug)]
 struct Node {
     threshold: f32,
@@ -43,11 +42,10 @@ pub(super) struct Tree {
 }
 
 /// The serialized form of a tree, in preorder.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub(super) struct StoredTree {
     /// The column of each split, or [`LEAF`].
     columns: Vec<u8>,
-    /// The threshold of each split.
     thresholds: Vec<f32>,
     /// The number of sample rows in each leaf.
     sizes: Vec<u16>,
@@ -58,7 +56,6 @@ pub(super) struct StoredTree {
 pub(super) struct PathStep {
     pub column: usize,
     pub threshold: f32,
-    /// Whether the row went right.
     pub right: bool,
     /// The change in expected path length.
     pub change: f32,
@@ -66,8 +63,7 @@ pub(super) struct PathStep {
     pub rows: u32,
 }
 
-/// Returns c(n), the mean path length of an unsuccessful search in a binary search tree of `n`
-/// rows.
+/// Returns c(n), the mean path length of a failed search in a binary search tree of `n` rows.
 pub(super) fn average_path(n: usize) -> f64 {
     if n < 2 {
         return 0.0;
@@ -77,12 +73,18 @@ pub(super) fn average_path(n: usize) -> f64 {
     2.0 * harmonic - 2.0 * (n - 1) as f64 / n as f64
 }
 
+/// Returns the leaf slots below heap position `at`.
+fn slots_below(at: usize) -> std::ops::Range<usize> {
+    let levels = DEPTH - at.ilog2() as usize;
+    (at << levels) - SLOTS..((at + 1) << levels) - SLOTS
+}
+
 impl Tree {
     /// Grows a tree from all rows of `sample` (`rows x width`).
     pub(super) fn grow(sample: &[f32], width: usize, rng: &mut Rng) -> Self {
         let count = sample.len() / width;
         let limit = count.next_power_of_two().trailing_zeros() as usize;
-        let mut stored = StoredTree { columns: vec![], thresholds: vec![], sizes: vec![] };
+        let mut stored = StoredTree::default();
         let mut rows: Vec<usize> = (0..count).collect();
         let mut stack = vec![(0, count, 0)];
         while let Some((start, end, depth)) = stack.pop() {
@@ -124,10 +126,9 @@ impl Tree {
             let &column = columns.next().ok_or("tree ends early")?;
             if column == LEAF {
                 let &size = sizes.next().ok_or("leaf without a size")?;
-                let first = (at << (DEPTH - depth)) - SLOTS;
                 let length = (depth as f64 + average_path(usize::from(size))) as f32;
-                tree.lengths[first..first + (1 << (DEPTH - depth))].fill(length);
-                tree.sizes[first] = size;
+                tree.lengths[slots_below(at)].fill(length);
+                tree.sizes[slots_below(at).start] = size;
                 total += usize::from(size);
                 if size == 0 || total > sample {
                     return Err("leaf sizes do not add up to the sample".into());
@@ -155,23 +156,19 @@ impl Tree {
     /// Fills `expected` from the leaves up.
     fn compute_expected(&mut self) {
         for at in (1..SLOTS).rev() {
-            let depth = at.ilog2() as usize;
-            let first = (at << (DEPTH - depth)) - SLOTS;
-            let slots = first..first + (1 << (DEPTH - depth));
             let (mut rows, mut sum) = (0.0f64, 0.0f64);
-            for slot in slots {
+            for slot in slots_below(at) {
                 rows += f64::from(self.sizes[slot]);
                 sum += f64::from(self.sizes[slot]) * f64::from(self.lengths[slot]);
             }
             // A subtree below a leaf may hold no rows. All of its slots then have the same length.
-            let one = self.lengths[first];
+            let one = self.lengths[slots_below(at).start];
             self.expected[at] = if rows > 0.0 { (sum / rows) as f32 } else { one };
         }
     }
 
-    /// Returns the serialized form.
     pub(super) fn to_stored(&self) -> StoredTree {
-        let mut stored = StoredTree { columns: vec![], thresholds: vec![], sizes: vec![] };
+        let mut stored = StoredTree::default();
         let mut stack = vec![(1usize, 0usize)];
         while let Some((at, depth)) = stack.pop() {
             if depth < DEPTH && self.nodes[at].threshold.is_finite() {
@@ -181,7 +178,7 @@ impl Tree {
                 stack.push((2 * at, depth + 1));
             } else {
                 stored.columns.push(LEAF);
-                stored.sizes.push(self.sizes[(at << (DEPTH - depth)) - SLOTS]);
+                stored.sizes.push(self.sizes[slots_below(at).start]);
             }
         }
         stored
@@ -219,21 +216,13 @@ impl Tree {
             let right = row[column as usize] >= threshold;
             let before = self.expected[at];
             at = 2 * at + usize::from(right);
-            let depth = at.ilog2() as usize;
-            let first = (at << (DEPTH - depth)) - SLOTS;
-            let after = if at < SLOTS { self.expected[at] } else { self.lengths[first] };
-            let rows =
-                self.sizes[first..first + (1 << (DEPTH - depth))].iter().map(|&s| u32::from(s));
-            steps.push(PathStep {
-                column: column as usize,
-                threshold,
-                right,
-                change: after - before,
-                rows: rows.sum(),
-            });
+            let slots = slots_below(at);
+            let after = if at < SLOTS { self.expected[at] } else { self.lengths[slots.start] };
+            let rows = self.sizes[slots].iter().map(|&s| u32::from(s)).sum();
+            let (column, change) = (column as usize, after - before);
+            steps.push(PathStep { column, threshold, right, change, rows });
         }
-        let depth = at.ilog2() as usize;
-        (self.lengths[(at << (DEPTH - depth)) - SLOTS], steps)
+        (self.lengths[slots_below(at).start], steps)
     }
 }
 
@@ -253,9 +242,10 @@ fn choose_split(
             *high = if v > *high { v } else { *high };
         }
     }
-    let mut varying = Vec::with_capacity(width);
     let all = (0..width).map(|column| (column, low[column], high[column]));
-    varying.extend(all.filter(|(_, low, high)| low < high && low.is_finite() && high.is_finite()));
+    let varies =
+        |&(_, low, high): &(usize, f32, f32)| low < high && low.is_finite() && high.is_finite();
+    let varying: Vec<_> = all.filter(varies).collect();
     let &(column, low, high) = rng.pick(&varying)?;
     let threshold = rng.range(f64::from(low), f64::from(high)) as f32;
     Some((column, if threshold > low { threshold } else { high }))

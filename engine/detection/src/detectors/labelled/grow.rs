@@ -1,5 +1,4 @@
-//! Leaf-wise growth of one tree on binned columns: always splits the leaf that reduces the loss
-//! most.
+//! Leaf-wise growth of one tree on binned columns: the leaf that reduces the loss most splits.
 
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +43,6 @@ impl Tree {
             .then(|| &self.nodes[usize::from(if right { node.right } else { node.left })])
     }
 
-    /// Returns the leaf that `row` reaches.
     pub(super) fn leaf(&self, row: &[f32]) -> &Node {
         let mut at = &self.nodes[0];
         while let Some(next) = self.next(at, row) {
@@ -77,7 +75,6 @@ pub(super) struct BinnedColumns {
 }
 
 impl BinnedColumns {
-    /// Bins columns of equal length.
     pub(super) fn from_columns(columns: &[Vec<f32>]) -> Self {
         let cuts: Vec<Vec<f32>> = columns.iter().map(|c| cuts(c)).collect();
         let bins = columns.iter().zip(&cuts).map(|(column, cuts)| {
@@ -109,6 +106,12 @@ struct GradientSum {
 }
 
 impl GradientSum {
+    fn add(&mut self, other: Self) {
+        self.gradient += other.gradient;
+        self.hessian += other.hessian;
+        self.rows += other.rows;
+    }
+
     fn without(self, other: Self) -> Self {
         Self {
             gradient: self.gradient - other.gradient,
@@ -145,10 +148,7 @@ fn histogram(binned: &BinnedColumns, rows: &[u32], gradients: &[(f64, f64)]) -> 
     for (bins, sums) in binned.bins.iter().zip(all.chunks_exact_mut(BINS)) {
         for &row in rows {
             let (gradient, hessian) = gradients[row as usize];
-            let sum = &mut sums[usize::from(bins[row as usize])];
-            sum.gradient += gradient;
-            sum.hessian += hessian;
-            sum.rows += 1;
+            sums[usize::from(bins[row as usize])].add(GradientSum { gradient, hessian, rows: 1 });
         }
     }
     all
@@ -163,11 +163,7 @@ impl Leaf {
     ) -> Self {
         let mut sum = GradientSum::default();
         // Any one column's bins cover all rows.
-        for s in histogram.iter().take(BINS) {
-            sum.gradient += s.gradient;
-            sum.hessian += s.hessian;
-            sum.rows += s.rows;
-        }
+        histogram.iter().take(BINS).for_each(|bin| sum.add(*bin));
         let mut leaf = Self { node, rows, sum, histogram, best: None };
         leaf.best = leaf.split(binned);
         leaf
@@ -179,9 +175,7 @@ impl Leaf {
             let sums = &self.histogram[column * BINS..][..BINS];
             let mut left = GradientSum::default();
             for (bin, here) in sums.iter().enumerate().take(cuts.len()) {
-                left.gradient += here.gradient;
-                left.hessian += here.hessian;
-                left.rows += here.rows;
+                left.add(*here);
                 let right = self.sum.without(left);
                 if here.rows == 0 || left.rows < MIN_LEAF_ROWS || right.rows < MIN_LEAF_ROWS {
                     continue;
@@ -226,15 +220,13 @@ pub(super) fn grow(
         let bins = &binned.bins[split.column];
         let (left, right): (Vec<u32>, Vec<u32>) =
             leaf.rows.iter().partition(|&&r| usize::from(bins[r as usize]) <= split.bin);
-        let (small, large) =
-            if left.len() <= right.len() { (&left, &right) } else { (&right, &left) };
-        let few = histogram(binned, small, gradients);
-        let many: Vec<GradientSum> =
-            leaf.histogram.iter().zip(&few).map(|(all, few)| all.without(*few)).collect();
-        let (few, many) = if std::ptr::eq(large, &right) { (few, many) } else { (many, few) };
+        let is_left_smaller = left.len() <= right.len();
+        let few = histogram(binned, if is_left_smaller { &left } else { &right }, gradients);
+        let many = leaf.histogram.iter().zip(&few).map(|(all, few)| all.without(*few)).collect();
+        let (left_sums, right_sums) = if is_left_smaller { (few, many) } else { (many, few) };
         let first = nodes.len();
-        let left = Leaf::new(first, left, few, binned);
-        let right = Leaf::new(first + 1, right, many, binned);
+        let left = Leaf::new(first, left, left_sums, binned);
+        let right = Leaf::new(first + 1, right, right_sums, binned);
         nodes.extend([node(left.value(learning_rate)), node(right.value(learning_rate))]);
         let parent = &mut nodes[leaf.node];
         parent.column = split.column as u16;

@@ -13,13 +13,11 @@ use sums::{GroupChunk, GroupSums, SadKernel, Sums, lane_position};
 /// Number of columns summed at a time. Their bytes form one word.
 const CHUNK_WIDTH: usize = 8;
 
-/// Maximum number of column chunks in a row.
 const MAX_CHUNKS: usize = MAX_NEIGHBOUR_COLUMNS / CHUNK_WIDTH;
 
 /// Number of points prefiltered at a time. Their sums fit in registers, with a few to spare.
 const LANES: usize = 32;
 
-/// Maximum number of point groups.
 const MAX_GROUPS: usize = NEIGHBOUR_POINTS.div_ceil(LANES);
 
 /// The byte that represents a column's median.
@@ -81,7 +79,6 @@ pub(super) struct Neighbour {
 const NO_NEIGHBOUR: Neighbour = Neighbour { distance: f32::INFINITY, point: u32::MAX };
 
 impl PointIndex {
-    /// Lays out `points x width` values.
     pub(super) fn new(values: &[f32], width: usize) -> Self {
         let mut differing = 0;
         let mut columns: Vec<ColumnRange> =
@@ -95,10 +92,8 @@ impl PointIndex {
             .flat_map(|point| point.iter().zip(&columns).map(|(v, c)| (v - c.median).abs()))
             .collect();
         deviations.sort_unstable_by(f32::total_cmp);
-        let reach = deviations
-            .get((deviations.len() as f64 * QUANTIZED_FRACTION) as usize)
-            .copied()
-            .unwrap_or(0.0);
+        let last_quantized = (deviations.len() as f64 * QUANTIZED_FRACTION) as usize;
+        let reach = deviations.get(last_quantized).copied().unwrap_or(0.0);
         let (count, chunks) = (values.len() / width, differing.div_ceil(CHUNK_WIDTH).max(1));
         let groups = count.div_ceil(LANES);
         let mut points = Self {
@@ -121,7 +116,6 @@ impl PointIndex {
         points
     }
 
-    /// Clamps and quantizes a row.
     fn quantize(&self, row: &[f32]) -> QuantizedRow {
         let mut bytes = [[0; CHUNK_WIDTH]; MAX_CHUNKS];
         let (scale, mut clamp_distance, mut rounding_error) = (1.0 / self.cell, 0.0, 0.0);
@@ -152,9 +146,8 @@ impl PointIndex {
         let groups = &mut groups[..self.rounding_error.len()];
         (self.kernel)(&self.quantized, &quantized.words, &self.rounding_error, groups);
         // The farthest of any `K` candidates bounds the distance of the `K` nearest points.
-        let limit = candidates::<K>(groups)
-            .into_iter()
-            .fold(0.0, |max: f32, point| max.max(self.distance(point, row)));
+        let distances = candidates::<K>(groups).into_iter().map(|point| self.distance(point, row));
+        let limit = distances.fold(0.0, f32::max);
         let mut threshold = self.prune_threshold(limit, &quantized);
         let mut best = [NO_NEIGHBOUR; K];
         for (group, compared) in groups.iter().enumerate() {
@@ -171,7 +164,6 @@ impl PointIndex {
         best
     }
 
-    /// Returns the exact distance from `point` to `row`.
     fn distance(&self, point: usize, row: &[[f32; CHUNK_WIDTH]]) -> f32 {
         // Use eight partial sums, so that every CPU adds in the same order.
         let mut sums = [0.0; CHUNK_WIDTH];

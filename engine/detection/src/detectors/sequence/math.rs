@@ -2,8 +2,7 @@
 //! division, so scores are bit-identical regardless of the C library, and loops over them
 //! vectorize.
 //!
-//! The results do not match the C library bit for bit. Each function documents its maximum error,
-//! and a test enforces it.
+//! The results differ from the C library's. Each function documents its tested maximum error.
 
 /// 1.5 · 2^23: adding it to a small float leaves the nearest integer in the low mantissa bits.
 const ROUND: f32 = 12_582_912.0;

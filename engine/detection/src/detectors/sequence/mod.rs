@@ -1,5 +1,4 @@
-//! LSTM sequence detector: scores how unexpected an entity's next event token is, given its
-//! history.
+//! LSTM sequence detector: scores how unexpected an entity's next token is, given its history.
 //!
 //! Applying a recurrent network to log keys follows DeepLog (Du, Li, Zheng and Srikumar 2017), but
 //! the score is the surprisal −ln p(token | history) instead of a top-k rank. The hidden state is a
@@ -27,13 +26,13 @@ use crate::schema::Schema;
 use crate::tokens;
 use domain::entropy::Rng;
 use domain::{DetectorKind, codec};
+use gradient::Steps;
 use lstm::{Cell, LANES, Weights};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use text::{one_in, share};
 use train::Segment;
 
-/// The catalogue entry for this detector.
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Sequence,
     summary: "an event token that an LSTM did not expect after the entity's last tokens",
@@ -42,7 +41,6 @@ pub const ENTRY: CatalogueEntry = CatalogueEntry {
     decode: |bytes| Ok(Arc::new(Sequence::decode(bytes)?)),
 };
 
-/// Artifact format version.
 const FORMAT: u8 = 1;
 
 /// Minimum number of rows for learning transitions.
@@ -62,8 +60,7 @@ pub struct Vocabulary {
 }
 
 impl Vocabulary {
-    /// Creates a vocabulary from the `seen` tokens. Returns `None` unless they are strictly
-    /// ascending and below `alphabet`.
+    /// Returns `None` unless the `seen` tokens are strictly ascending and below `alphabet`.
     pub fn new(alphabet: Token, seen: Vec<Token>) -> Option<Self> {
         let ascending = seen.windows(2).all(|w| w[0] < w[1]);
         if !ascending || seen.last().is_some_and(|&t| t >= alphabet) {
@@ -76,7 +73,6 @@ impl Vocabulary {
         Some(Self { seen, class })
     }
 
-    /// Returns the alphabet size.
     pub fn alphabet(&self) -> usize {
         self.class.len()
     }
@@ -94,12 +90,7 @@ impl Vocabulary {
 
     /// Returns the inputs (start symbol first) and targets of a segment. If `rng` is given, each
     /// input is replaced by the unknown class with probability `share`.
-    pub fn steps(
-        &self,
-        segment: &Segment,
-        mut rng: Option<&mut Rng>,
-        share: f64,
-    ) -> (Vec<usize>, Vec<Option<usize>>) {
+    pub fn steps(&self, segment: &Segment, mut rng: Option<&mut Rng>, share: f64) -> Steps {
         let mut inputs = vec![self.classes()];
         let mut targets = Vec::with_capacity(segment.tokens.len());
         for (i, &token) in segment.tokens.iter().enumerate() {
@@ -133,15 +124,9 @@ struct StoredSequence {
 }
 
 impl Sequence {
-    /// Trains on benign rows.
-    ///
-    /// # Errors
-    /// Returns [`Error::TooFewRows`] if the schema has no tokens or there are too few rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = if block.schema.tokens == 0 { 0 } else { block.len() };
-        if rows < MIN_ROWS {
-            return Err(Error::TooFewRows { detector: "sequence", needed: MIN_ROWS, got: rows });
-        }
+        Error::check_rows("sequence", MIN_ROWS, rows)?;
         let segments = train::segments(block);
         let alphabet = block.schema.tokens;
         let mut seen: Vec<Token> = segments.iter().flat_map(|s| s.tokens.iter().copied()).collect();
@@ -151,17 +136,11 @@ impl Sequence {
         let vocabulary = Vocabulary::new(alphabet, seen)
             .ok_or_else(|| invalid("tokens are not ascending".into()))?;
         let weights = train::train(&vocabulary, segments.clone(), options.seed);
-        let mut model = Self {
-            cell: Cell::new(&weights, vocabulary.classes()),
-            vocabulary,
-            weights,
-            mean: 0.0,
-        };
+        let mut model = Self::from_parts(vocabulary, weights, 0.0);
         model.mean = model.mean_surprisal(&segments);
         Ok(model)
     }
 
-    /// Creates a model from existing weights.
     pub fn from_parts(vocabulary: Vocabulary, weights: Weights, mean: f32) -> Self {
         let cell = Cell::new(&weights, vocabulary.classes());
         Self { vocabulary, weights, cell, mean }
@@ -183,10 +162,6 @@ impl Sequence {
         (sum / f64::from(rows.max(1))) as f32
     }
 
-    /// Loads an artifact.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let artifact: StoredSequence = codec::decode(FORMAT, bytes)?;
         let vocabulary = Vocabulary::new(artifact.alphabet, artifact.seen)
@@ -208,21 +183,18 @@ impl Sequence {
         Err(invalid(format!("its alphabet has {expected} tokens, that of the rows {got}")))
     }
 
-    /// Returns the state after feeding `history`.
     fn state_after(&self, history: &[Token]) -> lstm::LstmState {
         let mut state = self.cell.initial_state();
         history.iter().for_each(|&t| self.cell.step(self.vocabulary.class(t), &mut state));
         state
     }
 
-    /// Returns the probability of each class after `state`.
     fn class_probabilities(&self, state: &lstm::LstmState) -> Vec<f32> {
         let mut logits = Vec::new();
         self.cell.logits(state, &mut logits);
         let total = lstm::log_sum_exp(&logits);
-        (0..self.vocabulary.classes())
-            .map(|c| math::exp(logits[c / LANES][c % LANES] - total))
-            .collect()
+        let probability = |c: usize| math::exp(logits[c / LANES][c % LANES] - total);
+        (0..self.vocabulary.classes()).map(probability).collect()
     }
 
     /// Distributes `excess`, the surprisal of `token` above the baseline, over the columns.

@@ -26,13 +26,11 @@ struct CacheEntry {
     state: LstmState,
 }
 
-/// A set-associative LRU cache of entity states. It grows on demand, up to [`MAX_HOT_ENTITIES`]
-/// entries.
+/// A set-associative LRU cache of entity states, which grows up to [`MAX_HOT_ENTITIES`].
 #[derive(Clone, Debug)]
 pub struct StateCache {
     sets: Vec<Vec<CacheEntry>>,
     clock: u64,
-    /// Number of states evicted.
     pub evicted: u64,
     /// Number of tokens fed to the network.
     pub steps: u64,
@@ -41,12 +39,8 @@ pub struct StateCache {
 impl StateCache {
     /// Creates a cache for `entities` entities, rounded up to whole sets of eight.
     pub fn new(entities: usize) -> Self {
-        Self {
-            sets: vec![Vec::new(); entities.div_ceil(WAYS).max(1)],
-            clock: 0,
-            evicted: 0,
-            steps: 0,
-        }
+        let sets = vec![Vec::new(); entities.div_ceil(WAYS).max(1)];
+        Self { sets, clock: 0, evicted: 0, steps: 0 }
     }
 
     pub fn clear(&mut self) {
@@ -119,8 +113,7 @@ impl SequenceScorer {
         &mut self.cache
     }
 
-    /// [`Self::score_rows`] compiled for AVX2. No operations are fused, so the results are
-    /// bit-identical.
+    /// [`Self::score_rows`] compiled for AVX2. Nothing is fused, so the results are bit-identical.
     #[cfg(target_arch = "x86_64")]
     #[target_feature(enable = "avx2")]
     fn score_rows_avx2(&mut self, block: &Block, out: &mut Vec<RowScore>) {

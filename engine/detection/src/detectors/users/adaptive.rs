@@ -20,7 +20,6 @@ pub struct AdaptiveProfile<'a> {
 }
 
 impl<'a> AdaptiveProfile<'a> {
-    /// Creates a profile in its trained state.
     pub fn new(model: &'a Users) -> Self {
         Self { model, since: Profile::default() }
     }
@@ -29,11 +28,8 @@ impl<'a> AdaptiveProfile<'a> {
     /// block is empty or the account has no profile. The k-th occurrence of a token has weight 1/k,
     /// so a loop does not count as many decisions.
     pub fn score(&self, block: &Block) -> Option<f32> {
-        if block.is_empty() {
-            return None;
-        }
-        let account =
-            self.model.account(account_of(block, &UserColumns::from_schema(&block.schema), 0)?)?;
+        let columns = (!block.is_empty()).then(|| UserColumns::from_schema(&block.schema))?;
+        let account = self.model.account(account_of(block, &columns, 0)?)?;
         let mut occurrences: BTreeMap<Token, f64> = BTreeMap::new();
         let (mut sum, mut weights) = (0.0, 0.0);
         for (row, &token) in block.token.iter().enumerate() {

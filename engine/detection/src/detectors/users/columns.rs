@@ -7,7 +7,6 @@ use crate::schema::{ACCOUNT, FeatureGroup, HABITS, HOUR, RISK, Schema, WEEKDAY};
 pub enum ColumnKind {
     /// Hour of the day, starting at 1. The values wrap around.
     Hour,
-    /// Days of the week.
     Weekday,
     /// Unordered values such as hosts, sources and methods.
     Nominal,
@@ -24,13 +23,10 @@ pub struct ComparedColumn {
 /// The column indices that the user behaviour detector reads.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserColumns {
-    /// The category that names the account.
     pub account: Option<usize>,
-    /// The compared categories.
     pub kinds: Vec<ComparedColumn>,
     /// The category whose bits mark which compared values are habits.
     pub habits: Option<usize>,
-    /// The numeric column of the account's risk.
     pub risk: Option<usize>,
 }
 

@@ -46,8 +46,7 @@ fn nearest(point: &Point, centres: &[Point]) -> (usize, f32) {
     best
 }
 
-/// Picks the initial centres, each with probability proportional to its squared distance from the
-/// existing ones.
+/// Picks each centre with probability proportional to its squared distance from earlier ones.
 fn initial_centres(points: &[Point], count: usize, rng: &mut Rng) -> Vec<Point> {
     let mut centres = vec![points[rng.below(points.len())]];
     while centres.len() < count {
@@ -67,8 +66,7 @@ fn initial_centres(points: &[Point], count: usize, rng: &mut Rng) -> Vec<Point> 
     centres
 }
 
-/// Returns each account's group, numbered from 0. The result is deterministic for given accounts
-/// and seed.
+/// Returns each account's group, numbered from 0 and deterministic for a given seed.
 pub fn assign(accounts: &[Profile], seed: u64) -> Vec<u16> {
     let points: Vec<Point> = accounts.iter().map(point).collect();
     if points.is_empty() {

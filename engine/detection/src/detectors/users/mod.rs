@@ -42,7 +42,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use text::{number, value};
 
-/// The catalogue entry for this detector.
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Users,
     summary: "an account that acts unlike its own past and its peers",
@@ -51,7 +50,6 @@ pub const ENTRY: CatalogueEntry = CatalogueEntry {
     decode: |bytes| Ok(Arc::new(Users::decode(bytes)?)),
 };
 
-/// Artifact format version.
 const FORMAT: u8 = 2;
 
 /// The earlier format version. It has the same content, but its scores ignore habits.
@@ -81,8 +79,7 @@ const MIN_TOKEN_EVIDENCE: f64 = -6.0;
 /// Upper bound on one column's evidence.
 const MAX_COLUMN_EVIDENCE: f64 = 8.0;
 
-/// Minimum training span, in seconds, before the hour (nearly a day) and the weekday (nearly a
-/// week) count as evidence.
+/// Minimum training span in seconds before the hour and the weekday count as evidence.
 const MIN_SPAN_FOR_HOURS: f64 = 20.0 * 3_600.0;
 const MIN_SPAN_FOR_WEEKDAYS: f64 = 6.0 * 86_400.0;
 
@@ -145,10 +142,6 @@ fn column_names(block: &Block, columns: &UserColumns) -> Vec<String> {
 }
 
 impl Users {
-    /// Loads an artifact.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let format =
             if bytes.first() == Some(&NO_HABITS_FORMAT) { NO_HABITS_FORMAT } else { FORMAT };
@@ -170,7 +163,6 @@ impl Users {
         Ok(Self { format, params })
     }
 
-    /// Checks that the block has the columns that the model was trained on.
     fn check_schema(&self, block: &Block, columns: &UserColumns) -> Result<(), Error> {
         let fits = block.schema.tokens == self.params.tokens;
         if fits && column_names(block, columns) == self.params.kinds {
@@ -184,8 +176,7 @@ impl Users {
         accounts.binary_search_by_key(&id, |a| a.id).ok().map(|at| &accounts[at])
     }
 
-    /// Scores a row. Returns `None` if it has no account, or if there is neither a profile nor a
-    /// risk column.
+    /// Returns `None` if the row has no account, or there is neither a profile nor a risk column.
     fn score(&self, block: &Block, columns: &UserColumns, row: usize) -> Option<f32> {
         let id = account_of(block, columns, row)?;
         let risk = risk_of(block, columns, row);
@@ -328,8 +319,8 @@ impl Model for Users {
         if self.check_schema(block, &columns).is_err() {
             return Explanation::default();
         }
-        let (Some(id), Some(score)) =
-            (account_of(block, &columns, row), self.score(block, &columns, row))
+        let Some((id, score)) =
+            account_of(block, &columns, row).zip(self.score(block, &columns, row))
         else {
             return Explanation::default();
         };
@@ -408,7 +399,6 @@ fn describe_ratio(evidence: f64) -> String {
     }
 }
 
-/// A stateless scorer.
 struct UsersScorer(Arc<Users>);
 
 impl Scorer for UsersScorer {

@@ -10,7 +10,6 @@ const HOURS: u64 = 24;
 /// A frequency table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ValueCounts {
-    /// Sum of the counts.
     pub total: u64,
     /// `(value, count)` pairs, sorted by value.
     values: Vec<(u64, u32)>,
@@ -24,7 +23,6 @@ impl ValueCounts {
         Self { total: values.len() as u64, values: counted.collect() }
     }
 
-    /// Merges `other` into this table.
     pub fn add(&mut self, other: &Self) {
         self.total += other.total;
         for (value, count) in other.iter() {
@@ -40,7 +38,6 @@ impl ValueCounts {
         at.map_or(0, |at| u64::from(self.values[at].1))
     }
 
-    /// Returns the number of distinct values.
     pub fn distinct(&self) -> usize {
         self.values.len()
     }
@@ -82,7 +79,6 @@ pub fn previous_token(block: &Block, row: usize) -> Option<u64> {
 }
 
 impl Profile {
-    /// Counts the given rows.
     pub fn from_rows(block: &Block, columns: &UserColumns, rows: &[usize]) -> Self {
         let kinds = columns.kinds.iter().map(|kind| {
             let values = rows.iter().map(|&r| block.categories[(r, kind.category)]);

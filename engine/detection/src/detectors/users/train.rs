@@ -18,11 +18,6 @@ const MIN_ACCOUNT_ROWS: usize = 10;
 const MAX_ACCOUNTS: usize = 8_192;
 
 impl Users {
-    /// Trains on benign rows.
-    ///
-    /// # Errors
-    /// Returns [`Error::TooFewRows`] if the schema has no account column or too few rows have an
-    /// account.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let columns = UserColumns::from_schema(&block.schema);
         let mut by_account: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
@@ -32,10 +27,7 @@ impl Users {
             }
         }
         let account_rows: Vec<usize> = by_account.values().flatten().copied().collect();
-        if account_rows.len() < MIN_ROWS {
-            let (needed, got) = (MIN_ROWS, account_rows.len());
-            return Err(Error::TooFewRows { detector: "users", needed, got });
-        }
+        Error::check_rows("users", MIN_ROWS, account_rows.len())?;
         let mut rows: Vec<(u64, Vec<usize>)> =
             by_account.into_iter().filter(|(_, rows)| rows.len() >= MIN_ACCOUNT_ROWS).collect();
         rows.sort_by(|a, b| b.1.len().cmp(&a.1.len()).then(a.0.cmp(&b.0)));
@@ -50,23 +42,20 @@ impl Users {
             own.flat_map(|((_, rows), _)| rows.iter().copied()).collect()
         };
         let (first, last) = (block.time.iter().min(), block.time.iter().max());
-        let mut model = Self {
-            format: FORMAT,
-            params: UsersParams {
-                kinds: column_names(block, &columns),
-                tokens: block.schema.tokens,
-                span: first.zip(last).map_or(0.0, |(first, last)| last.since(*first)),
-                all: learn(&account_rows),
-                groups: (0..count).map(|number| learn(&group(number))).collect(),
-                accounts: rows
-                    .into_iter()
-                    .zip(grouped)
-                    .zip(profiles)
-                    .map(|(((id, _), group), profile)| AccountProfile { id, group, profile })
-                    .collect(),
-                mean: 0.0,
-            },
+        let groups = (0..count).map(|number| learn(&group(number))).collect();
+        let accounts = rows.into_iter().zip(grouped).zip(profiles);
+        let accounts =
+            accounts.map(|(((id, _), group), profile)| AccountProfile { id, group, profile });
+        let params = UsersParams {
+            kinds: column_names(block, &columns),
+            tokens: block.schema.tokens,
+            span: first.zip(last).map_or(0.0, |(first, last)| last.since(*first)),
+            all: learn(&account_rows),
+            groups,
+            accounts: accounts.collect(),
+            mean: 0.0,
         };
+        let mut model = Self { format: FORMAT, params };
         let scores = (0..block.len()).filter_map(|row| model.score(block, &columns, row));
         let (sum, n) = scores.fold((0.0, 0u32), |(sum, n), s| (sum + f64::from(s), n + 1));
         model.params.mean = (sum / f64::from(n.max(1))) as f32;

@@ -9,7 +9,10 @@ use crate::features::account::{AccountState, SiteNovelty};
 use crate::features::habits::Habits;
 use crate::features::population::{HostProfile, Prevalence, SiteHosts};
 use crate::features::source_state::TEN_MINUTES;
-use crate::features::state::{Error, StateEntry, StateKind, decode_entry, encode_entry};
+use crate::features::state::{
+    Checkpointed, Error, StateEntry, StateKind, decode_entry, encode_entry,
+};
+use crate::features::table::StateTable;
 
 impl CrossShardState {
     /// Returns the entries that changed since the last call, each with the groups of the entities
@@ -32,17 +35,12 @@ impl CrossShardState {
         all
     }
 
-    /// Merges an entry into the local state.
-    ///
-    /// # Errors
-    /// Fails without changing anything if the entry is invalid.
+    /// Merges an entry into the local state. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let key = entry.key;
         match entry.kind()? {
             StateKind::Destination => {
-                let remote: DestinationState = decode_entry(entry)?;
-                let local = self.destinations.touch(key);
-                *local = local.merged(&remote);
+                merge(&mut self.destinations, entry, DestinationState::merged)?
             }
             StateKind::Account => {
                 let remote: AccountState = decode_entry(entry)?;
@@ -67,25 +65,25 @@ impl CrossShardState {
                     self.novelty = remote;
                 }
             }
-            StateKind::Site => {
-                let remote: SiteHosts = decode_entry(entry)?;
-                let local = self.sites.touch(key);
-                *local = local.merged(&remote);
-            }
-            StateKind::Prevalence => {
-                let remote: Prevalence = decode_entry(entry)?;
-                let local = self.prevalences.touch(key);
-                *local = local.merged(&remote);
-            }
-            StateKind::HostProfile => {
-                let remote: HostProfile = decode_entry(entry)?;
-                let local = self.host_profiles.touch(key);
-                *local = local.merged(&remote);
-            }
+            StateKind::Site => merge(&mut self.sites, entry, SiteHosts::merged)?,
+            StateKind::Prevalence => merge(&mut self.prevalences, entry, Prevalence::merged)?,
+            StateKind::HostProfile => merge(&mut self.host_profiles, entry, HostProfile::merged)?,
             kind => return Err(Error::WrongTable(kind)),
         }
         Ok(())
     }
+}
+
+/// Replaces the local state of the entry's key with `merged(local, remote)`.
+fn merge<S: Checkpointed + Default>(
+    table: &mut StateTable<S>,
+    entry: &StateEntry,
+    merged: fn(&S, &S) -> S,
+) -> Result<(), Error> {
+    let remote = decode_entry(entry)?;
+    let local = table.touch(entry.key);
+    *local = merged(local, &remote);
+    Ok(())
 }
 
 impl DestinationState {

@@ -1,5 +1,4 @@
-//! Detects late events, using one watermark per sending host so that each is compared with its own
-//! clock.
+//! Detects late events. Each sending host has its own clock, and therefore its own watermark.
 
 use crate::features::table::StateTable;
 use crate::features::timelines::MAX_JUMP;
@@ -12,8 +11,7 @@ use std::collections::BTreeMap;
 /// Sending hosts with a watermark, in about 4 MB. An evicted host's next event is on time.
 const MAX_HOSTS: usize = 65_536;
 
-/// This many consecutive late events mean that the host's clock was set back or a new capture
-/// started.
+/// This many late events in a row mean that a clock was set back or a new capture started.
 const MAX_CONSECUTIVE_LATE: u32 = 64;
 
 /// Untyped fields that name the host that wrote a record.
@@ -85,7 +83,6 @@ impl LatenessTracker {
         late
     }
 
-    /// Returns the number of late events of `source`.
     pub fn count(&self, source: SourceId) -> u64 {
         self.sources.get(&source).map_or(0, |(_, count)| *count)
     }

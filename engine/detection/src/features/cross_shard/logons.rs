@@ -75,7 +75,6 @@ impl LogonSource {
         }
     }
 
-    /// Returns the number of failures in the one-hour window.
     pub(super) fn failures_long(&self) -> f32 {
         self.failures_long.total()
     }

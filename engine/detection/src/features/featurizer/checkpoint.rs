@@ -26,10 +26,7 @@ impl Featurizer {
     }
 
     /// Restores an entry, replacing any local state for its key. Pass entries oldest first, so that
-    /// the oldest are evicted on overflow.
-    ///
-    /// # Errors
-    /// Fails without changing anything if the entry is invalid.
+    /// the oldest are evicted on overflow. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let key = entry.key;
         match entry.kind()? {

@@ -9,13 +9,11 @@ use super::{CHUNK_WIDTH, LANES};
 /// Number of points per register, one word each.
 const WORDS: usize = 4;
 
-/// Number of registers per group.
 const REGISTERS: usize = LANES / WORDS;
 
 /// The bytes of eight columns for all points in a group, one word per point.
 pub(super) type GroupChunk = [[u64; WORDS]; REGISTERS];
 
-/// One sum for each point of a group.
 pub(super) type Sums = [i16; LANES];
 
 /// The sums of a group and their minimum.
@@ -81,8 +79,7 @@ mod avx2 {
         _mm256_setr_epi64x(*a as i64, *b as i64, *c as i64, *d as i64)
     }
 
-    /// Packs the sums into 16-bit lanes in the order of [`super::lane_position`]. Every sum fits in
-    /// 16 bits.
+    /// Packs the sums, which all fit in 16 bits, in the order of [`super::lane_position`].
     #[target_feature(enable = "avx2")]
     fn gather([a, b, c, d, e, f, g, h]: [__m256i; REGISTERS]) -> Sums {
         let mut lanes = Sums::default();
@@ -124,12 +121,9 @@ fn sum_abs_diffs(
     }
 }
 
-/// Subtracts each point's rounding error from a group's sums.
 #[inline(always)]
 fn subtract_rounding(mut sums: Sums, rounding_error: &Sums) -> GroupSums {
-    sums.iter_mut()
-        .zip(rounding_error)
-        .for_each(|(sum, rounding_error)| *sum = sum.saturating_sub(*rounding_error));
+    sums.iter_mut().zip(rounding_error).for_each(|(sum, error)| *sum = sum.saturating_sub(*error));
     GroupSums { sums, min: sums.iter().fold(i16::MAX, |min, &sum| min.min(sum)) }
 }
 
