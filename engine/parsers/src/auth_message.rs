@@ -8,7 +8,7 @@ use domain::event::{AuthActivity, AuthOutcome};
 use domain::{Host, Text};
 
 /// The authentication details parsed from a message.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct AuthMessage {
     pub(crate) activity: AuthActivity,
     pub(crate) outcome: AuthOutcome,
@@ -23,36 +23,25 @@ pub(crate) struct AuthMessage {
 
 impl AuthMessage {
     fn new(activity: AuthActivity, outcome: AuthOutcome) -> Self {
-        Self {
-            activity,
-            outcome,
-            service: None,
-            method: None,
-            user: None,
-            host: None,
-            port: None,
-            invalid_user: false,
-            attempts: 1,
-        }
+        Self { activity, outcome, attempts: 1, ..Self::default() }
     }
 
     fn failure() -> Self {
         Self::new(AuthActivity::Logon, AuthOutcome::Failure)
     }
 
+    fn with_user(self, user: &str) -> Self {
+        Self { user: non_empty(user), ..self }
+    }
+
     /// Parses `USER from HOST [port N] [ssh2]`, where the user may be empty or contain spaces.
     fn with_peer(mut self, text: &str) -> Option<Self> {
         let (user, peer) =
             text.rsplit_once(" from ").or_else(|| Some(("", text.strip_prefix("from ")?)))?;
-        let (user, invalid) = match user.strip_prefix("invalid user") {
-            Some(rest) => (rest, true),
-            None => (
-                user.strip_prefix("illegal user").unwrap_or(user),
-                user.starts_with("illegal user"),
-            ),
-        };
-        self.invalid_user |= invalid;
-        self.user = non_empty(user);
+        let invalid =
+            user.strip_prefix("invalid user").or_else(|| user.strip_prefix("illegal user"));
+        self.invalid_user |= invalid.is_some();
+        self.user = non_empty(invalid.unwrap_or(user));
         let mut words = peer.split_ascii_whitespace();
         self.host = words.next().map(|h| Host::parse(h.trim_end_matches([':', ','])));
         if words.next() == Some("port") {
@@ -62,13 +51,11 @@ impl AuthMessage {
     }
 }
 
-/// Returns the trimmed text, or `None` if it is empty.
 fn non_empty(text: &str) -> Option<Text> {
     let text = text.trim();
     (!text.is_empty()).then(|| Text::from(text))
 }
 
-/// Parses a `message` logged by `program`.
 pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
     if let Some((times, inner)) = repeated(message) {
         let mut auth = parse(program, inner)?;
@@ -82,9 +69,7 @@ pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
             .or_else(|| pam(program, message))
             .or_else(|| other_service(program, message)),
     }?;
-    if auth.service.is_none() {
-        auth.service = non_empty(program);
-    }
+    auth.service = auth.service.or_else(|| non_empty(program));
     Some(auth)
 }
 
@@ -133,13 +118,8 @@ fn preauth_disconnect(message: &str) -> Option<AuthMessage> {
     let rest = rest.strip_prefix("authenticating user ")?.strip_suffix(" [preauth]")?;
     let (rest, port) = rest.rsplit_once(" port ")?;
     let (user, host) = rest.rsplit_once(' ')?;
-    let port = port.parse().ok();
-    Some(AuthMessage {
-        user: non_empty(user),
-        host: Some(Host::parse(host)),
-        port,
-        ..AuthMessage::failure()
-    })
+    let (host, port) = (Some(Host::parse(host)), port.parse().ok());
+    Some(AuthMessage { host, port, ..AuthMessage::failure().with_user(user) })
 }
 
 /// Parses `pam_unix(sshd:auth): ..`. The module prefix is absent if the syslog tag names it.
@@ -157,20 +137,14 @@ fn pam(program: &str, message: &str) -> Option<AuthMessage> {
     } else if let Some(rest) = message.strip_prefix("PAM ") {
         // sshd's count of the failures after the first.
         let (times, rest) = rest.split_once(" more authentication failure")?;
-        let auth = AuthMessage {
-            attempts: times.parse().ok().filter(|n| *n > 0)?,
-            ..AuthMessage::failure()
-        };
-        pam_fields(auth, rest)
+        let attempts = times.parse().ok().filter(|n| *n > 0)?;
+        pam_fields(AuthMessage { attempts, ..AuthMessage::failure() }, rest)
     } else if let Some(rest) = message.strip_prefix("session opened for user ") {
         let switch = matches!(service, "su" | "su-l" | "sudo" | "runuser");
         let activity = if switch { AuthActivity::Switch } else { AuthActivity::Logon };
-        AuthMessage { user: session_user(rest), ..AuthMessage::new(activity, AuthOutcome::Success) }
+        AuthMessage::new(activity, AuthOutcome::Success).with_user(session_user(rest))
     } else if let Some(rest) = message.strip_prefix("session closed for user ") {
-        AuthMessage {
-            user: session_user(rest),
-            ..AuthMessage::new(AuthActivity::Logoff, AuthOutcome::Success)
-        }
+        AuthMessage::new(AuthActivity::Logoff, AuthOutcome::Success).with_user(session_user(rest))
     } else {
         return None;
     };
@@ -178,9 +152,9 @@ fn pam(program: &str, message: &str) -> Option<AuthMessage> {
 }
 
 /// Extracts the user from `name by ..`, `name(uid=0) by ..` or a bare name.
-fn session_user(text: &str) -> Option<Text> {
+fn session_user(text: &str) -> &str {
     let name = text.split(" by ").next().unwrap_or(text);
-    non_empty(name.split("(uid=").next().unwrap_or(name))
+    name.split("(uid=").next().unwrap_or(name)
 }
 
 /// Parses `logname= uid=0 .. rhost=HOST  user=NAME`.
@@ -198,20 +172,16 @@ fn pam_fields(mut auth: AuthMessage, text: &str) -> AuthMessage {
 /// Parses `FAILED SU (to root) alice on pts/0`, `(to root) alice on pts/0` and `Successful su for
 /// root by alice`.
 fn su(message: &str) -> Option<AuthMessage> {
-    let switch = |outcome, user| {
-        Some(AuthMessage {
-            user: non_empty(user),
-            ..AuthMessage::new(AuthActivity::Switch, outcome)
-        })
-    };
-    let to = |rest: &'_ str| -> Option<String> {
-        Some(rest.split_once(") ")?.1.split(" on ").next()?.to_owned())
-    };
+    fn invoker(rest: &str) -> Option<&str> {
+        rest.split_once(") ")?.1.split(" on ").next()
+    }
+    let switch =
+        |outcome, user| Some(AuthMessage::new(AuthActivity::Switch, outcome).with_user(user));
     if let Some(rest) = message.strip_prefix("FAILED SU (to ") {
-        return switch(AuthOutcome::Failure, &to(rest)?);
+        return switch(AuthOutcome::Failure, invoker(rest)?);
     }
     if let Some(rest) = message.strip_prefix("(to ") {
-        return switch(AuthOutcome::Success, &to(rest)?);
+        return switch(AuthOutcome::Success, invoker(rest)?);
     }
     if let Some(rest) = message.strip_prefix("Successful su for ") {
         return switch(AuthOutcome::Success, rest.split_once(" by ")?.1);
@@ -224,10 +194,7 @@ fn su(message: &str) -> Option<AuthMessage> {
 /// the fields.
 fn sudo(message: &str) -> Option<AuthMessage> {
     let (user, rest) = message.split_once(" : ")?;
-    let mut auth = AuthMessage {
-        user: non_empty(user),
-        ..AuthMessage::new(AuthActivity::Switch, AuthOutcome::Success)
-    };
+    let mut auth = AuthMessage::new(AuthActivity::Switch, AuthOutcome::Success).with_user(user);
     if let Some((times, _)) = rest.split_once(" incorrect password attempt") {
         auth.attempts = times.parse().ok().filter(|n| *n > 0)?;
         auth.outcome = AuthOutcome::Failure;
@@ -250,25 +217,21 @@ fn is_field(name: &str) -> bool {
 fn other_service(program: &str, message: &str) -> Option<AuthMessage> {
     match program {
         "klogind" | "rlogind" => {
-            if let Some(rest) = message.strip_prefix("Authentication failed from ") {
-                return AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() }
-                    .with_peer(&format!(" from {rest}"));
+            let auth = || AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() };
+            match message.strip_prefix("Authentication failed from ") {
+                Some(rest) => auth().with_peer(&format!(" from {rest}")),
+                None => message.starts_with("Kerberos authentication failed").then(auth),
             }
-            message
-                .starts_with("Kerberos authentication failed")
-                .then(|| AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() })
         }
         "ftpd" => {
             let rest = message.strip_prefix("ANONYMOUS FTP LOGIN FROM ")?;
             let auth = AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success);
-            AuthMessage { user: non_empty("anonymous"), ..auth }
-                .with_peer(&format!(" from {rest}"))
-                .map(|t| AuthMessage { user: non_empty("anonymous"), ..t })
+            Some(auth.with_peer(&format!(" from {rest}"))?.with_user("anonymous"))
         }
         "login" => {
             let rest = message.strip_prefix("FAILED LOGIN ")?;
             let user = rest.split_once(" FOR ")?.1.split(',').next()?;
-            Some(AuthMessage { user: non_empty(user.trim_matches('\'')), ..AuthMessage::failure() })
+            Some(AuthMessage::failure().with_user(user.trim_matches('\'')))
         }
         _ => None,
     }

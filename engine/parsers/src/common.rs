@@ -7,7 +7,6 @@ use crate::record::EventDraft;
 use crate::table::names::{ColumnKind, classify};
 use crate::zeek_slots::Slot;
 
-/// The slots that this module fills.
 const SLOTS: [Slot; 6] =
     [Slot::Time, Slot::SrcHost, Slot::DstHost, Slot::SrcPort, Slot::DstPort, Slot::User];
 
@@ -37,8 +36,8 @@ pub(crate) fn fill(
     }
     let [time, src, dst, src_port, dst_port, user] = best.map(|found| found.map(|(_, at)| at));
     // A port is meaningless without its host.
-    let (src_port, dst_port) =
-        (src_port.filter(|_| src.is_some()), dst_port.filter(|_| dst.is_some()));
+    let src_port = src_port.filter(|_| src.is_some());
+    let dst_port = dst_port.filter(|_| dst.is_some());
     let value = |at: Option<usize>| at.map(|at| &fields[at].1);
     draft.time = value(time).map(|v| v.time(offset_seconds)).transpose()?;
     draft.src_host = value(src).and_then(Json::host);

@@ -12,7 +12,6 @@ const ALERT: u16 = 1;
 /// Severities up to this value, critical and error, get high priority.
 const ERROR: u16 = 3;
 
-/// The debug severity, which gets low priority.
 const DEBUG: u16 = 7;
 
 /// Returns the priority of a datagram from its `<PRI>` header, or normal priority if it has none.

@@ -51,9 +51,7 @@ pub struct Checkpoint {
 /// `extra` counts as both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FieldCoverage {
-    /// Fields mapped to a typed slot.
     pub typed: u64,
-    /// Fields stored by name in `extra`.
     pub extra: u64,
 }
 
@@ -100,14 +98,12 @@ pub struct Decoder {
     /// An event, with its raw bytes, that is too far in time from the start of its batch and
     /// therefore starts the next one.
     deferred: Option<(Event, Vec<u8>)>,
-    /// The reason the source was aborted.
     abort_reason: String,
     /// The state at the end of the last batch returned.
     checkpoint: Checkpoint,
 }
 
 impl Decoder {
-    /// Creates a decoder at the start of a source.
     pub fn new(source: SourceId, options: DecoderOptions) -> Self {
         let checkpoint = Checkpoint {
             source,
@@ -255,13 +251,11 @@ impl Decoder {
         &self.quarantine
     }
 
-    /// Returns the counts of typed and untyped fields.
     pub const fn coverage(&self) -> FieldCoverage {
         self.coverage
     }
 
-    /// Returns the state at the end of the last batch returned, or the initial state before the
-    /// first.
+    /// Returns the state at the end of the last batch returned, or else the initial state.
     pub const fn checkpoint(&self) -> &Checkpoint {
         &self.checkpoint
     }
@@ -301,7 +295,6 @@ impl Decoder {
         batch
     }
 
-    /// Decodes one record and updates the counts.
     fn decode_record(&mut self, position: Position, frame: Frame) {
         self.counts.read += 1;
         self.counts.bytes += self.framer.position().offset - position.offset;
@@ -351,7 +344,6 @@ impl Decoder {
     }
 }
 
-/// Appends an event and its raw bytes to `batch`.
 fn append_event(batch: &mut EventBatch, mut event: Event, raw: &[u8]) {
     event.raw = RawRef { start: batch.bytes.len() as u32, len: raw.len() as u32 };
     batch.bytes.extend_from_slice(raw);

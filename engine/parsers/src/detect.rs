@@ -40,8 +40,7 @@ pub(crate) fn read(
     ctx: &mut ParseContext<'_>,
 ) -> Result<Parsed, Error> {
     if record.first() == Some(&b'\x1b') {
-        // Strip terminal colors. The result cannot start with an escape, so this recurses only
-        // once.
+        // The result cannot start with an escape, so this recurses only once.
         let text = String::from_utf8_lossy(record);
         let plain = strip_colors(&text);
         let plain = plain.trim_start_matches('\x1b');
@@ -63,9 +62,7 @@ pub(crate) fn read(
             Err(error) => reason = error,
         }
     }
-    let matches_current =
-        format.is_some_and(|f| f.matches_record(record, ctx.headers, ctx.options));
-    let mut claimed = matches_current;
+    let mut claimed = format.is_some_and(|f| f.matches_record(record, ctx.headers, ctx.options));
     for other in Format::ALL {
         let is_match = other.matches_record(record, ctx.headers, ctx.options);
         if Some(other) == *format || !is_match {
@@ -118,12 +115,10 @@ impl Format {
         for _ in 0..SNIFFED_RECORDS {
             let (position, Frame::Record { start, end }) = framer.next()? else { continue };
             let record = trim_record(&framer.bytes()[start..end], position);
-            if is_blank(record) {
-                continue;
-            }
-            let found =
-                Self::ALL.into_iter().find(|f| f.matches_record(record, &headers, &options));
-            if found.is_some() {
+            let matches = |format: &Self| format.matches_record(record, &headers, &options);
+            if !is_blank(record)
+                && let found @ Some(_) = Self::ALL.into_iter().find(matches)
+            {
                 return found;
             }
         }

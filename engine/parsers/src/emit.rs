@@ -14,9 +14,9 @@ use domain::event::{
     AuthActivity, AuthOutcome, Authentication, Body, ConnState, Dns, Endpoint, Event,
     ExternalAlert, Flow, Host, Http, NetworkFile, Protocol, Tls, Value,
 };
+use serde::Serialize;
 use serde_json::{Map, Value as Out, json};
 
-/// The schema version written into `metadata.version`.
 const OCSF_VERSION: &str = "1.8.0";
 
 /// The member of `unmapped` that holds the values OCSF cannot represent exactly.
@@ -80,7 +80,6 @@ fn unmapped(event: &Event, mut extension: Object) -> Object {
     members
 }
 
-/// Converts an untyped value to JSON.
 fn to_json(value: &Value) -> Out {
     match value {
         Value::Null => Out::Null,
@@ -95,25 +94,16 @@ fn to_json(value: &Value) -> Out {
     }
 }
 
-fn put<T: Clone + Into<PutValue>>(object: &mut Object, name: &str, value: &Option<T>) {
+fn put(object: &mut Object, name: &str, value: &Option<impl Serialize>) {
     if let Some(value) = value {
-        object.insert(name.into(), value.clone().into().0);
+        object.insert(name.into(), json!(value));
     }
 }
 
-/// A typed field converted to JSON.
-struct PutValue(Out);
-
-macro_rules! put_value {
-    ($($kind:ty),*) => { $(impl From<$kind> for PutValue {
-        fn from(v: $kind) -> Self { Self(v.into()) }
-    })* };
-}
-put_value!(u64, u32, u16, f64, bool);
-
-impl From<domain::Text> for PutValue {
-    fn from(v: domain::Text) -> Self {
-        Self(v.as_str().into())
+/// Inserts a nested object unless it is empty.
+fn put_object(object: &mut Object, name: &str, members: Object) {
+    if !members.is_empty() {
+        object.insert(name.into(), members.into());
     }
 }
 
@@ -188,8 +178,8 @@ fn flow(f: &Flow, top: &mut Object, extension: &mut Object) -> u32 {
     };
     let mut connection =
         json!({ "protocol_num": number, "protocol_name": name, "direction_id": direction });
-    if let (Some(object), Some(history)) = (connection.as_object_mut(), &f.history) {
-        object.insert("flag_history".into(), history.as_str().into());
+    if let Some(history) = &f.history {
+        connection["flag_history"] = history.as_str().into();
     }
     top.insert("connection_info".into(), connection);
     put(top, "app_name", &f.service);
@@ -200,12 +190,8 @@ fn flow(f: &Flow, top: &mut Object, extension: &mut Object) -> u32 {
     put(&mut traffic, "packets_out", &f.orig_packets);
     put(&mut traffic, "packets_in", &f.resp_packets);
     put(&mut traffic, "bytes_missed", &f.missed_bytes);
-    if !traffic.is_empty() {
-        top.insert("traffic".into(), traffic.into());
-    }
-    if let Some(seconds) = f.duration {
-        top.insert("duration".into(), ((seconds * 1e3).round() as i64).into());
-    }
+    put_object(top, "traffic", traffic);
+    put(top, "duration", &f.duration.map(|seconds| (seconds * 1e3).round() as i64));
     put(extension, "duration", &f.duration);
     put(extension, "orig_ip_bytes", &f.orig_ip_bytes);
     put(extension, "resp_ip_bytes", &f.resp_ip_bytes);
@@ -235,18 +221,13 @@ fn http(h: &Http, top: &mut Object) -> u32 {
     put(&mut request, "referrer", &h.referrer);
     put(&mut request, "user_agent", &h.user_agent);
     put(&mut request, "length", &h.request_bytes);
-    if !url.is_empty() {
-        request.insert("url".into(), url.into());
-    }
+    put_object(&mut request, "url", url);
     let mut response = Object::new();
     put(&mut response, "code", &h.status);
     put(&mut response, "length", &h.response_bytes);
     put(&mut response, "content_type", &h.mime);
-    for (name, part) in [("http_request", request), ("http_response", response)] {
-        if !part.is_empty() {
-            top.insert(name.into(), part.into());
-        }
-    }
+    put_object(top, "http_request", request);
+    put_object(top, "http_response", response);
     let method = h.method.as_deref().unwrap_or_default();
     let known = ["CONNECT", "DELETE", "GET", "HEAD", "OPTIONS", "POST", "PUT", "TRACE"];
     known.iter().position(|m| *m == method).map_or(99, |i| i as u32 + 1)
@@ -256,9 +237,7 @@ fn dns(d: &Dns, top: &mut Object, extension: &mut Object) -> u32 {
     let mut query = Object::new();
     put(&mut query, "hostname", &d.query);
     put(&mut query, "type", &d.qtype);
-    if !query.is_empty() {
-        top.insert("query".into(), query.into());
-    }
+    put_object(top, "query", query);
     put(top, "rcode", &d.rcode);
     if !d.answers.is_empty() {
         let answers: Vec<Out> = d.answers.iter().map(|a| json!({ "rdata": a.as_str() })).collect();
@@ -280,9 +259,7 @@ fn tls(t: &Tls, top: &mut Object, extension: &mut Object) -> u32 {
     let mut certificate = Object::new();
     put(&mut certificate, "subject", &t.subject);
     put(&mut certificate, "issuer", &t.issuer);
-    if !certificate.is_empty() {
-        tls.insert("certificate".into(), certificate.into());
-    }
+    put_object(&mut tls, "certificate", certificate);
     top.insert("tls".into(), tls.into());
     put(extension, "established", &t.established);
     put(extension, "resumed", &t.resumed);
@@ -321,13 +298,11 @@ fn authentication(a: &Authentication, top: &mut Object, extension: &mut Object) 
 fn alert(f: &ExternalAlert, top: &mut Object) {
     let uid = f.rule_id.as_ref().unwrap_or(&f.name);
     let mut info = json!({ "uid": uid.as_str(), "title": f.name.as_str() });
-    if let Some(info) = info.as_object_mut() {
-        if let Some(category) = &f.category {
-            info.insert("types".into(), json!([category.as_str()]));
-        }
-        if let Some(rule) = &f.rule_id {
-            info.insert("analytic".into(), json!({ "type_id": 1, "uid": rule.as_str() }));
-        }
+    if let Some(category) = &f.category {
+        info["types"] = json!([category.as_str()]);
+    }
+    if let Some(rule) = &f.rule_id {
+        info["analytic"] = json!({ "type_id": 1, "uid": rule.as_str() });
     }
     top.insert("finding_info".into(), info);
     put(top, "message", &f.message);

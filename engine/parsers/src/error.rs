@@ -13,20 +13,16 @@ pub enum Error {
     /// The record is longer than `DecoderOptions::max_record_bytes`.
     #[error("record of {0} bytes is over the limit")]
     TooLong(u64),
-    /// No format recognizes the record.
     #[error("no known format reads this record")]
     Unknown,
     #[error("not JSON: {0}")]
     Json(String),
     #[error("not XML: {0}")]
     Xml(String),
-    /// The nesting is deeper than [`MAX_JSON_DEPTH`].
     #[error("nested deeper than {} levels", MAX_JSON_DEPTH)]
     Depth,
-    /// The record has more than [`MAX_JSON_MEMBERS`] members.
     #[error("more than {} members", MAX_JSON_MEMBERS)]
     Members,
-    /// The member names total more than [`MAX_JSON_NAME_BYTES`].
     #[error("names of members over {} bytes", MAX_JSON_NAME_BYTES)]
     Names,
     /// The record is within the size limit, but the parsed event is not.
@@ -48,37 +44,26 @@ pub enum Error {
     /// A numeric field is NaN, infinite or negative.
     #[error("not a finite amount")]
     NotFinite,
-    /// A numeric field is not a number.
     #[error("`{0}` is not a number")]
     Number(String),
-    /// A boolean field is not a boolean.
     #[error("`{0}` is neither true nor false")]
     Flag(String),
     #[error("port {0} is over 65535")]
     Port(String),
-    /// A row has more or fewer columns than its header.
     #[error("{found} columns where the header names {expected}")]
     Columns { found: usize, expected: usize },
-    /// A required column is missing.
     #[error("no column {required:?}; the columns are {available}")]
-    Column {
-        required: String,
-        /// The available columns.
-        available: String,
-    },
-    /// A Zeek row has no preceding `#fields` line.
+    Column { required: String, available: String },
     #[error(
         "Zeek row of {0} columns without a #fields line; only classic conn rows can do without"
     )]
     HeaderLost(usize),
-    /// A header line is unusable.
     #[error("unusable header: {0}")]
     Header(&'static str),
     #[error("quoted cell does not end on its line")]
     Quote,
     #[error("not a syslog line: {0}")]
     Syslog(&'static str),
-    /// The source ended abnormally.
     #[error("source broke off: {0}")]
     Aborted(String),
 }

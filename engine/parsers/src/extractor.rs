@@ -8,7 +8,6 @@ use domain::{Host, Text};
 #[derive(Debug, Default)]
 pub(crate) struct FieldExtractor<'a> {
     pub(crate) fields: Fields<'a>,
-    /// The number of members extracted.
     pub(crate) taken: u32,
 }
 

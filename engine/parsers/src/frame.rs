@@ -86,6 +86,7 @@ enum ArrayMode {
 
 impl Framer {
     pub(crate) fn new(offset: u64, lines: u64, limit: usize) -> Self {
+        let unknown = ArrayMode::Unknown(ElementScanner::default());
         Self {
             buffer: Vec::new(),
             head: 0,
@@ -95,11 +96,7 @@ impl Framer {
             base: offset,
             lines,
             document_lines: 0,
-            array: if offset == 0 {
-                ArrayMode::No
-            } else {
-                ArrayMode::Unknown(ElementScanner::default())
-            },
+            array: if offset == 0 { ArrayMode::No } else { unknown },
             discard: None,
             end: EndState::Open,
             limit,
@@ -110,7 +107,6 @@ impl Framer {
         &self.buffer
     }
 
-    /// Returns the position of the next record.
     pub(crate) fn position(&self) -> Position {
         Position { offset: self.base + self.head as u64, line: self.lines + 1 }
     }
@@ -125,17 +121,13 @@ impl Framer {
             return;
         }
         if let Some(discard) = self.discard.as_mut().filter(|s| !s.ended) {
-            match memchr(b'\n', bytes) {
-                Some(i) => {
-                    discard.length += i as u64;
-                    discard.ended = true;
-                    bytes = &bytes[i + 1..];
-                }
-                None => {
-                    discard.length += bytes.len() as u64;
-                    return;
-                }
-            }
+            let Some(end) = memchr(b'\n', bytes) else {
+                discard.length += bytes.len() as u64;
+                return;
+            };
+            discard.length += end as u64;
+            discard.ended = true;
+            bytes = &bytes[end + 1..];
         }
         self.compact();
         self.buffer.extend_from_slice(bytes);

@@ -52,28 +52,19 @@ pub(crate) fn parse(line: &str) -> Result<Fields<'_>, Error> {
     match parsed {
         Ok(Json::Map(fields)) => Ok(fields),
         Ok(_) => Err(Error::Json("not an object".into())),
-        Err(e) => {
-            let text = e.to_string();
-            Err(if text.starts_with(DEPTH_MESSAGE) {
-                Error::Depth
-            } else if text.starts_with(WIDTH_MESSAGE) {
-                Error::Members
-            } else if text.starts_with(NAMES_MESSAGE) {
-                Error::Names
-            } else if text.starts_with("number out of range") {
-                Error::NotFinite
-            } else {
-                Error::Json(text)
-            })
-        }
+        Err(error) => Err(match error.to_string() {
+            text if text.starts_with(DEPTH_MESSAGE) => Error::Depth,
+            text if text.starts_with(WIDTH_MESSAGE) => Error::Members,
+            text if text.starts_with(NAMES_MESSAGE) => Error::Names,
+            text if text.starts_with("number out of range") => Error::NotFinite,
+            text => Error::Json(text),
+        }),
     }
 }
 
-/// The visitor's error for excessive depth. serde errors carry only text.
+// The visitor reports an exceeded limit with these prefixes, because serde errors carry only text.
 const DEPTH_MESSAGE: &str = "too deep";
-/// The visitor's error for too many members.
 const WIDTH_MESSAGE: &str = "too wide";
-/// The visitor's error for oversized member names.
 const NAMES_MESSAGE: &str = "names too long";
 
 /// A visitor for one value, which enforces the limits on depth, members and name size.
@@ -149,11 +140,8 @@ impl<'de> Visitor<'de> for ValueVisitor<'_> {
         let mut fields = Vec::new();
         while let Some(key) = map.next_key_seed(KeyVisitor)? {
             if fields.is_empty() {
-                fields.reserve_exact(if self.depth == 0 {
-                    TYPICAL_FIELDS
-                } else {
-                    TYPICAL_MEMBERS
-                });
+                let capacity = if self.depth == 0 { TYPICAL_FIELDS } else { TYPICAL_MEMBERS };
+                fields.reserve_exact(capacity);
             }
             self.members.set(self.members.get() + 1);
             if self.members.get() > MAX_JSON_MEMBERS {
@@ -202,6 +190,20 @@ pub(crate) fn get<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json
     fields.iter().find(|(n, _)| n == name).map(|(_, v)| v)
 }
 
+pub(crate) fn get_str<'f>(fields: &'f Fields<'_>, name: &str) -> Option<&'f str> {
+    get(fields, name)?.as_str()
+}
+
+pub(crate) fn get_map<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Fields<'a>> {
+    if let Json::Map(members) = get(fields, name)? { Some(members) } else { None }
+}
+
+/// Removes and returns the first member named `name`.
+pub(crate) fn remove<'a>(fields: &mut Fields<'a>, name: &str) -> Option<Json<'a>> {
+    let index = fields.iter().position(|(n, _)| n == name)?;
+    Some(fields.remove(index).1)
+}
+
 pub(crate) fn has(fields: &Fields<'_>, name: &str) -> bool {
     get(fields, name).is_some()
 }
@@ -240,6 +242,11 @@ impl<'a> Json<'a> {
         if let Json::Text(t) = self { Some(t) } else { None }
     }
 
+    /// Returns the first member named `name` if this is an object.
+    pub(crate) fn member(&self, name: &str) -> Option<&Self> {
+        if let Json::Map(members) = self { get(members, name) } else { None }
+    }
+
     /// Converts a scalar to text. Returns `None` for empty strings, null, lists and objects.
     pub(crate) fn text(&self) -> Option<Text> {
         match self {
@@ -271,10 +278,9 @@ impl<'a> Json<'a> {
             Json::Text(t) if t.is_empty() => Ok(None),
             Json::Text(t) => match t.parse::<u64>() {
                 Ok(n) => Ok(Some(n)),
-                Err(_) => match t.parse::<f64>() {
-                    Ok(n) => float_to_u64(n).map(Some),
-                    Err(_) => Err(Error::Number(abbreviate(t))),
-                },
+                Err(_) => {
+                    float_to_u64(t.parse().map_err(|_| Error::Number(abbreviate(t)))?).map(Some)
+                }
             },
             other => Err(Error::Number(other.kind().into())),
         }
@@ -294,7 +300,6 @@ impl<'a> Json<'a> {
         if n.is_finite() && n >= 0.0 { Ok(Some(n)) } else { Err(Error::NotFinite) }
     }
 
-    /// Parses a boolean.
     pub(crate) fn flag(&self) -> Result<Option<bool>, Error> {
         match self {
             Json::Null => Ok(None),
@@ -311,7 +316,6 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Parses a port number.
     pub(crate) fn port(&self) -> Result<Option<u16>, Error> {
         let Some(n) = self.count()? else { return Ok(None) };
         u16::try_from(n).map(Some).map_err(|_| Error::Port(n.to_string()))
@@ -346,11 +350,8 @@ impl<'a> Json<'a> {
             Json::Text(t) => Value::Text(Text::from(t)),
             Json::List(items) => Value::List(items.into_iter().map(Json::into_value).collect()),
             Json::Map(members) => {
-                let mut named: Vec<(Text, Value)> = members
-                    .into_iter()
-                    .rev()
-                    .map(|(n, v)| (Text::from(n), v.into_value()))
-                    .collect();
+                let named = members.into_iter().rev().map(|(n, v)| (Text::from(n), v.into_value()));
+                let mut named: Vec<(Text, Value)> = named.collect();
                 named.sort_by(|a, b| a.0.cmp(&b.0));
                 named.dedup_by(|later, retained| later.0 == retained.0);
                 Value::Map(named)

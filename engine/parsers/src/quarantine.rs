@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuarantinedRecord {
     pub position: Position,
-    /// A human-readable reason.
     pub reason: Text,
     /// The first [`QUARANTINE_EXCERPT_BYTES`] bytes, converted lossily to UTF-8.
     pub excerpt: Text,

@@ -60,12 +60,10 @@ impl EventDraft {
         }
     }
 
-    /// Adds an untyped field.
     pub(crate) fn add_extra(&mut self, name: &str, value: Json<'_>) {
         self.extra.push((Text::from(name), value.into_value()));
     }
 
-    /// Adds all `fields` as untyped fields.
     pub(crate) fn add_extras(&mut self, fields: Fields<'_>) {
         self.extra.reserve_exact(fields.len());
         for (name, value) in fields {
@@ -109,7 +107,6 @@ fn endpoint(
     }
 }
 
-/// Truncates a name to [`MAX_NAME_BYTES`].
 fn truncate_name(mut name: Text) -> Text {
     name.truncate(name.floor_char_boundary(MAX_NAME_BYTES));
     name

@@ -6,7 +6,6 @@
 
 pub(crate) mod dates;
 
-use dates::ParsedDate;
 use domain::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
@@ -75,7 +74,6 @@ pub(crate) fn epoch_int(value: i64) -> Option<Timestamp> {
     }))
 }
 
-/// Parses two ASCII digits.
 fn two_digits(bytes: &[u8]) -> Option<i8> {
     match bytes {
         [a @ b'0'..=b'9', b @ b'0'..=b'9'] => Some(((a - b'0') * 10 + (b - b'0')) as i8),
@@ -165,10 +163,8 @@ pub(crate) fn standard(text: &str, offset_seconds: i32) -> Option<Timestamp> {
 
 /// Parses any unambiguous time: ISO 8601, epoch or a localized date.
 pub(crate) fn any(text: &str, offset_seconds: i32) -> Option<Timestamp> {
-    standard(text, offset_seconds).or_else(|| match dates::read(text, offset_seconds, None)? {
-        ParsedDate::At(time) => Some(time),
-        ParsedDate::Ambiguous => None,
-    })
+    standard(text, offset_seconds)
+        .or_else(|| dates::read(text, offset_seconds, None)?.unambiguous())
 }
 
 /// Parses a leading `Mmm dd hh:mm:ss` in `year`, and returns the time and the remaining text.

@@ -18,14 +18,8 @@ pub fn weight(event: &Event) -> usize {
         _ => 0,
     };
     let names = [user, uid, label].into_iter().flatten().map(Text::len).sum::<usize>();
-    let origin = origin.product.len() + origin.service.len();
-    raw.len as usize
-        + origin
-        + host(src)
-        + host(dst)
-        + names
-        + body_weight(body)
-        + members_weight(extra)
+    let names = names + origin.product.len() + origin.service.len() + host(src) + host(dst);
+    raw.len as usize + names + body_weight(body) + members_weight(extra)
 }
 
 fn body_weight(body: &Body) -> usize {

@@ -61,7 +61,6 @@ pub(crate) fn path_by_keys(fields: &Fields<'_>) -> &'static str {
 }
 
 impl ZeekLog {
-    /// Returns the log type for Zeek's `#path` or `_path`.
     pub(crate) fn from_path(path: &str) -> Self {
         match path {
             "conn" => Self::Conn,
@@ -76,8 +75,8 @@ impl ZeekLog {
         }
     }
 
-    fn body(self) -> Body {
-        match self {
+    pub(crate) fn draft(self) -> EventDraft {
+        EventDraft::new(match self {
             Self::Conn => Body::Flow(Flow::default()),
             Self::Dns => Body::Dns(Box::default()),
             Self::Http => Body::Http(Box::default()),
@@ -96,11 +95,7 @@ impl ZeekLog {
             Self::Files => Body::File(Box::default()),
             Self::Weird => Body::Anomaly(Box::default()),
             Self::Other => Body::Generic,
-        }
-    }
-
-    pub(crate) fn draft(self) -> EventDraft {
-        EventDraft::new(self.body())
+        })
     }
 }
 
@@ -168,21 +163,18 @@ pub(crate) fn assign_fast(draft: &mut EventDraft, slot: Slot, cell: &str) -> boo
             if slot == Slot::SrcHost { draft.src_host = host } else { draft.dst_host = host }
         }
         Slot::SrcPort | Slot::DstPort => {
-            let Some(port) = number::parse_digits(cell).and_then(|n| u16::try_from(n).ok()) else {
-                return false;
-            };
-            if slot == Slot::SrcPort {
-                draft.src_port = Some(port)
-            } else {
-                draft.dst_port = Some(port)
-            }
+            let port = number::parse_digits(cell).and_then(|n| u16::try_from(n).ok());
+            let Some(port) = port else { return false };
+            *if slot == Slot::SrcPort { &mut draft.src_port } else { &mut draft.dst_port } =
+                Some(port);
         }
         _ => match &mut draft.body {
-            Body::Flow(flow) => {
-                if !assign_flow_fast(flow, slot, cell) {
-                    return false;
-                }
-            }
+            Body::Flow(flow) => match slot {
+                Slot::Service => flow.service = text(),
+                Slot::History => flow.history = text(),
+                _ if assign_count_fast(flow, slot, cell) => {}
+                _ => return false,
+            },
             Body::Dns(b) => match slot {
                 Slot::Query => b.query = text(),
                 Slot::Qtype => b.qtype = text(),
@@ -214,18 +206,10 @@ pub(crate) fn assign_fast(draft: &mut EventDraft, slot: Slot, cell: &str) -> boo
     true
 }
 
-/// Like [`assign_fast`], for the columns of a flow.
+/// Like [`assign_fast`], for the counters of a flow.
 #[inline]
-fn assign_flow_fast(f: &mut Flow, slot: Slot, cell: &str) -> bool {
+fn assign_count_fast(f: &mut Flow, slot: Slot, cell: &str) -> bool {
     let count = match slot {
-        Slot::Service => {
-            f.service = Some(Text::from(cell));
-            return true;
-        }
-        Slot::History => {
-            f.history = Some(Text::from(cell));
-            return true;
-        }
         Slot::OrigBytes => &mut f.orig_bytes,
         Slot::RespBytes => &mut f.resp_bytes,
         Slot::Missed => &mut f.missed_bytes,
@@ -358,7 +342,15 @@ fn other_field(
         (Body::Anomaly(a), Slot::Name) => a.name = value.text().unwrap_or_default(),
         (Body::Anomaly(a), Slot::Detail) => a.detail = value.text(),
         (_, Slot::NoticeSrc | Slot::NoticeDst | Slot::NoticePort) => {
-            notice_endpoint(draft, slot, name, value)?;
+            // A notice's own address or port is used if the connection has none.
+            let fits = match slot {
+                Slot::NoticeSrc => set_or_match(&mut draft.src_host, value.host()),
+                Slot::NoticeDst => set_or_match(&mut draft.dst_host, value.host()),
+                _ => set_or_match(&mut draft.dst_port, value.port()?),
+            };
+            if !fits {
+                draft.add_extra(name, value);
+            }
         }
         (_, Slot::TxHosts | Slot::RxHosts | Slot::ConnUids) => assign_set(draft, slot, name, value),
         _ => draft.add_extra(name, value),
@@ -366,34 +358,13 @@ fn other_field(
     Ok(())
 }
 
-/// Uses a notice's own address or port if the connection has none, and stores it untyped if it
-/// differs.
-fn notice_endpoint(
-    draft: &mut EventDraft,
-    slot: Slot,
-    name: &str,
-    value: Json<'_>,
-) -> Result<(), Error> {
-    let fits = match slot {
-        Slot::NoticeSrc => set_or_match(&mut draft.src_host, value.host()),
-        Slot::NoticeDst => set_or_match(&mut draft.dst_host, value.host()),
-        _ => set_or_match(&mut draft.dst_port, value.port()?),
-    };
-    if !fits {
-        draft.add_extra(name, value);
-    }
-    Ok(())
-}
-
+/// Fills `slot` if it is empty. Returns `false` if it already holds another value.
 fn set_or_match<T: PartialEq>(slot: &mut Option<T>, found: Option<T>) -> bool {
-    match (slot.as_ref(), found) {
-        (None, found) => {
-            *slot = found;
-            true
-        }
-        (Some(known), Some(found)) => *known == found,
-        (Some(_), None) => true,
+    if slot.is_none() {
+        *slot = found;
+        return true;
     }
+    found.is_none() || *slot == found
 }
 
 /// Uses the first of a set of hosts or connections if the slot is empty. Also stores the set
@@ -403,8 +374,8 @@ fn assign_set(draft: &mut EventDraft, slot: Slot, name: &str, value: Json<'_>) {
     let first = all.first();
     let used = match slot {
         Slot::ConnUids => set_or_match(&mut draft.uid, first.cloned()),
-        Slot::TxHosts => set_or_match(&mut draft.src_host, first.map(|t| domain::Host::parse(t))),
-        _ => set_or_match(&mut draft.dst_host, first.map(|t| domain::Host::parse(t))),
+        Slot::TxHosts => set_or_match(&mut draft.src_host, first.map(|t| Host::parse(t))),
+        _ => set_or_match(&mut draft.dst_host, first.map(|t| Host::parse(t))),
     };
     if !used || all.len() > 1 {
         draft.add_extra(name, value);

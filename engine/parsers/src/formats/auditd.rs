@@ -14,16 +14,15 @@ mod syscalls;
 use super::ParseContext;
 use crate::DecoderOptions;
 use crate::error::Error;
-use crate::json::Fields;
 use crate::record::Parsed;
 use crate::time;
-use crate::time::dates::{self, DateOrder, ParsedDate};
+use crate::time::dates::{self, DateOrder};
 use builder::{AuditEventBuilder, AuditPath};
 use domain::{Text, Timestamp};
 use fields::{decode_value, fields, is_argument};
 use std::borrow::Cow;
 
-pub(crate) use beat::claims;
+pub(crate) use beat::{claims, read as read_members};
 
 /// The line that `ausearch` prints between events.
 const SEPARATOR: &str = "----";
@@ -65,7 +64,6 @@ pub(crate) fn sniff(record: &[u8]) -> bool {
     record == SEPARATOR.as_bytes() || ((starts_with(b"type=") || starts_with(b"node=")) && id())
 }
 
-/// Parses the lines of one event.
 pub(crate) fn read(record: &[u8], ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
     if record == SEPARATOR.as_bytes() {
         return Ok(Parsed::Comment);
@@ -82,11 +80,6 @@ pub(crate) fn read(record: &[u8], ctx: &ParseContext<'_>) -> Result<Parsed, Erro
         }
     }
     builder.build(&ctx.envelope)
-}
-
-/// Parses an Auditbeat document.
-pub(crate) fn read_members(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
-    beat::read(fields, ctx)
 }
 
 /// A system call whose remaining records may follow on separate lines.
@@ -115,14 +108,8 @@ pub(super) fn read_message(
         // The journal has only the type: `SERVICE_START pid=1 ..`
         let (kind, rest) = text.split_once(' ')?;
         let is_type = kind.bytes().all(|b| b.is_ascii_uppercase() || b == b'_');
-        is_type.then_some(RecordHeader {
-            node: "",
-            kind,
-            id: "",
-            time,
-            interpreted: false,
-            rest,
-        })?
+        let header = RecordHeader { kind, time, rest, ..RecordHeader::default() };
+        is_type.then_some(header)?
     } else {
         return None;
     };
@@ -142,6 +129,7 @@ pub(super) fn read_message(
 }
 
 /// The header of an audit record, and its unparsed fields.
+#[derive(Default)]
 struct RecordHeader<'a> {
     node: &'a str,
     kind: &'a str,
@@ -179,14 +167,10 @@ fn parse_ausearch_time(text: &str, options: &DecoderOptions) -> Option<Timestamp
     let century = if year.len() == 2 { "20" } else { "" };
     let order = options.date_order.or(Some(DateOrder::MonthFirst));
     let text = format!("{rest}/{century}{year} {clock}");
-    match dates::read(&text, options.utc_offset_seconds, order)? {
-        ParsedDate::At(time) => Some(time),
-        ParsedDate::Ambiguous => None,
-    }
+    dates::read(&text, options.utc_offset_seconds, order)?.unambiguous()
 }
 
 impl<'a> AuditEventBuilder<'a> {
-    /// Adds the fields of one record.
     fn add_record(&mut self, header: RecordHeader<'a>) {
         let RecordHeader { node, kind, time, interpreted, rest, .. } = header;
         self.time = self.time.or(time);

@@ -18,21 +18,19 @@ use domain::event::{
     AuthActivity, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http, Protocol,
     ProtocolAnomaly, Tls,
 };
-use domain::{Severity, Text, Timestamp};
+use domain::{Severity, Text};
 
 /// Returns whether `fields` have a combination of members that only EVE has.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
-    let text = |name| json::get(fields, name).and_then(Json::as_str).is_some();
-    let markers = ["flow_id", "src_ip", "pcap_cnt", "in_iface"].map(|n| json::has(fields, n));
-    text("event_type")
-        && text("timestamp")
-        && (markers.contains(&true)
-            || json::get(fields, "event_type")
-                .and_then(Json::as_str)
-                .is_some_and(|t| matches!(json::get(fields, t), Some(Json::Map(_)))))
+    let event_type = json::get_str(fields, "event_type");
+    let markers = ["flow_id", "src_ip", "pcap_cnt", "in_iface"];
+    event_type.is_some_and(|event_type| {
+        json::get_str(fields, "timestamp").is_some()
+            && (markers.iter().any(|name| json::has(fields, name))
+                || json::get_map(fields, event_type).is_some())
+    })
 }
 
-/// Parses one record.
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("EVE"));
@@ -100,10 +98,8 @@ fn flow(t: &mut FieldExtractor<'_>) -> Result<Flow, Error> {
         Some(name) if !unknown(&name) => t.text("app_proto"),
         _ => None,
     };
-    let at = |v: Option<&Json<'_>>| -> Result<Option<Timestamp>, Error> {
-        v.map(|v| v.time(0)).transpose()
-    };
-    let (start, end) = (at(t.peek("flow.start"))?, at(t.peek("flow.end"))?);
+    let time = |name| t.peek(name).map(|v| v.time(0)).transpose();
+    let (start, end) = (time("flow.start")?, time("flow.end")?);
     let duration = match (start, end) {
         (Some(start), Some(end)) => Some(end.since(start)).filter(|s| *s >= 0.0),
         _ => t.peek("flow.age").map_or(Ok(None), Json::amount)?,
@@ -190,11 +186,7 @@ fn dns(t: &mut FieldExtractor<'_>) -> Dns {
         dns.qtype = json::get(first, "rrtype").and_then(Json::text);
     }
     if let Some(Json::List(answers)) = t.peek("dns.answers") {
-        let rdata = |a: &Json<'_>| match a {
-            Json::Map(members) => json::get(members, "rdata").and_then(Json::text),
-            _ => None,
-        };
-        dns.answers = answers.iter().filter_map(rdata).collect();
+        dns.answers = answers.iter().filter_map(|answer| answer.member("rdata")?.text()).collect();
     } else if let Some(answer) = t.text("dns.rdata") {
         dns.answers.push(answer);
     }

@@ -30,13 +30,9 @@ use wrapper::Envelope;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Format {
-    /// Zeek's tab-separated logs.
     ZeekTsv,
-    /// Zeek's JSON logs.
     ZeekJson,
-    /// Suricata's EVE.
     SuricataEve,
-    /// OCSF 1.x as JSON lines.
     Ocsf,
     /// Windows events as JSON lines, JSON documents or lines of XML.
     Windows,
@@ -46,7 +42,6 @@ pub enum Format {
     Csv,
     /// JSON lines with any other schema.
     Ndjson,
-    /// Linux audit daemon events.
     Auditd,
 }
 
@@ -100,7 +95,6 @@ impl Format {
         }
     }
 
-    /// Parses a [`name`](Self::name).
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|f| f.name() == name)
     }
@@ -136,7 +130,6 @@ impl Format {
         }
     }
 
-    /// Parses one record.
     pub(crate) fn read(self, record: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
         match self {
             Self::ZeekTsv => match &mut ctx.layouts {
@@ -147,13 +140,10 @@ impl Format {
             Self::Syslog => syslog::read(record, ctx),
             Self::Auditd if !record.starts_with(b"{") => auditd::read(record, ctx),
             Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),
-            Self::Ndjson => {
-                let fields = parse_members(record)?;
-                if !self.claims(&fields) {
-                    return Err(Error::Foreign("of unknown shape"));
-                }
-                ndjson::read(fields, ctx)
-            }
+            Self::Ndjson => match parse_members(record)? {
+                fields if self.claims(&fields) => ndjson::read(fields, ctx),
+                _ => Err(Error::Foreign("of unknown shape")),
+            },
             _ => self.read_members(parse_members(record)?, ctx),
         }
     }

@@ -7,7 +7,7 @@
 use crate::emit::EXTENSION_KEY;
 use crate::error::Error;
 use crate::extractor::FieldExtractor;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields, Json, remove};
 use crate::record::{EventDraft, Parsed};
 use domain::event::{
     AuthActivity, AuthOutcome, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http,
@@ -23,6 +23,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
 
 /// The contents of `unmapped` in a record that Watchfire wrote. The other untyped attributes of
 /// such a record are derived from typed fields and are dropped.
+#[derive(Default)]
 struct WatchfireExtension<'a> {
     extension: FieldExtractor<'a>,
     /// The original index of each `extra` field. Empty if the fields were sorted.
@@ -30,35 +31,23 @@ struct WatchfireExtension<'a> {
     extra: Fields<'a>,
 }
 
-/// Parses one record.
 pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("OCSF"));
     }
     let watchfire = take_extension(&mut fields);
     let foreign = watchfire.is_none();
-    let WatchfireExtension { mut extension, order, extra } =
-        watchfire.unwrap_or(WatchfireExtension {
-            extension: FieldExtractor::default(),
-            order: BTreeMap::new(),
-            extra: Vec::new(),
-        });
+    let WatchfireExtension { mut extension, order, extra } = watchfire.unwrap_or_default();
     let mut t = FieldExtractor::new(fields);
     let class_uid = t.peek("class_uid").map_or(Ok(None), Json::count)?.unwrap_or(0);
     let class = extension.text("class").and_then(|c| EventClass::parse(&c));
     let class = class.unwrap_or_else(|| class_of(class_uid, &t));
     let mut draft = EventDraft::new(Body::Generic);
     draft.time = time(&mut t, &mut extension)?;
-    draft.uid = t.text("metadata.correlation_uid");
-    if draft.uid.is_none() {
-        draft.uid = t.text("connection_info.uid");
-    }
+    draft.uid = t.text("metadata.correlation_uid").or_else(|| t.text("connection_info.uid"));
     draft.label = extension.text("label");
     read_endpoints(&mut draft, &mut t, &mut extension, class)?;
-    draft.user = t.text("user.name");
-    if draft.user.is_none() {
-        draft.user = t.text("actor.user.name");
-    }
+    draft.user = t.text("user.name").or_else(|| t.text("actor.user.name"));
     draft.body = body(class, &mut t, &mut extension)?;
     let (product, service) = match (extension.text("product"), extension.text("service")) {
         (Some(product), Some(service)) => (product, service),
@@ -80,28 +69,17 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
 
 /// Removes and splits `unmapped` if it contains Watchfire's extension object.
 fn take_extension<'a>(fields: &mut Fields<'a>) -> Option<WatchfireExtension<'a>> {
-    let has_extension = |v: &Json<'_>| match v {
-        Json::Map(m) => matches!(json::get(m, EXTENSION_KEY), Some(Json::Map(_))),
-        _ => false,
-    };
+    let has_extension = |v: &Json<'_>| matches!(v.member(EXTENSION_KEY), Some(Json::Map(_)));
     let index = fields.iter().position(|(n, v)| n == "unmapped" && has_extension(v))?;
     let Json::Map(mut extra) = fields.remove(index).1 else { return None };
-    let index = extra.iter().position(|(n, _)| n == EXTENSION_KEY)?;
-    let Json::Map(mut extension) = extra.remove(index).1 else { return None };
-    if let Some(i) = extension.iter().position(|(n, _)| n == "same_name") {
-        extra.push((EXTENSION_KEY.into(), extension.remove(i).1));
-    }
-    let order =
-        match extension.iter().position(|(n, _)| n == "order").map(|i| extension.remove(i).1) {
-            Some(Json::List(names)) => {
-                let names = names.iter().filter_map(Json::as_str).map(Text::from);
-                names.enumerate().map(|(i, n)| (n, i)).collect()
-            }
-            _ => {
-                extra.sort_by(|a, b| a.0.cmp(&b.0));
-                BTreeMap::new()
-            }
-        };
+    let Json::Map(mut extension) = remove(&mut extra, EXTENSION_KEY)? else { return None };
+    extra.extend(remove(&mut extension, "same_name").map(|value| (EXTENSION_KEY.into(), value)));
+    let order = if let Some(Json::List(names)) = remove(&mut extension, "order") {
+        names.iter().filter_map(Json::as_str).map(Text::from).zip(0..).collect()
+    } else {
+        extra.sort_by(|a, b| a.0.cmp(&b.0));
+        BTreeMap::new()
+    };
     Some(WatchfireExtension { extension: FieldExtractor::new(extension), order, extra })
 }
 
@@ -141,21 +119,15 @@ fn class_of(class_uid: u64, t: &FieldExtractor<'_>) -> EventClass {
 
 /// Returns the service name for another producer's record: its class name or number.
 fn class_name(class_uid: u64, t: &FieldExtractor<'_>) -> Text {
-    let known = match class_uid {
-        2004 => "detection_finding",
-        3002 => "authentication",
-        4001 => "network_activity",
-        4002 => "http_activity",
-        4003 => "dns_activity",
-        4010 => "network_file_activity",
-        _ => "",
-    };
-    if !known.is_empty() {
-        return known.into();
-    }
-    match t.peek_str("class_name") {
-        "" => Text::from(class_uid.to_string()),
-        name => Text::from(name.to_ascii_lowercase().replace(' ', "_")),
+    match (class_uid, t.peek_str("class_name")) {
+        (2004, _) => "detection_finding".into(),
+        (3002, _) => "authentication".into(),
+        (4001, _) => "network_activity".into(),
+        (4002, _) => "http_activity".into(),
+        (4003, _) => "dns_activity".into(),
+        (4010, _) => "network_file_activity".into(),
+        (_, "") => class_uid.to_string().into(),
+        (_, name) => name.to_ascii_lowercase().replace(' ', "_").into(),
     }
 }
 
@@ -283,12 +255,8 @@ fn http(t: &mut FieldExtractor<'_>) -> Result<Http, Error> {
 }
 
 fn dns(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Result<Dns, Error> {
-    let rdata = |a: &Json<'_>| match a {
-        Json::Map(members) => json::get(members, "rdata").and_then(Json::text),
-        _ => None,
-    };
     let answers = match t.peek("answers") {
-        Some(Json::List(list)) => list.iter().filter_map(rdata).collect(),
+        Some(Json::List(list)) => list.iter().filter_map(|a| a.member("rdata")?.text()).collect(),
         _ => Vec::new(),
     };
     Ok(Dns {
@@ -377,12 +345,8 @@ fn file(t: &mut FieldExtractor<'_>) -> Result<NetworkFile, Error> {
         _ => Vec::new(),
     };
     let hash = |id: i64| {
-        hashes.iter().find_map(|h| match h {
-            Json::Map(m) if json::get(m, "algorithm_id") == Some(&Json::Int(id)) => {
-                json::get(m, "value").and_then(Json::text)
-            }
-            _ => None,
-        })
+        let with_id = hashes.iter().filter(|h| h.member("algorithm_id") == Some(&Json::Int(id)));
+        with_id.filter_map(|hash| hash.member("value")?.text()).next()
     };
     Ok(NetworkFile {
         mime: t.text("file.mime_type"),

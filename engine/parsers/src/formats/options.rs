@@ -27,7 +27,6 @@ pub struct DecoderOptions {
     pub format: Option<Format>,
     /// The size above which a record is quarantined without being buffered.
     pub max_record_bytes: usize,
-    /// The maximum number of events in a batch.
     pub batch_events: usize,
 }
 

@@ -37,8 +37,7 @@ struct Line<'a> {
 
 /// Returns whether `line` starts with a valid syslog header.
 pub(crate) fn sniff(line: &[u8], options: &DecoderOptions) -> bool {
-    let text = String::from_utf8_lossy(line);
-    split(&text, options).is_ok()
+    split(&String::from_utf8_lossy(line), options).is_ok()
 }
 
 /// The last logon parsed, with its host and program.
@@ -49,7 +48,6 @@ pub(crate) struct LastLogon {
     auth: AuthMessage,
 }
 
-/// Parses one line.
 pub(crate) fn read(line: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let text = String::from_utf8_lossy(line);
     let repaired = matches!(text, Cow::Owned(_));
@@ -67,15 +65,15 @@ pub(crate) fn read_wrapped(text: &str, ctx: &mut ParseContext<'_>) -> Result<Par
     if split(text, ctx.options).is_ok() {
         return read_text(text, ctx);
     }
-    let wrapper_info = ctx.envelope.clone();
-    let (Some(_), Some(program)) = (wrapper_info.time, &wrapper_info.program) else {
+    let envelope = ctx.envelope.clone();
+    let (Some(_), Some(program)) = (envelope.time, &envelope.program) else {
         return Err(Error::Syslog("no time"));
     };
     let line = Line {
-        time: wrapper_info.time,
-        host: wrapper_info.host.as_deref().unwrap_or_default(),
+        time: envelope.time,
+        host: envelope.host.as_deref().unwrap_or_default(),
         program,
-        pid: wrapper_info.pid.as_deref(),
+        pid: envelope.pid.as_deref(),
         message: text,
         ..Line::default()
     };
@@ -95,17 +93,16 @@ fn read_text(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let may_be_record = inner.starts_with(['{', '@', '<']) || inner.contains('\t');
     if line.from_container || may_be_record {
         let named = |text: &str| (!matches!(text, "" | "-")).then(|| Text::from(text));
-        let wrapper_info = Envelope {
+        let envelope = Envelope {
             time: line.time,
             host: named(line.host),
             program: named(line.program),
             pid: line.pid.map(Text::from),
             ..Envelope::default()
         };
-        let parsed = wrapper_info
-            .within(&ctx.envelope)
-            .and_then(|wrapper_info| wrapper::read(inner, wrapper_info, ctx));
-        if let Some(parsed) = parsed {
+        if let Some(envelope) = envelope.within(&ctx.envelope)
+            && let Some(parsed) = wrapper::read(inner, envelope, ctx)
+        {
             return Ok(parsed);
         }
     }
@@ -136,7 +133,6 @@ fn time_by_envelope(
     zone::align(clock, clock.plus_secs(-f64::from(options.utc_offset_seconds)), envelope)
 }
 
-/// Builds the event for a split line.
 fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let origin = (line.host, line.time);
     if let Some(audited) = auditd::read_message(line.program, line.message, origin, ctx) {
@@ -202,7 +198,6 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
     draft.finish("linux", &service)
 }
 
-/// Adds the untyped fields of `line`.
 fn add_extra_fields(draft: &mut EventDraft, line: &Line<'_>) {
     draft.add_extra("message", Json::cell(line.message));
     if let Some(pid) = line.pid {
@@ -234,7 +229,6 @@ fn priority(text: &str) -> Option<(u16, &str)> {
 /// The maximum number of relay headers in front of a line.
 const MAX_RELAYS: u8 = 2;
 
-/// Splits a line in any of the three formats.
 fn split<'a>(text: &'a str, options: &DecoderOptions) -> Result<Line<'a>, Error> {
     split_relayed(text, options, MAX_RELAYS)
 }
@@ -244,10 +238,7 @@ fn split_relayed<'a>(
     options: &DecoderOptions,
     relays: u8,
 ) -> Result<Line<'a>, Error> {
-    let (pri, rest) = match priority(text) {
-        Some((number, rest)) => (Some(number), rest),
-        None => (None, text),
-    };
+    let (pri, rest) = priority(text).map_or((None, text), |(number, rest)| (Some(number), rest));
     if let (Some(_), Some(rest)) = (pri, rest.strip_prefix("1 ")) {
         return split_rfc5424(rest, pri, options);
     }
@@ -260,7 +251,7 @@ fn split_relayed<'a>(
             // An explicit year in the text takes precedence, so both parses then agree.
             time::yearless(rest, year - 1, offset).unwrap_or((time, after))
         }
-        Some(pri) => pri,
+        Some(parsed) => parsed,
         None => {
             let (word, after) = rest.split_once(' ').ok_or(Error::Syslog("no time"))?;
             match time::iso(word, offset) {
@@ -280,9 +271,7 @@ fn split_relayed<'a>(
     if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
         // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
         match part {
-            "F" => {
-                return Ok(Line { time, message, from_container: true, ..Line::default() });
-            }
+            "F" => return Ok(Line { time, message, from_container: true, ..Line::default() }),
             "P" => {
                 return Err(Error::Syslog("a part of a line that the container's runtime split"));
             }
@@ -293,10 +282,8 @@ fn split_relayed<'a>(
         && may_start_with_header(rest)
         && let Ok(inner) = split_relayed(rest, options, relays - 1)
     {
-        let (time, has_nil_time) = match inner.has_nil_time {
-            true => (time, time.is_none()),
-            false => (inner.time, false),
-        };
+        let time = if inner.has_nil_time { time } else { inner.time };
+        let has_nil_time = inner.has_nil_time && time.is_none();
         return Ok(Line { time, has_nil_time, priority: inner.priority.or(pri), ..inner });
     }
     let (host, rest) = split_origin_host(host, rest);
@@ -368,11 +355,8 @@ const SEVERITIES: [&str; 11] = [
 /// Splits the RFC 3164 `TAG[PID]: message`. Also accepts `TAG(module)[PID]:`, `TAG VERSION:` and no
 /// tag.
 fn split_tag(rest: &str) -> (&str, Option<&str>, &str) {
-    let Some((head, message)) =
-        rest.split_once(": ").or_else(|| rest.strip_suffix(':').map(|h| (h, "")))
-    else {
-        return ("", None, rest);
-    };
+    let split = rest.split_once(": ").or_else(|| Some((rest.strip_suffix(':')?, "")));
+    let Some((head, message)) = split else { return ("", None, rest) };
     let name_end = head.find(['[', '(', ' ']).unwrap_or(head.len());
     let (name, after) = head.split_at(name_end);
     let pid = after.split_once('[').and_then(|(_, p)| p.strip_suffix(']'));

@@ -23,12 +23,9 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     if let Some(Json::Map(event)) = json::get(fields, "Event") {
         return json::has(event, "System");
     }
-    if shipped_event(fields).is_some() {
-        return true;
-    }
     // `Get-WinEvent | ConvertTo-Json`
-    if json::has(fields, "Id") && json::has(fields, "LogName") && json::has(fields, "ProviderName")
-    {
+    let powershell = ["Id", "LogName", "ProviderName"];
+    if shipped_event(fields).is_some() || powershell.iter().all(|name| json::has(fields, name)) {
         return true;
     }
     let markers =
@@ -38,22 +35,17 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
 
 /// Returns the event object inside a Winlogbeat, Elastic Agent or Wazuh document.
 fn shipped_event<'f, 'a>(fields: &'f Fields<'a>) -> Option<&'f Fields<'a>> {
-    let map = |fields: &'f Fields<'a>, name| match json::get(fields, name) {
-        Some(Json::Map(inner)) => Some(inner),
-        _ => None,
-    };
+    let map = json::get_map;
     let winlog = map(fields, "winlog").filter(|w| json::has(w, "event_id"));
     let wazuh = || map(fields, "win").or_else(|| map(map(fields, "data")?, "win"));
     winlog.or_else(|| wazuh().filter(|w| json::has(w, "system")))
 }
 
-/// Parses one XML record.
 pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
     let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
     read(xml::members(text)?)
 }
 
-/// Parses one JSON record.
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Windows event"));
@@ -86,8 +78,10 @@ fn build_event(mut flat: Fields<'_>) -> Result<Parsed, Error> {
     const TIMES: [&str; 6] =
         ["SystemTime", "TimeCreated", "@timestamp", "EventTime", "TimeGenerated", "timestamp"];
     for name in TIMES {
-        if let (None, Some(i)) = (draft.time, flat.iter().position(|(n, _)| n == name)) {
-            draft.time = Some(flat.remove(i).1.time(0)?);
+        if draft.time.is_none()
+            && let Some(time) = json::remove(&mut flat, name)
+        {
+            draft.time = Some(time.time(0)?);
             draft.typed += 1;
         }
     }
@@ -100,7 +94,6 @@ fn build_event(mut flat: Fields<'_>) -> Result<Parsed, Error> {
     draft.finish("windows", &service)
 }
 
-/// Flattens the children of an `Event` object.
 fn flatten_event<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
     for (part, value) in parts {
         match (part.as_ref(), value) {
@@ -229,17 +222,15 @@ fn fill_user_and_endpoints(draft: &mut EventDraft, flat: &Fields<'_>) -> Result<
     } else {
         &["User", "SubjectUserName", "TargetUserName", "UserName"]
     };
-    let domain = json::get(flat, "TargetDomainName").and_then(Json::as_str).filter(|_| logon);
+    let domain = json::get_str(flat, "TargetDomainName").filter(|_| logon);
     if domain.is_none_or(|d| !LOCAL_DOMAINS.iter().any(|local| local.eq_ignore_ascii_case(d))) {
         draft.user = accounts.iter().find_map(|n| text_field(flat, n));
     }
     let host =
         |names: &[&str]| names.iter().find_map(|n| text_field(flat, n)).map(|t| Host::parse(&t));
     let port = |names: &[&str]| {
-        let found = names
-            .iter()
-            .find_map(|n| json::get(flat, n).filter(|v| v.text().is_some_and(|t| t != "-")));
-        found.map_or(Ok(None), Json::port)
+        let is_set = |value: &&Json<'_>| value.text().is_some_and(|t| t != "-");
+        names.iter().find_map(|n| json::get(flat, n).filter(is_set)).map_or(Ok(None), Json::port)
     };
     draft.src_host = host(&["SourceIp", "IpAddress", "ClientAddress", "SourceAddress"]);
     if logon && draft.src_host.as_ref().is_some_and(Host::is_loopback) {
@@ -266,7 +257,7 @@ fn fill_user_and_endpoints(draft: &mut EventDraft, flat: &Fields<'_>) -> Result<
 
 /// Returns an authentication body for Security log logons, logoffs and failed logons.
 fn body(event_id: Option<u64>, flat: &Fields<'_>) -> Body {
-    let security = json::get(flat, "Channel").and_then(Json::as_str) == Some("Security");
+    let security = json::get_str(flat, "Channel") == Some("Security");
     let (activity, outcome) = match event_id {
         Some(4624) if security => (AuthActivity::Logon, AuthOutcome::Success),
         Some(4625) if security => (AuthActivity::Logon, AuthOutcome::Failure),
@@ -290,11 +281,9 @@ fn body(event_id: Option<u64>, flat: &Fields<'_>) -> Body {
 
 /// Returns Sigma's service name for the channel, falling back to the provider.
 fn service(flat: &Fields<'_>) -> Text {
-    let channel = text_field(flat, "Channel")
-        .or_else(|| text_field(flat, "Provider_Name"))
-        .unwrap_or_default();
-    let lower = channel.to_ascii_lowercase();
-    let known = match lower.as_str() {
+    let channel = text_field(flat, "Channel").or_else(|| text_field(flat, "Provider_Name"));
+    let lower = channel.unwrap_or_default().to_ascii_lowercase();
+    let service = match lower.as_str() {
         "" => "unknown",
         "windows powershell" => "powershell-classic",
         "microsoft-windows-powershell/operational" | "powershellcore/operational" => "powershell",
@@ -314,16 +303,11 @@ fn service(flat: &Fields<'_>) -> Text {
         "microsoft-windows-dns-client/operational" => "dns-client",
         "microsoft-windows-appxdeploymentserver/operational" => "appxdeployment-server",
         "microsoft-windows-security-auditing" => "security",
-        "microsoft-servicebus-client" => "microsoft-servicebus-client",
-        "msexchange management" => "msexchange-management",
-        _ => "",
+        // `Microsoft-Windows-Sysmon/Operational` becomes `sysmon`, and `DNS Server` `dns-server`.
+        other => {
+            let name = other.strip_prefix("microsoft-windows-").unwrap_or(other);
+            return name.split('/').next().unwrap_or(name).replace(' ', "-").into();
+        }
     };
-    if !known.is_empty() {
-        return known.into();
-    }
-    // `Microsoft-Windows-Sysmon/Operational` becomes `sysmon`, and `DNS Server` becomes
-    // `dns-server`.
-    let middle = lower.strip_prefix("microsoft-windows-").unwrap_or(&lower);
-    let middle = middle.split('/').next().unwrap_or(middle);
-    Text::from(middle.replace(' ', "-"))
+    service.into()
 }

@@ -52,15 +52,14 @@ impl Envelope {
             "TimeGenerated",
             "EventTime",
         ];
-        if let (Some(time), false) =
-            (self.time, TIME_KEYS.iter().any(|name| json::has(fields, name)))
+        if let Some(time) = self.time
+            && !TIME_KEYS.iter().any(|name| json::has(fields, name))
         {
-            let seconds = time.micros() as f64 / 1e6;
-            fields.push((Cow::Borrowed("@timestamp"), Json::Float(seconds)));
+            fields.push((Cow::Borrowed("@timestamp"), Json::Float(time.micros() as f64 / 1e6)));
         }
         let host_keys = ["host", "host.name", "Computer", "Event", "id.orig_h", "event_type"];
-        if let (Some(host), false) =
-            (&self.host, host_keys.iter().any(|name| json::has(fields, name)))
+        if let Some(host) = &self.host
+            && !host_keys.iter().any(|name| json::has(fields, name))
         {
             fields.push((Cow::Borrowed("host.name"), Json::cell(host)));
         }
@@ -133,14 +132,13 @@ pub(crate) fn read_enveloped(fields: &Fields<'_>, ctx: &mut ParseContext<'_>) ->
         pid: first_text(&PIDS),
     };
     for (name, sibling) in OBJECT_KEYS {
-        if let (Some(Json::Map(inner)), true) =
-            (json::get(fields, name), json::has(fields, sibling))
+        if let Some(inner) = json::get_map(fields, name)
+            && json::has(fields, sibling)
         {
             let envelope = envelope().within(&ctx.envelope)?;
             return read_object(inner.clone(), envelope, ctx);
         }
     }
-    let mut parsed = None;
     for name in TEXT_KEYS {
         let text = match lookup(fields, name) {
             Some(Json::Text(text)) => Cow::Borrowed(text.as_ref()),
@@ -149,12 +147,11 @@ pub(crate) fn read_enveloped(fields: &Fields<'_>, ctx: &mut ParseContext<'_>) ->
             _ => continue,
         };
         let envelope = envelope().within(&ctx.envelope)?;
-        parsed = read(&text, envelope, ctx);
-        if parsed.is_some() {
-            break;
+        if let Some(parsed) = read(&text, envelope, ctx) {
+            return Some(parsed);
         }
     }
-    parsed
+    None
 }
 
 fn lossy(bytes: &[Json<'_>]) -> String {
@@ -166,10 +163,7 @@ fn lossy(bytes: &[Json<'_>]) -> String {
 fn lookup<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
     json::get(fields, name).or_else(|| {
         let (outer, inner) = name.split_once('.')?;
-        match json::get(fields, outer)? {
-            Json::Map(members) => lookup(members, inner),
-            _ => None,
-        }
+        lookup(json::get_map(fields, outer)?, inner)
     })
 }
 

@@ -13,12 +13,11 @@ use domain::Text;
 
 /// Returns whether `fields` have keys that only Zeek uses.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
-    fields
-        .iter()
-        .any(|(name, _)| name == "_path" || field_slot(ZeekLog::Other, name) == Slot::SrcHost)
-        || (json::has(fields, "ts") && matches!(json::get(fields, "id"), Some(Json::Map(_))))
-        || (json::has(fields, "ts")
-            && ZeekLog::from_path(zeek::path_by_keys(fields)) != ZeekLog::Other)
+    let is_zeek_key =
+        |name: &str| name == "_path" || field_slot(ZeekLog::Other, name) == Slot::SrcHost;
+    let is_typed_log = || ZeekLog::from_path(zeek::path_by_keys(fields)) != ZeekLog::Other;
+    fields.iter().any(|(name, _)| is_zeek_key(name))
+        || (json::has(fields, "ts") && (json::get_map(fields, "id").is_some() || is_typed_log()))
         || is_script(fields)
 }
 
@@ -28,13 +27,12 @@ fn is_script(fields: &Fields<'_>) -> bool {
     name == "name" && (file.ends_with(".zeek") || file.ends_with(".bro"))
 }
 
-/// Parses one record.
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Zeek log"));
     }
     let fields = json::flatten(fields);
-    let path = json::get(&fields, "_path").and_then(Json::as_str).filter(|path| !path.is_empty());
+    let path = json::get_str(&fields, "_path").filter(|path| !path.is_empty());
     let path = Text::from(path.unwrap_or_else(|| zeek::path_by_keys(&fields)));
     if path == SCRIPTS_PATH || is_script(&fields) {
         return Ok(Parsed::Comment);

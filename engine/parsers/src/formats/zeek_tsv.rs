@@ -196,18 +196,14 @@ pub(crate) fn read(line: &[u8], state: &mut Option<Arc<Header>>) -> Result<Parse
     match state {
         Some(header) if header.declared.path == SCRIPTS_PATH => Ok(Parsed::Comment),
         Some(header) if !header.declared.names.is_empty() => parse_row(text, header),
-        _ => {
-            let width = memchr_iter(b'\t', line).count() + 1;
-            let header = assumed_header(text).ok_or(Error::HeaderLost(width))?;
-            parse_row(text, state.insert(header))
-        }
+        _ => parse_row(text, state.insert(assumed_header(text)?)),
     }
 }
 
 /// Returns the header of the classic conn log, if the row has its shape.
-fn assumed_header(text: &str) -> Option<Arc<Header>> {
-    let columns = classic_conn(text)?;
-    Some(Arc::new(Header::from(Declarations {
+fn assumed_header(text: &str) -> Result<Arc<Header>, Error> {
+    let columns = classic_conn(text).ok_or_else(|| Error::HeaderLost(text.split('\t').count()))?;
+    Ok(Arc::new(Header::from(Declarations {
         path: "conn".into(),
         names: columns.iter().map(|c| c.0.into()).collect(),
         types: columns.iter().map(|c| c.1.into()).collect(),
@@ -404,12 +400,10 @@ fn width_error(line: &[u8], header: &Header) -> Option<Error> {
     let found = memchr_iter(separator, line).count() + 1;
     let expected = header.declared.names.len();
     let fits = found == expected || (found == expected + 1 && line.last() == Some(&separator));
-    let lost = header.declared.assumed;
-    (!fits).then_some(if lost {
-        Error::HeaderLost(found)
-    } else {
-        Error::Columns { found, expected }
-    })
+    let is_assumed = header.declared.assumed;
+    let error =
+        if is_assumed { Error::HeaderLost(found) } else { Error::Columns { found, expected } };
+    (!fits).then_some(error)
 }
 
 /// Converts a cell according to its column: a list for sets and vectors, and a number or boolean
@@ -427,11 +421,9 @@ fn parse_cell<'a>(
         return Json::cell("");
     }
     // These slots may fall back to an untyped field, so retain the declared type.
-    if matches!(column.slot, Slot::Extra | Slot::Status | Slot::AuthAttempts | Slot::NoticePort) {
-        scalar(cell, column.kind, escaped)
-    } else {
-        Json::Text(if escaped { unescape(cell) } else { Cow::Borrowed(cell) })
-    }
+    let is_untyped =
+        matches!(column.slot, Slot::Extra | Slot::Status | Slot::AuthAttempts | Slot::NoticePort);
+    scalar(cell, if is_untyped { column.kind } else { ValueType::Text }, escaped)
 }
 
 fn parse_set<'a>(
@@ -472,24 +464,18 @@ fn unescape(cell: &str) -> Cow<'_, str> {
     if !cell.contains('\\') {
         return Cow::Borrowed(cell);
     }
-    let bytes = cell.as_bytes();
-    let mut out = Vec::with_capacity(bytes.len());
-    let mut i = 0;
-    while i < bytes.len() {
-        match &bytes[i..] {
+    let mut rest = cell.as_bytes();
+    let mut out = Vec::with_capacity(rest.len());
+    while let Some(&first) = rest.first() {
+        let (byte, length) = match rest {
             [b'\\', b'x', a, b, ..] if a.is_ascii_hexdigit() && b.is_ascii_hexdigit() => {
-                out.push(hex(*a) * 16 + hex(*b));
-                i += 4;
+                (hex(*a) * 16 + hex(*b), 4)
             }
-            [b'\\', b'\\', ..] => {
-                out.push(b'\\');
-                i += 2;
-            }
-            _ => {
-                out.push(bytes[i]);
-                i += 1;
-            }
-        }
+            [b'\\', b'\\', ..] => (b'\\', 2),
+            _ => (first, 1),
+        };
+        out.push(byte);
+        rest = &rest[length..];
     }
     String::from_utf8(out).map_or(Cow::Borrowed(cell), Cow::Owned)
 }

@@ -42,12 +42,8 @@ pub(super) fn opening(bytes: &[u8], at_start: bool) -> Opening {
             return Some(false);
         }
         for key in CONTAINER_KEYS {
-            match next(key) {
-                Some(true) => {
-                    return Some(next(b"\"")? && next(b":")? && next(b"[")? && next(b"{")?);
-                }
-                Some(false) => {}
-                None => return None,
+            if next(key)? {
+                return Some(next(b"\"")? && next(b":")? && next(b"[")? && next(b"{")?);
             }
         }
         Some(false)
@@ -86,7 +82,6 @@ pub(super) struct Element {
 }
 
 impl ElementScanner {
-    /// Returns the number of bytes scanned.
     pub(super) const fn scanned(&self) -> usize {
         self.at
     }
@@ -117,9 +112,9 @@ impl ElementScanner {
             match byte {
                 b' ' | b'\t' | b'\r' | b'\n' => {}
                 b',' if !self.comma => self.comma = true,
-                has_next => {
-                    let (has_next, closes) = (*has_next == b'{', *has_next == b']');
-                    let (has_next, closes) = (self.comma && has_next, !self.comma && closes);
+                _ => {
+                    let (has_next, closes) =
+                        (self.comma && *byte == b'{', !self.comma && *byte == b']');
                     return Some(Element { end, next: self.at, has_next, closes });
                 }
             }

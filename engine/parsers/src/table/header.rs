@@ -20,7 +20,6 @@ const DATE_ORDER_MARKERS: [(Option<DateOrder>, &str); 3] =
 #[serde(from = "(u8, Vec<Text>)", into = "(u8, Vec<Text>)")]
 pub(crate) struct Header {
     pub(crate) table: Table,
-    /// The kind of each column.
     pub(crate) columns: Vec<ColumnKind>,
     /// Whether the rows are connections with both endpoints.
     pub(crate) has_flows: bool,
@@ -31,7 +30,6 @@ pub(crate) struct Header {
     pub(crate) fallbacks: Vec<(usize, Slot)>,
     /// The date column, if the time of day is in a separate column.
     pub(crate) date_column: Option<usize>,
-    /// Whether the date order is resolved.
     is_resolved: bool,
 }
 
@@ -89,34 +87,20 @@ impl BestColumns {
         match slot {
             Slot::SrcPort => self.has(Slot::SrcHost),
             Slot::DstPort => self.has(Slot::DstHost),
-            _ => matches!(
-                slot,
-                Slot::Time
-                    | Slot::SrcHost
-                    | Slot::DstHost
-                    | Slot::User
-                    | Slot::Label
-                    | Slot::DetailedLabel
-            ),
+            Slot::Time | Slot::SrcHost | Slot::DstHost | Slot::User => true,
+            _ => matches!(slot, Slot::Label | Slot::DetailedLabel),
         }
     }
 
     /// Returns whether the table has both endpoints and a connection-specific column.
     fn is_flows(&self) -> bool {
-        let is_flow_column = |(kind, ..): &(ColumnKind, usize, usize)| match kind {
-            ColumnKind::Slot(slot) => matches!(
-                slot,
-                Slot::DstPort
-                    | Slot::Protocol
-                    | Slot::ConnState
-                    | Slot::OrigBytes
-                    | Slot::OrigIpBytes
-                    | Slot::OrigPackets
-            ),
-            ColumnKind::Bytes | ColumnKind::Packets | ColumnKind::TotalBytes => true,
-            _ => false,
-        };
-        self.has(Slot::SrcHost) && self.has(Slot::DstHost) && self.0.iter().any(is_flow_column)
+        let slots = [Slot::DstPort, Slot::Protocol, Slot::ConnState];
+        let sent = [Slot::OrigBytes, Slot::OrigIpBytes, Slot::OrigPackets];
+        let totals = [ColumnKind::Bytes, ColumnKind::Packets, ColumnKind::TotalBytes];
+        let mut flow_columns = slots.into_iter().chain(sent).map(ColumnKind::Slot).chain(totals);
+        self.has(Slot::SrcHost)
+            && self.has(Slot::DstHost)
+            && flow_columns.any(|kind| self.column(kind).is_some())
     }
 }
 
@@ -184,11 +168,9 @@ impl Header {
     ) -> bool {
         self.table.order = explicit.or(self.table.order);
         let time = self.columns.iter().position(|m| *m == ColumnKind::Slot(Slot::Time));
+        let column = self.date_column.or(time);
         self.is_resolved = self.table.order.is_some()
-            || self
-                .date_column
-                .or(time)
-                .is_none_or(|c| self.table.infer_date_order(c, ahead, at_end));
+            || column.is_none_or(|c| self.table.infer_date_order(c, ahead, at_end));
         self.is_resolved
     }
 

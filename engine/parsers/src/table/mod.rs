@@ -31,13 +31,11 @@ pub const DATE_LOOKAHEAD_BYTES: usize = 256 << 10;
 /// The role of a column when training on a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ColumnRole {
-    /// The event time.
     Time,
     /// The subject of the row: a source host or an account.
     Entity,
     /// An identifier, such as a destination address, client port, ID or row number.
     Identifier,
-    /// The ground truth.
     Label,
 }
 
@@ -77,23 +75,21 @@ impl Table {
         let count = |s: u8| memchr::memchr_iter(s, line.as_bytes()).count();
         let mut separators = SEPARATORS.map(|s| (count(s), s));
         separators.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
-        separators.into_iter().take_while(|(count, _)| (1..MAX_COLUMNS).contains(count)).find_map(
-            |(_, separator)| {
-                let mut names: Vec<Text> = Cells::new(line, separator).map(Text::from).collect();
-                // A trailing separator does not start a column.
-                while names.last().is_some_and(Text::is_empty) {
-                    names.pop();
-                }
-                // Programs that number their rows leave that column unnamed.
-                if let Some(first) = names.first_mut().filter(|n| n.is_empty()) {
-                    *first = "row".into();
-                }
-                is_header(&names).then(|| {
-                    let order = names::is_cicflowmeter(&names).then_some(DateOrder::DayFirst);
-                    Self { separator, names: make_unique(names), order }
-                })
-            },
-        )
+        let candidates = separators.into_iter();
+        let mut candidates = candidates.take_while(|(count, _)| (1..MAX_COLUMNS).contains(count));
+        candidates.find_map(|(_, separator)| {
+            let mut names: Vec<Text> = Cells::new(line, separator).map(Text::from).collect();
+            // A trailing separator does not start a column.
+            while names.pop_if(|name| name.is_empty()).is_some() {}
+            // Programs that number their rows leave that column unnamed.
+            if let Some(first) = names.first_mut().filter(|n| n.is_empty()) {
+                *first = "row".into();
+            }
+            is_header(&names).then(|| {
+                let order = names::is_cicflowmeter(&names).then_some(DateOrder::DayFirst);
+                Self { separator, names: make_unique(names), order }
+            })
+        })
     }
 
     /// Finds a header with the `required` columns in `prefix`, and returns the table and the offset
@@ -170,12 +166,10 @@ impl Table {
         number.map(Some).ok_or_else(|| Error::Number(abbreviate(cell)))
     }
 
-    /// Converts a decimal comma to a decimal point.
     pub(crate) fn normalize_decimal<'a>(&self, cell: &'a str) -> Cow<'a, str> {
         if cell.contains(',') { normalize_decimal(cell, self.separator) } else { cell.into() }
     }
 
-    /// Removes the thousands separators from an integer.
     pub(crate) fn normalize_integer<'a>(&self, cell: &'a str) -> Cow<'a, str> {
         strip_grouping(cell, self.separator)
             .map_or_else(|| self.normalize_decimal(cell), Cow::Owned)
@@ -222,9 +216,11 @@ impl Table {
     }
 }
 
-/// Decodes a line and strips its terminator.
+/// Decodes a line and strips its terminator and any byte order mark.
 pub fn line(bytes: &[u8]) -> Cow<'_, str> {
-    text(trim_line(bytes))
+    let bytes = bytes.strip_suffix(b"\n").unwrap_or(bytes);
+    let bytes = bytes.strip_suffix(b"\r").unwrap_or(bytes);
+    text(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes))
 }
 
 /// The number of lines searched for a header, because titles and notes may precede it.
@@ -246,25 +242,14 @@ fn is_blank_or_unit(cell: &str) -> bool {
 fn make_unique(mut names: Vec<Text>) -> Vec<Text> {
     let mut seen = BTreeSet::new();
     for (index, name) in names.iter_mut().enumerate() {
-        if name.is_empty() || seen.contains(name) {
-            let number = index + 1;
-            *name = if name.is_empty() {
-                format!("column {number}")
-            } else {
-                format!("{name}.{number}")
-            }
-            .into();
+        if name.is_empty() {
+            *name = format!("column {}", index + 1).into();
+        } else if seen.contains(name) {
+            *name = format!("{name}.{}", index + 1).into();
         }
         seen.insert(name.clone());
     }
     names
-}
-
-/// Strips the line terminator and any byte order mark.
-fn trim_line(line: &[u8]) -> &[u8] {
-    let line = line.strip_suffix(b"\n").unwrap_or(line);
-    let line = line.strip_suffix(b"\r").unwrap_or(line);
-    line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)
 }
 
 /// Returns the index of `name`, by exact match or else by a unique normalized match.

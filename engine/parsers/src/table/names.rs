@@ -22,9 +22,7 @@ pub(crate) enum ColumnKind {
     TotalBytes,
     /// TCP flags, as letters or as a number.
     Flags,
-    /// The firewall action.
     Action,
-    /// The row number.
     Row,
 }
 

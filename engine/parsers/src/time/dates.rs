@@ -35,6 +35,12 @@ pub(crate) enum ParsedDate {
     Ambiguous,
 }
 
+impl ParsedDate {
+    pub(crate) fn unambiguous(self) -> Option<Timestamp> {
+        if let Self::At(time) = self { Some(time) } else { None }
+    }
+}
+
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
@@ -82,10 +88,8 @@ pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<
 /// numbers are implausible as epoch times.
 pub(crate) fn parse_compact(text: &str, offset: i32) -> Option<Timestamp> {
     let digits = text.bytes().all(|b| b.is_ascii_digit());
-    if !matches!(text.len(), 8 | 12 | 14)
-        || !digits
-        || !(text.starts_with("19") || text.starts_with("20"))
-    {
+    let has_century = text.starts_with("19") || text.starts_with("20");
+    if !(matches!(text.len(), 8 | 12 | 14) && digits && has_century) {
         return None;
     }
     let two = |at: usize| text.get(at..at + 2).map_or(Ok(0), str::parse::<i8>).ok();
@@ -158,12 +162,11 @@ fn parse_clock((year, month, day): (i16, i8, i8), text: &str, offset: i32) -> Op
     let rest = rest[rest.len() - left.len()..].trim_start();
     let has_suffix = |name: &str| rest.get(..2).is_some_and(|t| t.eq_ignore_ascii_case(name));
     let number = |text: &str| text.parse::<i8>().ok();
-    let hour = match (has_suffix("am"), has_suffix("pm")) {
-        (true, _) => number(hour)? % 12,
-        (_, true) => number(hour)? % 12 + 12,
-        _ => number(hour)?,
+    let (hour, rest) = match (has_suffix("am"), has_suffix("pm")) {
+        (true, _) => (number(hour)? % 12, &rest[2..]),
+        (_, true) => (number(hour)? % 12 + 12, &rest[2..]),
+        _ => (number(hour)?, rest),
     };
-    let rest = if has_suffix("am") || has_suffix("pm") { &rest[2..] } else { rest };
     let offset = zone(rest.as_bytes(), offset)?;
     civil(year, month, day, [hour, number(minute)?, number(second)?], nanos, offset)
 }

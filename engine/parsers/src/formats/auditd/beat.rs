@@ -33,26 +33,19 @@ const NAMES: [(&str, &str); 18] = [
 
 /// Returns whether `fields` are an audit event or a Linux process start.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
-    let nested = |outer, inner| match json::get(fields, outer) {
-        Some(Json::Map(members)) => json::get(members, inner),
-        _ => None,
-    };
-    if json::has(fields, "@timestamp") && matches!(json::get(fields, "auditd"), Some(Json::Map(_)))
-    {
+    let nested = |outer, inner| json::get(fields, outer)?.member(inner);
+    if json::has(fields, "@timestamp") && json::get_map(fields, "auditd").is_some() {
         return true;
     }
-    let is_linux = match nested("host", "os") {
-        Some(Json::Map(system)) => ["type", "family", "platform"]
-            .iter()
-            .any(|name| json::get(system, name).and_then(Json::as_str) == Some("linux")),
-        _ => false,
-    };
+    let os = nested("host", "os");
+    let is_linux = ["type", "family", "platform"]
+        .iter()
+        .any(|name| os.and_then(|os| os.member(name)?.as_str()) == Some("linux"));
     let agent = nested("agent", "type").and_then(Json::as_str);
     agent == Some("auditbeat") || (is_linux && nested("process", "executable").is_some())
 }
 
-/// Parses one document.
-pub(super) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
+pub(crate) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("of Auditbeat"));
     }
@@ -98,7 +91,6 @@ pub(super) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed,
     builder.build(&ctx.envelope)
 }
 
-/// Adds the arguments of a started program.
 fn add_arguments(flat: &Fields<'_>, builder: &mut AuditEventBuilder<'_>) {
     let get = |name| json::get(flat, name).map(Json::texts).unwrap_or_default();
     let mut arguments: Vec<Text> = get("process.args");
@@ -109,12 +101,10 @@ fn add_arguments(flat: &Fields<'_>, builder: &mut AuditEventBuilder<'_>) {
     arguments.iter().for_each(|argument| builder.add_argument("", argument));
 }
 
-/// Returns the paths of a system call.
 fn paths(flat: &Fields<'_>) -> Vec<AuditPath<'static>> {
     let Some(Json::List(items)) = json::get(flat, "auditd.paths") else { return Vec::new() };
     let path = |item: &Json<'_>| {
-        let Json::Map(members) = item else { return None };
-        let get = |name| json::get(members, name).and_then(Json::text).map(String::from);
+        let get = |name| item.member(name).and_then(Json::text).map(String::from);
         let kind = Cow::Owned(get("nametype").unwrap_or_default());
         Some(AuditPath { name: Cow::Owned(get("name")?), kind })
     };

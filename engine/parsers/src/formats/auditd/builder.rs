@@ -35,7 +35,6 @@ pub(super) struct AuditEventBuilder<'a> {
 }
 
 impl<'a> AuditEventBuilder<'a> {
-    /// Records that the event includes a record of type `kind`.
     pub(super) fn add_kind(&mut self, kind: impl Into<Cow<'a, str>>) {
         let kind = kind.into();
         if !self.kinds.contains(&kind) {
@@ -60,12 +59,10 @@ impl<'a> AuditEventBuilder<'a> {
 
     /// Adds a program argument, or a continuation of the last one.
     pub(super) fn add_argument(&mut self, name: &str, value: &str) {
-        match name.split_once('[') {
-            Some((_, "0]")) | None => self.arguments.push(value.to_owned()),
-            Some(_) => match self.arguments.last_mut() {
-                Some(argument) => argument.push_str(value),
-                None => self.arguments.push(value.to_owned()),
-            },
+        let continues = name.split_once('[').is_some_and(|(_, index)| index != "0]");
+        match self.arguments.last_mut() {
+            Some(argument) if continues => argument.push_str(value),
+            _ => self.arguments.push(value.to_owned()),
         }
     }
 
@@ -91,8 +88,7 @@ impl<'a> AuditEventBuilder<'a> {
 
     /// Returns an account's name, falling back to its number.
     fn account(&self, name: &str, number: &str) -> Option<&str> {
-        let found = self.get(name).or_else(|| self.get(number))?;
-        match found {
+        match self.get(name).or_else(|| self.get(number))? {
             "" | "unset" | "4294967295" | "-1" => None,
             "0" => Some("root"),
             found => Some(found),
@@ -158,26 +154,19 @@ impl<'a> AuditEventBuilder<'a> {
     /// Returns the logon, if PAM rejected one or a login service opened a session.
     fn logon(&self) -> Option<Authentication> {
         let service = self.get("exe")?.rsplit('/').next()?;
-        let outcome =
-            match (self.has_kind("USER_AUTH"), self.has_kind("USER_START"), self.get("res")?) {
-                (true, _, "failed") => AuthOutcome::Failure,
-                (_, true, "success") => AuthOutcome::Success,
-                _ => return None,
-            };
+        let outcome = match self.get("res")? {
+            "failed" if self.has_kind("USER_AUTH") => AuthOutcome::Failure,
+            "success" if self.has_kind("USER_START") => AuthOutcome::Success,
+            _ => return None,
+        };
         let activity = match service {
             "sshd" | "sshd-session" | "login" | "gdm-session-worker" => AuthActivity::Logon,
             "su" | "sudo" if outcome == AuthOutcome::Failure => AuthActivity::Switch,
             _ => return None,
         };
         let (service, method) = (Some(service.into()), Some("pam".into()));
-        Some(Authentication {
-            activity,
-            outcome,
-            service,
-            method,
-            attempts: 1,
-            ..Authentication::default()
-        })
+        let logon = Authentication { activity, outcome, attempts: 1, ..Authentication::default() };
+        Some(Authentication { service, method, ..logon })
     }
 
     /// Builds the event. The envelope supplies the time and host if no record has them.

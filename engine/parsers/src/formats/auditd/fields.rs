@@ -50,12 +50,12 @@ pub(super) fn fields(
             Some(b'"') if !interpreted => after[1..].find('"').map_or(after.len(), |end| end + 2),
             Some(b'{') => after.find('}').map_or(after.len(), |end| end + 1),
             _ => {
-                let spaces = after.match_indices(' ').map(|(at, _)| at);
+                let mut spaces = after.match_indices(' ').map(|(at, _)| at);
                 let next = |at: &usize| {
                     let name = leading_name(&after[at + 1..]);
                     name.is_some_and(|name| !(interpreted && is_execve) || is_argument(name))
                 };
-                spaces.into_iter().find(next).unwrap_or(after.len())
+                spaces.find(next).unwrap_or(after.len())
             }
         };
         let (value, remainder) = after.split_at(end);
@@ -85,7 +85,6 @@ pub(super) fn decode_value(value: &str, may_be_hex: bool) -> Cow<'_, str> {
     }
 }
 
-/// Decodes a hex string.
 pub(super) fn decode_hex(text: &str) -> Option<Vec<u8>> {
     let digit = |b: u8| char::from(b).to_digit(16).map(|d| d as u8);
     let pairs = text.as_bytes().chunks_exact(2);

@@ -52,61 +52,24 @@ fn capitalize(name: Cow<'_, str>) -> Cow<'_, str> {
     }
 }
 
-/// The ordered data field names of logon events, by event ID. PowerShell's `Properties` are
-/// unnamed.
-const PROPERTIES: [(i64, &[&str]); 2] = [
-    (
-        4624,
-        &[
-            "SubjectUserSid",
-            "SubjectUserName",
-            "SubjectDomainName",
-            "SubjectLogonId",
-            "TargetUserSid",
-            "TargetUserName",
-            "TargetDomainName",
-            "TargetLogonId",
-            "LogonType",
-            "LogonProcessName",
-            "AuthenticationPackageName",
-            "WorkstationName",
-            "LogonGuid",
-            "TransmittedServices",
-            "LmPackageName",
-            "KeyLength",
-            "ProcessId",
-            "ProcessName",
-            "IpAddress",
-            "IpPort",
-        ],
-    ),
-    (
-        4625,
-        &[
-            "SubjectUserSid",
-            "SubjectUserName",
-            "SubjectDomainName",
-            "SubjectLogonId",
-            "TargetUserSid",
-            "TargetUserName",
-            "TargetDomainName",
-            "Status",
-            "FailureReason",
-            "SubStatus",
-            "LogonType",
-            "LogonProcessName",
-            "AuthenticationPackageName",
-            "WorkstationName",
-            "TransmittedServices",
-            "LmPackageName",
-            "KeyLength",
-            "ProcessId",
-            "ProcessName",
-            "IpAddress",
-            "IpPort",
-        ],
-    ),
-];
+/// The ordered data field names of a logon (4624) and a failed logon (4625), because PowerShell's
+/// `Properties` are unnamed.
+fn property_names(event_id: u64) -> Option<impl Iterator<Item = &'static str>> {
+    const SUBJECT: [&str; 4] =
+        ["SubjectUserSid", "SubjectUserName", "SubjectDomainName", "SubjectLogonId"];
+    const TARGET: [&str; 3] = ["TargetUserSid", "TargetUserName", "TargetDomainName"];
+    const LOGON: [&str; 4] =
+        ["LogonType", "LogonProcessName", "AuthenticationPackageName", "WorkstationName"];
+    const PACKAGE: [&str; 3] = ["TransmittedServices", "LmPackageName", "KeyLength"];
+    const ORIGIN: [&str; 4] = ["ProcessId", "ProcessName", "IpAddress", "IpPort"];
+    let (result, guid): (&[&str], &[&str]) = match event_id {
+        4624 => (&["TargetLogonId"], &["LogonGuid"]),
+        4625 => (&["Status", "FailureReason", "SubStatus"], &[]),
+        _ => return None,
+    };
+    let groups: [&[&str]; 7] = [&SUBJECT, &TARGET, result, &LOGON, guid, &PACKAGE, &ORIGIN];
+    Some(groups.into_iter().flatten().copied())
+}
 
 /// Normalizes the output of `Get-WinEvent | ConvertTo-Json`, which has `Id`, `LogName`,
 /// `MachineName`, and `Properties` as a list of objects with a `Value`.
@@ -123,19 +86,13 @@ pub(super) fn normalize_powershell(flat: &mut Fields<'_>) {
         }
     }
     let id = json::get(flat, "EventID").and_then(|id| id.count().ok().flatten());
-    let known = PROPERTIES.iter().find(|(event_id, _)| Some(*event_id as u64) == id);
-    let index = flat.iter().position(|(name, _)| name == "Properties");
-    let (Some((_, names)), Some(index)) = (known, index) else { return };
-    if let Json::List(values) = flat.remove(index).1 {
+    if let Some(names) = id.and_then(property_names)
+        && let Some(Json::List(values)) = json::remove(flat, "Properties")
+    {
         let value = |value| match value {
-            Json::Map(mut members) => {
-                let at = members.iter().position(|(name, _)| name == "Value")?;
-                Some(members.swap_remove(at).1)
-            }
+            Json::Map(mut members) => json::remove(&mut members, "Value"),
             plain => Some(plain),
         };
-        let named =
-            names.iter().zip(values).filter_map(|(n, v)| Some((Cow::Borrowed(*n), value(v)?)));
-        flat.extend(named);
+        flat.extend(names.zip(values).filter_map(|(n, v)| Some((Cow::Borrowed(n), value(v)?))));
     }
 }

@@ -7,12 +7,10 @@ use crate::limits::MAX_JSON_MEMBERS;
 use roxmltree::{Document, Node, ParsingOptions};
 use std::borrow::Cow;
 
-/// Returns whether `record` is an XML event.
 pub(crate) fn sniff(record: &[u8]) -> bool {
     record.starts_with(b"<Event>") || record.starts_with(b"<Event ")
 }
 
-/// Parses an XML event into JSON members.
 pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
     let limit = MAX_JSON_MEMBERS as u32;
     let options = ParsingOptions { nodes_limit: 3 * limit, ..ParsingOptions::default() };

@@ -45,8 +45,7 @@ impl Layouts {
         if !sniff(line, None) {
             return Err(Error::Unknown);
         }
-        let width = memchr_iter(b'\t', line).count() + 1;
-        let header = assumed_header(text).ok_or(Error::HeaderLost(width))?;
+        let header = assumed_header(text)?;
         self.insert(Arc::clone(&header));
         parse_row(text, &header)
     }
