@@ -89,7 +89,6 @@ pub(super) fn hour_of_day(t: Timestamp) -> f64 {
     t.micros().rem_euclid(DAY) as f64 / 3.6e9
 }
 
-/// Returns whether `day` is a Saturday or Sunday.
 pub(super) fn is_weekend(day: i64) -> bool {
     // 1 January 1970 was a Thursday.
     matches!((day + 4).rem_euclid(7), 0 | 6)
@@ -117,7 +116,6 @@ pub(super) struct WorkSchedule {
     end: f64,
     lunch: f64,
     lunch_hours: f64,
-    /// Whether the user sometimes works on weekends.
     works_weekends: bool,
 }
 
@@ -138,16 +136,11 @@ impl WorkSchedule {
     pub(super) fn hours(&self, day: i64) -> Option<(f64, f64)> {
         let mut rng = Rng::new(mix64(self.seed ^ day as u64));
         let shift = 0.3 * rng.normal().clamp(-2.5, 2.5);
-        let works = if is_weekend(day) {
-            self.works_weekends && rng.chance(0.4)
-        } else {
-            !rng.chance(0.04)
-        };
         let from = self.start + shift;
-        let to = if is_weekend(day) {
-            from + rng.range(1.0, 3.0)
+        let (works, to) = if is_weekend(day) {
+            (self.works_weekends && rng.chance(0.4), from + rng.range(1.0, 3.0))
         } else {
-            self.end + rng.range(-0.5, 0.9)
+            (!rng.chance(0.04), self.end + rng.range(-0.5, 0.9))
         };
         works.then_some((from, to))
     }

@@ -20,10 +20,15 @@ const MAX_CACHE_ENTRIES: usize = 256;
 /// A lookup that takes the internal resolver more than this many seconds was forwarded upstream.
 const UPSTREAM_RTT_THRESHOLD: f64 = 4e-3;
 
+/// The response code, the records and their TTL in seconds.
+type DnsAnswer = (RCode, Vec<Text>, f64);
+
+pub(super) const NX_DOMAIN: DnsAnswer = (RCode::NxDomain, Vec::new(), 0.0);
+
 /// The parameters of a TLS session.
 #[derive(Clone, Debug)]
 pub(super) struct TlsParams {
-    pub name: Option<Text>,
+    pub name: Text,
     pub tls13: bool,
     pub resumed: bool,
     /// The validation status of the server's chain, if the chain is visible.
@@ -37,12 +42,12 @@ pub(super) struct TlsParams {
 impl TlsParams {
     pub(super) fn new(name: &Text, up: u64, down: u64) -> Self {
         Self {
-            name: Some(name.clone()),
+            name: name.clone(),
             tls13: true,
             resumed: false,
             validation: "ok",
             software: 1,
-            shape: FlowShape::new(up, down, 0.0),
+            shape: FlowShape::new(up, down),
         }
     }
 }
@@ -69,13 +74,8 @@ impl Client {
         Self { rng, addr, linux, campaign: None, speedup: 1.0, port, names, open }
     }
 
-    pub(super) fn for_campaign(mut self, id: CampaignId) -> Self {
-        self.campaign = Some(id);
-        self
-    }
-
     /// Allocates a connection ID with the next ephemeral port.
-    pub(super) fn connect(&mut self, to: (IpAddr, u16), protocol: Protocol) -> ConnId {
+    fn connect(&mut self, to: (IpAddr, u16), protocol: Protocol) -> ConnId {
         let port = if self.linux {
             between(&mut self.rng, 32_768, 60_999) as u16
         } else {
@@ -101,6 +101,10 @@ impl Client {
         median_rtt(far) * lognormal(&mut self.rng, 1.0, 0.12)
     }
 
+    pub(super) fn resolver_rtt(&mut self, net: &Network) -> f64 {
+        self.rtt(net.world.resolver())
+    }
+
     pub(super) fn emit_conn(&self, net: &mut Network, at: Timestamp, conn: Conn) {
         net.emit(at, self.campaign, RecordBody::Conn(conn));
     }
@@ -124,6 +128,38 @@ impl Client {
         let end = at.plus_secs(conn.duration.unwrap_or(0.0));
         self.emit_conn(net, at, conn);
         (id, end)
+    }
+
+    /// Emits a TCP connection that closes normally. Returns its end time.
+    pub(super) fn complete_tcp(
+        &mut self,
+        net: &mut Network,
+        at: Timestamp,
+        to: (IpAddr, u16),
+        service: &'static str,
+        shape: FlowShape,
+    ) -> Timestamp {
+        self.tcp(net, at, to, Some(service), ConnState::SF, shape).1
+    }
+
+    /// Emits a remote desktop session whose screen updates take `rate` bytes per second.
+    pub(super) fn rdp(
+        &mut self,
+        net: &mut Network,
+        at: Timestamp,
+        to: IpAddr,
+        secs: f64,
+        rate: f64,
+    ) {
+        let shape = FlowShape::new((secs * 900.0) as u64, (secs * rate) as u64);
+        let shape = FlowShape { turns: (secs * 2.0) as u64, idle: secs, ..shape };
+        self.complete_tcp(net, at, (to, 3_389), "rdp,ssl", shape);
+    }
+
+    /// Emits a half-open probe of an open port.
+    pub(super) fn half_open(&mut self, net: &mut Network, at: Timestamp, to: (IpAddr, u16)) {
+        let probe = conn::half_open(self.connect(to, Protocol::Tcp), self.rtt(to.0));
+        self.emit_conn(net, at, probe);
     }
 
     /// Emits a failed TCP connection attempt.
@@ -170,34 +206,29 @@ impl Client {
         self.emit_conn(net, at, conn::icmp(id, echoes, answers, rtt));
     }
 
-    /// Emits a DNS query to `server` and returns the time of the response. An `rtt` of `None` means
-    /// no response. On a cache miss, the internal resolver's upstream query is emitted too.
+    /// Emits a query to the internal resolver and returns the time of the response. On a cache miss,
+    /// the resolver's upstream query is emitted too.
     pub(super) fn dns(
         &mut self,
         net: &mut Network,
         at: Timestamp,
-        server: IpAddr,
         question: (Text, QType),
-        answer: (RCode, Vec<Text>, f64),
-        rtt: Option<f64>,
+        answer: DnsAnswer,
+        rtt: f64,
     ) -> Timestamp {
-        let own = question.0.ends_with(names::CORP);
-        if server == net.world.resolver()
-            && !own
-            && rtt.is_some_and(|rtt| rtt > UPSTREAM_RTT_THRESHOLD)
-        {
+        let server = net.world.resolver();
+        if !question.0.ends_with(names::CORP) && rtt > UPSTREAM_RTT_THRESHOLD {
             let mut resolver = Self::new(Rng::new(self.rng.next_u64()), server, false);
             resolver.campaign = self.campaign;
             let upstream = net.world.upstream[self.rng.below(2)];
             let (question, answer) = (question.clone(), answer.clone());
-            let wait = rtt.map(|rtt| rtt * 0.97);
-            resolver.emit_query(net, at.plus_secs(2e-4), upstream, question, answer, wait);
+            resolver.emit_query(net, at.plus_secs(2e-4), upstream, question, answer, rtt * 0.97);
         }
-        if self.addr == server {
-            // The sensor does not see a server querying itself.
-            return at.plus_secs(rtt.unwrap_or(0.0));
+        // The sensor does not see a server querying itself.
+        if self.addr != server {
+            self.emit_query(net, at, server, question, answer, rtt);
         }
-        self.emit_query(net, at, server, question, answer, rtt)
+        at.plus_secs(rtt)
     }
 
     fn emit_query(
@@ -205,33 +236,18 @@ impl Client {
         net: &mut Network,
         at: Timestamp,
         server: IpAddr,
-        question: (Text, QType),
-        answer: (RCode, Vec<Text>, f64),
-        rtt: Option<f64>,
-    ) -> Timestamp {
+        (query, qtype): (Text, QType),
+        (rcode, answers, ttl): DnsAnswer,
+        rtt: f64,
+    ) {
         let id = self.connect((server, 53), Protocol::Udp);
-        let (query, qtype) = question;
-        let (rcode, answers, ttl) = answer;
         let query_bytes = 18 + query.len() as u64 + 11 * u64::from(self.linux);
         let answer_bytes: usize = answers.iter().map(|a| 14 + a.len().max(4)).sum();
-        let answered = if rtt.is_some() { (1, query_bytes + answer_bytes as u64) } else { (0, 0) };
-        let sent = if rtt.is_some() { 1 } else { 2 };
-        let wait = rtt.unwrap_or(5.0);
-        let conn = conn::udp(id, Some("dns"), (sent, query_bytes * sent), answered, wait);
-        self.emit_conn(net, at, conn);
-        let dns = Dns {
-            id,
-            trans_id: self.rng.next_u64() as u16,
-            query,
-            qtype,
-            rcode: rtt.map(|_| rcode),
-            rtt,
-            authoritative: false,
-            answers,
-            ttl,
-        };
+        let answered = (1, query_bytes + answer_bytes as u64);
+        self.emit_conn(net, at, conn::udp(id, Some("dns"), (1, query_bytes), answered, rtt));
+        let (trans_id, rcode, rtt) = (self.rng.next_u64() as u16, Some(rcode), Some(rtt));
+        let dns = Dns { id, trans_id, query, qtype, rcode, rtt, answers, ttl };
         net.emit(at, self.campaign, RecordBody::Dns(Box::new(dns)));
-        at.plus_secs(wait)
     }
 
     /// Resolves a site unless its address is cached. Returns the time at which the address is
@@ -251,44 +267,45 @@ impl Client {
             net.resolved[site] = at.plus_secs(ttl);
             local + lognormal(&mut self.rng, 0.03, 0.6)
         };
-        self.maybe_fail_lookup(net, at, &name, server);
-        let done = self.dns(
-            net,
-            at,
-            server,
-            (name.clone(), QType::A),
-            (RCode::NoError, answers, ttl),
-            Some(rtt),
-        );
+        self.maybe_fail_lookup(net, at, &name);
+        let done = self.dns(net, at, (name.clone(), QType::A), (RCode::NoError, answers, ttl), rtt);
         // Browsers also query AAAA or HTTPS records.
         let more = [QType::Aaaa, QType::Https][self.rng.below(2)];
         if self.rng.chance(0.45) {
             let alias: Vec<Text> = net.world.sites[site].alias.iter().cloned().collect();
-            let after = at.plus_secs(2e-4);
             self.dns(
                 net,
-                after,
-                server,
+                at.plus_secs(2e-4),
                 (name, more),
                 (RCode::NoError, alias, ttl),
-                Some(rtt * 1.05),
+                rtt * 1.05,
             );
         }
         insert_bounded(&mut self.names, site, at, at.plus_secs(ttl / self.speedup));
         done
     }
 
+    /// Like [`Self::resolve`], but also returns the site's first address and its name.
+    pub(super) fn resolve_site(
+        &mut self,
+        net: &mut Network,
+        at: Timestamp,
+        site: usize,
+    ) -> (Timestamp, IpAddr, Text) {
+        let resolved = self.resolve(net, at, site);
+        (resolved, net.world.sites[site].addrs[0], net.world.sites[site].name.clone())
+    }
+
     /// Occasionally emits a failed lookup caused by a search suffix or a typo.
-    fn maybe_fail_lookup(&mut self, net: &mut Network, at: Timestamp, name: &str, server: IpAddr) {
+    fn maybe_fail_lookup(&mut self, net: &mut Network, at: Timestamp, name: &str) {
         let bad_name: Text = match self.rng.below(1_000) {
             0..25 => format!("{name}.{}", names::CORP).into(),
             25..32 => names::typo(&mut self.rng, name).into(),
             _ => return,
         };
         let before = at.plus_secs(-self.rng.range(0.01, 1.5));
-        let missing = (RCode::NxDomain, Vec::new(), 0.0);
-        let rtt = self.rtt(server) + 0.012;
-        self.dns(net, before, server, (bad_name, QType::A), missing, Some(rtt));
+        let rtt = self.resolver_rtt(net) + 0.012;
+        self.dns(net, before, (bad_name, QType::A), NX_DOMAIN, rtt);
     }
 
     /// Returns whether a connection to the site is still open. If not, records a new one that stays
@@ -324,18 +341,11 @@ impl Client {
         end
     }
 
-    fn session(&mut self, id: ConnId, tls: &TlsParams) -> Ssl {
-        let (version, ciphers) = if tls.tls13 {
-            ("TLSv13", ["TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"])
-        } else {
-            (
-                "TLSv12",
-                [
-                    "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
-                    "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
-                ],
-            )
-        };
+    fn session(&self, id: ConnId, tls: &TlsParams) -> Ssl {
+        const TLS_12: [&str; 2] =
+            ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"];
+        const TLS_13: [&str; 2] = ["TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"];
+        let (version, ciphers) = if tls.tls13 { ("TLSv13", TLS_13) } else { ("TLSv12", TLS_12) };
         // A server always picks the same parameters, and the same client software always offers the
         // same ones.
         let server = domain::Host::Ip(id.resp).hash64();
@@ -346,7 +356,7 @@ impl Client {
             version,
             cipher: ciphers[(server & 1) as usize],
             curve: if server & 6 == 0 { "secp256r1" } else { "x25519" },
-            server_name: tls.name.clone(),
+            server_name: Some(tls.name.clone()),
             resumed: tls.resumed,
             established: true,
             next_protocol: (!tls.tls13 && server & 8 == 0).then_some("h2"),
@@ -356,22 +366,18 @@ impl Client {
         }
     }
 
-    /// Emits HTTP requests on a new connection. Returns the end time.
+    /// Emits HTTP requests on a new connection.
     pub(super) fn http(
         &mut self,
         net: &mut Network,
         at: Timestamp,
         to: (IpAddr, u16),
         request: HttpRequest<'_>,
-    ) -> Timestamp {
+    ) {
         let n = u64::from(request.repeats) + 1;
-        let heads = between(&mut self.rng, 180, 520);
-        let mut shape = FlowShape::new(
-            n * (heads + request.uri.len() as u64 + request.up),
-            n * (between(&mut self.rng, 190, 420) + request.down),
-            0.0,
-        );
-        shape.turns = n;
+        let up = n * (between(&mut self.rng, 180, 520) + request.uri.len() as u64);
+        let down = n * (between(&mut self.rng, 190, 420) + request.down);
+        let shape = FlowShape { turns: n, ..FlowShape::new(up, down) };
         let (id, end) = self.tcp(net, at, to, Some("http"), ConnState::SF, shape);
         let mut sent = at.plus_secs(median_rtt(to.0) * 1.1);
         let step = end.since(sent).max(0.0) / n as f64;
@@ -381,12 +387,12 @@ impl Client {
             let http = Http {
                 id,
                 depth,
-                method: if request.up > 0 { "POST" } else { "GET" },
+                method: "GET",
                 host: request.host.clone(),
                 uri,
                 referrer: page.clone().filter(|_| depth > 1),
                 user_agent: request.agent,
-                request_bytes: request.up,
+                request_bytes: 0,
                 response_bytes: request.down,
                 status: request.status,
                 mime: (request.down > 0).then_some(request.mime),
@@ -395,7 +401,6 @@ impl Client {
             uri = names::path(&mut self.rng);
             sent = sent.plus_secs(step);
         }
-        end
     }
 
     /// Emits a `CONNECT` tunnel through a web proxy.
@@ -407,9 +412,8 @@ impl Client {
         to: ProxyTunnel<'_>,
     ) {
         let (site, port) = to.site;
-        let shape = FlowShape { idle: to.idle, ..FlowShape::new(to.up + 240, to.down + 90, 0.0) };
-        let service = Some("http");
-        let (id, _) = self.tcp(net, at, (proxy, 3128), service, ConnState::SF, shape);
+        let shape = FlowShape { idle: to.idle, ..FlowShape::new(to.up + 240, to.down + 90) };
+        let (id, _) = self.tcp(net, at, (proxy, 3128), Some("http"), ConnState::SF, shape);
         let http = Http {
             id,
             depth: 1,
@@ -427,7 +431,6 @@ impl Client {
         net.emit(sent_at, self.campaign, RecordBody::Http(Box::new(http)));
     }
 
-    /// Returns a browser user agent for this machine.
     pub(super) fn agent(&mut self) -> &'static str {
         names::user_agent(&mut self.rng, self.linux)
     }
@@ -444,18 +447,30 @@ pub(super) struct ProxyTunnel<'a> {
     pub idle: f64,
 }
 
-/// An HTTP request, optionally followed by similar ones.
+/// A `GET` request, optionally followed by similar ones.
 #[derive(Clone, Debug)]
 pub(super) struct HttpRequest<'a> {
     pub host: &'a Text,
     pub uri: String,
     pub agent: &'static str,
-    pub up: u64,
     pub down: u64,
     pub status: u16,
     pub mime: &'static str,
     /// Number of further requests for other paths on the same connection.
     pub repeats: u32,
+}
+
+impl<'a> HttpRequest<'a> {
+    /// Creates a single successful request whose response has `down` bytes.
+    pub(super) fn new(
+        host: &'a Text,
+        uri: String,
+        agent: &'static str,
+        down: u64,
+        mime: &'static str,
+    ) -> Self {
+        Self { host, uri, agent, down, status: 200, mime, repeats: 0 }
+    }
 }
 
 fn insert_bounded(

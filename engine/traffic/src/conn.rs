@@ -41,17 +41,9 @@ pub(super) struct FlowShape {
 
 impl FlowShape {
     /// Creates the profile of a single short exchange.
-    pub(super) const fn new(up: u64, down: u64, rtt: f64) -> Self {
-        Self {
-            up,
-            down,
-            turns: 1,
-            rtt,
-            idle: 0.0,
-            speed: 4e6,
-            server_first: false,
-            timestamps: true,
-        }
+    pub(super) const fn new(up: u64, down: u64) -> Self {
+        let (rtt, idle, speed) = (0.0, 0.0, 4e6);
+        Self { up, down, turns: 1, rtt, idle, speed, server_first: false, timestamps: true }
     }
 }
 
@@ -125,14 +117,15 @@ fn history(
     let mut h = Text::const_new("ShA");
     let ours = if lost.0 { "DT" } else { "D" };
     let theirs = if lost.1 { "dt" } else { "d" };
-    match (shape.up > 0, shape.down > 0) {
-        (true, true) if shape.server_first => [theirs, ours, "a"].map(|s| h.push_str(s)),
-        (true, true) if rng.chance(0.25) => [ours, theirs, "a"].map(|s| h.push_str(s)),
-        (true, true) => [ours, "a", theirs].map(|s| h.push_str(s)),
-        (true, false) => [ours, "a", ""].map(|s| h.push_str(s)),
-        (false, true) => [theirs, "", ""].map(|s| h.push_str(s)),
-        (false, false) => [(), (), ()],
+    let data = match (shape.up > 0, shape.down > 0) {
+        (true, true) if shape.server_first => [theirs, ours, "a"],
+        (true, true) if rng.chance(0.25) => [ours, theirs, "a"],
+        (true, true) => [ours, "a", theirs],
+        (true, false) => [ours, "a", ""],
+        (false, true) => [theirs, "", ""],
+        (false, false) => [""; 3],
     };
+    h.extend(data);
     h.push_str(match state {
         ConnState::SF if late_reset => "FfR",
         ConnState::SF if shape.server_first || rng.chance(0.6) => "Ff",
@@ -350,8 +343,8 @@ pub(super) mod tests {
         ) {
             let mut rng = Rng::new(seed);
             let (up, down) = if small { (up % 40, down % 40) } else { (up, down) };
-            let shape =
-                FlowShape { turns, server_first, timestamps, ..FlowShape::new(up, down, 0.03) };
+            let base = FlowShape::new(up, down);
+            let shape = FlowShape { turns, rtt: 0.03, server_first, timestamps, ..base };
             let state = ConnState::ALL[state];
             use ConnState::{RSTO, RSTR, S1, S2, S3, SF};
             if matches!(state, S1 | S2 | S3 | SF | RSTO | RSTR) {

@@ -15,17 +15,14 @@ const DELAY_LINES: usize = 5;
 pub enum Damage {
     /// The line is replaced with random binary data.
     Garbage,
-    /// The line is cut short.
     Truncated,
     /// One separator is removed.
     ColumnMissing,
     /// An extra column, or a stray JSON value, is inserted.
     ColumnExtra,
-    /// Invalid UTF-8 is inserted.
     InvalidUtf8,
     /// A number becomes `nan` or `inf`.
     NotANumber,
-    /// A number becomes negative.
     Negative,
     /// The line is delayed, so that time goes backwards. The record itself stays valid.
     Backwards,

@@ -25,7 +25,6 @@ pub struct Label {
     pub first: Option<Timestamp>,
     /// Time of the last record.
     pub last: Option<Timestamp>,
-    /// Number of records so far.
     pub records: u64,
 }
 
@@ -40,11 +39,6 @@ impl Label {
             last: None,
             records: 0,
         }
-    }
-
-    /// Returns the ATT&CK technique ID.
-    pub const fn technique(&self) -> &'static str {
-        self.kind.technique()
     }
 
     pub(super) fn count(&mut self, record: &TrafficRecord) {

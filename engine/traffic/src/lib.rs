@@ -45,11 +45,14 @@ use std::collections::BinaryHeap;
 use std::fmt;
 
 /// A source of activity that is woken at times of its own choosing.
-trait Behaviour {
+trait Behaviour: Send {
     /// Emits the activity at `now` and returns the next wake time, or `None` when finished. Only a
     /// preceding DNS lookup may be dated before `now`; see [`SLACK`].
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp>;
 }
+
+/// A behaviour with its first wake time.
+type Planned = (Timestamp, Box<dyn Behaviour>);
 
 /// Maximum number of seconds by which a record may precede the wake-up that produced it.
 const SLACK: f64 = 2.0;
@@ -57,7 +60,7 @@ const SLACK: f64 = 2.0;
 /// An iterator over the records of a scenario, in event-time order.
 pub struct Traffic {
     net: Network,
-    behaviours: Vec<Box<dyn Behaviour + Send>>,
+    behaviours: Vec<Box<dyn Behaviour>>,
     agenda: BinaryHeap<Reverse<(Timestamp, u32)>>,
     labels: Vec<Label>,
     start: Timestamp,
@@ -65,48 +68,30 @@ pub struct Traffic {
 }
 
 impl Traffic {
-    /// Creates the generator for `scenario`.
-    ///
-    /// # Errors
-    /// Fails if the scenario is invalid.
+    /// Creates the generator for `scenario`, or fails if it is invalid.
     pub fn new(scenario: &Scenario) -> Result<Self, Error> {
         scenario.validate()?;
-        let net = Network::new(world::World::new(scenario));
-        let mut traffic = Self {
-            net,
-            behaviours: Vec::new(),
-            agenda: BinaryHeap::new(),
-            labels: Vec::new(),
-            start: scenario.start,
-            end: scenario.end(),
-        };
-        for (first, behaviour) in benign::all(scenario, &traffic.net.world) {
-            traffic.schedule(first, behaviour);
-        }
+        let world = world::World::new(scenario);
+        let mut planned = benign::all(scenario, &world);
         if scenario.host_logs {
-            for (first, behaviour) in hosts::benign(scenario, &traffic.net.world) {
-                traffic.schedule(first, behaviour);
-            }
+            planned.extend(hosts::benign(scenario, &world));
         }
+        let mut labels = Vec::new();
         for (index, campaign) in scenario.campaigns.iter().enumerate() {
-            let attack = attacks::plan(scenario, index, campaign, &traffic.net.world);
-            traffic.labels.push(attack.label);
-            for (first, behaviour) in attack.behaviours {
-                traffic.schedule(first, behaviour);
-            }
+            let (attack, label) = attacks::plan(scenario, index, campaign, &world);
+            planned.push((attack.start, Box::new(attack)));
+            labels.push(label);
         }
-        Ok(traffic)
+        let agenda = planned.iter().zip(0..).map(|((first, _), i)| Reverse((*first, i))).collect();
+        let behaviours = planned.into_iter().map(|(_, behaviour)| behaviour).collect();
+        let (start, end) = (scenario.start, scenario.end());
+        Ok(Self { net: Network::new(world), behaviours, agenda, labels, start, end })
     }
 
     /// Returns the campaign labels. They cover the records yielded so far, and are complete after
     /// the last one.
     pub fn labels(&self) -> &[Label] {
         &self.labels
-    }
-
-    fn schedule(&mut self, first: Timestamp, behaviour: Box<dyn Behaviour + Send>) {
-        self.agenda.push(Reverse((first, self.behaviours.len() as u32)));
-        self.behaviours.push(behaviour);
     }
 
     /// Wakes due behaviours until none can emit a record before the earliest pending one.

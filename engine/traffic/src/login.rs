@@ -7,9 +7,8 @@ use super::distributions::{between, lognormal};
 use super::net::Network;
 use super::record::{AuthEvent, RecordBody, Ssh};
 use super::world::{Machine, is_local};
-use domain::Text;
-use domain::Timestamp;
 use domain::event::ConnState;
+use domain::{Text, Timestamp};
 
 /// A login attempt.
 #[derive(Clone, Debug)]
@@ -23,7 +22,6 @@ pub(super) struct Login {
     pub invalid: bool,
     /// Number of wrong passwords before succeeding or giving up.
     pub failures: u32,
-    /// Whether the login finally succeeds.
     pub succeeds: bool,
     /// Whether the password has expired and is changed during the login.
     pub expired: bool,
@@ -31,16 +29,15 @@ pub(super) struct Login {
     pub pause: f64,
     /// The session's traffic after authentication.
     pub shape: FlowShape,
-    /// The client's banner.
     pub software: &'static str,
     /// Maximum number of `sudo` commands in the session.
     pub sudo: usize,
 }
 
 /// The default client banner on Linux.
-pub(super) const OPENSSH: &str = "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u5";
+const OPENSSH: &str = "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u5";
 /// The default client banner on Windows.
-pub(super) const PUTTY: &str = "SSH-2.0-PuTTY_Release_0.81";
+const PUTTY: &str = "SSH-2.0-PuTTY_Release_0.81";
 const SERVER: &str = "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u3";
 
 const COMMANDS: [&str; 8] = [
@@ -57,10 +54,15 @@ const COMMANDS: [&str; 8] = [
 impl Login {
     /// Creates a public key login that succeeds on the first attempt.
     pub(super) fn with_key(user: &Text, uid: u32, key: u128, shape: FlowShape) -> Self {
+        Self { key: Some(key), ..Self::with_password(user, uid, shape) }
+    }
+
+    /// Creates a password login that succeeds on the first attempt.
+    pub(super) fn with_password(user: &Text, uid: u32, shape: FlowShape) -> Self {
         Self {
             user: user.clone(),
             uid,
-            key: Some(key),
+            key: None,
             invalid: false,
             failures: 0,
             succeeds: true,
@@ -79,7 +81,7 @@ impl Login {
             turns,
             idle: minutes * 60.0,
             server_first: true,
-            ..FlowShape::new(turns * 44, turns * between(rng, 80, 420), 0.0)
+            ..FlowShape::new(turns * 44, turns * between(rng, 80, 420))
         }
     }
 

@@ -33,9 +33,6 @@ pub fn day_start(day: u32) -> Timestamp {
 }
 
 /// Returns all connections in time order. Attack records are labelled with their campaign.
-///
-/// # Errors
-/// Does not fail for any seed.
 pub fn connections(seed: u64) -> Result<impl Iterator<Item = TrafficRecord>, Error> {
     let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
     let office = |seed, from: u32, campaigns| {

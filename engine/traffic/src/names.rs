@@ -69,12 +69,10 @@ pub(super) fn letters(rng: &mut Rng, alphabet: &[u8], n: usize) -> String {
     (0..n).map(|_| char::from(alphabet[rng.below(alphabet.len())])).collect()
 }
 
-/// Generates `n` hexadecimal digits.
 pub(super) fn hex(rng: &mut Rng, n: usize) -> String {
     letters(rng, HEX, n)
 }
 
-/// Generates `n` Base32 digits.
 pub(super) fn base32(rng: &mut Rng, n: usize) -> String {
     letters(rng, BASE32, n)
 }

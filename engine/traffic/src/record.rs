@@ -25,21 +25,13 @@ pub struct CampaignId(pub u16);
 /// The content of a record.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RecordBody {
-    /// A connection (`conn.log`).
     Conn(Conn),
-    /// A DNS transaction (`dns.log`).
     Dns(Box<Dns>),
-    /// An HTTP transaction (`http.log`).
     Http(Box<Http>),
-    /// A TLS session (`ssl.log`).
     Ssl(Box<Ssl>),
-    /// An SSH session (`ssh.log`).
     Ssh(Box<Ssh>),
-    /// A line of a machine's authentication log.
     Auth(Box<Auth>),
-    /// A record of a Windows event log.
     Windows(Box<WindowsEvent>),
-    /// An event of the Linux audit daemon.
     Audit(Box<AuditEvent>),
 }
 
@@ -65,7 +57,6 @@ pub struct Uid {
 }
 
 impl Uid {
-    /// Generates a random ID.
     pub fn random(rng: &mut Rng) -> Self {
         Self { high: rng.next_u64(), low: rng.next_u64() as u32 }
     }
@@ -95,11 +86,9 @@ pub(crate) fn base62(line: &mut Vec<u8>, letter: u8, uid: Uid) {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConnId {
     pub uid: Uid,
-    /// The originator's address.
     pub orig: IpAddr,
     /// The originator's port, or the ICMP type.
     pub orig_port: u16,
-    /// The responder's address.
     pub resp: IpAddr,
     /// The responder's port, or the ICMP code.
     pub resp_port: u16,
@@ -119,15 +108,12 @@ pub struct Conn {
     pub orig_bytes: Option<u64>,
     /// Payload bytes of the responder; `None` for a lone SYN.
     pub resp_bytes: Option<u64>,
-    /// Zeek's `conn_state`.
     pub state: ConnState,
     /// Zeek's `history` string. Empty for ICMP.
     pub history: Text,
-    /// Packets sent by the originator.
     pub orig_packets: u64,
     /// Bytes sent by the originator, including IP headers.
     pub orig_ip_bytes: u64,
-    /// Packets sent by the responder.
     pub resp_packets: u64,
     /// Bytes sent by the responder, including IP headers.
     pub resp_ip_bytes: u64,
@@ -137,19 +123,13 @@ pub struct Conn {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Dns {
     pub id: ConnId,
-    /// The transaction ID.
     pub trans_id: u16,
-    /// The queried name.
     pub query: Text,
-    /// Record type.
     pub qtype: QType,
     /// The response code, or `None` if there was no response.
     pub rcode: Option<RCode>,
     /// Response time, in seconds.
     pub rtt: Option<f64>,
-    /// Whether the response is authoritative.
-    pub authoritative: bool,
-    /// Answers as text.
     pub answers: Vec<Text>,
     /// TTL of the answers, in seconds.
     pub ttl: f64,
@@ -158,23 +138,13 @@ pub struct Dns {
 /// DNS record types.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QType {
-    /// IPv4 address.
     A,
-    /// Alias.
     Cname,
-    /// Arbitrary data.
     Null,
-    /// Reverse lookup.
-    Ptr,
-    /// Mail server.
     Mx,
-    /// Text.
     Txt,
-    /// IPv6 address.
     Aaaa,
-    /// Service.
     Srv,
-    /// HTTPS service binding.
     Https,
 }
 
@@ -184,7 +154,6 @@ impl QType {
             Self::A => 1,
             Self::Cname => 5,
             Self::Null => 10,
-            Self::Ptr => 12,
             Self::Mx => 15,
             Self::Txt => 16,
             Self::Aaaa => 28,
@@ -198,7 +167,6 @@ impl QType {
             Self::A => "A",
             Self::Cname => "CNAME",
             Self::Null => "NULL",
-            Self::Ptr => "PTR",
             Self::Mx => "MX",
             Self::Txt => "TXT",
             Self::Aaaa => "AAAA",
@@ -212,7 +180,6 @@ impl QType {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RCode {
     NoError,
-    ServFail,
     NxDomain,
 }
 
@@ -220,7 +187,6 @@ impl RCode {
     pub const fn number(self) -> u8 {
         match self {
             Self::NoError => 0,
-            Self::ServFail => 2,
             Self::NxDomain => 3,
         }
     }
@@ -228,7 +194,6 @@ impl RCode {
     pub const fn name(self) -> &'static str {
         match self {
             Self::NoError => "NOERROR",
-            Self::ServFail => "SERVFAIL",
             Self::NxDomain => "NXDOMAIN",
         }
     }
@@ -240,15 +205,12 @@ pub struct Http {
     pub id: ConnId,
     /// Position in the connection, starting at 1.
     pub depth: u32,
-    /// The request method, such as `GET`.
     pub method: &'static str,
     /// The `Host` header.
     pub host: Text,
     /// Path and query.
     pub uri: String,
-    /// The `Referer` header.
     pub referrer: Option<String>,
-    /// The `User-Agent` header.
     pub user_agent: &'static str,
     /// Request body size, in bytes.
     pub request_bytes: u64,
@@ -269,7 +231,6 @@ pub struct Ssl {
     pub curve: &'static str,
     /// Server name indication; `None` when the client sent none.
     pub server_name: Option<Text>,
-    /// Whether an earlier session was resumed.
     pub resumed: bool,
     /// Whether the handshake completed.
     pub established: bool,
@@ -277,9 +238,7 @@ pub struct Ssl {
     pub next_protocol: Option<&'static str>,
     /// The chain's validation status, or `None` if the chain was encrypted or not sent.
     pub validation: Option<&'static str>,
-    /// The client's JA3 hash.
     pub ja3: u128,
-    /// The server's JA3S hash.
     pub ja3s: u128,
 }
 
@@ -289,7 +248,6 @@ pub struct Ssh {
     pub id: ConnId,
     /// Whether authentication succeeded, or `None` if the sensor could not determine that.
     pub success: Option<bool>,
-    /// Number of authentication attempts.
     pub attempts: u32,
     /// The client's banner.
     pub client: &'static str,
@@ -313,46 +271,22 @@ pub struct Auth {
 /// The event in an authentication log line.
 #[derive(Clone, Debug, PartialEq)]
 pub enum AuthEvent {
-    /// sshd rejected a password.
-    Failed {
-        from: (IpAddr, u16),
-        /// Whether the account does not exist.
-        invalid: bool,
-    },
+    /// sshd rejected a password. Here and below, `invalid` means that the account does not exist.
+    Failed { from: (IpAddr, u16), invalid: bool },
     /// PAM rejected a password.
-    PamFailure {
-        from: IpAddr,
-        /// Whether the account does not exist.
-        invalid: bool,
-    },
+    PamFailure { from: IpAddr, invalid: bool },
     /// sshd received an unknown user name.
     InvalidUser { from: (IpAddr, u16) },
-    /// sshd accepted a login.
-    Accepted {
-        from: (IpAddr, u16),
-        /// The key fingerprint, for public key authentication.
-        key: Option<u128>,
-    },
+    /// sshd accepted a password, or the public key with this fingerprint.
+    Accepted { from: (IpAddr, u16), key: Option<u128> },
     /// The password has expired.
     Expired,
     /// The client disconnected before authenticating.
-    Closed {
-        from: (IpAddr, u16),
-        /// Whether the account does not exist.
-        invalid: bool,
-    },
-    /// A session was opened.
-    Opened {
-        /// `sshd`, `sudo` or `cron`.
-        program: &'static str,
-        /// The account's UID.
-        uid: u32,
-    },
-    /// A session was closed.
-    Ended {
-        /// `sshd`, `sudo` or `cron`.
-        program: &'static str,
-    },
+    Closed { from: (IpAddr, u16), invalid: bool },
+    /// `sshd`, `sudo` or `cron` opened a session.
+    Opened { program: &'static str, uid: u32 },
+    /// `sshd`, `sudo` or `cron` closed a session.
+    Ended { program: &'static str },
     /// A command was run with `sudo`.
     Sudo { command: &'static str },
 }
@@ -364,11 +298,8 @@ pub struct WindowsEvent {
     pub computer: Text,
     /// The event log, such as `Security`.
     pub channel: &'static str,
-    /// The event provider.
     pub provider: &'static str,
-    /// The provider's event ID.
     pub id: u16,
-    /// The event data, as name-value pairs.
     pub data: Vec<(&'static str, String)>,
 }
 
@@ -377,6 +308,5 @@ pub struct WindowsEvent {
 pub struct AuditEvent {
     /// The logging machine.
     pub host: Text,
-    /// The type and fields of each record.
     pub lines: Vec<(&'static str, String)>,
 }

@@ -25,44 +25,26 @@ pub const MAX_CAMPAIGNS: usize = 256;
 /// An invalid scenario.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// An unknown setting.
     #[error(
         "unknown setting `{0}`; known are seed, start, duration, hours, hosts, users, rate, \
          campaign, scanner"
     )]
     Setting(String),
-    /// A value that cannot be parsed.
     #[error("`{value}` is no {expected}")]
     Value { expected: &'static str, value: String },
-    /// A number that is out of range.
     #[error("{name} must be from {min} to {max}, not {value}")]
     Range { name: &'static str, min: f64, max: f64, value: f64 },
-    /// An unknown campaign kind.
-    #[error("unknown campaign `{0}`; known are {known}", known = campaign::kind_names())]
+    #[error("unknown campaign `{0}`; known are {known}", known = campaign::KINDS.join(", "))]
     Campaign(String),
-    /// An option that the campaign kind does not support.
     #[error("campaign {kind} has no option `{option}`; it has {known}")]
-    Option {
-        kind: &'static str,
-        option: String,
-        /// The supported options.
-        known: &'static str,
-    },
-    /// A campaign that would start after the scenario ends.
+    Option { kind: &'static str, option: String, known: &'static str },
     #[error("campaign {kind} starts {start} s in, but the scenario lasts {duration} s")]
-    Late {
-        kind: &'static str,
-        /// The campaign's start, in seconds.
-        start: f64,
-        /// The scenario's duration, in seconds.
-        duration: f64,
-    },
+    Late { kind: &'static str, start: f64, duration: f64 },
 }
 
 /// The configuration of a simulation. The output is a pure function of this value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scenario {
-    /// The seed for all random choices.
     pub seed: u64,
     /// Event time at which the scenario starts. The office runs on UTC.
     pub start: Timestamp,
@@ -70,12 +52,10 @@ pub struct Scenario {
     pub duration: f64,
     /// Number of internal machines: servers, devices, an admin host and workstations.
     pub hosts: usize,
-    /// Number of users.
     pub users: usize,
     /// Mean benign flows per second during working hours. Machines contribute a fixed minimum of
     /// about 0.015 each, and user activity is scaled to make up the rest.
     pub rate: f64,
-    /// The attacks to include.
     pub campaigns: Vec<Campaign>,
     /// Whether the organization runs a nightly vulnerability scan, which is benign but looks like
     /// an attack.
@@ -119,13 +99,9 @@ impl Scenario {
         match key {
             "seed" => self.seed = parse_value(value, "whole number")?,
             "start" => {
-                self.start =
-                    CivilTime::parse(value).and_then(CivilTime::timestamp).ok_or_else(|| {
-                        Error::Value {
-                            expected: "time like 2026-03-02T09:00:00Z",
-                            value: value.into(),
-                        }
-                    })?;
+                let expected = "time like 2026-03-02T09:00:00Z";
+                let start = CivilTime::parse(value).and_then(CivilTime::timestamp);
+                self.start = start.ok_or_else(|| Error::Value { expected, value: value.into() })?;
             }
             "duration" => self.duration = parse_seconds(value)?,
             "hours" => self.duration = 3_600.0 * parse_value::<f64>(value, "number of hours")?,
@@ -179,12 +155,8 @@ pub(super) fn parse_seconds(text: &str) -> Result<f64, Error> {
         _ => (text, 1.0),
     };
     let expected = "length of time like 90s, 15m, 2h or 1d";
-    let n: f64 = digits.parse().map_err(|_| Error::Value { expected, value: text.into() })?;
-    if n.is_finite() && n >= 0.0 {
-        Ok(n * unit)
-    } else {
-        Err(Error::Value { expected, value: text.into() })
-    }
+    let number = digits.parse().ok().filter(|n: &f64| n.is_finite() && *n >= 0.0);
+    number.map(|n| n * unit).ok_or_else(|| Error::Value { expected, value: text.into() })
 }
 
 pub(super) fn check_range(name: &'static str, value: f64, min: f64, max: f64) -> Result<(), Error> {

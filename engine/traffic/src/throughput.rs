@@ -126,8 +126,9 @@ impl Iterator for Throughput {
                     (lognormal(rng, 900.0, 0.9) as u64, lognormal(rng, 7_000.0, 1.6) as u64);
                 let shape = FlowShape {
                     turns: 3,
+                    rtt,
                     server_first: port == 22,
-                    ..FlowShape::new(up, down, rtt)
+                    ..FlowShape::new(up, down)
                 };
                 let state = conn::typical_end_state(rng);
                 conn::tcp(id, service, state, &shape, rng)

@@ -31,7 +31,6 @@ pub(super) enum Role {
     Build,
     /// The bastion host for external SSH.
     Jump,
-    /// Application server.
     App,
     /// The web proxy that some users browse through.
     Proxy,
@@ -67,14 +66,13 @@ impl Machine {
             Role::Database => &[22, 5432, 9100],
             Role::Backup | Role::Monitor => &[22, 443, 9100],
             Role::Build => &[22, 80, 443, 9100, 9418],
-            Role::Jump => &[22],
+            Role::Jump | Role::Admin => &[22],
             Role::Proxy => &[22, 3128],
             Role::Gateway => &[443],
             Role::Deploy => &[22, 443, 8530],
             Role::Scanner => &[22, 443],
             Role::Printer => &[80, 443, 515, 631, 9100],
             Role::Camera => &[80, 554],
-            Role::Admin => &[22],
             Role::Desk => &[135, 139, 445],
         }
     }
@@ -96,7 +94,6 @@ pub(super) struct Person {
     pub schedule: WorkSchedule,
     /// Whether the user uses SSH and the build server.
     pub developer: bool,
-    /// Whether the user administers servers from the admin host.
     pub admin: bool,
     /// Fingerprint of the user's SSH key.
     pub key: u128,
@@ -241,12 +238,10 @@ fn machines(scenario: &Scenario) -> Vec<Machine> {
     ];
     let machine =
         |role, name: String, addr, linux| Machine { addr, name: name.into(), role, linux };
-    let mut all: Vec<Machine> = SERVERS
-        .iter()
-        .map(|&(role, name, host, linux)| {
-            machine(role, name.into(), Ipv4Addr::new(10, 20, 0, host).into(), linux)
-        })
-        .collect();
+    let server = |(role, name, host, linux): (Role, &str, u8, bool)| {
+        machine(role, name.into(), [10, 20, 0, host].into(), linux)
+    };
+    let mut all = Vec::from(SERVERS.map(server));
     all.push(machine(Role::Admin, "admin1".into(), [10, 20, 9, 5].into(), true));
     if scenario.scanner {
         all.push(machine(Role::Scanner, "holes1".into(), [10, 20, 0, 65].into(), true));
@@ -254,8 +249,7 @@ fn machines(scenario: &Scenario) -> Vec<Machine> {
     let left = scenario.hosts.saturating_sub(all.len());
     let (devices, apps) = (left / 7, left / 40);
     for i in 0..apps {
-        let addr = Ipv4Addr::new(10, 20, 2 + (i / 240) as u8, (i % 240) as u8 + 11).into();
-        all.push(machine(Role::App, format!("app{}", i + 2), addr, true));
+        all.push(machine(Role::App, format!("app{}", i + 2), client_addr(2, i), true));
     }
     for i in 0..devices {
         let (role, name) =

@@ -51,7 +51,6 @@ fn network() -> Vec<RecordBody> {
         qtype: QType::A,
         rcode: Some(RCode::NoError),
         rtt: Some(0.0125),
-        authoritative: false,
         answers: vec!["x.edgecache.example".into(), "198.18.0.9".into()],
         ttl: 300.0,
     };

@@ -1,12 +1,11 @@
 //! SSH brute force from one external address, or from a botnet that shares a word list. It can end
 //! with a successful login and an interactive session.
 
-use super::{AttackContext, Behaviours, host};
+use super::AttackContext;
 use crate::Behaviour;
 use crate::client::Client;
 use crate::conn::FlowShape;
-use crate::distributions::{between, lognormal};
-use crate::label::Label;
+use crate::distributions::{between, lognormal, one_of};
 use crate::login::Login;
 use crate::net::Network;
 use crate::world::{Machine, Role};
@@ -27,13 +26,12 @@ pub(super) fn plan(
     plan: &mut AttackContext<'_>,
     sources: u16,
     success: bool,
-    label: &mut Label,
-) -> Behaviours {
+) -> Box<dyn Behaviour> {
     let target = plan.world.first_with_role(Role::Jump).clone();
     let clients: Vec<Client> = (0..sources)
         .map(|_| {
             let addr = plan.world.unused_address(&mut plan.rng);
-            label.actors.push(host(addr));
+            plan.add_actor(addr);
             plan.client(addr, true)
         })
         .collect();
@@ -45,24 +43,13 @@ pub(super) fn plan(
     // A short campaign must reach its successful login before it ends.
     let max_guesses = plan.end.since(plan.start) / gap * 0.8;
     let guesses = BEFORE_SUCCESS.min(max_guesses).max(1.0) as u32;
-    let tool = TOOLS[plan.rng.below(TOOLS.len())];
-    let guess = BruteForce {
-        clients,
-        target,
-        end: plan.end,
-        gap,
-        attempts: 0,
-        guesses,
-        valid_account,
-        tool,
-    };
-    vec![(plan.start, Box::new(guess))]
+    let tool = one_of(&mut plan.rng, &TOOLS);
+    Box::new(BruteForce { clients, target, gap, attempts: 0, guesses, valid_account, tool })
 }
 
 struct BruteForce {
     clients: Vec<Client>,
     target: Machine,
-    end: Timestamp,
     gap: f64,
     attempts: u32,
     guesses: u32,
@@ -74,28 +61,20 @@ impl BruteForce {
     fn login(&mut self, index: usize) -> Login {
         let rng = &mut self.clients[index].rng;
         let root = rng.chance(0.5);
-        let user: Text = if root { "root".into() } else { ACCOUNTS[rng.below(16)].into() };
+        let user = Text::from(if root { "root" } else { one_of(rng, &ACCOUNTS) });
         Login {
-            user,
-            uid: 0,
-            key: None,
             invalid: !root,
             failures: between(rng, 1, 3) as u32,
             succeeds: false,
-            expired: false,
             pause: 0.25,
-            shape: FlowShape::new(0, 0, 0.0),
             software: self.tool,
-            sudo: 0,
+            ..Login::with_password(&user, 0, FlowShape::new(0, 0))
         }
     }
 }
 
 impl Behaviour for BruteForce {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        if now >= self.end {
-            return None;
-        }
         let index = self.attempts as usize % self.clients.len();
         let mut login = self.login(index);
         self.attempts += 1;
@@ -104,15 +83,8 @@ impl Behaviour for BruteForce {
         let found = self.valid_account.as_ref().filter(|_| done);
         if let Some((user, uid)) = found {
             let minutes = lognormal(&mut client.rng, 5.0, 0.5);
-            login = Login {
-                user: user.clone(),
-                uid: *uid,
-                invalid: false,
-                failures: 0,
-                succeeds: true,
-                shape: Login::terminal(&mut client.rng, minutes),
-                ..login
-            };
+            let shape = Login::terminal(&mut client.rng, minutes);
+            login = Login { software: self.tool, ..Login::with_password(user, *uid, shape) };
         }
         login.run(net, client, now, &self.target);
         if found.is_some() {

@@ -1,38 +1,29 @@
 //! DNS tunnelling through the organization's resolver. Long names under one domain carry data out,
 //! and the answers carry commands in. The tunnel alternates between bursts and idle polling.
 
-use super::{AttackContext, Behaviours, attacker_domain, host};
+use super::AttackContext;
 use crate::client::Client;
 use crate::distributions::{between, geometric, lognormal, one_of};
-use crate::label::Label;
 use crate::net::Network;
 use crate::record::{QType, RCode};
 use crate::scenario::campaign::TunnelRecord;
 use crate::{Behaviour, names};
 use domain::{Text, Timestamp};
 
-pub(super) fn plan(
-    plan: &mut AttackContext<'_>,
-    record: TunnelRecord,
-    label: &mut Label,
-) -> Behaviours {
-    let (victim, _) = plan.victim();
-    label.actors.push(host(victim.addr));
-    let tunnel = Tunnel {
-        client: plan.client_on(&victim),
-        end: plan.end,
+pub(super) fn plan(plan: &mut AttackContext<'_>, record: TunnelRecord) -> Box<dyn Behaviour> {
+    let victim = plan.compromise_workstation();
+    Box::new(Tunnel {
+        client: plan.client_on(victim),
         intensity: plan.intensity,
         record,
-        domain: attacker_domain(plan),
+        domain: plan.attacker_domain(),
         burst: 40,
         sequence: plan.rng.below(4_096),
-    };
-    vec![(plan.start, Box::new(tunnel))]
+    })
 }
 
 struct Tunnel {
     client: Client,
-    end: Timestamp,
     intensity: f64,
     record: TunnelRecord,
     domain: String,
@@ -72,9 +63,6 @@ impl Tunnel {
 
 impl Behaviour for Tunnel {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        if now >= self.end {
-            return None;
-        }
         let in_burst = self.burst > 0;
         let qtype = match self.record {
             TunnelRecord::Txt => QType::Txt,
@@ -85,10 +73,9 @@ impl Behaviour for Tunnel {
             }
         };
         let (name, answer) = (self.name(in_burst), self.answer(qtype, in_burst));
-        let server = net.world.resolver();
         let c = &mut self.client;
-        let rtt = Some(c.rtt(server) + lognormal(&mut c.rng, 0.06, 0.3));
-        c.dns(net, now, server, (name, qtype), (RCode::NoError, vec![answer], 1.0), rtt);
+        let rtt = c.resolver_rtt(net) + lognormal(&mut c.rng, 0.06, 0.3);
+        c.dns(net, now, (name, qtype), (RCode::NoError, vec![answer], 1.0), rtt);
         let rng = &mut c.rng;
         let gap = if in_burst {
             self.burst -= 1;

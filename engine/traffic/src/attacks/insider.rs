@@ -1,21 +1,19 @@
 //! An insider. A valid account copies unusually large volumes, outside its owner's hours and from
 //! servers that the owner never uses, and then uploads them.
 
+use super::AttackContext;
 use super::exfiltration::Upload;
-use super::{AttackContext, Behaviours, attacker_domain, host, is_restricted_server};
 use crate::Behaviour;
 use crate::calendar::hour_of_day;
 use crate::client::Client;
 use crate::conn::FlowShape;
 use crate::distributions::{between, lognormal};
-use crate::label::Label;
 use crate::login::{Login, client_banner};
 use crate::net::Network;
 use crate::scenario::Scenario;
 use crate::world::{Machine, Role};
 use domain::entity::Entity;
 use domain::entropy::Rng;
-use domain::event::ConnState;
 use domain::{Text, Timestamp};
 
 /// The evening and morning hours between which no employee works.
@@ -36,43 +34,42 @@ pub(super) fn unusual_hour(scenario: &Scenario, fallback: Timestamp, rng: &mut R
     night.map_or(fallback, |t| t.plus_secs(rng.range(0.0, 1_500.0)))
 }
 
-pub(super) fn plan(plan: &mut AttackContext<'_>, label: &mut Label) -> Behaviours {
+pub(super) fn plan(plan: &mut AttackContext<'_>) -> Box<dyn Behaviour> {
     let world = plan.world;
     // Prefer an off-duty user without administrator rights.
     let at = plan.start;
     let fits = |i: &usize| !world.people[*i].admin && !world.people[*i].schedule.is_active(at);
     let off: Vec<usize> = (0..world.people.len()).filter(fits).collect();
-    let person = off.get(plan.rng.below(off.len())).copied().unwrap_or(0);
-    let user = &world.people[person];
-    let desk = world.machines[user.desk].clone();
-    label.actors.push(Entity::User(user.name.clone()));
-    label.actors.push(host(desk.addr));
+    let user = &world.people[plan.rng.pick(&off).copied().unwrap_or(0)];
+    let desk = &world.machines[user.desk];
+    plan.label.actors.push(Entity::User(user.name.clone()));
+    plan.add_actor(desk.addr);
+    // Servers that ordinary users do not access.
+    let restricted = [Role::Database, Role::Backup, Role::App, Role::Build, Role::Monitor];
     let mut servers: Vec<Machine> =
-        world.machines.iter().filter(|m| is_restricted_server(m)).cloned().collect();
+        world.machines.iter().filter(|m| restricted.contains(&m.role)).cloned().collect();
     plan.rng.shuffle(&mut servers);
     servers.truncate(4);
     servers.extend(world.with_role(Role::Files).cloned());
-    let client = plan.client_on(&desk);
+    let client = plan.client_on(desk);
     let to = plan.world.unused_address(&mut plan.rng);
-    let name = Text::from(format!("drop.{}", attacker_domain(plan)));
-    let bytes = 1.5e8 * plan.intensity;
-    let upload = Upload::new(plan.client_on(&desk), plan.end, (4, bytes, 30.0), to, name);
+    let name = Text::from(format!("drop.{}", plan.attacker_domain()));
+    let (uploader, bytes) = (plan.client_on(desk), 1.5e8 * plan.intensity);
+    let upload =
+        Upload { client: uploader, chunks: 4, bytes, gap: 30.0, to, name, resolved: false };
     let max_copies = plan.end.since(plan.start) / 220.0;
-    let insider = Insider {
+    Box::new(Insider {
         client,
-        end: plan.end,
         servers,
         copies: (COPIES * plan.intensity.min(4.0)).min(max_copies).max(3.0) as u32,
         bytes: 6e7 * plan.intensity,
         account: (user.name.clone(), user.uid),
         upload,
-    };
-    vec![(plan.start, Box::new(insider))]
+    })
 }
 
 struct Insider {
     client: Client,
-    end: Timestamp,
     servers: Vec<Machine>,
     /// Number of copies remaining.
     copies: u32,
@@ -83,9 +80,6 @@ struct Insider {
 
 impl Behaviour for Insider {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        if now >= self.end {
-            return None;
-        }
         if self.copies == 0 {
             return self.upload.wake(now, net);
         }
@@ -93,29 +87,16 @@ impl Behaviour for Insider {
         let server = self.servers[self.client.rng.below(self.servers.len())].clone();
         let rng = &mut self.client.rng;
         let bytes = lognormal(rng, self.bytes, 0.6) as u64;
-        let shape =
-            FlowShape { turns: between(rng, 30, 90), ..FlowShape::new(bytes / 400, bytes, 0.0) };
+        let shape = FlowShape { turns: between(rng, 30, 90), ..FlowShape::new(bytes / 400, bytes) };
         let done = if server.linux {
             // The user rarely logs in here, and sometimes tries another server's password first.
             let failures = rng.below(3) as u32 / 2;
-            let login = Login {
-                user: self.account.0.clone(),
-                uid: self.account.1,
-                key: None,
-                invalid: false,
-                failures,
-                succeeds: true,
-                expired: false,
-                pause: 5.0,
-                shape,
-                software: client_banner(&self.client),
-                sudo: 0,
-            };
+            let login = Login::with_password(&self.account.0, self.account.1, shape);
+            let login =
+                Login { failures, pause: 5.0, software: client_banner(&self.client), ..login };
             login.run(net, &mut self.client, now, &server)
         } else {
-            let to = (server.addr, 445);
-            let service = Some("gssapi,smb,krb");
-            self.client.tcp(net, now, to, service, ConnState::SF, shape).1
+            self.client.complete_tcp(net, now, (server.addr, 445), "gssapi,smb,krb", shape)
         };
         Some(done.plus_secs(lognormal(&mut self.client.rng, 60.0, 0.7)))
     }

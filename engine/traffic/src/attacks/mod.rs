@@ -12,20 +12,32 @@ mod scan;
 
 use super::Behaviour;
 use super::client::Client;
+use super::distributions::lognormal;
 use super::label::Label;
-use super::record::CampaignId;
+use super::net::Network;
+use super::record::{CampaignId, QType, RCode};
 use super::scenario::Scenario;
-use super::world::{Machine, Role, World};
+use super::world::{Machine, World};
 use crate::scenario::campaign::{Campaign, CampaignKind};
-use domain::Timestamp;
 use domain::entity::{Entity, Host};
 use domain::entropy::Rng;
+use domain::{Text, Timestamp};
 use std::net::IpAddr;
 
-/// A planned campaign.
+/// DNS TTL of an attacker's address, in seconds.
+const ATTACKER_TTL: f64 = 300.0;
+
+/// A campaign's behaviour, which stops at the campaign's end.
 pub(super) struct Attack {
-    pub label: Label,
-    pub behaviours: Vec<(Timestamp, Box<dyn Behaviour + Send>)>,
+    pub start: Timestamp,
+    end: Timestamp,
+    behaviour: Box<dyn Behaviour>,
+}
+
+impl Behaviour for Attack {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        if now < self.end { self.behaviour.wake(now, net) } else { None }
+    }
 }
 
 /// The inputs for planning an attack.
@@ -36,28 +48,47 @@ struct AttackContext<'a> {
     start: Timestamp,
     end: Timestamp,
     intensity: f64,
+    label: Label,
 }
 
-impl AttackContext<'_> {
+impl<'a> AttackContext<'a> {
     /// Creates an attacker's client with its own random stream.
     fn client(&mut self, addr: IpAddr, linux: bool) -> Client {
-        Client::new(Rng::new(self.rng.next_u64()), addr, linux).for_campaign(self.id)
+        let mut client = Client::new(Rng::new(self.rng.next_u64()), addr, linux);
+        client.campaign = Some(self.id);
+        client
     }
 
-    /// Picks a compromised workstation. Returns it with the index of its user.
-    fn victim(&mut self) -> (Machine, usize) {
-        let person = self.rng.below(self.world.people.len());
-        (self.world.machines[self.world.people[person].desk].clone(), person)
-    }
-
-    /// Creates an attacker's client on `machine`.
     fn client_on(&mut self, machine: &Machine) -> Client {
         self.client(machine.addr, machine.linux)
     }
-}
 
-fn host(addr: IpAddr) -> Entity {
-    Entity::Host(Host::Ip(addr))
+    fn random_workstation(&mut self) -> &'a Machine {
+        let person = self.rng.below(self.world.people.len());
+        &self.world.machines[self.world.people[person].desk]
+    }
+
+    /// Picks a workstation and labels it as an actor.
+    fn compromise_workstation(&mut self) -> &'a Machine {
+        let victim = self.random_workstation();
+        self.add_actor(victim.addr);
+        victim
+    }
+
+    fn add_actor(&mut self, addr: IpAddr) {
+        self.label.actors.push(Entity::Host(Host::Ip(addr)));
+    }
+
+    /// Generates a domain that the attacker registered for this campaign.
+    fn attacker_domain(&mut self) -> String {
+        loop {
+            let rank = 8 + self.rng.below(1_000);
+            let domain = super::names::domain(&mut self.rng, rank);
+            if !self.world.sites.iter().any(|s| s.name.ends_with(domain.as_str())) {
+                return domain;
+            }
+        }
+    }
 }
 
 /// Plans the campaign with this index in the scenario.
@@ -66,7 +97,7 @@ pub(super) fn plan(
     index: usize,
     campaign: &Campaign,
     world: &World,
-) -> Attack {
+) -> (Attack, Label) {
     let mut rng = Rng::fork(scenario.seed ^ ((index as u64) << 32), campaign.kind.name());
     let drawn = scenario.duration * rng.range(0.1, 0.55);
     let mut start = scenario.start.plus_secs(campaign.start.unwrap_or(drawn));
@@ -74,43 +105,33 @@ pub(super) fn plan(
         start = insider::unusual_hour(scenario, start, &mut rng);
     }
     let end = campaign.duration.map_or(scenario.end(), |d| start.plus_secs(d).min(scenario.end()));
-    let id = CampaignId(index as u16);
+    let (id, label) = (CampaignId(index as u16), Label::new(index, campaign.kind));
     let intensity = campaign.intensity;
-    let mut plan = AttackContext { world, rng, id, start, end, intensity };
-    let mut label = Label::new(index, campaign.kind);
-    let behaviours = match campaign.kind {
-        CampaignKind::Scan(shape) => scan::plan(&mut plan, shape, &mut label),
+    let mut plan = AttackContext { world, rng, id, start, end, intensity, label };
+    let behaviour = match campaign.kind {
+        CampaignKind::Scan(shape) => scan::plan(&mut plan, shape),
         CampaignKind::BruteForce { sources, success } => {
-            brute_force::plan(&mut plan, sources, success, &mut label)
+            brute_force::plan(&mut plan, sources, success)
         }
-        CampaignKind::Beacon { period, jitter } => {
-            beacon::plan(&mut plan, period, jitter, &mut label)
-        }
-        CampaignKind::DnsTunnel(record) => dns_tunnel::plan(&mut plan, record, &mut label),
-        CampaignKind::Exfiltration { slow } => exfiltration::plan(&mut plan, slow, &mut label),
-        CampaignKind::LateralMovement => lateral::plan(&mut plan, &mut label),
-        CampaignKind::Insider => insider::plan(&mut plan, &mut label),
-        CampaignKind::Intrusion | CampaignKind::WebShell => {
-            hosts::plan(&mut plan, scenario.seed, &mut label)
-        }
+        CampaignKind::Beacon { period, jitter } => beacon::plan(&mut plan, period, jitter),
+        CampaignKind::DnsTunnel(record) => dns_tunnel::plan(&mut plan, record),
+        CampaignKind::Exfiltration { slow } => exfiltration::plan(&mut plan, slow),
+        CampaignKind::LateralMovement => lateral::plan(&mut plan),
+        CampaignKind::Insider => insider::plan(&mut plan),
+        CampaignKind::Intrusion | CampaignKind::WebShell => hosts::plan(&mut plan, scenario.seed),
     };
-    Attack { label, behaviours }
+    (Attack { start, end, behaviour }, plan.label)
 }
 
-type Behaviours = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
-
-/// Generates a domain that the attacker registered for this campaign.
-fn attacker_domain(plan: &mut AttackContext<'_>) -> String {
-    loop {
-        let rank = 8 + plan.rng.below(1_000);
-        let domain = super::names::domain(&mut plan.rng, rank);
-        if !plan.world.sites.iter().any(|s| s.name.ends_with(domain.as_str())) {
-            return domain;
-        }
-    }
-}
-
-/// Returns whether `machine` is a server that ordinary users do not access.
-fn is_restricted_server(machine: &Machine) -> bool {
-    matches!(machine.role, Role::Database | Role::Backup | Role::App | Role::Build | Role::Monitor)
+/// Looks up an attacker's host, which the internal resolver has not cached.
+fn resolve_attacker(
+    client: &mut Client,
+    net: &mut Network,
+    at: Timestamp,
+    name: &Text,
+    addr: IpAddr,
+) -> Timestamp {
+    let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.03, 0.4);
+    let answer = (RCode::NoError, vec![Text::from(addr.to_string())], ATTACKER_TTL);
+    client.dns(net, at, (name.clone(), QType::A), answer, rtt)
 }

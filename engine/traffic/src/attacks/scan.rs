@@ -1,16 +1,14 @@
 //! Port scans: vertical (many ports of one machine), horizontal (one port across subnets) and slow.
 
-use super::{AttackContext, Behaviours, host};
+use super::AttackContext;
 use crate::Behaviour;
 use crate::client::Client;
-use crate::conn::half_open;
 use crate::distributions::one_of;
-use crate::label::Label;
 use crate::net::Network;
 use crate::scenario::campaign::ScanShape;
 use crate::world::Machine;
 use domain::Timestamp;
-use domain::event::{ConnState, Protocol};
+use domain::event::ConnState;
 use std::net::IpAddr;
 
 /// The ports that scanners try first, in order of likelihood.
@@ -21,25 +19,19 @@ const COMMON_PORTS: [u16; 24] = [
 /// Ports commonly swept across a subnet.
 const SWEEP_PORTS: [u16; 6] = [445, 22, 3389, 80, 5985, 1433];
 
-pub(super) fn plan(
-    plan: &mut AttackContext<'_>,
-    shape: ScanShape,
-    label: &mut Label,
-) -> Behaviours {
-    let (victim, _) = plan.victim();
+pub(super) fn plan(plan: &mut AttackContext<'_>, shape: ScanShape) -> Box<dyn Behaviour> {
+    let victim = plan.random_workstation();
     // A vertical scan may come from outside. Sweeps always come from inside.
     let outside = shape == ScanShape::Vertical && plan.rng.chance(0.4);
     let addr = if outside { plan.world.unused_address(&mut plan.rng) } else { victim.addr };
-    label.actors.push(host(addr));
+    plan.add_actor(addr);
     let (probes, gap) = match shape {
         ScanShape::Vertical => (vertical(plan), 0.06),
         ScanShape::Horizontal => (horizontal(plan, addr), 0.12),
         ScanShape::Slow => (slow(plan, addr), 25.0),
     };
-    let client = plan.client(addr, true);
-    let (end, gap) = (plan.end, gap / plan.intensity);
-    let scan = Scan { client, end, gap, probes, position: 0, filtered: outside };
-    vec![(plan.start, Box::new(scan))]
+    let (client, gap) = (plan.client(addr, true), gap / plan.intensity);
+    Box::new(Scan { client, gap, probes: probes.into_iter(), filtered: outside })
 }
 
 /// Returns probes for about a thousand ports of one server: the common ports first, each group
@@ -55,17 +47,9 @@ fn vertical(plan: &mut AttackContext<'_>) -> Vec<(IpAddr, u16)> {
 
 /// Returns probes for one port on every address of two subnets, in address order.
 fn horizontal(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
-    let first = one_of(&mut plan.rng, &SWEEP_PORTS);
-    let mut probes = Vec::new();
-    for subnet in [0u8, 32] {
-        for i in 1..=254u8 {
-            let addr = IpAddr::from([10, 20, subnet, i]);
-            if addr != own {
-                probes.push((addr, first));
-            }
-        }
-    }
-    probes
+    let port = one_of(&mut plan.rng, &SWEEP_PORTS);
+    let subnet = |subnet| (1..=254u8).map(move |host| IpAddr::from([10, 20, subnet, host]));
+    subnet(0).chain(subnet(32)).filter(|addr| *addr != own).map(|addr| (addr, port)).collect()
 }
 
 /// Returns probes for a few ports of the known machines, in random order.
@@ -80,28 +64,18 @@ fn slow(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
 
 struct Scan {
     client: Client,
-    end: Timestamp,
     gap: f64,
-    probes: Vec<(IpAddr, u16)>,
-    position: usize,
+    probes: std::vec::IntoIter<(IpAddr, u16)>,
     /// Whether a firewall drops probes to closed ports.
     filtered: bool,
 }
 
 impl Behaviour for Scan {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let &to = self.probes.get(self.position)?;
-        if now >= self.end {
-            return None;
-        }
-        self.position += 1;
+        let to = self.probes.next()?;
         let c = &mut self.client;
         match net.world.by_addr(to.0).map(|m| m.open_ports().contains(&to.1)) {
-            Some(true) => {
-                let id = c.connect(to, Protocol::Tcp);
-                let rtt = c.rtt(to.0);
-                c.emit_conn(net, now, half_open(id, rtt));
-            }
+            Some(true) => c.half_open(net, now, to),
             Some(false) if !self.filtered || c.rng.chance(0.03) => {
                 c.attempt(net, now, to, ConnState::REJ);
             }

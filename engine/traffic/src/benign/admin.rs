@@ -9,36 +9,18 @@ use crate::login::{Login, client_banner};
 use crate::net::Network;
 use crate::world::{Machine, Role};
 use domain::Timestamp;
-use domain::event::ConnState;
 
 /// An administrator working from the admin host.
 pub(super) struct Administrator {
-    client: Client,
-    person: usize,
-}
-
-impl Administrator {
-    pub(super) fn new(client: Client, person: usize) -> Self {
-        Self { client, person }
-    }
-
-    fn rdp(&mut self, net: &mut Network, at: Timestamp, server: &Machine) {
-        let c = &mut self.client;
-        let minutes = lognormal(&mut c.rng, 12.0, 0.8).min(240.0);
-        let seconds = minutes * 60.0;
-        let (up, down) = ((seconds * 900.0) as u64, (seconds * 9_000.0) as u64);
-        let turns = (seconds * 2.0) as u64;
-        let shape = FlowShape { turns, idle: seconds, ..FlowShape::new(up, down, 0.0) };
-        c.tcp(net, at, (server.addr, 3_389), Some("rdp,ssl"), ConnState::SF, shape);
-    }
+    pub client: Client,
+    pub person: usize,
 }
 
 impl Behaviour for Administrator {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let rhythm = &net.world.people[self.person].schedule;
-        if !rhythm.is_active(now) {
-            let back = rhythm.next_active(now);
-            return Some(back.plus_secs(self.client.rng.exponential(900.0)));
+        let schedule = &net.world.people[self.person].schedule;
+        if !schedule.is_active(now) {
+            return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(900.0)));
         }
         let server = net.world.random_machine(&mut self.client.rng, Machine::is_server).clone();
         if server.linux {
@@ -47,7 +29,8 @@ impl Behaviour for Administrator {
             login.sudo = self.client.rng.below(4);
             login.run(net, &mut self.client, now, &server);
         } else {
-            self.rdp(net, now, &server);
+            let minutes = lognormal(&mut self.client.rng, 12.0, 0.8).min(240.0);
+            self.client.rdp(net, now, server.addr, minutes * 60.0, 9_000.0);
         }
         Some(now.plus_secs(self.client.rng.exponential(700.0)))
     }
@@ -55,29 +38,22 @@ impl Behaviour for Administrator {
 
 /// A developer working on the build server, and sometimes on an application server.
 pub(super) struct Developer {
-    client: Client,
-    person: usize,
-}
-
-impl Developer {
-    pub(super) fn new(client: Client, person: usize) -> Self {
-        Self { client, person }
-    }
+    pub client: Client,
+    pub person: usize,
 }
 
 impl Behaviour for Developer {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let rhythm = &net.world.people[self.person].schedule;
-        if !rhythm.is_active(now) {
-            let back = rhythm.next_active(now);
-            return Some(back.plus_secs(self.client.rng.exponential(900.0)));
+        let schedule = &net.world.people[self.person].schedule;
+        if !schedule.is_active(now) {
+            return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(900.0)));
         }
         if self.client.rng.chance(0.7) {
             let server = net.world.first_with_role(Role::Build).clone();
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 3_000.0, 0.95, 3e8) as u64;
             let (up, down) = if rng.chance(0.3) { (bytes, 4_000) } else { (2_500, bytes) };
-            let shape = FlowShape { turns: between(rng, 6, 20), ..FlowShape::new(up, down, 0.0) };
+            let shape = FlowShape { turns: between(rng, 6, 20), ..FlowShape::new(up, down) };
             let person = &net.world.people[self.person];
             let mut login = Login::with_key(&person.name, person.uid, person.key, shape);
             login.software = client_banner(&self.client);

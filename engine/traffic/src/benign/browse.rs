@@ -3,7 +3,6 @@
 
 use crate::Behaviour;
 use crate::client::{Client, HttpRequest, ProxyTunnel, TlsParams};
-use crate::conn::FlowShape;
 use crate::distributions::{between, geometric, lognormal, pareto};
 use crate::names;
 use crate::net::Network;
@@ -66,7 +65,6 @@ impl Browser {
         }
     }
 
-    /// Makes plain HTTP requests.
     fn fetch_http(
         &mut self,
         net: &mut Network,
@@ -86,8 +84,8 @@ impl Browser {
         };
         let repeats = if status == 200 { rng.below(4) as u32 } else { 0 };
         let host = &net.world.sites[site].name.clone();
-        let mime = "text/html";
-        let request = HttpRequest { host, uri, agent, up: 0, down, status, mime, repeats };
+        let request = HttpRequest::new(host, uri, agent, down, "text/html");
+        let request = HttpRequest { status, repeats, ..request };
         self.client.http(net, at, to, request);
     }
 
@@ -107,15 +105,15 @@ impl Browser {
         let up = turns * between(rng, 90, 700)
             + if rng.chance(0.012) { pareto(rng, 5e4, 1.2, 3e7) as u64 } else { 0 };
         let addr = s.addrs[rng.below(s.addrs.len())];
+        let port = if s.https { 443 } else { 80 };
         if rng.chance(0.008) {
             // One of the site's servers is down.
-            let port = if s.https { 443 } else { 80 };
             self.client.attempt(net, start, (addr, port), ConnState::S0);
             return resolved;
         }
         let idle = rng.exponential(KEEP_ALIVE * 0.4).min(KEEP_ALIVE);
         if let Some(desk) = &mut self.behind {
-            let (name, port) = (s.name.clone(), if s.https { 443 } else { 80 });
+            let name = s.name.clone();
             let proxy = net.world.first_with_role(Role::Proxy).addr;
             desk.tunnel(net, at, proxy, ProxyTunnel { site: (&name, port), up, down, idle });
         }
@@ -131,7 +129,7 @@ impl Browser {
             let mut tls = TlsParams::new(&s.name, up, down);
             tls.tls13 = s.tls13;
             tls.resumed = rng.chance(0.3);
-            tls.shape = FlowShape { turns, idle, ..tls.shape };
+            (tls.shape.turns, tls.shape.idle) = (turns, idle);
             self.client.tls(net, start, (addr, 443), tls);
         }
         resolved
@@ -140,19 +138,14 @@ impl Browser {
 
 impl Behaviour for Browser {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let rhythm = &net.world.people[self.person].schedule;
-        if self.pages == 0 && !rhythm.is_active(now) {
-            let back = rhythm.next_active(now);
-            return Some(back.plus_secs(self.client.rng.exponential(600.0)));
+        let schedule = &net.world.people[self.person].schedule;
+        if self.pages == 0 && !schedule.is_active(now) {
+            return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(600.0)));
         }
-        if self.pages == 0 {
-            let pages = geometric(&mut self.client.rng, PAGES);
-            self.page(net, now);
-            self.pages = pages;
-        } else {
-            self.page(net, now);
-        }
-        self.pages -= 1;
+        let pages =
+            if self.pages == 0 { geometric(&mut self.client.rng, PAGES) } else { self.pages };
+        self.page(net, now);
+        self.pages = pages - 1;
         let rng = &mut self.client.rng;
         let pause = if self.pages > 0 {
             lognormal(rng, 14.0, 1.1).min(900.0)

@@ -55,34 +55,26 @@ impl Behaviour for PingSweep {
 /// A workstation agent that checks in with its vendor at a fixed interval, which is a benign
 /// beacon. It occasionally asks the internal update server for updates.
 pub(super) struct Agent {
-    client: Client,
+    pub client: Client,
 }
 
-impl Agent {
-    /// Index of the vendor's site, the same for all machines.
-    const VENDOR_SITE: usize = 17;
-
-    pub(super) fn new(client: Client) -> Self {
-        Self { client }
-    }
-}
+/// Index of the agent vendor's site, the same for all machines.
+const VENDOR_SITE: usize = 17;
 
 impl Behaviour for Agent {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if !is_on(self.client.addr, now) {
             return Some(now.plus_secs(CHECK_IN_INTERVAL));
         }
-        let start = self.client.resolve(net, now, Self::VENDOR_SITE);
-        let site = &net.world.sites[Self::VENDOR_SITE];
-        let addr = site.addrs[0];
+        let (start, addr, name) = self.client.resolve_site(net, now, VENDOR_SITE);
         let rng = &mut self.client.rng;
-        let mut tls = TlsParams::new(&site.name, between(rng, 610, 640), between(rng, 200, 220));
+        let mut tls = TlsParams::new(&name, between(rng, 610, 640), between(rng, 200, 220));
         tls.software = 5;
         self.client.tls(net, start, (addr, 443), tls);
         if self.client.rng.chance(0.1) {
             let updates = (net.world.first_with_role(Role::Deploy).addr, 8_530);
-            let shape = FlowShape::new(1_900, between(&mut self.client.rng, 5_000, 20_000), 0.0);
-            self.client.tcp(net, now, updates, Some("http"), ConnState::SF, shape);
+            let shape = FlowShape::new(1_900, between(&mut self.client.rng, 5_000, 20_000));
+            self.client.complete_tcp(net, now, updates, "http", shape);
         }
         Some(now.plus_secs(CHECK_IN_INTERVAL * self.client.rng.range(0.97, 1.03)))
     }
@@ -130,34 +122,32 @@ impl DailyJob {
 
     fn update(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
         let c = &mut self.client;
-        let shape = FlowShape { turns: 20, idle: 8.0, ..FlowShape::new(26_000, 9_000, 0.0) };
+        let shape = FlowShape { turns: 20, idle: 8.0, ..FlowShape::new(26_000, 9_000) };
         if machine.linux {
             let login = Login::with_key(&Text::const_new("deploy"), 35, 0x5eed_0000_cafe, shape);
             login.run(net, c, now, machine);
         } else {
-            c.tcp(net, now, (machine.addr, 5_985), Some("http"), ConnState::SF, shape);
+            c.complete_tcp(net, now, (machine.addr, 5_985), "http", shape);
         }
         // The machine then downloads the packages itself.
         let own = Rng::new(c.rng.next_u64());
         let mut fetching = Client::new(own, machine.addr, machine.linux);
         let packages = pareto(&mut c.rng, 8e6, 1.2, 1e9) as u64;
-        let shape = FlowShape { turns: 12, ..FlowShape::new(4_000, packages, 0.0) };
-        let to = (c.addr, 8_530);
-        fetching.tcp(net, now.plus_secs(3.0), to, Some("http"), ConnState::SF, shape);
+        let shape = FlowShape { turns: 12, ..FlowShape::new(4_000, packages) };
+        fetching.complete_tcp(net, now.plus_secs(3.0), (c.addr, 8_530), "http", shape);
     }
 
     fn back_up(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
         let c = &mut self.client;
         let changed = pareto(&mut c.rng, 1e7, 1.1, 2e10) as u64;
-        let shape = FlowShape { turns: 200, ..FlowShape::new(changed / 500, changed, 0.0) };
-        c.tcp(net, now, (machine.addr, 445), Some("gssapi,smb,krb"), ConnState::SF, shape);
+        let shape = FlowShape { turns: 200, ..FlowShape::new(changed / 500, changed) };
+        c.complete_tcp(net, now, (machine.addr, 445), "gssapi,smb,krb", shape);
     }
 
     /// Uploads a backup to the same external site every night.
     fn upload_offsite(&mut self, net: &mut Network, now: Timestamp) {
         const STORE: usize = 21;
-        let start = self.client.resolve(net, now, STORE);
-        let (to, name) = (net.world.sites[STORE].addrs[0], net.world.sites[STORE].name.clone());
+        let (start, to, name) = self.client.resolve_site(net, now, STORE);
         let bytes = lognormal(&mut self.client.rng, 4e9, 0.3) as u64;
         let mut tls = TlsParams::new(&name, bytes, 90_000);
         tls.shape.turns = 80;
@@ -194,20 +184,14 @@ impl Behaviour for DailyJob {
 /// A periodic health check: from a load balancer to its backend, from an external monitor to the
 /// website, or from the monitoring server to a SaaS service.
 pub(super) struct HealthCheck {
-    client: Client,
-    to: (IpAddr, u16),
-    interval: f64,
-}
-
-impl HealthCheck {
-    pub(super) fn new(client: Client, to: (IpAddr, u16), interval: f64) -> Self {
-        Self { client, to, interval }
-    }
+    pub client: Client,
+    pub to: (IpAddr, u16),
+    pub interval: f64,
 }
 
 impl Behaviour for HealthCheck {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let shape = FlowShape::new(95, between(&mut self.client.rng, 180, 184), 0.0);
+        let shape = FlowShape::new(95, between(&mut self.client.rng, 180, 184));
         let service = (self.to.1 == 80).then_some("http");
         self.client.tcp(net, now, self.to, service, ConnState::SF, shape);
         Some(now.plus_secs(self.interval * self.client.rng.range(0.99, 1.01)))

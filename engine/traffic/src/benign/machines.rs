@@ -3,7 +3,6 @@
 
 use crate::Behaviour;
 use crate::client::{Client, HttpRequest, TlsParams};
-use crate::conn::FlowShape;
 use crate::distributions::{between, lognormal, one_of, pareto};
 use crate::names;
 use crate::net::Network;
@@ -70,14 +69,10 @@ impl Chatter {
         let c = &mut self.client;
         let n = between(&mut c.rng, 1, 4);
         match c.rng.below(5) {
-            0 => c.udp(
-                net,
-                at,
-                (Some(5353), MDNS),
-                Some("dns"),
-                ((n, n * 93), (0, 0)),
-                3.1 * n as f64,
-            ),
+            0 => {
+                let (packets, duration) = (((n, n * 93), (0, 0)), 3.1 * n as f64);
+                c.udp(net, at, (Some(5353), MDNS), Some("dns"), packets, duration);
+            }
             1 => c.udp(net, at, (None, SSDP), None, ((4, 700), (0, 0)), 3.03),
             2 => c.udp(net, at, (None, LLMNR), Some("dns"), ((2, 44), (0, 0)), 0.41),
             3 => {
@@ -106,31 +101,18 @@ impl Chatter {
     /// Makes an OCSP request over plain HTTP.
     fn certificate(&mut self, net: &mut Network, at: Timestamp) {
         let site = self.client.rng.below(12);
-        let start = self.client.resolve(net, at, site);
-        let (addr, host) = (net.world.sites[site].addrs[0], net.world.sites[site].name.clone());
+        let (start, addr, host) = self.client.resolve_site(net, at, site);
         let uri = format!("/{}", names::base32(&mut self.client.rng, 76));
         let agent = if self.client.linux { "curl/7.88.1" } else { "Microsoft-CryptoAPI/10.0" };
-        let mime = "application/ocsp-response";
-        let request = HttpRequest {
-            host: &host,
-            uri,
-            agent,
-            up: 0,
-            down: 471,
-            status: 200,
-            mime,
-            repeats: 0,
-        };
+        let request = HttpRequest::new(&host, uri, agent, 471, "application/ocsp-response");
         self.client.http(net, start, (addr, 80), request);
     }
 
     fn telemetry(&mut self, net: &mut Network, at: Timestamp) {
-        let start = self.client.resolve(net, at, self.vendor);
-        let site = &net.world.sites[self.vendor];
-        let addr = site.addrs[0];
+        let (start, addr, name) = self.client.resolve_site(net, at, self.vendor);
         let rng = &mut self.client.rng;
         let (up, down) = (lognormal(rng, 2_500.0, 0.7) as u64, between(rng, 300, 1_500));
-        let mut tls = TlsParams::new(&site.name, up, down);
+        let mut tls = TlsParams::new(&name, up, down);
         tls.tls13 = false;
         tls.software = 3;
         tls.resumed = rng.chance(0.5);
@@ -138,9 +120,7 @@ impl Chatter {
     }
 
     fn update(&mut self, net: &mut Network, at: Timestamp) {
-        let start = self.client.resolve(net, at, self.vendor);
-        let site = &net.world.sites[self.vendor];
-        let (addr, host) = (site.addrs[0], site.name.clone());
+        let (start, addr, host) = self.client.resolve_site(net, at, self.vendor);
         let down = pareto(&mut self.client.rng, 2e5, 0.9, 9e8) as u64;
         let uri = format!("/pool/main/{}.deb", names::hex(&mut self.client.rng, 10));
         let (agent, mime) = if self.client.linux {
@@ -148,19 +128,16 @@ impl Chatter {
         } else {
             ("Microsoft-Delivery-Optimization/10.1", "application/vnd.ms-cab-compressed")
         };
-        let request =
-            HttpRequest { host: &host, uri, agent, up: 0, down, status: 200, mime, repeats: 0 };
-        self.client.http(net, start, (addr, 80), request);
+        self.client.http(net, start, (addr, 80), HttpRequest::new(&host, uri, agent, down, mime));
     }
 
     /// Looks up a file hash with the antivirus vendor over DNS.
     fn reputation(&mut self, net: &mut Network, at: Timestamp) {
-        let server = net.world.resolver();
         let c = &mut self.client;
         let name = Text::from(format!("{}.avqs.sentrysoft.example", names::hex(&mut c.rng, 40)));
-        let rtt = Some(c.rtt(server) + lognormal(&mut c.rng, 0.03, 0.4));
+        let rtt = c.resolver_rtt(net) + lognormal(&mut c.rng, 0.03, 0.4);
         let answer = (RCode::NoError, vec![Text::const_new("TXT 4 v=0;")], 900.0);
-        c.dns(net, at, server, (name, QType::Txt), answer, rtt);
+        c.dns(net, at, (name, QType::Txt), answer, rtt);
     }
 
     /// Emits a failed or partial connection: a machine that is off, a service that moved, or a
@@ -176,15 +153,13 @@ impl Chatter {
 
     /// Emits a device's long-lived connection to its vendor's cloud.
     fn cloud(&mut self, net: &mut Network, at: Timestamp) {
-        let start = self.client.resolve(net, at, self.vendor);
-        let site = &net.world.sites[self.vendor];
-        let addr = site.addrs[0];
+        let (start, addr, name) = self.client.resolve_site(net, at, self.vendor);
         let rng = &mut self.client.rng;
         let idle = rng.range(300.0, 1_800.0);
         let keepalives = (idle / 30.0) as u64;
-        let mut tls = TlsParams::new(&site.name, keepalives * 31, keepalives * 31);
+        let mut tls = TlsParams::new(&name, keepalives * 31, keepalives * 31);
         tls.software = 4;
-        tls.shape = FlowShape { turns: keepalives, idle, ..tls.shape };
+        (tls.shape.turns, tls.shape.idle) = (keepalives, idle);
         self.client.tls(net, start, (addr, 8_883), tls);
     }
 }
@@ -201,10 +176,7 @@ impl Behaviour for Chatter {
             84..90 => self.update(net, now),
             90..97 if desk => self.reputation(net, now),
             97..99 => self.failed_connection(net, now),
-            _ => {
-                let gateway = net.world.resolver();
-                self.client.ping(net, now, gateway, 4, 4);
-            }
+            _ => self.client.ping(net, now, net.world.resolver(), 4, 4),
         }
         Some(now.plus_secs(self.client.rng.exponential(self.gap)))
     }

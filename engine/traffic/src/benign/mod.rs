@@ -9,11 +9,10 @@ mod machines;
 mod office;
 mod servers;
 
-use super::Behaviour;
 use super::client::Client;
 use super::scenario::Scenario;
 use super::world::{Role, World, external_address};
-use domain::Timestamp;
+use super::{Behaviour, Planned};
 use domain::entropy::Rng;
 
 /// Flows per second of one working user at scale 1, including browsing and office traffic. It was
@@ -32,8 +31,6 @@ const SCALE: (f64, f64) = (0.02, 2_000.0);
 const PING_SWEEP_PERIOD: f64 = 60.0;
 /// Maximum share of all traffic for the ping sweep.
 const MAX_PING_SWEEP_SHARE: f64 = 0.3;
-
-type Planned = (Timestamp, Box<dyn Behaviour + Send>);
 
 /// Collects the behaviours and their seed-derived first wake times.
 struct Planner<'a> {
@@ -63,7 +60,7 @@ pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
 }
 
 impl Planner<'_> {
-    fn add(&mut self, rng: &mut Rng, spread: f64, behaviour: impl Behaviour + Send + 'static) {
+    fn add(&mut self, rng: &mut Rng, spread: f64, behaviour: impl Behaviour + 'static) {
         let first = self.scenario.start.plus_secs(rng.range(0.0, spread));
         self.planned.push((first, Box::new(behaviour)));
     }
@@ -84,8 +81,8 @@ impl Planner<'_> {
                 let proxy = Client::new(self.rng(i, "browse"), proxy.addr, proxy.linux);
                 browser = browse::Browser::new(proxy, i, scale).behind(client("proxied"));
             }
-            let office = office::Office::new(client("office"), i, scale);
-            let developer = admin::Developer::new(client("develop"), i);
+            let office = office::Office { client: client("office"), person: i, scale };
+            let developer = admin::Developer { client: client("develop"), person: i };
             let mut rng = self.rng(i, "first");
             self.add(&mut rng, 300.0 / scale, browser);
             self.add(&mut rng, 200.0 / scale, office);
@@ -94,8 +91,8 @@ impl Planner<'_> {
             }
             if person.admin {
                 let host = world.first_with_role(Role::Admin);
-                let own = Client::new(self.rng(i, "admin"), host.addr, true);
-                self.add(&mut rng, 600.0, admin::Administrator::new(own, i));
+                let client = Client::new(self.rng(i, "admin"), host.addr, true);
+                self.add(&mut rng, 600.0, admin::Administrator { client, person: i });
             }
         }
     }
@@ -120,11 +117,11 @@ impl Planner<'_> {
             self.add(&mut rng, 1_024.0, machines::TimeSync::new(ntp));
             self.add(&mut rng, 240.0, machines::Chatter::new(chatter, machine.role));
             if machine.linux && machine.is_server() {
-                self.add(&mut rng, 1.0, servers::Cron::new(cron, machine.clone()));
+                self.add(&mut rng, 1.0, servers::Cron { client: cron, machine: machine.clone() });
                 self.add(&mut rng, 1.0, servers::Backup::new(backup, machine.clone()));
             }
             if machine.role == Role::Desk {
-                self.add(&mut rng, 300.0, fleet::Agent::new(agent));
+                self.add(&mut rng, 300.0, fleet::Agent { client: agent });
             }
         }
     }
@@ -138,40 +135,29 @@ impl Planner<'_> {
             let machine = world.first_with_role(role);
             Client::new(Rng::fork(scenario.seed, name), machine.addr, machine.linux)
         };
-        self.add(&mut rng, 60.0, servers::Monitor::new(client_on(Role::Monitor, "monitor")));
+        let client = client_on(Role::Monitor, "monitor");
+        self.add(&mut rng, 60.0, servers::Monitor { client, turn: 0 });
         self.add(&mut rng, 1.0, PingSweep::new(client_on(Role::Monitor, "pulse"), sweep_period));
         let busy = (scenario.rate / Scenario::default().rate).clamp(0.25, 40.0);
-        self.add(&mut rng, 120.0, servers::MailRelay::new(client_on(Role::Mail, "relay"), busy));
+        let client = client_on(Role::Mail, "relay");
+        self.add(&mut rng, 120.0, servers::MailRelay { client, busy });
         self.add(&mut rng, 1.0, DailyJob::new(client_on(Role::Deploy, "updates"), JobKind::Update));
         self.add(&mut rng, 1.0, DailyJob::new(client_on(Role::Backup, "copies"), JobKind::Backup));
+        let mut check = |client, to, interval| {
+            self.add(&mut rng, interval, HealthCheck { client, to, interval })
+        };
         let database = (world.first_with_role(Role::Database).addr, 5_432);
-        self.add(
-            &mut rng,
-            20.0,
-            HealthCheck::new(client_on(Role::App, "balancer"), database, 20.0),
-        );
-        let rented = (world.sites[40].addrs[0], 443);
-        self.add(
-            &mut rng,
-            60.0,
-            HealthCheck::new(client_on(Role::Monitor, "rented"), rented, 60.0),
-        );
+        check(client_on(Role::App, "balancer"), database, 20.0);
+        check(client_on(Role::Monitor, "rented"), (world.sites[40].addrs[0], 443), 60.0);
         let website = (world.first_with_role(Role::Web).addr, 80);
         for watcher in 0..3 {
-            let mut own = self.rng(watcher, "watcher");
+            let mut own = Rng::fork(scenario.seed ^ (watcher << 20), "watcher");
             let from = external_address(&mut own);
-            self.add(
-                &mut rng,
-                180.0,
-                HealthCheck::new(Client::new(own, from, true), website, 180.0),
-            );
+            check(Client::new(own, from, true), website, 180.0);
         }
         if scenario.scanner {
-            self.add(
-                &mut rng,
-                600.0,
-                servers::VulnerabilityScanner::new(client_on(Role::Scanner, "holes")),
-            );
+            let client = client_on(Role::Scanner, "holes");
+            self.add(&mut rng, 600.0, servers::VulnerabilityScanner { client, probe: 0 });
         }
     }
 }

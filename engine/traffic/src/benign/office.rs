@@ -17,42 +17,34 @@ const GAP: f64 = 75.0;
 
 /// One user's office applications.
 pub(super) struct Office {
-    client: Client,
-    person: usize,
-    scale: f64,
+    pub client: Client,
+    pub person: usize,
+    pub scale: f64,
 }
 
 impl Office {
-    pub(super) fn new(client: Client, person: usize, scale: f64) -> Self {
-        Self { client, person, scale }
-    }
-
     /// Emits a domain logon: DC discovery, Kerberos tickets, LDAP and group policies.
     fn log_on(&mut self, net: &mut Network, at: Timestamp) {
         let c = &mut self.client;
-        let (dc, dc_name) = {
-            let m = net.world.first_with_role(Role::Directory);
-            (m.addr, Text::from(format!("{}.{CORP}", m.name)))
-        };
+        let dc = net.world.first_with_role(Role::Directory);
+        let (dc, dc_name) = (dc.addr, Text::from(format!("{}.{CORP}", dc.name)));
         let find = Text::from(format!("_ldap._tcp.dc._msdcs.{CORP}"));
-        let rtt = Some(c.rtt(dc));
-        let found = (RCode::NoError, vec![dc_name], 600.0);
-        let t = c.dns(net, at, dc, (find, QType::Srv), found, rtt);
-        let ticket = |c: &mut Client, net: &mut Network, t: Timestamp| {
-            let shape = FlowShape::new(
-                between(&mut c.rng, 220, 1_700),
-                between(&mut c.rng, 240, 1_800),
-                0.0,
+        let rtt = c.rtt(dc);
+        let mut t = c.dns(net, at, (find, QType::Srv), (RCode::NoError, vec![dc_name], 600.0), rtt);
+        for delay in [0.004, 0.002] {
+            let (up, down) = (between(&mut c.rng, 220, 1_700), between(&mut c.rng, 240, 1_800));
+            t = c.complete_tcp(
+                net,
+                t.plus_secs(delay),
+                (dc, 88),
+                "krb_tcp",
+                FlowShape::new(up, down),
             );
-            c.tcp(net, t, (dc, 88), Some("krb_tcp"), ConnState::SF, shape).1
-        };
-        let t = ticket(c, net, t.plus_secs(0.004));
-        let t = ticket(c, net, t.plus_secs(0.002));
-        let shape = FlowShape { turns: 5, ..FlowShape::new(2_100, 6_900, 0.0) };
-        let (_, t) = c.tcp(net, t, (dc, 389), Some("ldap_tcp"), ConnState::SF, shape);
-        let policies = FlowShape { turns: 24, idle: 11.0, ..FlowShape::new(9_800, 61_000, 0.0) };
-        let t = t.plus_secs(0.01);
-        c.tcp(net, t, (dc, 445), Some("gssapi,smb,krb"), ConnState::SF, policies);
+        }
+        let shape = FlowShape { turns: 5, ..FlowShape::new(2_100, 6_900) };
+        let t = c.complete_tcp(net, t, (dc, 389), "ldap_tcp", shape);
+        let policies = FlowShape { turns: 24, idle: 11.0, ..FlowShape::new(9_800, 61_000) };
+        c.complete_tcp(net, t.plus_secs(0.01), (dc, 445), "gssapi,smb,krb", policies);
     }
 
     fn files(&mut self, net: &mut Network, at: Timestamp) {
@@ -69,7 +61,7 @@ impl Office {
         };
         let turns = between(&mut c.rng, 8, 60);
         let idle = lognormal(&mut c.rng, 25.0, 1.0).min(900.0);
-        let shape = FlowShape { turns, idle, ..FlowShape::new(written, read, 0.0) };
+        let shape = FlowShape { turns, idle, ..FlowShape::new(written, read) };
         let state = typical_end_state(&mut c.rng);
         c.tcp(net, at, (servers[at_server], 445), Some("gssapi,smb,krb"), state, shape);
     }
@@ -95,17 +87,7 @@ impl Office {
         let host = Text::from(format!("intranet.{CORP}"));
         let uri = format!("/wiki/page/{}", between(&mut c.rng, 1, 800));
         let down = lognormal(&mut c.rng, 14_000.0, 0.9) as u64;
-        let agent = c.agent();
-        let request = HttpRequest {
-            host: &host,
-            uri,
-            agent,
-            up: 0,
-            down,
-            status: 200,
-            mime: "text/html",
-            repeats: 0,
-        };
+        let request = HttpRequest::new(&host, uri, c.agent(), down, "text/html");
         c.http(net, at, (web, 80), request);
     }
 
@@ -114,20 +96,18 @@ impl Office {
         let printers: Vec<_> = net.world.with_role(Role::Printer).map(|m| m.addr).collect();
         let Some(&printer) = printers.get(self.person % printers.len().max(1)) else { return };
         let job = pareto(&mut c.rng, 60_000.0, 1.1, 6e7) as u64;
-        let shape =
-            FlowShape { idle: 3.0, ..FlowShape::new(job, between(&mut c.rng, 0, 200), 0.0) };
+        let shape = FlowShape { idle: 3.0, ..FlowShape::new(job, between(&mut c.rng, 0, 200)) };
         c.tcp(net, at, (printer, 9_100), None, ConnState::SF, shape);
     }
 }
 
 impl Behaviour for Office {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let rhythm = &net.world.people[self.person].schedule;
-        if !rhythm.is_active(now) {
-            let back = rhythm.next_active(now);
-            return Some(back.plus_secs(self.client.rng.exponential(120.0)));
+        let schedule = &net.world.people[self.person].schedule;
+        if !schedule.is_active(now) {
+            return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(120.0)));
         }
-        if rhythm.just_started(now, 400.0) && self.client.rng.chance(0.6) {
+        if schedule.just_started(now, 400.0) && self.client.rng.chance(0.6) {
             self.log_on(net, now);
         } else {
             match self.client.rng.below(100) {

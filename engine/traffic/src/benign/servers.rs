@@ -3,15 +3,15 @@
 
 use crate::Behaviour;
 use crate::calendar::{activity_level, at, day, hour_of_day};
-use crate::client::{Client, HttpRequest};
-use crate::conn::{FlowShape, half_open};
+use crate::client::{Client, HttpRequest, NX_DOMAIN};
+use crate::conn::FlowShape;
 use crate::distributions::{between, lognormal, pareto};
 use crate::login::Login;
 use crate::names;
 use crate::net::Network;
 use crate::record::{AuthEvent, QType, RCode};
 use crate::world::{Machine, Role, external_address};
-use domain::event::{ConnState, Protocol};
+use domain::event::ConnState;
 use domain::{Text, Timestamp};
 
 /// Seconds per monitoring round.
@@ -19,44 +19,24 @@ const ROUND: f64 = 60.0;
 
 /// Polls each server once per round, which produces benign beacons.
 pub(super) struct Monitor {
-    client: Client,
-    turn: usize,
-}
-
-impl Monitor {
-    pub(super) fn new(client: Client) -> Self {
-        Self { client, turn: 0 }
-    }
+    pub client: Client,
+    pub turn: usize,
 }
 
 impl Behaviour for Monitor {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let own = self.client.addr;
         // In a large organization, this server monitors only the first sixty.
-        let watched: Vec<Machine> = net
-            .world
-            .machines
-            .iter()
-            .filter(|m| m.is_server() && m.addr != own)
-            .take(60)
-            .cloned()
-            .collect();
+        let servers = net.world.machines.iter().filter(|m| m.is_server() && m.addr != own);
+        let watched: Vec<Machine> = servers.take(60).cloned().collect();
         let machine = &watched[self.turn % watched.len()];
         self.turn += 1;
         let c = &mut self.client;
         if machine.open_ports().contains(&9_100) {
             let host = Text::from(format!("{}.{}", machine.name, names::CORP));
             let down = between(&mut c.rng, 41_000, 44_500);
-            let request = HttpRequest {
-                host: &host,
-                uri: "/metrics".into(),
-                agent: "Prometheus/2.53.0",
-                up: 0,
-                down,
-                status: 200,
-                mime: "text/plain",
-                repeats: 0,
-            };
+            let request =
+                HttpRequest::new(&host, "/metrics".into(), "Prometheus/2.53.0", down, "text/plain");
             c.http(net, now, (machine.addr, 9_100), request);
         } else if machine.linux {
             c.ping(net, now, machine.addr, 1, 1);
@@ -72,14 +52,8 @@ impl Behaviour for Monitor {
 
 /// A server's cron jobs, which appear in its authentication log.
 pub(super) struct Cron {
-    client: Client,
-    machine: Machine,
-}
-
-impl Cron {
-    pub(super) fn new(client: Client, machine: Machine) -> Self {
-        Self { client, machine }
-    }
+    pub client: Client,
+    pub machine: Machine,
 }
 
 impl Behaviour for Cron {
@@ -93,8 +67,7 @@ impl Behaviour for Cron {
         net.auth(done, None, origin, &root, AuthEvent::Ended { program: "cron" });
         // Run every ten minutes.
         let tens = (now.micros().div_euclid(600_000_000) + 1) * 600_000_000;
-        let next = Timestamp::from_micros(tens).plus_secs(1.0 + self.client.rng.range(0.0, 0.3));
-        Some(next)
+        Some(Timestamp::from_micros(tens).plus_secs(1.0 + self.client.rng.range(0.0, 0.3)))
     }
 }
 
@@ -122,7 +95,7 @@ impl Behaviour for Backup {
         if (hour_of_day(now) - self.slot).abs() < 0.02 {
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 4e8, 1.1, 6e10) as u64;
-            let shape = FlowShape { turns: 40, ..FlowShape::new(bytes, bytes / 900, 0.0) };
+            let shape = FlowShape { turns: 40, ..FlowShape::new(bytes, bytes / 900) };
             let key = u128::from(domain::Host::Ip(self.machine.addr).hash64()) << 33;
             let login = Login::with_key(&Text::const_new("backup"), 34, key, shape);
             login.run(net, &mut self.client, now, &backup);
@@ -135,52 +108,37 @@ impl Behaviour for Backup {
 
 /// Inbound and outbound mail, with the associated DNS lookups.
 pub(super) struct MailRelay {
-    client: Client,
+    pub client: Client,
     /// Mail volume relative to an office of forty users.
-    busy: f64,
+    pub busy: f64,
 }
 
 impl MailRelay {
-    pub(super) fn new(client: Client, busy: f64) -> Self {
-        Self { client, busy }
-    }
-
     /// Looks up a sender domain that does not exist, as happens for one in five senders.
     fn check_forged_sender(&mut self, net: &mut Network, now: Timestamp) {
         let rank = between(&mut self.client.rng, 900, 90_000) as usize;
         let domain = Text::from(names::domain(&mut self.client.rng, rank));
-        let server = net.world.resolver();
-        let rtt = Some(self.client.rtt(server) + lognormal(&mut self.client.rng, 0.04, 0.5));
+        let rtt = self.client.resolver_rtt(net) + lognormal(&mut self.client.rng, 0.04, 0.5);
         for qtype in [QType::Mx, QType::A] {
-            let missing = (RCode::NxDomain, Vec::new(), 0.0);
-            self.client.dns(net, now, server, (domain.clone(), qtype), missing, rtt);
+            self.client.dns(net, now, (domain.clone(), qtype), NX_DOMAIN, rtt);
         }
     }
 
     fn check_sender(&mut self, net: &mut Network, now: Timestamp, domain: &Text) {
-        let server = net.world.resolver();
         let c = &mut self.client;
-        let rtt = Some(c.rtt(server) + lognormal(&mut c.rng, 0.04, 0.5));
-        let spf: Text =
-            format!("TXT 45 v=spf1 ip4:203.0.113.0/24 include:_spf.{domain} -all").into();
-        let key: Text =
-            format!("TXT 216 v=DKIM1; k=rsa; p={}", names::base32(&mut c.rng, 180)).into();
+        let rtt = c.resolver_rtt(net) + lognormal(&mut c.rng, 0.04, 0.5);
+        let txt = |text: String| (RCode::NoError, vec![Text::from(text)], 3_600.0);
+        let spf = txt(format!("TXT 45 v=spf1 ip4:203.0.113.0/24 include:_spf.{domain} -all"));
+        let key = txt(format!("TXT 216 v=DKIM1; k=rsa; p={}", names::base32(&mut c.rng, 180)));
+        let blocklist = format!("{}.dnsbl.mailguard.example", between(&mut c.rng, 1, 254));
         let queries = [
-            (domain.clone(), QType::Txt, (RCode::NoError, vec![spf], 3_600.0)),
-            (
-                format!("s1._domainkey.{domain}").into(),
-                QType::Txt,
-                (RCode::NoError, vec![key], 3_600.0),
-            ),
-            (
-                format!("{}.dnsbl.mailguard.example", between(&mut c.rng, 1, 254)).into(),
-                QType::A,
-                (RCode::NxDomain, Vec::new(), 0.0),
-            ),
+            (domain.to_string(), QType::Txt, spf),
+            (format!("s1._domainkey.{domain}"), QType::Txt, key),
+            (blocklist, QType::A, NX_DOMAIN),
         ];
         let mut t = now;
         for (name, qtype, answer) in queries {
-            t = c.dns(net, t, server, (name, qtype), answer, rtt).plus_secs(0.002);
+            t = c.dns(net, t, (name.into(), qtype), answer, rtt).plus_secs(0.002);
         }
     }
 }
@@ -192,13 +150,13 @@ impl Behaviour for MailRelay {
         let domain = net.world.sites[site].name.clone();
         let c = &mut self.client;
         let size = pareto(&mut c.rng, 4_000.0, 1.1, 2.5e7) as u64;
-        let shape = FlowShape { turns: 9, server_first: true, ..FlowShape::new(size, 620, 0.0) };
+        let shape = FlowShape { turns: 9, server_first: true, ..FlowShape::new(size, 620) };
         if c.rng.chance(0.6) {
             let mut sender = c.clone();
             sender.addr = external_address(&mut c.rng);
             sender.linux = true;
             sender.rng = domain::entropy::Rng::new(c.rng.next_u64());
-            sender.tcp(net, now, (own, 25), Some("smtp"), ConnState::SF, shape);
+            sender.complete_tcp(net, now, (own, 25), "smtp", shape);
             if self.client.rng.chance(0.2) {
                 self.check_forged_sender(net, now.plus_secs(0.15));
             } else {
@@ -206,15 +164,13 @@ impl Behaviour for MailRelay {
             }
         } else {
             let to = net.world.sites[site].addrs[0];
-            let server = net.world.resolver();
             let mx = (RCode::NoError, vec![Text::from(format!("mx1.{domain}"))], 300.0);
-            let rtt = Some(c.rtt(server) + 0.02);
-            let t = c.dns(net, now, server, (domain, QType::Mx), mx, rtt);
-            let start = t.plus_secs(0.01);
+            let rtt = c.resolver_rtt(net) + 0.02;
+            let start = c.dns(net, now, (domain, QType::Mx), mx, rtt).plus_secs(0.01);
             if c.rng.chance(0.05) {
                 c.attempt(net, start, (to, 25), ConnState::S0);
             } else {
-                c.tcp(net, start, (to, 25), Some("smtp"), ConnState::SF, shape);
+                c.complete_tcp(net, start, (to, 25), "smtp", shape);
             }
         }
         let gap = self.client.rng.exponential(90.0 / (activity_level(now) * self.busy));
@@ -224,35 +180,22 @@ impl Behaviour for MailRelay {
 
 /// The organization's own vulnerability scanner, an optional source of benign scans.
 pub(super) struct VulnerabilityScanner {
-    client: Client,
-    probe: usize,
-}
-
-impl VulnerabilityScanner {
-    pub(super) fn new(client: Client) -> Self {
-        Self { client, probe: 0 }
-    }
+    pub client: Client,
+    pub probe: usize,
 }
 
 impl VulnerabilityScanner {
     /// Tests an open port for known web vulnerabilities or default passwords.
     fn test_service(&mut self, net: &mut Network, at: Timestamp, machine: &Machine, port: u16) {
         if port == 22 {
-            let none = FlowShape::new(0, 0, 0.0);
-            let keyed = Login::with_key(&Text::const_new("admin"), 0, 0, none);
-            let guess = Login { key: None, invalid: true, failures: 2, succeeds: false, ..keyed };
+            let login = Login::with_password(&Text::const_new("admin"), 0, FlowShape::new(0, 0));
+            let guess = Login { invalid: true, failures: 2, succeeds: false, ..login };
             guess.run(net, &mut self.client, at, machine);
         } else if matches!(port, 80 | 8_080) {
-            let request = HttpRequest {
-                host: &machine.name,
-                uri: "/.git/config".into(),
-                agent: "holes/4.2 (+https://scanner.corp.example)",
-                up: 0,
-                down: 320,
-                status: 404,
-                mime: "text/html",
-                repeats: 6,
-            };
+            let agent = "holes/4.2 (+https://scanner.corp.example)";
+            let request =
+                HttpRequest::new(&machine.name, "/.git/config".into(), agent, 320, "text/html");
+            let request = HttpRequest { status: 404, repeats: 6, ..request };
             self.client.http(net, at, (machine.addr, port), request);
         }
     }
@@ -271,9 +214,7 @@ impl Behaviour for VulnerabilityScanner {
         let port = PORTS[self.probe % PORTS.len()];
         self.probe += 1;
         if machine.open_ports().contains(&port) {
-            let id = self.client.connect((machine.addr, port), Protocol::Tcp);
-            let rtt = self.client.rtt(machine.addr);
-            self.client.emit_conn(net, now, half_open(id, rtt));
+            self.client.half_open(net, now, (machine.addr, port));
             self.test_service(net, now.plus_secs(0.05), &machine, port);
         } else {
             self.client.attempt(net, now, (machine.addr, port), ConnState::REJ);

@@ -1,7 +1,7 @@
 //! Windows story steps other than process creation: files, registry keys, DNS queries, connections,
 //! scripts, services and scheduled tasks.
 
-use super::runner::{Account, Process, StoryRunner, hash};
+use super::runner::{Account, Process, StoryRunner, fqdn, hash};
 use super::windows::{process_fields, utc};
 use crate::distributions::between;
 use crate::world::{external_address, is_local};
@@ -20,11 +20,8 @@ pub(super) fn run_step(
     let mut data = process_fields(runner, parent);
     match verb {
         "file" => {
-            data.extend([
-                ("TargetFilename", text.into()),
-                ("CreationUtcTime", utc(runner.at)),
-                user,
-            ]);
+            let created = ("CreationUtcTime", utc(runner.at));
+            data.extend([("TargetFilename", text.into()), created, user]);
             runner.sysmon(11, data);
         }
         "reg" => {
@@ -47,8 +44,8 @@ pub(super) fn run_step(
         "net" => network_connection(runner, parent, text),
         "open" => process_access(runner, parent, text),
         "script" => script(runner, parent, text),
-        "service" => service(runner, parent, run_as, text),
-        "task" => task(runner, parent, run_as, text),
+        "service" => service(runner, &run_as.unwrap_or_else(|| parent.account.clone()), text),
+        "task" => task(runner, &run_as.unwrap_or_else(|| parent.account.clone()), text),
         _ => super::logons::run_step(runner, parent, run_as, verb, text),
     }
 }
@@ -93,7 +90,7 @@ fn network_connection(runner: &mut StoryRunner<'_>, process: &Process, text: &st
         ("Initiated", "true".to_owned()),
         ("SourceIsIpv6", "false".to_owned()),
         ("SourceIp", runner.host.addr.to_string()),
-        ("SourceHostname", runner.fqdn().to_string()),
+        ("SourceHostname", fqdn(&runner.host).to_string()),
         ("SourcePort", between(runner.rng, 49_700, 65_500).to_string()),
         ("SourcePortName", "-".to_owned()),
         ("DestinationIsIpv6", "false".to_owned()),
@@ -166,24 +163,20 @@ fn script(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
 }
 
 /// Emits a service installation. `text` has the form `name | path | start type`.
-fn service(runner: &mut StoryRunner<'_>, parent: &Process, run_as: Option<Account>, text: &str) {
+fn service(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
     let mut parts = text.split(" | ");
     let mut part = |or: &str| parts.next().unwrap_or(or).to_owned();
     let (name, path, start) = (part("-"), part("-"), part("auto start"));
-    let account = run_as.unwrap_or_else(|| parent.account.clone());
-    runner.log(
-        "system",
-        7045,
-        vec![
-            ("ServiceName", name.clone()),
-            ("ImagePath", path.clone()),
-            ("ServiceType", "user mode service".to_owned()),
-            ("StartType", start.clone()),
-            ("AccountName", "LocalSystem".to_owned()),
-        ],
-    );
+    let data = vec![
+        ("ServiceName", name.clone()),
+        ("ImagePath", path.clone()),
+        ("ServiceType", "user mode service".to_owned()),
+        ("StartType", start.clone()),
+        ("AccountName", "LocalSystem".to_owned()),
+    ];
+    runner.log("system", 7045, data);
     if runner.host.is_server() {
-        let mut data = runner.subject(&account);
+        let mut data = runner.subject(account);
         let number = if start.starts_with("auto") { "2" } else { "3" };
         data.extend([
             ("ServiceName", name),
@@ -197,11 +190,10 @@ fn service(runner: &mut StoryRunner<'_>, parent: &Process, run_as: Option<Accoun
 }
 
 /// Emits a scheduled task registration. `text` has the form `\name | command | arguments`.
-fn task(runner: &mut StoryRunner<'_>, parent: &Process, run_as: Option<Account>, text: &str) {
+fn task(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
     let mut parts = text.split(" | ");
     let mut part = || parts.next().unwrap_or_default().to_owned();
     let (name, command, arguments) = (part(), part(), part());
-    let account = run_as.unwrap_or_else(|| parent.account.clone());
     let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let content = format!(
         "<?xml version=\"1.0\" encoding=\"UTF-16\"?>\r\n<Task version=\"1.2\" \
@@ -213,7 +205,7 @@ fn task(runner: &mut StoryRunner<'_>, parent: &Process, run_as: Option<Account>,
         escaped(&command),
         escaped(&arguments),
     );
-    let mut data = runner.subject(&account);
+    let mut data = runner.subject(account);
     data.extend([("TaskName", name.clone()), ("TaskContent", content)]);
     runner.log("security", 4698, data);
     runner.log("tasks", 106, vec![("TaskName", name), ("UserContext", account.qualified_name())]);

@@ -41,7 +41,6 @@ const SYSTEM_ACCOUNTS: [(&str, u32); 9] = [
     ("app", 998),
 ];
 
-/// Returns the UID of a system account.
 pub(super) fn system_uid(name: &str) -> u32 {
     SYSTEM_ACCOUNTS.iter().find(|(n, _)| *n == name).map_or(900 + (hash(name) % 90) as u32, |s| s.1)
 }
@@ -141,16 +140,12 @@ fn enriched(runner: &StoryRunner<'_>, text: &str) -> String {
         let value = text.split(' ').find_map(|part| part.strip_prefix(field))?;
         value.parse().ok()
     };
-    let mut names = String::new();
-    for field in ["auid=", "uid=", "gid=", "euid=", "suid=", "fsuid=", "egid=", "sgid=", "fsgid="] {
-        if let Some(uid) = number(field) {
-            let name = user_name(runner, uid);
-            let field = field.to_ascii_uppercase();
-            // Writing to a `String` cannot fail.
-            let _ = write!(names, "{}{field}\"{name}\"", if names.is_empty() { "" } else { " " });
-        }
-    }
-    names
+    let name = |field: &str| {
+        let name = user_name(runner, number(field)?);
+        Some(format!("{}\"{name}\"", field.to_ascii_uppercase()))
+    };
+    let fields = ["auid=", "uid=", "gid=", "euid=", "suid=", "fsuid=", "egid=", "sgid=", "fsgid="];
+    fields.into_iter().filter_map(name).collect::<Vec<_>>().join(" ")
 }
 
 fn write(runner: &mut StoryRunner<'_>, mut lines: Vec<(&'static str, String)>) {
@@ -172,7 +167,6 @@ fn write(runner: &mut StoryRunner<'_>, mut lines: Vec<(&'static str, String)>) {
     runner.emit(runner.at, RecordBody::Audit(Box::new(event)));
 }
 
-/// Formats a `SYSCALL` record.
 fn syscall(
     runner: &mut StoryRunner<'_>,
     process: &Process,
@@ -183,16 +177,12 @@ fn syscall(
     let ((auid, ses), uid) = (account.login(), account.number);
     // Only human users have a terminal.
     let tty = if ses == UNSET || auid < 1_000 { "(none)" } else { "pts0" };
-    let a: Vec<String> = (0..4).map(|_| names::hex(runner.rng, 12)).collect();
+    let [a0, a1, a2, a3] = [(); 4].map(|()| names::hex(runner.rng, 12));
     format!(
-        "arch=c000003e syscall={number} success=yes exit={exit} a0={} a1={} a2={} a3={} \
+        "arch=c000003e syscall={number} success=yes exit={exit} a0={a0} a1={a1} a2={a2} a3={a3} \
          items={items} ppid={} pid={} auid={auid} uid={uid} gid={uid} euid={uid} suid={uid} \
          fsuid={uid} egid={uid} sgid={uid} fsgid={uid} tty={tty} ses={ses} comm={} exe={} \
          subj=unconfined key={}",
-        a[0],
-        a[1],
-        a[2],
-        a[3],
         process.parent,
         process.pid,
         encode(&comm(process)),
@@ -362,7 +352,6 @@ fn connection(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     write(runner, lines);
 }
 
-/// Formats a PAM record.
 fn pam(
     runner: &StoryRunner<'_>,
     process: &Process,

@@ -16,6 +16,7 @@ pub(super) fn run_step(
     text: &str,
 ) {
     let (kind, more) = text.split_once(' ').unwrap_or((text, ""));
+    let acting = account.clone().unwrap_or_else(|| parent.account.clone());
     match verb {
         "logon" => {
             let mut account = account.unwrap_or_else(|| runner.account("guest", None));
@@ -34,16 +35,9 @@ pub(super) fn run_step(
                 runner.log("security", 4634, data);
             }
         }
-        "refused" => {
-            failed_logon(runner, &account.unwrap_or_else(|| parent.account.clone()), kind, more)
-        }
-        "ticket" => {
-            let account = account.unwrap_or_else(|| parent.account.clone());
-            ticket(runner, &account, kind, if more.is_empty() { "0x12" } else { more });
-        }
-        "check" => {
-            ntlm_validation(runner, &account.unwrap_or_else(|| parent.account.clone()), kind)
-        }
+        "refused" => failed_logon(runner, &acting, kind, more),
+        "ticket" => ticket(runner, &acting, kind, if more.is_empty() { "0x12" } else { more }),
+        "check" => ntlm_validation(runner, &acting, kind),
         _ => {}
     }
 }

@@ -15,12 +15,12 @@ mod story;
 mod tests;
 mod windows;
 
-use super::Behaviour;
 use super::calendar::{at, day, hour_of_day, is_weekend};
 use super::net::Network;
 use super::record::CampaignId;
 use super::scenario::Scenario;
 use super::world::{Machine, Person, Role, World};
+use super::{Behaviour, Planned};
 use domain::Timestamp;
 use domain::entropy::{Rng, mix64};
 pub(super) use runner::fqdn;
@@ -30,8 +30,6 @@ use story::{Story, StorySchedule};
 
 /// Office hours, used for machines that have no assigned user.
 const OFFICE_HOURS: std::ops::Range<f64> = 8.5..17.5;
-
-type Planned = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
 
 /// Runs one story repeatedly on one machine.
 struct RecurringStory {
@@ -73,13 +71,13 @@ fn matches_selectors(selectors: &[&str], machine: &Machine, person: Option<&Pers
 }
 
 /// Returns all benign stories with their first run times.
-pub(super) fn benign(scenario: &Scenario, world: &World) -> Planned {
+pub(super) fn benign(scenario: &Scenario, world: &World) -> Vec<Planned> {
     let seed = scenario.seed;
     let mut owners = BTreeMap::new();
     for (i, person) in world.people.iter().enumerate() {
         owners.entry(person.desk).or_insert(i);
     }
-    let mut planned: Planned = Vec::new();
+    let mut planned: Vec<Planned> = Vec::new();
     for story in story::all() {
         if story.schedule == StorySchedule::Campaign
             || stable_unit(seed, story.name, 0) >= story.common
@@ -191,26 +189,11 @@ impl Behaviour for RecurringStory {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if self.is_on(now, &net.world) {
             let mut shared_rng = Rng::fork(self.seed ^ mix64(day(now) as u64), self.story.name);
-            let release = format!(
-                "{}.{}.{}",
-                1 + shared_rng.below(20),
-                shared_rng.below(12),
-                shared_rng.below(900)
-            );
-            let variables = BTreeMap::from([("release".to_owned(), release)]);
-            let mut runner = StoryRunner {
-                host: net.world.machines[self.host].clone(),
-                net,
-                rng: &mut self.rng,
-                seed: self.seed,
-                person: self.person,
-                at: now,
-                end: Timestamp::from_micros(i64::MAX),
-                campaign: None,
-                variables,
-                last_logon: None,
-                from: None,
-            };
+            let [major, minor, patch] = [20, 12, 900].map(|n| shared_rng.below(n));
+            let host = net.world.machines[self.host].clone();
+            let mut runner =
+                StoryRunner::new(net, &mut self.rng, self.seed, host, self.person, now);
+            runner.variables.insert("release".into(), format!("{}.{minor}.{patch}", 1 + major));
             runner.run(&self.story.lines, None);
         }
         Some(self.next(now, &net.world))
@@ -233,19 +216,10 @@ pub(super) struct AttackStory {
 impl Behaviour for AttackStory {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let story = story::all().iter().find(|s| s.name == self.story)?;
-        let mut runner = StoryRunner {
-            net,
-            rng: &mut self.rng,
-            seed: self.seed,
-            host: self.host.clone(),
-            person: self.person,
-            at: now,
-            end: self.end,
-            campaign: Some(self.campaign),
-            variables: BTreeMap::from([("evil".to_owned(), self.c2_host.clone())]),
-            last_logon: None,
-            from: None,
-        };
+        let host = self.host.clone();
+        let mut runner = StoryRunner::new(net, &mut self.rng, self.seed, host, self.person, now);
+        (runner.end, runner.campaign) = (self.end, Some(self.campaign));
+        runner.variables.insert("evil".into(), self.c2_host.clone());
         runner.run(&story.lines, None);
         None
     }

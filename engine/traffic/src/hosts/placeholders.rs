@@ -97,13 +97,10 @@ impl StoryRunner<'_> {
             "HOST" => return Some(self.host.name.as_str().to_ascii_uppercase()),
             "ip" => return Some(self.host.addr.to_string()),
             "domain" => return Some(names::CORP.to_owned()),
-            "user" => return Some(self.user_name()),
-            "sid" => return Some(self.sid(&self.user_account())),
+            "user" => return Some(self.account("user", None).name.into()),
+            "sid" => return Some(self.sid(&self.account("user", None))),
             "admin" => self.administrator().name.to_string(),
-            "colleague" => {
-                let people = &self.net.world.people;
-                people.get(self.rng.below(people.len()))?.name.to_string()
-            }
+            "colleague" => self.rng.pick(&self.net.world.people)?.name.to_string(),
             "dc" => self.pick_machine(|m| m.role == Role::Directory)?,
             "files" => self.pick_machine(|m| m.role == Role::Files)?,
             "peer" => self.pick_machine(|m| m.role == Role::Desk && !m.linux)?,
@@ -156,14 +153,6 @@ impl StoryRunner<'_> {
         })
     }
 
-    fn user_name(&self) -> String {
-        self.user_account().name.to_string()
-    }
-
-    fn user_account(&self) -> Account {
-        self.account("user", None)
-    }
-
     /// Returns an administrator's privileged account.
     fn administrator(&self) -> Account {
         let people = &self.net.world.people;
@@ -184,9 +173,28 @@ impl StoryRunner<'_> {
             _ => name.into(),
         };
         let number = person.map_or(500, |p| p.uid + if privileged { 4_000 } else { 100 });
-        let logon = 0x1_0000 + mix64(self.key() ^ hash(&name)) % 0x00ff_0000;
         let level = if privileged { IntegrityLevel::High } else { IntegrityLevel::Medium };
-        Account { name, domain: DOMAIN.into(), number, logon, login: number, level }
+        self.domain_account(&name, number, level)
+    }
+
+    /// Returns a domain account whose logon ID is stable for this machine and day.
+    fn domain_account(&self, name: &str, number: u32, level: IntegrityLevel) -> Account {
+        let logon = 0x1_0000 + mix64(self.key() ^ hash(name)) % 0x00ff_0000;
+        Account { name: name.into(), domain: DOMAIN.into(), number, logon, login: number, level }
+    }
+
+    /// Returns the account called `name`, which belongs to a service or a user.
+    fn named_account(&self, name: &str) -> Account {
+        let account = |number| self.domain_account(name, number, IntegrityLevel::High);
+        match self.net.world.people.iter().find(|p| p.name == name) {
+            _ if !self.host.linux => account(1_200 + (hash(name) % 700) as u32),
+            Some(person) => {
+                let account = account(person.uid);
+                Account { logon: 1 + account.logon % 9_000, ..account }
+            }
+            // A daemon has no session.
+            None => Account { logon: 0, ..account(linux::system_uid(name)) },
+        }
     }
 
     /// Resolves an account keyword of a story. `parent` is the account of the parent process.
@@ -217,15 +225,9 @@ impl StoryRunner<'_> {
                 Account { level: IntegrityLevel::High, ..self.person_account(self.person, false) }
             }
             "root" => {
-                let parent = parent.map_or((0, 0), |a| (a.logon, a.login));
-                let (logon, login) = parent;
-                Account {
-                    name: "root".into(),
-                    number: 0,
-                    logon,
-                    login,
-                    ..with(IntegrityLevel::System)
-                }
+                let (logon, login) = parent.map_or((0, 0), |a| (a.logon, a.login));
+                let elevated = with(IntegrityLevel::System);
+                Account { name: "root".into(), number: 0, logon, login, ..elevated }
             }
             "guest" => {
                 self.last_logon.clone().unwrap_or_else(|| self.person_account(self.person, true))
@@ -234,16 +236,7 @@ impl StoryRunner<'_> {
                 let machine = self.from.as_ref().unwrap_or(&self.host);
                 let name = format!("{}$", machine.name.to_ascii_uppercase());
                 let number = 1_100 + (hash(&name) % 8_000) as u32;
-                let logon = 0x1_0000 + mix64(self.key() ^ hash(&name)) % 0x00ff_0000;
-                let (domain, login) = (DOMAIN.into(), number);
-                Account {
-                    name: name.into(),
-                    domain,
-                    number,
-                    logon,
-                    login,
-                    level: IntegrityLevel::Medium,
-                }
+                self.domain_account(&name, number, IntegrityLevel::Medium)
             }
             "admin" => match self.variables.get("admin") {
                 Some(name) => {
@@ -286,34 +279,6 @@ fn alternatives(text: &str) -> Vec<&str> {
     }
     words.push(&text[from..]);
     words
-}
-
-impl StoryRunner<'_> {
-    /// Returns the account called `name`, which belongs to a service or a user.
-    fn named_account(&self, name: &str) -> Account {
-        let person = self.net.world.people.iter().find(|p| p.name == name);
-        let number = match (self.host.linux, person) {
-            (true, Some(person)) => person.uid,
-            (true, None) => linux::system_uid(name),
-            _ => 1_200 + (hash(name) % 700) as u32,
-        };
-        let logon = 0x1_0000 + mix64(self.key() ^ hash(name)) % 0x00ff_0000;
-        let logon = match (self.host.linux, person) {
-            (false, _) => logon,
-            (true, Some(_)) => 1 + logon % 9_000,
-            // A daemon has no session.
-            (true, None) => 0,
-        };
-        let domain = DOMAIN.into();
-        Account {
-            name: name.into(),
-            domain,
-            number,
-            logon,
-            login: number,
-            level: IntegrityLevel::High,
-        }
-    }
 }
 
 const BASE64: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

@@ -153,23 +153,17 @@ pub(super) fn version_resource(image: &str) -> [String; 5] {
     let company = dir.and_then(|f| f.split('\\').next());
     let version = super::runner::hash(image);
     let (major, minor) = (version % 30 + 1, version >> 8 & 15);
+    let system_file = |version, description, original| {
+        let product = "Microsoft® Windows® Operating System";
+        [version, description, product, "Microsoft Corporation", original].map(str::to_owned)
+    };
     match (known, company) {
-        (Some((_, original, description)), None) => [
-            "10.0.22621.4391 (WinBuild.160101.0800)",
-            description,
-            "Microsoft® Windows® Operating System",
-            "Microsoft Corporation",
-            original,
-        ]
-        .map(str::to_owned),
-        (_, None) if image.starts_with(r"C:\Windows\") => [
-            "10.0.22621.4249 (WinBuild.160101.0800)",
-            stem,
-            "Microsoft® Windows® Operating System",
-            "Microsoft Corporation",
-            file,
-        ]
-        .map(str::to_owned),
+        (Some((_, original, description)), None) => {
+            system_file("10.0.22621.4391 (WinBuild.160101.0800)", description, original)
+        }
+        (_, None) if image.starts_with(r"C:\Windows\") => {
+            system_file("10.0.22621.4249 (WinBuild.160101.0800)", stem, file)
+        }
         (known, company) => {
             let description = known.map_or(stem, |k| k.2).to_owned();
             let company = company.unwrap_or("-");

@@ -58,7 +58,6 @@ pub(super) struct StoryRunner<'a> {
     /// No records are emitted from this time on.
     pub end: Timestamp,
     pub campaign: Option<CampaignId>,
-    /// The story's variables.
     pub variables: BTreeMap<String, String>,
     /// The account that logged on most recently.
     pub last_logon: Option<Account>,
@@ -66,7 +65,21 @@ pub(super) struct StoryRunner<'a> {
     pub from: Option<Machine>,
 }
 
-impl StoryRunner<'_> {
+impl<'a> StoryRunner<'a> {
+    /// Creates a runner for benign activity, without an end time.
+    pub fn new(
+        net: &'a mut Network,
+        rng: &'a mut Rng,
+        seed: u64,
+        host: Machine,
+        person: Option<usize>,
+        at: Timestamp,
+    ) -> Self {
+        let (end, variables) = (Timestamp::from_micros(i64::MAX), BTreeMap::new());
+        let (campaign, last_logon, from) = (None, None, None);
+        Self { net, rng, seed, host, person, at, end, campaign, variables, last_logon, from }
+    }
+
     /// Executes `lines` as children of `parent`.
     pub fn run(&mut self, lines: &[StoryLine], parent: Option<&Process>) {
         for line in lines {
@@ -205,7 +218,6 @@ impl StoryRunner<'_> {
         arrived.filter(|t| *t < self.at).unwrap_or_else(|| at(day, 0.01))
     }
 
-    /// Returns a random PID.
     pub fn pid(&mut self) -> u32 {
         if self.host.linux {
             between(self.rng, 2_400, 4_000_000) as u32
@@ -220,14 +232,8 @@ impl StoryRunner<'_> {
             self.net.emit(at, self.campaign, body);
         }
     }
-
-    /// Returns this machine's FQDN.
-    pub fn fqdn(&self) -> Text {
-        fqdn(&self.host)
-    }
 }
 
-/// Returns a machine's FQDN.
 pub(crate) fn fqdn(machine: &Machine) -> Text {
     format!("{}.{}", machine.name, crate::names::CORP).into()
 }

@@ -27,7 +27,6 @@ pub(super) enum StorySchedule {
     Every(f64),
     /// Daily at this hour.
     Daily(f64),
-    /// At boot.
     Boot,
     /// When the user starts work.
     Logon,
@@ -84,7 +83,6 @@ const FILES: [&str; 6] = [
     include_str!("stories/attacks.stories"),
 ];
 
-/// Returns all built-in stories.
 pub(super) fn all() -> &'static [Story] {
     static ALL: OnceLock<Vec<Story>> = OnceLock::new();
     // Invalid lines are skipped. A test checks that there are none.

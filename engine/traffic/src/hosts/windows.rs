@@ -64,15 +64,6 @@ fn process_logging(runner: &StoryRunner<'_>) -> (bool, bool) {
 }
 
 impl Account {
-    fn sid(&self, seed: u64) -> String {
-        if self.domain == DOMAIN {
-            let part = |n: u64| mix64(seed ^ n) >> 33;
-            format!("S-1-5-21-{}-{}-{}-{}", part(1), part(2), part(3), self.number)
-        } else {
-            format!("S-1-5-{}", self.number)
-        }
-    }
-
     pub fn qualified_name(&self) -> String {
         format!("{}\\{}", self.domain, self.name)
     }
@@ -95,9 +86,13 @@ pub(super) fn utc(t: Timestamp) -> String {
 }
 
 impl StoryRunner<'_> {
-    /// Returns an account's SID.
     pub fn sid(&self, account: &Account) -> String {
-        account.sid(self.seed)
+        if account.domain == DOMAIN {
+            let part = |n: u64| mix64(self.seed ^ n) >> 33;
+            format!("S-1-5-21-{}-{}-{}-{}", part(1), part(2), part(3), account.number)
+        } else {
+            format!("S-1-5-{}", account.number)
+        }
     }
 
     /// Returns a process's Sysmon GUID, derived from the machine, start time and PID.
@@ -110,7 +105,7 @@ impl StoryRunner<'_> {
 
     pub fn log(&mut self, channel: &str, id: u16, data: EventData) {
         let entry = CHANNELS.iter().find(|(word, ..)| *word == channel).unwrap_or(&CHANNELS[2]);
-        let computer = self.fqdn();
+        let computer = fqdn(&self.host);
         let event = WindowsEvent { computer, channel: entry.1, provider: entry.2, id, data };
         self.emit(self.at, RecordBody::Windows(Box::new(event)));
     }
@@ -189,6 +184,8 @@ fn sysmon_creation_fields(
         _ => format!(r"C:\Users\{}\", account.name),
     };
     let session = if account.domain == DOMAIN { "1" } else { "0" };
+    let logon_guid =
+        format!("{{{:08x}-0000-0000-0000-{:012x}}}", runner.key() as u32, account.logon);
     vec![
         ("ProcessGuid", runner.guid(process)),
         ("ProcessId", process.pid.to_string()),
@@ -201,10 +198,7 @@ fn sysmon_creation_fields(
         ("CommandLine", process.command.clone()),
         ("CurrentDirectory", home),
         ("User", account.qualified_name()),
-        (
-            "LogonGuid",
-            format!("{{{:08x}-0000-0000-0000-{:012x}}}", runner.key() as u32, account.logon),
-        ),
+        ("LogonGuid", logon_guid),
         ("LogonId", format!("{:#x}", account.logon)),
         ("TerminalSessionId", session.to_owned()),
         ("IntegrityLevel", account.integrity().0.to_owned()),

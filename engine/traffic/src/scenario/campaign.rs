@@ -69,11 +69,8 @@ pub enum ScanShape {
 /// The record type that a DNS tunnel queries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TunnelRecord {
-    /// `TXT`.
     Txt,
-    /// `NULL`.
     Null,
-    /// `CNAME`.
     Cname,
     Mixed,
 }
@@ -90,13 +87,6 @@ pub const KINDS: [&str; 9] = [
     "intrusion",
     "web-shell",
 ];
-
-pub(super) fn kind_names() -> String {
-    KINDS.join(", ")
-}
-
-/// The options common to all kinds.
-const COMMON_OPTIONS: &str = "start=, duration=, intensity=";
 
 impl CampaignKind {
     /// Returns the kind called `name` with its default parameters, or `None` if there is none.
@@ -167,9 +157,7 @@ impl CampaignKind {
             Self::Beacon { .. } => "period=, jitter=",
             Self::DnsTunnel(_) => "txt, null, cname, mixed",
             Self::Exfiltration { .. } => "slow",
-            Self::LateralMovement | Self::Insider | Self::Intrusion | Self::WebShell => {
-                COMMON_OPTIONS
-            }
+            _ => "start=, duration=, intensity=",
         }
     }
 

@@ -1,7 +1,7 @@
 //! The Linux audit log (`audit.log`). It uses `name_format = hostname`, so that one stream can hold
 //! all machines.
 
-use super::line::{int, micros};
+use super::line::{int, micros, put};
 use super::{Label, Writer};
 use crate::record::{RecordBody, TrafficRecord};
 use domain::Text;
@@ -29,19 +29,16 @@ impl Writer for Audit {
         for (kind, text) in &event.lines {
             let line = &mut self.line;
             line.clear();
-            line.extend_from_slice(b"node=");
-            line.extend_from_slice(event.host.as_bytes());
-            line.extend_from_slice(b" type=");
-            line.extend_from_slice(kind.as_bytes());
-            line.extend_from_slice(b" msg=audit(");
+            put(
+                line,
+                &[b"node=", event.host.as_bytes(), b" type=", kind.as_bytes(), b" msg=audit("],
+            );
             micros(line, record.time.micros());
             // The kernel logs only milliseconds.
             line.truncate(line.len() - 3);
             line.push(b':');
             int(line, *number);
-            line.extend_from_slice(b"): ");
-            line.extend_from_slice(text.as_bytes());
-            line.push(b'\n');
+            put(line, &[b"): ", text.as_bytes(), b"\n"]);
             out.write_all(line)?;
         }
         Ok(event.lines.len() as u64)

@@ -1,7 +1,7 @@
 //! The Linux authentication log as written by sshd, PAM, sudo and cron, in RFC 3164 format (as in
 //! `/var/log/auth.log`, without a year) or RFC 5424 format.
 
-use super::line::{hex, int, ip, iso, padded};
+use super::line::{hex, int, ip, iso, padded, put};
 use super::{Label, Writer};
 use crate::calendar::CivilTime;
 use crate::record::{Auth, AuthEvent, RecordBody, TrafficRecord};
@@ -47,15 +47,13 @@ impl Writer for AuthLog {
     }
 }
 
-const fn program(event: &AuthEvent) -> &'static str {
+fn program(event: &AuthEvent) -> &'static str {
     match event {
-        AuthEvent::Opened { program, .. } | AuthEvent::Ended { program } => {
-            match program.as_bytes() {
-                b"cron" => "CRON",
-                b"sudo" => "sudo",
-                _ => "sshd",
-            }
-        }
+        AuthEvent::Opened { program, .. } | AuthEvent::Ended { program } => match *program {
+            "cron" => "CRON",
+            "sudo" => "sudo",
+            _ => "sshd",
+        },
         AuthEvent::Sudo { .. } => "sudo",
         _ => "sshd",
     }
@@ -72,11 +70,7 @@ fn header(line: &mut Vec<u8>, rfc: SyslogFormat, t: Timestamp, auth: &Auth) {
         let failed = matches!(auth.event, AuthEvent::PamFailure { .. } | AuthEvent::Sudo { .. });
         line.extend_from_slice(if failed { b"<85>1 " } else { b"<86>1 " });
         iso(line, t);
-        line.extend_from_slice(b"Z ");
-        line.extend_from_slice(auth.host.as_bytes());
-        line.push(b' ');
-        line.extend_from_slice(program);
-        line.push(b' ');
+        put(line, &[b"Z ", auth.host.as_bytes(), b" ", program, b" "]);
         int(line, auth.pid.into());
         line.extend_from_slice(b" - - ");
         return;
@@ -91,10 +85,7 @@ fn header(line: &mut Vec<u8>, rfc: SyslogFormat, t: Timestamp, auth: &Auth) {
         line.push(before);
         padded(line, n.into(), 2);
     }
-    line.push(b' ');
-    line.extend_from_slice(auth.host.as_bytes());
-    line.push(b' ');
-    line.extend_from_slice(program);
+    put(line, &[b" ", auth.host.as_bytes(), b" ", program]);
     // sudo's own line has no PID.
     if !matches!(auth.event, AuthEvent::Sudo { .. }) {
         line.push(b'[');
@@ -112,9 +103,6 @@ fn from(line: &mut Vec<u8>, (addr, port): (IpAddr, u16)) {
 
 fn message(line: &mut Vec<u8>, auth: &Auth) {
     let user = auth.user.as_bytes();
-    let put = |line: &mut Vec<u8>, parts: &[&[u8]]| {
-        parts.iter().for_each(|p| line.extend_from_slice(p));
-    };
     match &auth.event {
         AuthEvent::Failed { from: peer, invalid } => {
             let unknown: &[u8] = if *invalid { b"invalid user " } else { b"" };

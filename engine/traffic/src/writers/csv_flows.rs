@@ -1,8 +1,8 @@
 //! Connections as CSV in the style of public flow datasets, with a header, Zeek's column names and
 //! label columns. Unset values are empty.
 
-use super::line::{int, ip, micros, seconds};
-use super::{Label, Writer, campaign};
+use super::line::{int, ip, micros, put, seconds};
+use super::{Label, Writer, ground_truth};
 use crate::record::{RecordBody, TrafficRecord, base62};
 use crate::world::is_local;
 use domain::Timestamp;
@@ -12,17 +12,10 @@ const HEADER: &str = "ts,uid,id.orig_h,id.orig_p,id.resp_h,id.resp_p,proto,servi
     orig_bytes,resp_bytes,conn_state,local_orig,local_resp,missed_bytes,history,orig_pkts,\
     orig_ip_bytes,resp_pkts,resp_ip_bytes,label,detailed-label";
 
-/// Writes connections as CSV.
+/// Writes connections as CSV, always with labels.
 #[derive(Clone, Debug, Default)]
 pub struct CsvFlows {
     line: Vec<u8>,
-}
-
-impl CsvFlows {
-    /// Creates a writer. The output always includes labels.
-    pub fn new() -> Self {
-        Self::default()
-    }
 }
 
 impl Writer for CsvFlows {
@@ -48,9 +41,7 @@ impl Writer for CsvFlows {
             line.push(b',');
             int(line, port.into());
         }
-        line.push(b',');
-        line.extend_from_slice(c.id.protocol.name().as_bytes());
-        line.push(b',');
+        put(line, &[b",", c.id.protocol.name().as_bytes(), b","]);
         // A set of services is comma-separated, so it must be quoted.
         match c.service {
             Some(s) if s.contains(',') => super::line::json(line, s),
@@ -67,21 +58,17 @@ impl Writer for CsvFlows {
                 int(line, n);
             }
         }
-        line.push(b',');
-        line.extend_from_slice(c.state.name().as_bytes());
+        put(line, &[b",", c.state.name().as_bytes()]);
         for addr in [c.id.orig, c.id.resp] {
             line.extend_from_slice(if is_local(addr) { b",T" } else { b",F" });
         }
-        line.extend_from_slice(b",0,");
-        line.extend_from_slice(c.history.as_bytes());
+        put(line, &[b",0,", c.history.as_bytes()]);
         for n in [c.orig_packets, c.orig_ip_bytes, c.resp_packets, c.resp_ip_bytes] {
             line.push(b',');
             int(line, n);
         }
-        let name = campaign(record, labels);
-        line.extend_from_slice(if name.is_some() { b",Malicious," } else { b",Benign," });
-        line.extend_from_slice(name.unwrap_or("-").as_bytes());
-        line.push(b'\n');
+        let (class, name) = ground_truth(record, labels);
+        put(line, &[b",", class.as_bytes(), b",", name.unwrap_or("-").as_bytes(), b"\n"]);
         out.write_all(line).map(|()| 1)
     }
 }

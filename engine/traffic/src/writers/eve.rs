@@ -2,10 +2,10 @@
 //! the details. Writes `flow`, `dns` (query and answer), `http`, `tls` and `ssh` events, but no
 //! alerts.
 
-use super::line::{iso, json};
+use super::line::iso;
 use super::zeek_json::{JsonObject, list};
-use super::{Label, Writer, campaign};
-use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord};
+use super::{Label, Writer, ground_truth};
+use crate::record::{Conn, ConnId, Dns, Http, QType, RecordBody, Ssh, Ssl, TrafficRecord};
 use domain::Timestamp;
 use domain::event::{ConnState, Protocol};
 use std::io::{self, Write};
@@ -28,9 +28,9 @@ impl Eve {
         out: &mut dyn Write,
         (record, labels): (&TrafficRecord, &[Label]),
         kind: &str,
-        id: &ConnId,
         fill: impl FnOnce(&mut JsonObject),
     ) -> io::Result<u64> {
+        let Some(id) = record.body.conn_id() else { return Ok(0) };
         let mut o = JsonObject::new(std::mem::take(&mut self.line));
         stamp(o.key("timestamp"), record.time);
         // Suricata's flow IDs have 53 bits, so that JavaScript can represent them.
@@ -48,14 +48,10 @@ impl Eve {
         o.str("proto", proto(id));
         fill(&mut o);
         if self.labelled {
-            let name = campaign(record, labels);
-            o.str("label", if name.is_some() { "Malicious" } else { "Benign" });
-            o.opt("detailedlabel", name);
+            o.label(ground_truth(record, labels));
         }
-        let line = o.finish();
-        let wrote = out.write_all(&line);
-        self.line = line;
-        wrote.map(|()| 1)
+        self.line = o.finish();
+        out.write_all(&self.line).map(|()| 1)
     }
 }
 
@@ -83,19 +79,17 @@ impl Writer for Eve {
     ) -> io::Result<u64> {
         let context = (record, labels);
         match &record.body {
-            RecordBody::Conn(c) => {
-                self.put(out, context, "flow", &c.id, |o| flow(o, record.time, c))
-            }
+            RecordBody::Conn(c) => self.put(out, context, "flow", |o| flow(o, record.time, c)),
             RecordBody::Dns(d) => {
-                let mut lines = self.put(out, context, "dns", &d.id, |o| query(o, d))?;
+                let mut lines = self.put(out, context, "dns", |o| query(o, d))?;
                 if d.rcode.is_some() {
-                    lines += self.put(out, context, "dns", &d.id, |o| answer(o, d))?;
+                    lines += self.put(out, context, "dns", |o| answer(o, d))?;
                 }
                 Ok(lines)
             }
-            RecordBody::Http(h) => self.put(out, context, "http", &h.id, |o| http(o, h)),
-            RecordBody::Ssl(s) => self.put(out, context, "tls", &s.id, |o| tls(o, s)),
-            RecordBody::Ssh(s) => self.put(out, context, "ssh", &s.id, |o| ssh(o, s)),
+            RecordBody::Http(h) => self.put(out, context, "http", |o| http(o, h)),
+            RecordBody::Ssl(s) => self.put(out, context, "tls", |o| tls(o, s)),
+            RecordBody::Ssh(s) => self.put(out, context, "ssh", |o| ssh(o, s)),
             RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => Ok(0),
         }
     }
@@ -123,21 +117,13 @@ fn flow(o: &mut JsonObject, t: Timestamp, c: &Conn) {
     stamp(o.key("start"), t);
     stamp(o.key("end"), t.plus_secs(duration));
     o.int("age", duration as u64);
-    let established = c.resp_packets > 0;
-    let closed = matches!(
-        c.state,
-        ConnState::SF | ConnState::RSTO | ConnState::RSTR | ConnState::REJ | ConnState::RSTOS0
-    ) && c.id.protocol == Protocol::Tcp;
-    o.str(
-        "state",
-        if closed {
-            "closed"
-        } else if established {
-            "established"
-        } else {
-            "new"
-        },
-    );
+    use ConnState::{REJ, RSTO, RSTOS0, RSTR, SF};
+    let state = match c.state {
+        SF | RSTO | RSTR | REJ | RSTOS0 if c.id.protocol == Protocol::Tcp => "closed",
+        _ if c.resp_packets > 0 => "established",
+        _ => "new",
+    };
+    o.str("state", state);
     o.str("reason", "timeout");
     o.bool("alerted", false);
     o.close();
@@ -169,13 +155,10 @@ fn answer(o: &mut JsonObject, d: &Dns) {
         list(o.key("answers"), &d.answers, |line, a| {
             let mut one = JsonObject::new(Vec::with_capacity(128));
             one.str("rrname", &d.query);
-            let is_address = a.parse::<std::net::IpAddr>().is_ok();
-            one.str(
-                "rrtype",
-                if is_address || d.qtype.name() != "A" { d.qtype.name() } else { "CNAME" },
-            );
+            let is_alias = d.qtype == QType::A && a.parse::<std::net::IpAddr>().is_err();
+            one.str("rrtype", if is_alias { "CNAME" } else { d.qtype.name() });
             one.int("ttl", d.ttl as u64);
-            json(one.key("rdata"), a);
+            one.str("rdata", a);
             one.close();
             line.extend_from_slice(&one.line);
         });
@@ -203,16 +186,11 @@ fn tls(o: &mut JsonObject, s: &Ssl) {
     if s.resumed {
         o.bool("session_resumed", true);
     }
-    if s.validation.is_some() {
-        let name = s.server_name.as_deref().unwrap_or("localhost");
-        let mut subject = String::from("CN=");
-        subject.push_str(name);
+    if let Some(validation) = s.validation {
+        let subject = format!("CN={}", s.server_name.as_deref().unwrap_or("localhost"));
         o.str("subject", &subject);
-        let trusted = s.validation == Some("ok");
-        o.str(
-            "issuerdn",
-            if trusted { "C=ZZ, O=Example Trust, CN=Example CA 3" } else { &subject },
-        );
+        let authority = "C=ZZ, O=Example Trust, CN=Example CA 3";
+        o.str("issuerdn", if validation == "ok" { authority } else { &subject });
     }
     o.opt("sni", s.server_name.as_deref());
     o.str("version", if s.version == "TLSv13" { "TLS 1.3" } else { "TLS 1.2" });

@@ -7,9 +7,6 @@ use std::io::{self, Write};
 
 /// Writes the columns `campaign,kind,technique,actors,targets,first,last,records`. Times are UTC,
 /// and empty for a campaign without records.
-///
-/// # Errors
-/// Fails if writing to `out` fails.
 pub fn write(out: &mut dyn Write, labels: &[Label]) -> io::Result<()> {
     writeln!(out, "campaign,kind,technique,actors,targets,first,last,records")?;
     for label in labels {
@@ -20,7 +17,7 @@ pub fn write(out: &mut dyn Write, labels: &[Label]) -> io::Result<()> {
             "{},{},{},{},{},{},{},{}",
             label.id,
             label.kind.name(),
-            label.technique(),
+            label.kind.technique(),
             actors.join(" "),
             targets.join(" "),
             time(label.first),

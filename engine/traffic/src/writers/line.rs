@@ -6,7 +6,12 @@ use domain::Timestamp;
 use std::io::Write;
 use std::net::IpAddr;
 
-/// Appends an integer.
+/// Appends `parts` in order.
+#[inline]
+pub(super) fn put(line: &mut Vec<u8>, parts: &[&[u8]]) {
+    parts.iter().for_each(|part| line.extend_from_slice(part));
+}
+
 pub(super) fn int(line: &mut Vec<u8>, n: u64) {
     let mut digits = [0u8; 20];
     let mut at = digits.len();
@@ -50,23 +55,29 @@ pub(super) fn micros(line: &mut Vec<u8>, micros: i64) {
     padded(line, n % 1_000_000, 6);
 }
 
-/// Appends an IP address.
 pub(super) fn ip(line: &mut Vec<u8>, addr: IpAddr) {
     match addr {
-        IpAddr::V4(a) => {
-            let [a, b, c, d] = a.octets();
-            for (i, octet) in [a, b, c, d].into_iter().enumerate() {
-                if i > 0 {
-                    line.push(b'.');
-                }
-                int(line, octet.into());
-            }
-        }
+        IpAddr::V4(a) => join(line, b'.', a.octets(), |line, octet| int(line, octet.into())),
         IpAddr::V6(a) => text(line, format_args!("{a}")),
     }
 }
 
-/// Appends formatted text.
+/// Appends each of `items` with `write`, with `separator` between them.
+#[inline]
+pub(super) fn join<T>(
+    line: &mut Vec<u8>,
+    separator: u8,
+    items: impl IntoIterator<Item = T>,
+    mut write: impl FnMut(&mut Vec<u8>, T),
+) {
+    for (i, item) in items.into_iter().enumerate() {
+        if i > 0 {
+            line.push(separator);
+        }
+        write(line, item);
+    }
+}
+
 pub(super) fn text(line: &mut Vec<u8>, args: std::fmt::Arguments<'_>) {
     // Writing to a `Vec` cannot fail.
     let _ = line.write_fmt(args);

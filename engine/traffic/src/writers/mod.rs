@@ -16,24 +16,18 @@ pub mod zeek_tsv;
 
 use super::label::Label;
 use super::record::{RecordBody, TrafficRecord};
+use auth_log::SyslogFormat;
 use domain::Timestamp;
 use std::io::{self, Write};
 
 /// Writes the records of one log.
 pub trait Writer {
     /// Writes the log's header.
-    ///
-    /// # Errors
-    /// Fails if writing to `out` fails.
-    fn begin(&mut self, out: &mut dyn Write, start: Timestamp) -> io::Result<()> {
-        let _ = (out, start);
+    fn begin(&mut self, _out: &mut dyn Write, _start: Timestamp) -> io::Result<()> {
         Ok(())
     }
 
     /// Writes `record` if it belongs in this log. Returns the number of lines written.
-    ///
-    /// # Errors
-    /// Fails if writing to `out` fails.
     fn write(
         &mut self,
         out: &mut dyn Write,
@@ -42,11 +36,7 @@ pub trait Writer {
     ) -> io::Result<u64>;
 
     /// Writes the log's footer.
-    ///
-    /// # Errors
-    /// Fails if writing to `out` fails.
-    fn end(&mut self, out: &mut dyn Write, end: Timestamp) -> io::Result<()> {
-        let _ = (out, end);
+    fn end(&mut self, _out: &mut dyn Write, _end: Timestamp) -> io::Result<()> {
         Ok(())
     }
 }
@@ -126,7 +116,6 @@ impl Format {
         matches!(self, Self::Windows | Self::Auditd)
     }
 
-    /// Returns the format called `name`.
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|(n, _)| *n == name).map(|(_, f)| f)
     }
@@ -135,36 +124,31 @@ impl Format {
     /// the format allows it. CSV is always labelled, and syslog never.
     pub fn streams(self, labelled: bool) -> Vec<(String, Box<dyn Writer>)> {
         let zeek = |make: fn(ZeekLog, bool) -> Box<dyn Writer>, extension: &str| {
-            ZeekLog::ALL
-                .into_iter()
-                .map(|log| (format!("{}.{extension}", log.name()), make(log, labelled)))
-                .collect()
+            let stream =
+                |log: ZeekLog| (format!("{}.{extension}", log.name()), make(log, labelled));
+            Vec::from(ZeekLog::ALL.map(stream))
         };
+        let auth_log = |format| Box::new(auth_log::AuthLog::new(format));
         match self {
             Self::ZeekTsv => zeek(|l, on| Box::new(zeek_tsv::ZeekTsv::new(l, on)), "log"),
             Self::ZeekJson => zeek(|l, on| Box::new(zeek_json::ZeekJson::new(l, on)), "json"),
             Self::Eve => vec![("eve.json".into(), Box::new(eve::Eve::new(labelled)))],
-            Self::AuthLog => {
-                vec![(
-                    "auth.log".into(),
-                    Box::new(auth_log::AuthLog::new(auth_log::SyslogFormat::Rfc3164)),
-                )]
-            }
-            Self::AuthLog5424 => {
-                let writer = auth_log::AuthLog::new(auth_log::SyslogFormat::Rfc5424);
-                vec![("auth-5424.log".into(), Box::new(writer))]
-            }
-            Self::CsvFlows => vec![("flows.csv".into(), Box::new(csv_flows::CsvFlows::new()))],
+            Self::AuthLog => vec![("auth.log".into(), auth_log(SyslogFormat::Rfc3164))],
+            Self::AuthLog5424 => vec![("auth-5424.log".into(), auth_log(SyslogFormat::Rfc5424))],
+            Self::CsvFlows => vec![("flows.csv".into(), Box::new(csv_flows::CsvFlows::default()))],
             Self::Windows => vec![("windows.json".into(), Box::new(windows::Windows::default()))],
             Self::Auditd => vec![("audit.log".into(), Box::new(audit::Audit::default()))],
         }
     }
 }
 
-/// Returns the ID of the record's campaign, if any.
-fn campaign<'a>(record: &TrafficRecord, labels: &'a [Label]) -> Option<&'a str> {
-    let label = labels.get(usize::from(record.campaign?.0))?;
-    Some(label.id.as_str())
+/// Returns the record's class, `Malicious` or `Benign`, and the ID of its campaign, if any.
+fn ground_truth<'a>(
+    record: &TrafficRecord,
+    labels: &'a [Label],
+) -> (&'static str, Option<&'a str>) {
+    let label = record.campaign.and_then(|id| labels.get(usize::from(id.0)));
+    label.map_or(("Benign", None), |label| ("Malicious", Some(label.id.as_str())))
 }
 
 /// Returns the reason phrase of an HTTP status.

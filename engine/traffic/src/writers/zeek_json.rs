@@ -1,8 +1,8 @@
 //! Zeek logs as JSON lines: one object per record, with dotted `id.*` keys, times in seconds, and
 //! unset fields omitted.
 
-use super::line::{hex, int, ip, json, micros, seconds};
-use super::{Label, Writer, ZeekLog, campaign, reason_phrase};
+use super::line::{hex, int, ip, join, json, micros, seconds};
+use super::{Label, Writer, ZeekLog, ground_truth, reason_phrase};
 use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, base62};
 use crate::world::is_local;
 use domain::Timestamp;
@@ -19,12 +19,8 @@ pub(super) const SSH_ALGORITHMS: [(&str, &str); 5] = [
 
 /// Returns Zeek's `ssl_history` for a TLS session.
 pub(super) const fn ssl_history(s: &Ssl) -> &'static str {
-    match (s.validation.is_some(), s.resumed) {
-        // TLS 1.3 and resumed sessions expose no certificate.
-        (false, true) => "CsiI",
-        (false, false) => "CsiI",
-        (true, _) => "CsxknGIi",
-    }
+    // TLS 1.3 and resumed sessions expose no certificate.
+    if s.validation.is_some() { "CsxknGIi" } else { "CsiI" }
 }
 
 /// Returns Zeek's `direction` for an SSH session, or `None` unless it crosses the network boundary.
@@ -58,27 +54,23 @@ impl Writer for ZeekJson {
         record: &TrafficRecord,
         labels: &[Label],
     ) -> io::Result<u64> {
-        if !self.log.accepts(&record.body) {
-            return Ok(0);
-        }
+        let id = record.body.conn_id().filter(|_| self.log.accepts(&record.body));
+        let Some(id) = id else { return Ok(0) };
         let mut object = JsonObject::new(std::mem::take(&mut self.line));
+        head(&mut object, record.time, id);
         match &record.body {
-            RecordBody::Conn(c) => conn(&mut object, record.time, c),
-            RecordBody::Dns(d) => dns(&mut object, record.time, d),
-            RecordBody::Http(h) => http(&mut object, record.time, h),
-            RecordBody::Ssl(s) => ssl(&mut object, record.time, s),
-            RecordBody::Ssh(s) => ssh(&mut object, record.time, s),
+            RecordBody::Conn(c) => conn(&mut object, c),
+            RecordBody::Dns(d) => dns(&mut object, d),
+            RecordBody::Http(h) => http(&mut object, h),
+            RecordBody::Ssl(s) => ssl(&mut object, s),
+            RecordBody::Ssh(s) => ssh(&mut object, s),
             RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => return Ok(0),
         }
         if self.labelled {
-            let name = campaign(record, labels);
-            object.str("label", if name.is_some() { "Malicious" } else { "Benign" });
-            object.opt("detailedlabel", name);
+            object.label(ground_truth(record, labels));
         }
-        let line = object.finish();
-        let wrote = out.write_all(&line);
-        self.line = line;
-        wrote.map(|()| 1)
+        self.line = object.finish();
+        out.write_all(&self.line).map(|()| 1)
     }
 }
 
@@ -151,6 +143,11 @@ impl JsonObject {
         line.push(b'"');
     }
 
+    pub(super) fn label(&mut self, (class, campaign): (&str, Option<&str>)) {
+        self.str("label", class);
+        self.opt("detailedlabel", campaign);
+    }
+
     pub(super) fn nest(&mut self, key: &str) {
         self.key(key).push(b'{');
         self.open = true;
@@ -179,8 +176,7 @@ fn head(o: &mut JsonObject, t: Timestamp, id: &ConnId) {
     o.int("id.resp_p", id.resp_port.into());
 }
 
-fn conn(o: &mut JsonObject, t: Timestamp, c: &Conn) {
-    head(o, t, &c.id);
+fn conn(o: &mut JsonObject, c: &Conn) {
     o.str("proto", c.id.protocol.name());
     o.opt("service", c.service);
     o.interval("duration", c.duration);
@@ -199,8 +195,7 @@ fn conn(o: &mut JsonObject, t: Timestamp, c: &Conn) {
     o.int("resp_ip_bytes", c.resp_ip_bytes);
 }
 
-fn dns(o: &mut JsonObject, t: Timestamp, d: &Dns) {
-    head(o, t, &d.id);
+fn dns(o: &mut JsonObject, d: &Dns) {
     o.str("proto", d.id.protocol.name());
     o.int("trans_id", d.trans_id.into());
     o.interval("rtt", d.rtt);
@@ -213,7 +208,7 @@ fn dns(o: &mut JsonObject, t: Timestamp, d: &Dns) {
         o.int("rcode", rcode.number().into());
         o.str("rcode_name", rcode.name());
     }
-    o.bool("AA", d.authoritative);
+    o.bool("AA", false);
     o.bool("TC", false);
     o.bool("RD", true);
     o.bool("RA", d.rcode.is_some());
@@ -228,19 +223,13 @@ fn dns(o: &mut JsonObject, t: Timestamp, d: &Dns) {
     o.bool("rejected", false);
 }
 
-pub(super) fn list<T>(line: &mut Vec<u8>, items: &[T], mut write: impl FnMut(&mut Vec<u8>, &T)) {
+pub(super) fn list<T>(line: &mut Vec<u8>, items: &[T], write: impl FnMut(&mut Vec<u8>, &T)) {
     line.push(b'[');
-    for (i, item) in items.iter().enumerate() {
-        if i > 0 {
-            line.push(b',');
-        }
-        write(line, item);
-    }
+    join(line, b',', items, write);
     line.push(b']');
 }
 
-fn http(o: &mut JsonObject, t: Timestamp, h: &Http) {
-    head(o, t, &h.id);
+fn http(o: &mut JsonObject, h: &Http) {
     o.int("trans_depth", h.depth.into());
     o.str("method", h.method);
     o.str("host", &h.host);
@@ -258,8 +247,7 @@ fn http(o: &mut JsonObject, t: Timestamp, h: &Http) {
     }
 }
 
-fn ssl(o: &mut JsonObject, t: Timestamp, s: &Ssl) {
-    head(o, t, &s.id);
+fn ssl(o: &mut JsonObject, s: &Ssl) {
     o.str("version", s.version);
     o.str("cipher", s.cipher);
     o.str("curve", s.curve);
@@ -273,8 +261,7 @@ fn ssl(o: &mut JsonObject, t: Timestamp, s: &Ssl) {
     o.hex("ja3s", s.ja3s, None);
 }
 
-fn ssh(o: &mut JsonObject, t: Timestamp, s: &Ssh) {
-    head(o, t, &s.id);
+fn ssh(o: &mut JsonObject, s: &Ssh) {
     o.int("version", 2);
     if let Some(ok) = s.success {
         o.bool("auth_success", ok);

@@ -1,8 +1,8 @@
 //! Zeek's ASCII logs as documented for its logging framework: header lines, then tab-separated
 //! values, with `-` for unset and `(empty)` for empty.
 
-use super::line::{hex, int, ip, micros, seconds};
-use super::{Label, Writer, ZeekLog, campaign, reason_phrase};
+use super::line::{hex, int, ip, join, micros, seconds};
+use super::{Label, Writer, ZeekLog, ground_truth, reason_phrase};
 use crate::calendar::CivilTime;
 use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, Uid, base62};
 use crate::world::is_local;
@@ -76,17 +76,13 @@ impl Writer for ZeekTsv {
     fn begin(&mut self, out: &mut dyn Write, start: Timestamp) -> io::Result<()> {
         let (fields, types) = columns(self.log);
         let extra = if self.labelled { ["label detailedlabel", "string string"] } else { [""; 2] };
-        let row = |first: &str, id: &str, rest: &str, extra: &str| {
-            [first, id, rest, extra]
-                .iter()
-                .flat_map(|s| s.split_whitespace())
-                .collect::<Vec<_>>()
-                .join("\t")
+        let row = |parts: [&str; 4]| {
+            parts.iter().flat_map(|part| part.split_whitespace()).collect::<Vec<_>>().join("\t")
         };
         writeln!(out, "#separator \\x09\n#set_separator\t,\n#empty_field\t(empty)")?;
         writeln!(out, "#unset_field\t-\n#path\t{}\n#open\t{}", self.log.name(), stamp(start))?;
-        writeln!(out, "{}", row("#fields", ID, fields, extra[0]))?;
-        writeln!(out, "{}", row("#types", ID_TYPES, types, extra[1]))
+        writeln!(out, "{}", row(["#fields", ID, fields, extra[0]]))?;
+        writeln!(out, "{}", row(["#types", ID_TYPES, types, extra[1]]))
     }
 
     fn write(
@@ -95,28 +91,27 @@ impl Writer for ZeekTsv {
         record: &TrafficRecord,
         labels: &[Label],
     ) -> io::Result<u64> {
-        if !self.log.accepts(&record.body) {
-            return Ok(0);
-        }
+        let id = record.body.conn_id().filter(|_| self.log.accepts(&record.body));
+        let Some(id) = id else { return Ok(0) };
         let mut row = Row { line: std::mem::take(&mut self.line) };
         row.line.clear();
+        row.head(record.time, id);
         match &record.body {
-            RecordBody::Conn(c) => row.conn(record.time, c),
-            RecordBody::Dns(d) => row.dns(record.time, d),
-            RecordBody::Http(h) => row.http(record.time, h),
-            RecordBody::Ssl(s) => row.ssl(record.time, s),
-            RecordBody::Ssh(s) => row.ssh(record.time, s),
+            RecordBody::Conn(c) => row.conn(c),
+            RecordBody::Dns(d) => row.dns(d),
+            RecordBody::Http(h) => row.http(h),
+            RecordBody::Ssl(s) => row.ssl(s),
+            RecordBody::Ssh(s) => row.ssh(s),
             RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => return Ok(0),
         }
         if self.labelled {
-            let name = campaign(record, labels);
-            row.str(if name.is_some() { "Malicious" } else { "Benign" });
-            row.str(name.unwrap_or("-"));
+            let (class, campaign) = ground_truth(record, labels);
+            row.str(class);
+            row.opt(campaign);
         }
         row.line.push(b'\n');
-        let wrote = out.write_all(&row.line);
         self.line = row.line;
-        wrote.map(|()| 1)
+        out.write_all(&self.line).map(|()| 1)
     }
 
     fn end(&mut self, out: &mut dyn Write, end: Timestamp) -> io::Result<()> {
@@ -132,23 +127,21 @@ struct Row {
 impl Row {
     fn head(&mut self, t: Timestamp, id: &ConnId) {
         micros(&mut self.line, t.micros());
-        self.tab();
-        base62(&mut self.line, b'C', id.uid);
-        self.tab();
-        ip(&mut self.line, id.orig);
+        base62(self.tab(), b'C', id.uid);
+        ip(self.tab(), id.orig);
         self.int(id.orig_port.into());
-        self.tab();
-        ip(&mut self.line, id.resp);
+        ip(self.tab(), id.resp);
         self.int(id.resp_port.into());
     }
 
-    fn tab(&mut self) {
+    /// Starts a cell and returns the buffer for its value.
+    fn tab(&mut self) -> &mut Vec<u8> {
         self.line.push(b'\t');
+        &mut self.line
     }
 
     fn int(&mut self, n: u64) {
-        self.tab();
-        int(&mut self.line, n);
+        int(self.tab(), n);
     }
 
     fn count(&mut self, n: Option<u64>) {
@@ -159,10 +152,9 @@ impl Row {
     }
 
     fn interval(&mut self, secs: Option<f64>) {
-        self.tab();
         match secs {
-            Some(s) => seconds(&mut self.line, s),
-            None => self.line.push(b'-'),
+            Some(s) => seconds(self.tab(), s),
+            None => self.str("-"),
         }
     }
 
@@ -172,8 +164,7 @@ impl Row {
 
     /// Appends text without escaping.
     fn str(&mut self, s: &str) {
-        self.tab();
-        self.line.extend_from_slice(s.as_bytes());
+        self.tab().extend_from_slice(s.as_bytes());
     }
 
     fn opt(&mut self, s: Option<&str>) {
@@ -199,8 +190,7 @@ impl Row {
         }
     }
 
-    fn conn(&mut self, t: Timestamp, c: &Conn) {
-        self.head(t, &c.id);
+    fn conn(&mut self, c: &Conn) {
         self.str(c.id.protocol.name());
         self.opt(c.service);
         self.interval(c.duration);
@@ -218,8 +208,7 @@ impl Row {
         self.str("-");
     }
 
-    fn dns(&mut self, t: Timestamp, d: &Dns) {
-        self.head(t, &d.id);
+    fn dns(&mut self, d: &Dns) {
         self.str(d.id.protocol.name());
         self.int(d.trans_id.into());
         self.interval(d.rtt);
@@ -230,7 +219,7 @@ impl Row {
         self.str(d.qtype.name());
         self.count(d.rcode.map(|r| r.number().into()));
         self.opt(d.rcode.map(|r| r.name()));
-        self.bool(d.authoritative);
+        self.bool(false);
         self.bool(false);
         self.bool(true);
         self.bool(d.rcode.is_some());
@@ -238,33 +227,18 @@ impl Row {
         if d.answers.is_empty() {
             self.str("-\t-");
         } else {
-            self.tab();
-            for (i, answer) in d.answers.iter().enumerate() {
-                if i > 0 {
-                    self.line.push(b',');
-                }
+            join(self.tab(), b',', &d.answers, |line, answer| {
                 // Escape the set separator inside an element.
                 for &b in answer.as_bytes() {
-                    if b == b',' {
-                        self.line.extend_from_slice(b"\\x2c")
-                    } else {
-                        self.line.push(b)
-                    }
+                    if b == b',' { line.extend_from_slice(b"\\x2c") } else { line.push(b) }
                 }
-            }
-            self.tab();
-            for i in 0..d.answers.len() {
-                if i > 0 {
-                    self.line.push(b',');
-                }
-                seconds(&mut self.line, d.ttl);
-            }
+            });
+            join(self.tab(), b',', &d.answers, |line, _| seconds(line, d.ttl));
         }
         self.bool(false);
     }
 
-    fn http(&mut self, t: Timestamp, h: &Http) {
-        self.head(t, &h.id);
+    fn http(&mut self, h: &Http) {
         self.int(h.depth.into());
         self.str(h.method);
         self.escaped(&h.host);
@@ -290,15 +264,13 @@ impl Row {
         if bytes == 0 {
             return self.str("-\t-\t-");
         }
-        self.tab();
         let high = domain::entropy::mix64(uid.high ^ salt);
-        base62(&mut self.line, b'F', Uid { high, low: (high >> 7) as u32 ^ uid.low });
+        base62(self.tab(), b'F', Uid { high, low: (high >> 7) as u32 ^ uid.low });
         self.str("-");
         self.opt(mime);
     }
 
-    fn ssl(&mut self, t: Timestamp, s: &Ssl) {
-        self.head(t, &s.id);
+    fn ssl(&mut self, s: &Ssl) {
         self.str(s.version);
         self.str(s.cipher);
         self.str(s.curve);
@@ -323,14 +295,11 @@ impl Row {
             self.str("-\t-\t-");
         }
         self.opt(s.validation);
-        self.tab();
-        hex(&mut self.line, s.ja3, 16, None);
-        self.tab();
-        hex(&mut self.line, s.ja3s, 16, None);
+        hex(self.tab(), s.ja3, 16, None);
+        hex(self.tab(), s.ja3s, 16, None);
     }
 
-    fn ssh(&mut self, t: Timestamp, s: &Ssh) {
-        self.head(t, &s.id);
+    fn ssh(&mut self, s: &Ssh) {
         self.int(2);
         self.opt(s.success.map(|ok| if ok { "T" } else { "F" }));
         self.int(s.attempts.into());
@@ -340,7 +309,6 @@ impl Row {
         for (_, value) in super::zeek_json::SSH_ALGORITHMS {
             self.str(value);
         }
-        self.tab();
-        hex(&mut self.line, s.host_key, 16, Some(b':'));
+        hex(self.tab(), s.host_key, 16, Some(b':'));
     }
 }
