@@ -30,10 +30,8 @@ pub const ORIGIN: &str = "learning cycle";
 /// An error that aborts a cycle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The caller cancelled the cycle.
     #[error("it was called off")]
     Cancelled,
-    /// The models do not form a valid bundle.
     #[error(transparent)]
     Bundle(#[from] detection::bundle::Error),
 }
@@ -49,11 +47,8 @@ pub struct ClassOutcome {
     pub labelled: usize,
     /// Rows excluded as suspected attacks.
     pub suspected: usize,
-    /// The sampling recipe.
     pub recipe: SamplingRecipe,
-    /// The measurements from the trial.
     pub evidence: TrialEvidence,
-    /// The decision based on the evidence.
     pub ruling: TrialDecision,
 }
 
@@ -64,11 +59,9 @@ pub struct Cycle<'a> {
     pub recent: &'a RecentSamples,
     /// Entities and periods that may contain attacks.
     pub suspects: &'a Suspects,
-    /// Analyst labels.
     pub labels: &'a [Label],
     /// The active bundle, without label-based overlays.
     pub old: Option<&'a Bundle>,
-    /// The false positive budget.
     pub budget: Budget,
     /// Tuner trials per class.
     pub trials: usize,
@@ -79,9 +72,6 @@ impl Cycle<'_> {
     ///
     /// `proceed` is called with a description before each unit of work. It may block to throttle
     /// the cycle, or return `false` to cancel it.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] if the cycle is cancelled or the bundle is invalid.
     pub fn run(
         &self,
         proceed: &mut dyn FnMut(&str) -> bool,
@@ -108,25 +98,15 @@ impl Cycle<'_> {
             if ruling == TrialDecision::Better {
                 classes.insert(class, new);
             }
-            outcomes.push(ClassOutcome {
-                class,
-                rows,
-                labelled,
-                suspected,
-                recipe,
-                evidence,
-                ruling,
-            });
+            let outcome =
+                ClassOutcome { class, rows, labelled, suspected, recipe, evidence, ruling };
+            outcomes.push(outcome);
         }
         let version = self.old.map_or(1, |old| old.version.saturating_add(1));
         let bundle =
             || Bundle::new(version, self.number, format!("{ORIGIN} {}", self.number), classes);
-        let bundle = outcomes
-            .iter()
-            .any(|it| it.ruling == TrialDecision::Better)
-            .then(bundle)
-            .transpose()?;
-        Ok((outcomes, bundle))
+        let is_improved = outcomes.iter().any(|it| it.ruling == TrialDecision::Better);
+        Ok((outcomes, is_improved.then(bundle).transpose()?))
     }
 
     /// Tunes the sampling recipe on its own validation split, so that the trial rows cannot
@@ -142,12 +122,9 @@ impl Cycle<'_> {
             let drawn =
                 block(class, &SamplingRecipe::from_point(point).draw(earlier, TUNING_ROWS, seed))?;
             let models = train_class(class, &drawn, None, seed)?;
-            Some(true_fraction(&detects_perturbation(
-                Some(&models),
-                &block(class, later)?,
-                &self.budget,
-                seed,
-            )))
+            let caught =
+                detects_perturbation(Some(&models), &block(class, later)?, &self.budget, seed);
+            Some(true_fraction(&caught))
         };
         // If all rows fit, every recipe draws the same sample.
         let trials = if rows.len() > MAX_TRAINING_ROWS { self.trials } else { 0 };

@@ -21,7 +21,6 @@ pub struct FindingSummary {
     pub severity: Severity,
     /// The time at which the finding was closed, if it is.
     pub closed: Option<Timestamp>,
-    /// The analyst's classification.
     pub label: Option<Classification>,
 }
 
@@ -43,10 +42,8 @@ impl Suspects {
         if is_severe {
             until = until.max(finding.closed.unwrap_or(Timestamp::from_micros(i64::MAX)));
         }
-        self.0
-            .entry(finding.entity)
-            .or_default()
-            .push((finding.seen.0.plus_secs(-DAY_SECS), until));
+        let from = finding.seen.0.plus_secs(-DAY_SECS);
+        self.0.entry(finding.entity).or_default().push((from, until));
     }
 
     /// Returns whether `row` may be part of an attack.

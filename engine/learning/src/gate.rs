@@ -41,7 +41,6 @@ impl EProcess {
 pub struct PairedDifferences(BTreeMap<(i64, EntityId), (f64, f64)>);
 
 impl PairedDifferences {
-    /// Adds the difference for one event.
     pub fn add(&mut self, entity: EntityId, time: Timestamp, difference: f64) {
         let (sum, count) = self.0.entry((time.hour(), entity)).or_default();
         (*sum, *count) = (*sum + difference, *count + 1.0);

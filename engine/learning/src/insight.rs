@@ -5,8 +5,7 @@ use crate::dataset::{examples, split_by_time};
 use crate::evaluation::metrics::Confusion;
 use crate::gate::{E_VALUE_THRESHOLD, PairedDifferences};
 use crate::recent::{RecentSamples, UNUSUAL_SCORE, block};
-use crate::scoring::score_rows;
-use crate::training::encoded;
+use crate::scoring::{encoded, score_rows};
 use detection::block::Block;
 use detection::bundle::{Bundle, ClassModels};
 use detection::calibration::Budget;
@@ -26,13 +25,11 @@ const EXPLAINED_ROWS: usize = 200;
 #[serde(rename_all = "camelCase")]
 pub struct ClassInsight {
     pub class: EventClass,
-    /// Number of recent rows examined.
     pub rows: usize,
     /// Fraction of those rows that exceed the 99th-percentile score.
     pub unusual: f32,
     /// Whether that fraction is significantly above the drift threshold.
     pub drifted: bool,
-    /// Features, most important first.
     pub features: Vec<FeatureInsight>,
 }
 
@@ -99,12 +96,8 @@ fn features(blocks: &[Block; 2], importance: &[f32]) -> Vec<FeatureInsight> {
     let feature = |(column, &importance): (usize, &f32)| {
         let distance = ks_distance(blocks.each_ref().map(|it| it.encoded.column(column).to_vec()));
         let p_value = 2.0 * (-2.0 * distance.powi(2) * m * n / (m + n)).exp();
-        FeatureInsight {
-            name: blocks[0].schema.column(column).into(),
-            importance,
-            distance,
-            p_value,
-        }
+        let name = blocks[0].schema.column(column).into();
+        FeatureInsight { name, importance, distance, p_value }
     };
     let mut all: Vec<FeatureInsight> = importance.iter().enumerate().map(feature).collect();
     all.sort_by(|a, b| a.p_value.total_cmp(&b.p_value));
@@ -122,19 +115,14 @@ fn ks_distance(mut sides: [Vec<f32>; 2]) -> f32 {
     sides.iter_mut().for_each(|side| side.sort_by(f32::total_cmp));
     let up_to =
         |side: &[f32], x| side.partition_point(|value| value <= x) as f32 / side.len() as f32;
-    sides
-        .iter()
-        .flatten()
-        .map(|x| (up_to(&sides[0], x) - up_to(&sides[1], x)).abs())
-        .fold(0.0, f32::max)
+    let gaps = sides.iter().flatten().map(|x| (up_to(&sides[0], x) - up_to(&sides[1], x)).abs());
+    gaps.fold(0.0, f32::max)
 }
 
 /// The fraction of labelled findings that the models flag.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct DetectionRate {
-    /// Findings flagged.
     pub raised: usize,
-    /// Findings evaluated.
     #[serde(rename = "of")]
     pub total: usize,
     /// The 95% confidence interval of the fraction.
@@ -154,11 +142,8 @@ pub fn detection_rate(
             let rows = examples(label, class);
             let later: Vec<_> = rows.iter().filter(|row| row.time > models.window.1).collect();
             later.first()?;
-            Some(
-                score_rows(Some(models), &block(class, &later)?, budget)
-                    .iter()
-                    .any(|it| it.flagged),
-            )
+            let scored = score_rows(Some(models), &block(class, &later)?, budget);
+            Some(scored.iter().any(|it| it.flagged))
         });
         classes.max()
     };

@@ -8,10 +8,11 @@
 //! unsupervised detectors already detect the attacks. Test data is never used.
 
 use crate::evaluation::metrics::RankingMetrics;
+use crate::scoring::model_scores;
 use detection::blend::Tails;
 use detection::block::Block;
 use detection::calibration::Calibrator;
-use detection::detector::{Model, RowScore, TrainOptions, Trainer};
+use detection::detector::{Model, TrainOptions, Trainer};
 use detection::detectors::CATALOGUE;
 use domain::DetectorKind;
 use std::collections::BTreeMap;
@@ -84,11 +85,9 @@ pub fn train(benign: &Block, attacks: &Block, seed: u64) -> Option<Arc<dyn Model
     train(&both, &attack, &TrainOptions { seed }).ok()
 }
 
+/// Returns the score of every row, or `None` if the model fails or abstains.
 fn scores(model: &Arc<dyn Model>, block: &Block) -> Option<Vec<f32>> {
-    let mut out = Vec::new();
-    Arc::clone(model).scorer().score(block, &mut out).ok()?;
-    let score = |s: RowScore| if let RowScore::Score(s) = s { Some(s) } else { None };
-    out.into_iter().map(score).collect()
+    model_scores(model, block)?.collect()
 }
 
 /// Trains on the labels and cross-validates their weight. Returns `None` if there are too few.
@@ -108,11 +107,8 @@ pub fn fit_supervised(input: &SupervisedInput<'_>, seed: u64) -> Option<Supervis
 /// when benign traffic changes, so labels count only to the extent that the unsupervised detectors
 /// miss attacks.
 fn max_weight(attacks: &[Tails]) -> f32 {
-    let missed = attacks
-        .iter()
-        .filter(|t| t.second_highest().is_none_or(|tail| tail < DETECTED_TAIL))
-        .count();
-    missed as f32 / attacks.len() as f32 / FULL_WEIGHT_MISS_RATE
+    let is_missed = |t: &&Tails| t.second_highest().is_none_or(|tail| tail < DETECTED_TAIL);
+    attacks.iter().filter(is_missed).count() as f32 / attacks.len() as f32 / FULL_WEIGHT_MISS_RATE
 }
 
 /// Returns the cross-validation schemes, each of which assigns a fold to every attack.
@@ -169,25 +165,17 @@ fn best_weight(input: &SupervisedInput<'_>, seed: u64) -> Option<f32> {
             let attack_scores = scores(&model, &input.attacks.select(&out))?;
             let calibrator = Calibrator::fit(&benign_scores).ok()?;
             let tail = |s: f32| Some(calibrator.tail(s));
-            let rows: Vec<(&Tails, Option<f32>)> = (input.holdout_tails.iter())
-                .zip(benign_scores.into_iter().map(tail))
-                .chain(
-                    out.iter()
-                        .map(|&row| &input.attack_tails[row])
-                        .zip(attack_scores.into_iter().map(tail)),
-                )
-                .collect();
+            let tails =
+                input.holdout_tails.iter().chain(out.iter().map(|&r| &input.attack_tails[r]));
+            let labelled = benign_scores.into_iter().chain(attack_scores).map(tail);
+            let rows: Vec<(&Tails, Option<f32>)> = tails.zip(labelled).collect();
             for (share, found) in CANDIDATE_WEIGHTS.into_iter().zip(&mut found) {
                 *found += quality(&rows, input.holdout_tails.len(), share) / used.len() as f64;
             }
         }
     }
-    let mut best = 0;
-    for at in 1..CANDIDATE_WEIGHTS.len() {
-        if found[at] > found[best] {
-            best = at;
-        }
-    }
+    let better = |best: usize, at: usize| if found[at] > found[best] { at } else { best };
+    let best = (1..CANDIDATE_WEIGHTS.len()).fold(0, better);
     Some(CANDIDATE_WEIGHTS[best])
 }
 

@@ -6,8 +6,9 @@
 //! caller selects the holdout rows and applies the weights.
 
 use crate::evaluation::metrics::RankingMetrics;
+use crate::scoring::model_scores;
 use detection::block::Block;
-use detection::detector::{Model, RowScore};
+use detection::detector::Model;
 use domain::entropy::Rng;
 use std::sync::Arc;
 
@@ -46,12 +47,7 @@ pub fn perturb(block: &Block, seed: u64) -> Block {
 /// Returns (2·AUC − 1)² for separating perturbed from benign rows, or 0 if the model fails or is no
 /// better than chance.
 pub fn weight(model: &Arc<dyn Model>, benign: &Block, perturbed: &Block) -> f32 {
-    let scored = |block: &Block| -> Option<Vec<f32>> {
-        let mut out = Vec::new();
-        Arc::clone(model).scorer().score(block, &mut out).ok()?;
-        let score = |s: RowScore| if let RowScore::Score(s) = s { Some(s) } else { None };
-        Some(out.into_iter().filter_map(score).collect())
-    };
+    let scored = |block| Some(model_scores(model, block)?.flatten().collect::<Vec<f32>>());
     let (Some(mut scores), Some(perturbed_scores)) = (scored(benign), scored(perturbed)) else {
         return 0.0;
     };

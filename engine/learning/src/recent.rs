@@ -33,7 +33,6 @@ pub const UNUSUAL_SCORE: f32 = 2.0;
 /// Maximum stored length of an entity name, enough to recognize it.
 const MAX_NAME_BYTES: usize = 40;
 
-/// Seconds per day.
 pub const DAY_SECS: f64 = 86_400.0;
 
 /// Version of the encoded sample format.
@@ -52,7 +51,6 @@ pub struct SampleRow {
     /// Whether the source repeated this behaviour so often that alerts are suppressed.
     pub repeated: bool,
     pub time: Timestamp,
-    /// The event's features.
     pub inputs: Replay,
 }
 
@@ -151,12 +149,10 @@ impl RecentSamples {
         self.samples.range(key(i64::MIN)..=key(i64::MAX))
     }
 
-    /// Returns the keys of all samples.
     pub fn keys(&self) -> Vec<SampleKey> {
         self.samples.keys().copied().collect()
     }
 
-    /// Returns the classes that have rows.
     pub fn classes(&self) -> BTreeSet<EventClass> {
         self.samples.keys().map(|key| key.class).collect()
     }
@@ -195,9 +191,6 @@ impl RecentSamples {
 
     /// Merges an encoded sample. Samples from a release with a different feature schema are
     /// ignored.
-    ///
-    /// # Errors
-    /// Returns an error if `bytes` cannot be decoded.
     pub fn merge(&mut self, bytes: &[u8]) -> Result<(), codec::Error> {
         let (key, schema, rows): (SampleKey, [u8; 32], Vec<(u64, SampleRow)>) =
             codec::decode(FORMAT, bytes)?;

@@ -3,7 +3,7 @@
 use detection::block::{Block, History, Token};
 use detection::features::FeatureBatch;
 use domain::{EntityId, EventClass, Timestamp};
-use ndarray::{Array2, ArrayView1};
+use ndarray::Array2;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -86,8 +86,8 @@ impl Rows {
             return;
         }
         self.schema.get_or_insert_with(|| Arc::clone(&block.schema));
-        extend(&mut self.numeric, block.raw.row(row));
-        extend(&mut self.categories, block.categories.row(row));
+        self.numeric.extend(block.raw.row(row));
+        self.categories.extend(block.categories.row(row));
         self.entity.push(block.entity[row]);
         self.token.push(block.token[row]);
         self.history.push(block.history[row]);
@@ -111,13 +111,10 @@ impl Rows {
     fn block(&self) -> Option<Block> {
         let schema = Arc::clone(self.schema.as_ref()?);
         let n = self.entity.len();
+        let categories = self.categories.clone();
         Some(Block {
             raw: Array2::from_shape_vec((n, schema.numeric.len()), self.numeric.clone()).ok()?,
-            categories: Array2::from_shape_vec(
-                (n, schema.categories.len()),
-                self.categories.clone(),
-            )
-            .ok()?,
+            categories: Array2::from_shape_vec((n, schema.categories.len()), categories).ok()?,
             encoded: Array2::zeros((n, 0)),
             schema,
             entity: self.entity.clone(),
@@ -126,10 +123,6 @@ impl Rows {
             time: self.time.clone(),
         })
     }
-}
-
-fn extend<T: Copy>(to: &mut Vec<T>, from: ArrayView1<'_, T>) {
-    to.extend(from.iter().copied());
 }
 
 /// Retains rows 0, 2, 4, ... of a row-major matrix with `rows` rows and `width` columns.

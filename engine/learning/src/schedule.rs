@@ -33,7 +33,6 @@ impl Default for Schedule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum CycleTrigger {
-    /// A user requested it.
     #[serde(rename = "asked")]
     Requested,
     /// Analysts added enough labels.

@@ -4,7 +4,8 @@ use detection::blend::{BlendDecision, Tails};
 use detection::block::Block;
 use detection::bundle::ClassModels;
 use detection::calibration::Budget;
-use detection::detector::RowScore;
+use detection::detector::{Model, RowScore};
+use detection::encoder::Encoder;
 use detection::ensemble::thresholds;
 use domain::DetectorKind;
 use std::sync::Arc;
@@ -20,7 +21,7 @@ pub fn score_rows(
     let Some(models) = models else {
         return vec![benign; block.len()];
     };
-    let block = crate::training::encoded(block, &models.encoder);
+    let block = encoded(block, &models.encoder);
     let (mut all, mut scores) = (vec![Tails::default(); block.len()], Vec::new());
     for (kind, model, calibrator) in &models.models {
         if Arc::clone(model).scorer().score(&block, &mut scores).is_err() {
@@ -38,4 +39,18 @@ pub fn score_rows(
     }
     let limits = thresholds(models, budget);
     all.iter().map(|tails| models.ensemble.decide(tails, limits).unwrap_or(benign)).collect()
+}
+
+/// Returns a model's score for each row, which is `None` where it abstains.
+pub fn model_scores(
+    model: &Arc<dyn Model>,
+    block: &Block,
+) -> Option<impl Iterator<Item = Option<f32>> + use<>> {
+    let mut scores = Vec::new();
+    Arc::clone(model).scorer().score(block, &mut scores).ok()?;
+    Some(scores.into_iter().map(|s| if let RowScore::Score(s) = s { Some(s) } else { None }))
+}
+
+pub fn encoded(block: &Block, encoder: &Encoder) -> Block {
+    Block { encoded: encoder.encode(block.raw.view(), block.categories.view()), ..block.clone() }
 }

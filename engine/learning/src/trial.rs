@@ -149,10 +149,9 @@ impl Trial<'_> {
                 quiet.add(row.entity, row.time, f64::from(old) - f64::from(new));
             }
         }
-        Some((
-            quiet,
-            !old.iter().zip(&new).any(|(old, new)| new.flagged && old.score < UNUSUAL_SCORE),
-        ))
+        let is_complete =
+            !old.iter().zip(&new).any(|(old, new)| new.flagged && old.score < UNUSUAL_SCORE);
+        Some((quiet, is_complete))
     }
 }
 
@@ -165,11 +164,7 @@ pub(crate) fn detects_perturbation(
 ) -> Vec<bool> {
     let [original, perturbed] =
         [benign, &perturb(benign, seed)].map(|rows| score_rows(models, rows, budget));
-    original
-        .iter()
-        .zip(perturbed)
-        .map(|(original, perturbed)| perturbed.score > original.score)
-        .collect()
+    original.iter().zip(perturbed).map(|(row, perturbed)| perturbed.score > row.score).collect()
 }
 
 pub(crate) fn true_fraction(all: &[bool]) -> f64 {

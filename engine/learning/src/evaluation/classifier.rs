@@ -3,6 +3,7 @@
 
 use detection::block::Block;
 use detection::detectors::bayes::posterior::{ClassProbability, Error, MAX_FEATURES, Posterior};
+use ndarray::ArrayView1;
 
 /// Bins per column: the deciles of the labelled rows.
 const BINS: usize = 10;
@@ -23,18 +24,15 @@ impl AttackClassifier {
     /// Returns an [`Error`] if there are more labels than the posterior supports.
     pub fn train(block: &Block, labels: &[&str]) -> Result<Self, Error> {
         let columns = block.encoded.columns().into_iter().take(MAX_FEATURES);
-        let edges: Vec<Vec<f32>> = columns
-            .map(|column| {
-                let mut sorted = column.to_vec();
-                sorted.sort_unstable_by(f32::total_cmp);
-                let mut edges: Vec<f32> = (1..BINS)
-                    .filter_map(|i| sorted.get(i * sorted.len() / BINS))
-                    .copied()
-                    .collect();
-                edges.dedup();
-                edges
-            })
-            .collect();
+        let deciles = |column: ArrayView1<'_, f32>| {
+            let mut sorted = column.to_vec();
+            sorted.sort_unstable_by(f32::total_cmp);
+            let decile = |i| sorted.get(i * sorted.len() / BINS).copied();
+            let mut edges: Vec<f32> = (1..BINS).filter_map(decile).collect();
+            edges.dedup();
+            edges
+        };
+        let edges: Vec<Vec<f32>> = columns.map(deciles).collect();
         let bins = edges.iter().map(|e| e.len() as u32 + 1).collect();
         let mut classifier = Self { posterior: Posterior::new(bins)?, edges };
         for (row, label) in labels.iter().enumerate() {

@@ -43,13 +43,10 @@ impl Evaluator {
     }
 
     fn decide(&mut self, features: &FeatureBatch) -> (DetectorResults, Vec<Verdict>) {
-        let scores_by_detector: DetectorResults = self
-            .scorers
-            .iter_mut()
-            .map(|s| (s.kind(), s.score(features).map_err(|_| Absence::Failed)))
-            .collect();
-        let verdicts = self.ensemble.decide(features, &scores_by_detector, Vec::new());
-        (scores_by_detector, verdicts)
+        let score = |s: &mut Scorers| (s.kind(), s.score(features).map_err(|_| Absence::Failed));
+        let scores: DetectorResults = self.scorers.iter_mut().map(score).collect();
+        let verdicts = self.ensemble.decide(features, &scores, Vec::new());
+        (scores, verdicts)
     }
 
     /// Returns the verdict for each row of an unencoded block, in order.
@@ -65,26 +62,18 @@ impl Evaluator {
 
     /// Scores each row of a batch whose features were extracted with this bundle.
     pub fn score_batch(&mut self, features: &FeatureBatch) -> Vec<ScoredRow> {
-        let (scores_by_detector, verdicts) = self.decide(features);
-        let labelled = |event: u32| self.supervised_tail(features, &scores_by_detector, event);
-        verdicts
-            .into_iter()
-            .zip(&features.repeats)
-            .map(|(v, &repeats)| ScoredRow {
-                score: v.score,
-                flagged: v.flagged,
-                repeat: repeats >= REPEAT_LIMIT,
-                tails: v
-                    .votes
-                    .iter()
-                    .filter_map(|vote| match vote.ballot {
-                        Ballot::Voted { tail, .. } => Some((vote.detector, tail)),
-                        _ => None,
-                    })
-                    .chain(labelled(v.event).map(|tail| (DetectorKind::Labelled, tail)))
-                    .collect(),
-            })
-            .collect()
+        let (scores, verdicts) = self.decide(features);
+        let row = |(verdict, &repeats): (Verdict, &_)| {
+            let voted = verdict.votes.iter().filter_map(|vote| match vote.ballot {
+                Ballot::Voted { tail, .. } => Some((vote.detector, tail)),
+                _ => None,
+            });
+            let labelled = self.supervised_tail(features, &scores, verdict.event);
+            let tails = voted.chain(labelled.map(|tail| (DetectorKind::Labelled, tail))).collect();
+            let repeat = repeats >= REPEAT_LIMIT;
+            ScoredRow { score: verdict.score, flagged: verdict.flagged, repeat, tails }
+        };
+        verdicts.into_iter().zip(&features.repeats).map(row).collect()
     }
 
     /// Scores each row of an unencoded block, in order. Calls `progress` with the number scored so

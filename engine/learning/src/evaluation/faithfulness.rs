@@ -5,7 +5,7 @@ use super::evaluator::Evaluator;
 use detection::block::Block;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use detection::counterfactual::{FeatureChange, FeatureValue, typical_value};
+use detection::counterfactual::{FeatureValue, typical_value};
 use detection::dossier::{decide, dossier};
 use detection::explain::{Error, contributions, replay};
 use domain::entropy::Rng;
@@ -89,9 +89,7 @@ pub fn measure_faithfulness(
         if let Some(changes) = dossier(bundle, class, &replay, &budget)?.counterfactual {
             out.stated += 1;
             let mut changed = replay.clone();
-            changes
-                .iter()
-                .for_each(|FeatureChange { column, to, .. }| set(&mut changed, *column, *to));
+            changes.iter().for_each(|change| set(&mut changed, change.column, change.to));
             let flips = decide(bundle, class, &changed, &budget)?.is_none_or(|a| !a.flagged);
             out.flipped += usize::from(flips);
         }

@@ -18,10 +18,8 @@ pub const CURVE_POINTS: usize = 512;
 /// An error from computing metrics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The scores and the ground truth differ in length.
     #[error("{scores} scores for {rows} rows")]
     Length { scores: usize, rows: usize },
-    /// The rows are all benign or all attacks.
     #[error("a ranking is measured on benign rows and attacks; the rows are all {0}")]
     OneSided(&'static str),
 }
@@ -30,9 +28,7 @@ pub enum Error {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RocPoint {
     pub score: f32,
-    /// False positive rate.
     pub false_rate: f64,
-    /// True positive rate.
     pub hit_rate: f64,
     /// Fraction of flagged rows that are attacks.
     pub precision: f64,
@@ -53,10 +49,8 @@ pub struct RankingMetrics {
 /// A row as `(score, is_attack, weight)`.
 type WeightedRow = (f32, bool, f64);
 
-/// Returns the ROC curve, highest threshold first.
-///
-/// # Errors
-/// Returns an [`Error`] if the lengths differ or only one class is present.
+/// Returns the ROC curve, highest threshold first. Fails if the lengths differ or only one class is
+/// present.
 pub fn roc_curve(scores: &[f32], attack: &[bool]) -> Result<Vec<RocPoint>, Error> {
     if scores.len() != attack.len() {
         return Err(Error::Length { scores: scores.len(), rows: attack.len() });
@@ -93,10 +87,7 @@ fn roc_curve_sorted(rows: &[WeightedRow]) -> Result<Vec<RocPoint>, Error> {
 }
 
 impl RankingMetrics {
-    /// Computes the metrics from scores and ground truth.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] if the lengths differ or only one class is present.
+    /// Computes the metrics from scores and ground truth. Fails like [`roc_curve`].
     pub fn from_scores(scores: &[f32], attack: &[bool]) -> Result<Self, Error> {
         Ok(Self::from_curve(&roc_curve(scores, attack)?))
     }
@@ -117,10 +108,7 @@ impl RankingMetrics {
 }
 
 /// Returns the lower and upper bounds of the 95% bootstrap interval of each metric, from
-/// [`RESAMPLES`] resamples. Resamples with only one class are redrawn.
-///
-/// # Errors
-/// Returns an [`Error`] if the lengths differ or only one class is present.
+/// [`RESAMPLES`] resamples. Resamples with only one class are redrawn. Fails like [`roc_curve`].
 pub fn bootstrap_interval(
     scores: &[f32],
     attack: &[bool],
@@ -172,7 +160,6 @@ pub struct Confusion {
 }
 
 impl Confusion {
-    /// Counts verdicts against the ground truth.
     pub fn from_verdicts(verdicts: impl IntoIterator<Item = bool>, attack: &[bool]) -> Self {
         let mut c = Self::default();
         for (verdict, &attack) in verdicts.into_iter().zip(attack) {

@@ -34,7 +34,6 @@ pub struct ScorerMetrics {
 /// The evaluation of a scored table.
 #[derive(Clone, Debug)]
 pub struct Evaluation {
-    /// The false positive budget used for the verdicts.
     pub budget: Budget,
     /// Number of benign rows and of attack rows.
     pub rows: (usize, usize),
@@ -81,10 +80,9 @@ impl Evaluation {
             counts.0 += usize::from(j.flagged);
             counts.1 += 1;
         }
-        let mut detections: Vec<(String, usize, usize)> = detections
-            .into_iter()
-            .map(|(label, (hits, rows))| (label.to_owned(), hits, rows))
-            .collect();
+        let flatten = |(label, (hits, rows)): (&str, _)| (label.to_owned(), hits, rows);
+        let mut detections: Vec<(String, usize, usize)> =
+            detections.into_iter().map(flatten).collect();
         detections.sort_by(|a, b| b.2.cmp(&a.2).then(a.0.cmp(&b.0)));
         let rows_by_truth =
             |attacks: bool| scored.iter().zip(&attack).filter(move |(_, a)| **a == attacks);

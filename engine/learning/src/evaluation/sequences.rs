@@ -78,10 +78,6 @@ fn rows<'a>(
     (block, unit)
 }
 
-fn max_score(scores: &[f32]) -> f32 {
-    scores.iter().copied().fold(f32::MIN, f32::max)
-}
-
 /// Trains on benign `training` sessions and scores the `test` sessions. The threshold is calibrated
 /// on a holdout of the training sessions, split as in `detect`. The final model is trained on all
 /// of them.
@@ -101,7 +97,7 @@ pub fn evaluate(
     };
     let scores = |model, sessions: &[&Session]| -> Result<Vec<f32>, Error> {
         let (block, unit) = rows(sessions.iter().copied(), &alphabet);
-        units::score(model, &block, &unit, sessions.len(), 0.0, max_score)
+        units::score(model, &block, &unit, sessions.len())
     };
     let (train_indices, holdout) = hold_out(training.len());
     let holdout: Vec<&Session> = holdout.iter().map(|&s| &training[s]).collect();

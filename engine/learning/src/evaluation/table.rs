@@ -52,23 +52,14 @@ pub struct ColumnOverrides<'a> {
 /// An error that makes a table unusable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// A row has a different number of cells than the header.
     #[error("line {line}: {found} cells, the header names {expected}")]
     Cells { line: u64, found: usize, expected: usize },
-    /// A column name is empty or duplicated.
     #[error("line 1: the header names the column {0:?} twice or not at all")]
     Header(String),
-    /// A required column is missing.
     #[error("no column {name:?}; the columns are {available}")]
-    Column {
-        name: String,
-        /// The names of the existing columns.
-        available: String,
-    },
-    /// No column is usable as a feature.
+    Column { name: String, available: String },
     #[error("no column is left that a model could read")]
     NoFeatures,
-    /// The table exceeds [`MAX_CELLS`].
     #[error("line {0}: over {MAX_CELLS} cells")]
     TooLarge(u64),
 }
@@ -84,10 +75,7 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    /// Creates an empty table with the given header.
-    ///
-    /// # Errors
-    /// Returns [`Error::Header`] if a name is empty or duplicated.
+    /// Creates an empty table. Fails if a column name is empty or duplicated.
     pub fn new<'a>(
         columns: impl IntoIterator<Item = (&'a str, ColumnHint)>,
     ) -> Result<Self, Error> {
@@ -101,9 +89,6 @@ impl Sheet {
     }
 
     /// Appends the row read from `line`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Cells`] or [`Error::TooLarge`].
     pub fn push<'a>(
         &mut self,
         line: u64,
@@ -136,7 +121,6 @@ impl Sheet {
         self.lines.is_empty()
     }
 
-    /// Returns the source line of `row`.
     pub fn line(&self, row: usize) -> u64 {
         self.lines[row]
     }
@@ -147,16 +131,12 @@ impl Sheet {
         &self.text[start..self.ends[at]]
     }
 
-    /// Returns the index of a column.
-    ///
-    /// # Errors
-    /// Returns [`Error::Column`] if it does not exist.
+    /// Returns the index of a column, or [`Error::Column`] if it does not exist.
     pub fn column(&self, name: &str) -> Result<usize, Error> {
         let missing = || Error::Column { name: name.to_owned(), available: self.names.join(", ") };
         self.names.iter().position(|n| n == name).ok_or_else(missing)
     }
 
-    /// Returns the name of the first column with the given hint.
     fn column_with_hint(&self, hint: ColumnHint) -> Option<String> {
         self.hints.iter().position(|u| *u == hint).map(|index| self.names[index].clone())
     }
@@ -187,9 +167,6 @@ enum Role {
 
 impl TableLayout {
     /// Infers the layout from a training table. The `label` column is never a feature.
-    ///
-    /// # Errors
-    /// Returns [`Error::NoFeatures`] or [`Error::Column`].
     pub fn infer(
         sheet: &Sheet,
         label: &str,
@@ -224,9 +201,6 @@ impl TableLayout {
 
     /// Converts a table to an unencoded block. Also returns the lines with a non-numeric value in a
     /// numeric column. Such values count as missing, which is 0.
-    ///
-    /// # Errors
-    /// Returns [`Error::Column`] if a column is missing.
     pub fn block(&self, sheet: &Sheet) -> Result<(Block, Vec<u64>), Error> {
         let indices = |names: Vec<&String>| -> Result<Vec<usize>, Error> {
             names.into_iter().map(|n| sheet.column(n)).collect()

@@ -16,13 +16,10 @@ pub enum Error {
     /// The detector is not in the catalogue, or it requires labels.
     #[error("no detector {0} learns from benign rows alone")]
     NoDetector(&'static str),
-    /// The detector rejected the rows.
     #[error(transparent)]
     Detector(#[from] detection::detector::Error),
-    /// The holdout set is too small.
     #[error("too little to calibrate on: {0}")]
     Calibration(#[from] detection::calibration::Error),
-    /// There are more distinct events than token values.
     #[error("{0} kinds of events are more than tokens can number")]
     Alphabet(usize),
 }
@@ -41,9 +38,6 @@ pub struct ScoredUnits {
 }
 
 /// Thresholds `scores` within `budget`, calibrated on the scores of the benign `holdout` units.
-///
-/// # Errors
-/// Returns an error if the holdout set is too small.
 pub fn decide(holdout: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<ScoredUnits, Error> {
     let calibrator = Calibrator::fit(holdout)?;
     let threshold = calibrator.score_at(budget.threshold_tail(None));
@@ -55,10 +49,7 @@ pub fn decide(holdout: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Scor
     })
 }
 
-/// Trains a detector from the catalogue.
-///
-/// # Errors
-/// Returns an error if the detector does not exist or rejects the rows.
+/// Trains an unsupervised detector from the catalogue.
 pub fn train(kind: DetectorKind, block: &Block, seed: u64) -> Result<Arc<dyn Model>, Error> {
     match CATALOGUE.iter().find(|e| e.kind == kind).map(|e| e.train) {
         Some(Trainer::Benign(train)) => Ok(train(block, &TrainOptions { seed })?),
@@ -67,28 +58,23 @@ pub fn train(kind: DetectorKind, block: &Block, seed: u64) -> Result<Arc<dyn Mod
     }
 }
 
-/// Returns one score per unit by applying `fold` to its row scores, where `unit[row]` is the row's
-/// unit. Abstentions are ignored, and a unit without scored rows gets `empty`.
-///
-/// # Errors
-/// Returns an error if the detector rejects the rows.
+/// Returns the highest row score of each unit, where `unit[row]` is the row's unit. Abstentions are
+/// ignored, and a unit without scored rows gets 0.
 pub fn score(
     model: &Arc<dyn Model>,
     block: &Block,
     unit: &[usize],
     units: usize,
-    empty: f32,
-    fold: impl Fn(&[f32]) -> f32,
 ) -> Result<Vec<f32>, Error> {
     let mut out = Vec::new();
     Arc::clone(model).scorer().score(block, &mut out)?;
-    let mut rows: Vec<Vec<f32>> = vec![Vec::new(); units];
+    let mut highest: Vec<Option<f32>> = vec![None; units];
     for (score, &unit) in out.iter().zip(unit) {
-        if let RowScore::Score(s) = score {
-            rows[unit].push(*s);
+        if let RowScore::Score(score) = score {
+            highest[unit] = Some(highest[unit].unwrap_or(f32::MIN).max(*score));
         }
     }
-    Ok(rows.iter().map(|r| if r.is_empty() { empty } else { fold(r) }).collect())
+    Ok(highest.into_iter().map(Option::unwrap_or_default).collect())
 }
 
 #[cfg(test)]

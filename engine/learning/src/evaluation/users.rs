@@ -83,14 +83,12 @@ impl<'a> Alphabet<'a> {
 
 /// Converts the selected blocks of each account to rows.
 fn rows(accounts: &[AccountCommands], selected: &[Vec<usize>], alphabet: &Alphabet<'_>) -> Block {
+    let account = CategoricalFeature { name: ACCOUNT.into(), group: FeatureGroup::Identity };
     let schema = Schema {
         name: "commands".into(),
         version: 1,
         numeric: Vec::new(),
-        categories: vec![CategoricalFeature {
-            name: ACCOUNT.into(),
-            group: FeatureGroup::Identity,
-        }],
+        categories: vec![account],
         tokens: alphabet.0.len() as Token + 1,
     };
     let (mut entity, mut names, mut token, mut history) = (vec![], vec![], vec![], vec![]);
