@@ -69,10 +69,8 @@ impl IndicatorMetadata {
 /// One indicator of a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Indicator {
-    /// The observable to match.
     #[serde(rename = "indicator")]
     pub value: IndicatorValue,
-    #[serde(default, skip_serializing_if = "IndicatorMetadata::is_empty")]
-    #[serde(rename = "says")]
+    #[serde(rename = "says", default, skip_serializing_if = "IndicatorMetadata::is_empty")]
     pub metadata: IndicatorMetadata,
 }

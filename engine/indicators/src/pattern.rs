@@ -37,10 +37,7 @@ enum Token<'p> {
     Text(String),
 }
 
-/// Parses a pattern into its alternatives.
-///
-/// # Errors
-/// Returns the reason if the whole pattern is unusable.
+/// Parses a pattern into its alternatives, or returns the reason that all of it is unusable.
 pub(crate) fn parse(pattern: &str) -> Result<Vec<Result<Vec<IndicatorValue>, String>>, String> {
     let tokens = tokenize(pattern)?;
     let mut parser = Parser { tokens: &tokens, at: 0 };
@@ -78,20 +75,19 @@ fn tokenize(pattern: &str) -> Result<Vec<Token<'_>>, String> {
             rest = after.trim_start();
             continue;
         }
-        let is_mark = |c: char| matches!(c, '[' | ']' | '(' | ')' | ',' | '=' | '!' | '<' | '>');
-        let end = match first {
-            c if is_mark(c) => c.len_utf8(),
-            _ => word(rest, is_mark),
-        };
-        let token = &rest[..end];
-        tokens.push(if is_mark(first) { Token::Punct(first) } else { Token::Word(token) });
+        let end = if is_mark(first) { first.len_utf8() } else { word_length(rest) };
+        tokens.push(if is_mark(first) { Token::Punct(first) } else { Token::Word(&rest[..end]) });
         rest = rest[end..].trim_start();
     }
     Ok(tokens)
 }
 
+fn is_mark(c: char) -> bool {
+    matches!(c, '[' | ']' | '(' | ')' | ',' | '=' | '!' | '<' | '>')
+}
+
 /// Returns the length of the leading word. Path segments may be quoted (`file:hashes.'SHA-256'`).
-fn word(text: &str, is_mark: impl Fn(char) -> bool) -> usize {
+fn word_length(text: &str) -> usize {
     let mut inside = false;
     for (at, c) in text.char_indices() {
         match c {
@@ -140,21 +136,12 @@ impl Parser<'_, '_> {
         matches
     }
 
-    fn expect(&mut self, mark: char) -> Result<(), String> {
-        let found = self.eat(&Token::Punct(mark));
-        if found {
-            Ok(())
-        } else {
-            Err(format!("{} in the place of {mark}", self.describe_token()))
-        }
+    fn unexpected(&self, expected: impl std::fmt::Display) -> String {
+        format!("{} in the place of {expected}", self.describe_token())
     }
 
-    fn word(&mut self) -> Result<String, String> {
-        let Some(Token::Word(word)) = self.tokens.get(self.at) else {
-            return Err(format!("{} in the place of a name", self.describe_token()));
-        };
-        self.at += 1;
-        Ok((*word).to_owned())
+    fn expect(&mut self, mark: char) -> Result<(), String> {
+        if self.eat(&Token::Punct(mark)) { Ok(()) } else { Err(self.unexpected(mark)) }
     }
 
     /// Parses `[..] OR [..]`. Other observation operators are unsupported because they span several
@@ -186,10 +173,9 @@ impl Parser<'_, '_> {
             alternatives.extend(self.conjunction(depth)?);
         }
         if alternatives.len() > MAX_ALTERNATIVES {
-            Err(format!("more than {MAX_ALTERNATIVES} ways"))
-        } else {
-            Ok(alternatives)
+            return Err(format!("more than {MAX_ALTERNATIVES} ways"));
         }
+        Ok(alternatives)
     }
 
     fn conjunction(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
@@ -202,10 +188,9 @@ impl Parser<'_, '_> {
             let both = |a: &Alternative, b: &Alternative| -> Alternative {
                 let all = [a.clone()?, b.clone()?].concat();
                 if all.len() > MAX_TERMS {
-                    Err(format!("more than {MAX_TERMS} at once"))
-                } else {
-                    Ok(all)
+                    return Err(format!("more than {MAX_TERMS} at once"));
                 }
+                Ok(all)
             };
             alternatives =
                 alternatives.iter().flat_map(|a| more.iter().map(move |b| both(a, b))).collect();
@@ -222,7 +207,10 @@ impl Parser<'_, '_> {
             self.expect(')')?;
             return Ok(alternatives);
         }
-        let path = self.word()?;
+        let Some(Token::Word(path)) = self.tokens.get(self.at) else {
+            return Err(self.unexpected("a name"));
+        };
+        self.at += 1;
         let mut operator = String::new();
         loop {
             match self.tokens.get(self.at) {
@@ -234,11 +222,8 @@ impl Parser<'_, '_> {
             }
             self.at += 1;
         }
-        let values = self.values()?;
-        Ok(values
-            .into_iter()
-            .map(|value| term(&path, &operator, &value).map(|t| vec![t]))
-            .collect())
+        let alternative = |value: &String| Ok(vec![term(path, &operator, value)?]);
+        Ok(self.values()?.iter().map(alternative).collect())
     }
 
     /// Parses a single value or a parenthesized list.
@@ -249,7 +234,7 @@ impl Parser<'_, '_> {
             let value = match self.tokens.get(self.at) {
                 Some(Token::Text(text)) => text.clone(),
                 Some(Token::Word(word)) => (*word).to_owned(),
-                _ => return Err(format!("{} in the place of a value", self.describe_token())),
+                _ => return Err(self.unexpected("a value")),
             };
             self.at += 1;
             values.push(value);

@@ -26,14 +26,9 @@ pub enum Error {
     /// The feed is JSON, but neither STIX nor MISP.
     #[error("JSON, but neither a STIX bundle (`objects`) nor a MISP event (`Event`, `Attribute`)")]
     Other,
-    /// No line contains an indicator.
+    /// None of the `lines` non-comment lines contains an indicator.
     #[error("no indicator in {lines} lines; the first one is: {first}")]
-    None {
-        /// Number of non-comment lines.
-        lines: u64,
-        /// Excerpt of the first such line.
-        first: String,
-    },
+    None { lines: u64, first: String },
 }
 
 /// The entries skipped for one reason.
@@ -47,7 +42,6 @@ pub struct SkippedEntries {
 /// The outcome of parsing a feed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportReport {
-    /// The detected format.
     pub format: String,
     /// Accepted indicators by kind.
     #[serde(rename = "kept")]
@@ -58,7 +52,6 @@ pub struct ImportReport {
 }
 
 impl ImportReport {
-    /// Returns the number of accepted indicators.
     pub fn total(&self) -> u64 {
         self.accepted.values().sum()
     }
@@ -118,7 +111,6 @@ impl Collector<'_> {
         }
     }
 
-    /// Records a skipped entry.
     pub fn skip(&mut self, reason: &str, location: impl Display, text: &str) {
         if let Some(entry) = self.report.skipped.get_mut(reason) {
             entry.count += 1;
@@ -135,9 +127,6 @@ fn excerpt(text: &str) -> String {
 }
 
 /// Parses a feed in any supported format and calls `emit` for each indicator.
-///
-/// # Errors
-/// Returns an [`Error`] if the feed as a whole is unusable.
 pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport, Error> {
     let mut collector = Collector { report: ImportReport::default(), emit };
     let text = String::from_utf8_lossy(bytes);
@@ -153,15 +142,13 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
         read_lines(text, &mut collector);
     }
     let report = collector.report;
-    let unreadable = report.skipped.get(reason::UNREADABLE);
-    match unreadable {
-        Some(SkippedEntries { count, first })
-            if report.total() == 0 && report.skipped.len() == 1 =>
-        {
-            Err(Error::None { lines: *count, first: first.clone() })
-        }
-        _ => Ok(report),
+    if let Some(unreadable) = report.skipped.get(reason::UNREADABLE)
+        && report.total() == 0
+        && report.skipped.len() == 1
+    {
+        return Err(Error::None { lines: unreadable.count, first: unreadable.first.clone() });
     }
+    Ok(report)
 }
 
 fn read_json(text: &str, collector: &mut Collector<'_>) -> Result<(), Error> {

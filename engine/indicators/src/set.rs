@@ -49,10 +49,14 @@ pub(crate) fn for_each_domain_key(name: &[u8], mut each: impl FnMut(u64, usize))
     each(mix64(hash ^ DOMAIN_SEED), 0);
 }
 
-pub(crate) fn url_key(host: &str, path: &str) -> u64 {
+fn domain_key(name: &str) -> u64 {
     let mut whole = 0;
-    for_each_domain_key(host.as_bytes(), |hash, _| whole = hash);
-    mix64(whole ^ hash_bytes(path.as_bytes()) ^ URL_SEED)
+    for_each_domain_key(name.as_bytes(), |hash, _| whole = hash);
+    whole
+}
+
+pub(crate) fn url_key(host: &str, path: &str) -> u64 {
+    mix64(domain_key(host) ^ hash_bytes(path.as_bytes()) ^ URL_SEED)
 }
 
 /// Returns the key of a file hash, or `None` if its length is not that of MD5, SHA-1 or SHA-256.
@@ -70,11 +74,7 @@ pub(crate) fn file_key(hash: &str) -> Option<u64> {
 fn value_key(value: &IndicatorValue) -> u64 {
     match value {
         IndicatorValue::Net(net) => net_key(net.addr(), net.prefix_len()),
-        IndicatorValue::Domain(name) => {
-            let mut whole = 0;
-            for_each_domain_key(name.as_bytes(), |hash, _| whole = hash);
-            whole
-        }
+        IndicatorValue::Domain(name) => domain_key(name),
         IndicatorValue::Url(host, path) => url_key(host, path),
         IndicatorValue::File(hash) => file_key(hash).unwrap_or_default(),
     }
@@ -164,7 +164,7 @@ impl IndicatorSet {
     }
 
     /// Returns the list name and metadata of every entry for `key` that is valid at time `at`.
-    pub(crate) fn metadata_ids(
+    pub(crate) fn lookup(
         &self,
         key: u64,
         at: Timestamp,
@@ -173,9 +173,8 @@ impl IndicatorSet {
         let may_exist = self.filter[word] & bits == bits;
         let first = if may_exist { self.keys.partition_point(|n| *n < key) } else { self.len() };
         let matching = self.keys[first..].iter().take_while(move |n| **n == key);
-        let entries = matching
-            .zip(&self.metadata_ids[first..])
-            .map(move |(_, entries)| &self.metadata[*entries as usize]);
+        let ids = matching.zip(&self.metadata_ids[first..]);
+        let entries = ids.map(move |(_, id)| &self.metadata[*id as usize]);
         let is_valid = move |metadata: &IndicatorMetadata| {
             metadata.from.is_none_or(|from| from <= at)
                 && metadata.until.is_none_or(|until| at < until)

@@ -61,7 +61,6 @@ enum SightingKind {
     Executed,
     /// A host responded to a connection.
     Connected,
-    /// A URL was requested.
     Requested,
     /// A file was seen in transit or written.
     File,
@@ -69,7 +68,6 @@ enum SightingKind {
     Logon,
     /// A connection was attempted, with no recorded response.
     Attempted,
-    /// A name was looked up.
     Lookup,
     /// A DNS response contained the address or name.
     Resolved,
@@ -116,7 +114,7 @@ impl SightingKind {
 }
 
 struct Sighting<'s> {
-    sighting_kind: SightingKind,
+    kind: SightingKind,
     key: u64,
     value: String,
     list: &'s Text,
@@ -131,8 +129,10 @@ impl IndicatorSet {
             return Default::default();
         }
         let mut scanner = Scanner { set: self, event, sightings: Vec::new() };
-        scanner.scan_endpoints();
-        scanner.scan_body();
+        let reached =
+            if has_response(event) { SightingKind::Connected } else { SightingKind::Attempted };
+        scanner.scan_endpoints(reached);
+        scanner.scan_body(reached);
         for (name, value) in &event.extra {
             scanner.scan_field(name, value, 0);
         }
@@ -152,22 +152,18 @@ fn hits(mut sightings: Vec<Sighting<'_>>) -> (Vec<RuleHit>, usize) {
             |t: Conjunction| groups[&(sighting.list, t.group)].len() >= usize::from(t.size);
         sighting.metadata.together.is_none_or(is_complete)
     });
-    sightings.sort_by(|a, b| {
-        (a.sighting_kind, a.list, &a.value).cmp(&(b.sighting_kind, b.list, &b.value))
-    });
+    sightings.sort_by(|a, b| (a.kind, a.list, &a.value).cmp(&(b.kind, b.list, &b.value)));
     let mut reported = BTreeSet::new();
     sightings.retain(|sighting| reported.insert((sighting.list.clone(), sighting.key)));
-    (
-        sightings.iter().take(MAX_HITS).map(Sighting::hit).collect(),
-        sightings.len().saturating_sub(MAX_HITS),
-    )
+    let hits = sightings.iter().take(MAX_HITS).map(Sighting::hit).collect();
+    (hits, sightings.len().saturating_sub(MAX_HITS))
 }
 
 impl Sighting<'_> {
     fn hit(&self) -> RuleHit {
         let severity = match self.metadata.confidence {
-            Some(confidence) if confidence < LOW_CONFIDENCE => lower(self.sighting_kind.severity()),
-            _ => self.sighting_kind.severity(),
+            Some(confidence) if confidence < LOW_CONFIDENCE => lower(self.kind.severity()),
+            _ => self.kind.severity(),
         };
         let shown = &self.value[..self.value.floor_char_boundary(MAX_TITLE_VALUE_BYTES)];
         let ellipsis = if shown.len() < self.value.len() { "…" } else { "" };
@@ -181,10 +177,9 @@ impl Sighting<'_> {
         }
         RuleHit {
             id: format!("{RULE_ID_PREFIX}{}", self.list).into(),
-            title: format!("{} {shown}{ellipsis} ({})", self.sighting_kind.title(), self.list)
-                .into(),
+            title: format!("{} {shown}{ellipsis} ({})", self.kind.title(), self.list).into(),
             severity,
-            technique: self.sighting_kind.technique().map(Text::from),
+            technique: self.kind.technique().map(Text::from),
             fields,
             correlation: false,
         }
@@ -203,61 +198,60 @@ struct Scanner<'s> {
 }
 
 impl Scanner<'_> {
-    fn add(&mut self, sighting_kind: SightingKind, key: u64, value: impl Fn() -> String) -> bool {
+    fn add(&mut self, kind: SightingKind, key: u64, value: impl Fn() -> String) -> bool {
         let (set, before) = (self.set, self.sightings.len());
-        for (list, metadata) in set.metadata_ids(key, self.event.time) {
-            self.sightings.push(Sighting { sighting_kind, key, value: value(), list, metadata });
+        for (list, metadata) in set.lookup(key, self.event.time) {
+            self.sightings.push(Sighting { kind, key, value: value(), list, metadata });
         }
         self.sightings.len() > before
     }
 
-    fn address(&mut self, sighting_kind: SightingKind, address: IpAddr) {
+    fn address(&mut self, kind: SightingKind, address: IpAddr) {
         let host = Host::Ip(address);
         // Lists contain no internal addresses, and the event's endpoints have already been checked.
         let ends = || self.event.src.iter().chain(&self.event.dst).any(|end| end.host == host);
-        if host.is_internal() || (sighting_kind == SightingKind::Mentioned && ends()) {
+        if host.is_internal() || (kind == SightingKind::Mentioned && ends()) {
             return;
         }
         let set = self.set;
         for (key, net) in set.nets(address) {
-            self.add(sighting_kind, key, || crate::IndicatorValue::Net(net.trunc()).to_string());
+            self.add(kind, key, || crate::IndicatorValue::Net(net.trunc()).to_string());
         }
     }
 
-    fn name(&mut self, sighting_kind: SightingKind, name: &str) {
+    fn name(&mut self, kind: SightingKind, name: &str) {
         let name = name.trim_end_matches('.');
         for_each_domain_key(name.as_bytes(), |key, from| {
-            self.add(sighting_kind, key, || name[from..].to_ascii_lowercase());
+            self.add(kind, key, || name[from..].to_ascii_lowercase());
         });
     }
 
-    fn host(&mut self, sighting_kind: SightingKind, host: &str) {
+    fn host(&mut self, kind: SightingKind, host: &str) {
         match Host::parse(host) {
-            Host::Ip(address) => self.address(sighting_kind, address),
-            Host::Name(name) => self.name(sighting_kind, &name),
+            Host::Ip(address) => self.address(kind, address),
+            Host::Name(name) => self.name(kind, &name),
         }
     }
 
-    fn file(&mut self, sighting_kind: SightingKind, hash: &str) {
+    fn file(&mut self, kind: SightingKind, hash: &str) {
         if let Some(key) = file_key(hash) {
-            self.add(sighting_kind, key, || hash.to_ascii_lowercase());
+            self.add(kind, key, || hash.to_ascii_lowercase());
         }
     }
 
     /// Looks up a URL without its scheme, first with and then without its query.
-    fn url(&mut self, sighting_kind: SightingKind, host: &str, path: &str) {
+    fn url(&mut self, kind: SightingKind, host: &str, path: &str) {
         let shown = |path: &str| format!("http://{}{path}", host.to_ascii_lowercase());
-        if !self.add(sighting_kind, url_key(host, path), || shown(path))
+        if !self.add(kind, url_key(host, path), || shown(path))
             && let Some((path, _)) = path.split_once('?')
         {
-            self.add(sighting_kind, url_key(host, path), || shown(path));
+            self.add(kind, url_key(host, path), || shown(path));
         }
     }
 
-    fn scan_endpoints(&mut self) {
+    /// `reached` is the kind of sighting for the destination.
+    fn scan_endpoints(&mut self, reached: SightingKind) {
         let event = self.event;
-        let reached =
-            if has_response(event) { SightingKind::Connected } else { SightingKind::Attempted };
         let inbound = match &event.body {
             Body::Authentication(a)
                 if a.outcome == AuthOutcome::Success && a.activity != AuthActivity::Logoff =>
@@ -266,36 +260,24 @@ impl Scanner<'_> {
             }
             _ => SightingKind::Inbound,
         };
-        for (end, sighting_kind) in [(&event.src, inbound), (&event.dst, reached)] {
+        for (end, kind) in [(&event.src, inbound), (&event.dst, reached)] {
             match end.as_ref().map(|end| &end.host) {
-                Some(Host::Ip(address)) => self.address(sighting_kind, *address),
-                Some(Host::Name(name)) if name.contains('.') => self.name(sighting_kind, name),
+                Some(Host::Ip(address)) => self.address(kind, *address),
+                Some(Host::Name(name)) if name.contains('.') => self.name(kind, name),
                 _ => {}
             }
         }
     }
 
-    fn scan_body(&mut self) {
+    fn scan_body(&mut self, reached: SightingKind) {
         let event = self.event;
         match &event.body {
             Body::Dns(dns) => {
                 dns.query.iter().for_each(|query| self.name(SightingKind::Lookup, query));
                 dns.answers.iter().for_each(|answer| self.host(SightingKind::Resolved, answer));
             }
-            Body::Tls(tls) => {
-                let sighting_kind = if has_response(event) {
-                    SightingKind::Connected
-                } else {
-                    SightingKind::Attempted
-                };
-                tls.server_name.iter().for_each(|name| self.name(sighting_kind, name));
-            }
+            Body::Tls(tls) => tls.server_name.iter().for_each(|name| self.name(reached, name)),
             Body::Http(http) => {
-                let sighting_kind = if has_response(event) {
-                    SightingKind::Connected
-                } else {
-                    SightingKind::Attempted
-                };
                 let uri = http.uri.as_deref().unwrap_or("/");
                 // Proxy requests contain the absolute URL.
                 let (within, path) = match uri.split_once("://") {
@@ -308,7 +290,7 @@ impl Scanner<'_> {
                 let server = || event.dst.as_ref().map(|dst| dst.host.to_string());
                 let host = within.or(http.host.as_deref()).map(without_port);
                 if let Some(host) = host {
-                    self.host(sighting_kind, host);
+                    self.host(reached, host);
                     self.url(SightingKind::Requested, host, path);
                 } else if let Some(host) = server() {
                     self.url(SightingKind::Requested, &host, path);
@@ -346,9 +328,7 @@ impl Scanner<'_> {
             return self.file(file(), text);
         }
         let known = |all: &[(&str, SightingKind)]| {
-            all.iter()
-                .find(|(known, _)| known.eq_ignore_ascii_case(name))
-                .map(|(_, sighting_kind)| *sighting_kind)
+            all.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, kind)| *kind)
         };
         if name.eq_ignore_ascii_case("hashes") {
             // Sysmon format: `SHA1=..,MD5=..,SHA256=..,IMPHASH=..`. IMPHASH is not a file hash.
@@ -357,10 +337,10 @@ impl Scanner<'_> {
             let file = file();
             return hashes.for_each(|(_, hash)| self.file(file, hash));
         }
-        if let Some(sighting_kind) = known(&HOST_FIELDS) {
-            self.host(sighting_kind, text);
-        } else if let Some(sighting_kind) = known(&TEXT_FIELDS) {
-            self.scan_words(sighting_kind, text);
+        if let Some(kind) = known(&HOST_FIELDS) {
+            self.host(kind, text);
+        } else if let Some(kind) = known(&TEXT_FIELDS) {
+            self.scan_words(kind, text);
         } else if is_address(name)
             && let Some(address) = address(text)
         {
@@ -369,15 +349,15 @@ impl Scanner<'_> {
     }
 
     /// Scans free text for URLs and addresses.
-    fn scan_words(&mut self, sighting_kind: SightingKind, text: &str) {
+    fn scan_words(&mut self, kind: SightingKind, text: &str) {
         let outside = |c: char| !(c.is_ascii_alphanumeric() || "-._~:/?#[]@!$&+=%".contains(c));
         for word in text.split(outside).filter(|word| word.len() >= 7) {
             if let Some((_, rest)) = word.split_once("://") {
                 let (host, path) = split_url(rest);
-                self.host(sighting_kind, host);
-                self.url(sighting_kind, host, path);
+                self.host(kind, host);
+                self.url(kind, host, path);
             } else if let Some(address) = address(without_port(word.trim_matches('.'))) {
-                self.address(sighting_kind, address);
+                self.address(kind, address);
             }
         }
     }

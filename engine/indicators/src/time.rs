@@ -9,15 +9,12 @@ pub fn parse(text: &str) -> Option<Timestamp> {
     let text = text.trim().trim_end_matches("UTC").trim_end();
     if let Ok(seconds) = text.parse::<i64>() {
         // Small numbers, such as a bare year, are not timestamps.
-        return (seconds > 100_000_000).then(|| seconds.checked_mul(1_000_000))?.map(at);
+        let micros = seconds.checked_mul(1_000_000).filter(|_| seconds > 100_000_000);
+        return micros.map(Timestamp::from_micros);
     }
     let instant = text.parse::<jiff::Timestamp>().ok();
     let utc = || Offset::UTC.to_timestamp(text.parse::<DateTime>().ok()?).ok();
-    instant.or_else(utc).map(|time| at(time.as_microsecond()))
-}
-
-const fn at(micros: i64) -> Timestamp {
-    Timestamp::from_micros(micros)
+    instant.or_else(utc).map(|time| Timestamp::from_micros(time.as_microsecond()))
 }
 
 #[cfg(test)]

@@ -33,7 +33,6 @@ pub enum IndicatorKind {
 }
 
 impl IndicatorKind {
-    /// Returns the display name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Addresses => "addresses",
@@ -45,14 +44,11 @@ impl IndicatorKind {
 }
 
 /// The reason for rejecting a well-formed indicator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejection {
-    /// The address is private or reserved.
     Private,
     /// The network covers too much of the internet.
-    #[serde(rename = "Vast")]
     TooBroad,
-    /// The address is a public DNS resolver.
     Resolver,
     /// The hash is that of the empty file, which exists on every system.
     EmptyFile,
@@ -241,10 +237,8 @@ impl IndicatorValue {
             }
             Self::Domain(_) => None,
             Self::Url(host, _) => {
-                let address = parse_ip(host).map(IpNet::from).map(Self::Net);
-                address
-                    .and_then(|a| a.rejection())
-                    .filter(|rejection| *rejection == Rejection::Private)
+                let address = Self::Net(parse_ip(host)?.into());
+                address.rejection().filter(|rejection| *rejection == Rejection::Private)
             }
             Self::File(hash) => {
                 EMPTY_FILES.contains(&hash.as_str()).then_some(Rejection::EmptyFile)

@@ -64,8 +64,7 @@ fn normalize_quotes(text: &str) -> Cow<'_, str> {
 
 /// Detects the table layout, or returns `None` if `text` is not a table.
 pub(crate) fn detect(text: &str) -> Option<TableLayout> {
-    let normalized = normalize_quotes(text);
-    let text = &*normalized;
+    let text = &*normalize_quotes(text);
     DELIMITERS.into_iter().find_map(|delimiter| {
         let sample: Vec<StringRecord> =
             rows(text, delimiter).take(SAMPLE_ROWS).map(|(_, row)| row).collect();
@@ -114,15 +113,13 @@ fn infer_layout(
         .filter_map(|column| Some((column, kind(column)?)))
         .collect();
     let first = value_columns.first()?.0;
-    let values = match position(&VALUE_COLUMNS)
-        .filter(|at| value_columns.iter().any(|(column, _)| column == at))
-    {
+    let is_value_column = |at: &usize| value_columns.iter().any(|(column, _)| column == at);
+    let first_and_hashes = value_columns
+        .iter()
+        .filter(|(column, kind)| *column == first || *kind == IndicatorKind::Files);
+    let values = match position(&VALUE_COLUMNS).filter(is_value_column) {
         Some(column) => vec![column],
-        None => value_columns
-            .iter()
-            .filter(|(column, kind)| *column == first || *kind == IndicatorKind::Files)
-            .map(|(column, _)| *column)
-            .collect(),
+        None => first_and_hashes.map(|(column, _)| *column).collect(),
     };
     Some(TableLayout {
         delimiter,
@@ -141,8 +138,7 @@ fn infer_layout(
 
 impl TableLayout {
     pub fn read(&self, text: &str, collector: &mut Collector<'_>) {
-        let normalized = normalize_quotes(text);
-        let text = &*normalized;
+        let text = &*normalize_quotes(text);
         for (line, row) in rows(text, self.delimiter).skip(usize::from(self.header)) {
             let cell = |column: Option<usize>| column.and_then(|c| row.get(c)).unwrap_or_default();
             let location = format_args!("line {line}");
@@ -151,13 +147,12 @@ impl TableLayout {
                 collector.skip(reason::NOT_FOR_DETECTION, location, first);
                 continue;
             }
+            let description = join_non_empty(self.descriptions.iter().map(|c| cell(Some(*c))));
             let metadata = IndicatorMetadata {
                 confidence: cell(self.confidence).parse().ok().filter(|c| *c <= 100),
                 from: time::parse(cell(self.from)),
                 until: time::parse(cell(self.until)),
-                ..IndicatorMetadata::new(&join_non_empty(
-                    self.descriptions.iter().map(|c| cell(Some(*c))),
-                ))
+                ..IndicatorMetadata::new(&description)
             };
             let cells = self.values.iter().map(|column| cell(Some(*column)));
             let filled: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
@@ -165,11 +160,8 @@ impl TableLayout {
                 collector.accept_text(location, value, metadata.clone());
             }
             if filled.is_empty() {
-                collector.skip(
-                    reason::UNREADABLE,
-                    location,
-                    &row.iter().collect::<Vec<_>>().join(","),
-                );
+                let text = row.iter().collect::<Vec<_>>().join(",");
+                collector.skip(reason::UNREADABLE, location, &text);
             }
         }
     }

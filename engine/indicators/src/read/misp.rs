@@ -74,7 +74,6 @@ fn is_flag(flag: &Json, value: bool) -> bool {
 }
 
 impl MispDocument {
-    /// Returns whether the document has any MISP content.
     pub fn is_misp(&self) -> bool {
         self.event.is_some() || self.response.is_some() || self.attributes.is_some()
     }

@@ -41,20 +41,13 @@ pub(crate) fn read(objects: &[StixObject], collector: &mut Collector<'_>) {
             confidence: object.confidence,
             from: object.valid_from.as_deref().and_then(time::parse),
             until: object.valid_until.as_deref().and_then(time::parse),
-            ..IndicatorMetadata::new(&join_non_empty([
-                object.name.as_str(),
-                object.description.as_str(),
-            ]))
+            ..IndicatorMetadata::new(&join_non_empty([&*object.name, &*object.description]))
         };
-        match pattern::parse(pattern) {
-            Err(reason) => collector.skip(reason::PATTERN, &object.id, &reason),
-            Ok(alternatives) => {
-                for (number, alternative) in alternatives.into_iter().enumerate() {
-                    // The group ID must differ from that of every other pattern in any file.
-                    let group = hash_bytes(format!("{}/{number}", object.id).as_bytes()) as u32;
-                    accept_alternative(&object.id, alternative, &metadata, group, collector);
-                }
-            }
+        let alternatives = pattern::parse(pattern).unwrap_or_else(|reason| vec![Err(reason)]);
+        for (number, alternative) in alternatives.into_iter().enumerate() {
+            // The group ID must differ from that of every other pattern in any file.
+            let group = hash_bytes(format!("{}/{number}", object.id).as_bytes()) as u32;
+            accept_alternative(&object.id, alternative, &metadata, group, collector);
         }
     }
 }
