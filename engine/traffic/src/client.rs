@@ -206,8 +206,8 @@ impl Client {
         self.emit_conn(net, at, conn::icmp(id, echoes, answers, rtt));
     }
 
-    /// Emits a query to the internal resolver and returns the time of the response. On a cache miss,
-    /// the resolver's upstream query is emitted too.
+    /// Emits a query to the internal resolver and returns the time of the response. On a cache
+    /// miss, the resolver's upstream query is emitted too.
     pub(super) fn dns(
         &mut self,
         net: &mut Network,
@@ -273,13 +273,8 @@ impl Client {
         let more = [QType::Aaaa, QType::Https][self.rng.below(2)];
         if self.rng.chance(0.45) {
             let alias: Vec<Text> = net.world.sites[site].alias.iter().cloned().collect();
-            self.dns(
-                net,
-                at.plus_secs(2e-4),
-                (name, more),
-                (RCode::NoError, alias, ttl),
-                rtt * 1.05,
-            );
+            let after = at.plus_secs(2e-4);
+            self.dns(net, after, (name, more), (RCode::NoError, alias, ttl), rtt * 1.05);
         }
         insert_bounded(&mut self.names, site, at, at.plus_secs(ttl / self.speedup));
         done

@@ -33,13 +33,8 @@ impl Office {
         let mut t = c.dns(net, at, (find, QType::Srv), (RCode::NoError, vec![dc_name], 600.0), rtt);
         for delay in [0.004, 0.002] {
             let (up, down) = (between(&mut c.rng, 220, 1_700), between(&mut c.rng, 240, 1_800));
-            t = c.complete_tcp(
-                net,
-                t.plus_secs(delay),
-                (dc, 88),
-                "krb_tcp",
-                FlowShape::new(up, down),
-            );
+            let shape = FlowShape::new(up, down);
+            t = c.complete_tcp(net, t.plus_secs(delay), (dc, 88), "krb_tcp", shape);
         }
         let shape = FlowShape { turns: 5, ..FlowShape::new(2_100, 6_900) };
         let t = c.complete_tcp(net, t, (dc, 389), "ldap_tcp", shape);
