@@ -12,7 +12,6 @@ use std::fmt;
 pub struct ActionKey(Text);
 
 impl ActionKey {
-    /// Derives a key by hashing `parts`.
     pub fn from_parts(parts: &[&str]) -> Self {
         let mut hash = blake3::Hasher::new();
         for part in parts {

@@ -41,42 +41,26 @@ use std::fmt;
 /// Maximum length of a reported error: a few lines of program output.
 const MAX_ERROR_BYTES: usize = 400;
 
-/// An I/O operation for the caller to perform.
+/// An I/O operation for the caller to perform. `input` is a program's standard input, and `mutates`
+/// is set if the request modifies the target system.
 #[derive(Clone, PartialEq, Eq)]
 pub enum IoRequest {
     /// Runs a local program without a shell.
-    Program {
-        /// Program name and arguments.
-        argv: Vec<String>,
-        /// Standard input.
-        input: String,
-        /// Whether the request modifies the target system.
-        mutates: bool,
-    },
+    Program { argv: Vec<String>, input: String, mutates: bool },
     /// Sends an HTTP request without following redirects.
     Http {
         method: String,
         url: String,
         headers: Vec<(String, String)>,
         body: Vec<u8>,
-        /// Whether the request modifies the target system.
         mutates: bool,
     },
     /// Runs a shell command on a remote machine.
-    Ssh {
-        login: SshLogin,
-        /// The shell command.
-        line: String,
-        /// Standard input.
-        input: String,
-        /// Whether the request modifies the target system.
-        mutates: bool,
-    },
+    Ssh { login: SshLogin, line: String, input: String, mutates: bool },
 }
 
 impl IoRequest {
-    /// Returns whether the request modifies the target system. A dry run stops before such a
-    /// request.
+    /// A dry run stops before a mutating request.
     pub const fn is_mutating(&self) -> bool {
         match self {
             Self::Program { mutates, .. }
@@ -91,9 +75,7 @@ impl fmt::Display for IoRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Program { argv, .. } => f.write_str(&redact_urls(&host::shell_join(argv))),
-            Self::Http { method, url, .. } => {
-                write!(f, "{method} {}", redact_urls(url))
-            }
+            Self::Http { method, url, .. } => write!(f, "{method} {}", redact_urls(url)),
             Self::Ssh { login, line, .. } => write!(f, "{login}: {}", redact_urls(line)),
         }
     }
@@ -106,23 +88,20 @@ impl fmt::Debug for IoRequest {
 }
 
 /// The result of an [`IoRequest`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub enum IoReply {
-    /// A local or remote program exited.
     Exit {
         code: i32,
-        /// Standard output.
         output: String,
-        /// Standard error.
         errors: String,
     },
-    /// An HTTP server responded.
-    #[serde(rename = "Answer")]
-    Http { status: u16, body: String },
+    Http {
+        status: u16,
+        body: String,
+    },
     /// The request was sent but got no response, so its outcome is unknown.
     Lost(String),
-    /// The request was never sent because the connection or program was unavailable. It had no
-    /// effect.
+    /// The request had no effect, because the connection or program was unavailable.
     Unsent(String),
 }
 
@@ -140,6 +119,11 @@ impl IoReply {
         }
     }
 
+    /// Returns the text of a successful reply, or else its error message.
+    fn output(&self) -> Result<&str, String> {
+        self.error().map_or(Ok(self.text()), Err)
+    }
+
     /// Returns the standard output or the response body.
     pub fn text(&self) -> &str {
         match self {
@@ -150,7 +134,6 @@ impl IoReply {
     }
 }
 
-/// Collapses `text` to one line and truncates it.
 fn one_line(text: &str) -> String {
     let mut words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     words.truncate(words.floor_char_boundary(MAX_ERROR_BYTES));
@@ -172,11 +155,14 @@ pub enum Progress<T> {
 }
 
 impl<T> Progress<T> {
-    /// Maps the success value.
     pub fn map<U>(self, f: impl FnOnce(T) -> U) -> Progress<U> {
+        self.and_then(|value| Progress::Done(f(value)))
+    }
+
+    fn and_then<U>(self, f: impl FnOnce(T) -> Progress<U>) -> Progress<U> {
         match self {
             Self::Request(request) => Progress::Request(request),
-            Self::Done(value) => Progress::Done(f(value)),
+            Self::Done(value) => f(value),
             Self::Failed(reason) => Progress::Failed(reason),
             Self::Unknown(reason) => Progress::Unknown(reason),
         }
@@ -186,11 +172,9 @@ impl<T> Progress<T> {
 /// A change made by an actuator, stored so that exactly this change can be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppliedEffect {
-    /// Key of the action request.
     pub key: ActionKey,
     /// Name of the actuator in the site configuration.
     pub actuator: Text,
-    /// Human-readable description.
     #[serde(rename = "says")]
     pub description: String,
     /// The time at which the actuator reverts the change on its own, even if no node is running.

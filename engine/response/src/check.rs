@@ -54,35 +54,35 @@ pub struct CheckReport {
 }
 
 impl CheckReport {
-    /// Returns the playbook unless there is a [`ProblemLevel::Error`].
     pub fn accepted(self) -> Option<Playbook> {
         let has_error = self.problems.iter().any(|problem| problem.level == ProblemLevel::Error);
         self.playbook.filter(|_| !has_error)
     }
 }
 
-/// A problem whose line and column are not yet resolved.
-struct RawProblem {
-    level: ProblemLevel,
-    pointer: String,
-    text: String,
-}
-
-/// The problems collected during validation.
-#[derive(Default)]
 struct Diagnostics {
-    all: Vec<RawProblem>,
+    /// The level of violations of the standard that do not prevent a run.
+    schema_level: ProblemLevel,
+    /// Their lines and columns are resolved at the end.
+    all: Vec<Problem>,
     /// Indices of the problems that may prevent deserialization.
     fatal: Vec<usize>,
 }
 
 impl Diagnostics {
     fn add(&mut self, level: ProblemLevel, pointer: String, text: impl Into<String>) {
-        self.all.push(RawProblem { level, pointer, text: text.into() });
+        self.all.push(Problem { level, pointer, line: 0, column: 0, text: text.into() });
+    }
+
+    fn error(&mut self, pointer: String, text: impl Into<String>) {
+        self.add(ProblemLevel::Error, pointer, text);
+    }
+
+    fn violation(&mut self, pointer: String, text: impl Into<String>) {
+        self.add(self.schema_level, pointer, text);
     }
 }
 
-/// Builds a JSON pointer from its segments.
 fn pointer(parts: &[&str]) -> String {
     parts.iter().map(|part| format!("/{}", part.replace('~', "~0").replace('/', "~1"))).collect()
 }
@@ -104,27 +104,24 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
         CheckReport { playbook: None, problems: vec![problem] }
     };
     if text.len() > MAX_PLAYBOOK_BYTES {
-        return document_error(
-            1,
-            1,
-            format!("the playbook is larger than {MAX_PLAYBOOK_BYTES} bytes: split it"),
-        );
+        let text = format!("the playbook is larger than {MAX_PLAYBOOK_BYTES} bytes: split it");
+        return document_error(1, 1, text);
     }
     let value: Value = match serde_json::from_str(text) {
         Ok(value) => value,
         Err(e) => return document_error(e.line(), e.column(), format!("this is not JSON: {e}")),
     };
     let positions = Positions::new(text);
-    let mut diagnostics = Diagnostics::default();
+    let mut diagnostics = Diagnostics { schema_level, all: Vec::new(), fatal: Vec::new() };
     for duplicate in positions.duplicates() {
         let text = "this is here twice, and only the last would count: rename or remove one";
-        diagnostics.add(ProblemLevel::Error, duplicate.clone(), text);
+        diagnostics.error(duplicate.clone(), text);
     }
-    schema::check(&value, schema_level, &mut diagnostics);
+    schema::check(&value, &mut diagnostics);
     let playbook = match serde_json::from_value::<Playbook>(value) {
         Ok(playbook) => {
-            flow::check(&playbook, schema_level, &mut diagnostics);
-            contents::check(&playbook, schema_level, &mut diagnostics);
+            flow::check(&playbook, &mut diagnostics);
+            contents::check(&playbook, &mut diagnostics);
             for (id, reason) in unrunnable(&playbook) {
                 diagnostics.add(ProblemLevel::Unrunnable, pointer(&["workflow", &id]), reason);
             }
@@ -136,17 +133,13 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
                 diagnostics.all[fatal].level = ProblemLevel::Error;
             }
             if !diagnostics.all.iter().any(|problem| problem.level == ProblemLevel::Error) {
-                diagnostics.add(
-                    ProblemLevel::Error,
-                    String::new(),
-                    format!("this cannot be read: {e}"),
-                );
+                diagnostics.error(String::new(), format!("this cannot be read: {e}"));
             }
             None
         }
     };
-    let mut problems: Vec<Problem> =
-        diagnostics.all.into_iter().map(|problem| positions.locate(problem)).collect();
+    let mut problems = diagnostics.all;
+    problems.iter_mut().for_each(|p| (p.line, p.column) = positions.locate(&p.pointer));
     problems.sort_by_key(|p| (p.line, p.column, std::cmp::Reverse(p.level)));
     // Retain the most severe problems, so that truncation never hides an error.
     if problems.len() > MAX_PROBLEMS {

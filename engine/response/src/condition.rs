@@ -23,24 +23,18 @@ pub const MAX_DEPTH: usize = 32;
 /// An error from parsing or evaluating a condition.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The condition has a syntax error.
     #[error("at character {at}: {expected}")]
     Syntax {
         /// One-based character position.
         at: usize,
-        /// Description of the expected input.
         expected: &'static str,
     },
-    /// The condition exceeds [`MAX_CONDITION_BYTES`].
     #[error("it is longer than {MAX_CONDITION_BYTES} bytes")]
     TooLong,
-    /// The nesting exceeds [`MAX_DEPTH`].
     #[error("it has more than {MAX_DEPTH} parentheses within each other")]
     TooDeep,
-    /// A variable cannot be used.
     #[error(transparent)]
     Value(#[from] values::Error),
-    /// A regular expression is invalid or cannot be matched in bounded time.
     #[error("{0:?} is no expression that can be matched in bounded time")]
     Expression(String),
     /// An operand of `ISSUBSET` or `ISSUPERSET` is not a network.
@@ -48,7 +42,6 @@ pub enum Error {
     Network(String),
 }
 
-/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Operator {
     Equal,
@@ -87,17 +80,14 @@ pub(crate) enum Expression {
 }
 
 impl Condition {
-    /// Parses a condition.
     pub fn parse(text: &str) -> Result<Self, Error> {
         parse::condition(text).map(Self)
     }
 
-    /// Evaluates the condition with the variables in `scope`.
     pub fn evaluate(&self, scope: &VariableScope<'_>) -> Result<bool, Error> {
         self.0.evaluate(scope)
     }
 
-    /// Returns the names of the referenced variables.
     pub fn variables(&self) -> Vec<&str> {
         let mut found = Vec::new();
         self.0.operands(&mut |operand| found.extend(names(&operand.text)));
@@ -133,18 +123,14 @@ impl Expression {
             }
             Self::Compare(left, operator, right) => {
                 let left = left.resolve(scope)?;
-                let mut all = Vec::new();
-                for operand in right {
-                    all.push(operand.resolve(scope)?);
-                }
-                compare::evaluate(left.as_ref(), *operator, &all)
+                let right: Result<Vec<_>, _> = right.iter().map(|one| one.resolve(scope)).collect();
+                compare::evaluate(left.as_ref(), *operator, &right?)
             }
         }
     }
 }
 
 impl Operand {
-    /// Substitutes the variables. Returns `None` if one of them is unset.
     fn resolve(&self, scope: &VariableScope<'_>) -> Result<Option<ResolvedOperand>, Error> {
         let mut resolved =
             ResolvedOperand { text: String::new(), kind: String::new(), quoted: self.quoted };

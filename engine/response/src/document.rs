@@ -39,7 +39,6 @@ pub struct Playbook {
     /// Modification time, which identifies the version.
     #[serde(with = "moment")]
     pub modified: Timestamp,
-    /// Whether the author has withdrawn the playbook.
     #[serde(default)]
     pub revoked: bool,
     /// Earliest time at which it may be started.
@@ -57,22 +56,17 @@ pub struct Playbook {
     /// Potential business impact of running it, from 1 to 100, or 0 if harmless or unspecified.
     #[serde(default)]
     pub impact: u8,
-    /// Variables visible to all steps.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub playbook_variables: Variables,
-    /// The first step of a run.
     pub workflow_start: Id,
     /// The step that handles otherwise unhandled failures.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub workflow_exception: Option<Id>,
     pub workflow: BTreeMap<Id, Step>,
-    /// The agents that execute commands.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub agent_definitions: BTreeMap<Id, Agent>,
-    /// The targets of commands.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub target_definitions: BTreeMap<Id, Target>,
-    /// Credentials for agents and targets.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub authentication_info_definitions: BTreeMap<Id, Authentication>,
     /// Playbook-level extensions, keyed by definition ID.
@@ -94,10 +88,8 @@ pub struct Variable {
     /// The value as a string, or `None` while unset.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// Whether steps are forbidden to change the value.
     #[serde(default)]
     pub constant: bool,
-    /// Whether the caller supplies the value.
     #[serde(default)]
     pub external: bool,
 }

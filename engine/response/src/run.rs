@@ -9,7 +9,6 @@
 //! to the enclosing step and finally to the playbook, which runs its `workflow_exception`. A
 //! stopped run undoes its effects in reverse order.
 
-mod accessors;
 mod approval;
 mod dispatch;
 mod interpreter;
@@ -24,15 +23,14 @@ pub use start::{Error, RunParams};
 pub use view::{StepStatus, StepView};
 
 use crate::action_request::{ActionKey, ActionRequest};
-use crate::document::{Id, Playbook, Variables};
+use crate::document::{Id, Playbook, Step, Variables};
 use domain::{Text, Timestamp};
 use interpreter::{StepTask, Transition};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Default timeout of an action, in seconds. Isolating a host through a polled interface takes
-/// minutes.
+/// The default for an action. Isolating a host through a polled interface takes minutes.
 pub const ACTION_TIMEOUT_SECS: f64 = 600.0;
 
 /// Default timeout for a person, in seconds: until the same shift on the next day.
@@ -44,12 +42,11 @@ pub const MAX_WAIT_SECS: f64 = 604_800.0;
 /// Maximum iterations of a loop. A loop that polls every 30 seconds can wait for 50 minutes.
 pub const MAX_ITERATIONS: u32 = 100;
 
-/// Maximum steps per run, counting every loop iteration. The whole run is persisted after each
-/// step.
+/// Steps per run, counting every loop iteration. The whole run is persisted after each step.
 pub const MAX_STEPS: usize = 2_000;
 
 /// An event delivered to a run.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RunInput {
     /// An action was executed and verified.
     Done {
@@ -61,14 +58,13 @@ pub enum RunInput {
     },
     /// An action failed without effect.
     Failed { key: ActionKey, reason: String },
-    /// The outcome of an action is unknown.
+    /// An action may or may not have taken effect.
     Unknown { key: ActionKey, reason: String },
     /// A user answered a question.
     Answered { key: ActionKey, by: Text, answer: UserAnswer },
     /// An action's effect was undone.
     Undone { key: ActionKey },
-    /// An action's effect could not be undone.
-    #[serde(rename = "Stays")]
+    /// An action's effect remains.
     UndoFailed { key: ActionKey, reason: String },
     /// The requested wake-up time has been reached.
     Woken,
@@ -79,18 +75,13 @@ pub enum RunInput {
 }
 
 /// An instruction from a run to its caller.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum RunEffect {
-    /// Execute an action.
-    #[serde(rename = "Do")]
     Execute(ActionRequest),
-    /// Ask a user.
     Ask(Question),
-    /// Undo an action.
     Undo(Undo),
     /// Deliver [`RunInput::Woken`] at this time. Replaces any earlier wake-up time.
     WakeAt(Timestamp),
-    /// The run has ended.
     Ended(RunOutcome),
 }
 
@@ -151,39 +142,31 @@ impl Run {
     /// Applies an input and returns the resulting effects. Stale or duplicate inputs are ignored.
     pub fn step(&mut self, now: Timestamp, input: RunInput) -> Vec<RunEffect> {
         let mut effects = Vec::new();
-        let restarted = input == RunInput::Restarted;
-        let before = self.outcome().filter(|_| !restarted).cloned();
-        if restarted {
-            self.wake = None;
-        }
-        let transitions = match input {
-            RunInput::Done { key, output } => self.on_done(now, &key, &output, &mut effects),
-            RunInput::Failed { key, reason } => self.on_failed(now, &key, reason),
+        let before = self.outcome().filter(|_| input != RunInput::Restarted).cloned();
+        let mut transitions = Vec::new();
+        match input {
+            RunInput::Done { key, output } => {
+                transitions = self.on_done(now, &key, &output, &mut effects);
+            }
+            RunInput::Failed { key, reason } => transitions = self.on_failed(now, &key, reason),
             RunInput::Answered { key, by, answer } => {
-                self.on_answer(now, &key, by, answer, &mut effects)
+                transitions = self.on_answer(now, &key, by, answer, &mut effects);
             }
-            other => {
-                match other {
-                    RunInput::Unknown { key, reason } => {
-                        self.on_unknown(now, &key, reason, &mut effects)
-                    }
-                    RunInput::Undone { key } => self.on_undone(now, &key, None),
-                    RunInput::UndoFailed { key, reason } => self.on_undone(now, &key, Some(reason)),
-                    RunInput::Stopped { by } => self.stop(now, by),
-                    RunInput::Restarted => {
-                        self.resume(now);
-                        effects = self.pending_effects();
-                    }
-                    _ => {}
-                }
-                Vec::new()
+            RunInput::Unknown { key, reason } => self.on_unknown(now, &key, reason, &mut effects),
+            RunInput::Undone { key } => self.on_undone(now, &key, None),
+            RunInput::UndoFailed { key, reason } => self.on_undone(now, &key, Some(reason)),
+            RunInput::Stopped { by } => self.stop(now, by),
+            RunInput::Restarted => {
+                self.wake = None;
+                self.resume(now);
+                effects = self.pending_effects();
             }
-        };
+            RunInput::Woken => {}
+        }
         self.advance(now, transitions, before.as_ref(), &mut effects);
         effects
     }
 
-    /// Advances the run until it must wait for an input.
     fn advance(
         &mut self,
         now: Timestamp,
@@ -208,7 +191,6 @@ impl Run {
         &self.id
     }
 
-    /// Returns the outcome if the run has ended.
     pub const fn outcome(&self) -> Option<&RunOutcome> {
         match &self.state {
             RunState::Ended(outcome) => Some(outcome),
@@ -216,12 +198,10 @@ impl Run {
         }
     }
 
-    /// Returns the top-level playbook and all playbooks that it calls.
     pub fn playbooks(&self) -> impl Iterator<Item = &Playbook> {
         self.playbooks.values().map(Arc::as_ref)
     }
 
-    /// Returns the current variables of the top-level playbook.
     pub fn variables(&self) -> &Variables {
         &self.scopes[0].variables
     }
@@ -229,6 +209,21 @@ impl Run {
     /// Returns all issued actions and their statuses, in issue order.
     pub fn actions(&self) -> &[IssuedAction] {
         &self.actions
+    }
+
+    /// Returns whether the run was stopped and is rolling back.
+    pub const fn is_stopping(&self) -> bool {
+        matches!(self.state, RunState::Stopping { .. })
+    }
+
+    /// Returns the next wake-up time.
+    pub const fn wake(&self) -> Option<Timestamp> {
+        self.wake
+    }
+
+    /// Looks up a step by playbook ID and step ID.
+    pub fn find_step(&self, playbook: &str, step: &str) -> Option<&Step> {
+        self.playbooks().find(|one| one.id == playbook)?.workflow.get(step)
     }
 
     fn schedule_wake(&mut self, effects: &mut Vec<RunEffect>) {

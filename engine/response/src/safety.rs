@@ -11,6 +11,7 @@ mod entry;
 mod tests;
 mod url;
 
+pub(crate) use address::{format_net, is_single, overlaps};
 pub use budget::EffectBudget;
 pub use entry::ProtectedEntry;
 pub(crate) use entry::is_host_name;
@@ -38,12 +39,9 @@ const SYSTEM_ACCOUNTS: [&str; 10] = [
 
 /// A resource that an effect would lock, isolate or block. This is not the recipient of the
 /// request: a gateway may be instructed to block others while being protected itself.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AffectedResource {
-    /// A single address.
     Address(IpAddr),
-    /// All addresses of a network.
     Network(IpNet),
     /// An account: `anna`, `CORP\anna`, `anna@corp.example` or a Windows SID.
     Account(Text),
@@ -53,14 +51,23 @@ pub enum AffectedResource {
     Url(Text),
 }
 
+impl AffectedResource {
+    fn protected_by(&self, list: &str, entry: impl ToString) -> PolicyViolation {
+        let (resource, entry) = (self.to_string(), entry.to_string());
+        PolicyViolation::Protected { resource, list: list.into(), entry }
+    }
+
+    fn reserved_as(&self, entry: impl ToString, description: &str) -> PolicyViolation {
+        let (resource, entry) = (self.to_string(), entry.to_string());
+        PolicyViolation::Never { resource, entry, description: description.into() }
+    }
+}
+
 impl fmt::Display for AffectedResource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Address(address) => write!(f, "{address}"),
-            Self::Network(network) if network.prefix_len() == network.max_prefix_len() => {
-                write!(f, "{}", network.addr())
-            }
-            Self::Network(network) => write!(f, "{network}"),
+            Self::Network(network) => f.write_str(&format_net(*network)),
             Self::Account(text) => write!(f, "account {text:?}"),
             Self::Host(text) => write!(f, "host {text:?}"),
             Self::Url(text) => write!(f, "{text:?}"),
@@ -78,12 +85,9 @@ pub struct SafetyPolicy {
     pub operators: Vec<ProtectedEntry>,
     /// The cluster's nodes and their dependencies, such as the mail server for notifications.
     pub nodes: Vec<ProtectedEntry>,
-    /// Gateways and routers.
     pub gateways: Vec<ProtectedEntry>,
-    /// Proxies, load balancers and mail relays, whose addresses appear in logs in place of the
-    /// clients'.
+    /// Proxies, load balancers and mail relays, which appear in logs in place of their clients.
     pub proxies: Vec<ProtectedEntry>,
-    /// DNS resolvers.
     pub resolvers: Vec<ProtectedEntry>,
     /// Machines that execute responses. If these were blocked, they could not receive an undo.
     /// Configured actuators are added automatically.
@@ -128,51 +132,26 @@ impl Default for SafetyPolicy {
 }
 
 /// The reason that the safety policy forbids an action.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PolicyViolation {
-    /// The resource is on one of the site's protected lists.
     #[error("{resource} is protected: `{list}` of the safety policy has {entry}")]
-    Protected {
-        /// The affected resource.
-        #[serde(rename = "touch")]
-        resource: String,
-        /// Name of the policy list.
-        list: String,
-        /// The matching entry.
-        entry: String,
-    },
+    Protected { resource: String, list: String, entry: String },
     /// The resource is reserved or essential to every system.
     #[error("{resource} is never touched: {entry} is {description}")]
     Never {
-        /// The affected resource.
-        #[serde(rename = "touch")]
         resource: String,
         /// The matching built-in network or name.
         entry: String,
-        /// Description of that entry.
-        #[serde(rename = "what")]
         description: String,
     },
-    /// The network is larger than a response may affect.
     #[error("{network} is too large: `{field}` of the safety policy allows /{prefix} and smaller")]
-    TooLarge {
-        network: IpNet,
-        /// Name of the policy setting.
-        field: String,
-        prefix: u8,
-    },
-    /// The affected resource cannot be determined.
+    TooLarge { network: IpNet, field: String, prefix: u8 },
     #[error("{0} is neither a name nor an address, so it cannot be told what would be reached")]
     Unclear(String),
-    /// The hourly effect budget is exhausted.
     #[error(
         "{effects} effects in the last hour are all that `{field}` of the safety policy allows"
     )]
-    Spent {
-        effects: u32,
-        /// Name of the policy setting.
-        field: String,
-    },
+    Spent { effects: u32, field: String },
 }
 
 impl SafetyPolicy {
@@ -189,11 +168,10 @@ impl SafetyPolicy {
             AffectedResource::Network(network) => self.check_network(resource, *network),
             AffectedResource::Account(name) => self.check_account(resource, name),
             AffectedResource::Host(name) => self.check_host(resource, name),
-            AffectedResource::Url(text) => {
-                let host = url::host(text)
-                    .ok_or_else(|| PolicyViolation::Unclear(resource.to_string()))?;
-                self.check_host(resource, host)
-            }
+            AffectedResource::Url(text) => match url::host(text) {
+                Some(host) => self.check_host(resource, host),
+                None => Err(PolicyViolation::Unclear(resource.to_string())),
+            },
         }
     }
 
@@ -203,7 +181,6 @@ impl SafetyPolicy {
         self.lists().into_iter().flat_map(|(_, entries)| entries).filter_map(ProtectedEntry::name)
     }
 
-    /// Returns the address and host lists with their field names.
     fn lists(&self) -> [(&'static str, &[ProtectedEntry]); 7] {
         [
             ("operators", &self.operators),
@@ -216,7 +193,6 @@ impl SafetyPolicy {
         ]
     }
 
-    /// Fails if any list entry satisfies `is_match`.
     fn check_lists(
         &self,
         resource: &AffectedResource,
@@ -224,17 +200,12 @@ impl SafetyPolicy {
     ) -> Result<(), PolicyViolation> {
         for (list, entries) in self.lists() {
             if let Some(entry) = entries.iter().find(|entry| is_match(entry)) {
-                return Err(PolicyViolation::Protected {
-                    resource: resource.to_string(),
-                    list: list.to_owned(),
-                    entry: entry.to_string(),
-                });
+                return Err(resource.protected_by(list, entry));
             }
         }
         Ok(())
     }
 
-    /// Checks that `network` is within the size limit.
     pub(crate) fn check_size(&self, network: IpNet) -> Result<(), PolicyViolation> {
         let (field, prefix) = match network {
             IpNet::V4(_) => ("ipv4_prefix", self.ipv4_prefix),
@@ -259,11 +230,7 @@ impl SafetyPolicy {
         for network in address::aliases(network) {
             self.check_size(network)?;
             if let Some((entry, description)) = address::find_reserved(network) {
-                return Err(PolicyViolation::Never {
-                    resource: resource.to_string(),
-                    entry: entry.to_string(),
-                    description: description.to_owned(),
-                });
+                return Err(resource.reserved_as(entry, description));
             }
             self.check_lists(resource, |entry| entry.overlaps(network))?;
         }
@@ -279,11 +246,7 @@ impl SafetyPolicy {
             return Err(PolicyViolation::Unclear(resource.to_string()));
         }
         if entry::is_same_host(name, "localhost") {
-            return Err(PolicyViolation::Never {
-                resource: resource.to_string(),
-                entry: "localhost".to_owned(),
-                description: "the machine itself".to_owned(),
-            });
+            return Err(resource.reserved_as("localhost", "the machine itself"));
         }
         self.check_lists(resource, |entry| entry.is_host(name))
     }
@@ -303,21 +266,13 @@ impl SafetyPolicy {
             entry == name.to_lowercase() || entry == bare || bare_account(&entry) == bare
         };
         if let Some(entry) = self.accounts.iter().find(|entry| matches(entry)) {
-            return Err(PolicyViolation::Protected {
-                resource: resource.to_string(),
-                list: "accounts".to_owned(),
-                entry: entry.to_string(),
-            });
+            return Err(resource.protected_by("accounts", entry));
         }
         if self.lockable.iter().any(matches) {
             return Ok(());
         }
         if SYSTEM_ACCOUNTS.contains(&bare.as_str()) || is_system_sid(&bare) {
-            return Err(PolicyViolation::Never {
-                resource: resource.to_string(),
-                entry: bare,
-                description: "an account that every system needs".to_owned(),
-            });
+            return Err(resource.reserved_as(bare, "an account that every system needs"));
         }
         // Locking a domain machine account would cut off that machine.
         bare.strip_suffix('$')
@@ -331,8 +286,7 @@ fn bare_account(name: &str) -> String {
     local.split('@').next().unwrap_or_default().trim().to_lowercase()
 }
 
-/// Returns whether a lowercase SID belongs to a system service, the built-in administrator or
-/// `krbtgt`.
+/// Returns whether a lowercase SID is a system service, the built-in administrator or `krbtgt`.
 fn is_system_sid(name: &str) -> bool {
     let is_domain = name.starts_with("s-1-5-21-");
     matches!(name, "s-1-5-18" | "s-1-5-19" | "s-1-5-20")

@@ -60,7 +60,6 @@ impl Criticality {
         }
     }
 
-    /// Returns the highest impact that an eligible playbook may have.
     pub const fn max_impact(self) -> u8 {
         match self {
             Self::Low => 100,
@@ -91,20 +90,17 @@ pub struct ResponseCase {
 }
 
 /// A playbook with its ranking result.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct RankedPlaybook {
-    /// The playbook ID.
     pub playbook: String,
     /// The estimate, or the reason that the playbook is ineligible.
     pub odds: Result<PlaybookEstimate, String>,
 }
 
 /// The expected performance of a playbook.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PlaybookEstimate {
-    /// Probability of success.
     pub chance: SuccessEstimate,
-    /// Expected duration.
     pub duration: DurationEstimate,
     /// Success probability minus costs. Playbooks are ranked by this value.
     pub value: f64,
@@ -131,11 +127,8 @@ pub fn rank(
         let (playbook, claims) = (&candidate.playbook, &candidate.claims);
         let chance = experience.chance(playbook, case, claims.success, now);
         let duration = experience.duration(playbook, claims.minutes);
-        PlaybookEstimate {
-            chance,
-            duration,
-            value: chance.mean - cost(case, candidate, duration.median),
-        }
+        let value = chance.mean - cost(case, candidate, duration.median);
+        PlaybookEstimate { chance, duration, value }
     };
     let mut all: Vec<RankedPlaybook> = candidates
         .iter()

@@ -16,7 +16,6 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 /// is persisted after each step.
 pub const MAX_VALUE_BYTES: usize = 64 << 10;
 
-/// The CACAO variable types.
 pub const VARIABLE_TYPES: [&str; 15] = [
     "bool",
     "dictionary",
@@ -38,30 +37,22 @@ pub const VARIABLE_TYPES: [&str; 15] = [
 /// The reason that a value cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The variable is not declared in this scope.
     #[error("variable {0} is not declared here")]
     Undeclared(String),
-    /// The variable is declared but unset.
     #[error("variable {0} has no value yet")]
     Unset(String),
-    /// The variable's type is not one of [`VARIABLE_TYPES`].
     #[error("variable {0} has the unknown type {1}")]
     UnknownType(String, String),
-    /// The value does not match the variable's type.
     #[error("the value of {0} is no {1}")]
     TypeMismatch(String, String),
-    /// The value exceeds [`MAX_VALUE_BYTES`].
     #[error("the value of {0} is longer than {MAX_VALUE_BYTES} bytes")]
     TooLong(String),
-    /// The value cannot be escaped safely in its context.
     #[error("the value of {0} cannot stand in this command: {1}")]
     Unsafe(String, &'static str),
-    /// A base64 property is malformed.
     #[error("{0} is not base64")]
     Base64(&'static str),
 }
 
-/// Checks that `text` is a valid value of type `kind` for the variable `name`.
 pub fn validate(name: &str, kind: &str, text: &str) -> Result<(), Error> {
     let hex = |digits: usize| {
         let all = text.bytes().all(|b| b.is_ascii_hexdigit());
@@ -115,12 +106,10 @@ pub fn validate(name: &str, kind: &str, text: &str) -> Result<(), Error> {
 pub struct VariableScope<'a>(pub Vec<&'a Variables>);
 
 impl<'a> VariableScope<'a> {
-    /// Returns the innermost variable called `name`.
     pub fn get(&self, name: &str) -> Option<&'a Variable> {
         self.0.iter().find_map(|variables| variables.get(name))
     }
 
-    /// Returns the variable and its value, or an error if it is undeclared or unset.
     fn require(&self, name: &str) -> Result<(&'a Variable, &'a str), Error> {
         let variable = self.get(name).ok_or_else(|| Error::Undeclared(name.into()))?;
         let value = variable.value.as_deref().ok_or_else(|| Error::Unset(name.into()))?;
@@ -131,7 +120,6 @@ impl<'a> VariableScope<'a> {
 /// A segment of a template string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Segment<'a> {
-    /// Literal text.
     Text(&'a str),
     /// A reference to the named variable.
     Value(&'a str),
@@ -166,7 +154,6 @@ pub fn segments(text: &str) -> Vec<Segment<'_>> {
     segments
 }
 
-/// Returns the names of the variables that a template references.
 pub fn names(text: &str) -> impl Iterator<Item = &str> {
     segments(text).into_iter().filter_map(|segment| match segment {
         Segment::Value(name) => Some(name),

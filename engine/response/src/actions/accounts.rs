@@ -8,7 +8,7 @@
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
-use super::task::{ActuatorDriver, Attempt, Operation};
+use super::task::{ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
 use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
@@ -22,7 +22,6 @@ const SCRIPT: &str = include_str!("accounts/accounts.sh");
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Accounts {
-    /// The machine that holds the accounts.
     pub place: ExecutionHost,
     /// Command prefix for running the shell as root, such as `["sudo", "-n"]`. May be empty.
     pub program: Vec<String>,
@@ -43,7 +42,7 @@ impl ActuatorDriver for Accounts {
         self.place.endpoint()
     }
 
-    fn plan(&self, command: &OpenC2Command, _: u32) -> Result<Arc<dyn Operation>, &'static str> {
+    fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {
         match (command.action, &command.subject) {
             (OpenC2Action::Deny, OpenC2Target::Account(account)) => {
                 Ok(Arc::new(LockAccount { accounts: self.clone(), account: account.clone() }))
@@ -53,7 +52,6 @@ impl ActuatorDriver for Accounts {
     }
 }
 
-/// Locks an account until it is undone.
 struct LockAccount {
     accounts: Accounts,
     account: String,
@@ -70,13 +68,8 @@ impl Operation for LockAccount {
         locked.map(|()| attempt.effect(description, UndoToken::Keyed))
     }
 
-    fn undo(
-        &self,
-        key: &ActionKey,
-        _: Option<&UndoToken>,
-        replies: &[IoReply],
-    ) -> Option<Progress<()>> {
-        Some(self.accounts.unlock(key, &self.account, replies))
+    fn undo(&self, attempt: &UndoAttempt<'_>, replies: &[IoReply]) -> Option<Progress<()>> {
+        Some(self.accounts.unlock(attempt.key, &self.account, replies))
     }
 
     fn describe(&self, actuator: &str) -> String {
@@ -84,7 +77,6 @@ impl Operation for LockAccount {
     }
 }
 
-/// The observed state of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct LockState {
     /// The action request owns a lock on the account, which may not be applied yet.
@@ -98,8 +90,7 @@ impl Accounts {
         reconcile(&reconciler, &self.place.classify_replies(replies))
     }
 
-    /// Releases the lock of one action request. Releasing the last lock restores the account's
-    /// original state.
+    /// Releases one action request's lock. The last release restores the original state.
     pub fn unlock(&self, key: &ActionKey, account: &str, replies: &[IoReply]) -> Progress<()> {
         let reconciler = Lock { accounts: self, key, account, should_lock: false };
         reconcile(&reconciler, &self.place.classify_replies(replies))
@@ -113,15 +104,10 @@ impl Accounts {
 }
 
 fn parse_state(reply: &IoReply) -> Result<LockState, String> {
-    if let Some(reason) = reply.error() {
-        return Err(reason);
-    }
-    match reply.text().split_whitespace().collect::<Vec<_>>()[..] {
-        [owner, state] => {
-            Ok(LockState { is_owner: owner == "owner", is_locked: state == "locked" })
-        }
-        _ => Err("the machine did not say how the account is".to_owned()),
-    }
+    let [owner, state] = reply.output()?.split_whitespace().collect::<Vec<_>>()[..] else {
+        return Err("the machine did not say how the account is".to_owned());
+    };
+    Ok(LockState { is_owner: owner == "owner", is_locked: state == "locked" })
 }
 
 struct Lock<'a> {
@@ -141,11 +127,8 @@ impl Reconciler<LockState, ()> for Lock<'_> {
     }
 
     fn outcome(&self, observed: &LockState) -> Option<()> {
-        let is_done = if self.should_lock {
-            observed.is_owner && observed.is_locked
-        } else {
-            !observed.is_owner
-        };
+        let LockState { is_owner, is_locked } = *observed;
+        let is_done = if self.should_lock { is_owner && is_locked } else { !is_owner };
         is_done.then_some(())
     }
 

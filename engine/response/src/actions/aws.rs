@@ -15,11 +15,11 @@ pub(super) use instance::is_id;
 
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
-use super::task::{ActuatorDriver, Attempt, Operation};
-use super::traffic::{Traffic, format_net};
+use super::task::{ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
+use super::traffic::Traffic;
 use super::{AppliedEffect, IoReply, Progress, UndoToken};
 use crate::action_request::ActionKey;
-use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use session::Ec2Session;
@@ -63,7 +63,6 @@ impl Default for Aws {
     }
 }
 
-/// A change to apply in a VPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum VpcChange {
     /// Makes `group` the only security group of an instance, identified by ID, name or address.
@@ -97,7 +96,7 @@ impl ActuatorDriver for Aws {
         self.endpoint.as_deref().map(Endpoint::Url)
     }
 
-    fn plan(&self, command: &OpenC2Command, _: u32) -> Result<Arc<dyn Operation>, &'static str> {
+    fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {
         if command.seconds.is_some() {
             return Err(
                 "let anything lapse: leave out `duration` and `stop_time`, and undo the run",
@@ -122,7 +121,6 @@ impl ActuatorDriver for Aws {
     }
 }
 
-/// Applies a VPC change until it is undone.
 struct VpcOperation {
     aws: Aws,
     change: VpcChange,
@@ -147,13 +145,8 @@ impl Operation for VpcOperation {
         })
     }
 
-    fn undo(
-        &self,
-        key: &ActionKey,
-        _: Option<&UndoToken>,
-        replies: &[IoReply],
-    ) -> Option<Progress<()>> {
-        Some(self.aws.undo(key, &self.change, replies))
+    fn undo(&self, attempt: &UndoAttempt<'_>, replies: &[IoReply]) -> Option<Progress<()>> {
+        Some(self.aws.undo(attempt.key, &self.change, replies))
     }
 
     fn describe(&self, actuator: &str) -> String {

@@ -6,19 +6,18 @@
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
-use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation};
-use super::traffic::{Traffic, format_net};
+use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
+use super::traffic::Traffic;
 use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::document::Secret;
-use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net, is_single};
 use domain::Timestamp;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
-/// The origin recorded on CrowdSec decisions.
 const ORIGIN: &str = "watchfire";
 
 /// The user agent. CrowdSec reports a wrong password unless it has the form `name/version`.
@@ -30,7 +29,6 @@ const USER_AGENT: &str = concat!("watchfire/", env!("CARGO_PKG_VERSION"));
 pub struct Crowdsec {
     /// URL of the local API, such as `https://crowdsec.example:8080`.
     pub url: String,
-    /// Name of the machine account.
     pub machine: String,
     pub password: Secret,
 }
@@ -40,11 +38,7 @@ impl ActuatorDriver for Crowdsec {
         Some(Endpoint::Url(&self.url))
     }
 
-    fn plan(
-        &self,
-        command: &OpenC2Command,
-        seconds: u32,
-    ) -> Result<Arc<dyn Operation>, &'static str> {
+    fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult {
         let OpenC2Target::Traffic(Traffic::Network(network)) = command.subject else {
             return Err("act on anything but networks");
         };
@@ -56,7 +50,6 @@ impl ActuatorDriver for Crowdsec {
     }
 }
 
-/// Bans a network for a limited time.
 struct Ban {
     server: Crowdsec,
     network: IpNet,
@@ -80,13 +73,8 @@ impl Operation for Ban {
         })
     }
 
-    fn undo(
-        &self,
-        key: &ActionKey,
-        _: Option<&UndoToken>,
-        replies: &[IoReply],
-    ) -> Option<Progress<()>> {
-        Some(self.server.undo(key, replies))
+    fn undo(&self, attempt: &UndoAttempt<'_>, replies: &[IoReply]) -> Option<Progress<()>> {
+        Some(self.server.undo(attempt.key, replies))
     }
 
     fn describe(&self, actuator: &str) -> String {
@@ -131,15 +119,13 @@ impl Crowdsec {
         replies: &[IoReply],
     ) -> Progress<u32> {
         self.with_token(replies, |token, replies| {
-            let reconciler = Put { server: self, token, key, network, seconds, now };
-            reconcile(&reconciler, replies)
+            reconcile(&Put { server: self, token, key, network, seconds, now }, replies)
         })
     }
 
-    /// Deletes the decision of an action request.
     pub fn undo(&self, key: &ActionKey, replies: &[IoReply]) -> Progress<()> {
         let filter = by_key(key);
-        self.remove(filter.clone(), filter, replies)
+        self.remove(&filter, &filter, replies)
     }
 
     /// Deletes all of Watchfire's decisions about an address or network.
@@ -147,14 +133,12 @@ impl Crowdsec {
         let value = format!("value={}&origin={ORIGIN}", escape(&format_net(network)));
         let scope = scope(network);
         // The two endpoints use different names for the same filter.
-        self.remove(format!("{value}&scope={scope}"), format!("{value}&scopes={scope}"), replies)
+        self.remove(&format!("{value}&scope={scope}"), &format!("{value}&scopes={scope}"), replies)
     }
 
-    fn remove(&self, found: String, deleted: String, replies: &[IoReply]) -> Progress<()> {
+    fn remove(&self, find_filter: &str, delete_filter: &str, replies: &[IoReply]) -> Progress<()> {
         self.with_token(replies, |token, replies| {
-            let reconciler =
-                Remove { server: self, token, find_filter: &found, delete_filter: &deleted };
-            reconcile(&reconciler, replies)
+            reconcile(&Remove { server: self, token, find_filter, delete_filter }, replies)
         })
     }
 
@@ -166,19 +150,12 @@ impl Crowdsec {
     ) -> Progress<T> {
         let Some((first, rest)) = replies.split_first() else {
             let credentials = json!({ "machine_id": self.machine, "password": self.password.0 });
-            return Progress::Request(self.request(
-                "POST",
-                "watchers/login",
-                None,
-                Some(&credentials),
-                false,
-            ));
+            let login = self.request("POST", "watchers/login", None, Some(&credentials), false);
+            return Progress::Request(login);
         };
         if let Some(reason) = first.error() {
-            return Progress::Failed(format!(
-                "CrowdSec does not let {} in: {reason}",
-                self.machine
-            ));
+            let machine = &self.machine;
+            return Progress::Failed(format!("CrowdSec does not let {machine} in: {reason}"));
         }
         let body: Value = serde_json::from_str(first.text()).unwrap_or_default();
         match body["token"].as_str() {
@@ -213,7 +190,6 @@ impl Crowdsec {
     }
 }
 
-/// Returns the scenario name for an action key.
 fn scenario(key: &ActionKey) -> String {
     format!("{ORIGIN}/{key}")
 }
@@ -222,9 +198,8 @@ fn by_key(key: &ActionKey) -> String {
     format!("scenario={}", escape(&scenario(key)))
 }
 
-/// Returns the CrowdSec scope for a single address or a range.
 fn scope(network: IpNet) -> &'static str {
-    if network.prefix_len() == network.max_prefix_len() { "Ip" } else { "Range" }
+    if is_single(network) { "Ip" } else { "Range" }
 }
 
 /// Percent-encodes an address or key for a query string.
@@ -233,12 +208,8 @@ fn escape(text: &str) -> String {
 }
 
 impl Decisions {
-    /// Parses the active decisions from a list of alerts.
     fn read(reply: &IoReply) -> Result<Self, String> {
-        if let Some(reason) = reply.error() {
-            return Err(reason);
-        }
-        let alerts: Option<Vec<Value>> = serde_json::from_str(reply.text())
+        let alerts: Option<Vec<Value>> = serde_json::from_str(reply.output()?)
             .map_err(|error| format!("the answer of CrowdSec is no list of alerts: {error}"))?;
         let alerts = alerts.unwrap_or_default();
         let decisions = alerts.iter().filter_map(|alert| alert["decisions"].as_array()).flatten();
@@ -253,10 +224,7 @@ impl Decisions {
 
 /// Parses a Go duration such as `59m48.25s`, `-25.5ms` or `1h0m0s` into seconds.
 fn parse_duration(duration: &str) -> Option<f64> {
-    let (sign, mut rest) = match duration.strip_prefix('-') {
-        Some(rest) => (-1.0, rest),
-        None => (1.0, duration),
-    };
+    let (sign, mut rest) = duration.strip_prefix('-').map_or((1.0, duration), |rest| (-1.0, rest));
     let mut sum = 0.0;
     while !rest.is_empty() {
         let unit = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;

@@ -11,7 +11,6 @@ use domain::{Text, Timestamp};
 /// The mode in which an action request is executed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExecutionMode {
-    /// The first attempt.
     First,
     /// A repeat after an interrupted attempt, which may already have taken effect.
     Retry,
@@ -26,7 +25,6 @@ pub enum ExecutionStep {
     Request(IoRequest),
     /// The action was applied and verified.
     Done(Vec<AppliedEffect>),
-    /// The action was undone.
     Undone,
     /// The changes that a dry run would have made.
     Planned(Vec<IoRequest>),
@@ -46,17 +44,12 @@ pub struct ActionExecution {
     done: usize,
     effects: Vec<AppliedEffect>,
     planned: Vec<IoRequest>,
-    /// Replies received for the current task.
     replies: Vec<IoReply>,
     /// `Some` while undoing. The inner value is the failure that caused a rollback.
     undoing: Option<Option<String>>,
 }
 
 impl ActionExecution {
-    /// Prepares to execute an action request from a playbook run.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] if no actuator can execute it.
     pub fn new(
         playbook: &str,
         action: &ActionRequest,
@@ -76,11 +69,7 @@ impl ActionExecution {
         })
     }
 
-    /// Prepares to undo an action request. `effects` is empty if the outcome of the original
-    /// attempt is unknown.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] if no actuator can undo it.
+    /// Prepares an undo. `effects` is empty if the outcome of the original attempt is unknown.
     pub fn undo(
         playbook: &str,
         action: &ActionRequest,
@@ -93,7 +82,6 @@ impl ActionExecution {
         Ok(Self { effects, done, undoing: Some(None), ..execution })
     }
 
-    /// Advances the execution with the reply to the previous request, if there was one.
     pub fn step(
         &mut self,
         reply: Option<IoReply>,
@@ -191,7 +179,6 @@ impl ActionExecution {
         self.replies.clear();
     }
 
-    /// Prefixes `reason` with the current actuator's name if there are several.
     fn with_actuator_name(&self, reason: String) -> String {
         match self.tasks.get(self.done) {
             Some(task) if self.tasks.len() > 1 => format!("{}: {reason}", task.actuator()),

@@ -24,12 +24,10 @@ fn is_connect_failure(errors: &str) -> bool {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SshLogin {
-    /// Host name or IP address.
     pub host: String,
     /// Defaults to 22.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
-    /// The remote user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// Path of the private key file.
@@ -51,10 +49,8 @@ impl SshLogin {
     /// Returns the OpenSSH arguments that run `line` remotely. The client never prompts for a
     /// password and connects only to hosts with known keys.
     pub fn argv(&self, line: &str) -> Vec<String> {
-        let mut argv: Vec<String> =
-            ["ssh", "-T", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes"]
-                .map(String::from)
-                .into();
+        let program = ["ssh", "-T", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes"];
+        let mut argv = Vec::from(program.map(String::from));
         let options = [
             ("-p", self.port.map(|port| port.to_string())),
             ("-l", self.user.clone()),
@@ -90,15 +86,12 @@ impl<'a> Endpoint<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ExecutionHost {
-    /// The node's own machine.
     #[default]
     Here,
-    /// A remote machine, reached over SSH.
     Ssh(SshLogin),
 }
 
 impl ExecutionHost {
-    /// Returns the request that runs a program on this machine.
     pub fn run(&self, argv: Vec<String>, input: String, mutates: bool) -> IoRequest {
         match self {
             Self::Here => IoRequest::Program { argv, input, mutates },
@@ -108,7 +101,6 @@ impl ExecutionHost {
         }
     }
 
-    /// Returns the machine as an endpoint if it is remote.
     pub(super) const fn endpoint(&self) -> Option<Endpoint<'_>> {
         match self {
             Self::Here => None,
@@ -137,7 +129,6 @@ pub(super) fn shell_join(argv: &[String]) -> String {
     argv.iter().map(|argument| shell_quote(argument)).collect::<Vec<_>>().join(" ")
 }
 
-/// Quotes one argument for a POSIX shell.
 pub fn shell_quote(text: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=@%+,".contains(c);
     if !text.is_empty() && text.chars().all(plain) {

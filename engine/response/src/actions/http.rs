@@ -4,7 +4,7 @@
 //! can undo its effects. A request that may already have been sent is repeated only if its method
 //! is idempotent.
 
-use super::task::{Attempt, Operation};
+use super::task::{Attempt, Operation, UndoAttempt};
 use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken, redact_urls};
 use crate::action_request::ActionKey;
 use crate::document::{Http, Target};
@@ -14,10 +14,8 @@ use base64::engine::general_purpose::STANDARD;
 use std::fmt;
 use std::net::Ipv6Addr;
 
-/// Methods without side effects.
 const SAFE_METHODS: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
 
-/// Mutating methods that are idempotent.
 const IDEMPOTENT_METHODS: [&str; 2] = ["PUT", "DELETE"];
 
 /// Ports that imply plain HTTP, as in other playbook engines.
@@ -28,7 +26,6 @@ const PLAIN_PORTS: [u16; 2] = [80, 8080];
 pub struct HttpCall {
     /// Uppercase method name.
     pub method: String,
-    /// Absolute URL.
     pub url: String,
     pub headers: Vec<(String, String)>,
     pub body: Vec<u8>,
@@ -45,9 +42,6 @@ impl HttpCall {
     /// Builds the request for a command and the agent or target `server`. Mutating requests carry
     /// the action key as an idempotency key. JSON bodies get `json_type` as their content type
     /// unless the playbook sets one.
-    ///
-    /// # Errors
-    /// Returns a message if the request is invalid.
     pub fn new(
         http: &Http,
         server: &Target,
@@ -69,8 +63,8 @@ impl HttpCall {
         for (name, values) in &http.headers {
             call.headers.extend(values.iter().map(|value| (name.clone(), value.clone())));
         }
-        if let Some((name, value)) = authorization(server)? {
-            call.set_default_header(name, value);
+        if let Some(value) = authorization(server)? {
+            call.set_default_header("authorization", value);
         }
         if matches!(call.body.first(), Some(b'{' | b'[')) {
             call.set_default_header("content-type", json_type.to_owned());
@@ -85,14 +79,12 @@ impl HttpCall {
         Ok(call)
     }
 
-    /// Adds a header unless the playbook has set it.
     fn set_default_header(&mut self, name: &str, value: String) {
         if !self.headers.iter().any(|(other, _)| other.eq_ignore_ascii_case(name)) {
             self.headers.push((name.to_owned(), value));
         }
     }
 
-    /// Returns whether the method may have side effects.
     pub fn is_mutating(&self) -> bool {
         !SAFE_METHODS.contains(&self.method.as_str())
     }
@@ -115,8 +107,7 @@ impl HttpCall {
         parts.fold(redact_urls(error), |error, part| error.replace(part, "…"))
     }
 
-    /// Sends the request and returns the response body. If `is_retry` is set, it may have been sent
-    /// before.
+    /// Returns the response body. If `is_retry` is set, the request may have been sent before.
     pub fn send(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
         let is_idempotent =
             !self.is_mutating() || IDEMPOTENT_METHODS.contains(&self.method.as_str());
@@ -152,7 +143,7 @@ impl Operation for HttpCall {
         })
     }
 
-    fn undo(&self, _: &ActionKey, _: Option<&UndoToken>, _: &[IoReply]) -> Option<Progress<()>> {
+    fn undo(&self, _: &UndoAttempt<'_>, _: &[IoReply]) -> Option<Progress<()>> {
         (!self.is_mutating()).then_some(Progress::Done(()))
     }
 
@@ -184,8 +175,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
     }
     let prefix = prefix.trim_end_matches('/');
     validate_url(match path {
-        // Some playbooks put the path only in the target's address, and others repeat it in the
-        // command.
+        // Some playbooks put the path only in the address; others repeat it in the command.
         "/" => base,
         path if path.starts_with(prefix) => format!("{origin}{path}"),
         path => format!("{origin}{prefix}{path}"),
@@ -202,20 +192,16 @@ fn validate_url(url: String) -> Result<String, String> {
     }
 }
 
-/// Returns the scheme, host and port for a server that has no URL.
 fn origin(server: &Target) -> Result<Option<String>, String> {
     let Some(host) = host(server)? else { return Ok(None) };
     let host = if host.parse::<Ipv6Addr>().is_ok() { format!("[{host}]") } else { host };
     let port = port(server)?;
     let scheme =
         if port.is_some_and(|port| PLAIN_PORTS.contains(&port)) { "http" } else { "https" };
-    Ok(Some(match port {
-        Some(port) => format!("{scheme}://{host}:{port}"),
-        None => format!("{scheme}://{host}"),
-    }))
+    let port = port.map(|port| format!(":{port}")).unwrap_or_default();
+    Ok(Some(format!("{scheme}://{host}{port}")))
 }
 
-/// Returns the server's host name or IP address.
 pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     let kinds = ["dname", "ipv4", "ipv6"];
     let Some(host) = kinds.into_iter().find_map(|kind| server.addresses(kind).next()) else {
@@ -227,14 +213,12 @@ pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     }
 }
 
-/// Returns the server's port, if it is specified.
 pub(super) fn port(server: &Target) -> Result<Option<u16>, String> {
     let port = server.port.as_deref().filter(|port| !port.is_empty());
     port.map(|port| port.parse().map_err(|_| format!("{port:?} is no port"))).transpose()
 }
 
-/// Returns the `Authorization` header for the server's credentials.
-fn authorization(server: &Target) -> Result<Option<(&'static str, String)>, String> {
+fn authorization(server: &Target) -> Result<Option<String>, String> {
     let Some(auth) = &server.authentication else { return Ok(None) };
     let value = match (&auth.token, &auth.username, &auth.password) {
         (Some(token), ..) => format!("Bearer {}", token.0),
@@ -243,7 +227,7 @@ fn authorization(server: &Target) -> Result<Option<(&'static str, String)>, Stri
         }
         _ => return Err(format!("{} has neither a token nor a password", auth.kind)),
     };
-    Ok(Some(("authorization", value)))
+    Ok(Some(value))
 }
 
 #[cfg(test)]

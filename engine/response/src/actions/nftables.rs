@@ -13,7 +13,7 @@ mod tests;
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
-use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation};
+use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
 use super::traffic::{FirewallRule, FirewallVerdict};
 use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
@@ -27,7 +27,6 @@ use table::Table;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Nftables {
-    /// The machine that runs the firewall.
     pub place: ExecutionHost,
     /// The program and its leading arguments, such as `["sudo", "-n", "nft"]`.
     pub program: Vec<String>,
@@ -48,31 +47,22 @@ impl ActuatorDriver for Nftables {
         self.place.endpoint()
     }
 
-    fn plan(
-        &self,
-        command: &OpenC2Command,
-        seconds: u32,
-    ) -> Result<Arc<dyn Operation>, &'static str> {
+    fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult {
         let OpenC2Target::Traffic(traffic) = &command.subject else {
             return Err("act on anything but networks and connections");
         };
         let rule = |verdict| FirewallRule { verdict, traffic: traffic.clone() };
         let add = |verdict| AddRule { firewall: self.clone(), rule: rule(verdict), seconds };
+        let remove = |verdict| RemoveRule { firewall: self.clone(), rule: rule(verdict) };
         match command.action {
             OpenC2Action::Deny => Ok(Arc::new(add(FirewallVerdict::Deny))),
             OpenC2Action::Allow => Ok(Arc::new(add(FirewallVerdict::Allow))),
-            OpenC2Action::Delete => Ok(Arc::new(RemoveRule {
-                firewall: self.clone(),
-                rule: rule(FirewallVerdict::Deny),
-            })),
-            OpenC2Action::Contain | OpenC2Action::Query | OpenC2Action::Other => {
-                Err("do anything but deny, allow and delete")
-            }
+            OpenC2Action::Delete => Ok(Arc::new(remove(FirewallVerdict::Deny))),
+            _ => Err("do anything but deny, allow and delete"),
         }
     }
 }
 
-/// Enforces a rule for a limited time.
 pub(super) struct AddRule {
     firewall: Nftables,
     rule: FirewallRule,
@@ -96,13 +86,8 @@ impl Operation for AddRule {
         })
     }
 
-    fn undo(
-        &self,
-        key: &ActionKey,
-        _: Option<&UndoToken>,
-        replies: &[IoReply],
-    ) -> Option<Progress<()>> {
-        Some(self.firewall.remove(Some(key), &self.rule, replies))
+    fn undo(&self, attempt: &UndoAttempt<'_>, replies: &[IoReply]) -> Option<Progress<()>> {
+        Some(self.firewall.remove(Some(attempt.key), &self.rule, replies))
     }
 
     fn describe(&self, actuator: &str) -> String {
@@ -141,14 +126,11 @@ impl Nftables {
         seconds: u32,
         replies: &[IoReply],
     ) -> Progress<u32> {
-        reconcile(
-            &Put { firewall: self, key, rule, seconds },
-            &self.place.classify_replies(replies),
-        )
+        let replies = self.place.classify_replies(replies);
+        reconcile(&Put { firewall: self, key, rule, seconds }, &replies)
     }
 
-    /// Removes the rule for `key`, or for all owners if `key` is `None`. Other owners' rules stay
-    /// in force.
+    /// Removes the rule for the owner `key` only, or for all owners if `key` is `None`.
     pub fn remove(
         &self,
         key: Option<&ActionKey>,
@@ -193,12 +175,9 @@ impl Reconciler<Table, u32> for Put<'_> {
     }
 
     fn change(&self, observed: &Table) -> Result<IoRequest, String> {
-        let change = Change {
-            rule: self.rule,
-            removed: observed.owners_of(self.rule, Some(self.key)),
-            added: Some((self.key, self.seconds)),
-        };
-        Ok(self.firewall.change(observed, &change))
+        let removed = observed.owners_of(self.rule, Some(self.key));
+        let added = Some((self.key, self.seconds));
+        Ok(self.firewall.change(observed, &Change { rule: self.rule, removed, added }))
     }
 
     fn has_conflict(&self, before: &Table, after: &Table) -> bool {

@@ -1,10 +1,9 @@
 //! OpenC2 commands: parses them for the built-in actuators and sends them to external ones.
 
 use super::http::HttpCall;
-use super::task::{Attempt, Operation};
+use super::task::{Attempt, Operation, UndoAttempt};
 use super::traffic::{Connection, FirewallVerdict, Protocol, Traffic};
 use super::{AppliedEffect, IoReply, Progress, UndoToken, aws};
-use crate::action_request::ActionKey;
 use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use domain::Timestamp;
 use ipnet::IpNet;
@@ -31,13 +30,10 @@ pub struct OpenC2Command {
 pub enum OpenC2Action {
     /// Blocks or locks the subject.
     Deny,
-    /// Permits the subject.
     Allow,
     /// Removes a denial.
     Delete,
-    /// Isolates the subject.
     Contain,
-    /// Retrieves information.
     Query,
     /// An action that no built-in actuator supports.
     Other,
@@ -50,11 +46,9 @@ pub enum OpenC2Target {
     Account(String),
     /// A host, a domain or a URL.
     Resource(AffectedResource),
-    /// An EC2 instance.
     Instance {
         /// The instance ID, such as `i-0123456789abcdef0`.
         id: String,
-        /// The host name, if specified.
         name: Option<String>,
     },
     /// A rule number or any other target.
@@ -67,10 +61,6 @@ fn command(message: &Value) -> &Value {
 }
 
 impl OpenC2Command {
-    /// Parses the body of a request.
-    ///
-    /// # Errors
-    /// Returns a message if the body is not a valid command or has an invalid target.
     pub fn parse(content: &str, now: Timestamp) -> Result<Self, String> {
         let message: Value = serde_json::from_str(content)
             .map_err(|error| format!("the command of OpenC2 is no JSON: {error}"))?;
@@ -84,12 +74,9 @@ impl OpenC2Command {
                 "query" | "scan" | "locate" | "investigate" => OpenC2Action::Query,
                 _ => OpenC2Action::Other,
             };
-        let targets = command["target"].as_object();
-        let Some((kind, target)) =
-            targets.filter(|all| all.len() == 1).and_then(|t| t.iter().next())
-        else {
-            return Err("the command of OpenC2 does not have one target".to_owned());
-        };
+        let targets = command["target"].as_object().filter(|all| all.len() == 1);
+        let target = targets.and_then(|all| all.iter().next());
+        let (kind, target) = target.ok_or("the command of OpenC2 does not have one target")?;
         Ok(Self { action, subject: subject(kind, target)?, seconds: seconds(command, now)? })
     }
 }
@@ -126,7 +113,6 @@ fn subject(kind: &str, target: &Value) -> Result<OpenC2Target, String> {
     })
 }
 
-/// Parses a network or a single address.
 fn network(text: &str) -> Option<IpNet> {
     let address = text.parse::<IpAddr>().map(IpNet::from).ok();
     address.or_else(|| text.parse().ok()).map(|network| network.trunc())
@@ -177,7 +163,6 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     Ok(Some(u32::try_from(millis.saturating_add(999) / 1_000).unwrap_or(u32::MAX)))
 }
 
-/// Sends a command to an external actuator.
 pub(super) struct OpenC2Call {
     pub call: HttpCall,
     pub command: OpenC2Command,
@@ -185,8 +170,7 @@ pub(super) struct OpenC2Call {
 
 impl Operation for OpenC2Call {
     fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
-        let check_host =
-            |name: &String| policy.check(&AffectedResource::Host(name.as_str().into()));
+        let check_host = |name: &String| policy.check(&AffectedResource::Host(name.into()));
         match (self.command.action, &self.command.subject) {
             (OpenC2Action::Delete | OpenC2Action::Query, _) | (_, OpenC2Target::Other) => Ok(()),
             (OpenC2Action::Allow, OpenC2Target::Traffic(traffic)) => {
@@ -212,13 +196,8 @@ impl Operation for OpenC2Call {
         })
     }
 
-    fn undo(
-        &self,
-        _: &ActionKey,
-        token: Option<&UndoToken>,
-        replies: &[IoReply],
-    ) -> Option<Progress<()>> {
-        let UndoToken::Rule { profile, number } = token? else { return None };
+    fn undo(&self, attempt: &UndoAttempt<'_>, replies: &[IoReply]) -> Option<Progress<()>> {
+        let UndoToken::Rule { profile, number } = attempt.token? else { return None };
         Some(undo(&self.call, profile, *number, replies))
     }
 
@@ -231,34 +210,27 @@ impl Operation for OpenC2Call {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenC2Outcome {
     pub undo_token: UndoToken,
-    /// The full response body.
     pub output: String,
 }
 
-/// Sends a command to an external actuator.
 pub fn send(call: &HttpCall, is_retry: bool, replies: &[IoReply]) -> Progress<OpenC2Outcome> {
-    let output = match call.send(is_retry, replies) {
-        Progress::Done(output) => output,
-        Progress::Request(request) => return Progress::Request(request),
-        Progress::Failed(reason) => return Progress::Failed(reason),
-        Progress::Unknown(reason) => return Progress::Unknown(reason),
-    };
+    call.send(is_retry, replies).and_then(parse_outcome)
+}
+
+fn parse_outcome(output: String) -> Progress<OpenC2Outcome> {
     let response = response(&output);
     // The HTTP status covers only the transport. The OpenC2 status covers the command.
     match response["status"].as_u64() {
         Some(200..=299) | None => {}
         Some(102) => return Progress::Unknown("the actuator is still at it".to_owned()),
         Some(status) => {
-            let text = response["status_text"].as_str().unwrap_or_default();
-            return Progress::Failed(format!(
-                "status {status} of OpenC2: {}",
-                super::one_line(text)
-            ));
+            let text = super::one_line(response["status_text"].as_str().unwrap_or_default());
+            return Progress::Failed(format!("status {status} of OpenC2: {text}"));
         }
     }
-    let number = |profile: &&str| response["results"][*profile]["rule_number"].as_u64();
-    let rule = NUMBERED_PROFILES.iter().find_map(|profile| {
-        number(profile).map(|number| UndoToken::Rule { profile: (*profile).to_owned(), number })
+    let rule = NUMBERED_PROFILES.into_iter().find_map(|profile| {
+        let number = response["results"][profile]["rule_number"].as_u64()?;
+        Some(UndoToken::Rule { profile: profile.to_owned(), number })
     });
     Progress::Done(OpenC2Outcome { undo_token: rule.unwrap_or(UndoToken::Irreversible), output })
 }
@@ -266,13 +238,9 @@ pub fn send(call: &HttpCall, is_retry: bool, replies: &[IoReply]) -> Progress<Op
 /// Parses a response, unwrapping the message envelope used by later versions.
 fn response(text: &str) -> Value {
     let mut message: Value = serde_json::from_str(text).unwrap_or_default();
-    match message.pointer_mut("/body/openc2/response") {
-        Some(response) => response.take(),
-        None => message,
-    }
+    message.pointer_mut("/body/openc2/response").map(Value::take).unwrap_or(message)
 }
 
-/// Deletes a rule that a command created.
 pub fn undo(call: &HttpCall, profile: &str, number: u64, replies: &[IoReply]) -> Progress<()> {
     // Only an OpenC2 404 shows that the rule is gone. An HTTP 404 could also be a wrong URL.
     if replies.first().is_some_and(|reply| response(reply.text())["status"] == 404) {

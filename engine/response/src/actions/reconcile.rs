@@ -1,28 +1,17 @@
-//! The reconciliation loop shared by most actuators: read the state, change it if necessary, and
-//! read it again.
+//! The loop shared by most actuators: read the state, change it if necessary, and read it again.
 
 use super::{IoReply, IoRequest, Progress};
 
-/// Maximum attempts for a change that conflicts with concurrent ones. This many nodes may act at
-/// once.
+/// Attempts for a change that conflicts with concurrent ones. This many nodes may act at once.
 const MAX_ATTEMPTS: usize = 8;
 
-/// A desired state and the requests that reach it. `S` is the observed state, and `T` is the
-/// result.
+/// A desired state and the requests that reach it, with the observed state `S` and result `T`.
 pub(super) trait Reconciler<S, T> {
-    /// Returns the request that reads the current state.
     fn read_request(&self) -> IoRequest;
-    /// Parses the reply to that request.
-    ///
-    /// # Errors
-    /// Returns a message if the state cannot be determined.
     fn read(&self, reply: &IoReply) -> Result<S, String>;
     /// Returns the result if `observed` is the desired state.
     fn outcome(&self, observed: &S) -> Option<T>;
     /// Returns the request that establishes the desired state.
-    ///
-    /// # Errors
-    /// Returns a message if that is impossible.
     fn change(&self, observed: &S) -> Result<IoRequest, String>;
     /// Returns whether a concurrent change occurred, which makes a rejected change worth retrying.
     fn has_conflict(&self, _before: &S, _after: &S) -> bool {
@@ -50,19 +39,14 @@ pub(super) fn reconcile<S, T>(
     if let [.., before, change] = earlier {
         let conflicted =
             reconciler.read(before).is_ok_and(|before| reconciler.has_conflict(&before, &observed));
-        match (change, change.error()) {
-            (IoReply::Lost(reason), _) => {
-                return Progress::Unknown(format!("no answer, and it is not there yet: {reason}"));
-            }
-            (_, None) => {
-                return Progress::Failed(
-                    "the actuator says that it is done, and it is not".to_owned(),
-                );
-            }
-            (_, Some(reason)) if !conflicted || earlier.len() / 2 >= MAX_ATTEMPTS => {
-                return Progress::Failed(reason);
-            }
-            (_, Some(_)) => {}
+        if let IoReply::Lost(reason) = change {
+            return Progress::Unknown(format!("no answer, and it is not there yet: {reason}"));
+        }
+        let Some(reason) = change.error() else {
+            return Progress::Failed("the actuator says that it is done, and it is not".into());
+        };
+        if !conflicted || earlier.len() / 2 >= MAX_ATTEMPTS {
+            return Progress::Failed(reason);
         }
     }
     reconciler.change(&observed).map_or_else(Progress::Failed, Progress::Request)

@@ -15,41 +15,28 @@ use std::sync::Arc;
 /// The agent type that stands for all of a site's actuators in a category.
 const CATEGORY: &str = "security-category";
 
-/// Content type of an OpenC2 command.
 const OPENC2: &str = "application/openc2+json;version=1.0";
 
 /// The reason that an action request cannot be executed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The command is a manual step.
     #[error("a person does it")]
     Manual,
     /// The command type can be loaded and displayed, but not run.
     #[error("commands of the type {0} cannot be run")]
     UnsupportedCommand(String),
-    /// Local shell commands are disabled.
     #[error("`bash` is off in the configuration of responses")]
     BashDisabled,
-    /// No actuator is configured for the agent.
     #[error("no actuator is configured for {0}")]
     NoActuator(String),
-    /// The actuator does not support the operation.
     #[error("{actuator} cannot {operation}")]
-    Unsupported {
-        actuator: String,
-        /// The unsupported operation.
-        operation: String,
-    },
-    /// The action request is malformed.
+    Unsupported { actuator: String, operation: &'static str },
     #[error("{0}")]
     Invalid(String),
 }
 
 /// Returns one task per actuator of an action request. Each task has its own effect, and the
 /// request is complete when all of them are.
-///
-/// # Errors
-/// Returns an [`Error`] if the request cannot be executed.
 pub fn tasks(
     request: &ActionRequest,
     site: &SiteConfig,
@@ -81,12 +68,10 @@ pub fn tasks(
                 let seconds = command.seconds.unwrap_or(site.minutes.saturating_mul(60));
                 let seconds = seconds.min(site.longest_minutes.saturating_mul(60));
                 let task = |(name, actuator): (&str, &Actuator)| {
-                    let unsupported = |operation: &str| Error::Unsupported {
-                        actuator: name.to_owned(),
-                        operation: operation.to_owned(),
-                    };
+                    let unsupported =
+                        |operation| Error::Unsupported { actuator: name.into(), operation };
                     let operation = actuator.driver().plan(&command, seconds);
-                    Ok(ActuatorTask::new(request, name, operation.map_err(unsupported)?))
+                    Ok(ActuatorTask::new(&request.key, name, operation.map_err(unsupported)?))
                 };
                 return built_in.into_iter().map(task).collect();
             }
@@ -94,7 +79,7 @@ pub fn tasks(
             Arc::new(OpenC2Call { call, command })
         }
     };
-    Ok(vec![ActuatorTask::new(request, request.command.kind(), operation)])
+    Ok(vec![ActuatorTask::new(&request.key, request.command.kind(), operation)])
 }
 
 /// Returns the named built-in actuators for an agent. The result is empty for an external actuator.

@@ -53,9 +53,6 @@ impl SiteConfig {
     }
 
     /// Rejects a configuration that would fail when it is used.
-    ///
-    /// # Errors
-    /// Returns a description of the first problem.
     pub fn check(&self) -> Result<(), String> {
         for (category, names) in &self.categories {
             if let Some(name) = names.iter().find(|name| !self.actuators.contains_key(*name)) {
@@ -74,7 +71,6 @@ impl SiteConfig {
     }
 }
 
-/// Generates [`Actuator`] from one row per actuator type.
 macro_rules! actuators {
     ($($(#[doc = $doc:tt])* $variant:ident($module:ident::$settings:ident),)*) => {
         /// A built-in actuator.
@@ -96,12 +92,8 @@ macro_rules! actuators {
 
 // The variant's name in snake case is the `type` in the configuration.
 actuators! {
-    /// The Linux nftables firewall.
     Nftables(nftables::Nftables),
-    /// CrowdSec and its bouncers.
     Crowdsec(crowdsec::Crowdsec),
-    /// The local accounts of a Linux machine.
     Accounts(accounts::Accounts),
-    /// An AWS VPC.
     Aws(aws::Aws),
 }

@@ -46,19 +46,16 @@ impl SshLogin {
 impl ShellCommand {
     /// Runs the command and returns its output. If `is_retry` is set, it may have run before.
     pub fn run(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
-        let classified = self.host.classify_replies(replies);
-        let Some(reply) = classified.first() else {
-            return match is_retry {
-                true => {
-                    Progress::Unknown("it may have run before, and cannot be asked about".into())
-                }
-                false => Progress::Request(self.request()),
-            };
-        };
-        match (reply, reply.error()) {
-            (_, None) => Progress::Done(reply.text().to_owned()),
-            (IoReply::Lost(_), Some(reason)) => Progress::Unknown(reason),
-            (_, Some(reason)) => Progress::Failed(reason),
+        match self.host.classify_replies(replies).first() {
+            None if is_retry => {
+                Progress::Unknown("it may have run before, and cannot be asked about".into())
+            }
+            None => Progress::Request(self.request()),
+            Some(reply) => match reply.output() {
+                Ok(output) => Progress::Done(output.to_owned()),
+                Err(reason) if matches!(reply, IoReply::Lost(_)) => Progress::Unknown(reason),
+                Err(reason) => Progress::Failed(reason),
+            },
         }
     }
 

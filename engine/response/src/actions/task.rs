@@ -3,7 +3,7 @@
 use super::host::Endpoint;
 use super::openc2::OpenC2Command;
 use super::{AppliedEffect, IoReply, Progress, UndoToken};
-use crate::action_request::{ActionKey, ActionRequest};
+use crate::action_request::ActionKey;
 use crate::safety::{PolicyViolation, SafetyPolicy};
 use domain::Timestamp;
 use std::any::Any;
@@ -12,6 +12,9 @@ use std::sync::Arc;
 
 /// The failure of a timed operation that has no time left. It can still be undone.
 pub(super) const ALREADY_EXPIRED: &str = "it was to end before it begins";
+
+/// An operation, or the end of the sentence "NAME cannot …".
+pub(super) type PlanResult = Result<Arc<dyn Operation>, &'static str>;
 
 /// A built-in actuator, implemented by its settings.
 pub(super) trait ActuatorDriver {
@@ -24,13 +27,8 @@ pub(super) trait ActuatorDriver {
     /// Returns the configured remote end, which the safety policy protects from responses.
     fn endpoint(&self) -> Option<Endpoint<'_>>;
 
-    /// Maps a command to an operation. `seconds` is the duration after the site's default and limit
-    /// are applied. The error completes the sentence "NAME cannot …".
-    fn plan(
-        &self,
-        command: &OpenC2Command,
-        seconds: u32,
-    ) -> Result<Arc<dyn Operation>, &'static str>;
+    /// Maps a command to an operation. `seconds` has the site's default and limit applied.
+    fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult;
 }
 
 /// One change to an external system. Each step is computed from the `replies` so far.
@@ -42,9 +40,8 @@ pub(super) trait Operation: Any + Send + Sync {
     /// Returns the next request, or the effect once it is verified.
     fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect>;
 
-    /// Undoes the effect of one action request. The token is `None` if the original outcome is
-    /// unknown. Returns `None` if the operation is irreversible.
-    fn undo(&self, _: &ActionKey, _: Option<&UndoToken>, _: &[IoReply]) -> Option<Progress<()>> {
+    /// Undoes the effect of one action request. Returns `None` if the operation is irreversible.
+    fn undo(&self, _: &UndoAttempt<'_>, _: &[IoReply]) -> Option<Progress<()>> {
         None
     }
 
@@ -62,6 +59,13 @@ pub(super) struct Attempt<'a> {
     pub now: Timestamp,
 }
 
+/// The context of [`Operation::undo`].
+pub(super) struct UndoAttempt<'a> {
+    pub key: &'a ActionKey,
+    /// `None` if the original outcome is unknown.
+    pub token: Option<&'a UndoToken>,
+}
+
 impl Attempt<'_> {
     pub const fn key(&self) -> &ActionKey {
         self.task.key()
@@ -71,7 +75,6 @@ impl Attempt<'_> {
         self.task.actuator()
     }
 
-    /// Returns an effect that has no expiry and no output.
     pub fn effect(&self, description: String, undo_token: UndoToken) -> AppliedEffect {
         AppliedEffect {
             key: self.key().clone(),
@@ -83,7 +86,6 @@ impl Attempt<'_> {
         }
     }
 
-    /// Returns the time `seconds` from now.
     pub fn expiry(&self, seconds: u32) -> Timestamp {
         self.now.plus_secs(f64::from(seconds))
     }
@@ -98,22 +100,16 @@ pub struct ActuatorTask {
 }
 
 impl ActuatorTask {
-    pub(super) fn new(
-        request: &ActionRequest,
-        actuator: &str,
-        operation: Arc<dyn Operation>,
-    ) -> Self {
-        Self { key: request.key.clone(), actuator: actuator.to_owned(), operation }
+    pub(super) fn new(key: &ActionKey, actuator: &str, operation: Arc<dyn Operation>) -> Self {
+        Self { key: key.clone(), actuator: actuator.to_owned(), operation }
     }
 
-    /// Returns the operation if it has the type `T`.
     #[cfg(test)]
     pub(super) fn operation<T: Operation>(&self) -> Option<&T> {
         let operation: &dyn Any = &*self.operation;
         operation.downcast_ref()
     }
 
-    /// Returns the key of the action request.
     pub const fn key(&self) -> &ActionKey {
         &self.key
     }
@@ -123,11 +119,7 @@ impl ActuatorTask {
         &self.actuator
     }
 
-    /// Checks the task against the safety policy. Generic HTTP requests and shell commands are
-    /// opaque and always pass.
-    ///
-    /// # Errors
-    /// Returns a [`PolicyViolation`] if the policy forbids the task.
+    /// Generic HTTP requests and shell commands are opaque, so they always pass.
     pub fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
         self.operation.check(policy)
     }
@@ -147,11 +139,11 @@ impl ActuatorTask {
         self.operation.perform(&Attempt { task: self, policy, is_retry, now }, replies)
     }
 
-    /// Undoes this task's effect without affecting other owners. `effect` is `None` if the original
-    /// outcome is unknown.
+    /// Undoes the effect for this owner only. `effect` is `None` if its outcome is unknown.
     pub fn undo(&self, effect: Option<&AppliedEffect>, replies: &[IoReply]) -> Progress<()> {
-        let token = effect.map(|effect| &effect.undo_token);
-        self.operation.undo(&self.key, token, replies).unwrap_or_else(|| {
+        let attempt =
+            UndoAttempt { key: &self.key, token: effect.map(|effect| &effect.undo_token) };
+        self.operation.undo(&attempt, replies).unwrap_or_else(|| {
             Progress::Failed(format!("what {} did cannot be undone", self.actuator))
         })
     }

@@ -1,13 +1,11 @@
 //! Firewall rules and the traffic that they match.
 
-use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net};
 use ipnet::{IpNet, Ipv4Net};
-use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The firewall action for matching traffic.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FirewallVerdict {
     /// Accepts the traffic, overriding denials in the same actuator. Other firewalls still apply.
     Allow,
@@ -16,7 +14,7 @@ pub enum FirewallVerdict {
 }
 
 /// A firewall rule.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FirewallRule {
     pub verdict: FirewallVerdict,
     pub traffic: Traffic,
@@ -34,17 +32,15 @@ impl fmt::Display for FirewallRule {
 }
 
 /// The traffic that a rule matches.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Traffic {
     /// All traffic from and to a network or a single address.
     Network(IpNet),
-    /// Matching IPv4 connections.
     Connection(Connection),
 }
 
 /// IPv4 traffic in one direction. Fields that are `None` match anything.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Connection {
     pub source: Option<Ipv4Net>,
     pub source_port: Option<u16>,
@@ -54,8 +50,7 @@ pub struct Connection {
 }
 
 /// An IP protocol that a rule can match.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Protocol {
     Tcp,
     Udp,
@@ -97,21 +92,10 @@ impl fmt::Display for Traffic {
     }
 }
 
-/// Formats a network, omitting the prefix length for a single address.
-pub(super) fn format_net(network: IpNet) -> String {
-    match network.prefix_len() == network.max_prefix_len() {
-        true => network.addr().to_string(),
-        false => network.to_string(),
-    }
-}
-
 impl Traffic {
     /// Checks whether the safety policy permits `verdict` for this traffic. Denying a connection
     /// requires only one end that may be blocked, so an attacker can be cut off from a protected
     /// gateway, but the gateway cannot be cut off from everything.
-    ///
-    /// # Errors
-    /// Returns a [`PolicyViolation`] if the policy forbids the rule.
     pub fn check(
         &self,
         policy: &SafetyPolicy,

@@ -1,7 +1,6 @@
-//! Checks the contents of steps: variables, conditions, requests, and references to agents and
-//! targets.
+//! Checks the contents of steps: variables, conditions, requests, agents and targets.
 
-use super::flow::reachable;
+use super::flow::{entry_points, reachable};
 use super::{Diagnostics, ProblemLevel, pointer};
 use crate::condition::Condition;
 use crate::document::{
@@ -11,35 +10,22 @@ use crate::values::{self, VariableScope};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Reports problems in variables and step contents.
-pub fn check(playbook: &Playbook, schema_level: ProblemLevel, diagnostics: &mut Diagnostics) {
-    check_variables(
-        &playbook.playbook_variables,
-        &["playbook_variables"],
-        schema_level,
-        diagnostics,
-    );
+pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
+    check_variables(&playbook.playbook_variables, &["playbook_variables"], diagnostics);
     let enclosing = enclosing_steps(playbook);
     for (id, step) in &playbook.workflow {
-        check_variables(
-            &step.step_variables,
-            &["workflow", id, "step_variables"],
-            schema_level,
-            diagnostics,
-        );
+        check_variables(&step.step_variables, &["workflow", id, "step_variables"], diagnostics);
         let enclosing = enclosing.get(id).cloned().unwrap_or_default();
-        StepChecker { playbook, id, step, enclosing, schema_level, diagnostics: &mut *diagnostics }
-            .check();
+        StepChecker { playbook, id, step, enclosing, diagnostics }.check();
     }
     if playbook.valid_until.is_some_and(|until| playbook.valid_from.is_some_and(|f| f >= until)) {
         let text = "the playbook is never valid: set valid_until to a time after valid_from";
-        diagnostics.add(ProblemLevel::Error, pointer(&["valid_until"]), text);
+        diagnostics.error(pointer(&["valid_until"]), text);
     }
     for (id, login) in &playbook.authentication_info_definitions {
         let secrets = [("password", &login.password), ("token", &login.token)];
         for (name, secret) in secrets {
-            let written = secret.as_ref().filter(|s| values::names(&s.0).next().is_none());
-            if written.is_some() {
+            if secret.as_ref().is_some_and(|secret| values::names(&secret.0).next().is_none()) {
                 let at = pointer(&["authentication_info_definitions", id, name]);
                 let text = "whoever sees the playbook sees this secret: name it by \
                             kms_key_identifier, or use an external variable";
@@ -49,29 +35,16 @@ pub fn check(playbook: &Playbook, schema_level: ProblemLevel, diagnostics: &mut 
     }
 }
 
-fn check_variables(
-    all: &Variables,
-    path: &[&str],
-    schema_level: ProblemLevel,
-    diagnostics: &mut Diagnostics,
-) {
+fn check_variables(all: &Variables, path: &[&str], diagnostics: &mut Diagnostics) {
     for (name, variable) in all {
         let at = |property| pointer(&[path, &[name.as_str(), property]].concat());
         if !values::VARIABLE_TYPES.contains(&&*variable.kind) {
             let kinds = values::VARIABLE_TYPES.join(", ");
-            diagnostics.add(
-                schema_level,
-                at("type"),
-                format!("this type is unknown: use one of {kinds}"),
-            );
+            diagnostics.violation(at("type"), format!("this type is unknown: use one of {kinds}"));
         } else if let Some(value) = variable.value.as_ref().filter(|value| !value.is_empty())
             && let Err(e) = values::validate(name, &variable.kind, value)
         {
-            diagnostics.add(
-                schema_level,
-                at("value"),
-                format!("{e}: change the value or the type"),
-            );
+            diagnostics.violation(at("value"), format!("{e}: change the value or the type"));
         }
     }
 }
@@ -79,9 +52,8 @@ fn check_variables(
 /// Returns, for each step, the enclosing steps whose variables it can see on every path that
 /// reaches it.
 fn enclosing_steps(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
-    let starts = playbook.workflow_exception.iter().chain([&playbook.workflow_start]);
-    let mut enclosing: BTreeMap<&Id, BTreeSet<&Id>> =
-        starts.map(|id| (id, BTreeSet::new())).collect();
+    let starts = entry_points(playbook).into_iter();
+    let mut enclosing: BTreeMap<_, _> = starts.map(|id| (id, BTreeSet::new())).collect();
     let mut open: Vec<&Id> = enclosing.keys().copied().collect();
     while let Some(id) = open.pop() {
         let Some(step) = playbook.workflow.get(id) else { continue };
@@ -103,13 +75,11 @@ fn enclosing_steps(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
     enclosing
 }
 
-/// The validation context of one step.
 struct StepChecker<'a, 'f> {
     playbook: &'a Playbook,
     id: &'a Id,
     step: &'a Step,
     enclosing: BTreeSet<&'a Id>,
-    schema_level: ProblemLevel,
     diagnostics: &'f mut Diagnostics,
 }
 
@@ -117,6 +87,10 @@ impl StepChecker<'_, '_> {
     fn add(&mut self, level: ProblemLevel, property: &[&str], text: impl Into<String>) {
         let at = [&["workflow", self.id.as_str()], property].concat();
         self.diagnostics.add(level, pointer(&at), text);
+    }
+
+    fn error(&mut self, property: &[&str], text: impl Into<String>) {
+        self.add(ProblemLevel::Error, property, text);
     }
 
     fn lookup(&self, name: &str) -> Option<&crate::document::Variable> {
@@ -137,7 +111,7 @@ impl StepChecker<'_, '_> {
                     }
                     Err(e) => {
                         let text = format!("approval and undo cannot be read: {e}");
-                        self.add(ProblemLevel::Error, &["step_extensions", EXTENSION], text);
+                        self.error(&["step_extensions", EXTENSION], text);
                     }
                 }
                 for (n, command) in commands.iter().enumerate() {
@@ -158,20 +132,20 @@ impl StepChecker<'_, '_> {
             }
             StepKind::SwitchCondition { switch, .. } => {
                 let name = switch.strip_suffix(":value").unwrap_or(switch);
-                self.check_declared("switch", &[name.to_owned()]);
+                self.check_declared("switch", [name]);
             }
         }
     }
 
-    /// Reports each of `names` that is not declared.
-    fn check_declared(&mut self, property: &str, names: &[String]) {
+    fn check_declared(&mut self, property: &str, names: impl IntoIterator<Item: AsRef<str>>) {
         for name in names {
+            let name = name.as_ref();
             if self.lookup(name).is_none() {
                 let text = format!(
                     "variable {name} is not declared: add it to playbook_variables, or to the \
                      step_variables of this step"
                 );
-                self.add(ProblemLevel::Error, &[property], text);
+                self.error(&[property], text);
             }
         }
     }
@@ -182,7 +156,7 @@ impl StepChecker<'_, '_> {
         for name in out_args {
             if self.lookup(name).is_some_and(|variable| variable.constant) {
                 let text = format!("{name} is constant and cannot be set: remove `constant` there");
-                self.add(ProblemLevel::Error, &["out_args"], text);
+                self.error(&["out_args"], text);
             }
         }
     }
@@ -190,24 +164,18 @@ impl StepChecker<'_, '_> {
     fn check_condition(&mut self, text: &str) -> Vec<String> {
         match Condition::parse(text) {
             Ok(condition) => {
-                let names: Vec<String> =
-                    condition.variables().into_iter().map(str::to_owned).collect();
+                let names: Vec<_> = condition.variables().into_iter().map(String::from).collect();
                 self.check_declared("condition", &names);
                 names
             }
             Err(e) => {
-                self.add(
-                    ProblemLevel::Error,
-                    &["condition"],
-                    format!("this condition is not clear: {e}"),
-                );
+                self.error(&["condition"], format!("this condition is not clear: {e}"));
                 Vec::new()
             }
         }
     }
 
-    /// Reports a loop whose body never changes its condition, because it would run until the
-    /// iteration limit.
+    /// Reports a loop that never changes its condition, and so runs until the iteration limit.
     fn check_loop(&mut self, names: &[String], first: &Id) {
         let playbook = self.playbook;
         let body = reachable(playbook, vec![first]);
@@ -220,7 +188,7 @@ impl StepChecker<'_, '_> {
         if !body.iter().any(sets) {
             let text = "no step of this loop sets a variable of its condition, so it would not end \
                         by itself: name one in out_args of a step";
-            self.add(self.schema_level, &["condition"], text);
+            self.add(self.diagnostics.schema_level, &["condition"], text);
         }
     }
 
@@ -229,23 +197,16 @@ impl StepChecker<'_, '_> {
         let (agents, all) = (&playbook.agent_definitions, &playbook.target_definitions);
         let missing = "is not defined: add it to";
         if !agents.contains_key(agent) {
-            self.add(
-                ProblemLevel::Error,
-                &["agent"],
-                format!("{agent} {missing} agent_definitions"),
-            );
+            self.error(&["agent"], format!("{agent} {missing} agent_definitions"));
         }
         for (n, target) in targets.iter().enumerate().filter(|(_, id)| !all.contains_key(*id)) {
             let text = format!("{target} {missing} target_definitions");
-            self.add(ProblemLevel::Error, &["targets", &n.to_string()], text);
+            self.error(&["targets", &n.to_string()], text);
         }
         let parties = agents.get(agent).into_iter();
         for party in parties.chain(targets.iter().filter_map(|id| all.get(id))) {
-            let mut names = Vec::new();
-            for address in party.address.values().flatten().filter_map(Value::as_str) {
-                names.extend(values::names(address).map(str::to_owned));
-            }
-            self.check_declared("agent", &names);
+            let addresses = party.address.values().flatten().filter_map(Value::as_str);
+            self.check_declared("agent", addresses.flat_map(values::names));
         }
     }
 
@@ -254,29 +215,23 @@ impl StepChecker<'_, '_> {
         match command {
             Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) if text(line) => {
                 let text = "there is nothing to do: add command or command_b64";
-                self.add(ProblemLevel::Error, &["commands", n], text);
+                self.error(&["commands", n], text);
             }
             Command::HttpApi(http) | Command::Openc2Http(http) => self.check_request(n, http),
             _ => {}
         }
-        let mut names: Vec<String> = Vec::new();
         match values::texts(command) {
             Ok(texts) => {
-                for text in &texts {
-                    names.extend(values::names(text).map(str::to_owned));
-                }
+                self.check_declared("commands", texts.iter().flat_map(|t| values::names(t)))
             }
-            Err(e) => {
-                self.add(ProblemLevel::Error, &["commands", n], format!("{e}: write it anew"))
-            }
+            Err(e) => self.error(&["commands", n], format!("{e}: write it anew")),
         }
-        self.check_declared("commands", &names);
     }
 
     fn check_request(&mut self, n: &str, http: &Http) {
         if http.request_line().is_none() {
             let text = "this is no first line of a request: write it as POST /path HTTP/1.1";
-            self.add(ProblemLevel::Error, &["commands", n, "command"], text);
+            self.error(&["commands", n, "command"], text);
         } else if !http.command.ends_with("HTTP/1.1") {
             let text =
                 format!("{:?} is understood; the standard wants GET /path HTTP/1.1", http.command);

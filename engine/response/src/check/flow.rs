@@ -1,12 +1,10 @@
-//! Control flow checks: every edge leads to an existing step, every step is reachable, and every
-//! path ends.
+//! Control flow checks: every edge leads to a step, every step is reachable, and every path ends.
 
-use super::{Diagnostics, ProblemLevel, pointer};
+use super::{Diagnostics, pointer};
 use crate::document::{Id, Playbook, StepKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Reports problems in the step graph.
-pub fn check(playbook: &Playbook, schema_level: ProblemLevel, diagnostics: &mut Diagnostics) {
+pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     check_start(playbook, diagnostics);
     for (id, step) in &playbook.workflow {
         for edge in step.edges() {
@@ -18,31 +16,30 @@ pub fn check(playbook: &Playbook, schema_level: ProblemLevel, diagnostics: &mut 
                 }
                 _ => continue,
             };
-            diagnostics.add(ProblemLevel::Error, pointer(&at), text);
+            diagnostics.error(pointer(&at), text);
         }
         let at = pointer(&["workflow", id]);
         if step.on_completion.is_some() && (step.on_success.is_some() || step.on_failure.is_some())
         {
             let text = "on_completion is for any outcome: remove it, or on_success and on_failure";
-            diagnostics.add(schema_level, at.clone(), text);
+            diagnostics.violation(at.clone(), text);
         }
         let has_successor = step.on_completion.is_some() || step.on_success.is_some();
         if !has_successor && !matches!(step.kind, StepKind::End) {
             let text = "no step follows when it went well: add on_completion or on_success, \
                         at last to an end step";
-            diagnostics.add(schema_level, at, text);
+            diagnostics.violation(at, text);
         }
     }
     check_cycles(playbook, diagnostics);
     let reached = reachable(playbook, entry_points(playbook));
     for id in playbook.workflow.keys().filter(|id| !reached.contains(*id)) {
         let text = "no step leads here: name it in another step, or remove it";
-        diagnostics.add(schema_level, pointer(&["workflow", id]), text);
+        diagnostics.violation(pointer(&["workflow", id]), text);
     }
 }
 
-/// Returns the playbook's entry points.
-fn entry_points(playbook: &Playbook) -> Vec<&Id> {
+pub fn entry_points(playbook: &Playbook) -> Vec<&Id> {
     playbook.workflow_exception.iter().chain([&playbook.workflow_start]).collect()
 }
 
@@ -50,15 +47,14 @@ fn check_start(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     let kind = |id: &Id| playbook.workflow.get(id).map(|step| &step.kind);
     if !matches!(kind(&playbook.workflow_start), Some(StepKind::Start)) {
         let text = "this names no start step of the workflow: name the one that all begins with";
-        diagnostics.add(ProblemLevel::Error, pointer(&["workflow_start"]), text);
+        diagnostics.error(pointer(&["workflow_start"]), text);
     }
     if playbook.workflow_exception.as_ref().is_some_and(|id| kind(id).is_none()) {
         let text = "this step is not in the workflow: add it, or name another one";
-        diagnostics.add(ProblemLevel::Error, pointer(&["workflow_exception"]), text);
+        diagnostics.error(pointer(&["workflow_exception"]), text);
     }
 }
 
-/// Returns the steps reachable from `from`, including those steps themselves.
 pub fn reachable<'a>(playbook: &'a Playbook, from: Vec<&'a Id>) -> BTreeSet<&'a Id> {
     let (mut reached, mut open) = (BTreeSet::new(), from);
     while let Some(id) = open.pop() {
@@ -92,7 +88,7 @@ fn check_cycles(playbook: &Playbook, diagnostics: &mut Diagnostics) {
                 "this step comes after itself, by way of {next}, and the playbook would not end: \
                  repeat steps with a while-condition step"
             );
-            diagnostics.add(ProblemLevel::Error, pointer(&["workflow", id]), text);
+            diagnostics.error(pointer(&["workflow", id]), text);
         }
     }
 }

@@ -1,6 +1,5 @@
 //! Maps JSON pointers to source positions, which the JSON parser does not provide.
 
-use super::{Problem, RawProblem};
 use std::collections::BTreeMap;
 
 /// The byte offset of every value in a JSON text, keyed by JSON pointer.
@@ -18,15 +17,12 @@ impl<'a> Positions<'a> {
         positions
     }
 
-    /// Returns the pointers of duplicate object keys.
     pub fn duplicates(&self) -> &[String] {
         &self.duplicates
     }
 
-    /// Resolves a problem's line and column. A missing value is reported at its nearest existing
-    /// parent.
-    pub fn locate(&self, problem: RawProblem) -> Problem {
-        let mut at = problem.pointer.as_str();
+    /// Returns the line and column of the value `at` a pointer, or of its nearest existing parent.
+    pub fn locate(&self, mut at: &str) -> (usize, usize) {
         let start = loop {
             match (self.starts.get(at), at.rfind('/')) {
                 (Some(start), _) => break *start,
@@ -36,13 +32,7 @@ impl<'a> Positions<'a> {
         };
         let before = &self.text[..start];
         let line = before.rfind('\n').map_or(0, |end| end + 1);
-        Problem {
-            level: problem.level,
-            pointer: problem.pointer,
-            line: before.matches('\n').count() + 1,
-            column: before[line..].chars().count() + 1,
-            text: problem.text,
-        }
+        (before.matches('\n').count() + 1, before[line..].chars().count() + 1)
     }
 
     fn byte(&self, at: usize) -> u8 {
@@ -56,7 +46,6 @@ impl<'a> Positions<'a> {
         at
     }
 
-    /// Returns the end of the string that starts at `at`.
     fn skip_string(&self, mut at: usize) -> usize {
         at += 1;
         while !matches!(self.byte(at), b'"' | 0) {
@@ -71,8 +60,7 @@ impl<'a> Positions<'a> {
         }
     }
 
-    /// Indexes the value at `at` and returns its end. The recursion is bounded by the JSON parser's
-    /// depth limit.
+    /// Indexes the value at `at` and returns its end. The JSON parser has bounded the depth.
     fn index_value(&mut self, at: usize, pointer: &mut String) -> usize {
         let at = self.skip_whitespace(at);
         let (close, object) = match self.byte(at) {

@@ -1,7 +1,7 @@
 //! Validates against the CACAO 2.0 schema and rewrites its errors as readable messages.
 
-use super::{Diagnostics, MAX_PROBLEMS, ProblemLevel, pointer};
-use jsonschema::error::{TypeKind, ValidationErrorKind as Wrong};
+use super::{Diagnostics, MAX_PROBLEMS, pointer};
+use jsonschema::error::{TypeKind, ValidationErrorKind as ErrorKind};
 use jsonschema::{Draft, JsonType, ValidationError, Validator};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -15,7 +15,6 @@ const MAX_TYPO_DISTANCE: usize = 3;
 
 struct Schema {
     validator: Validator,
-    /// All property names in the schema.
     names: BTreeSet<String>,
 }
 
@@ -38,42 +37,33 @@ fn collect(schema: &Value, names: &mut BTreeSet<String>) {
     }
 }
 
-/// Reports schema violations.
-pub fn check(value: &Value, level: ProblemLevel, diagnostics: &mut Diagnostics) {
+pub fn check(value: &Value, diagnostics: &mut Diagnostics) {
     let Some(schema) = &*CACAO else {
-        diagnostics.add(
-            ProblemLevel::Error,
-            String::new(),
-            "the schema of playbooks cannot be read",
-        );
-        return;
+        return diagnostics.error(String::new(), "the schema of playbooks cannot be read");
     };
     for error in schema.validator.iter_errors(value).take(MAX_PROBLEMS) {
         let path = error.instance_path().to_string();
         match error.kind() {
-            Wrong::AdditionalProperties { unexpected } => {
+            ErrorKind::AdditionalProperties { unexpected } => {
                 for name in unexpected {
                     let at = format!("{path}{}", pointer(&[name]));
-                    diagnostics.add(level, at, describe_unknown(schema, &path, name));
+                    diagnostics.violation(at, describe_unknown(schema, &path, name));
                 }
             }
             kind => {
-                // These violations can prevent deserialization, so they are not just a matter of
-                // style.
-                let is_fatal = matches!(
-                    kind,
-                    Wrong::Required { .. } | Wrong::Type { .. } | Wrong::Maximum { .. }
-                );
-                if is_fatal {
+                // These violations can prevent deserialization.
+                if let ErrorKind::Required { .. }
+                | ErrorKind::Type { .. }
+                | ErrorKind::Maximum { .. } = kind
+                {
                     diagnostics.fatal.push(diagnostics.all.len());
                 }
-                diagnostics.add(level, path, describe(&error));
+                diagnostics.violation(path, describe(&error));
             }
         }
     }
 }
 
-/// Returns the message for an unexpected property.
 fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
     let parent = path.rsplit('/').next().unwrap_or_default();
     match parent {
@@ -105,27 +95,29 @@ fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
     }
 }
 
-/// Formats a schema error for users.
 fn describe(error: &ValidationError<'_>) -> String {
+    let value = error.instance();
     match error.kind() {
-        Wrong::Required { property } => {
+        ErrorKind::Required { property } => {
             format!("{} is missing: add it", property.as_str().unwrap_or_default())
         }
-        Wrong::Enum { options } => {
+        ErrorKind::Enum { options } => {
             let options = options.as_array().into_iter().flatten();
             let options: Vec<_> = options.map(ToString::to_string).collect();
-            format!("{} cannot stand here: use {}", error.instance(), options.join(" or "))
+            format!("{value} cannot stand here: use {}", options.join(" or "))
         }
-        Wrong::Pattern { pattern } if pattern.contains("--[0-9a-fA-F]{8}") => {
-            format!("{} is no id: write a type, -- and a UUID", error.instance())
+        ErrorKind::Pattern { pattern } if pattern.contains("--[0-9a-fA-F]{8}") => {
+            format!("{value} is no id: write a type, -- and a UUID")
         }
-        Wrong::Pattern { pattern } if pattern.starts_with("^[0-9]{4}-") => {
-            format!("{} is no time: write it as 2026-01-31T12:00:00.000Z", error.instance())
+        ErrorKind::Pattern { pattern } if pattern.starts_with("^[0-9]{4}-") => {
+            format!("{value} is no time: write it as 2026-01-31T12:00:00.000Z")
         }
-        Wrong::Pattern { .. } => format!("{} is not written as it must be", error.instance()),
-        Wrong::MinItems { limit } => format!("this list is too short: it needs {limit} or more"),
-        Wrong::MinProperties { .. } => "this is empty: fill it or remove it".to_owned(),
-        Wrong::Type { kind: TypeKind::Single(kind) } => {
+        ErrorKind::Pattern { .. } => format!("{value} is not written as it must be"),
+        ErrorKind::MinItems { limit } => {
+            format!("this list is too short: it needs {limit} or more")
+        }
+        ErrorKind::MinProperties { .. } => "this is empty: fill it or remove it".to_owned(),
+        ErrorKind::Type { kind: TypeKind::Single(kind) } => {
             let expected = match kind {
                 JsonType::Integer => "a whole number without quotes",
                 JsonType::Number => "a number without quotes",
@@ -137,12 +129,8 @@ fn describe(error: &ValidationError<'_>) -> String {
             };
             format!("{expected} belongs here")
         }
-        Wrong::Minimum { limit } => {
-            format!("{} is too small: use {limit} or more", error.instance())
-        }
-        Wrong::Maximum { limit } => {
-            format!("{} is too large: use {limit} or less", error.instance())
-        }
+        ErrorKind::Minimum { limit } => format!("{value} is too small: use {limit} or more"),
+        ErrorKind::Maximum { limit } => format!("{value} is too large: use {limit} or less"),
         _ => error.to_string(),
     }
 }

@@ -82,13 +82,8 @@ fn equal(a: &ResolvedOperand, b: &ResolvedOperand) -> bool {
 
 fn order(a: &ResolvedOperand, b: &ResolvedOperand) -> Ordering {
     let time = |text: &str| text.parse::<jiff::Timestamp>().ok();
-    if let Some(order) = compare_numbers(&a.text, &b.text) {
-        return order;
-    }
-    match (time(&a.text), time(&b.text)) {
-        (Some(a), Some(b)) => a.cmp(&b),
-        _ => a.text.cmp(&b.text),
-    }
+    let (a, b) = (&a.text, &b.text);
+    compare_numbers(a, b).or_else(|| Some(time(a)?.cmp(&time(b)?))).unwrap_or_else(|| a.cmp(b))
 }
 
 /// Returns whether `value` is in `list`, which is a JSON array or a comma-separated string.

@@ -2,7 +2,6 @@
 
 use super::{Error, Expression, MAX_CONDITION_BYTES, MAX_DEPTH, Operand, Operator};
 
-/// A word, a quoted string or a symbol.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Token {
     Word(String),
@@ -13,7 +12,6 @@ enum Token {
 /// Symbols, with each listed before its prefixes.
 const SYMBOLS: [&str; 13] = ["==", "!=", "<=", ">=", "=", "<", ">", "(", ")", "[", "]", ",", "!"];
 
-/// Parses a condition into an expression tree.
 pub fn condition(text: &str) -> Result<Expression, Error> {
     if text.len() > MAX_CONDITION_BYTES {
         return Err(Error::TooLong);
@@ -26,7 +24,6 @@ pub fn condition(text: &str) -> Result<Expression, Error> {
     }
 }
 
-/// Splits `text` into tokens, each with its one-based character position.
 fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, Error> {
     let mut tokens = Vec::new();
     let mut rest = text;
@@ -45,8 +42,7 @@ fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, Error> {
         } else {
             let ends = |c: char| c.is_whitespace() || "=!<>()[],'\"".contains(c);
             let (word, after) = rest.split_at(rest.find(ends).unwrap_or(rest.len()));
-            // Skip the prefix of STIX timestamp, hex and binary literals, such as
-            // t'2026-01-01T00:00:00Z'.
+            // Skip the prefix of STIX timestamp, hex and binary literals, such as h'ff'.
             if !(matches!(word, "t" | "h" | "b") && after.starts_with('\'')) {
                 tokens.push((at, Token::Word(word.to_owned())));
             }
@@ -62,8 +58,7 @@ fn quoted(text: &str, quote: char) -> Option<(String, &str)> {
     let mut chars = text.char_indices();
     while let Some((at, c)) = chars.next() {
         match c {
-            // Only quotes and backslashes are escapes, so regular expressions need no double
-            // escaping.
+            // Only quotes and backslashes are escapes, so regexes need no double escaping.
             '\\' if text[at + 1..].starts_with([quote, '\\']) => {
                 out.extend(chars.next().map(|(_, c)| c));
             }
@@ -144,23 +139,19 @@ impl Parser {
     }
 
     fn operator(&mut self) -> Option<Operator> {
-        use Operator::{
-            Equal, Greater, GreaterOrEqual, In, Less, LessOrEqual, Like, Matches, NotEqual, Subset,
-            Superset,
-        };
         let all = [
-            ("=", Equal),
-            ("==", Equal),
-            ("!=", NotEqual),
-            ("<", Less),
-            ("<=", LessOrEqual),
-            (">", Greater),
-            (">=", GreaterOrEqual),
-            ("IN", In),
-            ("LIKE", Like),
-            ("MATCHES", Matches),
-            ("ISSUBSET", Subset),
-            ("ISSUPERSET", Superset),
+            ("=", Operator::Equal),
+            ("==", Operator::Equal),
+            ("!=", Operator::NotEqual),
+            ("<", Operator::Less),
+            ("<=", Operator::LessOrEqual),
+            (">", Operator::Greater),
+            (">=", Operator::GreaterOrEqual),
+            ("IN", Operator::In),
+            ("LIKE", Operator::Like),
+            ("MATCHES", Operator::Matches),
+            ("ISSUBSET", Operator::Subset),
+            ("ISSUPERSET", Operator::Superset),
         ];
         all.into_iter().find(|(name, _)| self.eat(name)).map(|(_, operator)| operator)
     }

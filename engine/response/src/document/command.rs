@@ -8,16 +8,11 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum Command {
-    /// A task for a person.
     Manual(TextCommand),
-    /// A request to an HTTP API.
     HttpApi(Http),
-    /// An OpenC2 command in the body of an HTTP request.
     #[serde(alias = "openc2")]
     Openc2Http(Http),
-    /// A shell command for a remote machine.
     Ssh(TextCommand),
-    /// A shell command for the local machine.
     Bash(TextCommand),
     /// An unsupported command, which can be loaded and displayed but not run.
     #[serde(untagged)]
@@ -28,7 +23,6 @@ pub enum Command {
 const SUPPORTED_TYPES: [&str; 6] = ["manual", "http-api", "openc2-http", "openc2", "ssh", "bash"];
 
 impl Command {
-    /// Returns the command's `type` property.
     pub fn kind(&self) -> &str {
         match self {
             Self::Manual(_) => "manual",
@@ -62,7 +56,6 @@ pub struct TextCommand {
 pub struct Http {
     /// The request line, such as `GET /hosts?id=1 HTTP/1.1`.
     pub command: String,
-    /// Headers, each with one or more values.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub headers: BTreeMap<String, Vec<String>>,
     /// The body as text. An action request always uses this field for text.

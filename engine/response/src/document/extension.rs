@@ -3,7 +3,6 @@
 use super::{Command, Step};
 use serde::{Deserialize, Serialize};
 
-/// The extension definition ID used in `step_extensions`.
 pub const EXTENSION: &str = "extension-definition--79df7a37-4a48-4824-8baa-5382a5415bc2";
 
 /// The Watchfire extension of a step.
@@ -46,7 +45,6 @@ impl Default for Approval {
 }
 
 impl Step {
-    /// Parses the step's Watchfire extension.
     pub fn extension(&self) -> Result<StepExtension, serde_json::Error> {
         let value = self.step_extensions.get(EXTENSION);
         value.map_or_else(|| Ok(StepExtension::default()), StepExtension::deserialize)

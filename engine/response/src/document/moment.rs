@@ -4,7 +4,6 @@ use domain::Timestamp;
 use jiff::Timestamp as Moment;
 use serde::{Deserialize, Deserializer, Serializer, de::Error as _, ser::Error as _};
 
-/// Parses an RFC 3339 timestamp.
 fn parse(text: &str) -> Result<Timestamp, jiff::Error> {
     text.parse::<Moment>().map(|instant| Timestamp::from_micros(instant.as_microsecond()))
 }

@@ -23,16 +23,13 @@ pub struct Step {
     /// Variables local to this step and its branches.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub step_variables: Variables,
-    /// The party responsible for the step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<Id>,
     /// The next step, regardless of the outcome.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_completion: Option<Id>,
-    /// The next step on success.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_success: Option<Id>,
-    /// The next step on failure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_failure: Option<Id>,
     /// Step-level extensions, keyed by definition ID.
@@ -46,62 +43,47 @@ pub struct Step {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum StepKind {
-    /// Starts a playbook.
     Start,
     /// Ends a playbook or a branch.
     End,
     /// Runs commands in sequence.
     Action {
         commands: Vec<Command>,
-        /// The agent that executes the commands.
         agent: Id,
-        /// The targets of the commands.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         targets: Vec<Id>,
-        /// Input variables.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         in_args: Vec<String>,
         /// Variables set from the command output.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         out_args: Vec<String>,
     },
-    /// Calls another playbook.
     PlaybookAction {
         playbook_id: Id,
         /// The playbook's modification time, or `None` for the latest version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         playbook_version: Option<String>,
-        /// Input variables.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         in_args: Vec<String>,
         /// Variables returned to the caller.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         out_args: Vec<String>,
     },
-    /// Runs branches concurrently.
     Parallel {
-        /// The first step of each branch.
         next_steps: Vec<Id>,
     },
-    /// Runs one of two branches.
     IfCondition {
         condition: String,
-        /// First step of the branch for a true condition.
         on_true: Id,
-        /// First step of the branch for a false condition.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         on_false: Option<Id>,
     },
-    /// Repeats a branch.
     WhileCondition {
-        /// The loop continues while this condition holds.
         condition: String,
-        /// First step of the loop body.
         on_true: Id,
     },
     /// Selects a branch by the value of a variable.
     SwitchCondition {
-        /// The variable name.
         switch: String,
         /// First step of the branch for each value. `default` matches all other values.
         cases: BTreeMap<String, Id>,
@@ -112,14 +94,12 @@ pub enum StepKind {
 pub struct StepEdge<'a> {
     /// Path of the property that defines the edge, relative to the step.
     pub property: Vec<&'a str>,
-    /// The destination step.
     pub to: &'a Id,
     /// Whether the edge starts a branch, after which this step resumes.
     pub branch: bool,
 }
 
 impl Step {
-    /// Returns all outgoing edges.
     pub fn edges(&self) -> Vec<StepEdge<'_>> {
         let next = [
             ("on_completion", &self.on_completion),
@@ -140,9 +120,8 @@ impl Step {
             }
             StepKind::WhileCondition { on_true, .. } => vec![branch("on_true", on_true)],
             StepKind::SwitchCondition { cases, .. } => {
-                let edge =
-                    |(case, to)| StepEdge { property: vec!["cases", case], to, branch: true };
-                cases.iter().map(|(case, to)| edge((case.as_str(), to))).collect()
+                let case = |name, to| StepEdge { property: vec!["cases", name], to, branch: true };
+                cases.iter().map(|(name, to)| case(name.as_str(), to)).collect()
             }
             _ => Vec::new(),
         };

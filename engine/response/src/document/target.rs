@@ -38,7 +38,6 @@ pub struct Target {
 }
 
 impl Target {
-    /// Returns the string addresses of one kind.
     pub fn addresses(&self, kind: &str) -> impl Iterator<Item = &str> {
         self.address.get(kind).into_iter().flatten().filter_map(Value::as_str)
     }

@@ -29,7 +29,6 @@ impl Run {
         Vec::new()
     }
 
-    /// Returns the step's approval requirement, if any.
     fn approval(&self, task: usize, step: &Step) -> Result<Option<Approval>, String> {
         let extras = step.extension().map_err(|e| format!("its extension cannot be read: {e}"))?;
         let required = self.approve.contains(&self.tasks[task].step).then(Approval::default);
@@ -49,16 +48,15 @@ impl Run {
             let key = self.key(task, actions.len());
             actions.push(ActionRequest { key, command, agent, target, deadline });
         }
-        let serialized = |action: &ActionRequest| {
-            serde_json::to_string(&(&action.command, &action.agent, &action.target))
-                .unwrap_or_default()
+        let serialize = |action: &ActionRequest| {
+            let parts = (&action.command, &action.agent, &action.target);
+            serde_json::to_string(&parts).unwrap_or_default()
         };
-        let serialized: Vec<String> = actions.iter().map(serialized).collect();
+        let serialized: Vec<String> = actions.iter().map(serialize).collect();
         let step_key = self.key(task, usize::MAX);
         let mut parts = vec![step_key.as_str()];
         parts.extend(serialized.iter().map(String::as_str));
-        let key = ActionKey::from_parts(&parts);
-        (actions, key)
+        (actions, ActionKey::from_parts(&parts))
     }
 
     pub(super) fn approval_question(&self, task: usize) -> Option<RunEffect> {

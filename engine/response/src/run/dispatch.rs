@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 const RESTART_GRACE_SECS: f64 = 60.0;
 
 impl Run {
-    /// Returns the key of a task's `nth` action.
     pub(super) fn key(&self, task: usize, nth: usize) -> ActionKey {
         let path: Vec<String> = self.tasks[task].path.iter().map(u32::to_string).collect();
         ActionKey::from_parts(&[&self.id, &path.join("."), &nth.to_string()])
@@ -29,7 +28,7 @@ impl Run {
         nth: usize,
     ) -> Option<(&'a Command, &'a Agent, Option<&'a Target>)> {
         let StepKind::Action { commands, agent, targets, .. } = &step.kind else { return None };
-        let playbook = &self.playbooks[&self.scopes[self.tasks[task].scope].playbook];
+        let playbook = self.playbook(self.tasks[task].scope);
         let count = targets.len().max(1);
         let command = commands.get(nth / count)?;
         let agent = playbook.agent_definitions.get(agent)?;
@@ -45,7 +44,7 @@ impl Run {
         agent: &Agent,
         target: Option<&Target>,
     ) -> Result<(Command, Agent, Option<Target>), values::Error> {
-        let playbook = &self.playbooks[&self.scopes[self.tasks[task].scope].playbook];
+        let playbook = self.playbook(self.tasks[task].scope);
         let credentials = &playbook.authentication_info_definitions;
         let scope = self.visible_variables(task);
         let target =
@@ -72,11 +71,8 @@ impl Run {
             Ok(parts) => parts,
             Err(e) => return vec![Transition::Finish(task, Err(e.to_string()))],
         };
-        let default_timeout = if matches!(command, Command::Manual(_)) {
-            MANUAL_TIMEOUT_SECS
-        } else {
-            ACTION_TIMEOUT_SECS
-        };
+        let is_manual = matches!(command, Command::Manual(_));
+        let default_timeout = if is_manual { MANUAL_TIMEOUT_SECS } else { ACTION_TIMEOUT_SECS };
         // A step's timeout covers all of its actions together.
         let deadline = match (super::secs(step.timeout), nth, self.tasks[task].until) {
             (Some(_), 1.., Some(until)) => until,
@@ -84,26 +80,17 @@ impl Run {
             (None, ..) => deadline_after(now, default_timeout),
         };
         let action = ActionRequest { key: self.key(task, nth), command, agent, target, deadline };
-        let issued = IssuedAction {
-            action,
-            status: ActionStatus::Open,
-            since: now,
-            task,
-            nth,
-            undo: None,
-            until: None,
-        };
-        self.actions.push(issued);
+        let (status, undo, until) = (ActionStatus::Open, None, None);
+        self.actions.push(IssuedAction { action, status, since: now, task, nth, undo, until });
         let action = self.actions.len() - 1;
         self.enter_phase(now, task, Phase::Acting { action }, Some(deadline));
         effects.extend(self.pending_effect(action));
         Vec::new()
     }
 
-    /// Checks that a step's agent and targets are defined.
     fn check_defined(&self, task: usize, step: &Step) -> Result<(), String> {
         let StepKind::Action { agent, targets, .. } = &step.kind else { return Ok(()) };
-        let playbook = &self.playbooks[&self.scopes[self.tasks[task].scope].playbook];
+        let playbook = self.playbook(self.tasks[task].scope);
         if !playbook.agent_definitions.contains_key(agent) {
             return Err(format!("agent {agent} is not defined"));
         }
@@ -137,14 +124,10 @@ impl Run {
 
     /// Returns the index of the action with `key`, unless its outcome is final.
     fn find_pending(&self, key: &ActionKey) -> Option<usize> {
-        let open = |issued: &IssuedAction| {
-            let open = matches!(
-                issued.status,
-                ActionStatus::Open | ActionStatus::Unknown { .. } | ActionStatus::Unanswered
-            );
-            open && issued.action.key == *key
-        };
-        self.actions.iter().position(open)
+        use ActionStatus::{Open, Unanswered, Unknown};
+        self.actions.iter().position(|issued| {
+            matches!(issued.status, Open | Unknown { .. } | Unanswered) && issued.action.key == *key
+        })
     }
 
     fn set_status(&mut self, now: Timestamp, action: usize, status: ActionStatus) {
@@ -158,7 +141,6 @@ impl Run {
         (waits && matches!(self.state, RunState::Running)).then_some(task)
     }
 
-    /// Marks an action as no longer awaited.
     pub(super) fn mark_unanswered(&mut self, action: usize) {
         let status = &mut self.actions[action].status;
         if matches!(status, ActionStatus::Open | ActionStatus::Unknown { .. }) {
@@ -300,7 +282,6 @@ impl Run {
         Ok(())
     }
 
-    /// Returns the effects for all pending actions, questions and undos.
     pub fn pending_effects(&self) -> Vec<RunEffect> {
         let tasks = (0..self.tasks.len()).filter_map(|task| match self.tasks[task].phase {
             Phase::Acting { action } => self.pending_effect(action),
@@ -326,7 +307,6 @@ impl Run {
     }
 }
 
-/// Maps an agent's output to the variables in `names`.
 fn outputs(names: &[String], output: &str) -> BTreeMap<String, String> {
     let fields = serde_json::from_str::<BTreeMap<String, Value>>(output).unwrap_or_default();
     let mut values = BTreeMap::new();

@@ -10,7 +10,6 @@ use crate::values::{VariableScope, validate};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
 
 /// One execution of a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -67,7 +66,6 @@ impl StepTask {
         matches!(self.phase, Phase::Done | Phase::Failed { .. } | Phase::Abandoned)
     }
 
-    /// Returns the task's next deadline, unless it has finished.
     pub fn deadline(&self) -> Option<Timestamp> {
         self.until.filter(|_| !self.is_finished())
     }
@@ -101,21 +99,25 @@ impl StepPosition {
 }
 
 impl Run {
-    /// Returns the transition that starts a playbook.
     pub(super) fn start_transition(&self, scope: usize, parent: Option<usize>) -> Transition {
         let step = self.playbook(scope).workflow_start.clone();
         Transition::Begin { position: self.branch_start(scope, parent, 0), step, carried: None }
     }
 
-    /// Returns the first position in a branch.
+    /// Returns the transition that starts a branch or iteration of `task` at `step`.
+    fn begin_branch(&self, task: usize, branch: u32, step: &Id) -> Transition {
+        let position = self.branch_start(self.tasks[task].scope, Some(task), branch);
+        Transition::Begin { position, step: step.clone(), carried: None }
+    }
+
     fn branch_start(&self, scope: usize, parent: Option<usize>, branch: u32) -> StepPosition {
         let mut path = parent.map(|parent| self.tasks[parent].path.clone()).unwrap_or_default();
         path.extend([branch, 0]);
         StepPosition { scope, parent, path }
     }
 
-    pub(super) fn playbook(&self, scope: usize) -> Arc<Playbook> {
-        Arc::clone(&self.playbooks[&self.scopes[scope].playbook])
+    pub(super) fn playbook(&self, scope: usize) -> &Playbook {
+        &self.playbooks[&self.scopes[scope].playbook]
     }
 
     /// Returns a task's step. Tasks are created only for steps that exist.
@@ -248,12 +250,9 @@ impl Run {
         id: Id,
         carried: Option<String>,
     ) -> Vec<Transition> {
-        let playbook = self.playbook(position.scope);
-        let Some(step) = playbook.workflow.get(&id) else {
-            return vec![Transition::EndBranch {
-                position,
-                failure: Some(format!("there is no step {id}")),
-            }];
+        let Some(step) = self.playbook(position.scope).workflow.get(&id) else {
+            let failure = Some(format!("there is no step {id}"));
+            return vec![Transition::EndBranch { position, failure }];
         };
         if self.tasks.len() >= MAX_STEPS {
             self.abandon(now, None);
@@ -296,20 +295,16 @@ impl Run {
             StepKind::Action { .. } => return self.approve_or_act(now, task, &step, effects),
             StepKind::PlaybookAction { playbook_id, playbook_version, in_args, .. } => {
                 let called = super::start::reference(playbook_id, playbook_version.as_deref());
-                self.call(task, called, in_args).map(|scope| vec![(scope, 0, None)])
+                let scope = self.call(task, called, in_args);
+                scope.map(|scope| vec![self.start_transition(scope, Some(task))])
             }
             StepKind::Parallel { next_steps } => {
-                let scope = self.tasks[task].scope;
-                let branch = |(n, step): (usize, &Id)| (scope, n as u32, Some(step.clone()));
-                Ok(next_steps.iter().enumerate().map(branch).collect())
+                Ok((0..).zip(next_steps).map(|(n, to)| self.begin_branch(task, n, to)).collect())
             }
             StepKind::IfCondition { condition, on_true, on_false } => {
                 self.evaluate(task, condition).map(|holds| {
-                    let step = if holds { Some(on_true) } else { on_false.as_ref() };
-                    let scope = self.tasks[task].scope;
-                    step.map(|step| (scope, u32::from(!holds), Some(step.clone())))
-                        .into_iter()
-                        .collect()
+                    let to = if holds { Some(on_true) } else { on_false.as_ref() };
+                    Vec::from_iter(to.map(|to| self.begin_branch(task, u32::from(!holds), to)))
                 })
             }
             StepKind::WhileCondition { .. } => {
@@ -319,10 +314,8 @@ impl Run {
             }
             StepKind::SwitchCondition { switch, cases } => {
                 self.switch_value(task, switch).map(|value| {
-                    let found =
-                        value.and_then(|value| cases.get(&value)).or_else(|| cases.get("default"));
-                    let scope = self.tasks[task].scope;
-                    found.map(|step| (scope, 0, Some(step.clone()))).into_iter().collect()
+                    let to = value.and_then(|value| cases.get(&value)).or(cases.get("default"));
+                    Vec::from_iter(to.map(|to| self.begin_branch(task, 0, to)))
                 })
             }
         };
@@ -332,14 +325,7 @@ impl Run {
                 let open = branches.len();
                 let phase = Phase::Branches { open, round: 0, failed: BTreeMap::new() };
                 self.enter_phase(now, task, phase, until);
-                let begin = |(scope, branch, step): (usize, u32, Option<Id>)| match step {
-                    None => self.start_transition(scope, Some(task)),
-                    Some(step) => {
-                        let position = self.branch_start(scope, Some(task), branch);
-                        Transition::Begin { position, step, carried: None }
-                    }
-                };
-                branches.into_iter().map(begin).collect()
+                branches
             }
             Err(reason) => vec![Transition::Finish(task, Err(reason))],
         }
@@ -356,7 +342,6 @@ impl Run {
         result.map_err(|e| format!("its condition does not decide: {e}"))
     }
 
-    /// Returns the value of a switch variable, or `None` if it is unset.
     fn switch_value(&self, task: usize, switch: &str) -> Result<Option<String>, String> {
         let name = switch.strip_suffix(":value").unwrap_or(switch);
         let variable = self.visible_variables(task).get(name);
@@ -364,7 +349,6 @@ impl Run {
         Ok(variable.value.clone())
     }
 
-    /// Starts the next iteration of a loop, or ends the loop.
     fn next_iteration(&mut self, task: usize, step: &Step) -> Vec<Transition> {
         let StepKind::WhileCondition { condition, on_true } = &step.kind else { return Vec::new() };
         let holds = match self.evaluate(task, condition) {
@@ -383,8 +367,7 @@ impl Run {
         }
         let branch = *round;
         (*open, *round) = (1, branch + 1);
-        let position = self.branch_start(self.tasks[task].scope, Some(task), branch);
-        vec![Transition::Begin { position, step: on_true.clone(), carried: None }]
+        vec![self.begin_branch(task, branch, on_true)]
     }
 
     /// Creates the scope for a called playbook and returns its index.
@@ -462,12 +445,11 @@ impl Run {
         if *open > 0 {
             return Vec::new();
         }
-        let step = self.step_of(task);
-        let Phase::Branches { failed, .. } = &self.tasks[task].phase else { return Vec::new() };
         if !failed.is_empty() {
             let reasons: Vec<&str> = failed.values().map(String::as_str).collect();
             return vec![Transition::Finish(task, Err(reasons.join("; ")))];
         }
+        let step = self.step_of(task);
         match &step.kind {
             StepKind::WhileCondition { .. } => self.next_iteration(task, &step),
             StepKind::PlaybookAction { out_args, .. } => {

@@ -18,8 +18,7 @@ pub struct IssuedAction {
     pub(super) task: usize,
     /// Index among the actions of its step.
     pub(super) nth: usize,
-    /// The step's undo command, substituted with the variables as they were when the action
-    /// completed.
+    /// The step's undo command, with the variables as they were when the action completed.
     pub(super) undo: Option<Command>,
     /// Deadline of the undo.
     pub(super) until: Option<Timestamp>,
@@ -30,7 +29,7 @@ pub struct IssuedAction {
 pub enum ActionStatus {
     /// No result has arrived.
     Open,
-    /// The action was executed.
+    /// The action took effect.
     Done,
     /// The action failed without effect.
     Failed { reason: String },
@@ -42,19 +41,17 @@ pub enum ActionStatus {
     Undoing,
     /// The effect was undone.
     Undone,
-    /// The effect could not be undone.
+    /// The effect remains.
     #[serde(rename = "Stays")]
     UndoFailed { reason: String },
 }
 
 /// A question to users.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Question {
     /// Identifies the question in the answer.
     pub key: ActionKey,
-    /// The step that raised the question.
     pub step: Id,
-    #[serde(rename = "asked")]
     pub prompt: Prompt,
     /// The question counts as declined if it is not answered by this time.
     pub deadline: Timestamp,
@@ -63,7 +60,7 @@ pub struct Question {
 }
 
 /// The content of a question.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Prompt {
     /// Requests approval. Expects [`UserAnswer::Agreed`] or [`UserAnswer::Refused`].
     Approval {
@@ -71,47 +68,27 @@ pub enum Prompt {
         plan: Vec<ActionRequest>,
         /// Number of distinct approvers required.
         people: u8,
-        /// Users that have approved so far.
         agreed: BTreeSet<Text>,
     },
     /// Requests a manual action. Expects [`UserAnswer::Done`] or [`UserAnswer::NotDone`].
     Manual {
-        #[serde(rename = "order")]
         action: ActionRequest,
         /// Names and types of the variables that the answer may set.
         values: Vec<(String, String)>,
     },
     /// Asks for the outcome of an action. Expects [`UserAnswer::Done`], [`UserAnswer::NotDone`] or
     /// [`UserAnswer::Again`].
-    Outcome {
-        #[serde(rename = "order")]
-        action: ActionRequest,
-        reason: String,
-    },
+    Outcome { action: ActionRequest, reason: String },
     /// Requests a manual undo. Expects [`UserAnswer::Done`] or [`UserAnswer::NotDone`].
-    Undo {
-        /// The action to undo.
-        #[serde(rename = "order")]
-        action: ActionRequest,
-        /// The undo instructions.
-        command: Command,
-    },
+    Undo { action: ActionRequest, command: Command },
 }
 
-/// A user's answer to a question.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// A user's answer to a [`Prompt`]. `NotDone` is final, and `Again` retries with the same key.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum UserAnswer {
-    /// Approves the plan.
     Agreed,
-    /// Rejects the plan.
     Refused { reason: String },
-    /// The action is done.
-    Done {
-        /// Values for the variables that the question lists.
-        values: BTreeMap<String, String>,
-    },
-    /// The action is not done and will not be.
+    Done { values: BTreeMap<String, String> },
     NotDone { reason: String },
-    /// Retries the action with the same key.
     Again,
 }

@@ -6,16 +6,13 @@ use crate::action_request::{ActionKey, ActionRequest};
 use crate::document::Command;
 use crate::values;
 use domain::{Text, Timestamp};
-use serde::{Deserialize, Serialize};
 
-/// Seconds to wait for in-flight actions before rolling back. An undo could otherwise overtake its
-/// action.
+/// The wait for in-flight actions before a rollback, so that no undo overtakes its action.
 const IN_FLIGHT_TIMEOUT_SECS: f64 = 60.0;
 
 /// A request to undo exactly one action. It succeeds if the action had no effect.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Undo {
-    #[serde(rename = "order")]
     pub action: ActionRequest,
     /// The playbook's undo command. If absent, the actuator's own undo is used.
     pub command: Option<Command>,
@@ -88,13 +85,12 @@ impl Run {
             if busy || (now < *until && self.has_in_flight_action()) {
                 return;
             }
-            let Some(next) = (0..self.actions.len()).rev().find(|action| self.has_effect(*action))
+            let Some(next) = (0..self.actions.len()).rfind(|action| self.has_effect(*action))
             else {
-                let undo_failed = |issued: &&IssuedAction| {
-                    matches!(issued.status, ActionStatus::UndoFailed { .. })
-                };
+                let remains =
+                    |it: &&IssuedAction| matches!(it.status, ActionStatus::UndoFailed { .. });
                 let left =
-                    self.actions.iter().filter(undo_failed).map(|g| g.action.key.clone()).collect();
+                    self.actions.iter().filter(remains).map(|it| it.action.key.clone()).collect();
                 self.state = RunState::Ended(RunOutcome::Stopped { by: by.clone(), left });
                 return;
             };
@@ -115,8 +111,7 @@ impl Run {
         }
     }
 
-    /// Returns whether an action may need undoing. Manual actions are undone only if the playbook
-    /// has an undo command.
+    /// Returns whether an action may need undoing. A manual one does only with an undo command.
     fn has_effect(&self, action: usize) -> bool {
         let issued = &self.actions[action];
         let maybe = matches!(

@@ -14,25 +14,18 @@ const MAX_CALL_DEPTH: usize = 8;
 /// An error that prevents a playbook from starting.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The playbook is revoked.
     #[error("playbook {0} is revoked: use a newer version or another one")]
     Revoked(String),
-    /// The playbook is outside its validity period.
     #[error("playbook {0} is not valid at this time: see valid_from and valid_until")]
     Invalid(String),
-    /// The playbook has steps that cannot be run.
     #[error("{}", .0.join("; "))]
     Unrunnable(Vec<String>),
-    /// A called playbook does not exist.
     #[error("playbook {0} is called and has no active version: publish and activate it")]
     Missing(Id),
-    /// Playbook calls are recursive or nested too deeply.
     #[error("playbook {0} is called within itself, or more than {MAX_CALL_DEPTH} deep")]
     TooDeep(Id),
-    /// A required value is missing or invalid.
     #[error(transparent)]
     Value(#[from] values::Error),
-    /// A value was supplied for a variable that is not external.
     #[error("variable {0} takes no value from outside: declare it as external")]
     NotExternal(String),
 }
@@ -42,7 +35,6 @@ pub struct RunParams<'a> {
     /// Unique, permanent run ID. Action keys are derived from it.
     pub id: Text,
     pub playbook: Playbook,
-    /// Values for the external variables.
     pub values: BTreeMap<String, String>,
     /// Steps that require approval in addition to those that declare it.
     pub approve: BTreeSet<Id>,
@@ -55,14 +47,12 @@ pub fn reference(id: &str, version: Option<&str>) -> String {
     version.map_or_else(|| id.to_owned(), |version| format!("{id} {version}"))
 }
 
-/// Checks that every external variable has a value.
 pub fn check_externals(variables: &Variables) -> Result<(), values::Error> {
     let missing = variables.iter().find(|(_, v)| v.external && v.value.is_none());
     missing.map_or(Ok(()), |(name, _)| Err(values::Error::Unset(name.clone())))
 }
 
 impl Run {
-    /// Starts a run and returns it with its first effects.
     pub fn start(now: Timestamp, start: RunParams<'_>) -> Result<(Self, Vec<RunEffect>), Error> {
         let mut variables = start.playbook.playbook_variables.clone();
         for (name, value) in start.values {
@@ -75,19 +65,13 @@ impl Run {
             variable.value = Some(value);
         }
         check_externals(&variables)?;
-        let mut playbooks = BTreeMap::new();
+        let mut calls =
+            CallGraph { now, lookup: start.lookup, stack: Vec::new(), all: BTreeMap::new() };
         let playbook = reference(&start.playbook.id, None);
-        collect_playbooks(
-            now,
-            playbook.clone(),
-            start.playbook,
-            start.lookup,
-            &mut vec![],
-            &mut playbooks,
-        )?;
+        calls.collect(playbook.clone(), start.playbook)?;
         let mut run = Self {
             id: start.id,
-            playbooks,
+            playbooks: calls.all,
             scopes: vec![Scope { playbook, variables, excepted: false }],
             tasks: Vec::new(),
             actions: Vec::new(),
@@ -102,54 +86,57 @@ impl Run {
     }
 }
 
-/// Validates a playbook and adds it to `all`, along with those that it calls. `callers` is the call
-/// stack.
-fn collect_playbooks(
+/// Collects a playbook and all playbooks that it calls.
+struct CallGraph<'a> {
     now: Timestamp,
-    name: String,
-    playbook: Playbook,
-    lookup: &dyn Fn(&str, Option<&str>) -> Option<Playbook>,
-    callers: &mut Vec<Id>,
-    all: &mut BTreeMap<String, Arc<Playbook>>,
-) -> Result<(), Error> {
-    if callers.contains(&playbook.id) || callers.len() >= MAX_CALL_DEPTH {
-        return Err(Error::TooDeep(playbook.id));
-    }
-    if playbook.revoked {
-        return Err(Error::Revoked(playbook.name));
-    }
-    let early = playbook.valid_from.is_some_and(|from| now < from);
-    if early || playbook.valid_until.is_some_and(|until| now >= until) {
-        return Err(Error::Invalid(playbook.name));
-    }
-    let reasons = unrunnable(&playbook);
-    if !reasons.is_empty() {
-        return Err(Error::Unrunnable(reasons.into_iter().map(|(_, reason)| reason).collect()));
-    }
-    callers.push(playbook.id.clone());
-    for step in playbook.workflow.values() {
-        let StepKind::PlaybookAction { playbook_id, playbook_version, in_args, .. } = &step.kind
-        else {
-            continue;
-        };
-        let version = playbook_version.as_deref();
-        let name = reference(playbook_id, version);
-        if callers.contains(playbook_id) {
-            return Err(Error::TooDeep(playbook_id.clone()));
+    lookup: &'a dyn Fn(&str, Option<&str>) -> Option<Playbook>,
+    stack: Vec<Id>,
+    all: BTreeMap<String, Arc<Playbook>>,
+}
+
+impl CallGraph<'_> {
+    /// Validates a playbook and adds it under `name`, along with those that it calls.
+    fn collect(&mut self, name: String, playbook: Playbook) -> Result<(), Error> {
+        let now = self.now;
+        if self.stack.contains(&playbook.id) || self.stack.len() >= MAX_CALL_DEPTH {
+            return Err(Error::TooDeep(playbook.id));
         }
-        if !all.contains_key(&name) {
-            let found = lookup(playbook_id, version);
-            let found = found.ok_or_else(|| Error::Missing(playbook_id.clone()))?;
-            collect_playbooks(now, name.clone(), found, lookup, callers, all)?;
+        if playbook.revoked {
+            return Err(Error::Revoked(playbook.name));
         }
-        let required = all.get(&name).map(|called| called.playbook_variables.iter());
-        let mut required =
-            required.into_iter().flatten().filter(|(_, v)| v.external && v.value.is_none());
-        if let Some((missing, _)) = required.find(|(name, _)| !in_args.contains(name)) {
-            return Err(Error::Value(values::Error::Unset(missing.clone())));
+        let early = playbook.valid_from.is_some_and(|from| now < from);
+        if early || playbook.valid_until.is_some_and(|until| now >= until) {
+            return Err(Error::Invalid(playbook.name));
         }
+        let reasons = unrunnable(&playbook);
+        if !reasons.is_empty() {
+            return Err(Error::Unrunnable(reasons.into_iter().map(|(_, reason)| reason).collect()));
+        }
+        self.stack.push(playbook.id.clone());
+        for step in playbook.workflow.values() {
+            let StepKind::PlaybookAction { playbook_id, playbook_version, in_args, .. } =
+                &step.kind
+            else {
+                continue;
+            };
+            let version = playbook_version.as_deref();
+            let name = reference(playbook_id, version);
+            if self.stack.contains(playbook_id) {
+                return Err(Error::TooDeep(playbook_id.clone()));
+            }
+            if !self.all.contains_key(&name) {
+                let found = (self.lookup)(playbook_id, version);
+                let found = found.ok_or_else(|| Error::Missing(playbook_id.clone()))?;
+                self.collect(name.clone(), found)?;
+            }
+            let variables = self.all[&name].playbook_variables.iter();
+            let mut required = variables.filter(|(_, v)| v.external && v.value.is_none());
+            if let Some((missing, _)) = required.find(|(name, _)| !in_args.contains(name)) {
+                return Err(Error::Value(values::Error::Unset(missing.clone())));
+            }
+        }
+        self.stack.pop();
+        self.all.insert(name, Arc::new(playbook));
+        Ok(())
     }
-    callers.pop();
-    all.insert(name, Arc::new(playbook));
-    Ok(())
 }

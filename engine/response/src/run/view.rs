@@ -5,27 +5,23 @@ use super::question::ActionStatus;
 use super::{Run, RunState};
 use crate::document::{Command, Id};
 use domain::Timestamp;
-use serde::{Deserialize, Serialize};
 
 /// The display status of a step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum StepStatus {
     /// The step has not started, or is waiting for a delay or a user.
     Waiting,
     Running,
     Done,
     Failed,
-    /// The step may or may not have taken effect.
     Unknown,
     /// The step was not reached, or was abandoned.
     Skipped,
-    /// The step's effects were undone.
     Undone,
 }
 
 /// One step of a run. A repeated step appears once per execution.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StepView {
     pub playbook: Id,
     pub step: Id,
@@ -35,7 +31,6 @@ pub struct StepView {
     pub status: StepStatus,
     /// Time of the last status change, or `None` if the step has not started.
     pub since: Option<Timestamp>,
-    /// Human-readable result or reason for waiting.
     pub result: String,
 }
 
@@ -70,22 +65,15 @@ impl Run {
         let mut since = task.since;
         for issued in actions() {
             // An action's later status overrides the result with which the run continued.
-            let later = match &issued.status {
-                ActionStatus::Unanswered => {
-                    Some((StepStatus::Unknown, "no answer came".to_owned()))
-                }
-                ActionStatus::Undoing => {
-                    Some((StepStatus::Running, "its effect is being undone".to_owned()))
-                }
+            (status, result) = match &issued.status {
+                ActionStatus::Unanswered => (StepStatus::Unknown, "no answer came".into()),
+                ActionStatus::Undoing => (StepStatus::Running, "its effect is being undone".into()),
                 ActionStatus::UndoFailed { reason } => {
-                    Some((StepStatus::Failed, format!("its effect stays: {reason}")))
+                    (StepStatus::Failed, format!("its effect stays: {reason}"))
                 }
-                _ => None,
+                _ => continue,
             };
-            if let Some(later) = later {
-                (status, result) = later;
-                since = since.max(issued.since);
-            }
+            since = since.max(issued.since);
         }
         let undone = actions().filter(|issued| issued.status == ActionStatus::Undone);
         if let Some(last) = undone.map(|issued| issued.since).max()

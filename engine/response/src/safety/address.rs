@@ -25,18 +25,24 @@ const RESERVED: [(&str, &str); 13] = [
 const V4_EMBEDDING_PREFIXES: [(&str, u8); 3] =
     [("::ffff:0:0/96", 96), ("64:ff9b::/96", 96), ("2002::/16", 16)];
 
-/// Returns whether two networks share an address.
-pub(super) fn overlaps(a: IpNet, b: IpNet) -> bool {
+pub(crate) fn overlaps(a: IpNet, b: IpNet) -> bool {
     a.contains(&b) || b.contains(&a)
+}
+
+/// Returns whether `network` is a single address.
+pub(crate) fn is_single(network: IpNet) -> bool {
+    network.prefix_len() == network.max_prefix_len()
+}
+
+/// Formats a network, omitting the prefix length for a single address.
+pub(crate) fn format_net(network: IpNet) -> String {
+    if is_single(network) { network.addr().to_string() } else { network.to_string() }
 }
 
 /// Returns `network` and the IPv4 network embedded in it, if any.
 pub(super) fn aliases(network: IpNet) -> impl Iterator<Item = IpNet> {
-    let translated = match network {
-        IpNet::V6(v6) => embedded_v4(v6),
-        IpNet::V4(_) => None,
-    };
-    [Some(network.trunc()), translated].into_iter().flatten()
+    let embedded = if let IpNet::V6(v6) = network { embedded_v4(v6) } else { None };
+    std::iter::once(network.trunc()).chain(embedded)
 }
 
 fn embedded_v4(network: Ipv6Net) -> Option<IpNet> {
@@ -49,12 +55,9 @@ fn embedded_v4(network: Ipv6Net) -> Option<IpNet> {
     Some(Ipv4Net::new_assert(Ipv4Addr::from_bits(after as u32), prefix).trunc().into())
 }
 
-/// Returns the reserved network that overlaps `network`, with its description.
 pub(super) fn find_reserved(network: IpNet) -> Option<(IpNet, &'static str)> {
-    let all = RESERVED
-        .iter()
-        .filter_map(|(text, description)| Some((text.parse::<IpNet>().ok()?, *description)));
-    all.into_iter().find(|(reserved, _)| overlaps(*reserved, network))
+    let parse = |(text, description): (&str, _)| Some((text.parse().ok()?, description));
+    RESERVED.into_iter().filter_map(parse).find(|(reserved, _)| overlaps(*reserved, network))
 }
 
 /// Converts an address to a host network, unwrapping IPv4-mapped addresses.

@@ -2,24 +2,21 @@
 
 use super::{PolicyViolation, SafetyPolicy};
 use domain::{Text, Timestamp};
-use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
-/// Length of the sliding window, in seconds.
 const WINDOW_SECS: f64 = 3_600.0;
 
-/// The effects of the last hour. It is persisted with the runs, so a restart does not reset it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// The effects of the last hour. It is rebuilt from the stored runs, so it survives a restart.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EffectBudget {
     /// In charge order. The policy's hourly limit bounds the length.
     effects: VecDeque<Charge>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 struct Charge {
     at: Timestamp,
     playbook: Text,
-    /// The key of the action request.
     key: Text,
 }
 
@@ -35,8 +32,7 @@ impl EffectBudget {
         key: &str,
         now: Timestamp,
     ) -> Result<(), PolicyViolation> {
-        // Retain entries with future timestamps, so that setting the clock back does not free
-        // budget.
+        // Retain future entries, so that setting the clock back does not free budget.
         self.effects.retain(|charge| now.since(charge.at) < WINDOW_SECS);
         if self.effects.iter().any(|charge| charge.key == key) {
             return Ok(());
@@ -49,7 +45,7 @@ impl EffectBudget {
             if effects >= limit as usize {
                 return Err(PolicyViolation::Spent {
                     effects: effects as u32,
-                    field: field.to_owned(),
+                    field: field.into(),
                 });
             }
         }

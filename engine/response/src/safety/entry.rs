@@ -12,7 +12,6 @@ use std::str::FromStr;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum ProtectedEntry {
-    /// A network or a single address.
     Network(IpNet),
     /// A host name. `dc1` also matches `dc1.corp.example`, because logs use both forms.
     Host(Text),
@@ -63,17 +62,13 @@ impl From<ProtectedEntry> for String {
 impl fmt::Display for ProtectedEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Network(network) if network.prefix_len() == network.max_prefix_len() => {
-                write!(f, "{}", network.addr())
-            }
-            Self::Network(network) => write!(f, "{network}"),
+            Self::Network(network) => f.write_str(&address::format_net(*network)),
             Self::Host(name) => write!(f, "{name}"),
         }
     }
 }
 
 impl ProtectedEntry {
-    /// Returns the host name, if the entry is one.
     pub fn name(&self) -> Option<&str> {
         match self {
             Self::Host(name) => Some(name),
@@ -81,7 +76,6 @@ impl ProtectedEntry {
         }
     }
 
-    /// Returns whether the entry matches a host name or address.
     pub fn matches(&self, name: &str) -> bool {
         match name.parse::<IpAddr>() {
             Ok(address) => self.overlaps(address.into()),
@@ -89,12 +83,10 @@ impl ProtectedEntry {
         }
     }
 
-    /// Returns whether the entry shares an address with `network`.
     pub(super) fn overlaps(&self, network: IpNet) -> bool {
         matches!(self, Self::Network(own) if address::overlaps(*own, network))
     }
 
-    /// Returns whether the entry is the host called `name`.
     pub(super) fn is_host(&self, name: &str) -> bool {
         matches!(self, Self::Host(own) if is_same_host(own, name))
     }

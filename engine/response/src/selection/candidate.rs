@@ -30,9 +30,8 @@ const fn default_minutes() -> f64 {
 }
 
 /// A playbook considered for selection.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Candidate {
-    /// The playbook ID.
     pub playbook: String,
     /// Potential business impact of running it, from 0 to 100.
     pub impact: u8,
@@ -81,12 +80,10 @@ impl Candidate {
         }
     }
 
-    /// Returns whether the playbook handles findings of `class`.
     pub fn is_for(&self, class: FindingClass) -> bool {
         self.claims.classes.is_empty() || self.claims.classes.contains(&class)
     }
 
-    /// Returns the reason that the playbook is ineligible for `case`, if any.
     pub(super) fn ineligibility(&self, case: &ResponseCase) -> Option<String> {
         let limit = case.criticality.max_impact();
         if let Some(reason) = &self.obstacle {

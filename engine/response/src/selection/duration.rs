@@ -1,6 +1,5 @@
 //! Log-normal estimate of a playbook's run time, using the author's median as the prior.
 
-use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Weight of the author's estimate, in runs.
@@ -9,18 +8,15 @@ const PRIOR_RUNS: f64 = 4.0;
 /// Prior variance of the log duration, multiplied by the prior's weight in runs.
 const PRIOR_SPREAD: f64 = 1.96;
 
-/// The z-score of the 90th percentile.
 const Z_P90: f64 = 1.28;
 
 /// Fixed-point scale for summing logarithms. Integer sums are independent of order.
 const FIXED_POINT_SCALE: f64 = 1e6;
 
 /// The estimated run time, in minutes.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct DurationEstimate {
     pub median: f64,
-    /// The 90th percentile.
-    #[serde(rename = "most")]
     pub p90: f64,
 }
 
@@ -50,10 +46,8 @@ impl DurationStats {
     /// Returns the posterior estimate, given the author's median in minutes.
     pub fn expected(&self, stated: f64) -> DurationEstimate {
         let (runs, stated_log) = (self.runs as f64, stated.ln());
-        let (sum, squares) = (
-            self.sum as f64 / FIXED_POINT_SCALE,
-            self.squares as f64 / (FIXED_POINT_SCALE * FIXED_POINT_SCALE),
-        );
+        let sum = self.sum as f64 / FIXED_POINT_SCALE;
+        let squares = self.squares as f64 / (FIXED_POINT_SCALE * FIXED_POINT_SCALE);
         let weight = PRIOR_RUNS + runs;
         // Sums over the logarithm of the ratio of actual to stated duration.
         let sum_of_ratios = sum - runs * stated_log;

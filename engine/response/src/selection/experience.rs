@@ -6,7 +6,6 @@
 use super::duration::{DurationEstimate, DurationStats};
 use super::{Criticality, ResponseCase};
 use domain::{FindingClass, Text, Timestamp};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -26,16 +25,13 @@ const PRIOR_RUNS: f64 = 6.0;
 const MAX_INHERITED_RUNS: f64 = 10.0;
 
 /// The recorded outcome of a run.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OutcomeRecord {
     /// Time of the report. The latest report for a run wins.
-    #[serde(rename = "said")]
     pub reported: Timestamp,
     /// Start time of the run.
     pub at: Timestamp,
-    /// The run ID.
     pub run: Text,
-    /// The playbook ID.
     pub playbook: String,
     pub class: FindingClass,
     pub criticality: Criticality,
@@ -47,7 +43,7 @@ pub struct OutcomeRecord {
 }
 
 /// The estimated success probability of a playbook.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct SuccessEstimate {
     /// From 0 to 1.
     pub mean: f64,
@@ -80,7 +76,6 @@ struct Tally {
     runs: i64,
     /// Sum of the run weights, which grow exponentially from 1 on the period's first day.
     weight: i64,
-    /// Sum of the weights of successful runs.
     successes: i64,
 }
 
@@ -98,7 +93,6 @@ impl WeightedCounts {
     }
 }
 
-/// Tallies by half-life period, criticality and region.
 type Tallies = BTreeMap<(i64, Criticality, Text), Tally>;
 
 /// All known outcomes and their aggregates.
@@ -196,14 +190,12 @@ impl Experience {
     }
 }
 
-/// Updates a Beta prior, given as its mean and its weight in runs, and returns the posterior in the
-/// same form.
+/// Returns the posterior of a Beta prior. Both are given as a mean and a weight in runs.
 fn posterior(mean: f64, strength: f64, evidence: WeightedCounts) -> (f64, f64) {
     let all = strength + evidence.runs;
     ((strength * mean + evidence.successes) / all, all)
 }
 
-/// Returns the day number of `time`.
 const fn day(time: Timestamp) -> i64 {
     time.hour().div_euclid(24)
 }

@@ -2,7 +2,7 @@
 
 use super::{Error, Segment, VariableScope, segments};
 use crate::document::Variable;
-use std::fmt::Write;
+use serde_json::Value;
 
 /// The escaping rules for one kind of text.
 pub trait Escaper {
@@ -70,16 +70,11 @@ impl Escaper for Url {
         if matches!(value, "." | "..") {
             return Err("it would lead to another path");
         }
-        let mut out = String::with_capacity(value.len());
-        for byte in value.bytes() {
-            if byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
-                out.push(char::from(byte));
-            } else {
-                // Writing to a string cannot fail.
-                let _ = write!(out, "%{byte:02X}");
-            }
-        }
-        Ok(out)
+        let encode = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
+            true => char::from(byte).to_string(),
+            false => format!("%{byte:02X}"),
+        };
+        Ok(value.bytes().map(encode).collect())
     }
 }
 
@@ -105,15 +100,12 @@ impl Escaper for Json {
 
     fn escape(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
         let bare = ["bool", "dictionary", "float", "integer", "long"].contains(&&*variable.kind);
-        let read = serde_json::from_str::<serde_json::Value>(value);
-        match (self.quoted, read) {
-            (false, Ok(json)) if bare => Ok(json.to_string()),
-            (false, _) => Ok(serde_json::Value::from(value).to_string()),
-            (true, _) => {
-                let text = serde_json::Value::from(value).to_string();
-                Ok(text[1..text.len() - 1].to_owned())
-            }
-        }
+        let string = Value::from(value).to_string();
+        Ok(match serde_json::from_str::<Value>(value) {
+            _ if self.quoted => string[1..string.len() - 1].to_owned(),
+            Ok(json) if bare => json.to_string(),
+            _ => string,
+        })
     }
 }
 
@@ -122,17 +114,7 @@ pub struct Xml;
 
 impl Escaper for Xml {
     fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
-        let mut out = String::with_capacity(value.len());
-        for c in value.chars() {
-            match c {
-                '&' => out.push_str("&amp;"),
-                '<' => out.push_str("&lt;"),
-                '>' => out.push_str("&gt;"),
-                '"' => out.push_str("&quot;"),
-                '\'' => out.push_str("&apos;"),
-                _ => out.push(c),
-            }
-        }
-        Ok(out)
+        let text = value.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+        Ok(text.replace('"', "&quot;").replace('\'', "&apos;"))
     }
 }

@@ -18,14 +18,12 @@ pub struct Shell {
     in_word: bool,
     /// Whether the position is past the command name.
     in_arguments: bool,
-    /// The previous character.
     last: char,
     /// The reason that quoting is unreliable from here on, if there is one.
     unsafe_reason: Option<&'static str>,
 }
 
 impl Shell {
-    /// Creates the state for the start of `command`.
     pub fn new(command: &str) -> Self {
         let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
         let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
@@ -104,14 +102,9 @@ impl Escaper for Shell {
             (None, None) => Ok(format!("'{}'", value.replace('\'', r"'\''"))),
             (None, Some('\'')) => Ok(value.replace('\'', r"'\''")),
             (None, Some(_)) => {
-                let mut out = String::with_capacity(value.len());
-                for c in value.chars() {
-                    if "\\\"$`".contains(c) {
-                        out.push('\\');
-                    }
-                    out.push(c);
-                }
-                Ok(out)
+                // The backslash comes first, so that the added ones are not escaped again.
+                let escape = |text: String, c: char| text.replace(c, &format!("\\{c}"));
+                Ok(['\\', '"', '$', '`'].into_iter().fold(value.to_owned(), escape))
             }
         }
     }

@@ -22,7 +22,6 @@ pub fn command(command: &Command, scope: &VariableScope<'_>) -> Result<Command, 
     Ok(result)
 }
 
-/// Returns the parts of a command that may reference variables.
 pub fn texts(command: &Command) -> Result<Vec<String>, Error> {
     Ok(match decode(command)? {
         Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) => vec![line.command],
@@ -66,10 +65,9 @@ fn request(http: &mut Http, scope: &VariableScope<'_>) -> Result<(), Error> {
         *value = substitute(value, scope, OneLine)?;
     }
     http.command = substitute(&http.command, scope, Url)?;
-    http.content = match &http.content {
-        Some(text) => Some(content(text, &http.headers, scope)?),
-        None => None,
-    };
+    if let Some(text) = &mut http.content {
+        *text = content(text, &http.headers, scope)?;
+    }
     Ok(())
 }
 
@@ -79,11 +77,8 @@ fn content(
     headers: &BTreeMap<String, Vec<String>>,
     scope: &VariableScope<'_>,
 ) -> Result<String, Error> {
-    let typed = |name: &str, values: &[String], word: &str| {
-        name.eq_ignore_ascii_case("content-type") && values.iter().any(|v| v.contains(word))
-    };
-    let has_content_type =
-        |word: &str| headers.iter().any(|(name, values)| typed(name, values, word));
+    let types = headers.iter().filter(|(name, _)| name.eq_ignore_ascii_case("content-type"));
+    let has_content_type = |word| types.clone().flat_map(|(_, all)| all).any(|v| v.contains(word));
     match text.trim_start().chars().next() {
         _ if has_content_type("x-www-form-urlencoded") => substitute(text, scope, Url),
         _ if has_content_type("json") => substitute(text, scope, Json::default()),

@@ -7,15 +7,14 @@
 use super::session::{Ec2Call, Ec2Session, Interrupt, Listing, items, text};
 use super::tags::{self, OwnerTag, OwnerTags};
 use crate::action_request::ActionKey;
+use crate::safety::overlaps;
 use ipnet::IpNet;
 use serde_json::{Value, json};
 
 const ACLS: Listing = Listing("describe-network-acls", "NetworkAcls");
 
-/// The AWS value for all protocols.
 const ALL_PROTOCOLS: &str = "-1";
 
-/// Denies `network` with a rule number in the given range, and returns the ACL ID.
 pub(super) fn apply(
     session: &mut Ec2Session<'_>,
     id: &str,
@@ -43,7 +42,6 @@ pub(super) fn is_active(session: &mut Ec2Session<'_>, network: IpNet) -> Result<
     }))
 }
 
-/// Undoes the denial of an action request.
 pub(super) fn undo(session: &mut Ec2Session<'_>, network: IpNet) -> Result<(), Interrupt> {
     let key = session.key;
     session.reconcile(ACLS, &tags::tagged(key), |found| {
@@ -51,7 +49,6 @@ pub(super) fn undo(session: &mut Ec2Session<'_>, network: IpNet) -> Result<(), I
     })
 }
 
-/// The state of an ACL with respect to one network.
 struct Acl<'a> {
     owner_tags: OwnerTags<'a>,
     rules: &'a Value,
@@ -90,12 +87,12 @@ impl<'a> Acl<'a> {
 
     /// Returns whether no lower-numbered rule allows any of the network's traffic.
     fn has_precedence(&self, number: u16) -> bool {
-        let overlaps =
-            |other: IpNet| other.contains(&self.network) || self.network.contains(&other);
         !items(self.rules).any(|rule| {
             rule["RuleAction"] == "allow"
                 && rule["RuleNumber"].as_u64() < Some(number.into())
-                && text(&rule[self.field()]).parse().is_ok_and(overlaps)
+                && text(&rule[self.field()])
+                    .parse()
+                    .is_ok_and(|other| overlaps(other, self.network))
         })
     }
 
@@ -143,12 +140,8 @@ impl<'a> Acl<'a> {
     }
 
     /// Returns the next call needed to deny the network, or `None` if it is denied.
-    fn next_deny_call(
-        &self,
-        key: &ActionKey,
-        numbers: [u16; 2],
-    ) -> Result<Option<Ec2Call>, String> {
-        let (id, network, [first, last]) = (self.owner_tags.id, self.network, numbers);
+    fn next_deny_call(&self, key: &ActionKey, range: [u16; 2]) -> Result<Option<Ec2Call>, String> {
+        let (id, network, [first, last]) = (self.owner_tags.id, self.network, range);
         match self.held_number(key) {
             Some(number) if self.is_usable(number) => return Ok(self.create_call(number)),
             // Switching to another number would orphan the existing rule.
@@ -157,29 +150,23 @@ impl<'a> Acl<'a> {
             }
             _ => {}
         }
-        let number = self.choose(key, numbers).ok_or_else(|| {
+        let number = self.choose(key, range).ok_or_else(|| {
             format!("{id} has no free number from {first} to {last} before what allows {network}")
         })?;
         let payload = &format!("{number} {network}");
         Ok(Some(self.owner_tags.write(&[OwnerTag { key: key.as_str(), is_held: true, payload }])))
     }
 
-    /// Returns the next call needed to undo an action request.
     fn next_undo_call(&self, key: &ActionKey) -> Result<Ec2Call, String> {
         let own = self.owner_tags.require(key)?;
         let number = number(&own).ok_or_else(|| self.owner_tags.tampered_error(key))?;
         if own.is_held {
             return Ok(self.owner_tags.write(&[OwnerTag { is_held: false, ..own }]));
         }
-        let change = match self
-            .owner_tags
-            .all
-            .iter()
-            .any(|owner| owner.is_held && owner.payload == own.payload)
-        {
+        let shares_rule = |owner: &OwnerTag<'_>| owner.is_held && owner.payload == own.payload;
+        let change = match self.owner_tags.all.iter().any(shares_rule) {
             false => self.delete_call(number),
-            // Another request may have joined just before a rule was deleted, and depends on that
-            // rule.
+            // Another request that depends on a deleted rule may have joined just before.
             true if self.delete_call(number).is_some() && self.is_usable(number) => {
                 self.create_call(number)
             }

@@ -18,7 +18,6 @@ const NAME_FIELDS: [&str; 7] = [
     "Ipv6Address",
 ];
 
-/// Returns whether `text` is an AWS resource ID with the given prefix.
 pub(in crate::actions) fn is_id(prefix: &str, text: &str) -> bool {
     let is_hex = |rest: &str| rest.len() >= 8 && rest.bytes().all(|b| b.is_ascii_hexdigit());
     text.strip_prefix(prefix).is_some_and(is_hex)

@@ -13,10 +13,8 @@ use serde_json::{Value, json};
 const GROUPS: Listing = Listing("describe-security-groups", "SecurityGroups");
 const INTERFACES: Listing = Listing("describe-network-interfaces", "NetworkInterfaces");
 
-/// The filter that selects the interfaces of an instance.
 const ATTACHED: &str = "attachment.instance-id";
 
-/// Quarantines an instance and returns its ID.
 pub(super) fn apply(
     session: &mut Ec2Session<'_>,
     host: &str,
@@ -34,8 +32,7 @@ pub(super) fn apply(
         }
         found.iter().try_for_each(|interface| instance::check(interface, policy))?;
         let all = Interface::all(found);
-        // Tag every interface before isolating any, so that a failure on one leaves all of them
-        // connected.
+        // Tag every interface before isolating any, so that one failure leaves all connected.
         for interface in &all {
             if let Some(call) = interface.tag_call(key, group)? {
                 return Ok(Some(call));
@@ -70,8 +67,7 @@ fn tagged_instance(session: &mut Ec2Session<'_>) -> Result<Option<String>, Inter
     Ok(found.iter().find_map(|one| one["Attachment"]["InstanceId"].as_str()).map(String::from))
 }
 
-/// Checks that a group is a valid quarantine group and returns its VPC. The group may admit
-/// investigators.
+/// Validates a quarantine group and returns its VPC. The group may admit investigators.
 fn quarantine_group_vpc(session: &mut Ec2Session<'_>, id: &str) -> Result<String, Interrupt> {
     let found = session.list(GROUPS, &filter_params(&[("group-id", id)]))?;
     let group = found.first().ok_or_else(|| format!("there is no security group {id}"))?;
@@ -111,8 +107,7 @@ impl<'a> Interface<'a> {
         (self.groups != groups).then_some(Ec2Call("modify-network-interface-attribute", values))
     }
 
-    /// Returns the groups to restore when lifting the quarantine. Groups added manually in the
-    /// meantime are preserved.
+    /// Returns the groups to restore, including those added manually during the quarantine.
     fn restored_groups(&self, owner: Option<OwnerTag<'a>>) -> Vec<&'a str> {
         match owner.and_then(|owner| owner.payload.split_once(' ')) {
             Some((group, former)) if self.groups.contains(&group) => {
@@ -146,7 +141,6 @@ impl<'a> Interface<'a> {
         Ok(Some(self.owner_tags.write(&owners)))
     }
 
-    /// Returns the next call needed to undo an action request.
     fn next_undo_call(&self, key: &ActionKey) -> Result<Ec2Call, String> {
         let own = self.owner_tags.require(key)?;
         let (group, former) =
@@ -156,8 +150,7 @@ impl<'a> Interface<'a> {
         }
         let change = match self.owner_tags.all.iter().any(|owner| owner.is_held) {
             false => self.set_groups_call(&self.restored_groups(Some(own))),
-            // Another request joined just before the groups were restored, and depends on the
-            // quarantine.
+            // Another owner joined just before the groups were restored, so quarantine again.
             true if self.groups.join(" ") == former => self.set_groups_call(&[group]),
             true => None,
         };

@@ -8,16 +8,13 @@ use crate::action_request::ActionKey;
 use crate::actions::{IoReply, IoRequest, Progress};
 use serde_json::{Value, json};
 
-/// Number of changes after which another party is assumed to be reverting them. One interface needs
-/// three.
+/// Changes after which another party is assumed to be reverting them. One interface needs three.
 const MAX_CHANGES: usize = 240;
 
 /// Backoff in seconds while a change is not yet visible. EC2 is eventually consistent.
 const BACKOFF_SECS: [&str; 4] = ["1", "2", "4", "8"];
 
-/// The reason that a session cannot continue.
 pub(super) enum Interrupt {
-    /// A reply to this request is needed.
     Request(Box<IoRequest>),
     /// The last operation failed and will not take effect.
     Failed(String),
@@ -70,12 +67,10 @@ impl<'a> Ec2Session<'a> {
         Self { aws, key, replies, has_changed: false }
     }
 
-    /// Returns whether a mutating request was sent.
     pub(super) const fn has_changed(&self) -> bool {
         self.has_changed
     }
 
-    /// Returns the replies that have not been consumed.
     pub(super) const fn remaining_replies(&self) -> &'a [IoReply] {
         self.replies
     }
@@ -85,39 +80,27 @@ impl<'a> Ec2Session<'a> {
         self.replies.split_off_first().ok_or_else(|| Interrupt::Request(request.into()))
     }
 
-    fn call(
-        &mut self,
-        Ec2Call(operation, values): &Ec2Call,
-        mutates: bool,
-    ) -> Result<&'a IoReply, Interrupt> {
+    fn call(&mut self, call: &Ec2Call, mutates: bool) -> Result<&'a IoReply, Interrupt> {
+        let Ec2Call(operation, values) = call;
         let mut argv = self.aws.program.clone();
         argv.push(format!("--region={}", self.aws.region));
         argv.extend(self.aws.endpoint.iter().map(|url| format!("--endpoint-url={url}")));
-        // Passing values as JSON stops the CLI from reading them as options, shorthand or `file://`
-        // references.
+        // JSON stops the CLI from reading values as options, shorthand or `file://` references.
         argv.extend(["--output=json", "ec2", operation, "--cli-input-json"].map(String::from));
         argv.push(values.to_string());
         self.run(argv, mutates)
     }
 
-    /// Returns the resources that match `params`.
-    pub(super) fn list(
-        &mut self,
-        Listing(operation, field): Listing,
-        params: &Value,
-    ) -> Result<Vec<Value>, Interrupt> {
-        let call = Ec2Call(operation, params.clone());
-        let reply = self.call(&call, false)?;
-        if let Some(reason) = reply.error() {
-            return Err(reason.into());
-        }
-        let body: Value = serde_json::from_str(reply.text()).unwrap_or_default();
+    pub fn list(&mut self, listing: Listing, params: &Value) -> Result<Vec<Value>, Interrupt> {
+        let Listing(operation, field) = listing;
+        let reply = self.call(&Ec2Call(operation, params.clone()), false)?;
+        let body: Value = serde_json::from_str(reply.output()?).unwrap_or_default();
         let found = body[field].as_array().cloned();
         found.ok_or_else(|| format!("the answer to {operation} has no {field}").into())
     }
 
     /// Alternates between reading and changing until `next_change` returns `None`.
-    pub(super) fn reconcile(
+    pub fn reconcile(
         &mut self,
         listing: Listing,
         params: &Value,
@@ -133,8 +116,7 @@ impl<'a> Ec2Session<'a> {
             self.has_changed = true;
             let mut pauses = BACKOFF_SECS.into_iter();
             loop {
-                // Read back even after an error, because the CLI retries requests and other parties
-                // also make changes.
+                // Read back even after an error: the CLI retries, and others also make changes.
                 next = next_change(&self.list(listing, params).map_err(Interrupt::into_unknown)?)?;
                 if next.as_ref() != Some(&change) {
                     break;
@@ -144,10 +126,8 @@ impl<'a> Ec2Session<'a> {
                     (_, Some(pause)) => self.run(vec!["sleep".into(), pause.into()], false)?,
                     (reason, None) => {
                         let reason = reason.as_deref().unwrap_or("AWS says that it is done");
-                        return Err(Interrupt::Unknown(format!(
-                            "{} does not show: {reason}",
-                            change.0
-                        )));
+                        let reason = format!("{} does not show: {reason}", change.0);
+                        return Err(Interrupt::Unknown(reason));
                     }
                 };
             }

@@ -7,7 +7,6 @@ use super::session::{Ec2Call, filter_params, items, text};
 use crate::action_request::ActionKey;
 use serde_json::{Value, json};
 
-/// Prefix of the tag names.
 const PREFIX: &str = "watchfire:";
 
 /// Maximum payload length: the AWS limit of 256 minus the state word.
@@ -15,7 +14,6 @@ pub(super) const MAX_PAYLOAD_BYTES: usize = 251;
 
 #[derive(Clone, Copy)]
 pub(super) struct OwnerTag<'a> {
-    /// The action key.
     pub key: &'a str,
     /// Whether the action request still requires the change.
     pub is_held: bool,
@@ -23,19 +21,16 @@ pub(super) struct OwnerTag<'a> {
     pub payload: &'a str,
 }
 
-/// Returns the tag name for an action key.
 fn name(key: &str) -> String {
     format!("{PREFIX}{key}")
 }
 
-/// Returns the parameters that list resources tagged with `key`.
 pub(super) fn tagged(key: &ActionKey) -> Value {
     filter_params(&[("tag-key", &name(key.as_str()))])
 }
 
 /// The owner tags on one interface or ACL.
 pub(super) struct OwnerTags<'a> {
-    /// The resource ID.
     pub id: &'a str,
     pub all: Vec<OwnerTag<'a>>,
 }
@@ -45,15 +40,12 @@ impl<'a> OwnerTags<'a> {
         let parse_tag = |tag: &'a Value| {
             let key = text(&tag["Key"]).strip_prefix(PREFIX)?;
             let (word, payload) = text(&tag["Value"]).split_once(' ')?;
-            matches!(word, "held" | "left").then_some(OwnerTag {
-                key,
-                is_held: word == "held",
-                payload,
-            })
+            let is_held = word == "held";
+            (is_held || word == "left").then_some(OwnerTag { key, is_held, payload })
         };
         let mut all: Vec<_> = items(tags).filter_map(parse_tag).collect();
         // AWS lists tags in any order, but equal states must produce equal calls.
-        all.sort_by_key(|parse_tag| parse_tag.key);
+        all.sort_by_key(|tag| tag.key);
         Self { id: text(id), all }
     }
 
@@ -61,8 +53,7 @@ impl<'a> OwnerTags<'a> {
         self.all.iter().copied().find(|owner| owner.key == key.as_str())
     }
 
-    /// Returns the tag for `key` on a resource that was listed by that tag. Fails if the tag is
-    /// malformed.
+    /// Returns the tag by which the resource was listed, or an error if it is malformed.
     pub(super) fn require(&self, key: &ActionKey) -> Result<OwnerTag<'a>, String> {
         self.get(key).ok_or_else(|| self.tampered_error(key))
     }
@@ -80,9 +71,7 @@ impl<'a> OwnerTags<'a> {
     }
 
     pub(super) fn remove(&self, owner: OwnerTag<'_>) -> Ec2Call {
-        Ec2Call(
-            "delete-tags",
-            json!({ "Resources": [self.id], "Tags": [{ "Key": name(owner.key) }] }),
-        )
+        let tags = json!([{ "Key": name(owner.key) }]);
+        Ec2Call("delete-tags", json!({ "Resources": [self.id], "Tags": tags }))
     }
 }

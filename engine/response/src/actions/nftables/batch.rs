@@ -30,10 +30,8 @@ const SETS: [(&str, &[&str], &[&str]); 5] = [
 /// The set prefix and the verdict for matching traffic. The first match wins.
 const VERDICTS: [(&str, &str); 2] = [("allowed", "accept"), ("denied", "drop")];
 
-/// A change to the owners of one rule.
 pub(super) struct Change<'a> {
     pub rule: &'a FirewallRule,
-    /// Owners to remove.
     pub removed: Vec<&'a Owner>,
     /// The owner to add, with its timeout in seconds.
     pub added: Option<(&'a ActionKey, u32)>,
@@ -83,7 +81,6 @@ fn bump_generation(observed: &Table) -> Vec<Value> {
 static SKELETON: LazyLock<String> =
     LazyLock::new(|| skeleton().iter().map(Value::to_string).collect::<Vec<_>>().join(","));
 
-/// The expected number of rules.
 pub(super) static RULE_COUNT: LazyLock<usize> = LazyLock::new(|| rules().len());
 
 fn skeleton() -> Vec<Value> {
@@ -105,7 +102,6 @@ fn skeleton() -> Vec<Value> {
     all
 }
 
-/// Returns the expression for a packet header field.
 fn field(protocol: &str, name: &str) -> Value {
     json!({ "payload": { "protocol": protocol, "field": name } })
 }
@@ -140,7 +136,6 @@ fn rules() -> Vec<Value> {
     all
 }
 
-/// Adds the family, table and name to an object.
 fn named(name: &str, mut object: Value) -> Value {
     object["family"] = json!("inet");
     object["table"] = json!(NAME);

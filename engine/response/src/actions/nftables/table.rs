@@ -2,7 +2,8 @@
 
 use crate::action_request::ActionKey;
 use crate::actions::IoReply;
-use crate::actions::traffic::{Connection, FirewallRule, FirewallVerdict, Traffic, format_net};
+use crate::actions::traffic::{Connection, FirewallRule, FirewallVerdict, Traffic};
+use crate::safety::{format_net, is_single};
 use ipnet::{IpNet, Ipv4Net};
 use serde_json::{Value, json};
 use std::net::Ipv6Addr;
@@ -20,7 +21,6 @@ pub(super) const OWNERS: &str = "owners";
 /// same words without this prefix.
 const MISSING_TABLE_ERROR: &str = "Error: No such file or directory";
 
-/// The current state of the table.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Table {
     /// Number of the last change, or `None` before the first.
@@ -29,40 +29,32 @@ pub(super) struct Table {
     owners: Vec<Owner>,
     /// The lookup elements, as set name, value and seconds remaining.
     elements: Vec<(String, Value, u32)>,
-    /// Number of rules.
     rules: usize,
 }
 
 /// An action request with an active rule.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Owner {
-    /// The action key, encoded as an address.
     pub address: Ipv6Addr,
     /// The rule in its display format.
     pub rule: String,
-    /// Seconds until expiry.
     pub seconds: u32,
 }
 
-/// Encodes an action key as an IPv6 address.
 pub(super) fn address_of(key: &ActionKey) -> Ipv6Addr {
     // Every real key is 32 hex digits, so the fallback matches no action request.
     u128::from_str_radix(key.as_str(), 16).map_or(Ipv6Addr::UNSPECIFIED, Ipv6Addr::from_bits)
 }
 
 impl Table {
-    /// Parses a JSON listing.
     pub fn read(reply: &IoReply) -> Result<Self, String> {
-        match (reply, reply.error()) {
-            (IoReply::Exit { errors, .. }, Some(_))
-                if errors.lines().any(|line| line.starts_with(MISSING_TABLE_ERROR)) =>
-            {
-                return Ok(Self::default());
-            }
-            (_, Some(reason)) => return Err(reason),
-            (_, None) => {}
+        if let IoReply::Exit { code, errors, .. } = reply
+            && *code != 0
+            && errors.lines().any(|line| line.starts_with(MISSING_TABLE_ERROR))
+        {
+            return Ok(Self::default());
         }
-        let listing: Value = serde_json::from_str(reply.text())
+        let listing: Value = serde_json::from_str(reply.output()?)
             .map_err(|error| format!("the listing of nftables is no JSON: {error}"))?;
         let objects = listing["nftables"].as_array().ok_or("the listing of nftables is empty")?;
         let mut table = Self::default();
@@ -124,25 +116,21 @@ pub(super) fn set_element(rule: &FirewallRule) -> (String, Value) {
         FirewallVerdict::Allow => "allowed",
         FirewallVerdict::Deny => "denied",
     };
-    let (set, element) = match &rule.traffic {
+    match &rule.traffic {
         Traffic::Network(network) => {
             let family = if matches!(network, IpNet::V4(_)) { "4" } else { "6" };
-            let is_single = network.prefix_len() == network.max_prefix_len();
-            (
-                format!("{}{family}", if is_single { "addresses" } else { "networks" }),
-                range(*network),
-            )
+            let set = if is_single(*network) { "addresses" } else { "networks" };
+            (format!("{verdict}-{set}{family}"), range(*network))
         }
         Traffic::Connection(connection) => {
-            ("connections".to_owned(), connection_element(connection))
+            (format!("{verdict}-connections"), connection_element(connection))
         }
-    };
-    (format!("{verdict}-{set}"), element)
+    }
 }
 
 /// Encodes a network as JSON. A single address must be bare, because `nft` lists it that way.
 fn range(network: IpNet) -> Value {
-    match network.prefix_len() == network.max_prefix_len() {
+    match is_single(network) {
         true => json!(format_net(network)),
         false => json!({ "prefix": { "addr": network.network(), "len": network.prefix_len() } }),
     }
