@@ -1,7 +1,7 @@
 //! Starts playbooks automatically for new findings, as the site has configured.
 
 use super::cache::ActivePlaybook;
-use super::message::StartRunRequest;
+use super::message::{RunSummary, StartRunRequest};
 use super::{RETRY_DELAY, ResponseService};
 use actors::losses::Loss;
 use cluster::replication::ReplicatedFinding;
@@ -13,18 +13,14 @@ use text::time;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{sleep, timeout};
 
-/// Maximum age of a finding that triggers an automatic response, in seconds. Replayed old logs
-/// start nothing.
+/// Older findings trigger no automatic response, so replayed old logs start nothing.
 const MAX_FINDING_AGE_SECS: f64 = 3_600.0;
 
-/// Interval between full rescans of the findings.
 const RESCAN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Maximum automatic runs per hour. This leaves room for manual runs and retains recent runs long
-/// enough to be undone.
+/// Leaves room for manual runs, and retains recent runs long enough to be undone.
 const MAX_RUNS_PER_HOUR: usize = 32;
 
-/// The initiator recorded on automatic runs.
 pub(super) const AUTOMATIC_INITIATOR: &str = "watchfire";
 
 impl ResponseService {
@@ -59,9 +55,7 @@ impl ResponseService {
     fn eligible(&self, record: &ReplicatedFinding) -> Option<ReplicatedFinding> {
         let config = self.config()?;
         let is_new = self.deps.clock.wall().since(record.last_seen) < MAX_FINDING_AGE_SECS;
-        let mut all = config.automatic.iter();
-        let has_rule =
-            all.any(|candidate| candidate.matches(record.class, record.effective_severity()));
+        let has_rule = config.automatic.iter().any(|rule| rule.applies_to(record));
         (is_new && has_rule && record.status() == TriageStatus::Open).then(|| record.clone())
     }
 
@@ -72,11 +66,7 @@ impl ResponseService {
         }
         let Some(config) = self.config() else { return };
         let playbooks = self.active_playbooks().await;
-        let rules = config
-            .automatic
-            .iter()
-            .filter(|a| a.matches(record.class, record.effective_severity()));
-        for automatic in rules {
+        for automatic in config.automatic.iter().filter(|rule| rule.applies_to(record)) {
             let name = automatic.arm(record.entity.id());
             let Some(active) = playbooks.iter().find(|candidate| *candidate.name == *name) else {
                 tracing::warn!("playbook {name:?} has no active version");
@@ -99,11 +89,9 @@ impl ResponseService {
             return;
         }
         let hour_ago = self.deps.clock.wall().plus_secs(-MAX_FINDING_AGE_SECS);
-        let latest = self
-            .list()
-            .into_iter()
-            .filter(|run| run.by == AUTOMATIC_INITIATOR && run.started > time(hour_ago));
-        if latest.count() >= MAX_RUNS_PER_HOUR {
+        let is_recent =
+            |run: &RunSummary| run.by == AUTOMATIC_INITIATOR && run.started > time(hour_ago);
+        if self.list().into_iter().filter(is_recent).count() >= MAX_RUNS_PER_HOUR {
             self.deps.losses.record(Loss::AutomaticResponseLimit, 1);
             return;
         }

@@ -21,8 +21,7 @@ pub struct ActivePlaybook {
 }
 
 impl ResponseService {
-    /// Returns the active playbooks, skipping those that cannot be parsed or have not reached this
-    /// node yet.
+    /// Returns the active playbooks that have reached this node and can be parsed.
     pub(super) async fn active_playbooks(&self) -> Vec<ActivePlaybook> {
         let named = |log: &ControlLog| {
             let all = log.playbooks().all().iter();
@@ -49,8 +48,7 @@ impl ResponseService {
             return Some(Arc::clone(cached));
         }
         let bytes = self.deps.io.playbook(hash).await?;
-        let parsed: Playbook = serde_json::from_slice(&bytes).ok()?;
-        let parsed = Arc::new(parsed);
+        let parsed: Arc<Playbook> = Arc::new(serde_json::from_slice(&bytes).ok()?);
         lock(&self.playbook_cache.0).insert(hash, Arc::clone(&parsed));
         Some(parsed)
     }

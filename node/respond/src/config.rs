@@ -1,5 +1,6 @@
 //! The site's response configuration, a user-written document that is replicated to all nodes.
 
+use cluster::replication::ReplicatedFinding;
 use domain::entropy::mix64;
 use domain::{EntityId, FindingClass, Severity};
 use response::actions::SiteConfig;
@@ -14,12 +15,10 @@ use std::collections::BTreeMap;
 pub struct ResponseConfig {
     /// Base URL of the console, used for links to runs.
     pub console: Option<String>,
-    /// The actuators and the safety policy.
     pub site: SiteConfig,
     /// Hosts, accounts and networks by business criticality: `low`, `medium`, `high` or `critical`.
     /// Unlisted ones are medium.
     pub criticality: BTreeMap<Criticality, Vec<ProtectedEntry>>,
-    /// Rules that start playbooks automatically.
     pub automatic: Vec<AutomaticRule>,
 }
 
@@ -29,8 +28,7 @@ pub struct ResponseConfig {
 pub struct AutomaticRule {
     /// Name of the playbook. Its active version is run.
     pub playbook: String,
-    /// An alternative playbook that half of all entities get instead, for an A/B test of their
-    /// success rates.
+    /// The playbook that half of all entities get instead, for an A/B test of success rates.
     #[serde(default)]
     pub against: Option<String>,
     /// Minimum severity: `medium`, `high` or `critical`.
@@ -62,30 +60,25 @@ impl ResponseConfig {
         }
         for automatic in &config.automatic {
             automatic.severity()?;
-            let unknown = automatic.classes.iter().find(|name| parse_class(name).is_none());
-            if let Some(name) = unknown {
-                let known: Vec<&str> = FindingClass::ALL.iter().map(|class| class.name()).collect();
+            let known = FindingClass::ALL.map(|class| class.name());
+            if let Some(name) =
+                automatic.classes.iter().find(|name| !known.contains(&name.as_str()))
+            {
                 return Err(format!("{name:?} is no class of findings: {}", known.join(", ")));
             }
         }
         Ok(config)
     }
 
-    /// Returns the console URL at which a signed-in user can answer a run.
     pub fn link(&self, run: &str) -> Option<String> {
         Some(format!("{}/responses?run={run}", self.console.as_ref()?.trim_end_matches('/')))
     }
 
-    /// Returns the criticality of a host or account.
     pub fn criticality_of(&self, name: &str) -> Criticality {
         let mut all = self.criticality.iter().rev();
         let found = all.find(|(_, entries)| entries.iter().any(|entry| entry.matches(name)));
         found.map_or(Criticality::Medium, |(criticality, _)| *criticality)
     }
-}
-
-fn parse_class(name: &str) -> Option<FindingClass> {
-    FindingClass::ALL.into_iter().find(|class| class.name() == name)
 }
 
 impl AutomaticRule {
@@ -101,10 +94,8 @@ impl AutomaticRule {
         self.against.as_ref().filter(|_| mix64(entity.0) >> 63 == 1).unwrap_or(&self.playbook)
     }
 
-    /// Returns whether the rule matches a finding.
-    pub fn matches(&self, class: FindingClass, severity: Severity) -> bool {
-        let classes = &self.classes;
-        self.severity().is_ok_and(|min| severity >= min)
-            && (classes.is_empty() || classes.iter().any(|name| name == class.name()))
+    pub(crate) fn applies_to(&self, record: &ReplicatedFinding) -> bool {
+        self.severity().is_ok_and(|min| record.effective_severity() >= min)
+            && (self.classes.is_empty() || self.classes.iter().any(|it| it == record.class.name()))
     }
 }

@@ -1,5 +1,4 @@
-//! Drives a run while this node owns it. Progress is committed to the control log before any effect
-//! is performed.
+//! Drives a run while this node owns it. Progress is committed before any effect is performed.
 
 use super::executor::{ActionContext, ActionResult};
 use super::stored::{Error, StoredRun};
@@ -46,7 +45,7 @@ struct PendingWork {
 impl ResponseService {
     /// Drives a run until it ends or moves to another node.
     pub(super) async fn drive(self: &Arc<Self>, id: &str) {
-        let restarted = || ActionResult { input: RunInput::Restarted, effects: Vec::new() };
+        let restarted = || ActionResult::from(RunInput::Restarted);
         let (mut in_flight, mut next_result) = (InFlight::default(), Some(restarted()));
         // The last version processed here, and whether actions are on hold until responses resume.
         let (mut last_version, mut held) = (None, false);
@@ -67,8 +66,7 @@ impl ResponseService {
                 }
                 None => return,
             };
-            // Otherwise a concurrent user change may have produced effects that this task has not
-            // seen.
+            // Otherwise a concurrent user change may have produced effects not seen here.
             let is_current = last_version == Some(version) || result.input == RunInput::Restarted;
             let before = stored.clone();
             if let RunInput::Done { key, .. } = &result.input {
@@ -96,8 +94,7 @@ impl ResponseService {
                 Err(error) => {
                     match (error, &mut result.input) {
                         (Error::Conflict, _) => sleep(POLL_INTERVAL / 10).await,
-                        // The output made the state too large. Drop it, because the action still
-                        // succeeded.
+                        // The action succeeded, but its output made the state too large.
                         (Error::Refused(_), RunInput::Done { output, .. })
                             if !output.is_empty() =>
                         {
@@ -121,7 +118,6 @@ impl ResponseService {
         }
     }
 
-    /// Returns whether new actions may start.
     fn can_act(&self) -> bool {
         !self.is_halted() && self.config().is_some()
     }
@@ -129,10 +125,9 @@ impl ResponseService {
     /// Waits up to one poll interval for an action result or a wake-up.
     async fn next_event(&self, in_flight: &mut InFlight) -> Option<ActionResult> {
         let now = self.deps.clock.wall();
-        let input_only = |input| Some(ActionResult { input, effects: Vec::new() });
         if in_flight.wake.is_some_and(|at| at <= now) {
             in_flight.wake = None;
-            return input_only(RunInput::Woken);
+            return Some(RunInput::Woken.into());
         }
         tokio::select! {
             Some(result) = in_flight.tasks.join_next() => match result {
@@ -145,15 +140,14 @@ impl ResponseService {
                     tracing::error!("an order stopped: {error}");
                     in_flight.tasks.shutdown().await;
                     in_flight.keys.clear();
-                    input_only(RunInput::Restarted)
+                    Some(RunInput::Restarted.into())
                 }
             },
             () = sleep(POLL_INTERVAL) => None,
         }
     }
 
-    /// Selects the actions and undos that are not yet in flight, and records their start in
-    /// `stored`.
+    /// Selects the actions and undos that are not yet in flight, and records them in `stored`.
     fn claim_work(
         &self,
         stored: &mut StoredRun,
@@ -200,12 +194,8 @@ impl ResponseService {
         let stored = self.runs().into_values().filter_map(|run| StoredRun::decode(&run.state).ok());
         let mut all: Vec<(Timestamp, String, ActionKey)> = Vec::new();
         for stored in stored {
-            all.extend(
-                stored
-                    .attempts
-                    .into_iter()
-                    .map(|(k, at)| (at, stored.metadata.playbook.clone(), k)),
-            );
+            let playbook = &stored.metadata.playbook;
+            all.extend(stored.attempts.into_iter().map(|(key, at)| (at, playbook.clone(), key)));
         }
         all.sort_by_key(|(at, ..)| *at);
         let mut budget = EffectBudget::default();
@@ -235,7 +225,7 @@ impl ResponseService {
             in_flight.tasks.spawn(async move {
                 let result = match is_retry {
                     Ok(is_retry) => service.execute(&context, &action, is_retry).await,
-                    Err(reason) => ActionResult::failed(&action.key, reason),
+                    Err(reason) => RunInput::Failed { key: action.key, reason }.into(),
                 };
                 (key, result)
             });
@@ -246,10 +236,8 @@ impl ResponseService {
             let context = context(true);
             in_flight.keys.insert(key.clone());
             in_flight.tasks.spawn(async move {
-                let input = service
-                    .undo_action(&context, &undo, applied.unwrap_or_default(), is_retry)
-                    .await;
-                (key, ActionResult { input, effects: Vec::new() })
+                let applied = applied.unwrap_or_default();
+                (key, service.undo_action(&context, &undo, applied, is_retry).await.into())
             });
         }
         for effect in effects {

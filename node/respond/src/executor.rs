@@ -13,16 +13,14 @@ use tokio::time::sleep;
 /// Maximum agent output stored in variables, which limits the size of a run's state.
 const MAX_OUTPUT_BYTES: usize = 8 << 10;
 
-/// The result of an action.
 pub(super) struct ActionResult {
     pub input: RunInput,
-    /// The applied effects, stored for a later undo.
     pub effects: Vec<AppliedEffect>,
 }
 
-impl ActionResult {
-    pub(super) fn failed(key: &ActionKey, reason: String) -> Self {
-        Self { input: RunInput::Failed { key: key.clone(), reason }, effects: Vec::new() }
+impl From<RunInput> for ActionResult {
+    fn from(input: RunInput) -> Self {
+        Self { input, effects: Vec::new() }
     }
 }
 
@@ -45,19 +43,14 @@ impl ResponseService {
     ) -> ActionResult {
         let (site, now, key) = (self.site(), self.deps.clock.wall(), action.key.clone());
         let site = site.unwrap_or_default();
-        let step = match ActionExecution::new(
-            &context.playbook,
-            action,
-            execution_mode(is_retry),
-            &site,
-            now,
-        ) {
+        let mode = if is_retry { ExecutionMode::Retry } else { ExecutionMode::First };
+        let step = match ActionExecution::new(&context.playbook, action, mode, &site, now) {
             Ok(execution) => self.run_execution(execution, &site, context).await,
             // The earlier attempt may have succeeded under a different configuration.
             Err(error) if is_retry => ExecutionStep::Unknown(error.to_string()),
             Err(error) => ExecutionStep::Failed(error.to_string()),
         };
-        let (input, effects) = match step {
+        match step {
             ExecutionStep::Done(mut effects) => {
                 // The output is stored in the variables that it sets, not in the effects.
                 let output = effects.iter_mut().map(|effect| std::mem::take(&mut effect.output));
@@ -65,16 +58,14 @@ impl ResponseService {
                 let is_too_long = output.len() > MAX_OUTPUT_BYTES;
                 self.deps.losses.record(Loss::ResponseOutputDropped, u64::from(is_too_long));
                 let output = if is_too_long { String::new() } else { output };
-                (RunInput::Done { key, output }, effects)
+                ActionResult { input: RunInput::Done { key, output }, effects }
             }
-            ExecutionStep::Failed(reason) => (RunInput::Failed { key, reason }, Vec::new()),
-            ExecutionStep::Unknown(reason) => (RunInput::Unknown { key, reason }, Vec::new()),
-            other => (RunInput::Unknown { key, reason: format!("{other:?}") }, Vec::new()),
-        };
-        ActionResult { input, effects }
+            ExecutionStep::Failed(reason) => RunInput::Failed { key, reason }.into(),
+            ExecutionStep::Unknown(reason) => RunInput::Unknown { key, reason }.into(),
+            other => RunInput::Unknown { key, reason: format!("{other:?}") }.into(),
+        }
     }
 
-    /// Undoes an action.
     pub(super) async fn undo_action(
         &self,
         context: &ActionContext,
@@ -84,13 +75,9 @@ impl ResponseService {
     ) -> RunInput {
         let (site, now, key) = (self.site(), self.deps.clock.wall(), undo.action.key.clone());
         if let Some(command) = undo.command.clone() {
-            let (action, deadline) = (undo.action.clone(), undo.deadline);
-            let action = ActionRequest {
-                key: ActionKey::from_parts(&[key.as_str(), "undo"]),
-                command,
-                deadline,
-                ..action
-            };
+            let mut action = undo.action.clone();
+            action.key = ActionKey::from_parts(&[key.as_str(), "undo"]);
+            (action.command, action.deadline) = (command, undo.deadline);
             return match self.execute(context, &action, is_retry).await.input {
                 RunInput::Failed { reason, .. } | RunInput::Unknown { reason, .. } => {
                     RunInput::UndoFailed { key, reason }
@@ -130,26 +117,16 @@ impl ResponseService {
             while !self.owns(&context.run) {
                 sleep(POLL_INTERVAL).await;
             }
-            match execution.step(reply.take(), site, &mut budget, now) {
-                ExecutionStep::Request(request)
-                    if request.is_mutating()
-                        && !context.is_undo
-                        && !refused
-                        && self.is_halted() =>
-                {
-                    refused = true;
-                    reply = Some(IoReply::Unsent("all responses are stopped".into()));
-                }
-                ExecutionStep::Request(request) => {
-                    reply = Some(self.deps.io.perform(request).await)
-                }
+            let request = match execution.step(reply.take(), site, &mut budget, now) {
+                ExecutionStep::Request(request) => request,
                 end => return end,
+            };
+            if request.is_mutating() && !context.is_undo && !refused && self.is_halted() {
+                refused = true;
+                reply = Some(IoReply::Unsent("all responses are stopped".into()));
+            } else {
+                reply = Some(self.deps.io.perform(request).await);
             }
         }
     }
-}
-
-/// Returns the execution mode, given whether an earlier attempt may have been interrupted.
-const fn execution_mode(is_retry: bool) -> ExecutionMode {
-    if is_retry { ExecutionMode::Retry } else { ExecutionMode::First }
 }

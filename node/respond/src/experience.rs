@@ -15,7 +15,6 @@ impl ResponseService {
         lines.iter().filter_map(|line| decode_outcome(line)).collect()
     }
 
-    /// Builds the experience from all stored outcomes.
     pub(super) fn experience(&self) -> Experience {
         let mut experience = Experience::default();
         for outcome in self.outcomes() {
@@ -24,7 +23,6 @@ impl ResponseService {
         experience
     }
 
-    /// Compares the success rates of two playbooks.
     pub(super) async fn compare(&self, [a, b]: &[String; 2]) -> Result<[ComparisonArm; 2], String> {
         let playbooks = self.active_playbooks().await;
         // The latest outcome of a run wins, because it may have been undone after succeeding.
@@ -36,10 +34,8 @@ impl ResponseService {
         // Compare only the period in which both playbooks were in use.
         let since = ids.iter().filter_map(|id| Some(runs_of(id.as_str()).next()?.at)).max();
         let [a, b] = ids.map(|id| {
-            runs_of(id.as_str())
-                .filter(|it| Some(it.at) >= since)
-                .map(|it| it.success)
-                .collect::<Vec<_>>()
+            let runs = runs_of(id.as_str()).filter(|it| Some(it.at) >= since);
+            runs.map(|it| it.success).collect::<Vec<_>>()
         });
         Ok([arm(&a, &b), arm(&b, &a)])
     }

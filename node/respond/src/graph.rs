@@ -3,7 +3,7 @@
 
 use super::message::{RunGraphNode, RunStep};
 use response::actions::redact_urls;
-use response::document::{Playbook, StepKind};
+use response::document::{Playbook, StepEdge, StepKind};
 use response::run::{Run, StepStatus, StepView};
 use std::collections::BTreeSet;
 use text::time;
@@ -22,7 +22,6 @@ struct Walk<'a> {
     rows: Vec<(StepRef<'a>, RunGraphNode, Vec<StepRef<'a>>)>,
 }
 
-/// Returns the graph of a run.
 pub fn graph(run: &Run) -> Vec<RunGraphNode> {
     let mut walk = Walk { run, steps: run.steps(), visited: BTreeSet::new(), rows: Vec::new() };
     let first = walk.steps.first().and_then(|view| walk.playbook(&view.playbook));
@@ -32,11 +31,11 @@ pub fn graph(run: &Run) -> Vec<RunGraphNode> {
     let names: Vec<StepRef<'_>> = walk.rows.iter().rev().map(|row| row.0).collect();
     let index_of = |name: &StepRef<'_>| names.iter().position(|other| other == name);
     let rows = walk.rows.into_iter().rev();
-    rows.map(|(_, vertex, next)| RunGraphNode {
+    let link = |(_, node, next): (_, RunGraphNode, Vec<_>)| RunGraphNode {
         next: next.iter().filter_map(index_of).collect(),
-        ..vertex
-    })
-    .collect()
+        ..node
+    };
+    rows.map(link).collect()
 }
 
 impl<'a> Walk<'a> {
@@ -52,11 +51,8 @@ impl<'a> Walk<'a> {
         if is_plain || self.visited.len() >= MAX_STEPS || !self.visited.insert(name) {
             return None;
         }
-        let mut edges: Vec<(StepRef<'a>, String)> = step
-            .edges()
-            .iter()
-            .map(|edge| ((name.0, &**edge.to), edge_label(&edge.property)))
-            .collect();
+        let label = |edge: StepEdge<'a>| ((name.0, &**edge.to), edge_label(&edge.property));
+        let mut edges: Vec<(StepRef<'a>, String)> = step.edges().into_iter().map(label).collect();
         if let StepKind::PlaybookAction { playbook_id, .. } = &step.kind
             && let Some(called) = self.playbook(playbook_id)
         {
@@ -78,7 +74,6 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// Returns the label of the edge defined by `property`.
 fn edge_label(property: &[&str]) -> String {
     match property {
         ["on_failure"] => "if it fails".into(),
@@ -90,7 +85,6 @@ fn edge_label(property: &[&str]) -> String {
     }
 }
 
-/// Converts a step to its API representation.
 pub fn step_summary(run: &Run, view: &StepView, depth: usize) -> RunStep {
     let step = run.find_step(&view.playbook, &view.step);
     let name = step.map(|step| &*step.name).filter(|name| !name.is_empty());

@@ -58,10 +58,8 @@ use tokio::time::sleep;
 /// Interval for polling run ownership and changes made by users.
 const POLL_INTERVAL: Duration = Duration::from_millis(150);
 
-/// Interval for resolving protected host names.
 const RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Delay before a retry.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Capacity of the channel of changed findings. A lagging receiver rescans all findings.
@@ -72,17 +70,13 @@ pub type FindingChanges = broadcast::Sender<Arc<Vec<ReplicatedFinding>>>;
 
 /// The dependencies of the response service.
 pub struct ResponseDeps {
-    /// Access to the control log.
     pub control_log: ControlLogReader,
     /// Shard ownership.
     pub cluster: Arc<dyn ClusterView>,
-    /// The replicated findings.
     pub findings: Arc<Replication>,
-    /// Notifications of changed findings.
     pub changed: FindingChanges,
     /// Counts responses that fail to start and outputs that are dropped.
     pub losses: Losses,
-    /// Access to documents and actuators.
     pub io: Arc<dyn ResponseIo>,
     pub clock: Arc<dyn Clock>,
 }
@@ -93,7 +87,6 @@ pub struct ResponseService {
     playbook_cache: PlaybookCache,
     /// The cached configuration and the hash of its document.
     config: Mutex<Option<(Hash, Arc<ResponseConfig>)>>,
-    /// Resolved addresses of the protected host names.
     protected_addresses: Mutex<Vec<ProtectedEntry>>,
     /// Serializes charges against the hourly effect budget.
     budget_lock: tokio::sync::Mutex<()>,
@@ -101,15 +94,8 @@ pub struct ResponseService {
 
 impl ResponseService {
     pub fn new(deps: ResponseDeps) -> Arc<Self> {
-        let (playbook_cache, config, protected_addresses) =
-            (PlaybookCache::default(), Mutex::default(), Mutex::default());
-        Arc::new(Self {
-            deps,
-            playbook_cache,
-            config,
-            protected_addresses,
-            budget_lock: tokio::sync::Mutex::default(),
-        })
+        let (playbook_cache, config, protected_addresses, budget_lock) = Default::default();
+        Arc::new(Self { deps, playbook_cache, config, protected_addresses, budget_lock })
     }
 
     /// Returns the two actors: one drives runs, and the other starts playbooks automatically.
@@ -149,7 +135,6 @@ impl ResponseService {
         }
     }
 
-    /// Returns the IDs of the unfinished runs that this node owns.
     fn own_runs(&self) -> Vec<Text> {
         let unfinished = |log: &ControlLog| {
             let all = log.runs().all().iter().filter(|(_, run)| run.ended.is_none());
@@ -198,7 +183,6 @@ impl ResponseService {
         Some(site)
     }
 
-    /// Resolves the protected host names.
     async fn resolve_protected(&self) {
         let Some(site) = self.site() else { return };
         let names: Vec<String> = site.policy().names().map(ToOwned::to_owned).collect();
@@ -207,13 +191,11 @@ impl ResponseService {
             addresses.into_iter().map(ProtectedEntry::from).collect();
     }
 
-    /// Returns whether an operator has halted all responses.
     fn is_halted(&self) -> bool {
         let flag = |log: &ControlLog| log.settings().flags().contains_key(RESPONSES_STOPPED_FLAG);
         self.deps.control_log.read(flag).unwrap_or(true)
     }
 
-    /// Returns the committed runs by ID.
     fn runs(&self) -> BTreeMap<Text, coordination::control_log::RunRecord> {
         self.deps.control_log.read(|log| log.runs().all().clone()).unwrap_or_default()
     }

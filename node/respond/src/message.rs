@@ -9,22 +9,15 @@ use utoipa::ToSchema;
 /// A request to the response service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum PlaybookRequest {
-    /// Lists all runs, newest first.
     List,
-    /// Returns one run with its steps and questions.
     Show(String),
-    /// Ranks the playbooks for a finding.
     Propose(String),
-    /// Returns the actions that a playbook would take.
     Plan(StartRunRequest),
-    /// Simulates a playbook on past findings.
     Replay(ReplayRequest),
-    /// Compares the success rates of two active playbooks.
     Compare([String; 2]),
     /// Starts a playbook. The user name is trusted only if a node forwards the request.
     #[serde(rename = "Begin")]
     Start(StartRunRequest, String),
-    /// Answers a question of a run.
     Answer {
         run: String,
         reply: AnswerRequest,
@@ -46,18 +39,13 @@ pub enum PlaybookResponse {
     Run(Box<RunDetail>),
     /// Playbooks, best first.
     Proposals(Vec<PlaybookProposal>),
-    /// The planned actions.
     Plan(PlaybookPlan),
-    /// The result of a replay.
     Replayed(ReplayReport),
-    /// The results of the two compared playbooks.
     Compared([ComparisonArm; 2]),
     /// The ID of the started run.
     #[serde(rename = "Begun")]
     Started(String),
-    /// The request succeeded.
     Done,
-    /// The request failed for the given reason.
     Failed(String),
 }
 
@@ -191,7 +179,6 @@ pub enum AnswerKind {
 }
 
 impl AnswerKind {
-    /// Returns the serialized name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Approve => "approve",
@@ -329,7 +316,6 @@ pub struct ReplayMatch {
 pub struct ComparisonArm {
     /// Number of finished runs for findings in the retained history.
     pub runs: usize,
-    /// Number of successful runs.
     pub succeeded: usize,
     /// Whether it succeeds significantly more often than the other playbook.
     pub better: bool,

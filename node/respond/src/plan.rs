@@ -11,7 +11,6 @@ use std::collections::{BTreeMap, VecDeque};
 const MAX_EFFECTS: usize = 500;
 
 impl ResponseService {
-    /// Returns the actions that a playbook would take, without executing them.
     pub(super) async fn plan(&self, request: StartRunRequest) -> Result<PlaybookPlan, String> {
         Ok(self.simulate(self.prepare_run(&request, "plan").await?.1))
     }
@@ -32,16 +31,11 @@ impl ResponseService {
             };
             let input = match effect {
                 RunEffect::Execute(action) => {
-                    match tasks(&action, &site, now) {
-                        Ok(all) => {
-                            for task in all {
-                                plan.steps.push(task.to_string());
-                                let refused = task.check(&policy).err();
-                                plan.problems
-                                    .extend(refused.map(|violation| violation.to_string()));
-                            }
-                        }
-                        Err(error) => plan.problems.push(error.to_string()),
+                    let tasks = tasks(&action, &site, now);
+                    plan.problems.extend(tasks.as_ref().err().map(ToString::to_string));
+                    for task in tasks.unwrap_or_default() {
+                        plan.steps.push(task.to_string());
+                        plan.problems.extend(task.check(&policy).err().map(|it| it.to_string()));
                     }
                     RunInput::Done { key: action.key, output: String::new() }
                 }
@@ -49,12 +43,9 @@ impl ResponseService {
                     let (description, answer) = match &question.prompt {
                         Prompt::Approval { people, .. } => {
                             for person in 1..*people {
-                                let (key, by) = (question.key.clone(), person.to_string());
-                                let input = RunInput::Answered {
-                                    key,
-                                    by: (&*by).into(),
-                                    answer: UserAnswer::Agreed,
-                                };
+                                let (key, by) = (question.key.clone(), person.to_string().into());
+                                let input =
+                                    RunInput::Answered { key, by, answer: UserAnswer::Agreed };
                                 effects.extend(run.step(now, input));
                             }
                             let approvers = match people {

@@ -9,7 +9,6 @@ use response::selection::{Candidate, Criticality, ResponseCase, rank};
 const MAX_PLANS: usize = 3;
 
 impl ResponseService {
-    /// Returns the response case for a finding.
     pub(super) fn case(&self, record: &ReplicatedFinding) -> ResponseCase {
         let config = self.config().unwrap_or_default();
         // The criticality of the targets counts as much as that of the finding's entity.

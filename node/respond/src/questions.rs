@@ -26,7 +26,6 @@ pub fn question_id(stored: &StoredRun, question: &Question) -> String {
     }
 }
 
-/// Returns the valid answers to a question.
 const fn valid_answers(question: &Question) -> &'static [AnswerKind] {
     match question.prompt {
         run::Prompt::Approval { .. } => &[AnswerKind::Approve, AnswerKind::Reject],
@@ -37,10 +36,6 @@ const fn valid_answers(question: &Question) -> &'static [AnswerKind] {
     }
 }
 
-/// Converts a user's reply to a run answer.
-///
-/// # Errors
-/// Returns a message if the reply is not valid for the question.
 pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAnswer, String> {
     let AnswerRequest { answer, reason, values, .. } = reply.clone();
     if !valid_answers(question).contains(&answer) {
@@ -57,7 +52,6 @@ pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAn
 }
 
 impl ResponseService {
-    /// Formats a question for display.
     pub(super) fn question_view(&self, stored: &StoredRun, question: &Question) -> RunQuestion {
         let mut plan = Vec::new();
         let prompt_text = match &question.prompt {

@@ -1,5 +1,4 @@
-//! Simulates a playbook on past findings, reporting the matches and their planned actions under the
-//! current policy.
+//! Simulates a playbook on past findings, under the current safety policy.
 
 use super::ResponseService;
 use super::message::{PlaybookPlan, ReplayMatch, ReplayReport, ReplayRequest, StartRunRequest};
@@ -11,11 +10,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use text::time;
 
-/// Default replay period in days.
 const DEFAULT_DAYS: u32 = 30;
 
-/// Maximum number of findings reported with a plan, so that the result fits into one response. All
-/// findings are counted.
+/// Findings reported with a plan, so that the result fits into one response. All are counted.
 const MAX_REPORTED: usize = 200;
 
 impl ResponseService {
@@ -33,11 +30,8 @@ impl ResponseService {
         let seconds = f64::from(replay.days.unwrap_or(DEFAULT_DAYS)) * 86_400.0;
         let candidate = Candidate::new(&playbook, now);
         let automatic = |record: &ReplicatedFinding| {
-            let mut own = config
-                .automatic
-                .iter()
-                .filter(|rule| rule.arm(record.entity.id()) == playbook.name);
-            own.find(|rule| rule.matches(record.class, record.effective_severity()))
+            let mut own = config.automatic.iter().filter(|rule| rule.applies_to(record));
+            own.find(|rule| rule.arm(record.entity.id()) == playbook.name)
         };
         let is_false_positive = |record: &ReplicatedFinding| {
             record.classification() == Some(Classification::FalsePositive)

@@ -9,13 +9,12 @@ use super::{RETRY_DELAY, ResponseService, questions};
 use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use domain::Text;
-use response::actions::redact_urls;
+use response::actions::{AppliedEffect, redact_urls};
 use response::run::{self, Question, RunInput, RunOutcome, UserAnswer};
 use std::sync::Arc;
 use text::time;
 use tokio::time::sleep;
 
-/// Maximum attempts to update a run under contention.
 const MAX_ATTEMPTS: usize = 10;
 
 impl ResponseService {
@@ -55,7 +54,6 @@ impl ResponseService {
         })
     }
 
-    /// Converts a reply to an input for the run in its current state.
     fn answer_input(
         &self,
         stored: &StoredRun,
@@ -102,11 +100,7 @@ impl ResponseService {
             let input = &input(&stored)?;
             let before = stored.clone();
             let effects = stored.run.step(self.deps.clock.wall(), input.clone());
-            let notes = effects.into_iter().filter_map(|effect| match effect {
-                run::RunEffect::Ask(question) => question.note,
-                _ => None,
-            });
-            if let Some(note) = notes.into_iter().next() {
+            if let Some(note) = questions_in(effects).find_map(|question| question.note) {
                 return Err(note);
             }
             if let RunInput::Answered { key, answer: UserAnswer::Again, .. } = input {
@@ -147,10 +141,7 @@ impl ResponseService {
 
     fn summary(&self, id: &Text, stored: &StoredRun) -> RunSummary {
         let metadata = &stored.metadata;
-        let pending = self
-            .questions(stored)
-            .first()
-            .map(|question| self.question_view(stored, question).text);
+        let pending = self.questions(stored).first().map(|it| self.question_view(stored, it).text);
         let has_remaining_effects = matches!(
             stored.run.outcome(),
             Some(RunOutcome::Stopped { left, .. }) if !left.is_empty()
@@ -159,9 +150,8 @@ impl ResponseService {
             (Some(RunOutcome::Succeeded), _) => ("succeeded", String::new()),
             (Some(RunOutcome::Failed { reason }), _) => ("failed", redact_urls(reason)),
             (Some(RunOutcome::Stopped { by, .. }), _) => {
-                let has_remaining_effects =
-                    if has_remaining_effects { ", and not all could be undone" } else { "" };
-                ("stopped", format!("by {by}{has_remaining_effects}"))
+                let note = if has_remaining_effects { ", and not all could be undone" } else { "" };
+                ("stopped", format!("by {by}{note}"))
             }
             (None, Some(question_text)) => ("waiting", question_text),
             (None, None) => ("running", String::new()),
@@ -180,46 +170,41 @@ impl ResponseService {
         }
     }
 
-    /// Returns the run's pending questions.
     pub(super) fn questions(&self, stored: &StoredRun) -> Vec<Question> {
         if stored.run.outcome().is_some() {
             return Vec::new();
         }
         let effects = stored.run.clone().step(self.deps.clock.wall(), RunInput::Restarted);
-        let questions = effects.into_iter().filter_map(|effect| match effect {
-            run::RunEffect::Ask(question) => Some(question),
-            _ => None,
-        });
-        questions.collect()
+        questions_in(effects).collect()
     }
 
     fn show(&self, id: &str) -> Result<RunDetail, String> {
         let (_, stored) = self.load(id).ok_or_else(|| unknown_run(id))?;
         let stored = stored?;
-        let steps = stored
-            .run
-            .steps()
-            .into_iter()
-            .map(|it| step_summary(&stored.run, &it, it.path.len() / 2));
-        let effect = stored.effects.values().flatten();
+        let (steps, questions) = (stored.run.steps(), self.questions(&stored));
+        let effect = |effect: &AppliedEffect| RunEffectSummary {
+            description: redact_urls(&effect.description),
+            until: effect.expires.map(time),
+        };
         Ok(RunDetail {
             summary: self.summary(&id.into(), &stored),
-            steps: steps.collect(),
+            steps: steps
+                .iter()
+                .map(|it| step_summary(&stored.run, it, it.path.len() / 2))
+                .collect(),
             graph: graph(&stored.run),
             link: self.config().and_then(|config| config.link(id)),
-            questions: self
-                .questions(&stored)
-                .iter()
-                .map(|question| self.question_view(&stored, question))
-                .collect(),
-            effects: effect
-                .map(|effect| RunEffectSummary {
-                    description: redact_urls(&effect.description),
-                    until: effect.expires.map(time),
-                })
-                .collect(),
+            questions: questions.iter().map(|it| self.question_view(&stored, it)).collect(),
+            effects: stored.effects.values().flatten().map(effect).collect(),
         })
     }
+}
+
+fn questions_in(effects: Vec<run::RunEffect>) -> impl Iterator<Item = Question> {
+    effects.into_iter().filter_map(|effect| match effect {
+        run::RunEffect::Ask(question) => Some(question),
+        _ => None,
+    })
 }
 
 fn unknown_run(id: &str) -> String {

@@ -19,7 +19,6 @@ use response::run::{Run, RunParams};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-/// Minimum length of a finding ID prefix.
 const MIN_ID_PREFIX_LEN: usize = 6;
 
 /// The error returned until the site has configured responses.
@@ -39,7 +38,6 @@ const fn max_unfinished(is_automatic: bool, awaits_person: bool) -> usize {
 }
 
 impl ResponseService {
-    /// Starts a playbook and returns the run ID.
     pub(super) async fn start_run(
         &self,
         request: StartRunRequest,
@@ -163,7 +161,6 @@ impl ResponseService {
     }
 }
 
-/// Returns the active playbook called `name`.
 pub fn find_active<'a>(
     playbooks: &'a [ActivePlaybook],
     name: &str,
@@ -175,13 +172,11 @@ pub fn find_active<'a>(
     })
 }
 
-/// Returns whether the version string `text` denotes `at`. Playbook versions are identified by
-/// modification time.
+/// Returns whether `text` denotes `at`. A playbook's version is its modification time.
 fn is_same_time(text: &str, at: Timestamp) -> bool {
     text.parse::<jiff::Timestamp>().is_ok_and(|time| time.as_millisecond() == at.millis())
 }
 
-/// Returns the playbook variables derived from a finding.
 fn finding_variables(record: &ReplicatedFinding) -> BTreeMap<String, String> {
     let entity = record.entity.to_string();
     let mut values = BTreeMap::from([

@@ -19,25 +19,20 @@ use tokio::time::sleep;
 /// Interval for polling whether a committed write has been applied locally.
 const APPLY_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
-/// Version of the stored format, recorded in each run.
 const FORMAT: u32 = 1;
 
 /// The origin of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RunMetadata {
-    /// The finding that triggered the run, if any.
     pub finding: Option<FindingId>,
-    /// The finding's entity.
     pub entity: String,
     /// The case for which the playbook was selected.
     pub case: Option<ResponseCase>,
-    /// Name of the playbook.
     pub playbook: String,
     pub playbook_id: String,
     pub version: u64,
     /// The initiator.
     pub by: Text,
-    /// Start time.
     #[serde(rename = "begun")]
     pub started: Timestamp,
 }
@@ -48,7 +43,6 @@ pub struct StoredRun {
     format: u32,
     #[serde(rename = "about")]
     pub metadata: RunMetadata,
-    /// The state machine.
     pub run: Run,
     /// Actions for which a request may have been sent, with their start times.
     #[serde(rename = "begun")]
@@ -76,8 +70,7 @@ impl StoredRun {
         Self { format: FORMAT, metadata, run, attempts, undoing, effects }
     }
 
-    /// Fails the actions of a stopped run that were never sent, so that they are neither awaited
-    /// nor undone.
+    /// Fails a stopped run's unsent actions, so that they are neither awaited nor undone.
     pub(super) fn drop_unsent(&mut self, now: Timestamp) {
         let actions = self.run.actions().iter().filter(|issued| issued.is_in_flight());
         let keys = actions.map(|issued| issued.action.key.clone());
@@ -96,10 +89,8 @@ impl StoredRun {
         let in_force = self.effects.iter().filter(|(key, _)| is_in_force(key));
         let in_force = in_force.flat_map(|(_, effects)| effects);
         let lasting = in_force.filter(|effect| effect.undo_token != UndoToken::Irreversible);
-        lasting
-            .map(|effect| effect.expires.unwrap_or(Timestamp::from_micros(i64::MAX)))
-            .max()
-            .unwrap_or(now)
+        let never = Timestamp::from_micros(i64::MAX);
+        lasting.map(|effect| effect.expires.unwrap_or(never)).max().unwrap_or(now)
     }
 
     pub(super) fn decode(state: &[u8]) -> Result<Self, String> {
@@ -113,20 +104,17 @@ impl StoredRun {
 }
 
 impl ResponseService {
-    /// Loads a run and its version.
     pub(super) fn load(&self, id: &str) -> Option<(u64, Result<StoredRun, String>)> {
         let get_run = |log: &ControlLog| log.runs().all().get(id).cloned();
         let run = self.deps.control_log.read(get_run)??;
         Some((run.version, StoredRun::decode(&run.state)))
     }
 
-    /// Returns the version of a run.
     pub(super) fn version(&self, id: &str) -> Option<u64> {
         self.deps.control_log.read(|log| log.runs().all().get(id).map(|run| run.version))?
     }
 
-    /// Commits a run if its version is still `expected`. Returns the new version once this node has
-    /// applied it.
+    /// Commits a run whose version is `expected`. Returns the new one once it is applied here.
     pub(super) async fn save(
         &self,
         expected: Option<u64>,

@@ -17,16 +17,13 @@ use std::time::{Duration, Instant};
 use store::Store;
 use tokio::task::spawn_blocking;
 
-/// The time for one HTTP request to an actuator.
 const HTTP_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The time a program has to exit.
 const PROGRAM_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The time allowed for its output to arrive after it exits.
 const OUTPUT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The interval between checks for its exit.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The largest output that is read: a table of tens of thousands of blocked addresses.
@@ -36,7 +33,6 @@ const MAX_OUTPUT_BYTES: u64 = 8 << 20;
 pub struct HostExecutor {
     /// Holds the playbooks.
     pub store: Arc<Store>,
-    /// The node's data directory.
     pub data: PathBuf,
 }
 
@@ -65,7 +61,6 @@ impl ResponseIo for HostExecutor {
     }
 }
 
-/// Executes a request and waits for its result.
 pub fn perform(request: &IoRequest) -> IoReply {
     match request {
         IoRequest::Program { argv, input, .. } => run_program(argv, input),

@@ -5,7 +5,6 @@ use domain::{FindingClass, Text, Timestamp};
 use response::run;
 use response::selection::{Criticality, OutcomeRecord};
 
-/// Version of the line format.
 const FORMAT: u8 = 1;
 
 /// Encodes the outcome of a finished run, or returns `None` if it has not finished. The line is
