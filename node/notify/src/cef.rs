@@ -6,7 +6,6 @@ use pipeline::findings::view::status_name;
 use std::net::IpAddr;
 use text::visible;
 
-/// Formats a finding as a CEF line.
 pub fn line(change: &FindingUpdate) -> String {
     let record = &change.record;
     let (class, severity) = (record.class, numeric_severity(record.effective_severity()));

@@ -10,12 +10,10 @@ use pipeline::findings::Activity;
 pub struct FindingUpdate {
     /// The change since the last delivery.
     pub activity: Activity,
-    /// The finding's current state.
     pub record: ReplicatedFinding,
 }
 
 impl FindingUpdate {
-    /// Creates the change relative to the last `delivered` state.
     pub fn since(delivered: Option<DeliveryEntry>, record: ReplicatedFinding) -> Self {
         let activity = match delivered {
             _ if FindingState::from_record(&record).is_closed() => Activity::Close,

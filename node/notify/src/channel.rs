@@ -73,7 +73,6 @@ channels! {
 }
 
 impl Channel {
-    /// Returns the channel's delivery interface.
     pub fn driver(&self) -> ChannelDriver<'_> {
         self.settings().driver()
     }

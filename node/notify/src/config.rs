@@ -1,5 +1,4 @@
-//! The configuration of a notification channel. It is distributed as a document, whose secrets only
-//! nodes can read.
+//! A channel's configuration, distributed as a document whose secrets only nodes can read.
 
 use super::channel::Channel;
 use super::filter::ChannelFilter;
@@ -9,7 +8,6 @@ use pipeline::adapters::documents::{MAX_CHANNEL_NAME_BYTES, is_channel_name};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The document format version.
 const FORMAT: u32 = 1;
 
 /// A notification channel to add.
@@ -41,7 +39,6 @@ pub struct ChannelConfig {
     salt: String,
     /// The channel's creator, for when the control log does not record one.
     by: String,
-    /// The user-supplied settings.
     #[serde(rename = "wanted")]
     pub spec: ChannelSpec,
 }
@@ -53,7 +50,6 @@ struct DocumentHeader {
 }
 
 impl ChannelSpec {
-    /// Returns the channel's egress policy.
     pub const fn egress_policy(&self) -> EgressPolicy {
         EgressPolicy { internal: self.internal, plain: self.plain }
     }
@@ -67,7 +63,6 @@ impl ChannelSpec {
         self.target.check(self.egress_policy())
     }
 
-    /// Returns the default minimum severity.
     pub fn default_severity(&self) -> Severity {
         if self.target.is_human() { Severity::Medium } else { Severity::Informational }
     }
@@ -75,9 +70,6 @@ impl ChannelSpec {
 
 impl ChannelConfig {
     /// Creates a channel's configuration. `salt` must be random.
-    ///
-    /// # Errors
-    /// Fails if the name or settings are invalid.
     pub fn new(
         name: &str,
         spec: ChannelSpec,
@@ -92,14 +84,8 @@ impl ChannelConfig {
             ));
         }
         spec.check()?;
-        Ok(Self {
-            format: FORMAT,
-            name: name.into(),
-            added: now.millis(),
-            salt,
-            by: by.into(),
-            spec,
-        })
+        let (name, by) = (name.into(), by.into());
+        Ok(Self { format: FORMAT, name, added: now.millis(), salt, by, spec })
     }
 
     /// Returns the channel's creator, preferring the `committed` name from the control log.
@@ -107,7 +93,6 @@ impl ChannelConfig {
         if committed.is_empty() { &self.by } else { committed }
     }
 
-    /// Serializes the document.
     pub fn text(&self) -> Vec<u8> {
         // Serializing strings and numbers cannot fail.
         serde_json::to_vec(self).unwrap_or_default()
@@ -118,13 +103,10 @@ impl ChannelConfig {
     /// # Errors
     /// Returns a description that contains no secrets.
     pub fn read(name: &str, text: &[u8]) -> Result<Self, String> {
-        let header: DocumentHeader =
-            serde_json::from_slice(text).map_err(|_| "it is no target".to_owned())?;
-        if header.format > FORMAT {
-            return Err(format!(
-                "a later release made it (format {}): upgrade this node",
-                header.format
-            ));
+        let DocumentHeader { format } =
+            serde_json::from_slice(text).map_err(|_| "it is no target")?;
+        if format > FORMAT {
+            return Err(format!("a later release made it (format {format}): upgrade this node"));
         }
         let config: Self =
             serde_json::from_slice(text).map_err(|error| describe_parse_error(&error))?;

@@ -4,7 +4,7 @@
 use super::change::FindingUpdate;
 use super::channel::Channel;
 use super::config::ChannelConfig;
-use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate, FindingState};
+use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate};
 use super::limits::{
     GROUPING_INTERVAL, INITIAL_BACKOFF, MAX_BACKOFF, MAX_CHANGES_PER_SCAN, MAX_GROUPED_FINDINGS,
     MAX_MESSAGES, MAX_RETRY_AFTER_SECS, PAUSE_FACTOR, RATE_WINDOW, REFRESH_INTERVAL,
@@ -13,7 +13,9 @@ use super::limits::{
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
 use super::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
 use super::notifier::Notifier;
-use super::protocol::{ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, SendOutcome};
+use super::protocol::{
+    ChannelDriver, DeliveryContext, DeliveryStep, HumanChannel, MachineChannel, SendOutcome,
+};
 use super::redaction::Redactor;
 use super::rejections::{RejectionDecision, Rejections};
 use super::test_message;
@@ -29,18 +31,14 @@ use text::{time, visible};
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-/// A failure that ended a round early.
 struct RoundFailure {
     reason: String,
     /// The channel's requested retry delay, in seconds.
     retry_after: Option<u64>,
 }
 
-/// The result of a completed round.
 struct RoundResult {
-    /// Whether nothing is left to deliver.
     is_drained: bool,
-    /// The pause before the next round.
     pause: Duration,
 }
 
@@ -53,32 +51,21 @@ pub struct DeliveryLoop {
     /// The updates not yet replicated to peers.
     unreplicated: DeliveryUpdate,
     replication: Option<JoinHandle<()>>,
-    /// The time of the last replication.
     replicated_at: Duration,
     /// The digest of the findings when nothing was left to deliver.
     idle_digest: Option<u64>,
     /// Failures since the last success.
     failures: u32,
-    /// Failures in total.
     total_failures: usize,
-    /// Messages that were rejected and are still pending.
     rejections: Rejections,
     /// The IDs of failed messages on a human channel.
     failed: BTreeSet<String>,
-    /// The current batch size.
     batch: usize,
     /// The start of the rate limit window, and the messages sent in it.
     window: (Duration, usize),
 }
 
-impl RoundResult {
-    const fn none() -> Self {
-        Self { is_drained: true, pause: Duration::ZERO }
-    }
-}
-
 impl DeliveryLoop {
-    /// Runs delivery rounds whenever this node owns the channel.
     pub async fn run(notifier: Arc<Notifier>, config: ChannelConfig) {
         let (config, name) = (Arc::new(config.clone()), config.name);
         loop {
@@ -112,25 +99,21 @@ impl DeliveryLoop {
     }
 
     fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>, state: DeliveryState) -> Self {
-        let client = new_client(&notifier, &config);
-        let (update, window) = (DeliveryUpdate::default(), (Duration::ZERO, 0));
-        let (replication, idle_digest, failures, batch) = (None, None, 0, usize::MAX);
-        let (replicated_at, total_failures, failed) = (Duration::ZERO, 0, BTreeSet::new());
         Self {
+            client: new_client(&notifier, &config),
             notifier,
             config,
             state,
-            client,
-            unreplicated: update,
-            replication,
-            replicated_at,
-            idle_digest,
-            failures,
-            total_failures,
+            unreplicated: DeliveryUpdate::default(),
+            replication: None,
+            replicated_at: Duration::ZERO,
+            idle_digest: None,
+            failures: 0,
+            total_failures: 0,
             rejections: Rejections::default(),
-            failed,
-            batch,
-            window,
+            failed: BTreeSet::new(),
+            batch: usize::MAX,
+            window: (Duration::ZERO, 0),
         }
     }
 
@@ -151,8 +134,10 @@ impl DeliveryLoop {
         if is_quiet || !config.spec.filter.is_active(self.wall()) {
             return interval;
         }
-        let result =
-            if is_human { self.deliver_notices().await } else { self.deliver_updates().await };
+        let result = match config.spec.target.driver() {
+            ChannelDriver::Human(channel) => self.deliver_notices(channel).await,
+            ChannelDriver::Machine(channel) => self.deliver_updates(channel).await,
+        };
         match result {
             Ok(RoundResult { is_drained, pause }) => {
                 self.failures = 0;
@@ -179,26 +164,24 @@ impl DeliveryLoop {
         self.notifier.deps.clock.wall()
     }
 
-    /// Delivers finding updates to a machine channel.
-    async fn deliver_updates(&mut self) -> Result<RoundResult, RoundFailure> {
-        let (config, started) = (Arc::clone(&self.config), self.notifier.deps.clock.now());
-        let ChannelDriver::Machine(channel) = config.spec.target.driver() else {
-            return Ok(RoundResult::none());
-        };
+    async fn deliver_updates(
+        &mut self,
+        channel: &dyn MachineChannel,
+    ) -> Result<RoundResult, RoundFailure> {
+        let started = self.notifier.deps.clock.now();
         let (found, is_truncated) = self.changes().await;
         let pause = (self.notifier.deps.clock.now() - started) * PAUSE_FACTOR;
         let (mut rest, mut held) = (&found[..], 0);
         // Held messages come last, so the first one that must wait ends the round.
         while let Some(first) = rest.first().filter(|first| !self.must_wait(first.record.id)) {
-            if !self.notifier.is_sender(&config.name) {
+            if !self.notifier.is_sender(&self.config.name) {
                 return Ok(RoundResult { is_drained: false, pause: Duration::ZERO });
             }
             self.set_pending(rest.len() + held);
             self.batch = self.batch.clamp(1, channel.max_batch());
             let (now, later) = rest.split_at(self.batch.min(rest.len()));
             let (id, summary) = (first.id(), title(&first.record));
-            let outcome = match self.deliver(|at, responses| channel.step(now, at, responses)).await
-            {
+            let outcome = match self.deliver(|ctx| channel.step(now, ctx)).await {
                 // With no document accepted, the index may be at fault.
                 SendOutcome::Partial(mut all) if all.len() == now.len() => {
                     SendOutcome::Refused(all.swap_remove(0).1)
@@ -258,19 +241,9 @@ impl DeliveryLoop {
         (found, is_truncated)
     }
 
-    /// Marks changes as no longer pending.
     fn mark_changes(&mut self, changes: &[FindingUpdate]) {
         let at = self.notifier.now();
-        let mark = |change: &FindingUpdate| {
-            (
-                change.record.id,
-                DeliveryEntry {
-                    at,
-                    notified_at: at,
-                    state: FindingState::from_record(&change.record),
-                },
-            )
-        };
+        let mark = |it: &FindingUpdate| (it.record.id, DeliveryEntry::new(&it.record, at, at));
         self.mark(changes.iter().map(mark).collect());
     }
 
@@ -291,12 +264,11 @@ impl DeliveryLoop {
         self.notifier.log(&entries);
     }
 
-    /// Delivers incident notices to a human channel.
-    async fn deliver_notices(&mut self) -> Result<RoundResult, RoundFailure> {
-        let (config, clock) = (Arc::clone(&self.config), Arc::clone(&self.notifier.deps.clock));
-        let ChannelDriver::Human(channel) = config.spec.target.driver() else {
-            return Ok(RoundResult::none());
-        };
+    async fn deliver_notices(
+        &mut self,
+        channel: &dyn HumanChannel,
+    ) -> Result<RoundResult, RoundFailure> {
+        let clock = Arc::clone(&self.notifier.deps.clock);
         let started = clock.now();
         let grouped = group(&self.candidates().await, self.notifier.now());
         let pause = (clock.now() - started) * PAUSE_FACTOR;
@@ -319,7 +291,7 @@ impl DeliveryLoop {
                 continue;
             }
             let (id, summary) = (notice.id(), notice.title());
-            match self.deliver(|ctx, responses| channel.step(&notice, ctx, responses)).await {
+            match self.deliver(|ctx| channel.step(&notice, ctx)).await {
                 SendOutcome::Accepted => self.record_notice(&notice, None),
                 SendOutcome::Partial(mut rejected) => {
                     self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
@@ -355,12 +327,7 @@ impl DeliveryLoop {
         if let notices::NoticeReason::Overflow(attacks) = notice.reason {
             losses.record(Loss::NotificationSummarized, attacks as u64);
         }
-        self.notifier.log(&[self.log_entry(
-            &notice.id(),
-            &notice.title(),
-            DeliveryOutcome::Sent,
-            undelivered,
-        )]);
+        self.log(&notice.id(), &notice.title(), DeliveryOutcome::Sent, undelivered);
     }
 
     /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
@@ -381,10 +348,9 @@ impl DeliveryLoop {
         best.into_values().map(|known| (known.0.id, known)).collect()
     }
 
-    /// Sends a message, one step at a time.
     async fn deliver(
         &self,
-        step: impl Fn(DeliveryContext<'_>, &[ChannelResponse]) -> DeliveryStep + Send,
+        step: impl Fn(DeliveryContext<'_>) -> DeliveryStep + Send,
     ) -> SendOutcome {
         deliver(&self.notifier, &self.client, &self.config.spec.target, step).await
     }
@@ -393,22 +359,12 @@ impl DeliveryLoop {
     fn reject(&mut self, finding: FindingId, id: &str, summary: &str, reason: String) -> bool {
         let decision = self.rejections.reject(finding, &reason);
         if decision == RejectionDecision::Drop {
-            self.notifier.log(&[self.log_entry(
-                id,
-                summary,
-                DeliveryOutcome::Refused,
-                Some(reason),
-            )]);
+            self.log(id, summary, DeliveryOutcome::Refused, Some(reason));
             return true;
         }
         self.notifier.count(&self.config.name, DeliveryOutcome::Failed);
         if decision == RejectionDecision::Hold {
-            self.notifier.log(&[self.log_entry(
-                id,
-                summary,
-                DeliveryOutcome::Failed,
-                Some(reason),
-            )]);
+            self.log(id, summary, DeliveryOutcome::Failed, Some(reason));
         }
         false
     }
@@ -432,14 +388,13 @@ impl DeliveryLoop {
         self.notifier.count(&self.config.name, DeliveryOutcome::Failed);
         // Log only the first failure of a series.
         if self.failures == 0 {
-            self.notifier.log(&[self.log_entry(
-                id,
-                summary,
-                DeliveryOutcome::Failed,
-                Some(reason.clone()),
-            )]);
+            self.log(id, summary, DeliveryOutcome::Failed, Some(reason.clone()));
         }
         RoundFailure { reason, retry_after }
+    }
+
+    fn log(&self, id: &str, summary: &str, outcome: DeliveryOutcome, reason: Option<String>) {
+        self.notifier.log(&[self.log_entry(id, summary, outcome, reason)]);
     }
 
     fn log_entry(
@@ -449,10 +404,9 @@ impl DeliveryLoop {
         outcome: DeliveryOutcome,
         reason: Option<String>,
     ) -> DeliveryLogEntry {
-        let now = time(self.wall());
+        let (at, channel) = (time(self.wall()), self.config.name.clone());
         if outcome == DeliveryOutcome::Sent {
-            self.notifier
-                .update_status(&self.config.name, |status| status.last = Some(now.clone()));
+            self.notifier.update_status(&channel, |status| status.last = Some(at.clone()));
         }
         // Failures are counted where they occur, since only the first of a series is logged.
         if outcome != DeliveryOutcome::Failed {
@@ -460,9 +414,9 @@ impl DeliveryLoop {
         }
         let is_dropped = outcome == DeliveryOutcome::Refused;
         self.notifier.deps.losses.record(Loss::NotificationRejected, u64::from(is_dropped));
-        let (channel, node) = (self.config.name.clone(), self.notifier.deps.me.name.clone());
+        let node = self.notifier.deps.me.name.clone();
         DeliveryLogEntry {
-            at: now,
+            at,
             channel,
             node,
             id: id.into(),
@@ -498,7 +452,6 @@ impl DeliveryLoop {
         self.replicate();
     }
 
-    /// Replicates queued updates, with a rate limit and one request at a time.
     fn replicate(&mut self) {
         let now = self.notifier.deps.clock.now();
         let is_replicating = self.replication.as_ref().is_some_and(|task| !task.is_finished());
@@ -518,13 +471,10 @@ impl DeliveryLoop {
 }
 
 fn new_client(notifier: &Notifier, config: &ChannelConfig) -> Arc<ChannelClient> {
-    Arc::new(ChannelClient::new(
-        config.spec.egress_policy(),
-        notifier.store.findings_path(&config.name),
-    ))
+    let file = notifier.store.findings_path(&config.name);
+    Arc::new(ChannelClient::new(config.spec.egress_policy(), file))
 }
 
-/// Returns a short title for a finding.
 fn title(record: &ReplicatedFinding) -> String {
     visible(&format!("{}: {}", record.class.title(), record.entity))
 }
@@ -533,12 +483,12 @@ async fn deliver(
     notifier: &Notifier,
     client: &Arc<ChannelClient>,
     target: &Channel,
-    step: impl Fn(DeliveryContext<'_>, &[ChannelResponse]) -> DeliveryStep + Send,
+    step: impl Fn(DeliveryContext<'_>) -> DeliveryStep + Send,
 ) -> SendOutcome {
     let (mut responses, mut redactor) = (Vec::new(), Redactor::new(target));
     loop {
-        let ctx = DeliveryContext { now: notifier.deps.clock.wall(), node: &notifier.deps.me.name };
-        let payload = match step(ctx, &responses) {
+        let (now, node) = (notifier.deps.clock.wall(), &notifier.deps.me.name);
+        let payload = match step(DeliveryContext { now, node, responses: &responses }) {
             DeliveryStep::Done(outcome) => return redactor.apply(outcome),
             DeliveryStep::Send(payload) => payload,
         };
@@ -550,32 +500,16 @@ async fn deliver(
     }
 }
 
-/// Sends a test message.
-///
-/// # Errors
-/// Returns the reason it was not accepted.
 pub async fn send_test(notifier: &Notifier, config: &ChannelConfig) -> Result<(), String> {
     let (client, target) = (new_client(notifier, config), &config.spec.target);
-    let sent = async {
-        match target.driver() {
-            ChannelDriver::Machine(channel) => {
-                let change =
-                    [FindingUpdate::since(None, test_message::record(notifier.deps.clock.wall()))];
-                deliver(notifier, &client, target, |ctx, responses| {
-                    channel.step(&change, ctx, responses)
-                })
-                .await
-            }
-            ChannelDriver::Human(channel) => {
-                let notice = test_message::notice(notifier.deps.clock.wall());
-                deliver(notifier, &client, target, |ctx, responses| {
-                    channel.step(&notice, ctx, responses)
-                })
-                .await
-            }
+    let now = notifier.deps.clock.wall();
+    let step = |ctx: DeliveryContext<'_>| match target.driver() {
+        ChannelDriver::Machine(channel) => {
+            channel.step(&[FindingUpdate::since(None, test_message::record(now))], ctx)
         }
+        ChannelDriver::Human(channel) => channel.step(&test_message::notice(now), ctx),
     };
-    match sent.await {
+    match deliver(notifier, &client, target, step).await {
         SendOutcome::Accepted => Ok(()),
         SendOutcome::Partial(rejected) => {
             Err(rejected.into_iter().map(|(_, reason)| reason).next().unwrap_or_default())

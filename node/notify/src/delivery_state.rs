@@ -42,17 +42,14 @@ impl FindingState {
         Severity::ALL.into_iter().find(|s| s.id() == id).unwrap_or_default()
     }
 
-    /// Returns whether the finding was closed.
     pub const fn is_closed(self) -> bool {
         self.0 >> 3 & 3 == 2
     }
 
-    /// Returns whether this is the lead finding of a notice.
     pub const fn is_lead(self) -> bool {
         self.0 & LEAD != 0
     }
 
-    /// Sets or clears the lead flag.
     #[must_use]
     pub const fn with_lead(self, is_lead: bool) -> Self {
         Self(if is_lead { self.0 | LEAD } else { self.0 & !LEAD })
@@ -62,12 +59,18 @@ impl FindingState {
 /// The delivered state of one finding. Times are in milliseconds, and the later entry wins a merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct DeliveryEntry {
-    /// The time of this entry.
     pub at: i64,
     /// The time of the last message; 0 for findings that predate the channel.
     #[serde(rename = "said")]
     pub notified_at: i64,
     pub state: FindingState,
+}
+
+impl DeliveryEntry {
+    /// Returns the entry for a finding's current state.
+    pub fn new(record: &ReplicatedFinding, at: i64, notified_at: i64) -> Self {
+        Self { at, notified_at, state: FindingState::from_record(record) }
+    }
 }
 
 /// A channel's delivery state: a last-writer-wins map CRDT, keyed by finding.
@@ -90,16 +93,13 @@ pub struct DeliveryUpdate {
 /// A failure to parse a state file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The file has a newer format.
     #[error("it was written by a later release (format {0}; this one reads {FORMAT})")]
     NewerFormat(u32),
-    /// The file is not a state file.
     #[error("it does not say what was told")]
     InvalidHeader,
 }
 
 impl DeliveryState {
-    /// Returns the delivered state of a finding.
     pub fn get(&self, id: FindingId) -> Option<DeliveryEntry> {
         self.findings.get(&id).copied()
     }
@@ -142,15 +142,11 @@ impl DeliveryState {
         }
     }
 
-    /// Serializes the whole state as a file.
     pub fn text(&self) -> String {
         header() + &self.page(None, usize::MAX).lines()
     }
 
     /// Parses a file, ignoring a torn last line.
-    ///
-    /// # Errors
-    /// Fails if the header is invalid or has a newer format.
     pub fn read(text: &str) -> Result<Self, Error> {
         let (first, rest) = text.split_once('\n').ok_or(Error::InvalidHeader)?;
         let format = first.strip_prefix(MAGIC).and_then(|rest| rest.trim().parse().ok());
@@ -172,7 +168,6 @@ impl DeliveryState {
     }
 }
 
-/// Returns the first line of a state file.
 pub fn header() -> String {
     format!("{MAGIC} {FORMAT}\n")
 }
@@ -190,7 +185,6 @@ impl DeliveryUpdate {
         self.findings.is_empty() && self.gone.is_none()
     }
 
-    /// Serializes the update as lines of the file.
     pub fn lines(&self) -> String {
         let mut lines = String::new();
         for (id, DeliveryEntry { at, notified_at, state }) in &self.findings {

@@ -7,14 +7,12 @@ use jiff::Timestamp as Instant;
 use pipeline::findings::view::{severity_name, status_name};
 use serde_json::{Map, Value, json};
 
-/// The ECS version of the documents.
 const VERSION: &str = "8.17.0";
 
 fn time(at: Timestamp) -> Value {
     Instant::from_millisecond(at.millis()).map_or(Value::Null, |at| at.to_string().into())
 }
 
-/// Formats a finding as an ECS document.
 pub fn document(change: &FindingUpdate) -> Value {
     let record = &change.record;
     let parties = Parties::from_record(record);

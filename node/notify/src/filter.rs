@@ -10,7 +10,6 @@ use std::fmt;
 use std::str::FromStr;
 use utoipa::ToSchema;
 
-/// Hosts and networks per filter.
 const MAX_HOSTS: usize = 100;
 
 const MINUTES_PER_DAY: i64 = 24 * 60;
@@ -51,15 +50,10 @@ impl ChannelFilter {
                 || self.about.iter().any(|one| matches_entity(one, &record.entity)))
     }
 
-    /// Returns whether `now` is within the active hours.
     pub fn is_active(&self, now: Timestamp) -> bool {
         self.hours.is_none_or(|hours| hours.contains(now))
     }
 
-    /// Validates the filter.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
     pub fn check(&self) -> Result<(), String> {
         if self.about.len() > MAX_HOSTS {
             return Err(format!("about: at most {MAX_HOSTS} hosts and networks"));

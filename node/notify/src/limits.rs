@@ -26,7 +26,6 @@ pub const MAX_MESSAGES: usize = 10;
 /// The window for [`MAX_MESSAGES`].
 pub const RATE_WINDOW: Duration = Duration::from_secs(600);
 
-/// The first backoff after a failure.
 pub const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 /// The longest backoff. A recovered channel catches up within minutes.
 pub const MAX_BACKOFF: Duration = Duration::from_secs(300);
@@ -52,7 +51,6 @@ pub const PAGE_SIZE: usize = 20_000;
 /// repeat.
 pub const REPLICATION_INTERVAL: Duration = Duration::from_millis(200);
 
-/// The timeout of a request to a peer.
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Delivery log entries per response.

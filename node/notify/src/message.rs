@@ -1,5 +1,4 @@
-//! Requests and responses about notification channels, from operators and peers. They are sent as
-//! JSON.
+//! The JSON requests and responses that operators and peers exchange about channels.
 
 use super::config::ChannelConfig;
 use super::delivery_state::DeliveryUpdate;
@@ -18,7 +17,6 @@ const UNKNOWN: &str = "?";
 pub enum NotifyRequest {
     /// Lists all channels, with the status of those that this node delivers to.
     List,
-    /// Returns the node's recent deliveries.
     Log,
     /// Sends a test message, if this node delivers to the channel.
     Test(String),
@@ -34,7 +32,6 @@ pub enum NotifyRequest {
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NotifyResponse {
-    /// All channels.
     #[serde(rename = "targets")]
     Channels(Vec<ChannelView>),
     /// The recent deliveries, oldest first.
@@ -42,12 +39,9 @@ pub enum NotifyResponse {
     /// Another node delivers to the channel.
     #[serde(rename = "elsewhere")]
     NotSender,
-    /// The request succeeded.
     Done,
-    /// A page of delivery state.
     #[serde(rename = "told")]
     State(DeliveryUpdate),
-    /// The request failed, for this reason.
     Failed(String),
 }
 
@@ -71,24 +65,16 @@ pub struct ChannelView {
 }
 
 impl ChannelView {
-    /// Creates the view of a channel that the user `by` added.
     pub fn new(config: &ChannelConfig, by: &str, status: Option<ChannelStatus>) -> Self {
         let mut filter = config.spec.filter.clone();
         filter.severity = Some(filter.severity.unwrap_or(config.spec.default_severity()));
         let target = &config.spec.target;
         let (kind, destination) = (target.kind(), target.destination());
-        Self {
-            name: config.name.clone(),
-            kind,
-            destination,
-            filter,
-            by: config.added_by(by).into(),
-            status,
-        }
+        let (name, by) = (config.name.clone(), config.added_by(by).into());
+        Self { name, kind, destination, filter, by, status }
     }
 
-    /// Ranks the completeness of this view: whether the configuration was readable, and whether it
-    /// has a status.
+    /// Ranks a view by whether its configuration was readable, then by whether it has a status.
     pub fn completeness(&self) -> (bool, bool) {
         (self.kind != UNKNOWN, self.status.is_some())
     }

@@ -12,7 +12,6 @@ const OUTCOMES: [(DeliveryOutcome, &str); 3] = [
 ];
 
 impl Notifier {
-    /// Counts one delivery attempt.
     pub(super) fn count(&self, channel: &str, outcome: DeliveryOutcome) {
         let mut deliveries = lock(&self.deliveries);
         *deliveries.entry(channel.to_owned()).or_default().entry(outcome).or_default() += 1;

@@ -41,7 +41,6 @@ pub struct IncidentNotice {
 }
 
 impl IncidentNotice {
-    /// Returns the number of incidents covered.
     pub const fn incident_count(&self) -> usize {
         if let NoticeReason::Overflow(more) = self.reason { more } else { 1 }
     }
@@ -77,7 +76,6 @@ impl IncidentNotice {
         }
     }
 
-    /// Returns the details as name and value pairs.
     pub fn facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
         if let NoticeReason::Overflow(_) = self.reason {
@@ -148,12 +146,8 @@ fn is_undelivered((record, delivered): &TrackedFinding) -> bool {
 
 /// Returns the incident's lead finding: an existing lead, or else the lowest ID.
 fn lead(members: &[&TrackedFinding]) -> FindingId {
-    let leads =
-        |delivered: &Option<DeliveryEntry>| delivered.is_some_and(|entry| entry.state.is_lead());
-    let tracked =
-        members.iter().filter(|(_, delivered)| leads(delivered)).map(|(record, _)| record.id).min();
-    let first = members.iter().map(|(record, _)| record.id).min();
-    tracked.or(first).unwrap_or(FindingId(0))
+    let lead = members.iter().min_by_key(|(record, delivered)| (!is_lead(delivered), record.id));
+    lead.map_or(FindingId(0), |(record, _)| record.id)
 }
 
 fn notice_reason(
@@ -162,12 +156,9 @@ fn notice_reason(
     now: i64,
 ) -> Option<NoticeReason> {
     if members.iter().all(|(record, _)| record.status() == TriageStatus::Closed) {
-        let is_open =
-            |delivered: &DeliveryEntry| delivered.state.is_lead() && !delivered.state.is_closed();
-        return members
-            .iter()
-            .any(|(_, delivered)| delivered.is_some_and(|t| is_open(&t)))
-            .then_some(NoticeReason::Closed);
+        let is_open_lead = |entry: DeliveryEntry| entry.state.is_lead() && !entry.state.is_closed();
+        let was_open = members.iter().filter_map(|(_, delivered)| *delivered).any(is_open_lead);
+        return was_open.then_some(NoticeReason::Closed);
     }
     // Closed findings belong to an earlier incident.
     let delivered = members.iter().filter_map(|(record, delivered)| {
@@ -176,30 +167,22 @@ fn notice_reason(
     });
     let delivered: Vec<Finding> = delivered.collect();
     // Several findings together can be more severe than each alone.
-    let before = group_unsorted(&delivered, &HostNames::default())
-        .iter()
-        .map(|tracked| tracked.severity)
-        .max();
-    match before {
+    let before = group_unsorted(&delivered, &HostNames::default());
+    match before.iter().map(|incident| incident.severity).max() {
         None => members.iter().any(|tracked| is_undelivered(tracked)).then_some(NoticeReason::New),
         Some(before) => (incident.severity > before).then_some(NoticeReason::Escalated(before)),
     }
 }
 
-fn mark(
-    (record, delivered): &TrackedFinding,
-    at: i64,
-    notified_at: i64,
-) -> (FindingId, DeliveryEntry) {
-    let leads = delivered.is_some_and(|entry| entry.state.is_lead());
-    (
-        record.id,
-        DeliveryEntry {
-            at,
-            notified_at,
-            state: FindingState::from_record(record).with_lead(leads),
-        },
-    )
+fn is_lead(delivered: &Option<DeliveryEntry>) -> bool {
+    delivered.is_some_and(|entry| entry.state.is_lead())
+}
+
+fn mark(tracked: &TrackedFinding, at: i64, notified_at: i64) -> (FindingId, DeliveryEntry) {
+    let (record, delivered) = tracked;
+    let mut entry = DeliveryEntry::new(record, at, notified_at);
+    entry.state = entry.state.with_lead(is_lead(delivered));
+    (record.id, entry)
 }
 
 /// Fits notices into `capacity` messages, of which the last summarizes any overflow. Closures come
@@ -214,12 +197,8 @@ pub fn rate_limit(notices: Vec<IncidentNotice>, capacity: usize) -> Vec<Incident
         if let Some(first) = rest.into_iter().next() {
             // Use a distinct lead, so that later notices do not thread under the summary.
             let lead = FindingId(!first.lead.0);
-            selected.push(IncidentNotice {
-                reason: NoticeReason::Overflow(more),
-                lead,
-                marks,
-                ..first
-            });
+            let reason = NoticeReason::Overflow(more);
+            selected.push(IncidentNotice { reason, lead, marks, ..first });
         }
     }
     selected.truncate(capacity);

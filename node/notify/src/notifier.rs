@@ -32,9 +32,7 @@ pub struct NotifierDeps {
     pub view: ControlLogReader,
     pub me: LocalNode,
     pub cluster: Arc<dyn ClusterView>,
-    /// The replicated findings.
     pub findings: Arc<Replication>,
-    /// The node's data directory.
     pub data: PathBuf,
     /// Counts dropped notifications.
     pub losses: Losses,
@@ -93,7 +91,6 @@ impl Notifier {
         cluster.owner(shard as usize).is_some_and(|owner| cluster.has_lease(owner.workload))
     }
 
-    /// Updates a channel's status.
     pub(super) fn update_status(&self, name: &str, change: impl FnOnce(&mut ChannelStatus)) {
         let mut statuses = lock(&self.statuses);
         let status = statuses.entry(name.to_owned()).or_default();
@@ -106,7 +103,6 @@ impl Notifier {
         lock(&self.statuses).remove(name);
     }
 
-    /// Appends to the delivery log.
     pub(super) fn log(&self, entries: &[DeliveryLogEntry]) {
         if let Err(error) = self.store.log(entries) {
             tracing::warn!("what became of messages is not noted: {error}");
@@ -127,15 +123,13 @@ impl Notifier {
         tokio::task::spawn_blocking(move || act(&notifier.store)).await?
     }
 
-    /// Replicates a delivery state update to all peers, since any of them may take over the
-    /// channel.
+    /// Replicates an update to all peers, since any of them may take over the channel.
     pub(super) async fn replicate(&self, name: &str, update: DeliveryUpdate) {
         let request = NotifyRequest::UpdateState(name.to_owned(), update);
         let send = |address: String| {
             let request = &request;
             async move {
-                // A peer that misses this repeats some messages after a takeover, with the same
-                // IDs.
+                // A peer that misses this repeats messages after a takeover, with the same IDs.
                 let _ =
                     rpc::call::<Self>(&self.deps.transport, &address, request, PEER_TIMEOUT).await;
             }
@@ -144,10 +138,6 @@ impl Notifier {
         join_all(peers.into_iter().map(|peer| send(peer.address))).await;
     }
 
-    /// Returns a channel's delivery state, merged from all reachable nodes.
-    ///
-    /// # Errors
-    /// Fails if the local state cannot be read or written.
     pub(super) async fn merged_state(self: &Arc<Self>, name: &str) -> Result<DeliveryState, Error> {
         let mut state = self.local_state(name).await?;
         let peers = self.deps.cluster.peers();
@@ -179,8 +169,7 @@ impl Notifier {
         Ok(state)
     }
 
-    /// Returns one page of delivery state for a peer. All pages come from the snapshot taken for
-    /// the first.
+    /// Returns a page of delivery state. All pages come from the snapshot taken for the first.
     pub(super) async fn page(
         self: &Arc<Self>,
         name: String,

@@ -14,12 +14,10 @@ pub struct Parties {
     pub user: Option<String>,
     pub target_ip: Option<IpAddr>,
     pub target_host: Option<String>,
-    /// The target's port.
     pub port: Option<u16>,
 }
 
 impl Parties {
-    /// Extracts the finding's entity and its first host target.
     pub fn from_record(record: &ReplicatedFinding) -> Self {
         let mut all = Self::default();
         match &record.entity {
@@ -50,7 +48,6 @@ pub const fn numeric_severity(severity: Severity) -> u8 {
     }
 }
 
-/// Returns the name of an activity.
 pub const fn activity_name(activity: pipeline::findings::Activity) -> &'static str {
     match activity {
         pipeline::findings::Activity::Create => "created",
@@ -59,7 +56,6 @@ pub const fn activity_name(activity: pipeline::findings::Activity) -> &'static s
     }
 }
 
-/// Joins a sample's strings with commas.
 pub fn join_sample(sample: &coordination::findings::TextSample) -> String {
     sample.iter().map(|text| &**text).collect::<Vec<_>>().join(", ")
 }

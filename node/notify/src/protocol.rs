@@ -14,7 +14,6 @@ pub enum Payload {
     /// Bytes on a dedicated connection, whose close confirms that they were read.
     Stream(StreamPayload),
     Email(Email),
-    /// Lines for a file channel.
     Lines(String),
 }
 
@@ -23,7 +22,6 @@ pub enum Payload {
 pub struct StreamPayload {
     /// The server's `host:port`.
     pub server: String,
-    /// Whether to use TLS.
     pub tls: bool,
     pub bytes: Vec<u8>,
 }
@@ -32,7 +30,6 @@ pub struct StreamPayload {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SmtpTls {
     None,
-    /// TLS from the start of the connection.
     Implicit,
     /// Mandatory `STARTTLS`.
     StartTls,
@@ -63,13 +60,15 @@ pub struct HttpRequest {
 }
 
 impl HttpRequest {
-    /// Creates a POST request with a JSON body.
     pub fn json(url: &str, body: &serde_json::Value) -> Self {
-        let headers = vec![("content-type", "application/json".into())];
-        Self { method: "POST", url: url.into(), headers, body: body.to_string().into() }
+        Self::post(url.into(), body.to_string())
+            .with_header("content-type", "application/json".into())
     }
 
-    /// Adds a header.
+    pub fn post(url: String, body: String) -> Self {
+        Self { method: "POST", url, headers: Vec::new(), body: body.into() }
+    }
+
     #[must_use]
     pub fn with_header(mut self, name: &'static str, value: String) -> Self {
         self.headers.push((name, value));
@@ -100,7 +99,6 @@ impl ChannelResponse {
 /// The outcome of sending a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SendOutcome {
-    /// Everything was accepted.
     Accepted,
     /// Some findings of a batch, given by index, or some recipients of a mail were rejected.
     Partial(Vec<(usize, String)>),
@@ -114,24 +112,21 @@ pub enum SendOutcome {
 
 /// The next step in delivering a message.
 pub enum DeliveryStep {
-    /// Send this payload.
     Send(Payload),
-    /// Delivery has finished with this outcome.
     Done(SendOutcome),
 }
 
 /// The context of a delivery attempt.
 #[derive(Clone, Copy, Debug)]
 pub struct DeliveryContext<'a> {
-    /// The time of this attempt.
     pub now: Timestamp,
-    /// The name of the sending node.
     pub node: &'a str,
+    /// The responses to this message's earlier steps.
+    pub responses: &'a [ChannelResponse],
 }
 
 /// A type of notification channel, implemented by its settings.
 pub trait NotificationChannel {
-    /// Returns the channel's delivery interface.
     fn driver(&self) -> ChannelDriver<'_>;
 
     /// Validates the settings.
@@ -154,37 +149,24 @@ pub enum ChannelDriver<'a> {
 
 /// A channel that notifies people of incidents.
 pub trait HumanChannel: Sync {
-    /// Returns the next step, given the `responses` to this message's earlier steps.
-    fn step(
-        &self,
-        notice: &IncidentNotice,
-        ctx: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep;
+    fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep;
 }
 
 /// A channel that feeds finding updates to another system.
 pub trait MachineChannel: Sync {
-    /// Returns the largest batch size.
     fn max_batch(&self) -> usize {
         1
     }
 
     /// Like [`HumanChannel::step`], for a batch of at most [`Self::max_batch`] findings.
-    fn step(
-        &self,
-        changes: &[FindingUpdate],
-        ctx: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep;
+    fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep;
 }
 
-/// Returns the step for a message that takes a single HTTP request.
 pub fn single_request(
-    responses: &[ChannelResponse],
+    ctx: DeliveryContext<'_>,
     request: impl FnOnce() -> HttpRequest,
 ) -> DeliveryStep {
-    match responses.first() {
+    match ctx.responses.first() {
         None => DeliveryStep::Send(Payload::Http(request())),
         Some(response) => DeliveryStep::Done(classify_response(response)),
     }
@@ -194,18 +176,15 @@ pub fn single_request(
 /// the message is delivered once they are fixed.
 pub fn classify_response(response: &ChannelResponse) -> SendOutcome {
     let status = response.status;
+    let retry = |reason| SendOutcome::Retry(reason, None);
     match status {
         200..300 => SendOutcome::Accepted,
-        300..400 => SendOutcome::Retry(
-            format!("it sends elsewhere ({status}), which is not followed"),
-            None,
-        ),
+        300..400 => retry(format!("it sends elsewhere ({status}), which is not followed")),
         410 => SendOutcome::Gone,
         400 | 409 | 413 | 422 => SendOutcome::Refused(response.error_text()),
-        401 | 403 | 404 => SendOutcome::Retry(
-            format!("check the address and the secret: {}", response.error_text()),
-            None,
-        ),
+        401 | 403 | 404 => {
+            retry(format!("check the address and the secret: {}", response.error_text()))
+        }
         _ => SendOutcome::Retry(response.error_text(), response.retry_after),
     }
 }

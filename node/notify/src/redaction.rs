@@ -23,7 +23,6 @@ const MIN_PART_BYTES: usize = 8;
 pub struct Redactor(Vec<String>);
 
 impl Redactor {
-    /// Collects the secrets in a channel's configuration.
     pub fn new(target: &Channel) -> Self {
         let config = serde_json::to_value(target).unwrap_or_default();
         let mut redactor = Self(Vec::new());
@@ -66,7 +65,6 @@ impl Redactor {
         truncate(&visible(&line), MAX_CHARS)
     }
 
-    /// Cleans every error text of an outcome.
     pub fn apply(&self, outcome: SendOutcome) -> SendOutcome {
         match outcome {
             SendOutcome::Accepted | SendOutcome::Gone => outcome,

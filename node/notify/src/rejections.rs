@@ -55,7 +55,6 @@ impl Rejections {
         self.held.get(&id).map_or(0, |held| held.turn)
     }
 
-    /// Returns whether a message was rejected and is still pending.
     pub fn is_held(&self, id: FindingId) -> bool {
         self.held.contains_key(&id)
     }
@@ -70,12 +69,10 @@ impl Rejections {
         self.reason.as_deref().filter(|_| !self.held.is_empty())
     }
 
-    /// Makes held messages due at once.
     pub const fn retry_now(&mut self) {
         self.retry_at = Duration::ZERO;
     }
 
-    /// Records that the service accepted messages.
     pub fn accept(&mut self, ids: impl IntoIterator<Item = FindingId>) {
         for id in ids {
             self.held.remove(&id);

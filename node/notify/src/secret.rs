@@ -13,7 +13,6 @@ impl Secret {
         Self(text)
     }
 
-    /// Returns the secret text.
     pub fn expose(&self) -> &str {
         &self.0
     }

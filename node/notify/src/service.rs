@@ -1,9 +1,8 @@
-//! The notification service. It runs one delivery loop per channel and serves requests from
-//! operators and peers.
+//! Runs one delivery loop per channel, and serves requests from operators and peers.
 
 use super::config::ChannelConfig;
 use super::delivery::{DeliveryLoop, send_test};
-use super::delivery_state::{DeliveryEntry, DeliveryUpdate, FindingState};
+use super::delivery_state::{DeliveryEntry, DeliveryUpdate};
 use super::limits::{MAX_CHANNELS, MAX_LOG_ENTRIES, PAGE_SIZE, SCAN_INTERVAL, TEST_TIMEOUT};
 use super::message::{
     ChannelView, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
@@ -24,13 +23,9 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
 impl Notifier {
-    /// Returns a service that delivers notifications for the life of the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let notifier = Arc::clone(self);
-        Service::new("notify", move |_| {
-            let notifier = Arc::clone(&notifier);
-            Box::pin(async move { notifier.run().await })
-        })
+        Service::new("notify", move |_| Box::pin(Arc::clone(&notifier).run()))
     }
 
     /// Runs one task per channel, following changes in the control log.
@@ -77,9 +72,6 @@ impl Notifier {
 
     /// Prepares a channel before it is committed, by marking existing findings as delivered. A
     /// reconfigured channel keeps its pending notifications.
-    ///
-    /// # Errors
-    /// Fails if there are too many channels or the state cannot be stored.
     async fn prepare_channel(self: &Arc<Self>, name: &str) -> Result<(), String> {
         let channels = self.committed_channels();
         let known = channels.get(name).map(|(hash, _)| self.config(name, hash));
@@ -96,14 +88,7 @@ impl Notifier {
         let (now, mut all) = (self.now(), Vec::new());
         let visit = |record: &cluster::replication::ReplicatedFinding| {
             if old.as_ref().is_none_or(|old| !old.filter.matches(record, old.default_severity())) {
-                all.push((
-                    record.id,
-                    DeliveryEntry {
-                        at: now,
-                        notified_at: 0,
-                        state: FindingState::from_record(record),
-                    },
-                ));
+                all.push((record.id, DeliveryEntry::new(record, now, 0)));
             }
         };
         self.deps.findings.for_each(visit).await;
@@ -115,15 +100,13 @@ impl Notifier {
         // No need to wait: the delivering node first merges the state of all nodes.
         tokio::spawn(async move {
             for page in all.chunks(PAGE_SIZE) {
-                notifier
-                    .replicate(&name, DeliveryUpdate { findings: page.to_vec(), gone: None })
-                    .await;
+                let update = DeliveryUpdate { findings: page.to_vec(), gone: None };
+                notifier.replicate(&name, update).await;
             }
         });
         Ok(())
     }
 
-    /// Handles a request about channels.
     async fn process(self: &Arc<Self>, caller: &Caller, request: NotifyRequest) -> NotifyResponse {
         let is_node = matches!(caller.identity.principal, Principal::Node { .. });
         let failed = |error: Error| NotifyResponse::Failed(error.to_string());
@@ -168,7 +151,7 @@ impl Notifier {
         let Some(config) = channels.get(name).and_then(|(hash, _)| self.config(name, hash)) else {
             return NotifyResponse::NotSender;
         };
-        let (notifier, name) = (Arc::clone(self), name.to_owned());
+        let (notifier, channel) = (Arc::clone(self), name.to_owned());
         let testing = tokio::spawn(async move {
             let tested = send_test(&notifier, &config).await;
             notifier.tested.notify_waiters();
@@ -177,15 +160,7 @@ impl Notifier {
             let (at, node) = (time(notifier.deps.clock.wall()), notifier.deps.me.name.clone());
             let (id, summary, reason) =
                 ("test".into(), "Test message".into(), tested.clone().err());
-            notifier.log(&[DeliveryLogEntry {
-                at,
-                channel: name,
-                node,
-                id,
-                summary,
-                outcome,
-                reason,
-            }]);
+            notifier.log(&[DeliveryLogEntry { at, channel, node, id, summary, outcome, reason }]);
             tested
         });
         match timeout(TEST_TIMEOUT, testing).await {

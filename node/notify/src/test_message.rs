@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 
 const TITLE: &str = "Test: Watchfire can tell its findings here";
 
-/// Returns the test finding.
 pub fn record(now: Timestamp) -> ReplicatedFinding {
     let (entity, class) = (Entity::Source("watchfire-test".into()), FindingClass::Signature);
     let finding = Finding {
@@ -29,13 +28,10 @@ pub fn record(now: Timestamp) -> ReplicatedFinding {
         missing: BTreeMap::new(),
         labels: Indicators::default(),
     };
-    ReplicatedFinding::from_finding(
-        &finding,
-        SourceCount { source: 0, segment: 0, offset: 0, verdicts: 1 },
-    )
+    let count = SourceCount { source: 0, segment: 0, offset: 0, verdicts: 1 };
+    ReplicatedFinding::from_finding(&finding, count)
 }
 
-/// Returns the test notice for human channels.
 pub fn notice(now: Timestamp) -> IncidentNotice {
     let Finding { id: lead, entity, class, severity, first_seen, last_seen, .. } =
         record(now).to_finding();
@@ -55,11 +51,6 @@ pub fn notice(now: Timestamp) -> IncidentNotice {
         actor_count: 0,
         advice: "Nothing is to be done.".into(),
     };
-    IncidentNotice {
-        reason: NoticeReason::New,
-        incident,
-        lead,
-        since: now.millis(),
-        marks: Vec::new(),
-    }
+    let (reason, since) = (NoticeReason::New, now.millis());
+    IncidentNotice { reason, incident, lead, since, marks: Vec::new() }
 }

@@ -1,7 +1,7 @@
 //! Test fixtures for notification channels.
 
 use super::notices::{IncidentNotice, group};
-use super::protocol::DeliveryContext;
+use super::protocol::{ChannelResponse, DeliveryContext};
 use super::{Notifier, NotifierDeps};
 use cluster::replication::ReplicatedFinding;
 use cluster::testing::{MemberSpec, TestMember, TestNetwork};
@@ -20,9 +20,9 @@ use std::sync::Arc;
 pub const HOSTILE: &str =
     "a|b=c\\d\"e'\r\nf <!channel> <b>&amp; [g](http://evil.example) *h* x^y\tz";
 
-/// Returns a fixed delivery context.
-pub fn context() -> DeliveryContext<'static> {
-    DeliveryContext { now: Timestamp::from_micros(1_782_000_000_000_000), node: "eu-1" }
+/// Returns a delivery context with a fixed time and node.
+pub fn context(responses: &[ChannelResponse]) -> DeliveryContext<'_> {
+    DeliveryContext { now: Timestamp::from_micros(1_782_000_000_000_000), node: "eu-1", responses }
 }
 
 /// Returns a scan finding on a host.

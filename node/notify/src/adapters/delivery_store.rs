@@ -1,5 +1,4 @@
-//! Stores each notification channel's delivery state and the delivery log in the node's data
-//! directory.
+//! Stores the channels' delivery state and the delivery log in the node's data directory.
 
 use crate::delivery_state::{self, DeliveryState, DeliveryUpdate};
 use crate::message::DeliveryLogEntry;
@@ -13,10 +12,8 @@ use std::sync::Mutex;
 use std::time::Duration;
 use tokio::task::JoinError;
 
-/// The subdirectory of the data directory.
 const DIR: &str = "notify";
 
-/// The file extension of delivery state files.
 const EXTENSION: &str = "told";
 
 /// The current delivery log. The next constant names the rotated one.
@@ -38,13 +35,11 @@ const ORPHAN_GRACE: Duration = Duration::from_secs(600);
 pub enum Error {
     #[error("{path}: {error}", path = .path.display())]
     Io { path: PathBuf, error: io::Error },
-    /// Rewriting a file failed.
     #[error(transparent)]
     Files(#[from] files::Error),
     /// The file is corrupt or from a later release.
     #[error("{path}: {error}", path = .path.display())]
     InvalidState { path: PathBuf, error: delivery_state::Error },
-    /// The blocking task was cancelled or panicked.
     #[error("it was not done: {0}")]
     Task(#[from] JoinError),
 }
@@ -70,16 +65,11 @@ impl DeliveryStore {
         self.dir.join(format!("{channel}.{EXTENSION}"))
     }
 
-    /// Returns the output path of a file channel.
     pub fn findings_path(&self, channel: &str) -> PathBuf {
         self.dir.join(format!("{channel}.findings"))
     }
 
-    /// Loads a channel's delivery state as known to this node. It takes no lock; an incomplete last
-    /// line is ignored.
-    ///
-    /// # Errors
-    /// Fails if the file is unreadable or invalid.
+    /// Loads this node's state for a channel without locking. A torn last line is ignored.
     pub fn load(&self, channel: &str) -> Result<DeliveryState, Error> {
         let path = self.path(channel);
         match fs::read_to_string(&path) {
@@ -91,12 +81,16 @@ impl DeliveryStore {
         }
     }
 
-    /// Replaces a channel's delivery state.
-    ///
-    /// # Errors
-    /// Fails on an I/O error.
     pub fn replace(&self, channel: &str, state: &DeliveryState) -> Result<(), Error> {
-        let mut compact_at = lock(&self.compact_at);
+        self.rewrite(&mut lock(&self.compact_at), channel, state)
+    }
+
+    fn rewrite(
+        &self,
+        compact_at: &mut BTreeMap<String, u64>,
+        channel: &str,
+        state: &DeliveryState,
+    ) -> Result<(), Error> {
         let text = state.text();
         compact_at.insert(channel.to_owned(), 2 * text.len() as u64 + COMPACTION_SLACK);
         Ok(write(&self.path(channel), text.as_bytes(), false)?)
@@ -117,16 +111,13 @@ impl DeliveryStore {
         if size.is_none_or(|bytes| limit.is_none_or(|limit| bytes > limit)) {
             let mut state = self.load(channel)?;
             state.merge(update);
-            let text = state.text();
-            compact_at.insert(channel.to_owned(), 2 * text.len() as u64 + COMPACTION_SLACK);
-            return Ok(write(&path, text.as_bytes(), false)?);
+            return self.rewrite(&mut compact_at, channel, &state);
         }
         let mut file = OpenOptions::new().append(true).open(&path).map_err(io_error(&path))?;
         file.write_all(update.lines().as_bytes()).map_err(io_error(&path))
     }
 
-    /// Deletes the state of removed channels, sparing recent files whose channel may not be
-    /// committed yet.
+    /// Deletes the state of removed channels, sparing files younger than [`ORPHAN_GRACE`].
     pub fn retain(&self, exists: impl Fn(&str) -> bool) {
         let mut compact_at = lock(&self.compact_at);
         for file in fs::read_dir(&self.dir).into_iter().flatten().flatten() {
@@ -143,18 +134,11 @@ impl DeliveryStore {
         }
     }
 
-    /// Appends entries to the delivery log.
-    ///
-    /// # Errors
-    /// Fails on an I/O error.
     pub fn log(&self, entries: &[DeliveryLogEntry]) -> Result<(), Error> {
         let _guard = lock(&self.compact_at);
         let path = self.dir.join(LOG);
-        let mut lines = String::new();
-        for entry in entries {
-            lines += &serde_json::to_string(entry).unwrap_or_default();
-            lines.push('\n');
-        }
+        let line = |entry| serde_json::to_string(entry).unwrap_or_default() + "\n";
+        let lines: String = entries.iter().map(line).collect();
         fs::create_dir_all(&self.dir).map_err(io_error(&self.dir))?;
         if fs::metadata(&path).is_ok_and(|file| file.len() > MAX_LOG_BYTES) {
             fs::rename(&path, self.dir.join(ROTATED_LOG)).map_err(io_error(&path))?;

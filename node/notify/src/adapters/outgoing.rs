@@ -1,5 +1,4 @@
-//! Sends notifications over HTTP, syslog, SMTP or to a file, with SSRF protection on every
-//! connection.
+//! Sends notifications over HTTP, syslog, SMTP or to a file. Every connection is checked for SSRF.
 
 use crate::protocol::{ChannelResponse, Email, HttpRequest, Payload, SmtpTls, StreamPayload};
 use host::address::EgressPolicy;
@@ -36,21 +35,16 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct ChannelClient {
     allowed: EgressPolicy,
     agent: ureq::Agent,
-    /// The output path of a file channel.
     file: PathBuf,
 }
 
 impl ChannelClient {
-    /// Creates a client restricted to the `allowed` addresses. The host's root certificates are
-    /// loaded here.
+    /// Creates a client restricted to the `allowed` addresses, and loads the root certificates.
     pub fn new(allowed: EgressPolicy, file: PathBuf) -> Self {
         Self { allowed, agent: http::guarded_client(allowed, RESPONSE_TIMEOUT), file }
     }
 
     /// Runs [`Self::send`] on a detached thread, so that shutdown does not wait for a slow channel.
-    ///
-    /// # Errors
-    /// See [`Self::send`].
     pub async fn send_detached(
         self: Arc<Self>,
         payload: Payload,
@@ -87,15 +81,12 @@ impl ChannelClient {
 
     /// Writes the bytes, half-closes the connection and waits for the peer to close it. Syslog has
     /// no other acknowledgement.
-    fn send_stream(
-        &self,
-        StreamPayload { server, tls, bytes }: &StreamPayload,
-    ) -> Result<(), String> {
+    fn send_stream(&self, stream: &StreamPayload) -> Result<(), String> {
+        let StreamPayload { server, tls, bytes } = stream;
         self.allowed.check_server(server, !tls)?;
         let mut socket = self.connect(server)?;
         let sent = if *tls {
-            let host =
-                server.rsplit_once(':').map_or("", |(host, _)| host).trim_matches(['[', ']']);
+            let host = host_of(server);
             let name = host.to_owned().try_into().map_err(|_| format!("{host:?} is no name"))?;
             let session = ClientConnection::new(tls_config()?, name);
             write_tls(session.map_err(|error| error.to_string())?, socket, bytes)
@@ -118,11 +109,9 @@ impl ChannelClient {
         self.allowed.check_server(&email.server, email.tls == SmtpTls::None)?;
         let address = self.resolve(&email.server)?.into_iter().next();
         let address = address.ok_or("its name is not known")?;
-        let host = email.server.rsplit_once(':').map_or("", |(host, _)| host);
-        let parameters = || {
-            TlsParameters::new_rustls(host.trim_matches(['[', ']']).to_owned())
-                .map_err(|error| error.to_string())
-        };
+        let host = host_of(&email.server);
+        let parameters =
+            || TlsParameters::new_rustls(host.into()).map_err(|error| error.to_string());
         let tls = match email.tls {
             SmtpTls::None => client::Tls::None,
             SmtpTls::Implicit => client::Tls::Wrapper(parameters()?),
@@ -138,7 +127,6 @@ impl ChannelClient {
         submit_email(&builder.build(), email)
     }
 
-    /// Connects to the first reachable address of a server.
     fn connect(&self, server: &str) -> Result<TcpStream, String> {
         let addresses = self.resolve(server)?;
         let mut reason = "its name is not known".to_owned();
@@ -170,9 +158,8 @@ impl ChannelClient {
         };
         let mut response =
             response.map_err(|_| invalid.to_owned())?.map_err(|error| describe(&error))?;
-        let retry_after =
-            response.headers().get("retry-after").and_then(|after| after.to_str().ok());
-        let retry_after = retry_after.and_then(|after| after.trim().parse().ok());
+        let retry_after = response.headers().get("retry-after");
+        let retry_after = retry_after.and_then(|after| after.to_str().ok()?.trim().parse().ok());
         let status = response.status().as_u16();
         let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec();
         Ok(ChannelResponse { status, retry_after, body: body.unwrap_or_default() })
@@ -258,11 +245,12 @@ fn submit_email(server: &SmtpTransport, email: &Email) -> Result<ChannelResponse
     if rejected.len() == to.len() {
         return Ok(all);
     }
-    Ok(ChannelResponse {
-        status: 250,
-        body: rejected.join("; ").into(),
-        ..ChannelResponse::default()
-    })
+    Ok(ChannelResponse { status: 250, retry_after: None, body: rejected.join("; ").into() })
+}
+
+/// Returns the host of `host:port`, without the brackets of an IPv6 address.
+fn host_of(server: &str) -> &str {
+    server.rsplit_once(':').map_or("", |(host, _)| host).trim_matches(['[', ']'])
 }
 
 fn tls_config() -> Result<Arc<ClientConfig>, String> {

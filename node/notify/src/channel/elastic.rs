@@ -102,13 +102,8 @@ impl MachineChannel for ElasticChannel {
         MAX_BATCH
     }
 
-    fn step(
-        &self,
-        changes: &[FindingUpdate],
-        _: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        if let Some(response) = responses.first() {
+    fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
+        if let Some(response) = ctx.responses.first() {
             return DeliveryStep::Done(match classify_response(response) {
                 SendOutcome::Accepted => bulk_outcome(response, changes.len()),
                 other => other,
@@ -120,16 +115,10 @@ impl MachineChannel for ElasticChannel {
             body += &format!("{action}\n{}\n", ecs::document(change));
         }
         let url = format!("{}/{}/_bulk", self.url.trim_end_matches('/'), self.index);
-        let headers = vec![
-            ("authorization", self.authorization()),
-            ("content-type", "application/x-ndjson".into()),
-        ];
-        DeliveryStep::Send(Payload::Http(HttpRequest {
-            method: "POST",
-            url,
-            headers,
-            body: body.into(),
-        }))
+        let request = HttpRequest::post(url, body)
+            .with_header("authorization", self.authorization())
+            .with_header("content-type", "application/x-ndjson".into());
+        DeliveryStep::Send(Payload::Http(request))
     }
 }
 

@@ -3,8 +3,8 @@
 use crate::change::FindingUpdate;
 use crate::format::OutputFormat;
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel,
-    NotificationChannel, Payload, SendOutcome,
+    ChannelDriver, DeliveryContext, DeliveryStep, MachineChannel, NotificationChannel, Payload,
+    SendOutcome,
 };
 use host::address::EgressPolicy;
 use serde::{Deserialize, Serialize};
@@ -48,13 +48,8 @@ impl MachineChannel for FileChannel {
         MAX_BATCH
     }
 
-    fn step(
-        &self,
-        changes: &[FindingUpdate],
-        _: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        if !responses.is_empty() {
+    fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
+        if !ctx.responses.is_empty() {
             return DeliveryStep::Done(SendOutcome::Accepted);
         }
         let line = |change: &FindingUpdate| self.format.line(change) + "\n";

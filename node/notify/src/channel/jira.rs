@@ -1,5 +1,4 @@
-//! Delivers to Jira Cloud through its REST API v3. Each incident is one issue, and updates are
-//! comments.
+//! Delivers to Jira Cloud (REST API v3). Each incident is one issue, and updates are comments.
 
 use crate::notices::{IncidentNotice, NoticeReason};
 use crate::protocol::{
@@ -15,7 +14,6 @@ use serde_json::{Value, json};
 use text::truncate;
 use utoipa::ToSchema;
 
-/// The length of a summary, in characters.
 const MAX_SUMMARY_CHARS: usize = 255;
 
 /// A Jira Cloud project.
@@ -163,13 +161,8 @@ impl NotificationChannel for JiraChannel {
 
 impl HumanChannel for JiraChannel {
     /// Searches for an existing issue first, since an earlier response may have been lost.
-    fn step(
-        &self,
-        notice: &IncidentNotice,
-        _: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        let [found, rest @ ..] = responses else {
+    fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
+        let [found, rest @ ..] = ctx.responses else {
             let jql = format!("project = \"{}\" AND labels = \"{}\"", self.project, label(notice));
             let query = json!({ "jql": jql, "fields": ["summary"], "maxResults": 1 });
             return self.request("search/jql", &query);
@@ -218,7 +211,7 @@ mod tests {
         let jira = JiraChannel::new("https://a.atlassian.net/".into(), "SOC".into(), account, None);
         jira.check(EgressPolicy::default()).unwrap();
         let mut notice = hostile_notice();
-        let (path, query) = sent(jira.step(&notice, context(), &[]));
+        let (path, query) = sent(jira.step(&notice, context(&[])));
         assert_eq!(path, "search/jql");
         assert!(
             query["jql"].as_str().unwrap().starts_with("project = \"SOC\" AND labels = \"watch")
@@ -232,21 +225,21 @@ mod tests {
             response(json!({ "issues": [] })),
             response(json!({ "issues": [{ "key": "SOC-7" }] })),
         );
-        let (path, issue) = sent(jira.step(&notice, context(), std::slice::from_ref(&none)));
+        let (path, issue) = sent(jira.step(&notice, context(std::slice::from_ref(&none))));
         assert_eq!(path, "issue");
         golden("jira.json", &format!("{issue:#}\n"));
         let created = ChannelResponse { status: 201, ..ChannelResponse::default() };
         assert!(matches!(
-            jira.step(&notice, context(), &[none, created]),
+            jira.step(&notice, context(&[none, created])),
             DeliveryStep::Done(SendOutcome::Accepted)
         ));
         // The response to the first message was lost, so the issue already exists.
         assert!(matches!(
-            jira.step(&notice, context(), std::slice::from_ref(&one)),
+            jira.step(&notice, context(std::slice::from_ref(&one))),
             DeliveryStep::Done(SendOutcome::Accepted)
         ));
         notice.reason = NoticeReason::Escalated(domain::Severity::Low);
-        assert_eq!(sent(jira.step(&notice, context(), &[one])).0, "issue/SOC-7/comment");
+        assert_eq!(sent(jira.step(&notice, context(&[one]))).0, "issue/SOC-7/comment");
     }
 
     #[test]
@@ -257,7 +250,7 @@ mod tests {
         let after = |myself: u16| {
             let responses = [200, myself]
                 .map(|status| ChannelResponse { status, ..ChannelResponse::default() });
-            jira.step(&notice, context(), &responses)
+            jira.step(&notice, context(&responses))
         };
         assert!(matches!(after(401), DeliveryStep::Done(SendOutcome::Retry(..))));
         assert!(matches!(after(200), DeliveryStep::Done(SendOutcome::Accepted)));

@@ -53,7 +53,6 @@ impl MailChannel {
         Self { to, from, server, user: None, password: Secret::default(), tcp }
     }
 
-    /// Sets the SMTP credentials.
     #[must_use]
     pub fn with_credentials(self, user: String, password: Secret) -> Self {
         Self { user: Some(user), password, ..self }
@@ -116,13 +115,8 @@ impl NotificationChannel for MailChannel {
 }
 
 impl HumanChannel for MailChannel {
-    fn step(
-        &self,
-        notice: &IncidentNotice,
-        ctx: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        let Some(ChannelResponse { status, body, .. }) = responses.first() else {
+    fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
+        let Some(ChannelResponse { status, body, .. }) = ctx.responses.first() else {
             return match self.build_email(notice, ctx) {
                 Some(email) => DeliveryStep::Send(Payload::Email(email)),
                 None => {
@@ -153,7 +147,7 @@ mod tests {
         let mail =
             MailChannel::new(to, "w@example.com".into(), "smtp.example.com:587".into(), false);
         mail.check(EgressPolicy::default()).unwrap();
-        let email = mail.build_email(&hostile_notice(), context()).unwrap();
+        let email = mail.build_email(&hostile_notice(), context(&[])).unwrap();
         assert_eq!(email.tls, SmtpTls::StartTls);
         let text = String::from_utf8(email.text).unwrap();
         let (head, _) = text.split_once("\r\n\r\n").unwrap();

@@ -3,8 +3,8 @@
 
 use crate::notices::{IncidentNotice, NoticeReason};
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel,
-    NotificationChannel, single_request,
+    ChannelDriver, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, NotificationChannel,
+    single_request,
 };
 use crate::secret::Secret;
 use domain::Severity;
@@ -17,7 +17,6 @@ use utoipa::ToSchema;
 /// The default endpoint, for accounts outside Europe.
 const DEFAULT_URL: &str = "https://events.pagerduty.com/v2/enqueue";
 
-/// The length of a summary, in characters.
 const MAX_SUMMARY_CHARS: usize = 1_024;
 
 /// A PagerDuty service.
@@ -92,13 +91,8 @@ impl NotificationChannel for PagerDutyChannel {
 }
 
 impl HumanChannel for PagerDutyChannel {
-    fn step(
-        &self,
-        notice: &IncidentNotice,
-        _: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        single_request(responses, || HttpRequest::json(&self.url, &self.body(notice)))
+    fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
+        single_request(ctx, || HttpRequest::json(&self.url, &self.body(notice)))
     }
 }
 

@@ -2,8 +2,8 @@
 
 use crate::notices::IncidentNotice;
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel,
-    NotificationChannel, single_request,
+    ChannelDriver, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, NotificationChannel,
+    single_request,
 };
 use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
@@ -67,13 +67,8 @@ impl NotificationChannel for SlackChannel {
 }
 
 impl HumanChannel for SlackChannel {
-    fn step(
-        &self,
-        notice: &IncidentNotice,
-        _: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        single_request(responses, || HttpRequest::json(self.url.expose(), &body(notice)))
+    fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
+        single_request(ctx, || HttpRequest::json(self.url.expose(), &body(notice)))
     }
 }
 

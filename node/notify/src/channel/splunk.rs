@@ -3,8 +3,8 @@
 use crate::change::FindingUpdate;
 use crate::format::ocsf;
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel,
-    NotificationChannel, Payload, SendOutcome, classify_response,
+    ChannelDriver, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, NotificationChannel,
+    Payload, SendOutcome, classify_response,
 };
 use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
@@ -75,13 +75,8 @@ impl MachineChannel for SplunkChannel {
         MAX_BATCH
     }
 
-    fn step(
-        &self,
-        changes: &[FindingUpdate],
-        ctx: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        if let Some(response) = responses.first() {
+    fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
+        if let Some(response) = ctx.responses.first() {
             let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
             let code = json["code"].as_i64();
             return DeliveryStep::Done(match classify_response(response) {
@@ -95,16 +90,17 @@ impl MachineChannel for SplunkChannel {
         }
         let body: Vec<String> = changes.iter().map(|change| self.event(change, ctx.node)).collect();
         let url = format!("{}/services/collector/event", self.url.trim_end_matches('/'));
-        let token = format!("Splunk {}", self.token.expose());
-        let headers = vec![("authorization", token), ("content-type", "application/json".into())];
-        let body = body.join("\n").into_bytes();
-        DeliveryStep::Send(Payload::Http(HttpRequest { method: "POST", url, headers, body }))
+        let request = HttpRequest::post(url, body.join("\n"))
+            .with_header("authorization", format!("Splunk {}", self.token.expose()))
+            .with_header("content-type", "application/json".into());
+        DeliveryStep::Send(Payload::Http(request))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::protocol::ChannelResponse;
     use crate::tests::{context, record};
     use domain::Severity;
 
@@ -114,7 +110,7 @@ mod tests {
         let splunk = SplunkChannel::new(url, Secret::new("t".into()), Some("soc".into()));
         let change = FindingUpdate::since(None, record("10.0.0.5", Severity::High));
         let changes = [change.clone(), change];
-        let DeliveryStep::Send(Payload::Http(sent)) = splunk.step(&changes, context(), &[]) else {
+        let DeliveryStep::Send(Payload::Http(sent)) = splunk.step(&changes, context(&[])) else {
             panic!()
         };
         assert_eq!(sent.url, "https://splunk.example.com:8088/services/collector/event");
@@ -126,8 +122,7 @@ mod tests {
             let body = format!("{{\"text\":\"\",\"code\":{code}}}").into_bytes();
             splunk.step(
                 &changes,
-                context(),
-                &[ChannelResponse { status: 400, retry_after: None, body }],
+                context(&[ChannelResponse { status: 400, retry_after: None, body }]),
             )
         };
         assert!(matches!(response(7), DeliveryStep::Done(SendOutcome::Retry(..))));

@@ -1,11 +1,10 @@
-//! Delivers to a SIEM as RFC 5424 syslog over TLS or TCP, with octet-counted framing (RFC 5425, RFC
-//! 6587).
+//! Delivers RFC 5424 syslog over TLS or TCP, with octet-counted framing (RFC 5425, RFC 6587).
 
 use crate::change::FindingUpdate;
 use crate::format::OutputFormat;
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, MachineChannel,
-    NotificationChannel, Payload, SendOutcome, StreamPayload,
+    ChannelDriver, DeliveryContext, DeliveryStep, MachineChannel, NotificationChannel, Payload,
+    SendOutcome, StreamPayload,
 };
 use domain::Severity;
 use host::address::EgressPolicy;
@@ -74,24 +73,16 @@ impl MachineChannel for SyslogChannel {
         MAX_BATCH
     }
 
-    fn step(
-        &self,
-        changes: &[FindingUpdate],
-        ctx: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        if !responses.is_empty() {
+    fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
+        if !ctx.responses.is_empty() {
             return DeliveryStep::Done(SendOutcome::Accepted);
         }
         let line = |change: &FindingUpdate| {
             message(&self.format.line(change), change.record.effective_severity(), ctx)
         };
         let bytes = changes.iter().map(line).collect::<String>().into_bytes();
-        DeliveryStep::Send(Payload::Stream(StreamPayload {
-            server: self.server.clone(),
-            tls: !self.tcp,
-            bytes,
-        }))
+        let stream = StreamPayload { server: self.server.clone(), tls: !self.tcp, bytes };
+        DeliveryStep::Send(Payload::Stream(stream))
     }
 }
 
@@ -102,7 +93,7 @@ mod tests {
 
     #[test]
     fn length_prefix_counts_bytes() {
-        let framed = message("ä", Severity::High, context());
+        let framed = message("ä", Severity::High, context(&[]));
         assert_eq!(framed, "57 <131>1 2026-06-21T00:00:00Z eu-1 watchfire - finding - ä");
     }
 }

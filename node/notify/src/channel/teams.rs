@@ -2,8 +2,8 @@
 
 use crate::notices::IncidentNotice;
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel,
-    NotificationChannel, single_request,
+    ChannelDriver, DeliveryContext, DeliveryStep, HttpRequest, HumanChannel, NotificationChannel,
+    single_request,
 };
 use crate::secret::Secret;
 use host::address::{EgressPolicy, url_host};
@@ -35,10 +35,9 @@ fn body(notice: &IncidentNotice) -> Value {
     };
     let block = |inlines: Vec<Value>| json!({ "type": "RichTextBlock", "inlines": inlines });
     let mut blocks = vec![block(vec![run(notice.title(), true)])];
-    let facts = notice.facts().into_iter();
-    blocks.extend(
-        facts.map(|(name, value)| block(vec![run(format!("{name}: "), true), run(value, false)])),
-    );
+    for (name, value) in notice.facts() {
+        blocks.push(block(vec![run(format!("{name}: "), true), run(value, false)]));
+    }
     json!({
         "type": "message",
         "attachments": [{
@@ -68,13 +67,8 @@ impl NotificationChannel for TeamsChannel {
 }
 
 impl HumanChannel for TeamsChannel {
-    fn step(
-        &self,
-        notice: &IncidentNotice,
-        _: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
-        single_request(responses, || HttpRequest::json(self.url.expose(), &body(notice)))
+    fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
+        single_request(ctx, || HttpRequest::json(self.url.expose(), &body(notice)))
     }
 }
 

@@ -1,10 +1,9 @@
-//! Delivers to a webhook, signed according to Standard Webhooks 1.0. Each change of a finding is
-//! one request.
+//! Delivers each change of a finding as one request, signed according to Standard Webhooks 1.0.
 
 use crate::change::FindingUpdate;
 use crate::protocol::{
-    ChannelDriver, ChannelResponse, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel,
-    NotificationChannel, single_request,
+    ChannelDriver, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, NotificationChannel,
+    single_request,
 };
 use crate::secret::Secret;
 use base64::Engine as _;
@@ -18,7 +17,6 @@ use serde_json::json;
 use text::time;
 use utoipa::ToSchema;
 
-/// The prefix of a signing secret.
 const SECRET_PREFIX: &str = "whsec_";
 
 /// The valid key lengths, in bytes.
@@ -37,12 +35,10 @@ pub struct WebhookChannel {
     secret: Secret,
 }
 
-/// Formats random bytes as a signing secret.
 pub fn secret(random: &[u8; 32]) -> String {
     format!("{SECRET_PREFIX}{}", STANDARD.encode(random))
 }
 
-/// Returns the signature of a request.
 fn sign(key: &[u8], id: &str, at: i64, body: &[u8]) -> String {
     let mut signed = format!("{id}.{at}.").into_bytes();
     signed.extend(body);
@@ -78,16 +74,11 @@ impl NotificationChannel for WebhookChannel {
 }
 
 impl MachineChannel for WebhookChannel {
-    fn step(
-        &self,
-        changes: &[FindingUpdate],
-        ctx: DeliveryContext<'_>,
-        responses: &[ChannelResponse],
-    ) -> DeliveryStep {
+    fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
         let Some(change) = changes.first() else {
             return DeliveryStep::Done(crate::protocol::SendOutcome::Accepted);
         };
-        single_request(responses, || {
+        single_request(ctx, || {
             let kind = match change.activity {
                 Activity::Create => "finding.created",
                 Activity::Update => "finding.updated",
@@ -123,7 +114,7 @@ mod tests {
         hook.check(EgressPolicy::default()).unwrap();
         let change = FindingUpdate::since(None, record("10.0.0.5", Severity::High));
         let DeliveryStep::Send(Payload::Http(sent)) =
-            hook.step(std::slice::from_ref(&change), context(), &[])
+            hook.step(std::slice::from_ref(&change), context(&[]))
         else {
             panic!("nothing is sent")
         };
