@@ -26,13 +26,11 @@ pub struct Origins {
     pub every: usize,
 }
 
-/// Accuracy metrics over the first `horizon` steps of all windows. Lower is better, except for
-/// coverage.
+/// Accuracy over the first `horizon` steps of all windows. Lower is better, except for coverage.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AccuracyMetrics {
     /// Steps scored from each origin.
     pub horizon: usize,
-    /// Mean absolute error.
     pub mae: f64,
     /// Mean over windows of the error divided by the in-sample seasonal naive error. `None` if that
     /// error is 0 in every window.
@@ -60,14 +58,12 @@ pub struct IntervalMetrics {
 pub struct MethodMetrics {
     /// `chosen` for the selected model, otherwise the name of the baseline.
     pub name: String,
-    /// One entry per horizon.
     pub measures: Vec<AccuracyMetrics>,
 }
 
 /// The result of a backtest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BacktestReport {
-    /// Number of forecast windows.
     pub windows: usize,
     /// The selected model first, then the baselines.
     pub lines: Vec<MethodMetrics>,
@@ -83,20 +79,7 @@ struct ScoredWindow {
 }
 
 /// Forecasts from past origins and scores each of `horizons`, clamped to the configured horizon.
-/// Critical windows use [`WindowRule::default`].
-///
-/// # Errors
-/// See [`with_rule`].
-pub fn backtest(
-    series: &Series,
-    settings: &ForecastConfig,
-    origins: Origins,
-    horizons: &[usize],
-) -> Result<BacktestReport, Error> {
-    with_rule(series, settings, origins, horizons, &WindowRule::default())
-}
-
-/// Runs [`backtest`] with a custom rule for critical windows.
+/// `rule` defines the critical windows.
 ///
 /// # Errors
 /// Returns the errors of [`Model::fit`], or [`Error::Short`] if no origin has two short seasons
@@ -117,12 +100,8 @@ pub fn with_rule(
     let (mut scored, mut critical) = (Vec::new(), WindowScores::default());
     for origin in positions {
         let window = score(series, settings, origin)?;
-        critical.add(&WindowScores::from_origin(
-            &window.forecast,
-            &series.until(origin),
-            &window.actual,
-            rule,
-        ));
+        let history = series.until(origin);
+        critical.add(&WindowScores::from_origin(&window.forecast, &history, &window.actual, rule));
         scored.push(window);
     }
     let Some(first) = scored.first() else {
@@ -154,12 +133,6 @@ fn score(series: &Series, settings: &ForecastConfig, origin: usize) -> Result<Sc
 }
 
 impl ScoredWindow {
-    /// Returns the observed `(step, value)` pairs within `horizon`.
-    fn pairs(&self, horizon: usize) -> impl Iterator<Item = (usize, f64)> + '_ {
-        let first = self.actual.iter().take(horizon).enumerate();
-        first.filter_map(|(step, actual)| Some((step, (*actual)?)))
-    }
-
     fn points(&self, baseline: Option<usize>) -> &[f64] {
         match baseline.and_then(|i| self.forecast.baselines.get(i)) {
             Some((_, points)) => points,
@@ -167,12 +140,13 @@ impl ScoredWindow {
         }
     }
 
+    /// Returns the mean of `metric` over the observed steps within `horizon`.
     fn mean_of(&self, horizon: usize, metric: impl Fn(usize, f64) -> f64) -> f64 {
-        mean(&self.pairs(horizon).map(|(step, y)| metric(step, y)).collect::<Vec<f64>>())
+        let steps = self.actual.iter().take(horizon).enumerate();
+        mean(&steps.filter_map(|(step, y)| Some(metric(step, (*y)?))).collect::<Vec<f64>>())
     }
 }
 
-/// Returns the mean, or `None` if `values` is empty.
 fn mean_if_any(values: impl Iterator<Item = f64>) -> Option<f64> {
     let values: Vec<f64> = values.collect();
     (!values.is_empty()).then(|| mean(&values))

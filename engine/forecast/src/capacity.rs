@@ -6,14 +6,8 @@ use serde::{Deserialize, Serialize};
 /// An error from estimating capacity.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// A cost parameter is out of range.
     #[error("{name} of {value}: it must be finite and {must}")]
-    Cost {
-        name: &'static str,
-        value: f64,
-        /// The violated constraint.
-        must: &'static str,
-    },
+    Cost { name: &'static str, value: f64, must: &'static str },
 }
 
 /// The cost of one event, for forecasts of events per step.
@@ -21,7 +15,6 @@ pub enum Error {
 pub struct Costs {
     /// Average number of incidents per event.
     pub incidents_per_event: f64,
-    /// Analyst minutes per incident.
     pub minutes_per_incident: f64,
     /// CPU seconds to score one event.
     pub core_secs_per_event: f64,
@@ -35,20 +28,17 @@ pub struct Costs {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Demand {
     pub mean: Vec<f64>,
-    /// Intervals at the levels of the forecast.
     pub bands: Vec<Band>,
 }
 
 impl Demand {
-    /// Scales a forecast by `factor`. Demand is proportional to events, so the intervals scale with
-    /// the points.
+    /// Demand is proportional to events, so the intervals scale with the points.
     fn from_forecast(forecast: &Forecast, factor: f64) -> Self {
         let scaled = |values: &[f64]| values.iter().map(|v| v.max(0.0) * factor).collect();
         let band = |b: &Band| Band { level: b.level, low: scaled(&b.low), high: scaled(&b.high) };
         Self { mean: scaled(&forecast.mean), bands: forecast.bands.iter().map(band).collect() }
     }
 
-    /// Returns the expected total over all steps.
     pub fn total(&self) -> f64 {
         self.mean.iter().sum()
     }
@@ -81,12 +71,10 @@ pub fn estimate(forecast: &Forecast, costs: &Costs) -> Result<CapacityEstimate, 
         let fits = value.is_finite() && value >= min;
         if fits { Ok(value) } else { Err(Error::Cost { name, value, must }) }
     };
-    let incidents =
-        validate("incidents per event", costs.incidents_per_event, 0.0, "not negative")?;
-    let minutes =
-        validate("minutes per incident", costs.minutes_per_incident, 0.0, "not negative")?;
-    let core_secs =
-        validate("core seconds per event", costs.core_secs_per_event, 0.0, "not negative")?;
+    let non_negative = |name, value| validate(name, value, 0.0, "not negative");
+    let incidents = non_negative("incidents per event", costs.incidents_per_event)?;
+    let minutes = non_negative("minutes per incident", costs.minutes_per_incident)?;
+    let core_secs = non_negative("core seconds per event", costs.core_secs_per_event)?;
     let peak = validate("a peak to mean", costs.peak_to_mean, 1.0, "at least 1")?;
     let busy = costs.utilisation;
     if !(busy > 0.0 && busy <= 1.0) {

@@ -20,16 +20,10 @@ pub struct Band {
 }
 
 impl Band {
-    /// Builds the interval at `level` around `points`.
     pub(crate) fn from_residuals(spread: &Residuals, points: &[f64], level: f64) -> Self {
         let at = |(step, point): (usize, &f64)| spread.interval(step, *point, level);
         let (low, high) = points.iter().enumerate().map(at).unzip();
         Self { level, low, high }
-    }
-
-    /// Builds one interval per level.
-    pub(crate) fn all(spread: &Residuals, points: &[f64], levels: &[f64]) -> Vec<Self> {
-        levels.iter().map(|level| Self::from_residuals(spread, points, *level)).collect()
     }
 }
 
@@ -44,12 +38,9 @@ pub struct WeightedMethod {
 /// The forecast total over a range of steps.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ForecastSum {
-    /// Expected value. This is a mean, unlike the point forecasts, which are medians and therefore
-    /// 0 for rare events.
+    /// A mean, unlike the point forecasts, which are medians and therefore 0 for rare events.
     pub expected: f64,
-    /// Lower bound of the prediction interval.
     pub low: f64,
-    /// Upper bound of the prediction interval.
     pub high: f64,
 }
 
@@ -61,12 +52,9 @@ pub struct Forecast {
     pub step_secs: u32,
     /// The point forecast, in the units of the series.
     pub mean: Vec<f64>,
-    /// Prediction intervals at the requested levels.
     pub bands: Vec<Band>,
-    /// Baseline forecasts, for comparison.
     #[serde(rename = "floors")]
     pub baselines: Vec<(Kind, Vec<f64>)>,
-    /// The methods that produced the point forecast.
     pub methods: Vec<WeightedMethod>,
     /// Residual distribution, used for probabilities and for intervals at other levels.
     pub spread: Residuals,
@@ -78,7 +66,6 @@ pub struct Forecast {
 }
 
 impl Forecast {
-    /// Returns the start time of `step`.
     pub fn time(&self, step: usize) -> Timestamp {
         self.start.plus_secs(step as f64 * f64::from(self.step_secs))
     }
@@ -92,7 +79,6 @@ impl Forecast {
         self
     }
 
-    /// Truncates the forecast to `steps` steps (at least one).
     #[must_use]
     pub fn truncated(mut self, steps: usize) -> Self {
         let steps = steps.max(1);
@@ -115,8 +101,7 @@ impl Forecast {
         Band::from_residuals(&self.spread, &self.mean, level.clamp(0.0, 1.0))
     }
 
-    /// Returns the total over `steps` with its interval at `level`. Steps beyond the forecast are
-    /// ignored.
+    /// Returns the total over `steps` and its interval at `level`, ignoring steps past the end.
     pub fn sum(&self, steps: Range<usize>, level: f64) -> ForecastSum {
         let (first, last) = (steps.start.min(self.mean.len()), steps.end.min(self.mean.len()));
         let points = &self.mean[first..last.max(first)];
@@ -136,7 +121,6 @@ impl Forecast {
         ForecastSum { expected, low: at(tail).min(expected), high: at(1.0 - tail).max(expected) }
     }
 
-    /// Returns the probability that the value at `step` exceeds `threshold`.
     pub fn probability_above(&self, step: usize, threshold: f64) -> f64 {
         self.mean.get(step).map_or(0.0, |point| self.spread.above(step, *point, threshold).0)
     }

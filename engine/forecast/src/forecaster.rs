@@ -24,7 +24,6 @@ pub enum FitReason {
     First,
     /// A day has passed.
     Schedule,
-    /// The level of the series has shifted.
     Shift(Shift),
     /// A value fell outside the domain of the previous model's scale.
     Scale,
@@ -33,7 +32,6 @@ pub enum FitReason {
 /// An event emitted by [`Forecaster::step`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum ForecasterEvent {
-    /// A model was fitted and produced a forecast.
     Fitted(FitReason),
     /// The given zero-based lead day fell back to a baseline that performs better.
     FellBack(usize, Kind),
@@ -50,8 +48,7 @@ pub struct LeadAccuracy {
     pub online: OnlineCalibration,
 }
 
-/// The forecaster of one series. All state is serializable except the model, which is refitted
-/// after a restart.
+/// The forecaster of one series. The model is not serialized, but refitted after a restart.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Forecaster {
     settings: ForecastConfig,
@@ -68,20 +65,10 @@ pub struct Forecaster {
 }
 
 impl Forecaster {
-    /// Creates a forecaster without any forecasts.
-    ///
-    /// # Errors
-    /// Returns [`model::Error::Level`] or [`model::Error::Levels`] if the levels are invalid.
     pub fn new(settings: ForecastConfig) -> Result<Self, model::Error> {
         let days = vec![OnlineCalibration::new(&settings.levels)?];
-        Ok(Self {
-            settings,
-            days,
-            issued: VecDeque::new(),
-            evaluated_until: None,
-            fits: 0,
-            model: None,
-        })
+        let issued = VecDeque::new();
+        Ok(Self { settings, days, issued, evaluated_until: None, fits: 0, model: None })
     }
 
     /// Processes the values added to `series` since the last call. Does nothing if the series has
@@ -130,7 +117,6 @@ impl Forecaster {
         Ok(())
     }
 
-    /// Compares the issued forecasts with new observations.
     fn evaluate(&mut self, series: &Series, day: usize, effects: &mut Vec<ForecasterEvent>) {
         let before: Vec<Option<Kind>> = self.days.iter().map(OnlineCalibration::fallback).collect();
         let from = self.evaluated_until.map_or(series.len(), |seen| series.index_of(seen));
@@ -163,7 +149,6 @@ impl Forecaster {
         }
     }
 
-    /// Returns the reason to refit, if there is one.
     fn fit_reason(&self, series: &Series, day: usize) -> Option<FitReason> {
         let Some(last) = self.issued.front() else { return Some(FitReason::First) };
         let step = last.step_of(series.end());
@@ -171,8 +156,7 @@ impl Forecaster {
             return Some(FitReason::Schedule);
         }
         let known = last.shift.map(|shift| shift.at);
-        // The estimated position of a shift moves slightly as data arrives. Only a new shift
-        // triggers a refit.
+        // A known shift's position moves slightly as data arrives, which must not cause a refit.
         let new = |shift: &Shift| known.is_none_or(|k| shift.at > k.plus_secs(DAY_SECS));
         let fresh = step.is_some_and(|step| step > 0);
         if fresh && let Some(shift) = shift::latest(&series.fit_window()).filter(new) {
@@ -184,9 +168,6 @@ impl Forecaster {
 
     /// Returns the adapted forecast for `series`, which is the one last passed to `step`, or `None`
     /// if no model has been fitted.
-    ///
-    /// # Errors
-    /// Returns the errors of [`Model::forecast`].
     pub fn forecast(&self, series: &Series) -> Result<Option<Forecast>, model::Error> {
         let Some(model) = &self.model else { return Ok(None) };
         let plain = model.forecast(series)?;
@@ -215,20 +196,14 @@ impl Forecaster {
         self.issued.iter().rev()
     }
 
-    /// Returns the accuracy per lead day.
     pub fn accuracy(&self) -> Vec<LeadAccuracy> {
-        let to_accuracy = |(at, online): (usize, &OnlineCalibration)| LeadAccuracy {
-            day: at + 1,
-            online: online.clone(),
-        };
-        self.days.iter().enumerate().map(to_accuracy).collect()
+        (1..).zip(self.days.clone()).map(|(day, online)| LeadAccuracy { day, online }).collect()
     }
 
     pub const fn model(&self) -> Option<&Model> {
         self.model.as_ref()
     }
 
-    /// Returns the number of models fitted so far.
     pub const fn fits(&self) -> u64 {
         self.fits
     }

@@ -21,24 +21,19 @@ pub struct Outlook {
     /// Earlier forecasts, oldest first.
     #[serde(rename = "said")]
     pub issued: Vec<Forecast>,
-    /// Accuracy per lead day.
     #[serde(rename = "judged")]
     pub accuracy: Vec<LeadAccuracy>,
-    /// Strength of the trend and the seasons.
     pub strength: Option<Strength>,
-    /// Level shifts in the observed series.
     pub shifts: Vec<Shift>,
 }
 
 /// Hours of history included in an outlook. Typical values are computed from four weeks.
 const OUTLOOK_HOURS: usize = 4 * 168;
 
-/// A subject's forecaster and its latest series.
 #[derive(Clone, Debug)]
 struct SubjectState {
     forecaster: Forecaster,
     series: Series,
-    /// The reason that no forecast is available.
     error: Option<model::Error>,
 }
 
@@ -95,17 +90,14 @@ impl Forecasters {
         self.end
     }
 
-    /// Returns the state to persist.
     pub fn snapshot(&self) -> ForecastersSnapshot {
         self.all.iter().map(|(s, state)| (s.clone(), state.forecaster.clone())).collect()
     }
 
-    /// Iterates over the subjects with their forecasters and latest errors.
     pub fn iter(&self) -> impl Iterator<Item = (&Subject, &Forecaster, Option<&model::Error>)> {
         self.all.iter().map(|(s, state)| (s, &state.forecaster, state.error.as_ref()))
     }
 
-    /// Returns the outlooks of up to `limit` subjects that match `filter`.
     pub fn outlooks(&self, filter: impl Fn(&Subject) -> bool, limit: usize) -> Vec<Outlook> {
         let all = self.all.iter().filter(|(subject, _)| filter(subject)).take(limit);
         all.map(|(subject, state)| state.outlook(subject.clone())).collect()

@@ -15,7 +15,6 @@ pub enum Measure {
     Events(Option<EventClass>),
     /// Events with a malicious verdict.
     Attacks(Option<FindingClass>),
-    /// New findings.
     #[serde(rename = "Threats")]
     Findings(Option<FindingClass>),
 }
@@ -29,7 +28,6 @@ impl Measure {
         }
     }
 
-    /// Returns the same measure over all classes.
     #[must_use]
     pub const fn all_classes(self) -> Self {
         match self {
@@ -68,7 +66,6 @@ pub struct Subject {
 }
 
 impl Subject {
-    /// Returns the subject that covers all regions and sources.
     pub const fn all(measure: Measure) -> Self {
         Self { region: None, source: None, measure }
     }
@@ -88,10 +85,7 @@ impl fmt::Display for Subject {
         if let Some(region) = &self.region {
             write!(f, " in {region}")?;
         }
-        match &self.source {
-            Some(source) => write!(f, " of {source}"),
-            None => Ok(()),
-        }
+        self.source.iter().try_for_each(|source| write!(f, " of {source}"))
     }
 }
 
@@ -125,12 +119,10 @@ impl History {
         }
     }
 
-    /// Returns the last hour that has any count.
     pub fn last(&self) -> Option<i64> {
         self.counts.values().filter_map(|hours| Some(*hours.last_key_value()?.0)).max()
     }
 
-    /// Returns the count of `subject` for each of `hours`.
     pub fn counts(&self, subject: &Subject, hours: Range<i64>) -> impl Iterator<Item = u64> {
         let counts = self.counts.get(subject);
         hours.map(move |hour| counts.and_then(|all| all.get(&hour)).copied().unwrap_or_default())
@@ -171,7 +163,6 @@ impl History {
     }
 }
 
-/// Returns the length of the fitting window in hours.
 pub const fn fit_window_hours() -> i64 {
     (FITTED_SEASONS * Grid::HOURLY.seasons().long) as i64
 }

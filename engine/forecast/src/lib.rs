@@ -5,7 +5,7 @@
 //! on past origins, combines them or selects one, and stores the residuals. [`Model::forecast`]
 //! then produces a [`Forecast`] from any later state of the series. As observations arrive,
 //! [`online`] adapts the intervals and tracks the errors. [`windows`] finds critical windows,
-//! [`capacity`] estimates the required capacity, and [`mod@backtest`] measures past accuracy.
+//! [`capacity`] estimates the required capacity, and [`backtest`] measures past accuracy.
 //!
 //! All functions are deterministic: the same series produces byte-identical output. Models are
 //! univariate and use no exogenous variables.
@@ -33,7 +33,6 @@ pub mod trend;
 mod validation;
 pub mod windows;
 
-pub use backtest::backtest;
 pub use forecast::{Band, Forecast, WeightedMethod};
 pub use forecaster::Forecaster;
 pub use forecasters::{Forecasters, Outlook};

@@ -1,19 +1,16 @@
 //! Size limits and the reasons for them.
 
-/// Maximum number of input rows: twenty years of hours, or 3 MB. A larger table cannot be hourly
-/// counts.
+/// Twenty years of hours, or 3 MB. A larger table cannot be hourly counts.
 pub const MAX_ROWS: usize = 175_200;
 
-/// Maximum number of steps in a series. Without it, one row with a wrong year would allocate memory
-/// for every hour in between.
+/// Without this limit, one row with a wrong year would allocate memory for every hour in between.
 pub const MAX_STEPS: usize = 175_200;
 
 /// Number of recent long seasons that models are fitted to. Older values have little predictive
 /// value for next week, and fitting a quarter of hourly data takes under ten milliseconds.
 pub const FITTED_SEASONS: usize = 13;
 
-/// Maximum horizon in long seasons. Beyond a week, a forecast is only the weekly profile and a
-/// guess at its level.
+/// In long seasons. Beyond a week, a forecast is only the weekly profile and a guess at its level.
 pub const MAX_HORIZON_SEASONS: usize = 1;
 
 /// Maximum absolute value. Keeps squared sums over a series far from overflow.
@@ -26,6 +23,5 @@ pub const MAX_LEVELS: usize = 16;
 /// of about one second per hour.
 pub const MAX_SUBJECTS: usize = 256;
 
-/// Maximum number of steps in the long season: a week of five-minute steps. Finer grids suit rates,
-/// not multi-day forecasts.
+/// In steps: a week of five-minute steps. Finer grids suit rates, not multi-day forecasts.
 pub const MAX_LONG_SEASON: usize = 2_016;

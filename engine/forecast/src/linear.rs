@@ -36,14 +36,23 @@ impl DesignMatrix {
         Self { columns, inputs, targets: Vec::with_capacity(rows) }
     }
 
+    /// Builds the regression of each value of `x` on its `lags`, which must be ascending.
+    pub(crate) fn autoregression(x: &[f64], lags: &[usize]) -> Option<Self> {
+        let longest = *lags.last()?;
+        let mut design = Self::new(lags.len(), x.len() - longest);
+        for at in longest..x.len() {
+            design.push(lags.iter().map(|lag| x[at - lag]), x[at]);
+        }
+        Some(design)
+    }
+
     pub(crate) fn push(&mut self, inputs: impl IntoIterator<Item = f64>, target: f64) {
         self.inputs.extend(inputs);
         self.targets.push(target);
         debug_assert_eq!(self.inputs.len(), self.columns * self.targets.len());
     }
 
-    /// Solves for the coefficients with the given row `weights` (all 1 if empty). Returns `None` if
-    /// the system is singular.
+    /// Returns the coefficients for the row `weights` (all 1 if empty), or `None` if singular.
     pub(crate) fn solve(&self, priors: &[Prior], weights: &[f64]) -> Option<Vec<f64>> {
         let p = self.columns;
         let mut gram = vec![0.0; p * p];
@@ -91,9 +100,13 @@ impl DesignMatrix {
     }
 }
 
-/// Returns the dot product.
 pub(crate) fn dot(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(x, y)| x * y).sum()
+}
+
+/// Predicts the value after `x` from its `lags` and their coefficients.
+pub(crate) fn predict_next(x: &[f64], lags: &[usize], coefficients: &[f64]) -> f64 {
+    lags.iter().zip(coefficients).map(|(lag, c)| x[x.len() - lag] * c).sum()
 }
 
 /// Solves `gram · x = right` for a symmetric positive definite matrix, given its upper triangle.

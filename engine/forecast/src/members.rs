@@ -12,6 +12,7 @@ pub(crate) use decomposed::moving_average;
 
 use crate::member::{Member, Observations};
 use crate::series::Seasons;
+use crate::stats::min_max;
 use serde::{Deserialize, Serialize};
 
 /// Generates the `Kind` and `Fit` enums and their dispatch methods from one list of members.
@@ -24,7 +25,6 @@ macro_rules! catalogue {
             $(#[doc = concat!("See `", stringify!($member), "`.")] $kind,)+
         }
 
-        /// A fitted method.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         pub(crate) enum Fit {
             $($kind($member),)+
@@ -34,22 +34,18 @@ macro_rules! catalogue {
             /// All methods, in catalogue order.
             pub const ALL: &[Self] = &[$(Self::$kind,)+];
 
-            /// Returns a one-word name for tables.
             pub const fn name(self) -> &'static str {
                 match self { $(Self::$kind => <$member>::NAME,)+ }
             }
 
-            /// Returns a one-line description.
             pub const fn summary(self) -> &'static str {
                 match self { $(Self::$kind => <$member>::SUMMARY,)+ }
             }
 
-            /// Returns the minimum number of values required for fitting.
             pub fn needs(self, seasons: Seasons) -> usize {
                 match self { $(Self::$kind => <$member>::min_len(seasons),)+ }
             }
 
-            /// Fits the method, or returns `None` if there are too few values.
             pub(crate) fn fit(self, past: &Observations<'_>) -> Option<Fit> {
                 if past.z.len() < self.needs(past.seasons).max(1) {
                     return None;
@@ -63,7 +59,6 @@ macro_rules! catalogue {
                 match self { $(Self::$kind(_) => Kind::$kind,)+ }
             }
 
-            /// See [`Member::forecast`].
             pub(crate) fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
                 match self { $(Self::$kind(member) => member.forecast(past, horizon),)+ }
             }
@@ -95,14 +90,12 @@ const RANGE_MARGIN: f64 = 0.5;
 
 /// Returns the permitted forecast range: the range of `values` plus a margin.
 pub(crate) fn range(values: &[f64]) -> (f64, f64) {
-    let low = values.iter().copied().fold(f64::INFINITY, f64::min);
-    let high = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
+    let (low, high) = min_max(values);
     let extra = RANGE_MARGIN * (high - low);
     (low - extra, high + extra)
 }
 
-/// Sorts and deduplicates the lags, dropping any that leave fewer than half of `values` for
-/// fitting.
+/// Returns the distinct lags, ascending, that leave at least half of `values` for fitting.
 fn lags(candidates: impl IntoIterator<Item = usize>, values: usize) -> Vec<usize> {
     let mut lags: Vec<usize> =
         candidates.into_iter().filter(|lag| *lag > 0 && *lag <= values / 2).collect();

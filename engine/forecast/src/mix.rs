@@ -22,7 +22,6 @@ pub(crate) fn weights(errors: &[f64]) -> Vec<f64> {
     raw.iter().map(|w| w / total).collect()
 }
 
-/// Returns the weighted mean of `forecasts`.
 pub(crate) fn combine(forecasts: &[&[f64]], weights: &[f64]) -> Vec<f64> {
     let horizon = forecasts.iter().map(|f| f.len()).min().unwrap_or(0);
     let at = |h: usize| forecasts.iter().zip(weights).map(|(f, w)| f[h] * w).sum();
@@ -40,8 +39,7 @@ pub(crate) fn errors(
     records.iter().map(over).collect()
 }
 
-/// Returns the cross-validated ensemble forecast for each origin, with weights derived from the
-/// other origins.
+/// Returns the ensemble forecast for each origin, with weights derived from the other origins.
 pub(crate) fn cross_validate(
     records: &[&MethodEvaluation],
     plan: &ValidationPlan,

@@ -22,28 +22,18 @@ use serde::{Deserialize, Serialize};
 /// An error from fitting or forecasting.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// The series is too short to validate a model.
     #[error("{found} steps are too few: {min} are needed, two short seasons")]
-    Short {
-        /// Steps in the series.
-        found: usize,
-        /// Steps required.
-        min: usize,
-    },
-    /// The horizon is zero or exceeds the limit.
+    Short { found: usize, min: usize },
     #[error("a horizon of {requested} steps; 1 to {max} can be forecast")]
     Horizon { requested: usize, max: usize },
-    /// A level is not strictly between 0 and 1.
     #[error("an interval at level {0}; levels lie between 0 and 1")]
     Level(f64),
-    /// Too many levels.
     #[error("{0} levels; at most {MAX_LEVELS}")]
     Levels(usize),
     /// A value is outside the domain of the model's scale: the first 0 in a positive series, or the
     /// first negative value.
     #[error("a value has come that the model's scale has no place for: fit anew")]
     Scale,
-    /// The series and the model have different grids.
     #[error("the series has another grid than the one that the model was fitted to")]
     Grid,
 }
@@ -51,7 +41,6 @@ pub enum Error {
 /// The horizon and interval levels of a forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ForecastConfig {
-    /// Number of steps to forecast.
     pub horizon: usize,
     /// Nominal coverage of each prediction interval.
     pub levels: Vec<f64>,
@@ -64,7 +53,6 @@ impl Default for ForecastConfig {
     }
 }
 
-/// A fitted method and its ensemble weight.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct WeightedFit {
     weight: f64,
@@ -80,30 +68,18 @@ pub struct Model {
     scale: Scale,
     parts: Vec<WeightedFit>,
     spread: Residuals,
-    errors: ValidationErrors,
     strength: Strength,
     shift: Option<Shift>,
     weak: bool,
 }
 
-/// Mean absolute errors on past origins, in the units of the series.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ValidationErrors {
-    /// Error of the selected model.
-    pub chosen: f64,
-    /// Error of each individual method.
-    pub alone: Vec<(Kind, f64)>,
-}
-
-/// An alternative replaces the ensemble if it wins at least six of eight origins. Fewer wins can be
-/// chance.
+/// An alternative must win six of eight origins to replace the ensemble; fewer can be chance.
 const MIN_WINS: (usize, usize) = (6, 8);
 
 /// For weakly seasonal counts, the profile method is preferred up to this multiple of the
 /// ensemble's error. It is simpler, and errors over one week of origins are noisy.
 const TOLERANCE: f64 = 1.05;
 
-/// The selected methods and their validation results.
 struct Selection {
     parts: Vec<(f64, Kind)>,
     measured: Evaluation,
@@ -114,7 +90,6 @@ impl Selection {
         Self { parts: vec![(1.0, record.kind)], measured: record.evaluation.clone() }
     }
 
-    /// Combines `pool` into an ensemble.
     fn ensemble(pool: &[&MethodEvaluation], validation: &Validation<'_>) -> Self {
         let measured = validation.score(mix::cross_validate(pool, &validation.plan));
         let all = 0..validation.plan.origins.len();
@@ -166,10 +141,7 @@ impl Model {
         check(series, settings)?;
         let series = series.fit_window();
         let shift = shift::latest(&series);
-        let series = match &shift {
-            Some(shift) => series.since(series.index_of(shift.at)),
-            None => series,
-        };
+        let series = after_shift(series, shift);
         let validation = Validation::new(&series, settings.horizon);
         let (scaled, plan) = (&validation.scaled, &validation.plan);
         let records: Vec<MethodEvaluation> =
@@ -181,14 +153,12 @@ impl Model {
         let fitted = |(weight, kind): &(f64, Kind)| {
             Some(WeightedFit { weight: *weight, fit: kind.fit(&scaled.past())? })
         };
-        let alone = records.iter().map(|r| (r.kind, mean(&r.evaluation.errors))).collect();
         Ok(Self {
             settings: settings.clone(),
             grid: series.grid(),
             scale: scaled.scale,
             parts: choice.parts.iter().filter_map(fitted).collect(),
             spread,
-            errors: ValidationErrors { chosen: mean(&choice.measured.errors), alone },
             strength,
             shift,
             weak: plan.is_short(settings.horizon),
@@ -205,11 +175,7 @@ impl Model {
             return Err(Error::Grid);
         }
         check(series, &self.settings)?;
-        let history = series.fit_window();
-        let history = match &self.shift {
-            Some(shift) => history.since(history.index_of(shift.at)),
-            None => history,
-        };
+        let history = after_shift(series.fit_window(), self.shift);
         // On a log scale, a 0 would be an enormous outlier.
         if !self.scale.can_represent(history.values()) {
             return Err(Error::Scale);
@@ -224,10 +190,11 @@ impl Model {
             let fit = kind.fit(&scaled.past())?;
             Some((*kind, predict(&fit)))
         });
+        let band = |level: &f64| Band::from_residuals(&self.spread, &mean, *level);
         Ok(Forecast {
             start: series.end(),
             step_secs: self.grid.step_secs(),
-            bands: Band::all(&self.spread, &mean, &self.settings.levels),
+            bands: self.settings.levels.iter().map(band).collect(),
             mean,
             baselines: baselines.collect(),
             methods: self.methods(),
@@ -243,12 +210,6 @@ impl Model {
         self.parts.iter().map(to_method).collect()
     }
 
-    /// Returns the errors on past origins.
-    pub const fn errors(&self) -> &ValidationErrors {
-        &self.errors
-    }
-
-    /// Returns the strength of the trend and the seasons.
     pub const fn strength(&self) -> Strength {
         self.strength
     }
@@ -257,10 +218,10 @@ impl Model {
     pub const fn shift(&self) -> Option<Shift> {
         self.shift
     }
+}
 
-    pub const fn settings(&self) -> &ForecastConfig {
-        &self.settings
-    }
+fn after_shift(series: Series, shift: Option<Shift>) -> Series {
+    shift.map(|shift| series.since(series.index_of(shift.at))).unwrap_or(series)
 }
 
 fn check(series: &Series, settings: &ForecastConfig) -> Result<(), Error> {
@@ -276,7 +237,6 @@ fn check(series: &Series, settings: &ForecastConfig) -> Result<(), Error> {
     check_levels(&settings.levels)
 }
 
-/// Checks the number of levels and that each is strictly between 0 and 1.
 pub(crate) fn check_levels(levels: &[f64]) -> Result<(), Error> {
     if levels.len() > MAX_LEVELS {
         return Err(Error::Levels(levels.len()));

@@ -25,8 +25,7 @@ const MIN_OBSERVATIONS: u64 = 24;
 /// forecast returns once it is no worse than the baseline. The hysteresis prevents flapping.
 const FALLBACK_RATIO: f64 = 0.9;
 
-/// Bounds on the miscoverage rate. Beyond them the theory yields an unbounded interval, which is
-/// useless.
+/// Bounds on the miscoverage rate, beyond which the interval would be unbounded.
 const TAIL_BOUNDS: (f64, f64) = (0.001, 0.999);
 
 /// The empirical coverage of one prediction interval.
@@ -34,7 +33,6 @@ const TAIL_BOUNDS: (f64, f64) = (0.001, 0.999);
 pub struct Coverage {
     /// Nominal coverage.
     pub level: f64,
-    /// Number of observations.
     pub seen: u64,
     /// Observations inside the adapted interval.
     pub inside: u64,
@@ -84,10 +82,6 @@ pub struct OnlineCalibration {
 }
 
 impl OnlineCalibration {
-    /// Creates the state for intervals at `levels`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Level`] or [`Error::Levels`] if the levels are invalid.
     pub fn new(levels: &[f64]) -> Result<Self, Error> {
         check_levels(levels)?;
         let initial =
@@ -95,10 +89,7 @@ impl OnlineCalibration {
         Ok(Self {
             coverage: levels.iter().map(initial).collect(),
             own: RunningError::default(),
-            baselines: Kind::BASELINES
-                .iter()
-                .map(|kind| (*kind, RunningError::default()))
-                .collect(),
+            baselines: Kind::BASELINES.map(|kind| (kind, RunningError::default())).into(),
             seen: 0,
             fallen_back: None,
         })
@@ -153,7 +144,6 @@ impl OnlineCalibration {
         Forecast { mean, bands, ..forecast.clone() }
     }
 
-    /// Returns the empirical coverage of each interval.
     pub fn coverage(&self) -> &[Coverage] {
         &self.coverage
     }

@@ -10,7 +10,6 @@ pub enum Scale {
     Log,
     /// Square root, for non-negative values.
     Root,
-    /// No transform.
     Identity,
 }
 
@@ -29,7 +28,6 @@ impl Scale {
         }
     }
 
-    /// Returns whether all values are in the domain of the transform.
     pub(crate) fn can_represent(self, values: &[f64]) -> bool {
         match self {
             Self::Log => values.iter().all(|v| *v > 0.0),
@@ -47,7 +45,6 @@ impl Scale {
         }
     }
 
-    /// Applies the inverse transform.
     pub fn invert(self, z: f64) -> f64 {
         match self {
             Self::Log => z.min(MAX_EXPONENT).exp(),

@@ -12,22 +12,18 @@ use serde::{Deserialize, Serialize};
 /// An error from building a grid or series.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// The step length implies no usable seasons.
     #[error(
         "steps of {step_secs} s do not divide a day into 4 to 288 parts, nor are they days; \
          give the lengths of the seasons"
     )]
     Step { step_secs: u32 },
-    /// The season lengths are incompatible or too long.
     #[error(
         "a season of {long} steps with one of {short} in it: each must be 2 to {MAX_LONG_SEASON} \
          steps, and the short one divide the long one"
     )]
     Seasons { short: usize, long: usize },
-    /// No row has a value.
     #[error("there is no row with a value")]
     Empty,
-    /// A size limit was exceeded.
     #[error("{found} {unit}; at most {max} make a series")]
     TooMany {
         /// `"rows"` or `"steps"`.
@@ -35,7 +31,6 @@ pub enum Error {
         found: usize,
         max: usize,
     },
-    /// A row is invalid.
     #[error("row {row}: {value} {problem}")]
     Row {
         /// Zero-based index in input order.
@@ -85,10 +80,6 @@ impl Grid {
     }
 
     /// Creates a grid with custom seasons.
-    ///
-    /// # Errors
-    /// Returns [`Error::Step`] if `step_secs` is 0, or [`Error::Seasons`] if the seasons are
-    /// invalid.
     pub fn with_seasons(step_secs: u32, seasons: Seasons) -> Result<Self, Error> {
         let Seasons { short, long } = seasons;
         if step_secs == 0 {
@@ -113,7 +104,6 @@ impl Grid {
         time.secs().div_euclid(i64::from(self.step_secs))
     }
 
-    /// Returns the start time of `step`.
     pub fn time_of(&self, step: i64) -> Timestamp {
         let secs = step.saturating_mul(i64::from(self.step_secs));
         Timestamp::from_micros(secs.saturating_mul(1_000_000))
@@ -127,7 +117,6 @@ pub struct Observations<'a> {
     pub z: &'a [f64],
     /// Position of the first value within the long season.
     pub phase: usize,
-    /// The lengths of the seasons, in steps.
     pub seasons: Seasons,
 }
 
@@ -142,12 +131,10 @@ impl<'a> Observations<'a> {
         self.long(at) % self.seasons.short
     }
 
-    /// Truncates to the first `values` values.
     pub fn until(self, values: usize) -> Self {
         Self { z: &self.z[..values.min(self.z.len())], ..self }
     }
 
-    /// Returns up to `values` of the most recent values.
     pub fn last(&self, values: usize) -> &'a [f64] {
         &self.z[self.z.len().saturating_sub(values)..]
     }
@@ -183,9 +170,6 @@ impl Series {
     }
 
     /// Appends the next value, dropping the oldest one if the series is at its maximum length.
-    ///
-    /// # Errors
-    /// Returns [`Error::Row`] if the value is not finite or exceeds [`MAX_VALUE`].
     pub fn push(&mut self, value: f64) -> Result<(), Error> {
         check(self.values.len(), value)?;
         if self.values.len() == MAX_STEPS {
@@ -202,7 +186,6 @@ impl Series {
         self.grid
     }
 
-    /// Returns the values in time order.
     pub fn values(&self) -> &[f64] {
         &self.values
     }
@@ -221,12 +204,10 @@ impl Series {
         self.grid.time_of(self.first.saturating_add(at as i64))
     }
 
-    /// Returns the end of the last step.
     pub fn end(&self) -> Timestamp {
         self.time(self.len())
     }
 
-    /// Returns the indices of imputed values, ascending.
     pub fn filled(&self) -> &[usize] {
         &self.filled
     }
@@ -253,7 +234,6 @@ impl Series {
         Self { grid: self.grid, first, values: self.values[steps..].to_vec(), filled }
     }
 
-    /// Returns the most recent part, to which models are fitted.
     pub(crate) fn fit_window(&self) -> Self {
         let max = FITTED_SEASONS * self.grid.seasons.long;
         self.since(self.len().saturating_sub(max))
@@ -270,7 +250,6 @@ impl Series {
         self.first.rem_euclid(self.grid.seasons.long as i64) as usize
     }
 
-    /// Returns the values transformed by `scale`.
     pub(crate) fn transformed(&self, scale: Scale) -> Vec<f64> {
         self.values.iter().map(|v| scale.apply(*v)).collect()
     }

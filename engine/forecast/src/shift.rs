@@ -19,8 +19,7 @@ const SIGNIFICANCE: f64 = 0.01;
 /// unnecessary restart costs more than a late one.
 const MIN_SPREADS: f64 = 10.0;
 
-/// Minimum number of short seasons on each side. A full week prevents weekends from counting as
-/// shifts.
+/// Short seasons required on each side: a full week, so that weekends do not count as shifts.
 const MIN_SEASONS: usize = 7;
 
 /// Number of passes that refine each split given its neighbours.
@@ -163,7 +162,6 @@ impl DailyLevels {
     }
 }
 
-/// The statistics of one split.
 struct Split {
     levels: [f64; 2],
     /// Level difference divided by the day-to-day spread on both sides.
@@ -202,8 +200,7 @@ fn best_split(days: &[f64]) -> (usize, f64) {
     (split, if n > 0.0 { chance.min(1.0) } else { 1.0 })
 }
 
-/// Returns the split at which the ranks of the two sides differ most, and Pettitt's statistic for
-/// it.
+/// Returns the split at which the ranks of the two sides differ most, and its statistic.
 fn pettitt(days: &[f64]) -> (usize, f64) {
     let ranked = sorted(days.iter().copied());
     let mut best = (0, 0.0);

@@ -18,7 +18,7 @@
 //! a margin.
 
 use crate::scale::Scale;
-use crate::stats::{NORMAL_MEAN_ABS, mean, normal_upper_quantile, quantile, sorted};
+use crate::stats::{NORMAL_MEAN_ABS, mean, min_max, normal_upper_quantile, quantile, sorted};
 use crate::validation::Validation;
 use serde::{Deserialize, Serialize};
 
@@ -31,8 +31,7 @@ const SMOOTHING_RADIUS: usize = 2;
 /// Maximum distance of a bound from the observed range, as a fraction of that range.
 const MARGIN: f64 = 0.05;
 
-/// Weight of the normal distribution in a bound. Signed and absolute residuals split the rest
-/// equally.
+/// Weight of the normal distribution in a bound. Signed and absolute residuals halve the rest.
 const NORMAL_WEIGHT: f64 = 0.5;
 
 /// The pooled residuals of a forecast.
@@ -61,10 +60,8 @@ fn sizes(residuals: &[&Vec<Option<f64>>], horizon: usize) -> Vec<f64> {
             }
         }
     }
-    let overall = {
-        let (sum, count) = sums.iter().fold((0.0, 0), |a, b| (a.0 + b.0, a.1 + b.1));
-        sum / f64::from(count.max(1))
-    };
+    let (sum, count) = sums.iter().fold((0.0, 0), |a, b| (a.0 + b.0, a.1 + b.1));
+    let overall = sum / f64::from(count.max(1));
     let own: Vec<f64> =
         sums.iter().map(|(s, n)| if *n == 0 { overall } else { s / f64::from(*n) }).collect();
     let smooth = |h: usize| {
@@ -107,11 +104,7 @@ impl Residuals {
         sizes.extend((sizes.len()..horizon).map(|h| last * ((h + 1) as f64 / validated).sqrt()));
         sizes.truncate(horizon);
         let absolute = sorted(signed.iter().map(|q| q.abs()));
-        let values = validation.scaled.series.values().iter().copied();
-        let range = (
-            values.clone().fold(f64::INFINITY, f64::min),
-            values.fold(f64::NEG_INFINITY, f64::max),
-        );
+        let range = min_max(validation.scaled.series.values());
         Self { scale, range, sizes, paths, signed, absolute }
     }
 

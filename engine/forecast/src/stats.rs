@@ -1,4 +1,4 @@
-//! Basic statistics. All functions are total and return 0 for empty input.
+//! Basic statistics. All functions are total, and averages of empty input are 0.
 
 /// Sorts the values. No caller passes NaN, which would sort last.
 pub(crate) fn sorted(values: impl IntoIterator<Item = f64>) -> Vec<f64> {
@@ -7,9 +7,14 @@ pub(crate) fn sorted(values: impl IntoIterator<Item = f64>) -> Vec<f64> {
     values
 }
 
-/// Returns the arithmetic mean.
 pub(crate) fn mean(values: &[f64]) -> f64 {
     if values.is_empty() { 0.0 } else { values.iter().sum::<f64>() / values.len() as f64 }
+}
+
+/// Returns the minimum and maximum, which are infinite for empty input.
+pub(crate) fn min_max(values: &[f64]) -> (f64, f64) {
+    let fold = |start, pick: fn(f64, f64) -> f64| values.iter().copied().fold(start, pick);
+    (fold(f64::INFINITY, f64::min), fold(f64::NEG_INFINITY, f64::max))
 }
 
 /// Returns the population standard deviation.
@@ -35,7 +40,6 @@ pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> f64 {
     quantile(&sorted(values), 0.5)
 }
 
-/// Returns the median absolute deviation from `centre`.
 pub(crate) fn absolute_deviation(values: &[f64], centre: f64) -> f64 {
     median(values.iter().map(|v| (v - centre).abs()))
 }

@@ -19,7 +19,6 @@ pub const WEAK: f64 = 0.64;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Strength {
     pub trend: f64,
-    /// Strength of the short (daily) season.
     pub short: f64,
     /// Strength of the long (weekly) season. Partly noise if there are only a few weeks.
     pub long: f64,
@@ -45,7 +44,6 @@ impl Strength {
     }
 }
 
-/// Returns the strength of a season and the remainder.
 fn season(detrended: &[f64], length: usize, step: impl Fn(usize) -> usize) -> (f64, Vec<f64>) {
     let mut steps = vec![Vec::new(); length];
     for (i, v) in detrended.iter().enumerate() {

@@ -30,8 +30,7 @@ impl Trend {
             }
             variance += score_variance(same);
         }
-        // Continuity correction: the score is an integer, but the normal distribution is
-        // continuous.
+        // Continuity correction, because the score is an integer.
         let surplus = (score.abs() - 1.0).max(0.0);
         let chance = if surplus > 0.0 { 2.0 * normal_tail(surplus / variance.sqrt()) } else { 1.0 };
         Self { per_step: median(slopes), rises: score > 0.0, chance }

@@ -19,7 +19,6 @@ const MIN_ORIGINS: usize = 4;
 pub(crate) struct ValidationPlan {
     /// Number of values that the members are fitted to.
     pub(crate) fitted: usize,
-    /// Steps forecast from each origin.
     pub(crate) horizon: usize,
     /// Number of values known at each origin, latest first.
     pub(crate) origins: Vec<usize>,
@@ -63,7 +62,6 @@ impl ValidationPlan {
     }
 }
 
-/// The forecasts from each origin and their errors.
 #[derive(Clone, Debug)]
 pub(crate) struct Evaluation {
     /// Indexed by origin and step, in the units of the series.
@@ -74,7 +72,6 @@ pub(crate) struct Evaluation {
     pub(crate) scaled_errors: Vec<f64>,
 }
 
-/// The validation results of one method.
 #[derive(Clone, Debug)]
 pub(crate) struct MethodEvaluation {
     pub(crate) kind: Kind,
@@ -94,13 +91,11 @@ impl<'a> ScaledSeries<'a> {
         Self { series, scale, z: series.transformed(scale) }
     }
 
-    /// Returns the input for members.
     pub(crate) fn past(&self) -> Observations<'_> {
         self.series.past(&self.z)
     }
 
-    /// Forecasts from `origin` in the units of the series, clamped to the observed range plus a
-    /// margin.
+    /// Forecasts from `origin` in the units of the series, clamped to its [`range`].
     pub(crate) fn forecast(&self, fit: &Fit, origin: usize, steps: usize) -> Vec<f64> {
         let (low, high) = range(&self.z);
         let z = fit.forecast(&self.past().until(origin), steps);
@@ -133,7 +128,6 @@ impl<'a> Validation<'a> {
         Some(MethodEvaluation { kind, evaluation: self.score(forecasts) })
     }
 
-    /// Computes the errors of one forecast per origin.
     pub(crate) fn score(&self, forecasts: Vec<Vec<f64>>) -> Evaluation {
         let scale = self.scaled.scale;
         let (mut errors, mut scaled_errors) = (Vec::new(), Vec::new());

@@ -18,7 +18,6 @@ pub enum Threshold {
 }
 
 impl Threshold {
-    /// Returns the threshold for each of the `steps` steps after `series`.
     pub fn by_step(self, series: &Series, steps: usize) -> Vec<f64> {
         match self {
             Self::Value(value) => vec![value; steps],
@@ -59,9 +58,7 @@ pub struct CriticalWindow {
     pub start: Timestamp,
     /// End of the last critical step.
     pub end: Timestamp,
-    /// The first critical step.
     pub first: usize,
-    /// The last critical step.
     pub last: usize,
     /// The step with the highest exceedance probability.
     pub peak: usize,
@@ -104,7 +101,6 @@ pub fn typical_values(series: &Series, steps: usize) -> Vec<f64> {
     (0..steps).map(|step| usual[(recent.phase() + recent.len() + step) % seasons.short]).collect()
 }
 
-/// Returns, for each step of the forecast that follows `series`, whether it is critical.
 pub fn steps(forecast: &Forecast, series: &Series, rule: &WindowRule) -> Vec<bool> {
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
     exceedances(&forecast.band(rule.level).high, &thresholds)
@@ -114,8 +110,7 @@ fn exceedances(values: &[f64], thresholds: &[f64]) -> Vec<bool> {
     values.iter().zip(thresholds).map(|(value, threshold)| value > threshold).collect()
 }
 
-/// Merges marked steps separated by at most `gap` steps, and returns the first and last step of
-/// each window.
+/// Returns the first and last step of each run of marked steps, bridging up to `gap` steps.
 fn merge_runs(marked: &[bool], gap: usize) -> Vec<(usize, usize)> {
     let mut windows: Vec<(usize, usize)> = Vec::new();
     for step in (0..marked.len()).filter(|step| marked[*step]) {

@@ -28,6 +28,15 @@ fn baseline_metrics_match_manual_calculation() {
     assert_eq!((chosen.horizon, chosen.intervals.len()), (12, 1));
 }
 
+fn backtest(
+    series: &Series,
+    settings: &ForecastConfig,
+    origins: Origins,
+    horizons: &[usize],
+) -> Result<BacktestReport, Error> {
+    with_rule(series, settings, origins, horizons, &WindowRule::default())
+}
+
 #[test]
 fn series_too_short_for_one_origin_returns_error() {
     let wrong = backtest(&sawtooth(60), &SETTINGS(), Origins { count: 9, every: 1 }, &[24]);

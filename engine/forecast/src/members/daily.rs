@@ -2,7 +2,7 @@
 //! seasonal differencing, see Box and Jenkins, "Time series analysis", 1970, chapter 9.
 
 use super::lags;
-use crate::linear::{DesignMatrix, Prior};
+use crate::linear::{DesignMatrix, Prior, predict_next};
 use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::std_dev;
@@ -17,7 +17,6 @@ const RECENT_LAGS: usize = 12;
 /// Rounds of robust reweighting.
 const ROUNDS: usize = 2;
 
-/// The fitted autoregression.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Daily {
     season: usize,
@@ -52,11 +51,7 @@ impl Member for Daily {
         let days = [short - 1, short, short + 1, 2 * short, 3 * short, 4 * short, 5 * short];
         let candidates = (1..=RECENT_LAGS).chain(days).chain([long - short, long]);
         let lags = lags(candidates, x.len());
-        let longest = *lags.last()?;
-        let mut design = DesignMatrix::new(lags.len(), x.len() - longest);
-        for at in longest..x.len() {
-            design.push(lags.iter().map(|lag| x[at - lag]), x[at]);
-        }
+        let design = DesignMatrix::autoregression(&x, &lags)?;
         let priors = vec![Prior { strength: RIDGE, mean: 0.0 }; lags.len()];
         let coefficients = design.solve_robustly(&priors, ROUNDS)?;
         let max_abs = x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
@@ -69,9 +64,7 @@ impl Member for Daily {
         let mut z = recent.to_vec();
         let mut x = Self::differences(recent, self.season, self.spread);
         for _ in 0..horizon {
-            let now = x.len();
-            let next: f64 =
-                self.lags.iter().zip(&self.coefficients).map(|(lag, c)| x[now - lag] * c).sum();
+            let next = predict_next(&x, &self.lags, &self.coefficients);
             let next = next.clamp(-self.max_abs, self.max_abs);
             x.push(next);
             z.push(z[z.len() - self.season] + self.spread * next);

@@ -3,7 +3,7 @@
 //! seasonal-trend decomposition procedure based on loess", 1990.
 
 use super::lags;
-use crate::linear::{DesignMatrix, Prior};
+use crate::linear::{DesignMatrix, Prior, predict_next};
 use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::{mean, median};
@@ -15,7 +15,6 @@ const RIDGE: f64 = 3.0;
 /// Forecasts of the remainder are clamped to this multiple of its largest past magnitude.
 const MAX_REMAINDER_RATIO: f64 = 1.2;
 
-/// The fitted shape and autoregression.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Decomposed {
     /// Indexed by position in the long season.
@@ -85,11 +84,7 @@ impl Member for Decomposed {
             return None;
         }
         let lags = lags([1, 2, short, short + 1, 2 * short, long], x.len());
-        let longest = *lags.last()?;
-        let mut design = DesignMatrix::new(lags.len(), x.len() - longest);
-        for at in longest..x.len() {
-            design.push(lags.iter().map(|lag| x[at - lag]), x[at]);
-        }
+        let design = DesignMatrix::autoregression(&x, &lags)?;
         let priors = vec![Prior { strength: RIDGE * variance, mean: 0.0 }; lags.len()];
         let coefficients = design.solve(&priors, &[])?;
         let max_abs = MAX_REMAINDER_RATIO * x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
@@ -102,9 +97,7 @@ impl Member for Decomposed {
         let (mut x, level) = Self::remainder(&self.shape, past, from);
         let known = x.len();
         for _ in 0..horizon {
-            let now = x.len();
-            let next: f64 =
-                self.lags.iter().zip(&self.coefficients).map(|(lag, c)| x[now - lag] * c).sum();
+            let next = predict_next(&x, &self.lags, &self.coefficients);
             x.push(next.clamp(-self.max_abs, self.max_abs));
         }
         let added =

@@ -6,7 +6,6 @@ use crate::series::Seasons;
 use crate::stats::median;
 use serde::{Deserialize, Serialize};
 
-/// The flat baseline. It has no parameters.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Flat;
 

@@ -6,7 +6,7 @@
 //! double seasonal exponential smoothing", JORS 2003.
 
 use super::{lags, range};
-use crate::linear::{DesignMatrix, Prior};
+use crate::linear::{DesignMatrix, Prior, predict_next};
 use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use crate::stats::{median, std_dev};
@@ -25,7 +25,6 @@ const HOURS: usize = 24;
 /// Number of Fourier harmonics of the long season.
 const HARMONICS: usize = 2;
 
-/// The fitted regression.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Lagged {
     centre: f64,
@@ -52,7 +51,6 @@ impl Lagged {
     }
 }
 
-/// Returns the prior mean of a lag's coefficient.
 fn prior(lag: usize, seasons: Seasons, all: &[usize]) -> f64 {
     let Seasons { short, long } = seasons;
     if !all.contains(&long) {
@@ -123,11 +121,10 @@ impl Member for Lagged {
         let (harmonic_weights, rest) = rest.split_at(2 * HARMONICS);
         for step in 0..horizon {
             let at = past.z.len() + step;
-            let now = x.len();
             let hour = Self::hour(past, self.hours, at);
             let waves: f64 =
                 Self::harmonics(past, at).zip(harmonic_weights).map(|(w, c)| w * c).sum();
-            let before: f64 = self.lags.iter().zip(lag_weights).map(|(l, c)| x[now - l] * c).sum();
+            let before = predict_next(&x, &self.lags, lag_weights);
             let next = before + waves + rest[0] + rest[1 + hour];
             x.push(next.clamp(self.low, self.high));
         }

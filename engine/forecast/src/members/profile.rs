@@ -26,7 +26,6 @@ const MEDIAN_ERROR: f64 = 1.25;
 /// Fraction of the estimation error variance that is removed.
 const SHRINKAGE: f64 = 0.5;
 
-/// The shrunk profile.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Profile {
     /// Indexed by position in the short season.

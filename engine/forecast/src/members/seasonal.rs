@@ -4,7 +4,6 @@ use crate::member::{Member, Observations};
 use crate::series::Seasons;
 use serde::{Deserialize, Serialize};
 
-/// The seasonal naive baseline. It has no parameters.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Seasonal;
 

@@ -11,16 +11,12 @@ use crate::series::Seasons;
 use crate::stats::mean;
 use serde::{Deserialize, Serialize};
 
-/// Candidate gains for the level.
 const LEVEL: [f64; 4] = [0.002, 0.01, 0.04, 0.1];
-/// Candidate gains for the short season.
 const SHORT: [f64; 4] = [0.01, 0.05, 0.15, 0.3];
-/// Candidate gains for the long season.
 const LONG: [f64; 4] = [0.03, 0.1, 0.25, 0.45];
 /// Candidate error autocorrelations.
 const CARRY: [f64; 3] = [0.5, 0.8, 0.95];
 
-/// Number of gain combinations.
 const SETS: usize = LEVEL.len() * SHORT.len() * LONG.len();
 
 /// Number of parameter sets that are averaged.
@@ -34,7 +30,6 @@ struct Params {
     carry: f64,
 }
 
-/// The selected parameter sets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Smoothed {
     sets: [Params; BEST],
@@ -94,7 +89,6 @@ fn average((sum, count): (f64, u32)) -> f64 {
     sum / f64::from(count.max(1))
 }
 
-/// Returns the gains of all candidate sets.
 fn grid() -> [[f64; SETS]; 3] {
     let mut gains = [[0.0; SETS]; 3];
     for i in 0..SETS {

@@ -22,25 +22,18 @@ pub enum GapPolicy {
 /// The policy for multiple rows in one step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DuplicatePolicy {
-    /// Adds the values.
     #[default]
     Sum,
-    /// Uses the mean.
     Mean,
-    /// Uses the maximum.
     Largest,
-    /// Returns an error.
     Refuse,
 }
 
 /// The policy for negative values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NegativePolicy {
-    /// Accepts the value.
     Keep,
-    /// Replaces the value with 0.
     Zero,
-    /// Returns an error.
     #[default]
     Refuse,
 }
@@ -50,7 +43,6 @@ pub enum NegativePolicy {
 pub enum NanPolicy {
     /// Treats the step as unobserved regardless of the gap policy. See [`GapPolicy::Unknown`].
     Missing,
-    /// Returns an error.
     #[default]
     Refuse,
 }
@@ -74,7 +66,6 @@ pub struct RowStats {
     pub duplicates: usize,
     /// Negative values replaced with 0.
     pub negatives: usize,
-    /// Rows with a NaN value.
     pub not_a_number: usize,
 }
 
@@ -99,9 +90,7 @@ impl Series {
             let step = grid.step_of(*time);
             match accept(row, *value, policy, &mut stats)? {
                 Some(value) => accepted.push((step, value, row)),
-                None => {
-                    unobserved.insert(step);
-                }
+                None => _ = unobserved.insert(step),
             }
         }
         // Sort by value within a step, so that the floating-point sum is independent of row order.

@@ -26,15 +26,12 @@ pub struct WindowTally {
     /// Observed steps predicted to be critical.
     #[serde(rename = "steps_said")]
     pub steps_predicted: usize,
-    /// Steps that were critical.
     pub steps_critical: usize,
-    /// Steps correctly predicted to be critical.
     pub steps_right: usize,
     /// For each detected episode, the steps from the origin to its first covered step.
     pub leads: Vec<usize>,
 }
 
-/// Returns `part / all`, or `None` if `all` is 0.
 fn ratio(part: usize, all: usize) -> Option<f64> {
     (all > 0).then(|| part as f64 / all as f64)
 }
@@ -46,8 +43,7 @@ fn harmonic(precision: Option<f64>, recall: Option<f64>) -> Option<f64> {
 }
 
 impl WindowTally {
-    /// Counts one origin, given the predicted steps, the actual outcomes (`None` if unobserved) and
-    /// the rule's gap.
+    /// Counts one origin. An outcome is `None` if its step was not observed.
     pub fn from_origin(predicted: &[bool], outcomes: &[Option<bool>], gap: usize) -> Self {
         let critical: Vec<bool> = outcomes.iter().map(|c| *c == Some(true)).collect();
         let observed = |step: &usize| outcomes.get(*step).is_some_and(Option::is_some);
@@ -79,7 +75,6 @@ impl WindowTally {
         tally
     }
 
-    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         self.windows += other.windows;
         self.windows_right += other.windows_right;
@@ -137,8 +132,7 @@ pub struct WindowScores {
 }
 
 impl WindowScores {
-    /// Scores one origin, given the forecast that follows `history` and the actual values (`None`
-    /// if unobserved).
+    /// Scores the forecast that follows `history`. An `actual` value is `None` if unobserved.
     pub fn from_origin(
         forecast: &Forecast,
         history: &Series,
@@ -146,11 +140,8 @@ impl WindowScores {
         rule: &WindowRule,
     ) -> Self {
         let thresholds = rule.threshold.by_step(history, forecast.mean.len());
-        let outcomes: Vec<Option<bool>> = thresholds
-            .iter()
-            .enumerate()
-            .map(|(step, threshold)| Some(actual.get(step).copied().flatten()? > *threshold))
-            .collect();
+        let exceeds = |(step, threshold): (usize, &f64)| Some((*actual.get(step)?)? > *threshold);
+        let outcomes: Vec<Option<bool>> = thresholds.iter().enumerate().map(exceeds).collect();
         let tally = |predicted: &[bool]| WindowTally::from_origin(predicted, &outcomes, rule.gap);
         Self {
             forecast: tally(&steps(forecast, history, rule)),
@@ -158,7 +149,6 @@ impl WindowScores {
         }
     }
 
-    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         self.forecast.add(&other.forecast);
         self.last_season.add(&other.last_season);
