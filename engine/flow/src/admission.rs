@@ -36,11 +36,9 @@ impl Priority {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ShedReason {
-    /// The queue was full.
     Full,
     /// The remaining capacity was reserved for higher priorities.
     Reserved,
-    /// The node is draining.
     Draining,
 }
 
@@ -96,7 +94,6 @@ pub struct Admission {
 }
 
 impl Admission {
-    /// Creates a controller for `capacity` batches.
     pub fn new(capacity: usize) -> Self {
         Self { capacity, used: 0, draining: false, waits: 0, tallies: Default::default() }
     }
@@ -140,8 +137,7 @@ impl Admission {
         }
     }
 
-    /// Returns the number of slots that `priority` may fill, which is at least one unless the
-    /// capacity is zero.
+    /// Returns the slots that `priority` may fill: at least one, unless the capacity is zero.
     fn share(&self, priority: Priority) -> usize {
         (self.capacity * priority.quarters()).div_ceil(4)
     }
@@ -155,12 +151,10 @@ impl Admission {
         self.used = self.used.saturating_sub(1);
     }
 
-    /// Stops admitting batches.
     pub const fn drain(&mut self) {
         self.draining = true;
     }
 
-    /// Returns the number of occupied slots.
     pub const fn used(&self) -> usize {
         self.used
     }
@@ -170,7 +164,6 @@ impl Admission {
         self.waits
     }
 
-    /// Returns the event counts of `priority`.
     pub const fn counts(&self, priority: Priority) -> &AdmissionCounts {
         &self.tallies[priority as usize]
     }

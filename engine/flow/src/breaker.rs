@@ -19,7 +19,6 @@ pub const MAX_RECENT_TRANSITIONS: usize = 16;
 /// The thresholds and timeouts of a [`CircuitBreaker`].
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BreakerConfig {
-    /// Length of the rolling window.
     pub window: Duration,
     /// The minimum number of calls in the window before the rates can open the breaker.
     pub minimum_calls: u64,
@@ -34,8 +33,7 @@ pub struct BreakerConfig {
     /// The largest fraction of `open_for`, from 0 to 1, that is added at random, so that breakers
     /// that opened together do not probe together.
     pub jitter: f64,
-    /// The number of calls allowed while half-open. The breaker closes if all succeed and none is
-    /// slow.
+    /// Calls allowed while half-open. The breaker closes if all succeed and none is slow.
     pub probes: u32,
     /// The time after which an unanswered probe counts as failed.
     pub probe_timeout: Duration,
@@ -98,7 +96,6 @@ pub struct Transition {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BreakerMetrics {
     pub state: BreakerState,
-    /// Calls in the window.
     pub calls: u64,
     /// The fraction of calls in the window that failed, or 0 without calls.
     pub failure_rate: f64,
@@ -108,9 +105,7 @@ pub struct BreakerMetrics {
     pub mean_response: Duration,
     /// The time of the last failed call, since the node started.
     pub last_failure: Option<Duration>,
-    /// Total calls rejected.
     pub rejected: u64,
-    /// Total state transitions.
     pub transitions: u64,
     /// The most recent transitions, oldest first.
     pub recent: Vec<Transition>,
@@ -131,8 +126,7 @@ pub struct CircuitBreaker {
     state: BreakerState,
     /// Incremented on every transition, which invalidates older permits.
     generation: u64,
-    /// The time at which an open breaker becomes half-open, or the pending probes of a half-open
-    /// breaker time out.
+    /// When an open breaker becomes half-open, or a half-open breaker's probes time out.
     deadline: Duration,
     issued: u32,
     succeeded: u32,
@@ -164,7 +158,6 @@ impl CircuitBreaker {
         }
     }
 
-    /// Returns a permit if a call is allowed.
     pub fn allow(&mut self, now: Duration) -> Option<Permit> {
         self.advance(now);
         let allowed = match self.state {
@@ -185,7 +178,6 @@ impl CircuitBreaker {
         allowed.then_some(Permit(self.generation))
     }
 
-    /// Records the outcome of a permitted call.
     pub fn record(
         &mut self,
         now: Duration,
@@ -275,8 +267,7 @@ impl CircuitBreaker {
                 (self.issued, self.succeeded) = (0, 0);
                 self.transition(now, BreakerState::HalfOpen);
             }
-            // Only a pending probe can time out. Idle time between infrequent probes is not a
-            // failure.
+            // Only a pending probe can time out; idle time between probes is not a failure.
             BreakerState::HalfOpen if self.issued > self.succeeded && now >= self.deadline => {
                 self.last_failure = Some(now);
                 self.open(now);

@@ -19,13 +19,11 @@ pub struct Credits {
 }
 
 impl Credits {
-    /// Creates an account with `limit` free credits.
     pub const fn new(limit: usize) -> Self {
         Self { limit, in_flight: 0, offered: 0, refused: 0, returned: 0, waits: 0, high_water: 0 }
     }
 
-    /// Takes a credit for a sender that does not wait. If none is free, counts a refusal and
-    /// returns `false`.
+    /// Takes a credit without waiting. If none is free, counts a refusal and returns `false`.
     pub fn try_take(&mut self) -> bool {
         self.offered += 1;
         let taken = self.take();
@@ -75,20 +73,8 @@ impl Credits {
         }
     }
 
-    pub const fn limit(&self) -> usize {
-        self.limit
-    }
-
     pub const fn in_flight(&self) -> usize {
         self.in_flight
-    }
-
-    pub const fn free(&self) -> usize {
-        self.limit - self.in_flight
-    }
-
-    pub const fn offered(&self) -> u64 {
-        self.offered
     }
 
     pub const fn accepted(&self) -> u64 {
@@ -97,10 +83,6 @@ impl Credits {
 
     pub const fn refused(&self) -> u64 {
         self.refused
-    }
-
-    pub const fn returned(&self) -> u64 {
-        self.returned
     }
 
     /// Returns how often a sender had to wait.
@@ -113,7 +95,6 @@ impl Credits {
         self.high_water
     }
 
-    /// Returns whether the invariants hold.
     pub const fn is_balanced(&self) -> bool {
         self.accepted() == self.returned + self.in_flight as u64 && self.in_flight <= self.limit
     }
@@ -145,7 +126,7 @@ mod tests {
                 prop_assert!(credits.is_balanced());
                 prop_assert!(out <= limit);
                 prop_assert_eq!(credits.in_flight(), out);
-                prop_assert_eq!(credits.offered(), accepted + refused);
+                prop_assert_eq!(credits.offered, accepted + refused);
                 prop_assert_eq!((credits.accepted(), credits.refused()), (accepted, refused));
             }
         }

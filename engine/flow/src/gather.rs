@@ -43,7 +43,6 @@ pub enum GatherEffect<K, T> {
     Call { ticket: u64, voter: K },
     /// Abandon the voter's stuck thread and start a new one.
     Abandon { voter: K },
-    /// A batch is complete.
     Completed {
         ticket: u64,
         /// The result of each voter, or the reason it is missing.
@@ -87,7 +86,6 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         }
     }
 
-    /// Returns the number of incomplete batches.
     pub fn waiting(&self) -> usize {
         self.pending.len()
     }
@@ -97,22 +95,15 @@ impl<K: Copy + Ord, T> Gather<K, T> {
     pub fn next_deadline(&self) -> Option<Duration> {
         let since = |pending: &PendingBatch<K, T>| {
             let progress = |voter| self.last_progress.get(voter).copied().unwrap_or_default();
-            pending
-                .outstanding
-                .keys()
-                .map(progress)
-                .min()
-                .map(|progress| progress.max(pending.submitted_at))
+            Some(pending.outstanding.keys().map(progress).min()?.max(pending.submitted_at))
         };
         Some(self.pending.iter().filter_map(since).min()? + self.progress_timeout)
     }
 
-    /// Returns the breaker metrics of each voter called so far.
     pub fn breakers(&mut self, now: Duration) -> BTreeMap<K, BreakerMetrics> {
         self.breakers.iter_mut().map(|(&k, b)| (k, b.metrics(now))).collect()
     }
 
-    /// Applies `input` and appends the resulting effects to `out`.
     pub fn step(
         &mut self,
         now: Duration,
@@ -127,10 +118,8 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             GatherInput::Down { voter } => self.fail_pending(now, voter, Absence::Down),
             GatherInput::Tick => self.tick(now, out),
         }
-        while self.pending.front().is_some_and(|p| p.outstanding.is_empty()) {
-            if let Some(done) = self.pending.pop_front() {
-                out.push(GatherEffect::Completed { ticket: done.ticket, results: done.results });
-            }
+        while let Some(done) = self.pending.pop_front_if(|batch| batch.outstanding.is_empty()) {
+            out.push(GatherEffect::Completed { ticket: done.ticket, results: done.results });
         }
     }
 
@@ -141,12 +130,8 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         voters: Vec<K>,
         out: &mut Vec<GatherEffect<K, T>>,
     ) {
-        let mut pending = PendingBatch {
-            ticket,
-            submitted_at: now,
-            results: BTreeMap::new(),
-            outstanding: BTreeMap::new(),
-        };
+        let (results, outstanding) = (BTreeMap::new(), BTreeMap::new());
+        let mut pending = PendingBatch { ticket, submitted_at: now, results, outstanding };
         for voter in voters {
             let idle = !self.pending.iter().any(|p| p.outstanding.contains_key(&voter));
             if idle {
@@ -175,11 +160,8 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         };
         self.timeouts.remove(&voter);
         let outcome = if result.is_ok() { CallOutcome::Success } else { CallOutcome::Failure };
-        let since = self
-            .last_progress
-            .insert(voter, now)
-            .unwrap_or(pending.submitted_at)
-            .max(pending.submitted_at);
+        let since =
+            self.last_progress.insert(voter, now).unwrap_or_default().max(pending.submitted_at);
         if let Some(breaker) = self.breakers.get_mut(&voter) {
             breaker.record(now, permit, outcome, now.saturating_sub(since));
         }

@@ -15,8 +15,7 @@ use std::collections::{BTreeMap, VecDeque};
 /// With allocator overhead, the process stays under 256 MB.
 pub const MAX_REORDER_BYTES: usize = 64 << 20;
 
-/// The lookahead may use the remaining capacity divided by this, so that many logs can each have
-/// one.
+/// The lookahead gets the remaining capacity divided by this, so that many logs can have one.
 const LOOKAHEAD_DIVISOR: usize = 4;
 
 /// A log counts as chronological if at most one record in this many is late. Buffering the whole
@@ -40,7 +39,6 @@ pub enum LogOrder {
     Chronological,
     /// Newest first.
     Reversed,
-    /// Unordered.
     Unordered,
 }
 
@@ -67,8 +65,7 @@ pub struct ReorderBuffer {
 }
 
 impl ReorderBuffer {
-    /// Creates an empty buffer. `weigh` returns the size in bytes of an event's strings and raw
-    /// record.
+    /// `weigh` returns the size in bytes of an event's strings and raw record.
     pub fn new(weigh: fn(&Event) -> usize) -> Self {
         Self {
             weigh,
@@ -85,7 +82,6 @@ impl ReorderBuffer {
         self.buffered_bytes
     }
 
-    /// Returns the log's order, once detected.
     pub const fn log_order(&self) -> Option<LogOrder> {
         self.log_order
     }
@@ -131,8 +127,7 @@ impl ReorderBuffer {
         }
     }
 
-    /// Ends the lookahead and detects the order. `is_complete` means that the whole log has been
-    /// read.
+    /// Detects the order. `is_complete` means that the whole log has been read.
     fn end_lookahead(&mut self, is_complete: bool) {
         let order =
             detect_order(self.ready.iter().flat_map(|(_, batch)| &batch.events), is_complete);
@@ -160,7 +155,6 @@ impl ReorderBuffer {
         self.last = batch;
     }
 
-    /// Moves the earliest buffered records into a ready batch.
     fn emit_earliest(&mut self) {
         let (mut batch, mut size) = (self.last.clone(), 0);
         while let Some(entry) = self.records.first_entry() {

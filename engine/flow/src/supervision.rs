@@ -16,8 +16,7 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::time::Duration;
 
-/// The number of failures retained for display: enough to show a pattern, few enough for one
-/// screen.
+/// Failures retained for display: enough to show a pattern, few enough for one screen.
 pub const MAX_RECENT_FAILURES: usize = 16;
 
 /// The length limit of a failure message, because a panic message may contain a whole record.
@@ -32,16 +31,13 @@ pub enum ExitReason {
     /// A handler returned an error or panicked.
     Failed(String),
     Killed,
-    /// The child's task was aborted.
     Cancelled,
-    /// The child failed to start.
     StartupFailed(String),
     /// The child failed in a way that a restart cannot fix, such as a disk failure.
     Fatal(String),
 }
 
 impl ExitReason {
-    /// Truncates the message to [`MAX_REASON_CHARS`].
     fn truncated(self) -> Self {
         let truncate = |s: String| match s.char_indices().nth(MAX_REASON_CHARS) {
             Some((at, _)) => format!("{}…", &s[..at]),
@@ -74,11 +70,7 @@ pub enum SupervisionInput {
     /// The child at this index started.
     ChildStarted(usize),
     /// A child exited without being stopped by the supervisor.
-    ChildExited {
-        /// The child's index.
-        child: usize,
-        reason: ExitReason,
-    },
+    ChildExited { child: usize, reason: ExitReason },
 }
 
 /// An action that the supervisor must execute. Actions are executed in order.
@@ -89,19 +81,14 @@ pub enum SupervisionAction {
         /// Child indices, in reverse declaration order.
         children: Vec<usize>,
     },
-    /// Start these children one at a time after a delay. Supersedes any pending restart of the same
-    /// children.
+    /// Start these children one at a time after a delay, superseding any pending restart.
     Restart {
         /// Child indices, in declaration order.
         children: Vec<usize>,
-        /// The backoff delay.
         after: Duration,
     },
     /// Stop all children and fail.
-    Escalate {
-        /// A human-readable reason.
-        reason: String,
-    },
+    Escalate { reason: String },
 }
 
 /// A recorded child failure.
@@ -134,6 +121,12 @@ struct Child {
     exits: u64,
 }
 
+impl Child {
+    const fn new(name: String, restart: Restart, due: Duration) -> Self {
+        Self { name, restart, state: ChildState::Pending(due), consecutive_exits: 0, exits: 0 }
+    }
+}
+
 /// The state machine of one supervisor. Report every start and every unrequested exit to it.
 #[derive(Clone, Debug)]
 pub struct Supervision {
@@ -152,13 +145,7 @@ impl Supervision {
         children: impl IntoIterator<Item = (String, Restart)>,
         seed: u64,
     ) -> Self {
-        let child = |(name, restart)| Child {
-            name,
-            restart,
-            state: ChildState::Pending(Duration::ZERO),
-            consecutive_exits: 0,
-            exits: 0,
-        };
+        let child = |(name, restart)| Child::new(name, restart, Duration::ZERO);
         Self {
             policy,
             children: children.into_iter().map(child).collect(),
@@ -172,8 +159,7 @@ impl Supervision {
     /// Adds a child that is about to start, either at the end or in place of a permanently stopped
     /// child. An `index` beyond the end is ignored.
     pub fn insert(&mut self, now: Duration, index: usize, name: String, restart: Restart) {
-        let state = ChildState::Pending(now);
-        let child = Child { name, restart, state, consecutive_exits: 0, exits: 0 };
+        let child = Child::new(name, restart, now);
         if let Some(old) = self.children.get_mut(index) {
             *old = child;
         } else if index == self.children.len() {
@@ -181,15 +167,13 @@ impl Supervision {
         }
     }
 
-    /// Records that a child was stopped permanently.
     pub fn retire(&mut self, child: usize) {
         if let Some(c) = self.children.get_mut(child) {
             c.state = ChildState::Down;
         }
     }
 
-    /// Applies `input` and appends the resulting actions to `out`. Emits nothing after an
-    /// escalation.
+    /// Appends the actions that result from `input` to `out`; none after an escalation.
     pub fn step(
         &mut self,
         now: Duration,
@@ -235,11 +219,8 @@ impl Supervision {
             if self.failures.len() == MAX_RECENT_FAILURES {
                 self.failures.pop_front();
             }
-            self.failures.push_back(ChildFailure {
-                at: now,
-                child: name.clone(),
-                reason: reason.clone(),
-            });
+            let failure = ChildFailure { at: now, child: name.clone(), reason: reason.clone() };
+            self.failures.push_back(failure);
         }
         if let ExitReason::Fatal(_) = reason {
             self.escalated = true;
@@ -266,7 +247,6 @@ impl Supervision {
         self.restart(now, child, after, out);
     }
 
-    /// Counts a restart and returns whether it exceeds the restart intensity.
     fn exceeds_intensity(&mut self, now: Duration) -> bool {
         let RestartIntensity { restarts, window } = self.policy.intensity;
         while self.restarts.front().is_some_and(|&at| now.saturating_sub(at) > window) {

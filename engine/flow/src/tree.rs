@@ -21,7 +21,6 @@ pub struct TreeSpec {
     /// Unique among siblings. For a dynamic node, the prefix before the bracket.
     pub name: String,
     pub kind: NodeKind,
-    /// The restart rule.
     pub restart: Restart,
     /// Whether this spec matches any number of live nodes named `name[..]`.
     pub many: bool,
@@ -35,13 +34,8 @@ impl TreeSpec {
         policy: SupervisorPolicy,
         children: impl IntoIterator<Item = Self>,
     ) -> Self {
-        Self {
-            name: name.into(),
-            kind: NodeKind::Supervisor(policy),
-            restart: Restart::Permanent,
-            many: false,
-            children: children.into_iter().collect(),
-        }
+        let children = children.into_iter().collect();
+        Self { kind: NodeKind::Supervisor(policy), children, ..Self::worker(name) }
     }
 
     pub fn worker(name: impl Into<String>) -> Self {
@@ -54,7 +48,6 @@ impl TreeSpec {
         }
     }
 
-    /// Sets the restart rule.
     #[must_use]
     pub const fn restart(mut self, restart: Restart) -> Self {
         self.restart = restart;
@@ -83,9 +76,7 @@ impl TreeSpec {
 pub enum LifecycleStatus {
     Starting,
     Up,
-    /// Waiting to be restarted.
     Restarting,
-    /// Exited normally.
     Finished,
     /// Down with no restart pending, because its supervisor escalated or is down.
     Down,
@@ -96,7 +87,6 @@ pub enum LifecycleStatus {
 }
 
 impl LifecycleStatus {
-    /// Returns the lowercase name.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Starting => "starting",
@@ -115,10 +105,8 @@ impl LifecycleStatus {
 pub struct LiveTree {
     /// Unique among siblings.
     pub name: String,
-    /// Whether the node is a supervisor.
     pub supervisor: bool,
     pub status: LifecycleStatus,
-    /// The number of restarts.
     pub restarts: u64,
     /// The children, in start order.
     pub children: Vec<Self>,
@@ -128,14 +116,14 @@ pub struct LiveTree {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TreeDifference {
-    /// Declared but not live.
     Missing(String),
-    /// Live but not declared.
     Undeclared(String),
     /// A worker where a supervisor is declared, or the reverse.
     OtherKind(String),
-    /// Present but not up.
-    NotUp { path: String, status: LifecycleStatus },
+    NotUp {
+        path: String,
+        status: LifecycleStatus,
+    },
     /// The node's children are not in the declared order.
     OtherOrder(String),
 }

@@ -12,7 +12,6 @@ pub enum Strategy {
     OneForOne,
     /// The child that exited and its dependents, which are the children declared after it.
     RestForOne,
-    /// All children.
     OneForAll,
 }
 
@@ -30,7 +29,6 @@ pub struct Backoff {
     pub first: Duration,
     /// The growth per consecutive exit, at least 1.
     pub factor: f64,
-    /// The upper bound on the delay.
     pub max: Duration,
     /// The largest fraction of the delay, from 0 to 1, that is subtracted at random, so that
     /// children that failed together do not restart together.
@@ -78,11 +76,9 @@ impl SupervisorPolicy {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Restart {
-    /// Always restart.
     #[default]
     Permanent,
     /// Restart unless the exit was `ExitReason::Normal`.
     Transient,
-    /// Never restart.
     Temporary,
 }
