@@ -24,8 +24,7 @@ pub const MAX_VOTERS: usize = MAX_REGIONS;
 /// Maximum number of subjects in one report: every node and every region.
 pub const MAX_SUBJECTS: usize = MAX_NODES + MAX_REGIONS;
 
-/// Lifetime of a report. It spans six reports at 500 ms, so losing a few does not change the set of
-/// failed subjects.
+/// Six report intervals of 500 ms, so losing a few does not change the set of failed subjects.
 pub const REPORT_TTL: Duration = Duration::from_secs(3);
 
 /// A failure domain. Subjects can fail, and they vote on failures.
@@ -59,29 +58,24 @@ pub struct FailureReport {
 /// The reason why a report or a voter set was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The sender is not a voter.
     #[error("{0} has no vote")]
     NotAVoter(Subject),
-    /// The report is not newer than the voter's previous one.
     #[error("report {given:?} of {voter} is not newer than {known:?}")]
     Stale { voter: Subject, given: (u64, u64), known: (u64, u64) },
-    /// The report lists more than [`MAX_SUBJECTS`] subjects.
     #[error("a report names {0} as dead; {MAX_SUBJECTS} is the limit")]
     TooMany(usize),
-    /// The voter set exceeds [`MAX_VOTERS`].
     #[error("there are {0} voters; {MAX_VOTERS} is the limit")]
     Voters(usize),
 }
 
 /// A tally of the current reports, for operators.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VoteTally {
     /// Number of reports needed for a quorum.
     pub majority: usize,
     /// Number of voters that are neither deaf nor silent.
     pub sound: usize,
     /// Number of non-deaf voters that report each subject as dead.
-    #[serde(rename = "said")]
     pub dead_votes: BTreeMap<Subject, usize>,
     /// Voters that cannot hear a majority.
     pub deaf: BTreeSet<Subject>,
@@ -101,21 +95,17 @@ pub struct FailureAgreement {
 }
 
 impl FailureAgreement {
-    /// Creates an agreement without reports.
-    ///
-    /// # Errors
-    /// Returns [`Error::Voters`] if there are too many voters.
     pub fn new(voters: BTreeSet<Subject>) -> Result<Self, Error> {
-        check_voters(&voters)?;
-        Ok(Self { voters, reports: BTreeMap::new(), rejected: 0 })
+        let mut agreement = Self::default();
+        agreement.set_voters(voters)?;
+        Ok(agreement)
     }
 
     /// Replaces the voter set, keeping the reports of the voters that remain.
-    ///
-    /// # Errors
-    /// Returns [`Error::Voters`] and changes nothing if there are too many voters.
     pub fn set_voters(&mut self, voters: BTreeSet<Subject>) -> Result<(), Error> {
-        check_voters(&voters)?;
+        if voters.len() > MAX_VOTERS {
+            return Err(Error::Voters(voters.len()));
+        }
         self.reports.retain(|voter, _| voters.contains(voter));
         self.voters = voters;
         Ok(())
@@ -125,13 +115,9 @@ impl FailureAgreement {
         &self.voters
     }
 
-    /// Records a report, replacing the voter's previous one.
-    ///
-    /// # Errors
-    /// Fails if the report is invalid or stale. It is then only counted as rejected.
+    /// Replaces the voter's previous report. An invalid or stale one is only counted.
     pub fn record(&mut self, now: Duration, report: FailureReport) -> Result<(), Error> {
-        let rejection = self.rejection(&report);
-        if let Some(error) = rejection {
+        if let Some(error) = self.rejection(&report) {
             self.rejected += 1;
             return Err(error);
         }
@@ -139,7 +125,6 @@ impl FailureAgreement {
         Ok(())
     }
 
-    /// Returns the number of rejected reports.
     pub const fn rejected(&self) -> u64 {
         self.rejected
     }
@@ -150,7 +135,6 @@ impl FailureAgreement {
         self.tally(now).failed
     }
 
-    /// Returns the failed subjects along with the tally behind them.
     pub fn tally(&self, now: Duration) -> VoteTally {
         let mut tally = VoteTally { majority: self.majority(), ..VoteTally::default() };
         for voter in &self.voters {
@@ -195,7 +179,6 @@ impl FailureAgreement {
         Some(Error::Stale { voter: report.voter.clone(), given: report.number, known })
     }
 
-    /// Returns the voter's report unless it has expired.
     fn fresh_report(&self, now: Duration, voter: &Subject) -> Option<&FailureReport> {
         let (at, report) = self.reports.get(voter)?;
         (now.saturating_sub(*at) < REPORT_TTL).then_some(report)
@@ -206,10 +189,6 @@ impl FailureAgreement {
         let hears = |v: &&Subject| **v == report.voter || !report.dead.contains(*v);
         self.voters.iter().filter(hears).count() < self.majority()
     }
-}
-
-fn check_voters(voters: &BTreeSet<Subject>) -> Result<(), Error> {
-    if voters.len() > MAX_VOTERS { Err(Error::Voters(voters.len())) } else { Ok(()) }
 }
 
 /// Converts dead nodes to report subjects, adding each region whose admitted nodes are all dead. A

@@ -27,8 +27,7 @@ pub const MAX_HASHES: usize = 131_072;
 /// wanted list, a message stays under 3 MiB and fits in a 4 MiB transport frame.
 pub const MAX_RECORD_BYTES: usize = 2 << 20;
 
-/// Maximum number of records requested in one message, at 10 bytes each. This is about as many as
-/// fit in the response.
+/// Maximum records requested per message, at 10 bytes each: about as many as fit in the response.
 pub const MAX_WANTED: usize = 32_768;
 
 /// A message of the anti-entropy protocol.
@@ -38,16 +37,10 @@ pub enum SyncMessage {
     Partitions(Vec<u64>),
     /// The bucket digests of each partition that differs.
     Buckets(Vec<(u8, Vec<u64>)>),
-    /// The record hashes of each bucket that differs. A hash covers the id, so it identifies one
-    /// version of one record.
+    /// The record hashes of each bucket that differs. Each identifies one version of one record.
     Hashes(Vec<(BucketId, Vec<u64>)>),
-    /// Records, and the hashes of the records requested in return.
-    Records {
-        /// Records that the receiver lacks.
-        records: Vec<ReplicatedFinding>,
-        /// Records that the sender lacks.
-        wanted: Vec<(BucketId, u64)>,
-    },
+    /// Records that the receiver lacks, and the hashes of those that the sender lacks.
+    Records { records: Vec<ReplicatedFinding>, wanted: Vec<(BucketId, u64)> },
 }
 
 /// The outcome of processing one message.
@@ -65,7 +58,6 @@ pub struct SyncOutcome {
     pub lacks: bool,
 }
 
-/// Returns the first message of an exchange.
 pub fn initiate(state: &FindingReplica) -> SyncMessage {
     SyncMessage::Partitions(state.digests().partitions().to_vec())
 }
@@ -79,11 +71,8 @@ pub fn respond(
     message: SyncMessage,
 ) -> SyncOutcome {
     match message {
-        SyncMessage::Partitions(theirs) => {
-            SyncOutcome::from_message(diff_partitions(state, &theirs))
-        }
-        // Rotate the starting partition, so that one that cannot be repaired does not starve the
-        // others.
+        SyncMessage::Partitions(theirs) => diff_partitions(state, &theirs),
+        // Rotate the first partition, so that an unrepairable one does not starve the others.
         SyncMessage::Buckets(theirs) => diff_buckets(state, &theirs, (now.micros() >> 10) as usize),
         SyncMessage::Hashes(theirs) => diff_records(state, theirs),
         SyncMessage::Records { records, wanted } => {
@@ -104,18 +93,19 @@ pub fn respond(
 }
 
 impl SyncOutcome {
-    fn from_message(message: Option<SyncMessage>) -> Self {
-        Self { messages: message.into_iter().collect(), ..Self::default() }
+    fn new(message: Option<SyncMessage>, truncated: bool) -> Self {
+        Self { messages: message.into_iter().collect(), truncated, ..Self::default() }
     }
 }
 
-fn diff_partitions(state: &FindingReplica, theirs: &[u64]) -> Option<SyncMessage> {
+fn diff_partitions(state: &FindingReplica, theirs: &[u64]) -> SyncOutcome {
     let mine = state.digests().partitions();
     let differ = (0..=u8::MAX).zip(mine.iter().zip(theirs)).filter(|(_, (a, b))| a != b);
     let differ = differ.filter(|(p, _)| *p != 7 || !is_live(Mutant::PartitionNotCompared));
     let differing: Vec<(u8, Vec<u64>)> =
         differ.map(|(p, _)| (p, state.digests().buckets(p).to_vec())).collect();
-    (!differing.is_empty()).then_some(SyncMessage::Buckets(differing))
+    let message = (!differing.is_empty()).then_some(SyncMessage::Buckets(differing));
+    SyncOutcome::new(message, false)
 }
 
 /// Returns the record hashes of the buckets that differ, starting at partition index `turn`.
@@ -131,16 +121,13 @@ fn diff_buckets(state: &FindingReplica, theirs: &[(u8, Vec<u64>)], turn: usize) 
             let all = state.bucket(bucket_id).map(|(_, hash)| hash);
             let local: Vec<u64> = all.take(MAX_HASHES).collect();
             if compared > 0 && compared + local.len() > MAX_HASHES {
-                return SyncOutcome {
-                    truncated: true,
-                    ..SyncOutcome::from_message(Some(SyncMessage::Hashes(differing)))
-                };
+                return SyncOutcome::new(Some(SyncMessage::Hashes(differing)), true);
             }
             compared += local.len().max(1);
             differing.push((bucket_id, local));
         }
     }
-    SyncOutcome::from_message((!differing.is_empty()).then_some(SyncMessage::Hashes(differing)))
+    SyncOutcome::new((!differing.is_empty()).then_some(SyncMessage::Hashes(differing)), false)
 }
 
 /// Sends the records that the peer lacks and requests those missing here. A record that differs
@@ -193,10 +180,7 @@ fn send_records(
         records.push(record.clone());
     }
     let has_content = !records.is_empty() || !wanted.is_empty();
-    SyncOutcome {
-        truncated,
-        ..SyncOutcome::from_message(has_content.then_some(SyncMessage::Records { records, wanted }))
-    }
+    SyncOutcome::new(has_content.then_some(SyncMessage::Records { records, wanted }), truncated)
 }
 
 #[cfg(test)]

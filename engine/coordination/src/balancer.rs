@@ -19,27 +19,24 @@ pub use score::BalanceScore;
 
 use crate::control_log::{Command, ControlLog, Workload};
 use crate::failover::{MAX_FAILBACK_FILL, MAX_FILL};
-use crate::placement::{ClusterConditions, NodeHealth, Placement};
+use crate::placement::{ClusterConditions, Placement};
 use domain::Text;
 use score::ScoreSums;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display, Formatter};
 use std::time::Duration;
 
-/// Maximum number of moves per round. Each loads a checkpoint, and a round finishes before the next
-/// is planned.
+/// Maximum moves per round. Each loads a checkpoint, and rounds do not overlap.
 pub const MAX_MOVES: usize = 8;
 
-/// Minimum score gain per move: half the best possible gain with the maximum number of equal
-/// workloads.
+/// Half the best possible gain of a move with the maximum number of equal workloads.
 pub const MIN_MOVE_GAIN: f64 = 0.000_5;
 
 /// Minimum score gain per round, or none of its moves is made. Smaller gains are within the
 /// minute-to-minute noise of demand.
 pub const MIN_ROUND_GAIN: f64 = 0.005;
 
-/// Minimum time between two moves of a workload, so that its measurements reflect the current
-/// owner.
+/// Minimum time between a workload's moves, so that its measurements reflect the current owner.
 pub const MOVE_COOLDOWN: Duration = Duration::from_secs(60);
 
 /// Inter-region round-trip times, and the bound that placements should meet.
@@ -78,7 +75,6 @@ pub struct Move {
 }
 
 impl Move {
-    /// Returns the control log command that performs the move.
     pub const fn command(&self) -> Command {
         let (workload, expected_epoch) = (self.workload, self.expected_epoch);
         Command::AssignWorkload { workload, owner: Some(self.to), expected_epoch }
@@ -110,27 +106,27 @@ impl Display for BalanceRound {
     }
 }
 
-/// Plans one round. `moved` holds the time of each workload's last owner change, on the same clock
-/// as `now`.
+/// `moved` holds the time of each workload's last owner change, on the same clock as `now`.
 pub fn plan_round(
     log: &ControlLog,
-    situation: &ClusterConditions,
+    conditions: &ClusterConditions,
     latency: &RegionLatency,
     moved: &BTreeMap<u32, Duration>,
     now: Duration,
 ) -> BalanceRound {
-    let mut placement = Placement::new(log, situation);
+    let mut placement = Placement::new(log, conditions);
     let mut sums = ScoreSums::new(&placement, latency);
     let before = sums.score();
     let settled = |n: &u32| moved.get(n).is_none_or(|at| now.saturating_sub(*at) >= MOVE_COOLDOWN);
     let mut movable: BTreeSet<u32> =
         log.workloads().all().keys().copied().filter(settled).collect();
     let mut moves = Vec::new();
-    while moves.len() < MAX_MOVES {
-        let Some(best) = best_move(&placement, &sums, latency, &movable) else { break };
+    while moves.len() < MAX_MOVES
+        && let Some(best) = best_move(&placement, &sums, latency, &movable)
+    {
         movable.remove(&best.workload);
         placement.apply_move(best.workload, Some(best.from), best.to);
-        sums = sums.after(&placement, latency, &best);
+        sums.apply(&placement, latency, &best);
         moves.push(best);
     }
     let after = sums.score();
@@ -143,10 +139,10 @@ pub fn plan_round(
 /// Returns the current score without searching for moves.
 pub fn score(
     log: &ControlLog,
-    situation: &ClusterConditions,
+    conditions: &ClusterConditions,
     latency: &RegionLatency,
 ) -> BalanceScore {
-    ScoreSums::new(&Placement::new(log, situation), latency).score()
+    ScoreSums::new(&Placement::new(log, conditions), latency).score()
 }
 
 fn best_move(
@@ -158,10 +154,7 @@ fn best_move(
     let mut best: Option<Move> = None;
     for number in movable {
         let workload = placement.log.workloads().all().get(number)?;
-        let Some(from) = workload.owner.filter(|o| placement.health(*o) == NodeHealth::Healthy)
-        else {
-            continue;
-        };
+        let Some(from) = workload.owner.filter(|o| placement.is_healthy(*o)) else { continue };
         for region in candidate_regions(placement, *number, workload, from, latency) {
             for to in placement.candidates(Some(region)).filter(|to| *to != from) {
                 let demand = placement.conditions.demand(*number);

@@ -59,8 +59,7 @@ impl HybridClock {
         Self { replica, wall: last.wall, counter: last.counter }
     }
 
-    /// Returns the next stamp at wall time `now`. It is greater than every stamp issued or observed
-    /// so far.
+    /// Returns a stamp for wall time `now` that is greater than all issued or observed so far.
     pub fn tick(&mut self, now: Timestamp) -> Stamp {
         if now > self.wall {
             (self.wall, self.counter) = (now, 0);
@@ -73,8 +72,7 @@ impl HybridClock {
         Stamp { wall: self.wall, counter: self.counter, replica: self.replica }
     }
 
-    /// Advances the clock past a committed garbage collection floor and past the stamps lifted
-    /// above it.
+    /// Advances the clock past a committed garbage collection floor and the stamps lifted above it.
     pub fn advance_past(&mut self, floor: Timestamp) {
         let lifted = lifted(floor);
         if self.wall <= lifted {
@@ -82,11 +80,8 @@ impl HybridClock {
         }
     }
 
-    /// Merges a received stamp into the clock.
-    ///
-    /// # Errors
-    /// Returns [`StampTooFarAhead`] if the stamp is more than [`MAX_SKEW_SECS`] ahead of `now`. The
-    /// clock is unchanged, and the caller must discard the received data.
+    /// Merges a received stamp into the clock. If it is more than [`MAX_SKEW_SECS`] ahead of `now`,
+    /// the clock is unchanged and the caller must discard the received data.
     pub fn observe(&mut self, now: Timestamp, stamp: Stamp) -> Result<(), StampTooFarAhead> {
         let seconds = stamp.wall.since(now);
         if seconds > MAX_SKEW_SECS {

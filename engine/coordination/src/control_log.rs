@@ -49,21 +49,12 @@ use reply::ApplyResult;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Snapshot format with a recorded feature level.
-const FORMAT_WITH_LEVEL: u8 = 7;
-
-/// Snapshot format with playbook runs.
-const FORMAT_WITH_RUNS: u8 = 6;
-
-/// Snapshot format with region scopes.
-const FORMAT_WITH_SCOPES: u8 = 5;
-
-/// Snapshot format for all other states. Older releases can read it.
+// Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read: 1 lacks
+// barred names, 2 lacks exceptions, and 3 lacks users and documents.
 const FORMAT_BASE: u8 = 4;
-
-/// Older formats that are still readable. Format 1 lacks barred names, 2 lacks exceptions, and 3
-/// lacks users and documents.
-const LEGACY_FORMATS: [u8; 3] = [1, 2, 3];
+const FORMAT_WITH_SCOPES: u8 = 5;
+const FORMAT_WITH_RUNS: u8 = 6;
+const FORMAT_WITH_LEVEL: u8 = 7;
 
 /// The fields of format 1, in order.
 type LegacySnapshot =
@@ -72,7 +63,6 @@ type LegacySnapshot =
 /// A failure to encode or decode a snapshot.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The snapshot is too large, corrupt or of an unsupported version.
     #[error("a snapshot of the control log: {0}")]
     Codec(#[from] codec::Error),
 }
@@ -120,7 +110,6 @@ impl ControlLog {
         reply
     }
 
-    /// Returns the last applied log index.
     pub const fn applied(&self) -> u64 {
         self.applied
     }
@@ -170,8 +159,7 @@ impl ControlLog {
         &self.reach
     }
 
-    /// Authenticates a session or API key. Returns `None` if it is unknown or expired, or if the
-    /// user is locked.
+    /// Authenticates a session or API key, unless it is unknown or expired or its user is locked.
     pub fn authenticate(&self, id: &TokenId, now: Timestamp) -> Option<AuthenticatedCaller> {
         let caller = self.access.authenticate(id, now)?;
         let regions = match caller.kind {
@@ -213,15 +201,11 @@ impl ControlLog {
             || self.runs != Runs::default()
     }
 
-    /// Returns the number of clients with cached replies.
     pub fn client_count(&self) -> usize {
         self.clients.len()
     }
 
-    /// Encodes the state as a snapshot.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] if the state is too large, which the limits prevent.
+    /// Encodes a snapshot that older releases can read if possible. The limits ensure that it fits.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         if is_live(Mutant::SnapshotForgetsReplies) {
             let without = Self { clients: ReplyCache::default(), ..self.clone() };
@@ -246,74 +230,42 @@ impl ControlLog {
         })
     }
 
-    /// Decodes a snapshot written by [`Self::encode`], in the current or any older format.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] if the bytes are not a valid snapshot.
+    /// Decodes a snapshot in the current or any older format.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let current = |(log, reach, runs, level)| Self { reach, runs, level, ..log };
-        match codec::decode(FORMAT_WITH_LEVEL, bytes).map(current) {
-            Err(codec::Error::Version { found: FORMAT_WITH_RUNS, .. }) => {
-                let (log, reach, runs): (Self, RegionScopes, Runs) =
-                    codec::decode(FORMAT_WITH_RUNS, bytes)?;
-                Ok(Self { reach, runs, ..log })
+        Ok(match bytes.first().copied() {
+            Some(format @ 1..FORMAT_BASE) => Self::decode_legacy(format, bytes)?,
+            Some(FORMAT_BASE) => codec::decode(FORMAT_BASE, bytes)?,
+            Some(FORMAT_WITH_SCOPES) => {
+                let (log, reach) = codec::decode(FORMAT_WITH_SCOPES, bytes)?;
+                Self { reach, ..log }
             }
-            Err(codec::Error::Version { found: FORMAT_WITH_SCOPES, .. }) => {
-                let (log, reach): (Self, RegionScopes) = codec::decode(FORMAT_WITH_SCOPES, bytes)?;
-                Ok(Self { reach, ..log })
+            Some(FORMAT_WITH_RUNS) => {
+                let (log, reach, runs) = codec::decode(FORMAT_WITH_RUNS, bytes)?;
+                Self { reach, runs, ..log }
             }
-            Err(codec::Error::Version { found: FORMAT_BASE, .. }) => {
-                Ok(codec::decode(FORMAT_BASE, bytes)?)
+            _ => {
+                let (log, reach, runs, level) = codec::decode(FORMAT_WITH_LEVEL, bytes)?;
+                Self { reach, runs, level, ..log }
             }
-            Err(codec::Error::Version { found, .. }) if LEGACY_FORMATS.contains(&found) => {
-                let (legacy, barred, exceptions) = match found {
-                    1 => (
-                        codec::decode(found, bytes)?,
-                        BarredNames::default(),
-                        Exceptions::default(),
-                    ),
-                    2 => {
-                        let (legacy, barred) = codec::decode(found, bytes)?;
-                        (legacy, barred, Exceptions::default())
-                    }
-                    _ => codec::decode(found, bytes)?,
-                };
-                Ok(Self::from_legacy(legacy, barred, exceptions))
-            }
-            decoded => Ok(decoded?),
-        }
+        })
     }
 
-    fn from_legacy(legacy: LegacySnapshot, barred: BarredNames, exceptions: Exceptions) -> Self {
-        let (applied, epoch, nodes, workloads, bundles, rest) = legacy;
-        let (playbooks, settings, approvals, clients) = rest;
-        Self {
-            applied,
-            epoch,
-            nodes,
-            workloads,
-            bundles,
-            playbooks,
-            settings,
-            approvals,
-            clients,
-            barred,
-            exceptions,
-            access: AccessControl::default(),
-            audit: AuditLog::default(),
-            documents: Documents::default(),
-            reach: RegionScopes::default(),
-            runs: Runs::default(),
-            level: None,
+    fn decode_legacy(format: u8, bytes: &[u8]) -> Result<Self, Error> {
+        let mut log = Self::default();
+        let (first, rest): (LegacySnapshot, _);
+        match format {
+            1 => first = codec::decode(format, bytes)?,
+            2 => (first, log.barred) = codec::decode(format, bytes)?,
+            _ => (first, log.barred, log.exceptions) = codec::decode(format, bytes)?,
         }
+        (log.applied, log.epoch, log.nodes, log.workloads, log.bundles, rest) = first;
+        (log.playbooks, log.settings, log.approvals, log.clients) = rest;
+        Ok(log)
     }
 
     /// Returns the BLAKE3 hash of the state, which is equal on nodes that applied the same entries.
     /// It hashes the oldest format that can represent the state, so different releases agree until
     /// a newer feature is used.
-    ///
-    /// # Errors
-    /// See [`Self::encode`].
     pub fn digest(&self) -> Result<[u8; 32], Error> {
         let is_new = self.level.is_some() || self.needs_format_4();
         let legacy = (
@@ -337,16 +289,11 @@ impl ControlLog {
             Command::JoinNode { name, .. } if self.barred.nodes().contains(name) => {
                 Err(Rejection::Barred(name.clone()))
             }
-            Command::JoinNode { node, name, region, address, incarnation } => self.nodes.join(
-                *node,
-                Node {
-                    name: name.clone(),
-                    region: region.clone(),
-                    address: address.clone(),
-                    incarnation: *incarnation,
-                    admitted: false,
-                },
-            ),
+            Command::JoinNode { node, name, region, address, incarnation } => {
+                let (name, region, address) = (name.clone(), region.clone(), address.clone());
+                let incarnation = *incarnation;
+                self.nodes.join(*node, Node { name, region, address, incarnation, admitted: false })
+            }
             Command::AdmitNode { node } => self.nodes.admit(*node),
             Command::LeaveNode { node } => self.leave(*node),
             Command::DefineWorkload { .. }

@@ -38,12 +38,10 @@ impl BucketId {
         Self { partition: (id.0 >> 120) as u8, bucket: (id.0 >> 112) as u8 }
     }
 
-    /// Returns the smallest id in the bucket.
     pub const fn first(self) -> FindingId {
         FindingId((self.partition as u128) << 120 | (self.bucket as u128) << 112)
     }
 
-    /// Returns the greatest id in the bucket.
     pub const fn last(self) -> FindingId {
         FindingId(self.first().0 | ((1 << 112) - 1))
     }
@@ -93,17 +91,14 @@ impl Digests {
         self.partitions[usize::from(bucket_id.partition)] ^= hash;
     }
 
-    /// Returns the digest of each partition.
     pub const fn partitions(&self) -> &[u64; FANOUT] {
         &self.partitions
     }
 
-    /// Returns the bucket digests of a partition.
     pub fn buckets(&self, partition: u8) -> &[u64; FANOUT] {
         self.buckets[usize::from(partition)].as_deref().unwrap_or(EMPTY_BUCKETS)
     }
 
-    /// Returns the digest of the whole set.
     pub fn root(&self) -> u64 {
         self.partitions.iter().fold(0, |all, p| all ^ p)
     }

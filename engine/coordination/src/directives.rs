@@ -9,11 +9,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-/// The flag name prefix. It leaves 57 bytes for the region name; the control log rejects longer
-/// ones.
+/// It leaves 57 bytes of a flag name for the region; the control log rejects longer ones.
 const FLAG_PREFIX: &str = "region:";
 
-/// Returns whether a flag with this name holds a directive.
 pub fn is_flag(name: &str) -> bool {
     name.starts_with(FLAG_PREFIX)
 }
@@ -31,7 +29,6 @@ pub enum RegionDirective {
 }
 
 impl RegionDirective {
-    /// Returns the flag value.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Drain => "drain",
@@ -40,7 +37,6 @@ impl RegionDirective {
         }
     }
 
-    /// Parses a flag value.
     pub fn parse(value: &str) -> Option<Self> {
         [Self::Drain, Self::Failover, Self::Isolate].into_iter().find(|o| o.as_str() == value)
     }
@@ -70,13 +66,11 @@ pub fn command(region: &str, directive: Option<RegionDirective>) -> Command {
 /// Marks regions as draining or failed according to `directives`.
 pub fn apply(directives: &BTreeMap<Text, RegionDirective>, conditions: &mut ClusterConditions) {
     for (region, directive) in directives {
-        let subject = Subject::Region(region.clone());
-        match directive {
-            RegionDirective::Drain => conditions.draining.insert(subject),
-            RegionDirective::Failover | RegionDirective::Isolate => {
-                conditions.failed.insert(subject)
-            }
+        let subjects = match directive {
+            RegionDirective::Drain => &mut conditions.draining,
+            RegionDirective::Failover | RegionDirective::Isolate => &mut conditions.failed,
         };
+        subjects.insert(Subject::Region(region.clone()));
     }
 }
 

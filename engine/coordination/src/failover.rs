@@ -57,8 +57,7 @@ pub fn plan(
     // Moves free up capacity for other moves. Each round after the first puts at least one workload
     // in its final place, which bounds the number of rounds.
     for _ in 0..=2 * log.workloads().all().len() {
-        let orphans = planner.place_orphans();
-        let home = planner.fail_back();
+        let (orphans, home) = (planner.place_orphans(), planner.fail_back());
         if !orphans && !home {
             break;
         }
@@ -90,7 +89,6 @@ struct Assignment {
 struct Planner<'a> {
     placement: Placement<'a>,
     policy: FailoverPolicy,
-    /// Planned assignments by workload.
     assignments: BTreeMap<u32, Assignment>,
     /// Workloads that no node can take, with the reason why they should move.
     unplaced: BTreeMap<u32, MoveReason>,
@@ -101,8 +99,7 @@ impl Planner<'_> {
         self.assignments.get(&number).map(|assignment| assignment.owner).or(workload.owner)
     }
 
-    /// Assigns each workload without a healthy owner to the best node with room. Returns whether
-    /// any moved.
+    /// Assigns workloads without a healthy owner to nodes with room. Returns whether any moved.
     fn place_orphans(&mut self) -> bool {
         let mut moved = false;
         let health = |number, workload: &Workload| {
@@ -140,9 +137,8 @@ impl Planner<'_> {
         let pair = [&workload.home, &workload.failover];
         let (with, without): (Vec<_>, Vec<_>) =
             pair.into_iter().partition(|region| conditions.has_state(number, region));
-        let own = with.into_iter().chain(without);
         let least = |region: &Text| self.placement.least_full(Some(region), demand, MAX_FILL);
-        if let Some((node, fill)) = own.into_iter().find_map(least) {
+        if let Some((node, fill)) = with.into_iter().chain(without).find_map(least) {
             return Some((node, fill, None));
         }
         let (node, fill) =
@@ -163,7 +159,7 @@ impl Planner<'_> {
         };
         for (number, workload) in self.placement.largest_first(is_away) {
             let Some(owner) = self.owner(number, workload) else { continue };
-            if self.placement.health(owner) != NodeHealth::Healthy
+            if !self.placement.is_healthy(owner)
                 || self.placement.conditions.recovering.contains(&workload.home)
                 || !self.placement.conditions.has_state(number, &workload.home)
             {
@@ -173,43 +169,33 @@ impl Planner<'_> {
             let found = self.placement.least_full(Some(&workload.home), demand, MAX_FAILBACK_FILL);
             let Some((node, fill)) = found else { continue };
             self.placement.apply_move(number, Some(owner), node);
-            let reason = self
-                .assignments
-                .remove(&number)
-                .map_or(MoveReason::Home, |assignment| assignment.reason);
-            self.assignments
-                .insert(number, Assignment { owner: node, failover: None, reason, fill });
+            let earlier = self.assignments.remove(&number);
+            let reason = earlier.map_or(MoveReason::Home, |assignment| assignment.reason);
+            let assignment = Assignment { owner: node, failover: None, reason, fill };
+            self.assignments.insert(number, assignment);
             moved = true;
         }
         moved
     }
 
     fn finish(self) -> FailoverPlan {
-        let all = self.placement.log.workloads().all();
-        let step = |(number, assignment): (&u32, &Assignment)| {
-            let workload = all.get(number)?;
-            let name = |id: u64| Some((id, self.placement.region(id).cloned().unwrap_or_default()));
+        let Self { placement, assignments, unplaced, .. } = self;
+        let step = |(number, Assignment { owner, failover, reason, fill })| {
+            let workload = placement.log.workloads().all().get(&number)?;
+            let with_region = |id: u64| (id, placement.region(id).cloned().unwrap_or_default());
+            let lag = |region| placement.conditions.checkpoint_lag(number, region);
             Some(FailoverStep {
-                workload: *number,
-                from: workload.owner.and_then(name),
-                to: name(assignment.owner)?,
+                workload: number,
+                from: workload.owner.map(with_region),
+                to: with_region(owner),
                 expected_epoch: workload.epoch,
-                new_regions: assignment
-                    .failover
-                    .clone()
-                    .map(|failover| (workload.home.clone(), failover)),
-                reason: assignment.reason.clone(),
-                fill: assignment.fill,
-                checkpoint_lag: self
-                    .placement
-                    .region(assignment.owner)
-                    .map_or(0, |region| self.placement.conditions.checkpoint_lag(*number, region)),
+                new_regions: failover.map(|failover| (workload.home.clone(), failover)),
+                reason,
+                fill,
+                checkpoint_lag: placement.region(owner).map_or(0, lag),
             })
         };
-        FailoverPlan {
-            steps: self.assignments.iter().filter_map(step).collect(),
-            unplaced: self.unplaced,
-        }
+        FailoverPlan { steps: assignments.into_iter().filter_map(step).collect(), unplaced }
     }
 }
 

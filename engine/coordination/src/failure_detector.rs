@@ -16,15 +16,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The observed liveness of a peer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Liveness {
-    /// Heartbeats arrive as usual.
+    #[default]
     Alive,
     /// Heartbeats are late. The peer keeps its workloads but gets no new ones.
     Suspect,
-    /// The peer has been silent for too long, and has not yet been stable for long enough to
-    /// recover.
+    /// Silent for too long, and not yet stable for long enough to recover.
     Dead,
 }
 
@@ -79,9 +78,7 @@ pub struct LivenessChange {
 pub struct PeerStats {
     pub state: Liveness,
     pub phi: f64,
-    /// The mean heartbeat interval.
     pub mean: Duration,
-    /// The standard deviation of the intervals.
     pub deviation: Duration,
     /// Number of recent transitions out of the alive state.
     pub falls: u32,
@@ -97,7 +94,7 @@ pub enum Error {
 }
 
 /// One observer's failure detector for all its peers.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct FailureDetector {
     config: FailureDetectorConfig,
     peers: BTreeMap<u64, Peer>,
@@ -111,21 +108,11 @@ pub struct FailureDetector {
 }
 
 impl FailureDetector {
-    pub const fn new(config: FailureDetectorConfig) -> Self {
-        Self {
-            config,
-            peers: BTreeMap::new(),
-            last_run: None,
-            uptime: Duration::ZERO,
-            pauses: 0,
-            unknown_heartbeats: 0,
-        }
+    pub fn new(config: FailureDetectorConfig) -> Self {
+        Self { config, ..Self::default() }
     }
 
     /// Starts watching a peer, which has [`limits::GRACE_PERIOD`] until its first heartbeat is due.
-    ///
-    /// # Errors
-    /// Returns [`Error::Full`] if [`MAX_PEERS`] peers are already watched.
     pub fn watch(&mut self, now: Duration, peer: u64) -> Result<(), Error> {
         self.advance(now);
         if !self.peers.contains_key(&peer) {
@@ -153,7 +140,7 @@ impl FailureDetector {
         // A live peer stays alive and produces no change, so its phi is not needed.
         let phi = if from == Liveness::Alive { 0.0 } else { entry.phi(uptime, config) };
         entry.heartbeat(uptime, config);
-        push_change(peer, from, entry.state, phi, changes);
+        changes.extend(LivenessChange::between(peer, from, entry.state, phi));
     }
 
     /// Advances time. Call this at least every [`TICK_INTERVAL`]: the observer detects its own
@@ -166,12 +153,11 @@ impl FailureDetector {
             }
             let (from, phi) = (entry.state, entry.phi(self.uptime, &self.config));
             entry.tick(self.uptime, phi, &self.config);
-            push_change(*peer, from, entry.state, phi, changes);
+            changes.extend(LivenessChange::between(*peer, from, entry.state, phi));
         }
     }
 
-    /// Returns a peer's suspicion level: `-log10` of the probability that a heartbeat is at least
-    /// this late.
+    /// Returns `-log10` of the probability that the peer's heartbeat is at least this late.
     pub fn phi(&self, now: Duration, peer: u64) -> Option<f64> {
         self.peers.get(&peer).map(|p| p.phi(self.uptime_at(now), &self.config))
     }
@@ -188,18 +174,15 @@ impl FailureDetector {
         self.peers.keys().copied()
     }
 
-    /// Returns the statistics of all peers.
     pub fn stats(&self, now: Duration) -> BTreeMap<u64, PeerStats> {
         let uptime = self.uptime_at(now);
         self.peers.iter().map(|(id, p)| (*id, p.stats(uptime, &self.config))).collect()
     }
 
-    /// Returns the number of detected observer pauses.
     pub const fn pauses(&self) -> u64 {
         self.pauses
     }
 
-    /// Returns the number of heartbeats from unwatched peers.
     pub const fn unknown_heartbeats(&self) -> u64 {
         self.unknown_heartbeats
     }
@@ -224,15 +207,9 @@ impl FailureDetector {
     }
 }
 
-fn push_change(
-    peer: u64,
-    from: Liveness,
-    to: Liveness,
-    phi: f64,
-    changes: &mut Vec<LivenessChange>,
-) {
-    if from != to {
-        changes.push(LivenessChange { peer, from, to, phi });
+impl LivenessChange {
+    fn between(peer: u64, from: Liveness, to: Liveness, phi: f64) -> Option<Self> {
+        (from != to).then_some(Self { peer, from, to, phi })
     }
 }
 

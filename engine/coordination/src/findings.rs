@@ -78,21 +78,16 @@ struct StoredRecord {
 impl StoredRecord {
     /// Returns the quota holder of this record, and its size in typical records.
     fn charge(&self) -> (QuotaHolder, usize) {
-        (
-            self.record.holder(),
-            (self.bytes as usize).div_ceil(limits::MAX_BYTES / limits::MAX_RECORDS),
-        )
+        let typical_bytes = limits::MAX_BYTES / limits::MAX_RECORDS;
+        (self.record.holder(), (self.bytes as usize).div_ceil(typical_bytes))
     }
 }
 
 /// The outcome of merging a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MergeOutcome {
-    /// The finding was unknown.
     New,
-    /// The record changed an existing finding.
     Updated,
-    /// The record added nothing.
     Unchanged,
     /// The record was dropped because the replica is full; see [`FindingReplica::dropped`].
     Full,
@@ -101,12 +96,10 @@ pub enum MergeOutcome {
 }
 
 impl FindingReplica {
-    /// Creates an empty replica whose digests use `key`.
     pub fn new(key: DigestKey) -> Self {
         Self::with_limits(key, ReplicaLimits::default())
     }
 
-    /// Creates an empty replica with custom limits.
     pub fn with_limits(key: DigestKey, limits: ReplicaLimits) -> Self {
         let (unsent, dirty) = (BTreeSet::new(), BTreeSet::new());
         let (records, digests) = (BTreeMap::new(), Digests::default());
@@ -118,10 +111,7 @@ impl FindingReplica {
     /// Merges a locally created record and queues it for the peers. In a crowded replica, a new
     /// record whose class or sender has exhausted its quota merges into the overflow finding of its
     /// class and hour instead. Records from peers passed that check at their origin, and repeating
-    /// it would prevent convergence.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] and changes nothing if the record is invalid or does not match its id.
+    /// it would prevent convergence. An invalid record changes nothing.
     pub fn merge_local(&mut self, mut record: ReplicatedFinding) -> Result<MergeOutcome, Error> {
         let existing = self.get(record.id);
         record.validate(existing)?;
@@ -139,12 +129,8 @@ impl FindingReplica {
         Ok(outcome)
     }
 
-    /// Merges a record from a peer at wall time `now`. The record is not forwarded, because its
-    /// author pushes it to all peers.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] and changes nothing if the record is invalid or its stamps are too far
-    /// in the future.
+    /// Merges a record from a peer at wall time `now`, unless it is invalid or its stamps are too
+    /// far ahead. The record is not forwarded, because its author pushes it to all peers.
     pub fn merge_remote<'a>(
         &mut self,
         record: impl Into<Cow<'a, ReplicatedFinding>>,
@@ -154,7 +140,7 @@ impl FindingReplica {
         let record = record.into();
         // Validate first: a forged record must not advance the clock.
         record.validate(self.get(record.id))?;
-        if let Some(last) = record.triage().and_then(TriageState::last_stamp) {
+        if let Some(last) = record.last_triaged() {
             clock.observe(now, last)?;
         }
         let id = record.id;
@@ -165,11 +151,7 @@ impl FindingReplica {
         Ok(outcome)
     }
 
-    /// Merges a record loaded from disk with its sequence number, without queuing it to be sent or
-    /// persisted.
-    ///
-    /// # Errors
-    /// See [`Self::merge_local`].
+    /// Merges a record loaded from disk, without queuing it to be sent or persisted.
     pub fn restore(
         &mut self,
         record: ReplicatedFinding,
@@ -179,10 +161,7 @@ impl FindingReplica {
         self.join(record.into(), Some(sequence))
     }
 
-    /// Applies a triage update to a finding. `stamp` must be fresh from this node's clock.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] or [`Error::Invalid`] and changes nothing.
+    /// Applies a triage update or changes nothing. `stamp` must be fresh from this node's clock.
     pub fn apply_triage(
         &mut self,
         id: FindingId,
@@ -266,8 +245,7 @@ impl FindingReplica {
         self.overflowed
     }
 
-    /// Returns the number of records and updates dropped for lack of room. A record that arrives
-    /// again is counted again.
+    /// Returns the number of records and updates dropped for lack of room, including repeats.
     pub const fn dropped(&self) -> u64 {
         self.dropped
     }
@@ -282,7 +260,6 @@ impl FindingReplica {
         self.bytes
     }
 
-    /// Returns a record and its encoded size.
     pub(crate) fn get_with_size(&self, id: FindingId) -> Option<(&ReplicatedFinding, usize)> {
         self.records.get(&id).map(|stored| (&stored.record, stored.bytes as usize))
     }
@@ -302,7 +279,6 @@ impl FindingReplica {
         self.records.get(&id).map(|stored| &stored.record)
     }
 
-    /// Iterates over the records in id order.
     pub fn iter(&self) -> impl Iterator<Item = &ReplicatedFinding> {
         self.records.values().map(|stored| &stored.record)
     }
@@ -325,9 +301,8 @@ impl FindingReplica {
 
     /// Returns the ids and hashes of a bucket's records, in id order.
     pub fn bucket(&self, bucket_id: BucketId) -> impl Iterator<Item = (FindingId, u64)> {
-        self.records
-            .range(bucket_id.first()..=bucket_id.last())
-            .map(|(&id, stored)| (id, stored.hash))
+        let records = self.records.range(bucket_id.first()..=bucket_id.last());
+        records.map(|(&id, stored)| (id, stored.hash))
     }
 
     /// Dequeues locally changed records to push to peers: at most `max_records`, and at most
@@ -358,12 +333,10 @@ impl FindingReplica {
         }
     }
 
-    /// Returns the number of records waiting to be persisted.
     pub fn dirty(&self) -> usize {
         self.dirty.len()
     }
 
-    /// Returns the number of records waiting to be pushed.
     pub fn unsent(&self) -> usize {
         self.unsent.len()
     }

@@ -16,8 +16,7 @@ use std::time::Duration;
 /// Maximum number of unacknowledged batches per member.
 pub const MAX_IN_FLIGHT: usize = 4;
 
-/// Delay before retrying an unresponsive member. It is short so that repair starts as soon as a
-/// link heals.
+/// Delay before retrying an unresponsive member: short, so repair starts as soon as a link heals.
 pub const PROBE_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A member that started a sync with this node so recently is repairing both sides. A second sync
@@ -68,7 +67,6 @@ impl GossipLinks {
         &self.all
     }
 
-    /// Returns the reachable members.
     pub fn reachable(&self) -> BTreeSet<u64> {
         self.all.iter().filter(|(_, link)| link.reachable).map(|(id, _)| *id).collect()
     }
@@ -86,14 +84,12 @@ impl GossipLinks {
         allowed
     }
 
-    /// Records that a batch was delivered.
     pub fn on_delivered(&mut self, id: u64) {
         if let Some(link) = self.all.get_mut(&id) {
             link.in_flight = link.in_flight.saturating_sub(1);
         }
     }
 
-    /// Records that a batch was lost.
     pub fn on_lost(&mut self, id: u64, error: String) {
         self.on_delivered(id);
         self.on_failure(id, error);
@@ -102,7 +98,6 @@ impl GossipLinks {
         }
     }
 
-    /// Marks a member as unreachable.
     pub fn on_failure(&mut self, id: u64, error: String) {
         if let Some(link) = self.all.get_mut(&id) {
             (link.reachable, link.settled, link.error) = (false, false, Some(error));
@@ -165,7 +160,6 @@ impl GossipLinks {
         link.last_peer_sync.is_some_and(|at| now.saturating_sub(at) < PEER_SYNC_WINDOW)
     }
 
-    /// Records a completed sync round.
     fn on_synced(&mut self, id: u64, equal: bool, now: Duration) {
         if let Some(link) = self.all.get_mut(&id) {
             (link.last_sync, link.equal, link.settled) = (Some(now), equal, true);

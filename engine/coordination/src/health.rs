@@ -25,18 +25,13 @@ pub const MIN_FREE_BYTES: u64 = 2 << 30;
 /// The subject of a warning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Concern {
-    /// The node's certificate expires soon.
     Certificate,
-    /// Certificate renewal is failing.
     Renewal,
-    /// The wall clock is skewed.
     Clock,
-    /// The data disk is nearly full.
     Disk,
 }
 
 impl Concern {
-    /// Returns the interval at which a persistent warning is repeated.
     const fn repeat_interval(self) -> Duration {
         match self {
             Self::Certificate => DAY,
@@ -58,11 +53,9 @@ pub struct Vitals {
     pub free_bytes: Option<u64>,
 }
 
-/// Human-readable warnings by subject.
 pub type Warnings = BTreeMap<Concern, String>;
 
 impl Vitals {
-    /// Returns the warnings that currently apply.
     pub fn warnings(&self) -> Warnings {
         let ends = |(left, lifetime): &(Duration, Duration)| {
             *left < CERTIFICATE_WARNING_PERIOD.min(*lifetime / 3)

@@ -96,8 +96,7 @@ impl Lease {
         self.epoch
     }
 
-    /// Returns a renewal to send immediately, or `None` after release. `now` must be read before
-    /// sending.
+    /// Returns a renewal to send, or `None` after release. `now` must be read before sending.
     pub fn renew(&mut self, now: Duration) -> Option<LeaseRenewal> {
         let first = self.sent.is_empty() && self.held_from.is_none();
         if self.released || (is_live(Mutant::RenewalsEnd) && !first) {
@@ -137,8 +136,7 @@ impl Lease {
         held.map_or(Duration::ZERO, |from| (from + self.terms.length).saturating_sub(now))
     }
 
-    /// Returns whether a renewal is due. They are sent every quarter of a lease, so three may be
-    /// lost.
+    /// Renewals are due every quarter of a lease, so three may be lost.
     pub fn is_renewal_due(&self, now: Duration) -> bool {
         let last = self.sent.back().map(|(_, at)| *at).max(self.held_from);
         !self.released && last.is_none_or(|at| now.saturating_sub(at) >= self.terms.length / 4)

@@ -49,10 +49,8 @@ impl PeerTime {
     /// Returns `wall`, clamped to the allowed deviation from the median.
     pub fn bound(&self, wall: Timestamp, now: Duration) -> Timestamp {
         let median = self.median(wall, now).micros();
-        let (min, max) = (
-            median.saturating_sub(MAX_DEVIATION_MICROS),
-            median.saturating_add(MAX_DEVIATION_MICROS),
-        );
+        let min = median.saturating_sub(MAX_DEVIATION_MICROS);
+        let max = median.saturating_add(MAX_DEVIATION_MICROS);
         Timestamp::from_micros(wall.micros().clamp(min, max))
     }
 }

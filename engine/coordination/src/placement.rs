@@ -24,8 +24,7 @@ pub struct ClusterConditions {
     pub draining: BTreeSet<Subject>,
     /// Nodes with late heartbeats. They keep their workloads but get no new ones.
     pub suspect: BTreeSet<u64>,
-    /// Regions whose nodes are still returning. Failback waits, or the first node would get all the
-    /// work.
+    /// Regions whose nodes are still returning. Failback waits, or the first would get all work.
     pub recovering: BTreeSet<Text>,
     /// Capacity by node. A node without an entry gets no work.
     pub capacity: BTreeMap<u64, u64>,
@@ -91,15 +90,18 @@ impl<'a> Placement<'a> {
         self.healths.get(&node).cloned().unwrap_or(NodeHealth::Gone)
     }
 
+    pub(crate) fn is_healthy(&self, node: u64) -> bool {
+        self.healths.get(&node) == Some(&NodeHealth::Healthy)
+    }
+
     /// Returns the nodes that may receive work, optionally limited to one region.
-    pub(crate) fn candidates(&self, region: Option<&Text>) -> impl Iterator<Item = u64> + '_ {
-        let region = region.cloned();
-        let here = move |r: &Text| region.as_ref().is_none_or(|region| r == region);
+    pub(crate) fn candidates(&self, region: Option<&Text>) -> impl Iterator<Item = u64> {
         let nodes = self.log.nodes().members().iter();
-        let eligible = nodes.filter(move |(_, n)| n.admitted && here(&n.region)).map(|(id, _)| *id);
-        eligible
+        nodes
+            .filter(move |(_, n)| n.admitted && region.is_none_or(|r| *r == n.region))
+            .map(|(id, _)| *id)
             .filter(|id| self.capacity(*id) > 0 && !self.conditions.suspect.contains(id))
-            .filter(|id| self.health(*id) == NodeHealth::Healthy)
+            .filter(|id| self.is_healthy(*id))
     }
 
     pub(crate) fn capacity(&self, node: u64) -> u64 {
@@ -110,8 +112,7 @@ impl<'a> Placement<'a> {
         self.loads.get(&node).copied().unwrap_or_default()
     }
 
-    /// Returns the node's utilization in percent with `more` added. It rounds up, so 100 is still
-    /// within capacity.
+    /// Returns the utilization in percent with `more` added, rounded up: 100 is within capacity.
     pub(crate) fn fill_with(&self, node: u64, more: u64) -> u64 {
         let (load, capacity) = (u128::from(self.load(node)), u128::from(self.capacity(node)));
         let percent = (load + u128::from(more)) * 100;
@@ -143,8 +144,7 @@ impl<'a> Placement<'a> {
         self.log.nodes().members().get(&node).map(|n| &n.region)
     }
 
-    /// Returns the matching workloads by descending demand, so that large ones are placed while
-    /// there is room.
+    /// Returns the matching workloads by descending demand, so large ones are placed first.
     pub(crate) fn largest_first(
         &self,
         fits: impl Fn(u32, &Workload) -> bool,

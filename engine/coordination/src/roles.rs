@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// A class of objects that a role may modify. The lowercased variant name is the public permission
-/// name.
+/// A class of objects that a role may modify. Its lowercased name is the public permission name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Resource {
@@ -47,9 +46,7 @@ impl fmt::Display for Permission {
         match self {
             Self::Read => f.write_str("*:read"),
             Self::Own => f.write_str("me:write"),
-            Self::Write(resource) => {
-                write!(f, "{}:write", format!("{resource:?}").to_lowercase())
-            }
+            Self::Write(resource) => f.write_str(&format!("{resource:?}:write").to_lowercase()),
         }
     }
 }
@@ -126,12 +123,10 @@ impl Role {
         Self::ALL.iter().find(|(role, ..)| *role == self).map_or("", |(_, name, _)| name)
     }
 
-    /// Returns the resources that the role may modify.
     pub fn writes(self) -> &'static [Resource] {
         Self::ALL.iter().find(|(role, ..)| *role == self).map_or(&[], |(.., writes)| writes)
     }
 
-    /// Returns whether the role grants `permission`.
     pub fn allows(self, permission: Permission) -> bool {
         match permission {
             Permission::Read | Permission::Own => self != Self::Shipper,

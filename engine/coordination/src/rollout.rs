@@ -27,12 +27,10 @@ const AUTO_FLAG_PREFIX: &str = "bundle.auto.";
 /// The prefix of the evidence of an automatic step.
 const AUTO_EVIDENCE_PREFIX: &str = "{\"auto\":true";
 
-/// Returns the name of the flag that enables automatic promotion of a bundle.
 pub fn auto_flag(version: u64) -> Text {
     Text::from(format!("{AUTO_FLAG_PREFIX}{version}"))
 }
 
-/// Returns whether `name` is an automatic promotion flag.
 pub fn is_auto_flag(name: &str) -> bool {
     name.starts_with(AUTO_FLAG_PREFIX)
 }
@@ -40,8 +38,7 @@ pub fn is_auto_flag(name: &str) -> bool {
 /// The name prefix of the flags that control online learning and record its status.
 pub const LEARNING_FLAG_PREFIX: &str = "learning.";
 
-/// The rollout state machine. A new leader starts with an empty one, which restarts the observation
-/// periods.
+/// The rollout state machine. A new leader's is empty, which restarts the observation periods.
 #[derive(Clone, Debug)]
 pub struct RolloutController {
     config: RolloutConfig,
@@ -72,8 +69,7 @@ impl RolloutController {
             commands.extend(rollback.or_else(|| trial.promote()));
             commands.extend(trial.clear_auto_flag());
         }
-        // Promote at most one bundle per step, so that the result is seen before the next
-        // promotion.
+        // Promote at most one bundle per step, so that its result is seen before the next.
         let mut promoted = false;
         commands.retain(|c| match c {
             Command::CanaryBundle { .. } | Command::ActivateBundle { .. } => {
@@ -152,8 +148,13 @@ impl Trial<'_> {
                 if rows < SHADOW_ROWS && self.age < SHADOW_TIME {
                     return None;
                 }
-                let others = self.log.bundles().all().values();
-                if others.into_iter().any(|b| matches!(b.stage, BundleStage::Canary(_))) {
+                if self
+                    .log
+                    .bundles()
+                    .all()
+                    .values()
+                    .any(|b| matches!(b.stage, BundleStage::Canary(_)))
+                {
                     return None;
                 }
                 let region = self.canary_region()?;
@@ -176,8 +177,7 @@ impl Trial<'_> {
         }
     }
 
-    /// Returns the smallest region whose nodes are all ready, once a majority of all nodes is
-    /// ready.
+    /// Returns the smallest fully ready region, once a majority of all nodes is ready.
     fn canary_region(&self) -> Option<Text> {
         let present = self.log.nodes().members();
         let ready = |id: &u64| self.bundle.ready.contains_key(id);

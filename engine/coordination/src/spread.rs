@@ -27,18 +27,16 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
     let nodes = log.nodes();
     let is_open = |r: &&Text| nodes.members().values().any(|n| n.admitted && n.region == **r);
     let open: Vec<&Text> = nodes.regions().iter().filter(is_open).collect();
-    if open.is_empty() {
-        return Vec::new();
-    }
-    if is_settled(log, &open) {
+    if open.is_empty() || is_settled(log, &open) {
         return Vec::new();
     }
     let current = log.workloads().all();
     let mut homes: BTreeMap<u32, &Text> = current.iter().map(|(n, w)| (*n, &w.home)).collect();
     let missing = (0..WORKLOADS)
         .filter(|n| !current.contains_key(n) && free_shards(log, *n).next().is_some());
-    for number in missing.collect::<Vec<_>>() {
-        homes.insert(number, least_loaded(&homes, &open));
+    for number in missing {
+        let least_loaded = open.iter().copied().min_by_key(|region| count(&homes, region));
+        homes.extend(least_loaded.map(|region| (number, region)));
     }
     for region in &open {
         if !homes.values().any(|home| home == region) {
@@ -57,8 +55,7 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
     homes.iter().filter_map(command).collect()
 }
 
-/// Returns whether the layout holds. This is the fast path: it usually does, and the leader checks
-/// it constantly.
+/// The fast path: the layout usually holds, and the leader checks it constantly.
 fn is_settled(log: &ControlLog, open: &[&Text]) -> bool {
     let all = log.workloads().all();
     let is_home = |region: &&Text| all.values().any(|workload| workload.home == **region);
@@ -77,17 +74,6 @@ fn count(homes: &BTreeMap<u32, &Text>, region: &Text) -> usize {
     homes.values().filter(|home| **home == region).count()
 }
 
-/// Returns the open region that is home to the fewest workloads.
-fn least_loaded<'a>(homes: &BTreeMap<u32, &Text>, open: &[&'a Text]) -> &'a Text {
-    let mut least = open[0];
-    for region in open {
-        if count(homes, region) < count(homes, least) {
-            least = region;
-        }
-    }
-    least
-}
-
 /// Gives a newly opened region its share, taking each workload from the region with the most.
 fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open: usize) {
     for _ in 0..homes.len() / open {
@@ -100,8 +86,7 @@ fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open:
 /// Picks another open region, or `home` if there is none.
 fn pick_failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text {
     let others: Vec<&Text> = open.iter().copied().filter(|r| *r != home).collect();
-    // Use the workload number: its rank within the home region would shift whenever another
-    // workload moves.
+    // Use the workload number: its rank in the home region shifts whenever another one moves.
     let at = (number / open.len() as u32) as usize % others.len().max(1);
     others.get(at).copied().unwrap_or(home)
 }
@@ -111,13 +96,12 @@ fn pick_failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text
 fn rehome(number: u32, current: &Workload, home: &Text, open: &[&Text]) -> Option<Command> {
     let moved = current.home != *home;
     let alone = current.failover == *home && open.len() > 1;
+    if !moved && !alone {
+        return None;
+    }
     // The old home has the state, so it makes the best failover region.
     let stays = moved && open.contains(&&current.home);
-    let failover = match (moved || alone, stays) {
-        (false, _) => return None,
-        (true, true) => &current.home,
-        (true, false) => pick_failover(number, home, open),
-    };
+    let failover = if stays { &current.home } else { pick_failover(number, home, open) };
     Some(Command::RehomeWorkload {
         workload: number,
         home: home.clone(),

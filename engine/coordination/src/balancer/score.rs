@@ -1,7 +1,7 @@
 //! The balance score, and its incremental update for a single move.
 
 use super::{Move, RegionLatency};
-use crate::placement::{NodeHealth, Placement};
+use crate::placement::Placement;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
@@ -18,7 +18,6 @@ pub struct BalanceScore {
 }
 
 impl BalanceScore {
-    /// Returns the product of the three fractions.
     pub fn value(&self) -> f64 {
         self.served * self.quick * self.even
     }
@@ -49,24 +48,19 @@ impl ScoreSums {
         for (number, workload) in placement.log.workloads().all() {
             let load = u128::from(placement.conditions.demand(*number));
             demand += load;
-            let Some(owner) = workload.owner.filter(|o| is_healthy(placement, *o)) else {
-                continue;
-            };
+            let Some(owner) = workload.owner.filter(|o| placement.is_healthy(*o)) else { continue };
             served += load;
-            let near =
-                placement.region(owner).is_some_and(|r| latency.is_within_bound(&workload.home, r));
-            quick += if near { load } else { 0 };
+            quick += if is_near(placement, latency, &workload.home, owner) { load } else { 0 };
         }
         let (demand, served, quick) = (demand as f64, served as f64, quick as f64);
-        let nodes: Vec<u64> = placement.log.nodes().members().keys().copied().collect();
-        let nodes: Vec<u64> = nodes.into_iter().filter(|n| is_healthy(placement, *n)).collect();
+        let nodes = placement.log.nodes().members().keys().copied();
+        let nodes: Vec<u64> = nodes.filter(|n| placement.is_healthy(*n)).collect();
         let capacity: u128 = nodes.iter().map(|n| u128::from(placement.capacity(*n))).sum();
         // If no capacity is known, all load counts as misplaced.
         let fill = if capacity > 0 { served / capacity as f64 } else { 0.0 };
         let fair: BTreeMap<_, _> =
             nodes.into_iter().map(|n| (n, fill * placement.capacity(n) as f64)).collect();
-        let imbalance = fair.iter().map(|(n, fair)| (placement.load(*n) as f64 - fair).abs()).sum();
-        Self { demand, served, quick, fair, imbalance }
+        Self { demand, served, quick, imbalance: imbalance(placement, &fair), fair }
     }
 
     pub(super) fn score(&self) -> BalanceScore {
@@ -78,13 +72,7 @@ impl ScoreSums {
         }
     }
 
-    /// Returns the score gain of a move.
-    pub(super) fn gain(
-        &self,
-        placement: &Placement<'_>,
-        latency: &RegionLatency,
-        step: &Move,
-    ) -> f64 {
+    pub(super) fn gain(&self, placement: &Placement, latency: &RegionLatency, step: &Move) -> f64 {
         let demand = placement.conditions.demand(step.workload) as f64;
         let imbalance = |node: u64, more: f64| {
             let fair = self.fair.get(&node).copied().unwrap_or_default();
@@ -101,30 +89,28 @@ impl ScoreSums {
     }
 
     /// Updates the sums for a move that `placement` already reflects.
-    pub(super) fn after(
-        self,
-        placement: &Placement<'_>,
-        latency: &RegionLatency,
-        step: &Move,
-    ) -> Self {
-        let quick = self.quick + quick_demand_delta(placement, latency, step);
-        let imbalance =
-            self.fair.iter().map(|(n, fair)| (placement.load(*n) as f64 - fair).abs()).sum();
-        Self { quick, imbalance, ..self }
+    pub(super) fn apply(&mut self, placement: &Placement, latency: &RegionLatency, step: &Move) {
+        self.quick += quick_demand_delta(placement, latency, step);
+        self.imbalance = imbalance(placement, &self.fair);
     }
 }
 
-fn is_healthy(placement: &Placement<'_>, node: u64) -> bool {
-    placement.health(node) == NodeHealth::Healthy
+fn imbalance(placement: &Placement<'_>, fair: &BTreeMap<u64, f64>) -> f64 {
+    fair.iter().map(|(n, fair)| (placement.load(*n) as f64 - fair).abs()).sum()
+}
+
+fn is_near(
+    placement: &Placement<'_>,
+    latency: &RegionLatency,
+    home: &domain::Text,
+    node: u64,
+) -> bool {
+    placement.region(node).is_some_and(|region| latency.is_within_bound(home, region))
 }
 
 /// Returns the change in the demand within the latency bound that a move causes.
 fn quick_demand_delta(placement: &Placement<'_>, latency: &RegionLatency, step: &Move) -> f64 {
     let Some(workload) = placement.log.workloads().all().get(&step.workload) else { return 0.0 };
-    let quick = |node| {
-        let near =
-            placement.region(node).is_some_and(|r| latency.is_within_bound(&workload.home, r));
-        f64::from(u8::from(near))
-    };
+    let quick = |node| f64::from(u8::from(is_near(placement, latency, &workload.home, node)));
     (quick(step.to) - quick(step.from)) * placement.conditions.demand(step.workload) as f64
 }

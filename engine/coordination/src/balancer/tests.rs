@@ -1,6 +1,7 @@
 use super::*;
 use crate::agreement::Subject;
 use crate::failover::{FailoverPolicy, plan};
+use crate::placement::NodeHealth;
 use crate::test_bench::Bench;
 use proptest::prelude::*;
 

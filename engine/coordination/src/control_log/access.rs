@@ -73,7 +73,6 @@ pub struct User {
     pub locked: bool,
     /// The password hash with its parameters, if a password is set.
     pub password: Option<Text>,
-    /// The creation time.
     pub since: Timestamp,
 }
 
@@ -127,7 +126,6 @@ impl AccessControl {
         Some(AuthenticatedCaller { name, role, kind: Some(token.kind), regions })
     }
 
-    /// Creates a user, or updates their role and lock.
     pub(super) fn put_user(
         &mut self,
         name: &Text,
@@ -137,10 +135,9 @@ impl AccessControl {
     ) -> ApplyResult {
         check_name(ObjectKind::Person, name)?;
         if let Some(user) = self.people.get_mut(name) {
-            let before = (user.role, user.locked);
+            let changed = (user.role, user.locked) != (role, locked);
             (user.role, user.locked) = (role, locked);
-            let same = before == (role, locked);
-            return Ok(if same { CommandReply::Unchanged } else { CommandReply::Done });
+            return Ok(CommandReply::done_if(changed));
         }
         check_capacity(ObjectKind::Person, self.people.len(), MAX_USERS)?;
         self.people.insert(name.clone(), User { role, locked, password: None, since: now });
@@ -181,16 +178,13 @@ impl AccessControl {
             return Err(Rejection::Exists(ObjectKind::Pass, id.to_string().into()));
         }
         let is_live = |existing: &&AccessToken| token.since < existing.until;
-        let count = |kind| {
-            self.passes.values().filter(is_live).filter(|existing| existing.kind == kind).count()
+        let check = |kind, limit| {
+            let live = self.passes.values().filter(is_live);
+            check_capacity(ObjectKind::Pass, live.filter(|token| token.kind == kind).count(), limit)
         };
         match token.kind {
-            TokenKind::Link => {
-                check_capacity(ObjectKind::Pass, count(TokenKind::Link), MAX_SIGN_IN_LINKS)?
-            }
-            TokenKind::Key => {
-                check_capacity(ObjectKind::Pass, count(TokenKind::Key), MAX_API_KEYS)?
-            }
+            TokenKind::Link => check(TokenKind::Link, MAX_SIGN_IN_LINKS)?,
+            TokenKind::Key => check(TokenKind::Key, MAX_API_KEYS)?,
             TokenKind::Session if self.people.get(&token.name).is_none_or(|user| user.locked) => {
                 return Err(unknown(ObjectKind::Person, &token.name));
             }
@@ -243,9 +237,7 @@ impl AccessControl {
         Ok(CommandReply::Done)
     }
 
-    /// Revokes a link, session or API key.
     pub(super) fn revoke(&mut self, id: TokenId) -> ApplyResult {
-        let existed = self.passes.remove(&id).is_some();
-        Ok(if existed { CommandReply::Done } else { CommandReply::Unchanged })
+        Ok(CommandReply::done_if(self.passes.remove(&id).is_some()))
     }
 }

@@ -27,11 +27,8 @@ impl std::fmt::Display for ApprovalId {
 /// The state of an approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ApprovalState {
-    /// Still waiting for approvers.
-    Open {
-        /// Number of approvals still needed.
-        missing: u8,
-    },
+    /// Still waiting for `missing` approvers.
+    Open { missing: u8 },
     /// The quorum approved before the deadline.
     Granted,
     /// A user rejected the request.
@@ -43,7 +40,6 @@ pub enum ApprovalState {
 /// A request for approval and its progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approval {
-    /// A description of the action to approve.
     pub subject: Text,
     pub requester: Text,
     /// Number of approvers required.

@@ -71,11 +71,8 @@ impl AuditLog {
 
     pub(super) fn append(&mut self, entry: &AuditEntry) -> ApplyResult {
         check_name(ObjectKind::Person, &entry.actor)?;
-        check_size(
-            ObjectKind::Entry,
-            entry.action.len() + entry.detail.len(),
-            MAX_AUDIT_ENTRY_BYTES,
-        )?;
+        let size = entry.action.len() + entry.detail.len();
+        check_size(ObjectKind::Entry, size, MAX_AUDIT_ENTRY_BYTES)?;
         if entry.action.is_empty() {
             return Err(Rejection::Empty(ObjectKind::Entry));
         }

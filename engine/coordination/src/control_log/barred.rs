@@ -35,8 +35,7 @@ impl BarredNames {
     }
 
     pub(super) fn unbar(&mut self, name: &Text, operator: bool) -> ApplyResult {
-        let existed = self.names_mut(operator).1.remove(name);
-        Ok(if existed { CommandReply::Done } else { CommandReply::Unchanged })
+        Ok(CommandReply::done_if(self.names_mut(operator).1.remove(name)))
     }
 
     const fn names_mut(&mut self, operator: bool) -> (ObjectKind, &mut BTreeSet<Text>) {

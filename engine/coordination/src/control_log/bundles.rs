@@ -32,7 +32,6 @@ pub enum BundleStage {
 /// The rollout record of a model bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BundleRecord {
-    /// The content hash.
     pub hash: Hash,
     pub stage: BundleStage,
     /// The nodes that have loaded the bundle, with their self-test results.
@@ -43,10 +42,13 @@ pub struct BundleRecord {
 }
 
 impl BundleRecord {
-    /// Returns the log index of the last stage change. Earlier measurements do not apply to the
-    /// current stage.
+    /// Returns the log index of the last stage change, before which no measurement applies.
     pub fn since(&self) -> u64 {
         self.steps.last().map_or(0, |(index, ..)| *index)
+    }
+
+    fn wrong_stage(&self, version: u64) -> Rejection {
+        Rejection::Stage { version, stage: self.stage.clone() }
     }
 
     fn enter_stage(&mut self, index: u64, stage: BundleStage, evidence: &Text) {
@@ -90,20 +92,14 @@ impl Bundles {
         self.epoch
     }
 
-    /// Returns the version that a region uses: its canary if it has one, otherwise the active
-    /// version.
+    /// Returns the region's canary version, or else the active one.
     pub fn used_in(&self, region: &str) -> Option<u64> {
-        let is_canary_here =
-            |b: &BundleRecord| matches!(&b.stage, BundleStage::Canary(r) if r == region);
-        self.all.iter().find(|(_, b)| is_canary_here(b)).map(|(v, _)| *v).or(self.active)
+        self.canary_in(region).or(self.active)
     }
 
-    /// Returns the region's canary version.
-    pub(super) fn canary_in(&self, region: &Text) -> Option<u64> {
-        self.all
-            .iter()
-            .find(|(_, b)| b.stage == BundleStage::Canary(region.clone()))
-            .map(|(v, _)| *v)
+    pub(super) fn canary_in(&self, region: &str) -> Option<u64> {
+        let is_here = |b: &BundleRecord| matches!(&b.stage, BundleStage::Canary(r) if r == region);
+        self.all.iter().find(|(_, b)| is_here(b)).map(|(v, _)| *v)
     }
 
     fn get(&mut self, version: u64) -> Result<&mut BundleRecord, Rejection> {
@@ -133,7 +129,7 @@ impl Bundles {
                 bundle.enter_stage(index, BundleStage::Shadow, evidence);
                 Ok(CommandReply::Done)
             }
-            _ => Err(Rejection::Stage { version, stage: bundle.stage.clone() }),
+            _ => Err(bundle.wrong_stage(version)),
         }
     }
 
@@ -148,14 +144,10 @@ impl Bundles {
         nodes.get(node)?;
         let bundle = self.get(version)?;
         if matches!(bundle.stage, BundleStage::Registered | BundleStage::RolledBack) {
-            return Err(Rejection::Stage { version, stage: bundle.stage.clone() });
+            return Err(bundle.wrong_stage(version));
         }
         let before = bundle.ready.insert(node, evidence.clone());
-        Ok(if before.as_ref() == Some(evidence) {
-            CommandReply::Unchanged
-        } else {
-            CommandReply::Done
-        })
+        Ok(CommandReply::done_if(before.as_ref() != Some(evidence)))
     }
 
     pub(super) fn canary(
@@ -172,11 +164,11 @@ impl Bundles {
         let busy = self.all.iter().find(|(v, b)| **v != version && is_canary(b)).map(|(v, _)| *v);
         let bundle = self.get(version)?;
         match &bundle.stage {
-            BundleStage::Canary(in_region) if in_region == region => {
+            BundleStage::Canary(current) if current == region => {
                 return Ok(CommandReply::Unchanged);
             }
             BundleStage::Shadow => {}
-            stage => return Err(Rejection::Stage { version, stage: stage.clone() }),
+            _ => return Err(bundle.wrong_stage(version)),
         }
         if let Some(other) = busy {
             return Err(Rejection::CanaryBusy(other));
@@ -201,9 +193,10 @@ impl Bundles {
         check_epoch(expected, self.epoch)?;
         let bundle = self.get(version)?;
         if !matches!(bundle.stage, BundleStage::Canary(_)) {
-            return Err(Rejection::Stage { version, stage: bundle.stage.clone() });
+            return Err(bundle.wrong_stage(version));
         }
         bundle.enter_stage(index, BundleStage::Active, evidence);
+        // This text is replicated state, so every release must write the same words.
         let evidence = Text::from(format!("bundle {version} took its place"));
         if let Some(before) = self.active.replace(version) {
             self.get(before)?.enter_stage(index, BundleStage::Former, &evidence);
@@ -233,6 +226,7 @@ impl Bundles {
                 Ok(CommandReply::Done)
             }
             BundleStage::Active => {
+                // Replicated state, like the text in `activate`.
                 let back = Text::from(format!("bundle {version} was taken back"));
                 // Without a previous bundle, nodes fall back to their locally trained models.
                 self.active = self.former.pop();
@@ -242,9 +236,7 @@ impl Bundles {
                 self.get(version)?.enter_stage(index, BundleStage::RolledBack, evidence);
                 Ok(self.next_epoch(epoch))
             }
-            BundleStage::Registered | BundleStage::Former => {
-                Err(Rejection::Stage { version, stage: bundle.stage.clone() })
-            }
+            BundleStage::Registered | BundleStage::Former => Err(bundle.wrong_stage(version)),
         }
     }
 
@@ -260,13 +252,12 @@ impl Bundles {
         let is_retirable = self.is_retirable(version);
         let bundle = self.get(version)?;
         if !is_retirable {
-            return Err(Rejection::Stage { version, stage: bundle.stage.clone() });
+            return Err(bundle.wrong_stage(version));
         }
         self.all.remove(&version);
         Ok(CommandReply::Done)
     }
 
-    /// Clears the readiness of a departed node.
     pub(super) fn node_left(&mut self, node: u64) {
         for bundle in self.all.values_mut() {
             bundle.ready.remove(&node);

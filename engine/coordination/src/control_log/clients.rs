@@ -56,13 +56,12 @@ impl ReplyCache {
         sequence: u64,
         reply: CommandReply,
     ) {
-        if !self.all.contains_key(&client) && self.all.len() >= MAX_CLIENTS {
-            let idlest =
-                self.all.iter().min_by_key(|(c, session)| (session.last, **c)).map(|(c, _)| *c);
-            if let Some(idlest) = idlest {
-                self.all.remove(&idlest);
-                self.forgotten = self.forgotten.max(Some(idlest.opened));
-            }
+        if !self.all.contains_key(&client)
+            && self.all.len() >= MAX_CLIENTS
+            && let Some((&idlest, _)) = self.all.iter().min_by_key(|(c, s)| (s.last, **c))
+        {
+            self.all.remove(&idlest);
+            self.forgotten = self.forgotten.max(Some(idlest.opened));
         }
         let session = self.all.entry(client).or_default();
         session.last = index;

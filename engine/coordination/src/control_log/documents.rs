@@ -15,7 +15,6 @@ use std::collections::BTreeMap;
 pub struct Document {
     /// The log index of the last change.
     pub version: u64,
-    /// The content hash.
     pub hash: Hash,
     /// The author of the last change.
     pub by: Text,

@@ -36,24 +36,16 @@ impl fmt::Display for FeatureLevel {
 /// A capability that every member must support before any member uses it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
-    /// Everything in the first release.
     Base,
-    /// Cluster-wide exceptions.
     Exceptions,
-    /// Users, API keys and the audit log.
     Access,
-    /// Cluster-wide rules, indicators and notification channels.
     Documents,
-    /// Playbook runs.
     Runs,
-    /// The recorded feature level.
     Negotiation,
-    /// The role `shipper`.
     ShipperRole,
 }
 
 impl Feature {
-    /// Returns the level that introduced the feature.
     pub const fn level(self) -> FeatureLevel {
         FeatureLevel(match self {
             Self::Base => 1,
@@ -116,9 +108,7 @@ impl Command {
             | Self::RaiseFloor { .. } => Feature::Base,
             Self::AddException(_) | Self::RemoveException(_) => Feature::Exceptions,
             Self::PutPerson { role, .. } | Self::PutPersonIn { role, .. } => role_feature(*role),
-            Self::AddPass { pass: token, .. } | Self::AddPassIn { pass: token, .. } => {
-                token_feature(token)
-            }
+            Self::AddPass { pass, .. } | Self::AddPassIn { pass, .. } => token_feature(pass),
             Self::RemovePerson(_)
             | Self::SetPassword { .. }
             | Self::EndPass(_)

@@ -17,8 +17,7 @@ pub const MAX_REGIONS: usize = 64;
 /// Maximum number of members in all regions. The transport holds one connection per pair.
 pub const MAX_NODES: usize = 256;
 
-/// Number of departed node ids retained to prevent reuse. Any lower id that is not a member also
-/// counts as departed.
+/// Departed ids retained to prevent reuse. Any lower non-member id also counts as departed.
 pub const MAX_DEPARTED_NODES: usize = 4_096;
 
 /// Maximum number of barred node names, and separately of operator names. It allows one per day for
@@ -31,8 +30,7 @@ pub const MAX_WORKLOADS: usize = 1_024;
 /// Shards are numbered from 0. With a million entities, each holds about 250.
 pub const MAX_SHARDS: u32 = 4_096;
 
-/// Maximum number of bundles in any stage: one per day for a month. At the limit, one must be
-/// retired first.
+/// Bundles in any stage: one per day for a month. At the limit, one must be retired first.
 pub const MAX_BUNDLES: usize = 32;
 
 /// Maximum number of successive rollbacks.

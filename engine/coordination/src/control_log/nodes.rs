@@ -17,8 +17,7 @@ pub struct Node {
     pub region: Text,
     /// The listen address.
     pub address: Text,
-    /// Increases each time the node opens its state. Messages from earlier incarnations are
-    /// rejected.
+    /// Increases each time the node opens its state. Messages from earlier ones are rejected.
     pub incarnation: u64,
     /// Whether the node may own workloads.
     pub admitted: bool,
@@ -39,12 +38,10 @@ impl Nodes {
         &self.regions
     }
 
-    /// Returns the current members by id.
     pub const fn members(&self) -> &BTreeMap<u64, Node> {
         &self.present
     }
 
-    /// Returns whether the id belongs to a departed node.
     pub fn has_left(&self, node: u64) -> bool {
         let below = self.left_below.is_some_and(|b| node <= b);
         self.left.contains(&node) || (below && !self.present.contains_key(&node))
@@ -55,11 +52,7 @@ impl Nodes {
     }
 
     pub(super) fn check_region(&self, region: &Text) -> Result<(), Rejection> {
-        if self.regions.contains(region) {
-            Ok(())
-        } else {
-            Err(unknown(ObjectKind::Region, region))
-        }
+        self.regions.get(region).map(drop).ok_or_else(|| unknown(ObjectKind::Region, region))
     }
 
     pub(super) fn add_region(&mut self, region: &Text) -> ApplyResult {
@@ -94,36 +87,29 @@ impl Nodes {
         if self.present.iter().any(same_name) {
             return Err(Rejection::Exists(ObjectKind::Node, node.name));
         }
-        match self.present.get_mut(&id) {
-            Some(existing) if existing.name != node.name || existing.region != node.region => {
-                Err(Rejection::Exists(ObjectKind::Node, id.to_string().into()))
-            }
-            Some(existing) if existing.incarnation < node.incarnation => {
-                *existing = Node { admitted: existing.admitted, ..node };
-                Ok(CommandReply::Done)
-            }
-            Some(existing)
-                if *existing == (Node { admitted: existing.admitted, ..node.clone() }) =>
-            {
-                Ok(CommandReply::Unchanged)
-            }
-            Some(existing) => Err(Rejection::StaleIncarnation {
-                given: node.incarnation,
-                known: existing.incarnation,
-            }),
-            None => {
-                check_capacity(ObjectKind::Node, self.present.len(), MAX_NODES)?;
-                self.present.insert(id, node);
-                Ok(CommandReply::Done)
-            }
+        let Some(existing) = self.present.get_mut(&id) else {
+            check_capacity(ObjectKind::Node, self.present.len(), MAX_NODES)?;
+            self.present.insert(id, node);
+            return Ok(CommandReply::Done);
+        };
+        if existing.name != node.name || existing.region != node.region {
+            return Err(Rejection::Exists(ObjectKind::Node, id.to_string().into()));
         }
+        let (given, known) = (node.incarnation, existing.incarnation);
+        let node = Node { admitted: existing.admitted, ..node };
+        if *existing == node {
+            return Ok(CommandReply::Unchanged);
+        }
+        if given <= known {
+            return Err(Rejection::StaleIncarnation { given, known });
+        }
+        *existing = node;
+        Ok(CommandReply::Done)
     }
 
     pub(super) fn admit(&mut self, node: u64) -> ApplyResult {
-        let existing =
-            self.present.get_mut(&node).ok_or_else(|| unknown(ObjectKind::Node, node))?;
-        let was_admitted = std::mem::replace(&mut existing.admitted, true);
-        Ok(if was_admitted { CommandReply::Unchanged } else { CommandReply::Done })
+        let node = self.present.get_mut(&node).ok_or_else(|| unknown(ObjectKind::Node, node))?;
+        Ok(CommandReply::done_if(!std::mem::replace(&mut node.admitted, true)))
     }
 
     /// The caller must have checked that the node owns no workloads.

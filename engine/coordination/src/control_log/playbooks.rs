@@ -37,10 +37,8 @@ impl Playbooks {
         match playbook.versions.get(&version) {
             Some(existing) if *existing == hash => return Ok(CommandReply::Unchanged),
             Some(_) => {
-                return Err(Rejection::Exists(
-                    ObjectKind::PlaybookVersion,
-                    truncate_name(format!("{version} of {name}")),
-                ));
+                let name = truncate_name(format!("{version} of {name}"));
+                return Err(Rejection::Exists(ObjectKind::PlaybookVersion, name));
             }
             None => {}
         }
@@ -60,14 +58,11 @@ impl Playbooks {
         if !playbook.versions.contains_key(&version) {
             return Err(unknown(ObjectKind::PlaybookVersion, format!("{version} of {name}")));
         }
-        let before = playbook.active.replace(version);
-        Ok(if before == Some(version) { CommandReply::Unchanged } else { CommandReply::Done })
+        Ok(CommandReply::done_if(playbook.active.replace(version) != Some(version)))
     }
 
     pub(super) fn withdraw(&mut self, name: &Text) -> ApplyResult {
-        match self.0.remove(name) {
-            Some(_) => Ok(CommandReply::Done),
-            None => Err(unknown(ObjectKind::Playbook, name)),
-        }
+        self.0.remove(name).ok_or_else(|| unknown(ObjectKind::Playbook, name))?;
+        Ok(CommandReply::Done)
     }
 }

@@ -24,6 +24,10 @@ pub enum CommandReply {
 }
 
 impl CommandReply {
+    pub(super) const fn done_if(changed: bool) -> Self {
+        if changed { Self::Done } else { Self::Unchanged }
+    }
+
     pub const fn rejection(&self) -> Option<&Rejection> {
         if let Self::Refused(r) = self { Some(r) } else { None }
     }
@@ -97,13 +101,11 @@ pub enum Rejection {
     /// A text's length in bytes, or a number, exceeds its limit.
     #[error("{0}: {1} is over the limit of {2}")]
     TooLarge(ObjectKind, u64, u64),
-    /// The collection is at its limit.
     #[error("the limit of {1} is reached: {what}", what = describe_full(*.0, *.1))]
     Full(ObjectKind, u64),
     /// A concurrent change won. Reread the state and retry.
     #[error("stale epoch: expected {expected}, the current one is {current}")]
     StaleEpoch { expected: u64, current: u64 },
-    /// The request comes from an earlier incarnation of the node.
     #[error("incarnation {given} of the node is not newer than {known}")]
     StaleIncarnation { given: u64, known: u64 },
     /// The id belongs to a departed node. A returning node needs a new id.
@@ -117,25 +119,21 @@ pub enum Rejection {
     OutsideRegions(u64),
     #[error("shard {shard} belongs to workload {workload}")]
     ShardTaken { shard: u32, workload: u32 },
-    /// The bundle's current stage does not allow this transition.
     #[error("this step is not possible while bundle {version} is {stage:?}")]
     Stage { version: u64, stage: BundleStage },
-    /// Another bundle is already in the canary stage.
     #[error("bundle {0} is in its canary region already")]
     CanaryBusy(u64),
     #[error("no node of region {region} is ready with bundle {version}")]
     NotReady { version: u64, region: Text },
     #[error("version {given} is not greater than {newest}")]
     OldVersion { given: u64, newest: u64 },
-    /// The approval is already closed.
     #[error("the approval is {0:?}")]
     Decided(ApprovalState),
     #[error("the requester cannot approve it")]
     OwnRequest,
     #[error("it expires before it starts")]
     AlreadyExpired,
-    /// The cached reply has been evicted. The request may have been applied earlier, but this
-    /// attempt was not.
+    /// The cached reply is evicted. An earlier attempt may have been applied, but not this one.
     #[error("request {sequence} is too old: its outcome is no longer known")]
     Forgotten { sequence: u64 },
     /// The client is unknown and no newer than an evicted client.
@@ -149,16 +147,13 @@ pub enum Rejection {
     Placed { home: Text, failover: Text },
     #[error("{0} is barred; `watchfire cluster unbar {0}` restores its access")]
     Barred(Text),
-    /// The object is reserved for the cluster's own use.
     #[error("{0} {1} is set by the cluster itself")]
     Own(ObjectKind, Text),
     /// A concurrent change won. Reread the state and retry.
     #[error("{0} {1} was changed in between")]
     Overtaken(ObjectKind, Text),
-    /// The exception is invalid.
     #[error(transparent)]
     Exception(domain::exception::Error),
-    /// The sign-in link is used or expired.
     #[error("the link was used before, or its time is over; ask for a new one")]
     LinkUsed,
     /// Some members lack a feature that the command needs, so it was never proposed. Older nodes
@@ -184,10 +179,8 @@ fn describe_full(kind: ObjectKind, limit: u64) -> String {
     .to_owned()
 }
 
-/// The result of applying one command.
 pub(super) type ApplyResult = Result<CommandReply, Rejection>;
 
-/// Rejects an empty or oversized name.
 pub(super) fn check_name(kind: ObjectKind, name: &str) -> Result<(), Rejection> {
     if name.is_empty() {
         return Err(Rejection::Empty(kind));
@@ -195,25 +188,15 @@ pub(super) fn check_name(kind: ObjectKind, name: &str) -> Result<(), Rejection> 
     check_size(kind, name.len(), super::limits::MAX_NAME_BYTES)
 }
 
-/// Rejects a size above `limit`.
-pub(super) const fn check_size(
-    kind: ObjectKind,
-    found: usize,
-    limit: usize,
-) -> Result<(), Rejection> {
+pub(super) fn check_size(kind: ObjectKind, found: usize, limit: usize) -> Result<(), Rejection> {
     if found > limit { Err(Rejection::TooLarge(kind, found as u64, limit as u64)) } else { Ok(()) }
 }
 
 /// Rejects an insertion into a collection that is already at `limit`.
-pub(super) const fn check_capacity(
-    kind: ObjectKind,
-    len: usize,
-    limit: usize,
-) -> Result<(), Rejection> {
+pub(super) fn check_capacity(kind: ObjectKind, len: usize, limit: usize) -> Result<(), Rejection> {
     if len >= limit { Err(Rejection::Full(kind, limit as u64)) } else { Ok(()) }
 }
 
-/// Builds the rejection for a missing object.
 pub(super) fn unknown(kind: ObjectKind, name: impl ToString) -> Rejection {
     Rejection::Unknown(kind, truncate_name(name))
 }
@@ -221,9 +204,5 @@ pub(super) fn unknown(kind: ObjectKind, name: impl ToString) -> Rejection {
 /// Truncates a name to the name limit, because rejections are cached in the replicated state.
 pub(super) fn truncate_name(name: impl ToString) -> Text {
     let name = name.to_string();
-    let mut end = name.len().min(super::limits::MAX_NAME_BYTES);
-    while !name.is_char_boundary(end) {
-        end -= 1;
-    }
-    Text::from(&name[..end])
+    Text::from(&name[..name.floor_char_boundary(super::limits::MAX_NAME_BYTES)])
 }

@@ -10,8 +10,7 @@ use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 
-/// The kill switch flag, which stops all responses while set. Roles that may approve responses may
-/// set it.
+/// The kill switch, which stops all responses. Roles that may approve responses may set it.
 pub const RESPONSES_STOPPED_FLAG: &str = "responses-stopped";
 
 /// The stored state of a playbook run.
@@ -52,11 +51,7 @@ impl Runs {
     ) -> ApplyResult {
         check_name(ObjectKind::Run, id)?;
         check_size(ObjectKind::Run, run.state.len(), MAX_RUN_BYTES)?;
-        check_size(
-            ObjectKind::Run,
-            outcome.map_or(0, |(outcome, _)| outcome.len()),
-            MAX_OUTCOME_BYTES,
-        )?;
+        check_size(ObjectKind::Run, outcome.map_or(0, |(text, _)| text.len()), MAX_OUTCOME_BYTES)?;
         if self.runs.get(id).map(|current| current.version) != expected {
             return Err(Rejection::Overtaken(ObjectKind::Run, truncate_name(id)));
         }

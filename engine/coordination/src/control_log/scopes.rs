@@ -22,8 +22,7 @@ impl RegionScopes {
         self.people.get(name).cloned().unwrap_or_default()
     }
 
-    /// Returns the scope of an API key, or of the user that a sign-in link would create. Empty
-    /// means unrestricted.
+    /// Returns the scope of an API key, or of a sign-in link's new user. Empty means unrestricted.
     pub fn for_token(&self, id: &TokenId) -> BTreeSet<Text> {
         self.passes.get(id).cloned().unwrap_or_default()
     }
@@ -41,7 +40,6 @@ impl RegionScopes {
         changed
     }
 
-    /// Sets the scope of an API key or sign-in link.
     pub(super) fn set_token(&mut self, id: TokenId, regions: &BTreeSet<Text>) {
         self.passes.insert(id, regions.clone());
     }

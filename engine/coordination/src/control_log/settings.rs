@@ -35,7 +35,6 @@ impl GcFloor {
         })
     }
 
-    /// Formats the floor as a flag value.
     fn to_flag_value(&self) -> Text {
         let away: Vec<String> = self.away.iter().map(u64::to_string).collect();
         format!("{} {}", self.at.micros(), away.join(",")).into()
@@ -54,7 +53,6 @@ impl ClusterSettings {
         &self.flags
     }
 
-    /// Returns a key as wrapped for `node`.
     pub fn wrapped(&self, key: &str, node: u64) -> Option<&[u8]> {
         self.keys.get(key)?.get(&node).map(Vec::as_slice)
     }
@@ -84,23 +82,14 @@ impl ClusterSettings {
 
     fn put_flag(&mut self, name: &Text, value: Option<&Text>) -> ApplyResult {
         let Some(value) = value else {
-            let previous = self.flags.remove(name);
-            return Ok(if previous.is_some() {
-                CommandReply::Done
-            } else {
-                CommandReply::Unchanged
-            });
+            return Ok(CommandReply::done_if(self.flags.remove(name).is_some()));
         };
         check_size(ObjectKind::Flag, value.len(), MAX_FLAG_BYTES)?;
         if !self.flags.contains_key(name) {
             check_capacity(ObjectKind::Flag, self.flags.len(), MAX_FLAGS)?;
         }
         let before = self.flags.insert(name.clone(), value.clone());
-        Ok(if before.as_ref() == Some(value) {
-            CommandReply::Unchanged
-        } else {
-            CommandReply::Done
-        })
+        Ok(CommandReply::done_if(before.as_ref() != Some(value)))
     }
 
     pub(super) fn wrap_key(
@@ -120,21 +109,14 @@ impl ClusterSettings {
             check_capacity(ObjectKind::Key, self.keys.len(), MAX_KEYS)?;
         }
         let before = self.keys.entry(key.clone()).or_default().insert(node, wrapped.to_vec());
-        Ok(if before.as_deref() == Some(wrapped) {
-            CommandReply::Unchanged
-        } else {
-            CommandReply::Done
-        })
+        Ok(CommandReply::done_if(before.as_deref() != Some(wrapped)))
     }
 
     pub(super) fn drop_key(&mut self, key: &Text) -> ApplyResult {
-        match self.keys.remove(key) {
-            Some(_) => Ok(CommandReply::Done),
-            None => Err(unknown(ObjectKind::Key, key)),
-        }
+        self.keys.remove(key).ok_or_else(|| unknown(ObjectKind::Key, key))?;
+        Ok(CommandReply::Done)
     }
 
-    /// Drops the keys wrapped for a departed node.
     pub(super) fn node_left(&mut self, node: u64) {
         for wrapped in self.keys.values_mut() {
             wrapped.remove(&node);

@@ -36,7 +36,6 @@ impl Workloads {
         &self.all
     }
 
-    /// Returns the workload that contains `shard`.
     pub fn for_shard(&self, shard: u32) -> Option<&Workload> {
         self.all.get(self.shards.get(&shard)?)
     }
@@ -52,6 +51,10 @@ impl Workloads {
         self.all.iter().find(|(_, w)| here(w)).map(|(n, _)| *n)
     }
 
+    fn get_mut(&mut self, number: u32) -> Result<&mut Workload, Rejection> {
+        self.all.get_mut(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))
+    }
+
     pub(super) fn define(&mut self, number: u32, new: Workload, nodes: &Nodes) -> ApplyResult {
         nodes.check_region(&new.home)?;
         nodes.check_region(&new.failover)?;
@@ -59,11 +62,8 @@ impl Workloads {
             return Err(Rejection::Empty(ObjectKind::Shard));
         }
         if let Some(&shard) = new.shards.last().filter(|s| **s >= MAX_SHARDS) {
-            return Err(Rejection::TooLarge(
-                ObjectKind::Shard,
-                shard.into(),
-                u64::from(MAX_SHARDS) - 1,
-            ));
+            let limit = u64::from(MAX_SHARDS) - 1;
+            return Err(Rejection::TooLarge(ObjectKind::Shard, shard.into(), limit));
         }
         if let Some(current) = self.all.get(&number) {
             let same = current.shards == new.shards
@@ -91,13 +91,10 @@ impl Workloads {
     ) -> ApplyResult {
         nodes.check_region(home)?;
         nodes.check_region(failover)?;
-        let current =
-            self.all.get_mut(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
-        if current.home == *home && current.failover == *failover {
-            return Ok(CommandReply::Unchanged);
-        }
+        let current = self.get_mut(number)?;
+        let changed = current.home != *home || current.failover != *failover;
         (current.home, current.failover) = (home.clone(), failover.clone());
-        Ok(CommandReply::Done)
+        Ok(CommandReply::done_if(changed))
     }
 
     /// Rejects a command that is based on a stale placement.
@@ -126,8 +123,7 @@ impl Workloads {
         nodes: &Nodes,
         epoch: &mut u64,
     ) -> ApplyResult {
-        let current =
-            self.all.get_mut(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
+        let current = self.get_mut(number)?;
         check_epoch(expected, current.epoch)?;
         if let Some(id) = owner {
             let node = nodes.get(id)?;
@@ -146,7 +142,7 @@ impl Workloads {
     }
 
     pub(super) fn remove(&mut self, number: u32, expected: u64) -> ApplyResult {
-        let current = self.all.get(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
+        let current = self.get_mut(number)?;
         check_epoch(expected, current.epoch)?;
         if let Some(owner) = current.owner {
             let (number, owner) = (number.to_string().into(), owner.to_string().into());
@@ -158,7 +154,6 @@ impl Workloads {
     }
 }
 
-/// Rejects a command that is based on a stale epoch.
 pub(super) const fn check_epoch(expected: u64, current: u64) -> Result<(), Rejection> {
     if expected == current { Ok(()) } else { Err(Rejection::StaleEpoch { expected, current }) }
 }

@@ -53,16 +53,10 @@ pub struct FailoverStep {
 }
 
 impl FailoverStep {
-    /// Returns the control log commands, in order.
     pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
-        let workload = self.workload;
-        let place = self.new_regions.clone().map(|(home, failover)| Command::PlaceWorkload {
-            workload,
-            home,
-            failover,
-        });
-        let expected_epoch = self.expected_epoch;
-        let owner = Some(self.to.0);
+        let Self { workload, expected_epoch, .. } = *self;
+        let place = |(home, failover)| Command::PlaceWorkload { workload, home, failover };
+        let (place, owner) = (self.new_regions.clone().map(place), Some(self.to.0));
         place.into_iter().chain([Command::AssignWorkload { workload, owner, expected_epoch }])
     }
 }
@@ -102,7 +96,6 @@ impl FailoverPlan {
         self.steps.is_empty()
     }
 
-    /// Returns the control log commands, in order.
     pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
         self.steps.iter().flat_map(FailoverStep::commands)
     }

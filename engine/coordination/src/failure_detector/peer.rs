@@ -7,7 +7,7 @@ use super::{
 };
 use std::time::Duration;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Peer {
     pub(super) state: Liveness,
     window: Window,
@@ -26,16 +26,8 @@ pub(super) struct Peer {
 
 impl Peer {
     pub(super) fn new(uptime: Duration) -> Self {
-        Self {
-            state: Liveness::Alive,
-            window: Window::default(),
-            silent_from: uptime + GRACE_PERIOD,
-            beating: false,
-            streak: 0,
-            last_counted: uptime,
-            falls: 0,
-            recovered_at: uptime,
-        }
+        let silent_from = uptime + GRACE_PERIOD;
+        Self { silent_from, last_counted: uptime, recovered_at: uptime, ..Self::default() }
     }
 
     pub(super) fn phi(&self, uptime: Duration, config: &FailureDetectorConfig) -> f64 {
@@ -105,7 +97,6 @@ impl Peer {
         }
     }
 
-    /// Returns the number of consecutive heartbeats needed to recover.
     fn recovery_beats(&self) -> u32 {
         let base =
             if self.state == Liveness::Dead { DEAD_RECOVERY_BEATS } else { SUSPECT_RECOVERY_BEATS };

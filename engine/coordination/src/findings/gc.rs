@@ -126,7 +126,6 @@ impl FindingReplica {
         self.gc.stats
     }
 
-    /// Returns the replica's position at wall time `now`.
     pub const fn mark(&self, now: Timestamp) -> SyncMark {
         SyncMark { sequence: self.gc.sequence, floor: self.gc.floor, at: now }
     }
@@ -172,8 +171,7 @@ impl FindingReplica {
         Some(GcFloor { at, away })
     }
 
-    /// Applies a committed floor on node `me`. Returns `false` if the replica is already at or past
-    /// it.
+    /// Applies a committed floor on node `me`. Returns `false` if it is not new.
     pub fn advance_floor(&mut self, floor: &GcFloor, me: u64, members: &BTreeSet<u64>) -> bool {
         if self.floor() >= Some(floor.at) {
             return false;
@@ -216,7 +214,6 @@ impl FindingReplica {
         Some(*stored)
     }
 
-    /// Removes a closed record and leaves a tombstone.
     fn collect(&mut self, id: FindingId) {
         let Some(stored) = self.remove_record(id) else { return };
         self.unsent.remove(&id);
@@ -241,8 +238,7 @@ impl FindingReplica {
         self.dirty.insert(id);
     }
 
-    /// Closes an incoming record if it has a tombstone and no newer status. Also returns whether it
-    /// did.
+    /// Closes an incoming record that has a tombstone and no newer status. Returns whether it did.
     pub(super) fn close_again<'a>(
         &self,
         record: Cow<'a, ReplicatedFinding>,
@@ -318,11 +314,8 @@ impl FindingReplica {
 /// that are not below the floor cannot produce one that is, because the winning status comes from
 /// one of them.
 pub(super) fn is_below_floor(record: &ReplicatedFinding, at: Timestamp) -> bool {
-    (record.status() == TriageStatus::Closed || is_live(Mutant::OpenRemovedToo))
-        && record
-            .triage()
-            .and_then(super::TriageState::last_stamp)
-            .is_some_and(|last| last.wall <= at)
+    let is_closed = record.status() == TriageStatus::Closed || is_live(Mutant::OpenRemovedToo);
+    is_closed && record.last_triaged().is_some_and(|last| last.wall <= at)
 }
 
 #[cfg(test)]

@@ -24,6 +24,5 @@ pub const MAX_ASSIGNEE_BYTES: usize = 256;
 /// interrupts replication, and closed records outlive the retention by at most one step.
 pub const FLOOR_STEPS: u32 = 16;
 
-/// Maximum tombstones per node. A million take 64 MB. At a thousand per day, they last three years
-/// beyond the retention.
+/// A million tombstones take 64 MB. At 1,000 per day, they last three years beyond the retention.
 pub const MAX_TOMBSTONES: usize = 1 << 20;

@@ -17,7 +17,6 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// The version of the record encoding.
 const FORMAT: u8 = 1;
 
 /// Maximum number of (source, segment) counters per finding. A log has one segment for each of the
@@ -28,19 +27,14 @@ pub const MAX_COUNTS: usize = 256;
 /// The reason why a record or an update was rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The id does not match the record's entity, class and hour.
     #[error("record {id} is of another threat than its id says")]
     IdMismatch { id: FindingId },
-    /// A field has a value that no correct node writes.
     #[error("record {id}: {reason}")]
     Invalid { id: FindingId, reason: &'static str },
-    /// The finding is not in this replica.
     #[error("no threat {id} is known here")]
     Unknown { id: FindingId },
-    /// A triage stamp is too far in the future.
     #[error(transparent)]
     Ahead(#[from] StampTooFarAhead),
-    /// Encoding or decoding failed.
     #[error(transparent)]
     Codec(#[from] codec::Error),
 }
@@ -66,8 +60,7 @@ pub struct ReplicatedFinding {
     pub id: FindingId,
     pub entity: Entity,
     pub class: FindingClass,
-    /// The lexicographically greatest ATT&CK technique reported. Any order works if all nodes use
-    /// the same one.
+    /// The lexicographically greatest ATT&CK technique reported, so that all nodes pick the same.
     pub technique: Option<Text>,
     /// The highest severity of any verdict.
     pub severity: Severity,
@@ -111,9 +104,7 @@ impl ReplicatedFinding {
     pub fn from_finding(finding: &Finding, count: SourceCount) -> Self {
         let all = |indicators: &Indicators| {
             let mut sample = TextSample::default();
-            indicators.counts.keys().for_each(|text| {
-                sample.add(&truncate(text));
-            });
+            indicators.counts.keys().for_each(|text| _ = sample.add(&truncate(text)));
             sample
         };
         let voted = finding.voters.iter().filter(|v| *v.1 > 0);
@@ -160,18 +151,14 @@ impl ReplicatedFinding {
         }
     }
 
-    /// Returns the total number of verdicts from all logs.
     pub fn verdicts(&self) -> u64 {
         self.counts.iter().fold(0, |sum, c| sum.saturating_add(c.verdicts))
     }
 
     /// Returns the quota holder, which is based on the record's first source.
     pub(super) fn holder(&self) -> QuotaHolder {
-        QuotaHolder::new(
-            self.counts.first().map_or(0, |count| count.source),
-            self.class,
-            self.severity,
-        )
+        let source = self.counts.first().map_or(0, |count| count.source);
+        QuotaHolder::new(source, self.class, self.severity)
     }
 
     /// Returns the counters, sorted by source and segment.
@@ -181,6 +168,11 @@ impl ReplicatedFinding {
 
     pub fn triage(&self) -> Option<&TriageState> {
         self.triage.as_deref()
+    }
+
+    /// Returns the stamp of the last triage update.
+    pub fn last_triaged(&self) -> Option<Stamp> {
+        self.triage()?.last_stamp()
     }
 
     pub fn status(&self) -> TriageStatus {
@@ -203,7 +195,6 @@ impl ReplicatedFinding {
         *triage != TriageState::default() && self.triage.get_or_insert_default().join(triage)
     }
 
-    /// Closes the finding with the given stamp.
     pub(super) fn close(&mut self, stamp: Stamp) {
         self.triage.get_or_insert_default().status.set(TriageStatus::Closed, stamp);
     }
@@ -215,7 +206,6 @@ impl ReplicatedFinding {
         }
     }
 
-    /// Returns the fields from which the id is derived.
     fn id_inputs(&self) -> (&Entity, FindingClass, i64) {
         (&self.entity, self.class, self.first_seen.hour())
     }
@@ -255,10 +245,7 @@ impl ReplicatedFinding {
         Err(Error::Invalid { id, reason })
     }
 
-    /// Merges another record of the same finding and returns whether anything changed.
-    ///
-    /// # Errors
-    /// Returns [`Error::IdMismatch`] and changes nothing if the ids differ.
+    /// Merges another record with the same id and returns whether anything changed.
     pub fn join(&mut self, other: &Self) -> Result<bool, Error> {
         if self.id != other.id {
             return Err(Error::IdMismatch { id: other.id });
@@ -291,8 +278,7 @@ impl ReplicatedFinding {
         Ok(changed)
     }
 
-    /// Merges a log's counter if it is further ahead than the current one, and returns whether it
-    /// did.
+    /// Merges a log's counter if it is ahead of the current one, and returns whether it was.
     pub fn merge_count(&mut self, count: SourceCount) -> bool {
         match self.counts.binary_search_by(|c| log_key(c).cmp(&log_key(&count))) {
             Ok(at) => {
@@ -315,9 +301,6 @@ impl ReplicatedFinding {
     }
 
     /// Returns the canonical encoding, which is equal for equal records.
-    ///
-    /// # Errors
-    /// Returns [`Error::Codec`] if encoding fails.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         // Most records are smaller. Growing the buffer incrementally would dominate the cost.
         let mut bytes = Vec::with_capacity(256);
@@ -326,9 +309,6 @@ impl ReplicatedFinding {
     }
 
     /// Decodes and validates a record.
-    ///
-    /// # Errors
-    /// Returns an [`Error`] if the bytes are corrupt or the record is invalid.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let record: Self = codec::decode(FORMAT, bytes)?;
         record.validate(None)?;
@@ -340,7 +320,6 @@ fn is_too_long(assignee: &Option<Text>) -> bool {
     assignee.as_ref().is_some_and(|name| name.len() > MAX_ASSIGNEE_BYTES)
 }
 
-/// Returns the key of the log that a counter belongs to.
 const fn log_key(count: &SourceCount) -> (u64, u64) {
     (count.source, count.segment)
 }

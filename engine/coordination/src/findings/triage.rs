@@ -39,7 +39,6 @@ impl<V: Clone + PartialEq> LwwRegister<V> {
         self.0.as_ref().map(|r| &r.val)
     }
 
-    /// Returns the stamp of the last write.
     pub fn stamp(&self) -> Option<Stamp> {
         self.0.as_ref().map(|r| r.marker)
     }
@@ -120,14 +119,7 @@ impl TriageState {
 
     /// Returns the latest stamp of any register.
     pub fn last_stamp(&self) -> Option<Stamp> {
-        [
-            self.status.stamp(),
-            self.assignee.stamp(),
-            self.classification.stamp(),
-            self.severity.stamp(),
-        ]
-        .into_iter()
-        .flatten()
-        .max()
+        let Self { status, assignee, classification, severity } = self;
+        status.stamp().max(assignee.stamp()).max(classification.stamp()).max(severity.stamp())
     }
 }

@@ -10,8 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::time::Duration;
 
-/// Maximum messages per round: twice the four that the protocol needs. Only a faulty peer needs
-/// more.
+/// Maximum messages per round: twice the four that a correct peer needs.
 pub const MAX_STEPS: usize = 8;
 
 /// Maximum rounds per session. Repairing an entire replica takes about 250.
@@ -33,7 +32,6 @@ pub struct SyncReply {
 }
 
 impl SyncReply {
-    /// Builds a reply from the local outcome and wall time.
     pub fn new(outcome: SyncOutcome, now: Timestamp) -> Self {
         let SyncOutcome { messages, repaired, truncated, lacks, .. } = outcome;
         Self { messages, repaired: repaired as u64, cut: truncated, lacks, now }
@@ -75,7 +73,6 @@ impl SyncSession {
         self.peer
     }
 
-    /// Starts a round at wall time `now`.
     pub fn start_round(&mut self, state: &FindingReplica, now: Timestamp) {
         let queue = [anti_entropy::initiate(state)].into();
         self.rounds += 1;

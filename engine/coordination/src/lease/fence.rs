@@ -13,13 +13,7 @@ pub const MAX_FENCED: usize = 2 * MAX_WORKLOADS;
 pub enum FenceError {
     /// A later owner exists.
     #[error("stale epoch {given} of workload {workload}: the current one is {known}")]
-    Stale {
-        workload: u32,
-        /// The effect's epoch.
-        given: u64,
-        /// The greatest epoch seen.
-        known: u64,
-    },
+    Stale { workload: u32, given: u64, known: u64 },
     /// The workload is unknown and cannot be tracked. The fence fails closed.
     #[error("workload {0} is not known, and {MAX_FENCED} others are")]
     Full(u32),
@@ -33,10 +27,7 @@ pub struct Fence {
 }
 
 impl Fence {
-    /// Admits or rejects an effect. Once an epoch is admitted, all earlier ones are rejected.
-    ///
-    /// # Errors
-    /// Returns a [`FenceError`] and counts the rejection.
+    /// Admits an effect, or rejects and counts it if a later epoch has been admitted.
     pub fn admit(&mut self, workload: u32, epoch: u64) -> Result<(), FenceError> {
         let result = self.check(workload, epoch);
         match result {
@@ -61,12 +52,10 @@ impl Fence {
         }
     }
 
-    /// Returns the greatest epoch seen for each workload.
     pub const fn epochs(&self) -> &BTreeMap<u32, u64> {
         &self.epochs
     }
 
-    /// Returns the number of rejected effects.
     pub const fn rejected(&self) -> u64 {
         self.rejected
     }

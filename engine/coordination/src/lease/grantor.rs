@@ -11,7 +11,6 @@ use std::time::Duration;
 /// The grantor's decision on a renewal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RenewalDecision {
-    /// The lease is extended.
     Acknowledged,
     /// The sender does not own the workload under this epoch, or has released the lease.
     NotTheOwner,

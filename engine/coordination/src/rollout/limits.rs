@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-/// Minimum paired rows for any conclusion. With fewer, three standard errors span nearly the whole
-/// range.
+/// Minimum paired rows for a conclusion. With fewer, three standard errors span almost all values.
 pub const MIN_ROWS: u64 = 30;
 
 /// Minimum production batches for a conclusion about latency.
