@@ -9,8 +9,6 @@ mod error;
 mod heartbeats;
 pub mod limits;
 mod members;
-#[cfg(any(test, feature = "sim"))]
-mod memory;
 mod network;
 mod node;
 mod participation;
@@ -22,8 +20,6 @@ mod types;
 mod wire;
 
 pub use error::Error;
-#[cfg(any(test, feature = "sim"))]
-pub use memory::MemoryNet;
 pub use network::RaftHandler;
 pub use node::{Consensus, ConsensusConfig, RaftRole, RaftStatus};
 pub use participation::{MissingVoters, Participation};

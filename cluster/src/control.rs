@@ -18,7 +18,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// The version of the message encoding.
 const VERSION: u8 = 3;
 
 /// Delay before retrying when no node knows a leader.
@@ -31,25 +30,13 @@ pub(crate) const UNDECODABLE: &str = "not a message";
 /// [`ControlResponse::Elsewhere`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ControlRequest {
-    /// Returns the node's status.
-    Status {
-        /// Whether to include the control log's digest, which reads the entire state.
-        digest: bool,
-    },
-    /// Reserves an id for a new node. Leader only.
-    Id {
-        /// The address on which the node will listen.
-        address: String,
-    },
-    /// Admits a listening node that has an id, or readmits it after a restart. Leader only.
-    Arrive {
-        id: u64,
-        address: String,
-        /// Increases each time the node opens its state.
-        incarnation: u64,
-        /// Whether the node should become a voter.
-        votes: bool,
-    },
+    /// Returns the node's status. The control log's `digest` reads the entire state.
+    Status { digest: bool },
+    /// Reserves an id for a new node that will listen on `address`. Leader only.
+    Id { address: String },
+    /// Admits a listening node that has an id, or readmits it after a restart. With `votes`, it
+    /// becomes a voter. Leader only.
+    Arrive { id: u64, address: String, incarnation: u64, votes: bool },
     /// Proposes a command. Followers forward it to the leader.
     Propose(Box<CommandRequest>),
     /// Makes the named member a voter. Leader only.
@@ -60,20 +47,12 @@ pub enum ControlRequest {
     Remove(String),
     /// Triggers a snapshot of the control log.
     Snapshot,
-    /// Returns the control log's flags.
-    Flags {
-        /// Whether the leader must confirm the read with a quorum. Otherwise the node returns its
-        /// local, possibly stale state.
-        linearizable: bool,
-    },
+    /// Returns the control log's flags: the local, possibly stale ones unless `linearizable`.
+    Flags { linearizable: bool },
     /// Lists findings from the node's replica.
     Threats(Box<FindingQuery>),
     /// Applies a triage update to a finding, on any node.
-    Handle {
-        id: FindingId,
-        #[serde(rename = "said")]
-        update: Box<TriageUpdate>,
-    },
+    Handle { id: FindingId, update: Box<TriageUpdate> },
     /// Delivers a heartbeat.
     Beat(Box<Heartbeat>),
     /// Renews leases. Leader only.
@@ -84,12 +63,8 @@ pub enum ControlRequest {
     Regions,
     /// Like [`Self::Regions`], but leader only.
     LeaderRegions,
-    /// Plans the moves that a region directive would cause, without applying them. Leader only.
-    WouldMove {
-        region: String,
-        /// `None` previews clearing the directive.
-        order: Option<RegionDirective>,
-    },
+    /// Plans the moves that setting or clearing a region's directive would cause. Leader only.
+    WouldMove { region: String, order: Option<RegionDirective> },
     /// A call in the format of older releases; see [`crate::rpc`].
     Models(Vec<u8>),
     /// Lists the barred names. Leader only.
@@ -104,32 +79,18 @@ pub enum ControlRequest {
     Exceptions,
     /// Lists the users and tokens. Leader only.
     Access,
-    /// Reads the audit log. Leader only.
-    Audit {
-        /// The number of entries to skip.
-        after: u64,
-    },
-    /// Lists the findings that one log contributed to, from the node's replica.
-    FoundIn {
-        /// The cluster-wide source id ([`coordination::findings::SourceCount::source`]).
-        source: u64,
-        /// The offset at which the relevant events start.
-        start: u64,
-        query: Box<FindingQuery>,
-    },
+    /// Reads the audit log, skipping the first `after` entries. Leader only.
+    Audit { after: u64 },
+    /// Lists the findings in the node's replica that a log contributed to from offset `start`.
+    /// `source` is a [`coordination::findings::SourceCount::source`].
+    FoundIn { source: u64, start: u64, query: Box<FindingQuery> },
     /// Lists the region scopes of users and tokens. Leader only.
     Reach,
     /// The node's release and feature level. See [`capabilities`].
     Capabilities,
-    /// As [`Self::Handle`], unless the finding's triage has changed.
+    /// As [`Self::Handle`], unless the finding's triage has changed since the caller read `seen`.
     /// Only nodes send it; any node passes it on to the leader.
-    HandleIf {
-        /// The finding as the caller read it.
-        seen: Box<ReplicatedFinding>,
-        /// The change.
-        #[serde(rename = "said")]
-        update: Box<TriageUpdate>,
-    },
+    HandleIf { seen: Box<ReplicatedFinding>, update: Box<TriageUpdate> },
     /// Calls a service of the node; see [`crate::rpc`].
     Call { service: String, body: Vec<u8> },
 }
@@ -142,7 +103,6 @@ pub enum ControlResponse {
     Flags(u64, BTreeMap<String, String>),
     /// A newly reserved node id.
     Id(u64),
-    /// The control log's reply to a proposal.
     Reply(CommandReply),
     /// The request was performed or scheduled.
     Done,
@@ -160,7 +120,6 @@ pub enum ControlResponse {
     /// The leader's applied index, and its decision on each renewal.
     Renewed(u64, Vec<(LeaseRenewal, lease::RenewalDecision)>),
     Regions(Box<PlacementStatus>),
-    /// The planned moves.
     Moves(Box<MovePreview>),
     /// The opaque response to [`ControlRequest::Models`].
     Models(Vec<u8>),
@@ -175,7 +134,6 @@ pub enum ControlResponse {
     Access(Box<AccessControl>),
     /// The hash that precedes the first entry, and the entries with their numbers and hashes.
     Audit(audit::ChainHash, Vec<(u64, audit::AuditEntry, audit::ChainHash)>),
-    /// The region scopes of users and tokens.
     Reach(Box<RegionScopes>),
     Capabilities(Capabilities),
     /// The result of a [`ControlRequest::Call`].
@@ -184,13 +142,18 @@ pub enum ControlResponse {
     Conflict,
 }
 
-/// A node's release and feature level. Every later release must decode this, so its fields never
-/// change.
+impl ControlResponse {
+    /// Returns whether the node could not decode the request, and so has not acted on it.
+    pub(crate) fn is_undecodable(&self) -> bool {
+        matches!(self, Self::Refused(reason) if reason.starts_with(UNDECODABLE))
+    }
+}
+
+/// A node's release and feature level. All later releases decode it, so its fields never change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Capabilities {
     /// The program version, or `None` for releases that do not advertise it.
     pub release: Option<String>,
-    /// The feature level that it supports.
     pub level: FeatureLevel,
 }
 
@@ -240,27 +203,22 @@ pub struct MemberView {
 pub struct ConnectionCounts {
     /// Connections that completed the handshake.
     pub greeted: u64,
-    /// Connections that failed the handshake, were evicted, exceeded the limit or were not
-    /// authorized.
+    /// Connections that failed the handshake or authorization, or were dropped at a limit.
     pub refused: u64,
 }
 
 /// The error of a control RPC.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No node could be reached.
     #[error("no node answers: {0}")]
     Unreachable(String),
     /// The reachable nodes rejected the caller for this reason.
     #[error("{0}")]
     Refused(String),
-    /// The transport failed.
     #[error(transparent)]
     Link(#[from] crate::transport::Error),
-    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// No leader was found in time.
     #[error("no leader within {0:?}: a majority of the voters has to be there")]
     NoLeader(Duration),
 }
@@ -282,16 +240,13 @@ pub(crate) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, 
 }
 
 /// Sends a request to the node at `address`.
-///
-/// # Errors
-/// Returns [`Error::Link`] or [`Error::Codec`].
 pub fn call<'a>(
     transport: &'a Transport,
     address: &'a str,
     request: &'a ControlRequest,
     within: Duration,
 ) -> BoxFuture<'a, Result<ControlResponse, Error>> {
-    Box::pin(async move { call_node(transport, address, 0, request, within).await })
+    Box::pin(call_node(transport, address, 0, request, within))
 }
 
 /// Sends a request to `address` if the node there has the id `node`, where 0 accepts any.
@@ -308,9 +263,6 @@ pub(crate) async fn call_node(
 
 /// Returns the capabilities of the node at `address`; `node` is its id, or 0 for any. The level of
 /// a release that advertises none is inferred from the requests that it can decode.
-///
-/// # Errors
-/// [`Error::Link`], [`Error::Codec`], [`Error::Refused`].
 pub fn capabilities<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -321,31 +273,23 @@ pub fn capabilities<'a>(
         let deadline = Instant::now() + within;
         match call_node(transport, address, node, &ControlRequest::Capabilities, within).await? {
             ControlResponse::Capabilities(capabilities) => return Ok(capabilities),
-            ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => {}
+            response if response.is_undecodable() => {}
             ControlResponse::Refused(reason) => return Err(Error::Refused(reason)),
             other => return Err(Error::Refused(format!("unexpected answer: {other:?}"))),
         }
-        // The last request that level 2 added. Any other answer, even a refusal, shows that the
-        // node decoded it.
+        // The last request that level 2 added. Even a refusal shows that the node decoded it.
         let left = deadline.saturating_duration_since(Instant::now());
-        let level = match call_node(transport, address, node, &ControlRequest::Reach, left).await? {
-            ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => {
-                FeatureLevel::BASE
-            }
-            _ => FeatureLevel::LEGACY,
-        };
+        let response = call_node(transport, address, node, &ControlRequest::Reach, left).await?;
+        let level =
+            if response.is_undecodable() { FeatureLevel::BASE } else { FeatureLevel::LEGACY };
         Ok(Capabilities { release: None, level })
     })
 }
 
-/// Minimum timeout per node, even if others remain to be tried: one handshake over the slowest
-/// link.
+/// Minimum timeout per node, even if others remain: one handshake over the slowest link.
 const MIN_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Sends a request to the leader, following redirects from any of `addresses`.
-///
-/// # Errors
-/// Returns [`Error::Unreachable`] if no node responds, [`Error::Refused`] or [`Error::NoLeader`].
 pub fn call_leader<'a>(
     transport: &'a Transport,
     addresses: &'a [String],
@@ -376,8 +320,7 @@ pub fn call_leader<'a>(
                 match call(transport, &address, request, share).await {
                     Ok(ControlResponse::Elsewhere { leader }) => {
                         redirected = true;
-                        // Follow only one redirect. If that node is no longer the leader, try all
-                        // addresses again.
+                        // Follow only one redirect, then try all addresses again.
                         if let Some(leader) = leader.filter(|l| *l != address) {
                             match call(transport, &leader, request, left).await {
                                 Ok(ControlResponse::Elsewhere { .. }) => {}

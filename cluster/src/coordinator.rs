@@ -26,12 +26,11 @@ pub use table::WorkloadOwner;
 use coordination::agreement::{FailureAgreement, FailureReport, Subject, dead_subjects};
 use coordination::control_log::ControlLog;
 use coordination::directives::{self, RegionDirective};
-use coordination::failure_detector::{FailureDetector, FailureDetectorConfig, Liveness};
+use coordination::failure_detector::{FailureDetector, Liveness};
 use coordination::lease::{Grantor, LeaseRenewal, LeaseTerms, RenewalDecision};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// The latest heartbeat from a peer.
 #[derive(Clone, Debug)]
 struct ReceivedHeartbeat {
     at: Duration,
@@ -39,17 +38,15 @@ struct ReceivedHeartbeat {
 }
 
 /// One member's view of its peers, and its share of the cluster's decisions.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Coordinator {
     me: u64,
     incarnation: u64,
-    terms: LeaseTerms,
     detector: FailureDetector,
     agreement: FailureAgreement,
     heartbeats: BTreeMap<u64, ReceivedHeartbeat>,
     /// The time at which each previously dead peer recovered.
     recovered_at: BTreeMap<u64, Duration>,
-    /// Number of heartbeats sent.
     sent_heartbeats: u64,
     ready: bool,
     load: NodeLoad,
@@ -74,26 +71,7 @@ pub struct Coordinator {
 impl Coordinator {
     /// Creates the coordinator for one incarnation of node `me`.
     pub fn new(me: u64, incarnation: u64) -> Self {
-        Self {
-            me,
-            incarnation,
-            terms: LeaseTerms::default(),
-            detector: FailureDetector::new(FailureDetectorConfig::default()),
-            agreement: FailureAgreement::default(),
-            heartbeats: BTreeMap::new(),
-            recovered_at: BTreeMap::new(),
-            sent_heartbeats: 0,
-            ready: true,
-            load: NodeLoad::default(),
-            epochs_seen: BTreeMap::new(),
-            admitted: (BTreeSet::new(), Duration::ZERO),
-            grantor: None,
-            leaving: BTreeSet::new(),
-            healthy_since: None,
-            last_balanced: Duration::ZERO,
-            unplaced: BTreeMap::new(),
-            progress: progress::Progress::default(),
-        }
+        Self { me, incarnation, ready: true, ..Self::default() }
     }
 
     /// Sets whether the node accepts new workloads.
@@ -101,7 +79,6 @@ impl Coordinator {
         self.ready = ready;
     }
 
-    /// Sets the capacity and load that the node advertises.
     pub fn set_load(&mut self, load: NodeLoad) {
         self.load = load.bounded();
     }
@@ -132,30 +109,24 @@ impl Coordinator {
         }
         let subjects = voters.iter().map(|id| Subject::Node(*id));
         if !subjects.clone().eq(self.agreement.voters().iter().cloned()) {
-            // Raft has far fewer voters than the limit. If it were exceeded, the previous set would
-            // remain.
+            // Cannot fail: Raft has far fewer voters than the limit.
             let _ = self.agreement.set_voters(subjects.collect());
         }
         let epochs = log.workloads().all().iter().map(|(number, w)| (*number, w.epoch));
         // Fast path: usually nothing has moved, and a lookup per workload is expensive.
         if !epochs.clone().eq(self.epochs_seen.iter().map(|(number, (epoch, _))| (*number, *epoch)))
         {
-            self.record_epochs(now, epochs);
+            let before = std::mem::take(&mut self.epochs_seen);
+            let since = |(number, epoch): (u32, u64)| {
+                let known = before.get(&number).filter(|(known, _)| *known == epoch);
+                (number, known.copied().unwrap_or((epoch, now)))
+            };
+            self.epochs_seen = epochs.map(since).collect();
         }
         let admitted = members.iter().filter(|(_, n)| n.admitted).map(|(id, _)| id);
         if !admitted.clone().eq(&self.admitted.0) {
             self.admitted = (admitted.copied().collect(), now);
         }
-    }
-
-    /// Records the time at which each new epoch is first seen.
-    fn record_epochs(&mut self, now: Duration, epochs: impl Iterator<Item = (u32, u64)>) {
-        let before = std::mem::take(&mut self.epochs_seen);
-        let since = |(number, epoch): (u32, u64)| {
-            let known = before.get(&number).filter(|(known, _)| *known == epoch);
-            (number, known.copied().unwrap_or((epoch, now)))
-        };
-        self.epochs_seen = epochs.map(since).collect();
     }
 
     /// Advances time. Returns whether any peer's liveness changed.
@@ -183,8 +154,7 @@ impl Coordinator {
         beat
     }
 
-    /// Handles a peer's heartbeat. Returns whether its failure report, its readiness or its
-    /// liveness changed.
+    /// Returns whether the peer's failure report, readiness or liveness changed.
     pub fn on_heartbeat(&mut self, now: Duration, from: u64, beat: Heartbeat) -> bool {
         let mut changes = Vec::new();
         self.detector.heartbeat(now, from, &mut changes);
@@ -203,7 +173,8 @@ impl Coordinator {
         }
         let changed =
             known.is_none_or(|known| known.dead != beat.dead || known.ready != beat.ready);
-        self.heartbeats.insert(from, ReceivedHeartbeat { at: now, beat: beat.bounded() });
+        let beat = Heartbeat { load: beat.load.bounded(), ..beat };
+        self.heartbeats.insert(from, ReceivedHeartbeat { at: now, beat });
         changed || !changes.is_empty()
     }
 
@@ -221,8 +192,7 @@ impl Coordinator {
             self.agreement.record(now, FailureReport { voter, number, dead: beat.dead.clone() });
     }
 
-    /// Decides a node's renewals in a term whose leadership was confirmed. See [`Grantor`] for the
-    /// preconditions.
+    /// Decides a node's renewals. Leadership in `term` must be confirmed; see [`Grantor`].
     pub fn grant(
         &mut self,
         now: Duration,
@@ -259,17 +229,14 @@ impl Coordinator {
         self.grantor(now, term);
     }
 
-    /// Discards all grants.
     pub fn reset_grants(&mut self) {
         self.grantor = None;
     }
 
     /// Returns the grantor for `term`, discarding that of any other term.
     fn grantor(&mut self, now: Duration, term: u64) -> &mut Grantor {
-        if self.grantor.as_ref().is_none_or(|(known, _)| *known != term) {
-            self.grantor = None;
-        }
-        let new = || (term, Grantor::new(now, self.terms, &self.epochs_seen));
+        self.grantor.take_if(|(known, _)| *known != term);
+        let new = || (term, Grantor::new(now, LeaseTerms::default(), &self.epochs_seen));
         &mut self.grantor.get_or_insert_with(new).1
     }
 
@@ -277,11 +244,10 @@ impl Coordinator {
     /// votes count only once a majority has been healthy for
     /// [`QUIET_PERIOD`](limits::QUIET_PERIOD).
     fn failed(&self, now: Duration) -> BTreeSet<Subject> {
-        let settled = self
-            .healthy_since
-            .is_some_and(|since| now.saturating_sub(since) >= limits::QUIET_PERIOD);
+        let is_quiet = |since| now.saturating_sub(since) >= limits::QUIET_PERIOD;
+        let settled = self.healthy_since.is_some_and(is_quiet);
         let mut failed = if settled { self.agreement.failed(now) } else { BTreeSet::new() };
-        failed.extend(self.progress.stalled().iter().map(|id| Subject::Node(*id)));
+        failed.extend(self.progress.stalled.iter().map(|id| Subject::Node(*id)));
         failed
     }
 

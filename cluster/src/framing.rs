@@ -3,7 +3,6 @@
 use domain::codec;
 use serde::{Serialize, de::DeserializeOwned};
 
-/// The size of the length prefix.
 const PREFIX_BYTES: usize = 4;
 
 /// The typical header size, for preallocation.
@@ -12,7 +11,6 @@ const TYPICAL_HEADER_BYTES: usize = 256;
 /// A failure to decode a frame.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The header is invalid.
     #[error(transparent)]
     Codec(#[from] codec::Error),
     /// The frame's size does not match its declared lengths.
@@ -21,9 +19,6 @@ pub enum Error {
 }
 
 /// Encodes a header, reserving `payload_len` bytes for the payload.
-///
-/// # Errors
-/// Fails if the header exceeds the codec's size limit.
 pub fn encode_header(
     version: u8,
     header: &impl Serialize,
@@ -38,9 +33,6 @@ pub fn encode_header(
 }
 
 /// Encodes a header followed by `raw`.
-///
-/// # Errors
-/// See [`encode_header`].
 pub fn encode(version: u8, header: &impl Serialize, raw: &[u8]) -> Result<Vec<u8>, codec::Error> {
     let mut out = encode_header(version, header, raw.len())?;
     out.extend(raw);
@@ -48,9 +40,6 @@ pub fn encode(version: u8, header: &impl Serialize, raw: &[u8]) -> Result<Vec<u8
 }
 
 /// Decodes the header and returns it with the payload.
-///
-/// # Errors
-/// Fails if the frame is truncated or the header is invalid.
 pub fn decode<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Result<(T, &[u8]), Error> {
     let bad_length = || Error::Length(bytes.len());
     let (length, rest) = bytes.split_first_chunk::<PREFIX_BYTES>().ok_or_else(bad_length)?;

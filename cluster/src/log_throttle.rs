@@ -18,8 +18,7 @@ impl LogThrottle {
         Self { interval, state: Mutex::new((None, 0)) }
     }
 
-    /// Records an event. If a message is due, returns the number of events suppressed since the
-    /// last one.
+    /// Records an event. If a message is due, returns the number suppressed since the last one.
     pub(crate) fn due(&self) -> Option<u64> {
         let mut state = lock(&self.state);
         let (last, suppressed) = *state;

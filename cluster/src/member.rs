@@ -28,8 +28,9 @@ use crate::log_throttle::LogThrottle;
 use crate::replication::{self, Replication, WallClock};
 use crate::rpc::Registry;
 use crate::transport::{Credentials, Listener, RequestHandler, Transport, TransportServer};
-use coordination::control_log::{Command, CommandReply};
+use coordination::control_log::{Command, CommandReply, Node};
 use coordination::features::Feature;
+use coordinator_service::CoordinationState;
 use gossip::{cluster_view, new_replication};
 use links::RaftLinks;
 use proposals::ProposalClient;
@@ -75,11 +76,8 @@ pub struct LocalNode {
 pub struct MemberDeps {
     pub transport: Arc<Transport>,
     pub listener: Box<dyn Listener>,
-    /// The Raft storage.
     pub storage: ConsensusStorage,
-    /// The storage of replicated findings.
     pub findings: replication::ReplicaStorage,
-    /// The wall clock.
     pub wall: WallClock,
     /// The Raft timeouts.
     pub profile: TimingProfile,
@@ -100,16 +98,13 @@ pub struct MemberDeps {
 /// A failure to join or start.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Raft failed.
     #[error(transparent)]
     Consensus(#[from] consensus::Error),
-    /// A control RPC failed.
     #[error(transparent)]
     Control(#[from] control::Error),
     /// The outcome is unknown, and the request may be retried.
     #[error("the cluster has not decided: {0}")]
     Undecided(String),
-    /// The cluster rejected the node.
     #[error("the cluster refuses: {0}")]
     Refused(String),
 }
@@ -148,16 +143,12 @@ pub(crate) struct Inner {
     over_limit: AtomicU64,
     server: OnceLock<std::sync::Weak<TransportServer>>,
     data: Arc<dyn RequestHandler>,
-    coordination: coordinator_service::CoordinationState,
+    coordination: CoordinationState,
     bulk: Arc<dyn RequestHandler>,
     services: Arc<Registry>,
 }
 
 /// Reserves an id for a new node that will listen at `address`.
-///
-/// # Errors
-/// Returns [`Error::Control`] if no leader is reachable, [`Error::Undecided`] or
-/// [`Error::Refused`].
 pub fn reserve_node_id<'a>(
     transport: &'a Transport,
     seeds: &'a [String],
@@ -178,38 +169,24 @@ pub fn reserve_node_id<'a>(
 impl Member {
     /// Starts from storage and begins serving requests. With `bootstrap`, a node with empty storage
     /// creates a new cluster. The node participates once its [`services`](Self::services) run.
-    ///
-    /// # Errors
-    /// Returns [`Error::Consensus`] if Raft fails to start.
     pub fn start(
         me: LocalNode,
         deps: MemberDeps,
         bootstrap: bool,
     ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
-            let MemberDeps {
-                transport,
-                listener,
-                storage,
-                findings,
-                wall,
-                profile,
-                seeds,
-                nonce,
-                ..
-            } = deps;
+            let MemberDeps { transport, profile, nonce, .. } = deps;
             transport.set_node_id(me.id);
             let links = Arc::new(RaftLinks::new(Arc::clone(&transport)));
-            let consensus =
-                Consensus::start(ConsensusConfig::new(me.id, profile), storage, links.clone())
-                    .await?;
-            let replication = new_replication(&me, findings, wall, &transport);
+            let config = ConsensusConfig::new(me.id, profile);
+            let consensus = Consensus::start(config, deps.storage, links.clone()).await?;
+            let replication = new_replication(&me, deps.findings, deps.wall, &transport);
             let inner = Arc::new(Inner {
                 replication,
                 raft_handler: consensus.handler(),
                 proposer: ProposalClient::new(consensus.client(nonce)),
                 links,
-                seeds,
+                seeds: deps.seeds,
                 bootstrap,
                 nonce,
                 profile,
@@ -222,11 +199,7 @@ impl Member {
                 data: deps.data,
                 bulk: deps.bulk,
                 services: deps.services,
-                coordination: coordinator_service::CoordinationState::new(
-                    me.id,
-                    me.incarnation,
-                    deps.clock,
-                ),
+                coordination: CoordinationState::new(me.id, me.incarnation, deps.clock),
                 me,
                 transport,
                 consensus,
@@ -239,8 +212,8 @@ impl Member {
                 // Register before serving, or another node could reserve this id.
                 join::join_cluster(&inner).await;
             }
-            let server =
-                Arc::new(TransportServer::start(&inner.transport, listener, inner.clone()));
+            let server = TransportServer::start(&inner.transport, deps.listener, inner.clone());
+            let server = Arc::new(server);
             // Cannot fail: this is the only call.
             let _ = inner.server.set(Arc::downgrade(&server));
             Ok(Self { inner, server, open: watch::Sender::new(()) })
@@ -261,27 +234,17 @@ impl Member {
         Box::pin(async move {
             self.inner.consensus.wait_full_participation().await;
             let mut changes = self.inner.consensus.watched_changes();
-            loop {
-                let (_, admitted) = self.inner.consensus.read(|log| {
-                    let known = log.nodes().members().get(&self.inner.me.id);
-                    known.is_some_and(|n| n.admitted && n.incarnation == self.inner.me.incarnation)
-                });
-                if admitted || changes.changed().await.is_err() {
-                    return;
-                }
-            }
+            while !self.inner.is_admitted() && changes.changed().await.is_ok() {}
         })
     }
 
-    /// Proposes a command, forwarding it to the leader if necessary, and returns its reply.
-    ///
-    /// # Errors
-    /// Returns a [`consensus::Error`]. After a timeout the outcome is unknown.
+    /// Proposes a command, forwarding it to the leader if necessary, and returns its reply. After a
+    /// timeout the outcome is unknown.
     pub fn propose(
         &self,
         command: Command,
     ) -> BoxFuture<'_, Result<CommandReply, consensus::Error>> {
-        Box::pin(async move { self.inner.command(command).await })
+        Box::pin(self.inner.command(command))
     }
 
     /// Returns whether every member is known to support `feature`.
@@ -289,7 +252,6 @@ impl Member {
         self.inner.supports(feature)
     }
 
-    /// Returns the node's replica of the findings.
     pub fn replication(&self) -> &Arc<Replication> {
         &self.inner.replication
     }
@@ -310,10 +272,6 @@ impl Member {
     }
 
     /// Stops serving requests, then checkpoints the applied state.
-    ///
-    /// # Errors
-    /// Returns [`consensus::Error::Stopped`] if the final checkpoint fails, or
-    /// [`consensus::Error::FilesInUse`] if an operation does not finish in time.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), consensus::Error>> {
         Box::pin(async move {
             let Self { mut inner, server, open } = self;
@@ -346,6 +304,17 @@ impl std::fmt::Debug for Member {
 }
 
 impl Inner {
+    /// Returns whether the control log has admitted this incarnation.
+    fn is_admitted(&self) -> bool {
+        let is_me = |n: &Node| n.admitted && n.incarnation == self.me.incarnation;
+        self.consensus.read(|log| log.nodes().members().get(&self.me.id).is_some_and(is_me)).1
+    }
+
+    /// Returns a member's address according to the control log.
+    fn address_of(&self, id: u64) -> Option<String> {
+        self.consensus.read(|log| Some(log.nodes().members().get(&id)?.address.to_string())).1
+    }
+
     /// Returns whether a quorum is available to commit writes, as far as this node knows.
     fn has_quorum(&self, status: &consensus::RaftStatus) -> bool {
         match status.role {
@@ -360,7 +329,7 @@ impl Inner {
         let status = self.consensus.status();
         let durable = self.has_quorum(&status);
         let (applied, (members, digest)) = self.consensus.read(|log| {
-            let view = |(id, n): (&u64, &coordination::control_log::Node)| {
+            let view = |(id, n): (&u64, &Node)| {
                 let view = MemberView {
                     name: n.name.to_string(),
                     region: n.region.to_string(),
@@ -375,7 +344,9 @@ impl Inner {
             (members, digest.map(|d| text::hex(&d)))
         });
         let server = self.server.get().and_then(std::sync::Weak::upgrade);
-        let stats = server.map(|g| g.stats()).unwrap_or_default();
+        let stats = server.map(|server| server.stats()).unwrap_or_default();
+        let refused =
+            stats.handshake_failed + stats.unauthorized + stats.evicted + stats.over_limit;
         NodeStatus {
             id: self.me.id,
             name: self.me.name.clone(),
@@ -394,13 +365,7 @@ impl Inner {
             voters: status.voters,
             digest,
             members,
-            connections: ConnectionCounts {
-                greeted: stats.established,
-                refused: stats.handshake_failed
-                    + stats.unauthorized
-                    + stats.evicted
-                    + stats.over_limit,
-            },
+            connections: ConnectionCounts { greeted: stats.established, refused },
             threats: self.replication.status(),
         }
     }

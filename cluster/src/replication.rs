@@ -28,7 +28,7 @@ use crate::consensus::{FatalHandler, SimulatedLatency};
 use crate::transport::{self, Transport};
 use coordination::clock::{HybridClock, Replica, Stamp};
 use coordination::digest;
-use coordination::findings::{self, FindingReplica, ReplicaLimits, SourceCount};
+use coordination::findings::{self, FindingReplica, SourceCount};
 use coordination::gossip::{GossipLink, GossipLinks};
 use coordination::peer_time::PeerTime;
 use disk::FindingDisk;
@@ -60,7 +60,6 @@ pub type GcObserver = Arc<dyn Fn(FindingId, Stamp) + Send + Sync>;
 /// The error of a replication operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The database is corrupt.
     #[error(
         "{path} is corrupt ({reason}), and this node does not start with it. Move it away and \
          start the node again: it takes the threats from the other nodes. What this node alone \
@@ -68,44 +67,26 @@ pub enum Error {
         path = .path.display()
     )]
     Corrupt { path: PathBuf, reason: String },
-    /// The database failed.
     #[error(transparent)]
     Store(#[from] store::Error),
     /// The disk failed or the node is shutting down. The write may have been stored.
     #[error("the threats of this node are closed")]
     Stopped,
-    /// Some records were not accepted. The others are durable.
+    /// Some records were dropped for lack of room or refused as invalid. The others are durable.
     #[error("{no_room} threats found no room, {refused} were refused{}", format_cause(.first))]
-    NotAccepted {
-        /// Number of records dropped because the replica is full.
-        no_room: u64,
-        /// Number of invalid records.
-        refused: u64,
-        /// The error of the first invalid record.
-        first: Option<findings::Error>,
-    },
-    /// The records are durable locally, but on too few peers.
+    NotAccepted { no_room: u64, refused: u64, first: Option<findings::Error> },
+    /// The records are durable locally, but only on the peers in `durable`.
     #[error("{} of {need} nodes have it on disk within {within:?}", .durable.len())]
-    TooFewReplicas {
-        /// The peers that stored them.
-        durable: Vec<u64>,
-        need: usize,
-        within: Duration,
-    },
-    /// The triage update was rejected.
+    TooFewReplicas { durable: Vec<u64>, need: usize, within: Duration },
     #[error(transparent)]
     Record(#[from] findings::Error),
-    /// The transport failed.
     #[error(transparent)]
     Link(#[from] transport::Error),
-    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// The peer rejected the request.
     #[error("it refuses: {0}")]
     Refused(String),
-    /// The peer has another garbage collection floor. This is transient while both nodes apply a
-    /// new one.
+    /// Transient while both nodes apply a new garbage collection floor.
     #[error("its floor for closed threats is another one: one of both has not read of it yet")]
     FloorMismatch,
     /// The peer sent an unexpected response, or did not accept all records.
@@ -133,24 +114,18 @@ pub struct ReplicaStorage {
 impl ReplicaStorage {
     /// Opens or creates the database in `dir` and loads it. `cluster` is the cluster name, and
     /// `fatal` is called if the disk fails later.
-    ///
-    /// # Errors
-    /// Returns [`Error::Corrupt`] or [`Error::Store`].
     pub fn open(dir: &Path, cluster: &str, fatal: FatalHandler) -> Result<Self, Error> {
         let path = dir.join(FILE_NAME);
         let read = || Self::load(FindingDisk::open(&path)?, cluster, None, fatal);
         read().map_err(|error| match error {
-            Error::Store(store::Error::Corrupt { detail: reason }) => {
-                Error::Corrupt { path, reason }
+            Error::Store(store::Error::Corrupt { detail }) => {
+                Error::Corrupt { path, reason: detail }
             }
             other => other,
         })
     }
 
     /// Opens or creates the database on a simulated disk whose writes take up to `latency`.
-    ///
-    /// # Errors
-    /// See [`Self::open`].
     pub fn with_backend(
         backend: impl StorageBackend,
         latency: impl Into<SimulatedLatency>,
@@ -166,12 +141,10 @@ impl ReplicaStorage {
         simulated: Option<SimulatedLatency>,
         fatal: FatalHandler,
     ) -> Result<Self, Error> {
-        let mut state =
-            FindingReplica::with_limits(digest::derive_key(cluster), ReplicaLimits::default());
+        let mut state = FindingReplica::new(digest::derive_key(cluster));
         let last = disk.load(&mut state)?;
         let (retention, sync_interval) = (limits::RETENTION, limits::SYNC_INTERVAL);
-        let observer = None;
-        Ok(Self { disk, state, last, simulated, fatal, retention, sync_interval, observer })
+        Ok(Self { disk, state, last, simulated, fatal, retention, sync_interval, observer: None })
     }
 
     /// Sets the retention of closed findings. The leader's value applies to the cluster.
@@ -188,7 +161,6 @@ impl ReplicaStorage {
         self
     }
 
-    /// Attaches an observer of collected findings.
     #[must_use]
     pub fn with_observer(mut self, observer: GcObserver) -> Self {
         self.observer = Some(observer);
@@ -293,9 +265,7 @@ impl Replication {
 
     /// Runs pushes and anti-entropy until the storage is closed. It may be restarted.
     pub fn run(self: Arc<Self>, seed: u64) -> BoxFuture<'static, ()> {
-        Box::pin(async move {
-            gossip::run(self, seed).await;
-        })
+        Box::pin(gossip::run(self, seed))
     }
 
     const fn id(&self) -> u64 {
@@ -312,8 +282,7 @@ impl Replication {
         lock(&self.peer_time).bound((self.wall)(), self.uptime())
     }
 
-    /// Returns the seconds by which the wall clock is ahead of the cluster median; negative if
-    /// behind.
+    /// Returns the seconds by which the wall clock is ahead of the cluster median.
     pub fn clock_ahead(&self) -> f64 {
         let wall = (self.wall)();
         wall.since(lock(&self.peer_time).median(wall, self.uptime()))
@@ -329,14 +298,12 @@ impl Replication {
         self.cluster_view().peers
     }
 
-    /// Returns a finding's record.
     pub fn get(&self, id: FindingId) -> Option<ReplicatedFinding> {
         // Apply any new floor first, because the caller may send the record to peers.
         self.apply_floor(&self.cluster_view());
         lock(&self.shared).state.get(id).cloned()
     }
 
-    /// Returns a finding's counters per log.
     pub fn counts(&self, id: FindingId) -> Vec<SourceCount> {
         lock(&self.shared).state.get(id).map_or_else(Vec::new, |record| record.counts().to_vec())
     }
@@ -369,11 +336,8 @@ impl Replication {
     }
 
     /// Flushes pending changes and closes the database. Later writes fail.
-    ///
-    /// # Errors
-    /// Returns [`Error::Stopped`] if the disk has failed.
     pub fn close(&self) -> BoxFuture<'_, Result<(), Error>> {
-        Box::pin(async move { self.writer.close().await })
+        Box::pin(self.writer.close())
     }
 }
 

@@ -80,7 +80,6 @@ pub enum Error {
     /// No response arrived; see [`control::Error::may_have_arrived`].
     #[error(transparent)]
     Transport(#[from] control::Error),
-    /// A request or response could not be encoded or decoded.
     #[error("{UNDECODABLE}: {0}")]
     Malformed(String),
     /// The service changed nothing.
@@ -115,7 +114,6 @@ impl Error {
         Self::OutcomeUnknown(cause.to_string())
     }
 
-    /// Returns the error for a response of another kind than the request calls for.
     pub fn unexpected(response: &impl std::fmt::Debug) -> Self {
         Self::Malformed(format!("unexpected response {response:?}"))
     }
@@ -137,9 +135,8 @@ pub fn call<'a, S: Service>(
     timeout: Duration,
 ) -> BoxFuture<'a, Result<S::Response, Error>> {
     Box::pin(async move {
-        S::Response::decode(
-            &call_raw(transport, address, S::NAME, request.encode()?, timeout).await?,
-        )
+        let response = call_raw(transport, address, S::NAME, request.encode()?, timeout).await?;
+        S::Response::decode(&response)
     })
 }
 
@@ -154,8 +151,7 @@ fn call_raw<'a>(
         let deadline = Instant::now() + timeout;
         let request = ControlRequest::Call { service: service.to_owned(), body: body.clone() };
         let mut response = control::call(transport, address, &request, timeout).await?;
-        // An older node has not acted on a request that it cannot decode, so the retry is safe.
-        if matches!(&response, ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE))
+        if response.is_undecodable()
             && let Some(request) = legacy::wrap_request(service, body)
         {
             let remaining = deadline.saturating_duration_since(Instant::now());

@@ -35,18 +35,10 @@ impl Connector for TcpConnector {
 pub struct PeerListener(TcpListener);
 
 impl PeerListener {
-    /// Binds `host:port`.
-    ///
-    /// # Errors
-    /// Returns the operating system's error.
     pub async fn bind(address: &str) -> io::Result<Self> {
         Ok(Self(TcpListener::bind(address).await?))
     }
 
-    /// Returns the bound address.
-    ///
-    /// # Errors
-    /// Returns the operating system's error.
     pub fn address(&self) -> io::Result<SocketAddr> {
         self.0.local_addr()
     }

@@ -26,10 +26,8 @@ pub struct Peer {
 
 /// This node's current view of membership and ownership.
 pub trait ClusterView: Send + Sync {
-    /// Returns this node's ID.
     fn node_id(&self) -> u64;
 
-    /// Returns this node's region.
     fn region(&self) -> String;
 
     /// Returns the number of shards that entities are partitioned into.
@@ -68,27 +66,24 @@ pub trait ClusterView: Send + Sync {
 
 /// Returns the member's view of the cluster, for the data path.
 pub fn cluster_view(member: &Member) -> impl ClusterView + use<> {
-    MemberClusterView {
-        node_id: member.me().clone(),
-        view: member.reader(),
-        ownership: member.ownership(),
-    }
+    let (view, ownership) = (member.reader(), member.ownership());
+    MemberClusterView { me: member.me().clone(), view, ownership }
 }
 
 /// A cluster view backed by the member's applied control log and leases.
 struct MemberClusterView {
-    node_id: LocalNode,
+    me: LocalNode,
     view: ControlLogReader,
     ownership: Ownership,
 }
 
 impl ClusterView for MemberClusterView {
     fn node_id(&self) -> u64 {
-        self.node_id.id
+        self.me.id
     }
 
     fn region(&self) -> String {
-        self.node_id.region.clone()
+        self.me.region.clone()
     }
 
     fn shards(&self) -> usize {
@@ -133,7 +128,7 @@ impl ClusterView for MemberClusterView {
         };
         let peers = self.view.read(|log| {
             let present = log.nodes().members().iter();
-            present.filter(|(id, n)| n.admitted && **id != self.node_id.id).map(peer).collect()
+            present.filter(|(id, n)| n.admitted && **id != self.me.id).map(peer).collect()
         });
         peers.unwrap_or_default()
     }

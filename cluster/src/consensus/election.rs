@@ -50,8 +50,7 @@ impl ElectionState {
         Self { is_leader, turn, had_leader, last_contact: state.vote_last_modified() }
     }
 
-    /// Returns when to start an election if nothing changes, after `tries` failed ones since the
-    /// last leader contact.
+    /// Returns when the next election is due, after `tries` failed ones since leader contact.
     fn due_at(&self, started: Instant, profile: &TimingProfile, tries: u32) -> Option<Instant> {
         let (turn, voters) = self.turn.filter(|_| !self.is_leader)?;
         let since = self.last_contact.unwrap_or(started);

@@ -5,15 +5,10 @@ use super::types::NodeId;
 /// The error of a consensus operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// This node is not the leader. Retry the same request on the leader.
+    /// Retry the same request on the leader.
     #[error("this node does not lead, {}", leader_text(*.leader))]
-    NotLeader {
-        leader: Option<NodeId>,
-        /// The leader's address, if known.
-        address: Option<String>,
-    },
-    /// The request timed out and **may have been applied**. Retry with the same client and sequence
-    /// number.
+    NotLeader { leader: Option<NodeId>, address: Option<String> },
+    /// The request **may have been applied**. Retry with the same client and sequence number.
     #[error("no agreement in time; repeat the same request")]
     Timeout,
     /// The node is shutting down. As with [`Self::Timeout`], the outcome is unknown.
@@ -23,22 +18,18 @@ pub enum Error {
     /// replays the log from the last checkpoint.
     #[error("the files are still in use: the last checkpoint was not stored")]
     FilesInUse,
-    /// The leader cannot reach a quorum.
     #[error("the leader has no contact with a majority")]
     NoMajority,
     /// The request exceeds the size limit and was not proposed.
     #[error("a request of {found} bytes is over the limit of {limit}")]
     TooLarge { found: usize, limit: usize },
-    /// The membership change is not currently possible.
     #[error("the members cannot be changed: {0}")]
     Members(String),
-    /// The timeouts are invalid.
     #[error("the timeouts: {0}")]
     Profile(String),
     /// The files belong to another node. Using them could cause double voting.
     #[error("the files are of node {owner}, not of node {id}")]
     OtherNode { owner: NodeId, id: NodeId },
-    /// The files could not be opened or closed.
     #[error(transparent)]
     Store(#[from] store::Error),
 }

@@ -13,9 +13,10 @@
 
 use super::limits::MAX_HEARTBEATS_IN_FLIGHT;
 use super::types::{NodeId, Types};
+use domain::lock;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse};
 use openraft::{LogId, Vote};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -30,48 +31,29 @@ pub(super) struct HeartbeatPipeline {
     vote: Option<Vote<NodeId>>,
     /// The last entry that the follower acknowledged.
     matching: Option<LogId<NodeId>>,
-    last_ack: LastAck,
+    last_ack: Arc<Mutex<LastAck>>,
     trust: Duration,
     in_flight: JoinSet<()>,
 }
 
 /// The send time of the last successful request. After a failure it is not trusted until a
 /// synchronous request succeeds.
-#[derive(Clone, Default)]
-struct LastAck(Arc<Mutex<AckState>>);
-
 #[derive(Clone, Copy, Default)]
-struct AckState {
+struct LastAck {
     sent_at: Option<Instant>,
     failed: bool,
 }
 
-impl LastAck {
-    fn state(&self) -> MutexGuard<'_, AckState> {
-        // Nothing panics while holding this lock.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn record(&self, sent_at: Instant, succeeded: bool) {
-        let mut state = self.state();
-        if succeeded {
-            state.sent_at = state.sent_at.max(Some(sent_at));
-        } else {
-            state.failed = true;
-        }
-    }
-}
-
 impl HeartbeatPipeline {
     pub(super) fn new(heartbeat: Duration) -> Self {
-        let (vote, matching, last_ack) = (None, None, LastAck::default());
+        let (vote, matching, last_ack) = (None, None, Arc::default());
         Self { vote, matching, last_ack, trust: heartbeat * TRUST_BEATS, in_flight: JoinSet::new() }
     }
 
     /// Returns whether the response to `rpc` is known in advance.
     pub(super) fn can_predict(&mut self, rpc: &AppendEntriesRequest<Types>, now: Instant) -> bool {
         while self.in_flight.try_join_next().is_some() {}
-        let AckState { sent_at, failed } = *self.last_ack.state();
+        let LastAck { sent_at, failed } = *lock(&self.last_ack);
         rpc.entries.is_empty()
             && self.vote == Some(rpc.vote)
             && rpc.prev_log_id <= self.matching
@@ -86,8 +68,16 @@ impl HeartbeatPipeline {
         now: Instant,
         sent: impl Future<Output = bool> + Send + 'static,
     ) {
-        let last_ack = self.last_ack.clone();
-        self.in_flight.spawn(async move { last_ack.record(now, sent.await) });
+        let last_ack = Arc::clone(&self.last_ack);
+        self.in_flight.spawn(async move {
+            let succeeded = sent.await;
+            let mut last_ack = lock(&last_ack);
+            if succeeded {
+                last_ack.sent_at = last_ack.sent_at.max(Some(now));
+            } else {
+                last_ack.failed = true;
+            }
+        });
     }
 
     /// Records the response to a synchronous append whose last entry is `last`.
@@ -104,9 +94,12 @@ impl HeartbeatPipeline {
         let matching = match response {
             Some(AppendEntriesResponse::Success) => last,
             Some(AppendEntriesResponse::PartialSuccess(matching)) => *matching,
-            _ => return self.last_ack.record(sent_at, false),
+            _ => {
+                lock(&self.last_ack).failed = true;
+                return;
+            }
         };
         self.matching = self.matching.max(matching);
-        *self.last_ack.state() = AckState { sent_at: Some(sent_at), failed: false };
+        *lock(&self.last_ack) = LastAck { sent_at: Some(sent_at), failed: false };
     }
 }

@@ -13,15 +13,10 @@ impl Consensus {
     /// Returns whether an interrupted change left the cluster in joint consensus, which requires
     /// majorities of both the old and the new voters. [`Self::change_voters`] completes the change.
     pub fn is_in_joint_consensus(&self) -> bool {
-        let metrics = self.raft.metrics();
-        let m = metrics.borrow();
-        m.membership_config.membership().get_joint_config().len() > 1
+        self.raft.metrics().borrow().membership_config.membership().get_joint_config().len() > 1
     }
 
     /// Adds a non-voting member and waits until it has caught up. Leader only.
-    ///
-    /// # Errors
-    /// Returns [`Error::NotLeader`], [`Error::Members`] or [`Error::Stopped`].
     pub fn add_learner(&self, id: NodeId, address: String) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let node = BasicNode { addr: address };
@@ -30,9 +25,6 @@ impl Consensus {
     }
 
     /// Replaces the voter set with existing members. Former voters remain as learners. Leader only.
-    ///
-    /// # Errors
-    /// See [`Self::add_learner`].
     pub fn change_voters(&self, voters: BTreeSet<NodeId>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             self.raft.change_membership(voters, true).await.map(|_| ()).map_err(members_error)
@@ -40,9 +32,6 @@ impl Consensus {
     }
 
     /// Removes learners from the membership. Leader only.
-    ///
-    /// # Errors
-    /// See [`Self::add_learner`].
     pub fn remove_learners(&self, nodes: BTreeSet<NodeId>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let change = ChangeMembers::RemoveNodes(nodes);
@@ -54,12 +43,12 @@ impl Consensus {
 fn members_error(error: RaftError<NodeId, ClientWriteError<NodeId, BasicNode>>) -> Error {
     match error {
         RaftError::APIError(ClientWriteError::ForwardToLeader(to)) => not_leader(&to),
-        RaftError::APIError(ClientWriteError::ChangeMembershipError(e)) => match e {
-            ChangeMembershipError::InProgress(_) => {
-                Error::Members("another change is in progress".into())
-            }
-            other => Error::Members(other.to_string()),
-        },
+        RaftError::APIError(ClientWriteError::ChangeMembershipError(e)) => {
+            Error::Members(match e {
+                ChangeMembershipError::InProgress(_) => "another change is in progress".into(),
+                other => other.to_string(),
+            })
+        }
         RaftError::Fatal(_) => Error::Stopped,
     }
 }

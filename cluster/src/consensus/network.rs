@@ -24,7 +24,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The version of the message encoding.
 const VERSION: u8 = 1;
 
 #[derive(Serialize, Deserialize)]
@@ -59,25 +58,15 @@ enum Error {
 /// The server side of the Raft RPCs that peers send through their [`RaftTransport`].
 #[derive(Clone)]
 pub struct RaftHandler {
-    raft: Raft,
-    observer: Option<Arc<dyn RaftObserver>>,
-    participation: SharedParticipation,
-    level: FeatureLevel,
-    is_rejecting: Arc<AtomicBool>,
+    pub(super) raft: Raft,
+    pub(super) observer: Option<Arc<dyn RaftObserver>>,
+    pub(super) participation: SharedParticipation,
+    pub(super) level: FeatureLevel,
+    pub(super) is_rejecting: Arc<AtomicBool>,
 }
 
 impl RaftHandler {
-    pub(super) fn new(
-        raft: Raft,
-        observer: Option<Arc<dyn RaftObserver>>,
-        participation: SharedParticipation,
-        level: FeatureLevel,
-    ) -> Self {
-        Self { raft, observer, participation, level, is_rejecting: Arc::default() }
-    }
-
-    /// Returns whether this node is rejecting the leader's entries because it cannot decode or
-    /// support them.
+    /// Returns whether this node rejects the leader's entries as undecodable or unsupported.
     pub fn is_rejecting(&self) -> bool {
         self.is_rejecting.load(Ordering::Relaxed)
     }
@@ -137,18 +126,14 @@ impl RaftHandler {
     pub fn handle_request<'a>(&'a self, from: NodeId, request: &'a [u8]) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
             let Some(call) = self.decode(from, request) else { return Vec::new() };
-            let vote = match &call {
-                RaftRequest::Append(rpc) => &rpc.vote,
-                RaftRequest::Vote(rpc) => &rpc.vote,
-                RaftRequest::Snapshot(rpc) => &rpc.vote,
+            let (vote, needed) = match &call {
+                RaftRequest::Append(rpc) => (&rpc.vote, Participation::Follows),
+                RaftRequest::Vote(rpc) => (&rpc.vote, Participation::Votes),
+                RaftRequest::Snapshot(rpc) => (&rpc.vote, Participation::Follows),
             };
             if vote.leader_id.node_id != from {
                 return Vec::new();
             }
-            let needed = match &call {
-                RaftRequest::Vote(_) => Participation::Votes,
-                RaftRequest::Append(_) | RaftRequest::Snapshot(_) => Participation::Follows,
-            };
             let reply = match call {
                 _ if self.participation.get() < needed => RaftResponse::Stopped,
                 RaftRequest::Append(rpc) => self.append(rpc).await,
@@ -168,7 +153,7 @@ impl RaftHandler {
 
 impl std::fmt::Debug for RaftHandler {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Responder")
+        f.write_str("RaftHandler")
     }
 }
 
@@ -294,8 +279,7 @@ impl RaftNetwork<Types> for PeerClient {
         }
     }
 
-    /// Retries every two heartbeats, so that a returning node is contacted before its election
-    /// timeout.
+    /// Two heartbeats, so that a returning node is contacted before its election timeout.
     fn backoff(&self) -> Backoff {
         Backoff::new(std::iter::repeat(self.heartbeat * 2))
     }

@@ -41,14 +41,9 @@ pub struct ConsensusConfig {
 }
 
 impl ConsensusConfig {
-    /// Creates a configuration with the default snapshot policy.
     pub const fn new(id: NodeId, profile: TimingProfile) -> Self {
-        Self {
-            id,
-            profile,
-            snapshot_every: ENTRIES_PER_SNAPSHOT,
-            retained_entries: RETAINED_ENTRIES,
-        }
+        let (snapshot_every, retained_entries) = (ENTRIES_PER_SNAPSHOT, RETAINED_ENTRIES);
+        Self { id, profile, snapshot_every, retained_entries }
     }
 
     pub(super) fn to_openraft(self) -> Result<Config, Error> {
@@ -120,37 +115,30 @@ pub struct Consensus {
 }
 
 impl Consensus {
-    /// Starts the node from `storage`. A new node waits to be added to a cluster, or creates one
-    /// with [`Self::bootstrap`].
-    ///
-    /// # Errors
-    /// Returns [`Error::Profile`] for invalid timeouts, [`Error::OtherNode`] if the storage belongs
-    /// to another node, and [`Error::Store`] or [`Error::Stopped`] if the storage fails.
+    /// Starts the node from `storage`, which must not belong to another node. A new node waits to
+    /// be added to a cluster, or creates one with [`Self::bootstrap`].
     pub fn start(
         options: ConsensusConfig,
         storage: ConsensusStorage,
         transport: Arc<dyn RaftTransport>,
     ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
-            let config = Arc::new(options.to_openraft()?);
+            let (config, ConsensusConfig { id, profile, .. }) = (options.to_openraft()?, options);
             let ConsensusStorage { log, state, closed, restored, level } = storage;
-            let heartbeat = options.profile.heartbeat;
-            let network = Network { transport, heartbeat, durable: log.durable() };
-            let owner = log.claim(options.id)?;
-            if owner != options.id {
-                return Err(Error::OtherNode { owner, id: options.id });
+            let network =
+                Network { transport, heartbeat: profile.heartbeat, durable: log.durable() };
+            let owner = log.claim(id)?;
+            if owner != id {
+                return Err(Error::OtherNode { owner, id });
             }
-            let raft = Raft::new(options.id, config, network, log, state.clone())
-                .await
-                .map_err(|_| Error::Stopped)?;
+            let raft = Raft::new(id, Arc::new(config), network, log, state.clone()).await;
+            let raft = raft.map_err(|_| Error::Stopped)?;
             let (proposals, queue) = mpsc::channel(MAX_QUEUED_PROPOSALS);
-            let proposer = tokio::spawn(proposer::run(raft.clone(), options.profile, queue));
-            let participation = SharedParticipation::new(match restored {
-                Some(_) => Participation::Silent,
-                None => Participation::Full,
-            });
+            let proposer = tokio::spawn(proposer::run(raft.clone(), profile, queue));
+            let initial =
+                if restored.is_some() { Participation::Silent } else { Participation::Full };
+            let participation = SharedParticipation::new(initial);
             let missing_voters = restored.unwrap_or(MissingVoters::Awaited);
-            let (id, profile) = (options.id, options.profile);
             let elections =
                 tokio::spawn(election::run(raft.clone(), id, profile, participation.clone()));
             let checkpoints = tokio::spawn(run_checkpoints(state.clone()));
@@ -169,7 +157,6 @@ impl Consensus {
         })
     }
 
-    /// Returns the feature level that this node supports.
     pub const fn level(&self) -> FeatureLevel {
         self.level
     }
@@ -182,7 +169,6 @@ impl Consensus {
         matched.map(|(id, last)| (*id, last.map_or(0, |last| last.index))).collect()
     }
 
-    /// Returns the current participation level.
     pub fn participation(&self) -> Participation {
         self.participation.get()
     }
@@ -192,7 +178,6 @@ impl Consensus {
         Box::pin(self.participation.wait_full())
     }
 
-    /// Returns how a restored node treats unreachable voters.
     pub const fn missing_voters(&self) -> MissingVoters {
         self.missing_voters
     }
@@ -222,9 +207,6 @@ impl Consensus {
 
     /// Creates a cluster from these voter ids and addresses. Call it once, on one of the voters. It
     /// does nothing on an initialized node.
-    ///
-    /// # Errors
-    /// Returns [`Error::Members`] if this node is not among the voters.
     pub fn bootstrap(&self, voters: BTreeMap<NodeId, String>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let nodes: BTreeMap<_, _> =
@@ -242,12 +224,9 @@ impl Consensus {
         Client { opened: self.applied(), nonce }
     }
 
-    /// Proposes a request and returns its reply once it is applied. After [`Error::Timeout`] or
-    /// [`Error::Stopped`] the outcome is unknown; retry the same request on any node.
-    ///
-    /// # Errors
-    /// Returns [`Error::NotLeader`], [`Error::Timeout`], [`Error::Stopped`] or [`Error::TooLarge`].
-    /// A rejection by the control log is a reply, not an error.
+    /// Proposes a request and returns its reply, which may be a rejection, once it is applied.
+    /// After [`Error::Timeout`] or [`Error::Stopped`] the outcome is unknown; retry the same
+    /// request on any node.
     pub fn propose(
         &self,
         request: CommandRequest,
@@ -278,10 +257,6 @@ impl Consensus {
     }
 
     /// Like [`Self::read`], but first confirms leadership with a quorum. Leader only.
-    ///
-    /// # Errors
-    /// Returns [`Error::NotLeader`], [`Error::NoMajority`], [`Error::Timeout`] or
-    /// [`Error::Stopped`].
     pub async fn read_linearizable<R>(
         &self,
         within: Duration,
@@ -290,20 +265,14 @@ impl Consensus {
         self.confirm_leadership(within).await.map(|()| self.read(f))
     }
 
-    /// Confirms leadership with a quorum.
     fn confirm_leadership(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
-            match timeout(within, self.raft.ensure_linearizable()).await {
-                Err(_) => Err(Error::Timeout),
-                Ok(Ok(_)) => Ok(()),
-                Ok(Err(RaftError::APIError(CheckIsLeaderError::ForwardToLeader(to)))) => {
-                    Err(not_leader(&to))
-                }
-                Ok(Err(RaftError::APIError(CheckIsLeaderError::QuorumNotEnough(_)))) => {
-                    Err(Error::NoMajority)
-                }
-                Ok(Err(RaftError::Fatal(_))) => Err(Error::Stopped),
-            }
+            let confirmed = timeout(within, self.raft.ensure_linearizable()).await;
+            confirmed.map_err(|_| Error::Timeout)?.map(drop).map_err(|error| match error {
+                RaftError::APIError(CheckIsLeaderError::ForwardToLeader(to)) => not_leader(&to),
+                RaftError::APIError(CheckIsLeaderError::QuorumNotEnough(_)) => Error::NoMajority,
+                RaftError::Fatal(_) => Error::Stopped,
+            })
         })
     }
 
@@ -313,14 +282,12 @@ impl Consensus {
     pub fn exact_leader_term(&self) -> BoxFuture<'_, Option<u64>> {
         Box::pin(async move {
             let vote = self.raft.with_raft_state(|state| *state.vote_ref()).await.ok()?;
-            let metrics = self.raft.metrics();
-            let id = metrics.borrow().id;
+            let id = self.raft.metrics().borrow().id;
             let leader = vote.leader_id();
             (vote.is_committed() && leader.voted_for() == Some(id)).then(|| leader.get_term())
         })
     }
 
-    /// Returns the last applied index.
     pub fn applied(&self) -> u64 {
         self.state.read().last.map_or(0, |l| l.index)
     }
@@ -336,18 +303,13 @@ impl Consensus {
         self.state.watched()
     }
 
-    /// Returns a handler for RPCs from peers.
     pub fn handler(&self) -> RaftHandler {
-        RaftHandler::new(
-            self.raft.clone(),
-            self.state.observer(),
-            self.participation.clone(),
-            self.level,
-        )
+        let (raft, observer) = (self.raft.clone(), self.state.observer());
+        let (participation, level) = (self.participation.clone(), self.level);
+        RaftHandler { raft, observer, participation, level, is_rejecting: Arc::default() }
     }
 
-    /// Returns the term in which this node leads, according to the same metrics as
-    /// [`Self::status`].
+    /// Returns the term in which this node leads, from the same metrics as [`Self::status`].
     pub fn leader_term(&self) -> Option<u64> {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
@@ -386,17 +348,11 @@ impl Consensus {
     }
 
     /// Triggers a snapshot without waiting for it.
-    ///
-    /// # Errors
-    /// Returns [`Error::Stopped`] if Raft has stopped.
     pub fn snapshot(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move { self.raft.trigger().snapshot().await.map_err(|_| Error::Stopped) })
     }
 
     /// Starts an election immediately, for a planned handover after the leader has stopped.
-    ///
-    /// # Errors
-    /// Returns [`Error::Stopped`] if Raft has stopped.
     pub fn elect(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move { self.raft.trigger().elect().await.map_err(|_| Error::Stopped) })
     }
@@ -410,12 +366,9 @@ impl Consensus {
         })
     }
 
-    /// Stops the node, checkpoints the applied state and waits for the files to close. That
-    /// requires every [`RaftHandler`] to be dropped.
-    ///
-    /// # Errors
-    /// Returns [`Error::Stopped`] if the final checkpoint fails. The next start then replays more
-    /// of the log.
+    /// Stops the node, checkpoints the applied state and waits for the files to close, which
+    /// requires every [`RaftHandler`] to be dropped. If the checkpoint fails, the next start
+    /// replays more of the log.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
             let Self { raft, state, proposals, proposer, checkpoints, elections, closing, .. } =

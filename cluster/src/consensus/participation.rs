@@ -39,13 +39,11 @@ impl SharedParticipation {
         *self.0.borrow()
     }
 
-    /// Waits for full participation.
     pub async fn wait_full(&self) {
         // Cannot fail: `self` keeps the sender alive.
         let _ = self.0.subscribe().wait_for(|level| *level == Participation::Full).await;
     }
 
-    /// Raises the level to at least `to`.
     pub fn raise(&self, to: Participation) {
         self.0.send_modify(|level| *level = to.max(*level));
     }

@@ -7,7 +7,6 @@ use std::time::Duration;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimingProfile {
     pub heartbeat: Duration,
-    /// Minimum election timeout.
     pub election_min: Duration,
     /// Maximum election timeout, which is also the leader lease.
     pub election_max: Duration,

@@ -4,7 +4,7 @@
 use super::error::Error;
 use super::limits::{ENTRY_INTERVAL, MAX_ENTRY_BYTES, MAX_ENTRY_REQUESTS};
 use super::profile::TimingProfile;
-use super::types::{Batch, Raft, Replies, Types};
+use super::types::{Batch, Raft, Types};
 use coordination::control_log::{CommandReply, CommandRequest};
 use openraft::error::{ClientWriteError, ForwardToLeader};
 use openraft::raft::ClientWriteResponse;
@@ -48,10 +48,8 @@ pub(super) async fn run(
             continue;
         }
         match raft.client_write_ff(batch).await {
-            Ok(receiver) => {
-                pending.spawn(forward_replies(receiver, senders));
-            }
-            Err(_) => senders.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped)))),
+            Ok(receiver) => drop(pending.spawn(forward_replies(receiver, senders))),
+            Err(_) => fail_all(senders, || Error::Stopped),
         }
     }
     // Deliver the replies that are still in flight.
@@ -92,21 +90,17 @@ type Receiver =
 
 async fn forward_replies(receiver: Receiver, senders: ReplySenders) {
     match receiver.await {
-        Ok(Ok(ClientWriteResponse { data, .. })) => send_replies(senders, data),
-        Ok(Err(ClientWriteError::ForwardToLeader(to))) => {
-            senders.into_iter().for_each(|t| drop(t.send(Err(not_leader(&to)))));
+        Ok(Ok(ClientWriteResponse { data: replies, .. })) => {
+            // The callers may have given up.
+            senders.into_iter().zip(replies).for_each(|(tx, reply)| _ = tx.send(Ok(reply)));
         }
-        Ok(Err(ClientWriteError::ChangeMembershipError(_))) | Err(_) => {
-            senders.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped))));
-        }
+        Ok(Err(ClientWriteError::ForwardToLeader(to))) => fail_all(senders, || not_leader(&to)),
+        _ => fail_all(senders, || Error::Stopped),
     }
 }
 
-fn send_replies(senders: ReplySenders, replies: Replies) {
-    for (reply_tx, reply) in senders.into_iter().zip(replies) {
-        // The caller may have given up.
-        let _ = reply_tx.send(Ok(reply));
-    }
+fn fail_all(senders: ReplySenders, error: impl Fn() -> Error) {
+    senders.into_iter().for_each(|tx| _ = tx.send(Err(error())));
 }
 
 /// Converts openraft's redirect into an error that identifies the leader.

@@ -6,7 +6,6 @@ use openraft::{AsyncRuntime, TokioRuntime};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use std::cell::Cell;
-use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -17,8 +16,7 @@ thread_local! {
     static THREAD: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// Mixes `entropy` into the process-wide seed. Nodes with the same seed would start elections at
-/// the same time.
+/// Mixes `entropy` into the process-wide seed, so that nodes do not start elections together.
 pub fn seed_process(entropy: u64) {
     PROCESS.fetch_xor(mix64(entropy), Ordering::Relaxed);
 }

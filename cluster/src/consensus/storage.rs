@@ -57,7 +57,6 @@ impl FatalHandler {
         Self(Arc::new(on_failure))
     }
 
-    /// Invokes the callback.
     pub(crate) fn invoke(&self, error: &store::Error) {
         (self.0)(error);
     }
@@ -71,15 +70,13 @@ impl FatalHandler {
 
 impl std::fmt::Debug for FatalHandler {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Fatal")
+        f.write_str("FatalHandler")
     }
 }
 
-/// An observer of everything that a node applies, in order. Its methods block the state machine and
-/// must be quick.
+/// An observer of all that a node applies, in order. It blocks the state machine, so must be quick.
 pub trait RaftObserver: Send + Sync + 'static {
-    /// Receives an applied entry's requests, their replies and the resulting state. Raft's own
-    /// entries have no requests.
+    /// Receives an applied entry and the resulting state. Raft's own entries have no requests.
     fn on_applied(
         &self,
         index: u64,
@@ -104,7 +101,6 @@ pub enum Promise {
     Vote { term: u64, candidate: u64 },
 }
 
-/// Wraps an error for openraft.
 fn storage_error(error: &(impl std::error::Error + 'static)) -> StorageError {
     StorageIOError::new(ErrorSubject::Store, ErrorVerb::Write, AnyError::new(error)).into()
 }
@@ -130,7 +126,6 @@ pub(super) struct CloseSignal(mpsc::Receiver<()>);
 type OpenGuard = mpsc::Sender<()>;
 
 impl CloseSignal {
-    /// Waits until all files are closed.
     pub async fn wait(mut self) {
         while self.0.recv().await.is_some() {}
     }
@@ -138,9 +133,6 @@ impl CloseSignal {
 
 impl ConsensusStorage {
     /// Opens or creates the files in `dir`, with one writer thread per database.
-    ///
-    /// # Errors
-    /// See [`store::database::Database::open`].
     pub fn open(dir: &Path, fatal: FatalHandler) -> store::Result<Self> {
         let (alive, closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
@@ -164,9 +156,6 @@ impl ConsensusStorage {
 
     /// Opens or creates the storage on custom backends without threads, for simulations. Log writes
     /// take up to `latency`. Requires a tokio runtime.
-    ///
-    /// # Errors
-    /// See [`store::database::Database::with_backend`].
     pub fn with_backends(
         [log, journal, state]: [impl StorageBackend; 3],
         latency: impl Into<SimulatedLatency>,
@@ -181,7 +170,6 @@ impl ConsensusStorage {
         Self::new(log, worker::Worker::inline(state), fatal, closed)
     }
 
-    /// Attaches an observer of applied entries.
     #[must_use]
     pub fn with_observer(self, observer: Arc<dyn RaftObserver>) -> Self {
         self.state.set_observer(observer);
@@ -202,7 +190,6 @@ impl ConsensusStorage {
         Self { level: level.unwrap_or(self.level), ..self }
     }
 
-    /// Returns the applied index of the opened state.
     pub fn applied(&self) -> u64 {
         *self.state.index().borrow()
     }
@@ -215,13 +202,8 @@ impl ConsensusStorage {
     ) -> store::Result<Self> {
         let state = StateMachine::load(state, Some(log.durable()), fatal)?;
         let log = log.with_purge_limit(state.durable());
-        Ok(Self {
-            log,
-            state,
-            closed: CloseSignal(closed),
-            restored: None,
-            level: FeatureLevel::CURRENT,
-        })
+        let (closed, level) = (CloseSignal(closed), FeatureLevel::CURRENT);
+        Ok(Self { log, state, closed, restored: None, level })
     }
 }
 

@@ -1,10 +1,12 @@
 //! Raft tests under partitions, power loss and leader failure.
 
+mod network;
 mod world;
 
 use super::*;
 use coordination::control_log::{Command, CommandReply, CommandRequest};
 use domain::entropy::Rng;
+use network::MemoryNet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};

@@ -6,8 +6,7 @@ use serde::{Deserialize, Serialize};
 /// A node's id, which is never reused after the node leaves.
 pub type NodeId = u64;
 
-/// The payload of one log entry. It holds several requests, because each entry costs the leader one
-/// disk wait.
+/// The payload of one log entry. Requests are batched, because each entry costs a disk wait.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Batch(pub Vec<CommandRequest>);
 
@@ -26,14 +25,10 @@ openraft::declare_raft_types!(
 );
 
 pub type Entry = openraft::Entry<Types>;
-/// The term, leader and index of an entry.
 pub type LogId = openraft::LogId<NodeId>;
-/// A vote for a candidate, or for an established leader.
 pub type Vote = openraft::Vote<NodeId>;
 /// The voters and learners, with the id of the entry that set them.
 pub type StoredMembership = openraft::StoredMembership<NodeId, openraft::BasicNode>;
-/// The error reported to openraft on a disk failure.
 pub type StorageError = openraft::StorageError<NodeId>;
-/// A snapshot's log position and membership.
 pub type SnapshotMeta = openraft::SnapshotMeta<NodeId, openraft::BasicNode>;
 pub type Raft = openraft::Raft<Types>;

@@ -2,8 +2,7 @@
 //! nothing about Raft.
 
 use super::types::NodeId;
-use std::future::Future;
-use std::pin::Pin;
+use crate::BoxFuture;
 use std::time::Duration;
 
 /// The destination of a Raft RPC.
@@ -17,7 +16,6 @@ pub struct RaftPeer {
 /// A failure to get a response. The request may or may not have arrived.
 #[derive(Debug, thiserror::Error)]
 pub enum RaftTransportError {
-    /// The response did not arrive in time.
     #[error("no answer in time")]
     Timeout,
     /// The node is unreachable, so the caller should back off.
@@ -26,8 +24,7 @@ pub enum RaftTransportError {
 }
 
 /// The future response to a Raft RPC.
-pub type ResponseFuture<'a> =
-    Pin<Box<dyn Future<Output = Result<Vec<u8>, RaftTransportError>> + Send + 'a>>;
+pub type ResponseFuture<'a> = BoxFuture<'a, Result<Vec<u8>, RaftTransportError>>;
 
 /// The client side of Raft RPCs, which the peer's [`RaftHandler`](super::RaftHandler) serves.
 pub trait RaftTransport: Send + Sync + 'static {

@@ -14,7 +14,6 @@ pub trait Clock: Send + Sync + 'static {
 pub struct TokioClock(Instant);
 
 impl TokioClock {
-    /// Creates a clock whose origin is the current instant.
     pub fn start() -> Self {
         Self(Instant::now())
     }

@@ -46,10 +46,3 @@ pub struct Heartbeat {
     /// Every subject that the sender considers dead, repeated in each heartbeat.
     pub dead: BTreeSet<Subject>,
 }
-
-impl Heartbeat {
-    pub(super) fn bounded(mut self) -> Self {
-        self.load = self.load.bounded();
-        self
-    }
-}

@@ -9,6 +9,7 @@ use coordination::control_log::{ControlLog, Workloads};
 use coordination::lease::{
     Fence, FenceError, Lease, LeaseRenewal, LeaseTerms, MAX_PENDING_RENEWALS, RenewalDecision,
 };
+use domain::lock;
 use domain::mutants::{Mutant, is_live};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
@@ -22,7 +23,6 @@ pub struct Ownership(pub(super) Arc<Shared>);
 pub(super) struct Shared {
     me: u64,
     incarnation: u64,
-    terms: LeaseTerms,
     pub(super) clock: Arc<dyn Clock>,
     table: RwLock<RoutingTable>,
     leases: Mutex<BTreeMap<u32, LeaseEntry>>,
@@ -47,7 +47,6 @@ impl Ownership {
         Self(Arc::new(Shared {
             me,
             incarnation,
-            terms: LeaseTerms::default(),
             clock,
             table: RwLock::default(),
             leases: Mutex::default(),
@@ -58,15 +57,13 @@ impl Ownership {
 
     /// Returns the owner of a shard's workload, if any.
     pub fn owner_of(&self, shard: u32) -> Option<Arc<WorkloadOwner>> {
-        // Nothing panics while holding this lock.
-        let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
+        let table = self.table();
         table.owned.get(table.shards.get(&shard)?).cloned()
     }
 
     /// Returns the workload that contains `shard`.
     pub fn workload_of(&self, shard: u32) -> Option<u32> {
-        let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
-        table.shards.get(&shard).copied()
+        self.table().shards.get(&shard).copied()
     }
 
     /// Returns the fencing token if this node holds a valid lease on the workload. Call this
@@ -81,9 +78,7 @@ impl Ownership {
     /// Returns the epoch of each workload with a valid lease.
     pub fn active_leases(&self) -> BTreeMap<u32, u64> {
         let mut all = BTreeMap::new();
-        self.for_each_lease(|workload, epoch| {
-            all.insert(workload, epoch);
-        });
+        self.for_each_lease(|workload, epoch| _ = all.insert(workload, epoch));
         all
     }
 
@@ -114,14 +109,10 @@ impl Ownership {
         self.leases().iter().filter_map(held).collect()
     }
 
-    /// Updates the view from the applied state. Returns the released leases, which the caller must
-    /// report to the leader.
+    /// Updates the view. Returns the released leases, which the caller must report to the leader.
     pub fn observe(&self, log: &ControlLog) -> Vec<(u32, u64)> {
         let me = self.0.me;
-        let changed = {
-            let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
-            !table.is_current(log)
-        };
+        let changed = !self.table().is_current(log);
         let mut released = Vec::new();
         let mut leases = self.leases();
         let mine = |n: &u32, epoch: u64| {
@@ -141,7 +132,12 @@ impl Ownership {
         let owned = log.workloads().all().iter().filter(|(_, w)| is_member && w.owner == Some(me));
         for (number, workload) in owned {
             leases.entry(*number).or_insert_with(|| LeaseEntry {
-                lease: Lease::new(*number, workload.epoch, self.0.incarnation, self.0.terms),
+                lease: Lease::new(
+                    *number,
+                    workload.epoch,
+                    self.0.incarnation,
+                    LeaseTerms::default(),
+                ),
                 last_request: None,
                 pending_acks: VecDeque::new(),
                 was_valid: false,
@@ -201,18 +197,16 @@ impl Ownership {
         let current = applied >= at || is_live(Mutant::StaleRenewalsCount);
         let mut leases = self.leases();
         for (renewal, decision) in decisions {
-            if let (RenewalDecision::Acknowledged, Some(entry)) =
-                (decision, leases.get_mut(&renewal.workload))
-            {
-                if current {
-                    entry.lease.on_ack(renewal);
-                } else {
-                    if entry.pending_acks.len() >= MAX_PENDING_RENEWALS {
-                        entry.pending_acks.pop_front();
-                    }
-                    entry.pending_acks.push_back((at, renewal));
-                }
+            let entry = leases.get_mut(&renewal.workload);
+            let (RenewalDecision::Acknowledged, Some(entry)) = (decision, entry) else { continue };
+            if current {
+                entry.lease.on_ack(renewal);
+                continue;
             }
+            if entry.pending_acks.len() >= MAX_PENDING_RENEWALS {
+                entry.pending_acks.pop_front();
+            }
+            entry.pending_acks.push_back((at, renewal));
         }
         drop(leases);
         self.poll_validity();
@@ -236,9 +230,13 @@ impl Ownership {
         self.0.changes.send_modify(|count| *count += 1);
     }
 
-    fn leases(&self) -> MutexGuard<'_, BTreeMap<u32, LeaseEntry>> {
+    fn table(&self) -> std::sync::RwLockReadGuard<'_, RoutingTable> {
         // Nothing panics while holding this lock.
-        self.0.leases.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.table.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn leases(&self) -> MutexGuard<'_, BTreeMap<u32, LeaseEntry>> {
+        lock(&self.0.leases)
     }
 }
 
@@ -254,27 +252,17 @@ impl std::fmt::Debug for Ownership {
 pub struct SharedFence(Arc<Mutex<Fence>>);
 
 impl SharedFence {
-    /// Admits or rejects a message that the workload's owner sent under `epoch`.
-    ///
-    /// # Errors
-    /// Returns [`FenceError`] if a later epoch is known.
+    /// Rejects a message that the workload's owner sent under `epoch` if a later one is known.
     pub fn admit(&self, workload: u32, epoch: u64) -> Result<(), FenceError> {
-        self.lock().admit(workload, epoch)
+        lock(&self.0).admit(workload, epoch)
     }
 
-    /// Returns the number of rejected messages.
     pub fn rejected(&self) -> u64 {
-        self.lock().rejected()
+        lock(&self.0).rejected()
     }
 
-    /// Updates the epochs from the applied state.
     pub fn observe(&self, log: &Workloads) {
-        self.lock().observe(log);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Fence> {
-        // Nothing panics while holding this lock.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0).observe(log);
     }
 }
 

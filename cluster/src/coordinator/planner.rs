@@ -104,8 +104,7 @@ impl Coordinator {
                 conditions.capacity.insert(id, load.capacity);
             }
             if !self.is_alive(id) {
-                // Assign no work to a node that this one cannot hear, even if no quorum considers
-                // it dead.
+                // Assign no work to a node that this one cannot hear, even without a quorum.
                 conditions.suspect.insert(id);
             }
             let owns = |n: &u32| log.workloads().all().get(n).is_some_and(|w| w.owner == Some(id));

@@ -11,10 +11,9 @@ use std::time::Duration;
 /// The members that are behind the leader.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// The last index that each lagging member acknowledged, and the time since which it is
-    /// unchanged.
+    /// The last index that each lagging member acknowledged, and since when it is unchanged.
     behind: BTreeMap<u64, (u64, Duration)>,
-    stalled: BTreeSet<u64>,
+    pub stalled: BTreeSet<u64>,
 }
 
 impl Progress {
@@ -34,10 +33,6 @@ impl Progress {
             );
         }
         self.stalled = stalled;
-    }
-
-    pub(super) const fn stalled(&self) -> &BTreeSet<u64> {
-        &self.stalled
     }
 }
 
@@ -65,10 +60,10 @@ mod tests {
     fn member_without_progress_is_stalled() {
         let mut progress = Progress::default();
         progress.update(Duration::ZERO, [(2, 10), (3, 10)].into_iter());
-        assert!(progress.stalled().is_empty());
+        assert!(progress.stalled.is_empty());
         progress.update(STALL_TIMEOUT, [(2, 10), (3, 11)].into_iter());
-        assert_eq!(*progress.stalled(), [2].into());
+        assert_eq!(progress.stalled, [2].into());
         progress.update(STALL_TIMEOUT, [(2, 12)].into_iter());
-        assert!(progress.stalled().is_empty());
+        assert!(progress.stalled.is_empty());
     }
 }

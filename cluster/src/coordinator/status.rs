@@ -96,9 +96,7 @@ pub struct PlacementStatus {
     /// Operator directives, by region.
     pub orders: BTreeMap<String, RegionDirective>,
     pub workloads: BTreeMap<u32, WorkloadView>,
-    /// The balance score.
     pub balance: BalanceScore,
-    /// The ages of replicated checkpoints.
     pub checkpoints: CheckpointAges,
     /// Workloads that should move but fit nowhere, with the reason. Leader only.
     pub unplaced: BTreeMap<u32, String>,

@@ -32,8 +32,7 @@ pub(super) struct RoutingTable {
 }
 
 impl RoutingTable {
-    /// Updates the table from the control log. Unchanged entries are reused, because usually only
-    /// one owner changes.
+    /// Updates the table, reusing unchanged entries because usually only one owner changes.
     pub fn update(&mut self, log: &ControlLog) {
         let (nodes, all) = (log.nodes().members(), log.workloads().all());
         // A workload's shards never change.

@@ -15,8 +15,8 @@ use crate::transport::{Caller, Principal};
 use coordination::control_log::ControlLog;
 use coordination::directives::RegionDirective;
 use coordination::lease::{LeaseRenewal, LeaseTerms, RenewalDecision};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use domain::lock;
+use std::sync::{Arc, Mutex, MutexGuard};
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -47,7 +47,7 @@ impl CoordinationState {
 
     /// Locks the coordinator. Lock order: the control log first, then this.
     fn coordinator(&self) -> MutexGuard<'_, Coordinator> {
-        self.coordinator.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.coordinator)
     }
 
     /// Recovers from a panic. The grants may be inconsistent, so they are discarded, and a leader
@@ -73,24 +73,20 @@ impl Drop for DrainGuard<'_> {
 }
 
 impl Member {
-    /// Returns the view of workload ownership and local leases.
     pub fn ownership(&self) -> Ownership {
         self.inner.coordination.ownership.clone()
     }
 
-    /// Returns the fence against former owners.
     pub fn fence(&self) -> SharedFence {
         self.inner.coordination.fence.clone()
     }
 
-    /// Sets whether the node accepts new workloads, which it does by default. It keeps its existing
-    /// ones either way.
+    /// Sets whether the node accepts new workloads, as by default. It keeps its existing ones.
     pub fn set_ready(&self, ready: bool) {
         self.inner.coordination.coordinator().set_ready(ready);
         self.inner.coordination.send_heartbeat.notify_one();
     }
 
-    /// Sets the capacity and load that the node advertises.
     pub fn set_load(&self, load: NodeLoad) {
         self.inner.coordination.coordinator().set_load(load);
     }
@@ -103,8 +99,7 @@ impl Member {
 
 impl Inner {
     pub(super) fn placement_status(&self) -> PlacementStatus {
-        let is_leader = self.consensus.leader_term().is_some();
-        let state = &self.coordination;
+        let (state, is_leader) = (&self.coordination, self.consensus.leader_term().is_some());
         let view = |log: &ControlLog| {
             state.coordinator().status(state.clock.now(), is_leader, log, &state.ownership)
         };
@@ -208,8 +203,7 @@ impl Inner {
         Ok(self.consensus.read(decide).1)
     }
 
-    /// Updates all components from the applied state. Returns the released leases to report to the
-    /// leader.
+    /// Updates all components. Returns the released leases to report to the leader.
     fn observe(&self) -> Vec<(u32, u64)> {
         let (state, voters) = (&self.coordination, self.consensus.status().voters);
         let update = |log: &ControlLog| {
@@ -235,9 +229,7 @@ impl Inner {
         if leader == self.me.id {
             return Some((leader, None));
         }
-        let address =
-            |log: &ControlLog| log.nodes().members().get(&leader).map(|n| n.address.to_string());
-        Some((leader, Some(self.consensus.read(address).1?)))
+        Some((leader, Some(self.address_of(leader)?)))
     }
 
     /// Plans and proposes placement commands. Does nothing on a follower.
@@ -299,11 +291,8 @@ async fn run_leader_loop(inner: &Inner) {
             inner.coordination.coordinator().begin_term(now, term);
         }
         let (applied, replicated) = (inner.consensus.applied(), inner.consensus.replicated());
-        inner.coordination.coordinator().track_replication(
-            inner.coordination.clock.now(),
-            applied,
-            &replicated,
-        );
+        let now = inner.coordination.clock.now();
+        inner.coordination.coordinator().track_replication(now, applied, &replicated);
         inner.apply_placement().await;
         let wakeup = async {
             tokio::select! {
@@ -398,8 +387,7 @@ async fn renew(inner: Arc<Inner>, renewals: Vec<LeaseRenewal>) {
     }
 }
 
-/// Reports released leases on a best-effort basis. If that fails, the next owner waits for them to
-/// expire.
+/// Reports released leases. If that fails, the next owner waits for them to expire.
 async fn send_release(inner: Arc<Inner>, released: Vec<(u32, u64)>) {
     match inner.leader() {
         None => {}
@@ -416,6 +404,6 @@ async fn call_leader(
     address: &str,
     request: ControlRequest,
 ) -> Option<ControlResponse> {
-    let within: Duration = LeaseTerms::default().length;
+    let within = LeaseTerms::default().length;
     control::call_node(&inner.transport, address, leader, &request, within).await.ok()
 }

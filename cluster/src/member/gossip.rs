@@ -11,7 +11,6 @@ use coordination::findings::gc::GcFloor;
 use std::sync::{Arc, Weak};
 use tokio::time::sleep;
 
-/// Creates a node's replication.
 pub(super) fn new_replication(
     me: &LocalNode,
     storage: ReplicaStorage,

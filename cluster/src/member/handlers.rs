@@ -44,8 +44,7 @@ impl RequestHandler for Inner {
     }
 }
 
-/// The incarnation of a node that has reserved an id but never joined. Real incarnations start at
-/// 1.
+/// The incarnation of a node that has reserved an id but never joined. Real ones start at 1.
 pub(super) const RESERVED_INCARNATION: u64 = 0;
 
 /// The failure of a control request.
@@ -119,11 +118,11 @@ impl Inner {
             Err(reason) => Err(HandlerError::Refused(reason)),
         };
         let response = result.unwrap_or_else(|failure| match failure {
-            HandlerError::Refused(reason) => ControlResponse::Refused(reason),
-            HandlerError::Consensus(consensus::Error::NotLeader { .. }) => self.redirect(),
-            HandlerError::Consensus(consensus::Error::Members(reason)) => {
+            HandlerError::Refused(reason)
+            | HandlerError::Consensus(consensus::Error::Members(reason)) => {
                 ControlResponse::Refused(reason)
             }
+            HandlerError::Consensus(consensus::Error::NotLeader { .. }) => self.redirect(),
             HandlerError::Consensus(error) => ControlResponse::Unknown(error.to_string()),
         });
         // A redirected request is audited when it reaches the leader.
@@ -303,8 +302,7 @@ impl Inner {
         }
     }
 
-    /// Proposes a caller's command, unless it is reserved for the leader or barring a voter would
-    /// destroy the quorum.
+    /// Proposes a command, unless it is reserved for the leader or would bar the quorum.
     async fn propose_for(
         &self,
         caller: &Caller,
@@ -348,16 +346,11 @@ impl Inner {
         ControlResponse::Barred(nodes, operators)
     }
 
-    /// Returns a redirect to the leader.
     fn redirect(&self) -> ControlResponse {
         let status = self.consensus.status();
         let id = status.leader.filter(|l| *l != self.me.id);
-        let (_, known) = self.consensus.read(|log| {
-            let members = log.nodes().members();
-            id.and_then(|id| members.get(&id)).map(|n| n.address.to_string())
-        });
-        let leader = known.or_else(|| id.and_then(|id| status.members.get(&id).cloned()));
-        ControlResponse::Elsewhere { leader }
+        let address = |id| self.address_of(id).or_else(|| status.members.get(&id).cloned());
+        ControlResponse::Elsewhere { leader: id.and_then(address) }
     }
 
     /// Reserves a never-used id for the name in a node's certificate. An unused reservation is
@@ -398,11 +391,11 @@ impl Inner {
         let deadline = Instant::now() + COMMIT_TIMEOUT / 2;
         let error = loop {
             let left = deadline.saturating_duration_since(Instant::now());
-            let error =
-                match control::capabilities(&self.transport, &node.address, node.id, left).await {
-                    Ok(capabilities) => return Ok(capabilities.level),
-                    Err(error) => error,
-                };
+            let probe = control::capabilities(&self.transport, &node.address, node.id, left);
+            let error = match probe.await {
+                Ok(capabilities) => return Ok(capabilities.level),
+                Err(error) => error,
+            };
             // The link to a node that just returned may still be in its reconnect backoff.
             if Instant::now() + RETRY_DELAY > deadline {
                 break error;
@@ -436,8 +429,7 @@ impl Inner {
         let (name, address) = (Text::from(&*node.name), Text::from(&*node.address));
         let incarnation = node.incarnation;
         self.commit(Command::JoinNode { node: id, name, region, address, incarnation }).await?;
-        let members = self.consensus.status().members;
-        if !members.contains_key(&id) {
+        if !self.consensus.status().members.contains_key(&id) {
             self.consensus.add_learner(id, node.address).await?;
         }
         let mut voters = self.consensus.status().voters;

@@ -1,7 +1,7 @@
 //! The membership service: joins the cluster, tracks peer addresses and negotiates the feature
 //! level.
 
-use super::{COMMIT_TIMEOUT, Inner, LOG_INTERVAL, RETRY_DELAY, negotiation, recovery};
+use super::{COMMIT_TIMEOUT, Inner, LOG_INTERVAL, LocalNode, RETRY_DELAY, negotiation, recovery};
 use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse};
 use crate::log_throttle::LogThrottle;
@@ -15,8 +15,7 @@ const JOIN_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Runs until consensus stops.
 pub(super) async fn run(inner: Arc<Inner>) {
     let joining = async {
-        // Run both at once: the leader can reach a node that moved only after it has announced its
-        // address.
+        // Run both at once: the leader cannot reach a moved node until it announces its address.
         tokio::join!(recovery::catch_up(&inner), join_cluster(&inner));
         compare_profiles(&inner).await;
         std::future::pending().await
@@ -32,49 +31,39 @@ pub(super) async fn run(inner: Arc<Inner>) {
 /// Registers this node, directly if it bootstraps or leads the cluster, otherwise by retrying
 /// through the leader until it is admitted.
 pub(super) async fn join_cluster(inner: &Inner) {
-    let me = inner.me.clone();
-    let is_admitted = |inner: &Inner| {
-        let is_admitted =
-            |n: &coordination::control_log::Node| n.admitted && n.incarnation == me.incarnation;
-        inner.consensus.read(|log| log.nodes().members().get(&me.id).is_some_and(is_admitted)).1
-    };
-    let (id, address, incarnation, votes) =
-        (me.id, me.address.clone(), me.incarnation, me.is_voter);
+    let me = &inner.me;
+    let LocalNode { id, address, incarnation, is_voter: votes, .. } = me.clone();
     let request = ControlRequest::Arrive { id, address, incarnation, votes };
     let (mut tries, throttle) = (0, LogThrottle::new(LOG_INTERVAL));
-    while !is_admitted(inner) {
+    while !inner.is_admitted() {
         if inner.bootstrap || inner.consensus.status().role == consensus::RaftRole::Leader {
             // The loop condition detects a failure.
             let _ = inner.admit_node(me.clone(), inner.consensus.level()).await;
             sleep(RETRY_DELAY).await;
-        } else {
-            let mut addresses = inner.seeds.clone();
-            addresses.extend(inner.consensus.status().members.into_values());
-            addresses.retain(|a| *a != me.address);
-            if addresses.is_empty() {
-                sleep(RETRY_DELAY).await; // With no known peers, this node will become the leader.
-                continue;
-            }
-            // Rotate the addresses, because an unreachable first one may use up the whole timeout.
-            let turn = tries % addresses.len();
-            addresses.rotate_left(turn);
-            tries += 1;
-            let failure =
-                match control::call_leader(&inner.transport, &addresses, &request, COMMIT_TIMEOUT)
-                    .await
-                {
-                    Ok(ControlResponse::Refused(reason) | ControlResponse::Unknown(reason)) => {
-                        reason
-                    }
-                    Ok(_) => String::new(),
-                    Err(error) => error.to_string(),
-                };
-            // The first attempt often coincides with an election, so do not log it.
-            if !failure.is_empty() && tries > 1 && throttle.due().is_some() {
-                tracing::warn!("{} is not taken in yet: {failure}", me.name);
-            }
-            sleep(JOIN_RETRY_DELAY).await;
+            continue;
         }
+        let mut addresses = inner.seeds.clone();
+        addresses.extend(inner.consensus.status().members.into_values());
+        addresses.retain(|a| *a != me.address);
+        if addresses.is_empty() {
+            sleep(RETRY_DELAY).await; // With no known peers, this node will become the leader.
+            continue;
+        }
+        // Rotate the addresses, because an unreachable first one may use up the whole timeout.
+        let turn = tries % addresses.len();
+        addresses.rotate_left(turn);
+        tries += 1;
+        let call = control::call_leader(&inner.transport, &addresses, &request, COMMIT_TIMEOUT);
+        let failure = match call.await {
+            Ok(ControlResponse::Refused(reason) | ControlResponse::Unknown(reason)) => reason,
+            Ok(_) => String::new(),
+            Err(error) => error.to_string(),
+        };
+        // The first attempt often coincides with an election, so do not log it.
+        if !failure.is_empty() && tries > 1 && throttle.due().is_some() {
+            tracing::warn!("{} is not taken in yet: {failure}", me.name);
+        }
+        sleep(JOIN_RETRY_DELAY).await;
     }
 }
 

@@ -3,20 +3,20 @@
 use super::Inner;
 use crate::consensus::{RaftPeer, RaftTransport, RaftTransportError, ResponseFuture};
 use crate::transport::{Error, Lane, Transport};
+use domain::lock;
 use std::collections::BTreeMap;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// The Raft transport. It resolves node ids through the control log, so it finds nodes that changed
-/// their address.
+/// The Raft transport. It looks addresses up in the control log, because they can change.
 pub(super) struct RaftLinks {
     transport: Arc<Transport>,
-    addresses: RwLock<BTreeMap<u64, String>>,
+    addresses: Mutex<BTreeMap<u64, String>>,
 }
 
 impl RaftLinks {
     pub(super) fn new(transport: Arc<Transport>) -> Self {
-        Self { transport, addresses: RwLock::default() }
+        Self { transport, addresses: Mutex::default() }
     }
 
     /// Tracks addresses in the control log until consensus stops.
@@ -27,8 +27,7 @@ impl RaftLinks {
                 let members = log.nodes().members().iter();
                 members.map(|(id, n)| (*id, n.address.to_string())).collect()
             });
-            // Nothing panics while holding this lock.
-            *self.addresses.write().unwrap_or_else(PoisonError::into_inner) = known;
+            *lock(&self.addresses) = known;
             if changes.changed().await.is_err() {
                 return;
             }
@@ -44,16 +43,12 @@ impl RaftTransport for RaftLinks {
         timeout: Duration,
     ) -> ResponseFuture<'a> {
         Box::pin(async move {
-            let known = {
-                let addresses = self.addresses.read().unwrap_or_else(PoisonError::into_inner);
-                addresses.get(&to.id).cloned()
-            };
+            let known = lock(&self.addresses).get(&to.id).cloned();
             let address = known.as_ref().unwrap_or(&to.address);
-            self.transport.call(address, to.id, Lane::Raft, request, timeout).await.map_err(|e| {
-                match e {
-                    Error::Timeout => RaftTransportError::Timeout,
-                    other => RaftTransportError::Unreachable(other.to_string()),
-                }
+            let response = self.transport.call(address, to.id, Lane::Raft, request, timeout).await;
+            response.map_err(|error| match error {
+                Error::Timeout => RaftTransportError::Timeout,
+                other => RaftTransportError::Unreachable(other.to_string()),
             })
         })
     }

@@ -65,8 +65,7 @@ fn members(log: &ControlLog) -> BTreeMap<u64, Node> {
     arrived.map(|(id, node)| (*id, node.clone())).collect()
 }
 
-/// Raises the cluster's level whenever this node leads and all members allow it. Runs until
-/// consensus ends.
+/// Raises the cluster's level whenever this node leads and all members allow it.
 pub(super) async fn run(inner: &Inner) {
     let mut changes = inner.consensus.watched_changes();
     loop {
@@ -133,11 +132,8 @@ impl Inner {
         Ok(())
     }
 
-    /// Returns why a command that needs `feature` must not be proposed, or none if this node may
-    /// propose it.
-    ///
-    /// # Errors
-    /// [`Error::NotLeader`] when the command has to be forwarded, or retried.
+    /// Returns why a command that needs `feature` must not be proposed, if there is a reason. Fails
+    /// with [`Error::NotLeader`] when the command has to be forwarded or retried.
     pub(super) async fn check_feature(&self, feature: Feature) -> Result<Option<Rejection>, Error> {
         if self.supports(feature) {
             return Ok(None);
@@ -147,11 +143,8 @@ impl Inner {
             Ok((_, true)) => return Ok(None),
             Ok((_, false)) => {}
             Err(redirect @ Error::NotLeader { leader: Some(leader), .. }) => {
-                return self
-                    .check_feature_for_leader(leader, feature)
-                    .await
-                    .map(Some)
-                    .ok_or(redirect);
+                let rejection = self.check_feature_for_leader(leader, feature).await;
+                return rejection.map(Some).ok_or(redirect);
             }
             Err(error) => return Err(error),
         }
@@ -170,10 +163,8 @@ impl Inner {
     /// Checks the members in place of a leader whose release does not.
     async fn check_feature_for_leader(&self, leader: u64, feature: Feature) -> Option<Rejection> {
         let survey = self.survey().await;
-        let level = survey.0.get(&leader).and_then(|(_, level)| *level);
-        survey
-            .rejection(feature)
-            .filter(|_| level.is_some_and(|level| level <= FeatureLevel::LEGACY))
+        let level = survey.0.get(&leader)?.1?;
+        survey.rejection(feature).filter(|_| level <= FeatureLevel::LEGACY)
     }
 
     /// Refuses a node whose level is below the cluster's.

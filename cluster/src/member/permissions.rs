@@ -69,16 +69,13 @@ fn resource(command: &Command) -> Resource {
     }
 }
 
-/// Writes the authenticated operator's name into a command, overriding any name that the command
-/// claims.
+/// Overrides any name that a command claims with that of the authenticated operator.
 pub(super) fn attribute(command: &mut Command, name: &str) {
     match command {
         Command::RequestApproval { requester, .. } => *requester = name.into(),
         Command::Decide { person: user, .. } => *user = name.into(),
         Command::AddException(exception) => exception.by = name.into(),
-        Command::AddPass { pass: token, .. } | Command::AddPassIn { pass: token, .. } => {
-            token.by = name.into()
-        }
+        Command::AddPass { pass, .. } | Command::AddPassIn { pass, .. } => pass.by = name.into(),
         Command::Note(entry) => entry.actor = name.into(),
         Command::PutDocument { by, .. } => *by = name.into(),
         Command::RegisterBundle { evidence, .. }

@@ -6,8 +6,9 @@ use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse};
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use domain::entropy::mix64;
+use domain::lock;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 use tokio::time::{Instant, sleep, timeout};
 
 /// This node's identity as a control log client, which makes its retries idempotent.
@@ -24,7 +25,7 @@ impl ProposalClient {
 
 impl Inner {
     pub(super) fn new_request(&self, command: Command) -> CommandRequest {
-        let client = *self.proposer.client.lock().unwrap_or_else(PoisonError::into_inner);
+        let client = *lock(&self.proposer.client);
         let sequence = self.proposer.sequence.fetch_add(1, Ordering::Relaxed) + 1;
         CommandRequest { client, sequence, command }
     }
@@ -35,7 +36,7 @@ impl Inner {
         let CommandReply::Refused(Rejection::ForgottenClient(evicted)) = reply else {
             return false;
         };
-        let mut client = self.proposer.client.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut client = lock(&self.proposer.client);
         if *client == *evicted {
             *client = self.consensus.client(mix64(evicted.nonce));
         }
@@ -55,8 +56,7 @@ impl Inner {
         }
     }
 
-    /// Proposes a request locally or through the leader, retrying the same request until the
-    /// timeout.
+    /// Proposes a request locally or through the leader, retrying it until the timeout.
     pub(super) async fn propose(
         &self,
         request: CommandRequest,
@@ -77,16 +77,11 @@ impl Inner {
                 Err(consensus::Error::NotLeader { address: Some(leader), .. }) => {
                     let forwarded = ControlRequest::Propose(Box::new(request.clone()));
                     let left = deadline.saturating_duration_since(Instant::now());
-                    match timeout(left, control::call(&self.transport, &leader, &forwarded, left))
-                        .await
-                    {
+                    let call = control::call(&self.transport, &leader, &forwarded, left);
+                    match timeout(left, call).await {
                         Ok(Ok(ControlResponse::Reply(reply))) => return Ok(reply),
-                        Ok(Ok(ControlResponse::Refused(reason)))
-                            if reason.starts_with(UNSUPPORTED) =>
-                        {
-                            return Ok(CommandReply::Refused(Rejection::Unsupported(
-                                reason.into(),
-                            )));
+                        Ok(Ok(ControlResponse::Refused(why))) if why.starts_with(UNSUPPORTED) => {
+                            return Ok(CommandReply::Refused(Rejection::Unsupported(why.into())));
                         }
                         _ => {}
                     }

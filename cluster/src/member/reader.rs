@@ -38,7 +38,6 @@ impl ControlLogReader {
         Some(self.0.upgrade()?.status(false))
     }
 
-    /// Returns the node's view of regions, workloads and leases.
     pub fn placement_status(&self) -> Option<coordinator::PlacementStatus> {
         Some(self.0.upgrade()?.placement_status())
     }
@@ -73,21 +72,12 @@ impl ControlLogReader {
         let inner = self.0.upgrade()?;
         let status = inner.consensus.status();
         let id = status.leader?;
-        let lookup = |log: &ControlLog| Some(log.nodes().members().get(&id)?.address.to_string());
-        inner.consensus.read(lookup).1.or_else(|| status.members.get(&id).cloned())
+        inner.address_of(id).or_else(|| status.members.get(&id).cloned())
     }
 
-    /// Proposes a command, forwarding it to the leader if necessary, and returns its reply.
-    ///
-    /// # Errors
-    /// See [`Member::propose`](super::Member::propose). Returns [`Error::Stopped`] after shutdown.
+    /// Like [`Member::propose`](super::Member::propose), but fails after shutdown.
     pub fn propose(&self, command: Command) -> BoxFuture<'_, Result<CommandReply, Error>> {
-        Box::pin(async move {
-            match self.0.upgrade() {
-                Some(inner) => inner.command(command).await,
-                None => Err(Error::Stopped),
-            }
-        })
+        Box::pin(async move { self.0.upgrade().ok_or(Error::Stopped)?.command(command).await })
     }
 
     /// Records a performed or denied change and its outcome in the audit log.

@@ -26,28 +26,16 @@ const RESTORED: &str = "restored";
 /// The election delay for restored nodes that do not have the longest log.
 const SHORTER_LOG_DELAY: Duration = Duration::from_secs(10);
 
-/// The recovery path that the reachable voters allow.
+/// The recovery path that the reachable voters allow. `term` is the highest known term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Quorum {
     /// Too few voters are reachable.
-    Missing {
-        /// The highest known term.
-        term: u64,
-    },
+    Missing { term: u64 },
     /// A majority is reachable without this node, so it knows everything that this node promised.
-    Without {
-        /// The highest known term.
-        term: u64,
-        /// The last index of the longest log in that majority.
-        last_log: u64,
-    },
-    /// All voters are reachable, but too many were restored.
-    All {
-        /// The highest known term.
-        term: u64,
-        /// Whether no voter has a longer log than this node.
-        first: bool,
-    },
+    /// Its longest log ends at `last_log`.
+    Without { term: u64, last_log: u64 },
+    /// All voters are reachable, but too many were restored. `first` if no log is longer than ours.
+    All { term: u64, first: bool },
 }
 
 /// Classifies the reachable nodes, using the voter set of the node with the highest applied index.
@@ -158,9 +146,7 @@ async fn survey(inner: &Inner) -> (BTreeMap<u64, NodeStatus>, BTreeMap<String, S
                     next.extend(status.members.values().map(|member| member.address.clone()));
                     statuses.insert(status.id, status);
                 }
-                Err(error) => {
-                    errors.insert(address, error);
-                }
+                Err(error) => drop(errors.insert(address, error)),
             }
         }
     }

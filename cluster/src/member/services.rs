@@ -54,16 +54,14 @@ impl Member {
                         () = run(inner) => return,
                     }
                 }
-                // The member is shutting down and has been released. Wait for the supervisor to
-                // stop too.
+                // The member is shutting down. Wait for the supervisor to stop too.
                 pending().await
             })
         });
         MemberService { name, start }
     }
 
-    /// Runs all services without supervision until the returned set is dropped. Failed ones are not
-    /// restarted.
+    /// Runs all services, without restarts, until the returned set is dropped.
     pub fn spawn_services(&self) -> JoinSet<()> {
         self.services().iter().map(MemberService::start).collect()
     }

@@ -4,7 +4,7 @@
 use super::handlers::HandlerError;
 use super::{COMMIT_TIMEOUT, Inner};
 use crate::consensus::Error;
-use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
+use crate::control::{self, ControlRequest, ControlResponse};
 use crate::replication::{ReplicatedFinding, TriageUpdate};
 
 impl Inner {
@@ -27,7 +27,7 @@ impl Inner {
                 ControlResponse::Threat(record)
             }
             // A leader of an older release: the condition holds at this node only.
-            Ok(ControlResponse::Refused(reason)) if reason.starts_with(UNDECODABLE) => {
+            Ok(response) if response.is_undecodable() => {
                 self.compare_and_triage(*seen, &update).await?
             }
             Ok(response) => response,

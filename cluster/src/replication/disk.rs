@@ -1,11 +1,10 @@
 //! `threats.redb`: the records by id, the tombstones, and the peers' acknowledgments. Every commit
 //! is durable before it is acknowledged.
 
-use super::Error;
 use super::limits::CACHE_BYTES;
 use coordination::clock::Stamp;
 use coordination::findings::gc::{GcMetadata, TombstoneChanges};
-use coordination::findings::{FindingReplica, ReplicatedFinding, TriageState};
+use coordination::findings::{FindingReplica, ReplicatedFinding};
 use domain::FindingId;
 use redb::{ReadableTable, StorageBackend, TableDefinition, WriteTransaction};
 use std::path::Path;
@@ -34,8 +33,7 @@ fn create(txn: &WriteTransaction) -> Result<()> {
     Ok(())
 }
 
-/// Migrates schema 1 to 2: gives each record sequence number 0. No peer has acknowledged any of
-/// them.
+/// Migrates schema 1 to 2: gives each record sequence number 0, which no peer has acknowledged.
 fn add_sequence_numbers(txn: &WriteTransaction) -> Result<()> {
     let mut table = txn.open_table(FINDINGS)?;
     let mut keys = Vec::new();
@@ -124,39 +122,33 @@ impl FindingDisk {
     }
 
     /// Loads everything into `state` and returns the latest stamp.
-    pub fn load(&self, state: &mut FindingReplica) -> std::result::Result<Stamp, Error> {
-        let corrupt = |reason: String| store::Error::Corrupt { detail: reason };
-        let mut read = || -> Result<Stamp> {
-            let txn = self.0.read()?;
-            let mut last = Stamp::default();
-            let gc_metadata = match txn.open_table(GC_METADATA)?.get(GC_METADATA_KEY)? {
-                Some(stored) => {
-                    record::open("marks", GC_METADATA_VERSION, &[GC_METADATA_KEY], stored.value())?
-                }
-                None => GcMetadata::default(),
-            };
-            // Collect first and build in bulk: inserting in order leaves B-tree nodes half empty.
-            let mut tombstones = Vec::new();
-            for entry in txn.open_table(TOMBSTONES)?.iter()? {
-                let (key, stored) = entry?;
-                let (id, stored) = (key.value(), stored.value());
-                let closed =
-                    record::open("tombstones", TOMBSTONE_VERSION, &id.to_be_bytes(), stored)?;
-                tombstones.push((FindingId(id), closed));
+    pub fn load(&self, state: &mut FindingReplica) -> Result<Stamp> {
+        let txn = self.0.read()?;
+        let gc_metadata = match txn.open_table(GC_METADATA)?.get(GC_METADATA_KEY)? {
+            Some(stored) => {
+                record::open("marks", GC_METADATA_VERSION, &[GC_METADATA_KEY], stored.value())?
             }
-            state.resume(gc_metadata, tombstones.into_iter().collect());
-            for entry in txn.open_table(FINDINGS)?.iter()? {
-                let (key, stored) = entry?;
-                let key = key.value();
-                let (sequence, record): (u64, ReplicatedFinding) =
-                    record::open("threats", VERSION, &key.to_be_bytes(), stored.value())?;
-                last =
-                    last.max(record.triage().and_then(TriageState::last_stamp).unwrap_or_default());
-                state.restore(record, sequence).map_err(|e| corrupt(e.to_string()))?;
-            }
-            Ok(last)
+            None => GcMetadata::default(),
         };
-        Ok(read()?)
+        // Collect first and build in bulk: inserting in order leaves B-tree nodes half empty.
+        let mut tombstones = Vec::new();
+        for entry in txn.open_table(TOMBSTONES)?.iter()? {
+            let (key, stored) = entry?;
+            let (id, stored) = (key.value(), stored.value());
+            let closed = record::open("tombstones", TOMBSTONE_VERSION, &id.to_be_bytes(), stored)?;
+            tombstones.push((FindingId(id), closed));
+        }
+        state.resume(gc_metadata, tombstones.into_iter().collect());
+        let mut last = Stamp::default();
+        for entry in txn.open_table(FINDINGS)?.iter()? {
+            let (key, stored) = entry?;
+            let (sequence, record): (u64, ReplicatedFinding) =
+                record::open("threats", VERSION, &key.value().to_be_bytes(), stored.value())?;
+            last = last.max(record.last_triaged().unwrap_or_default());
+            let restored = state.restore(record, sequence);
+            restored.map_err(|error| store::Error::Corrupt { detail: error.to_string() })?;
+        }
+        Ok(last)
     }
 }
 

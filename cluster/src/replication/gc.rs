@@ -1,13 +1,13 @@
 //! Drives garbage collection: applies committed floors and, on the leader, chooses the next one.
 //! See [`coordination::findings::gc`] for the safety argument.
 
+use super::Replication;
 use super::limits::{MAX_GC_INTERVAL, MIN_GC_INTERVAL};
 use super::peers::ClusterView;
-use super::{Error, Replication};
 use coordination::clock::Stamp;
 use coordination::control_log::Command;
 use coordination::findings::gc::{GcFloor, GcStats};
-use coordination::findings::{FindingReplica, TriageState, TriageStatus};
+use coordination::findings::{FindingReplica, TriageStatus};
 use domain::FindingId;
 use domain::lock;
 use std::time::Duration;
@@ -36,14 +36,13 @@ impl Replication {
         true
     }
 
-    /// Returns the findings that a new floor might remove, with their last stamps, if there is an
-    /// observer.
+    /// Returns the findings that a new floor might remove, if there is an observer.
     fn gc_candidates(&self, state: &FindingReplica, floor: &GcFloor) -> Vec<(FindingId, Stamp)> {
         if self.observer.is_none() || state.floor() >= Some(floor.at) {
             return Vec::new();
         }
         let closed = state.iter().filter(|record| record.status() == TriageStatus::Closed);
-        closed.filter_map(|r| Some((r.id, r.triage().and_then(TriageState::last_stamp)?))).collect()
+        closed.filter_map(|record| Some((record.id, record.last_triaged()?))).collect()
     }
 
     /// Returns the command that raises the floor, if one is due. Call this on the leader after it
@@ -61,14 +60,5 @@ impl Replication {
     pub fn gc_interval(&self) -> Duration {
         let step = self.retention / coordination::findings::limits::FLOOR_STEPS;
         step.clamp(MIN_GC_INTERVAL, MAX_GC_INTERVAL)
-    }
-
-    /// Checks that a peer's message was sent under the local floor.
-    pub(super) fn check_floor(
-        theirs: Option<domain::Timestamp>,
-        shared: &super::ReplicaState,
-    ) -> Result<(), Error> {
-        let own = shared.state.floor();
-        if theirs == own { Ok(()) } else { Err(Error::FloorMismatch) }
     }
 }

@@ -40,11 +40,8 @@ pub(super) async fn run(replication: Arc<Replication>, seed: u64) {
         let peers = view.peers;
         lock(&replication.peer_time).retain(|id| peers.contains_key(&id));
         replication.push_changes(&peers, &mut tasks);
-        let due = lock(&replication.links).start_syncs(
-            replication.uptime(),
-            replication.sync_interval,
-            &mut rng,
-        );
+        let (now, interval) = (replication.uptime(), replication.sync_interval);
+        let due = lock(&replication.links).start_syncs(now, interval, &mut rng);
         for (id, peer) in peers.into_iter().filter(|(id, _)| due.contains(id)) {
             tasks.spawn(Arc::clone(&replication).sync_with(id, peer.address));
         }
@@ -97,8 +94,7 @@ impl Replication {
         lock(&self.links).finish_sync(id, self.uptime());
     }
 
-    /// Runs one round. Returns the rate-limiting pause before the next, or `None` if the session is
-    /// over.
+    /// Returns the rate-limiting pause before the next round, or `None` if the session is over.
     async fn round(
         &self,
         session: &mut SyncSession,
@@ -116,11 +112,8 @@ impl Replication {
             bytes += body.len();
             let response = self.call(id, address, body, RPC_TIMEOUT).await?;
             bytes += response.len();
-            let reply = match wire::decode(&response)? {
-                GossipResponse::Compared(reply) => reply,
-                GossipResponse::Refused(reason) => return Err(Error::Refused(reason)),
-                GossipResponse::OtherFloor => return Err(Error::FloorMismatch),
-                GossipResponse::Stored { .. } => return Err(Error::UnexpectedResponse),
+            let GossipResponse::Compared(reply) = decode_response(&response)? else {
+                return Err(Error::UnexpectedResponse);
             };
             let uptime = self.uptime();
             lock(&self.peer_time).record(id, reply.now, uptime);
@@ -150,7 +143,9 @@ impl Replication {
         let (wall, now) = ((self.wall)(), self.time());
         let outcome = {
             let mut shared = lock(&self.shared);
-            Self::check_floor(floor, &shared)?;
+            if floor != shared.state.floor() {
+                return Err(Error::FloorMismatch);
+            }
             let super::ReplicaState { state, clock, .. } = &mut *shared;
             anti_entropy::respond(state, clock, now, message)
         };
@@ -174,13 +169,9 @@ impl Replication {
         body: Vec<u8>,
         within: Duration,
     ) -> Result<(), Error> {
-        match wire::decode(&self.call(id, address, body, within).await?)? {
+        match decode_response(&self.call(id, address, body, within).await?)? {
             GossipResponse::Stored { no_room: 0, refused: 0 } => Ok(()),
-            GossipResponse::Refused(reason) => Err(Error::Refused(reason)),
-            GossipResponse::OtherFloor => Err(Error::FloorMismatch),
-            GossipResponse::Stored { .. } | GossipResponse::Compared(_) => {
-                Err(Error::UnexpectedResponse)
-            }
+            _ => Err(Error::UnexpectedResponse),
         }
     }
 
@@ -194,5 +185,14 @@ impl Replication {
     ) -> Result<Vec<u8>, Error> {
         self.counters.sent.fetch_add(body.len() as u64, Ordering::Relaxed);
         Ok(self.transport.call(address, id, Lane::Gossip, body, within).await?)
+    }
+}
+
+/// Decodes a response and turns rejections into errors.
+fn decode_response(bytes: &[u8]) -> Result<GossipResponse, Error> {
+    match wire::decode(bytes)? {
+        GossipResponse::Refused(reason) => Err(Error::Refused(reason)),
+        GossipResponse::OtherFloor => Err(Error::FloorMismatch),
+        response => Ok(response),
     }
 }

@@ -71,7 +71,7 @@ impl Replication {
         let (mut no_room, mut refused, mut merged, mut first) = (0, 0, 0, None);
         {
             let mut shared = lock(&self.shared);
-            if Self::check_floor(floor, &shared).is_err() {
+            if floor != shared.state.floor() {
                 return self.floor_mismatch();
             }
             let ReplicaState { state, clock } = &mut *shared;

@@ -6,8 +6,7 @@ use std::time::Duration;
 /// a busy second produces ten messages per peer instead of thousands.
 pub const PUSH_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Maximum bytes of records per push, well below the frame limit. The first record is always
-/// included.
+/// Maximum bytes of records per push, well below the frame limit. One record is always included.
 pub const MAX_PUSH_BYTES: usize = 1 << 20;
 
 /// Maximum records per push. Merging them takes about 10 ms.

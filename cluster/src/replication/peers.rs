@@ -22,7 +22,6 @@ pub struct ClusterView {
 }
 
 impl ClusterView {
-    /// Returns the ids of the peers.
     pub(super) fn members(&self) -> BTreeSet<u64> {
         self.peers.keys().copied().collect()
     }

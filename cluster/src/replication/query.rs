@@ -22,9 +22,8 @@ pub struct FindingRank {
 
 impl FindingRank {
     pub fn from_record(record: &ReplicatedFinding) -> Self {
-        let (severity, last_seen) =
-            (Reverse(record.effective_severity()), Reverse(record.last_seen));
-        Self { severity, last_seen, id: record.id }
+        let severity = Reverse(record.effective_severity());
+        Self { severity, last_seen: Reverse(record.last_seen), id: record.id }
     }
 }
 
@@ -48,15 +47,8 @@ pub struct FindingQuery {
 
 impl Default for FindingQuery {
     fn default() -> Self {
-        let ids = (FindingId(0), FindingId(u128::MAX));
-        Self {
-            ids,
-            severity: None,
-            open: false,
-            entity: None,
-            after: None,
-            limit: MAX_PAGE_RECORDS as u32,
-        }
+        let (ids, limit) = ((FindingId(0), FindingId(u128::MAX)), MAX_PAGE_RECORDS as u32);
+        Self { ids, severity: None, open: false, entity: None, after: None, limit }
     }
 }
 
@@ -89,18 +81,13 @@ impl Replication {
     pub fn classified(&self) -> BoxFuture<'_, Vec<(FindingId, Option<Classification>, Timestamp)>> {
         Box::pin(async move {
             let mut all = Vec::new();
-            for partition in 0..=u8::MAX {
-                let first = BucketId { partition, bucket: 0 }.first();
-                let last = BucketId { partition, bucket: u8::MAX }.last();
-                {
-                    let shared = lock(&self.shared);
-                    all.extend(shared.state.range(first, last).filter_map(|record| {
-                        let classification = &record.triage()?.classification;
-                        Some((record.id, *classification.get()?, classification.stamp()?.wall))
-                    }));
-                }
-                tokio::task::yield_now().await;
-            }
+            self.for_each(|record| {
+                all.extend(record.triage().and_then(|triage| {
+                    let register = &triage.classification;
+                    Some((record.id, *register.get()?, register.stamp()?.wall))
+                }));
+            })
+            .await;
             all
         })
     }
@@ -133,14 +120,10 @@ impl Replication {
 
     /// Like [`Self::list`], but only for classified findings.
     pub fn labelled<'a>(&'a self, query: &'a FindingQuery) -> BoxFuture<'a, FindingPage> {
-        let classification = |r: &ReplicatedFinding| {
-            r.triage().and_then(|h| h.classification.get()).copied().flatten()
-        };
-        self.page(query, move |record| classification(record).is_some())
+        self.page(query, |record| record.classification().is_some())
     }
 
-    /// Like [`Self::list`], but only for findings that log `source` contributed to from offset
-    /// `start` onward.
+    /// Like [`Self::list`], for the findings that `source` contributed to from offset `start`.
     pub fn found_in<'a>(
         &'a self,
         source: u64,

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 /// The status of one node's replica of the findings. Counters run from startup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicationStatus {
-    /// Number of findings.
     pub records: u64,
     /// Their total encoded size.
     pub bytes: u64,

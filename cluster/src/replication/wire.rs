@@ -9,39 +9,24 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 /// The version of the message encoding.
 const VERSION: u8 = 3;
 
-/// A gossip request. Requests may be lost, duplicated or reordered.
+/// A request with the sender's garbage collection floor. It may be lost, duplicated or reordered.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum GossipRequest {
     /// Pushes records to merge. The response is sent once they are durable.
-    Records {
-        /// The sender's garbage collection floor.
-        floor: Option<Timestamp>,
-        records: Vec<ReplicatedFinding>,
-    },
+    Records { floor: Option<Timestamp>, records: Vec<ReplicatedFinding> },
     /// One anti-entropy message. The response is sent once the receiver's state is durable.
-    Compare {
-        /// The sender's garbage collection floor.
-        floor: Option<Timestamp>,
-        message: SyncMessage,
-    },
+    Compare { floor: Option<Timestamp>, message: SyncMessage },
 }
 
-/// A gossip response.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum GossipResponse {
-    /// The records are durable, except for those counted here.
-    Stored {
-        /// Records dropped because the replica is full.
-        no_room: u64,
-        /// Invalid records.
-        refused: u64,
-    },
+    /// The records are durable, except those dropped by a full replica or refused as invalid.
+    Stored { no_room: u64, refused: u64 },
     /// The reply to an anti-entropy message.
     Compared(SyncReply),
     /// The request was rejected for this reason.
     Refused(String),
-    /// The request was rejected because the floors differ. The node with the lower one lags behind
-    /// the control log.
+    /// The floors differ. The node with the lower one lags behind the control log.
     OtherFloor,
 }
 

@@ -22,8 +22,7 @@ pub(super) enum Job {
 /// A handle that persists the replica's changes.
 pub(super) enum ReplicaWriter {
     Thread(mpsc::Sender<Job>),
-    /// Commits on the caller's task after a simulated delay. Concurrent callers find their changes
-    /// already committed.
+    /// Commits on the caller's task after a simulated delay, for concurrent callers too.
     Inline(Mutex<Option<Committer>>, SimulatedLatency),
 }
 
@@ -42,13 +41,13 @@ impl ReplicaWriter {
             let mut waiting = Vec::new();
             while let Some(first) = queue.blocking_recv() {
                 let mut close = None;
-                let mut next = Some(first);
-                while let Some(job) = next {
+                for job in
+                    std::iter::once(first).chain(std::iter::from_fn(|| queue.try_recv().ok()))
+                {
                     match job {
                         Job::Store(done_tx) => waiting.push(done_tx),
                         Job::Close(done_tx) => close = Some(done_tx),
                     }
-                    next = queue.try_recv().ok();
                 }
                 // On failure, the waiting callers see their channels close.
                 if committer.commit().is_err() {
@@ -107,8 +106,7 @@ impl Committer {
         let (mut changes, mut failed) = (Changes::default(), None);
         let (listener, mut changed) = (self.listener.get(), Vec::new());
         {
-            // Take everything under one lock, so that acknowledgments are never persisted before
-            // their records.
+            // One lock, so that acknowledgments are never persisted before their records.
             let state = &mut lock(&self.shared).state;
             changes.tombstones = state.take_tombstone_changes();
             state.take_dirty(|record, sequence| {

@@ -19,12 +19,8 @@ impl Replication {
         lock(&self.shared).state.overflowed()
     }
 
-    /// Merges locally created records and returns once they are durable here. Peers receive them
-    /// asynchronously.
-    ///
-    /// # Errors
-    /// Returns [`Error::NotAccepted`] after the accepted records are durable, or
-    /// [`Error::Stopped`].
+    /// Merges locally created records and returns once the accepted ones are durable here. Peers
+    /// receive them asynchronously.
     pub fn merge(&self, records: Vec<ReplicatedFinding>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let (mut no_room, mut refused, mut first) = (0, 0, None);
@@ -49,12 +45,8 @@ impl Replication {
         })
     }
 
-    /// Like [`Self::merge`], but also waits until `need` of `peers` have stored the records, and
-    /// returns their ids.
-    ///
-    /// # Errors
-    /// See [`Self::merge`]. Returns [`Error::TooFewReplicas`] if too few peers succeed within the
-    /// timeout.
+    /// Like [`Self::merge`], but also waits up to `within` until `need` of `peers` have stored the
+    /// records, and returns their ids.
     pub fn merge_replicated<'a>(
         self: &'a Arc<Self>,
         records: Vec<ReplicatedFinding>,
@@ -66,10 +58,8 @@ impl Replication {
             let deadline = Instant::now() + within;
             let (mut frames, floor) = (Vec::new(), lock(&self.shared).state.floor());
             for batch in split_batches(&records) {
-                frames.push(wire::encode(&GossipRequest::Records {
-                    floor,
-                    records: batch.to_vec(),
-                })?);
+                let records = batch.to_vec();
+                frames.push(wire::encode(&GossipRequest::Records { floor, records })?);
             }
             let (known, frames) = (self.peers(), Arc::new(frames));
             let mut tasks = JoinSet::new();
@@ -113,9 +103,6 @@ impl Replication {
     }
 
     /// Applies a triage update and returns the resulting record once it is durable here.
-    ///
-    /// # Errors
-    /// Returns [`Error::ReplicatedFinding`], [`Error::Stopped`] or [`Error::NotAccepted`].
     pub fn apply_triage<'a>(
         &'a self,
         id: FindingId,

@@ -16,7 +16,6 @@ pub type AuthenticatedStream = (BoxStream, Identity);
 /// [`Credentials`](super::Credentials), which use TLS. Simulations may substitute another
 /// implementation, since most of them test other things.
 pub trait Authenticator: Send + Sync + 'static {
-    /// Returns the local identity.
     fn identity(&self) -> &Identity;
 
     /// Returns the validity period of the local credentials, or `None` if they do not expire.
@@ -24,13 +23,11 @@ pub trait Authenticator: Send + Sync + 'static {
         None
     }
 
-    /// Performs the client side of the handshake.
     fn client_handshake(
         &self,
         stream: BoxStream,
     ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>>;
 
-    /// Performs the server side of the handshake.
     fn server_handshake(
         &self,
         stream: BoxStream,

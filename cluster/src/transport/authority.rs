@@ -28,16 +28,11 @@ pub struct CertifiedKeyPem {
 
 impl std::fmt::Debug for CertifiedKeyPem {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Made")
+        f.write_str("CertifiedKeyPem")
     }
 }
 
-fn certificate_error(e: &rcgen::Error) -> Error {
-    Error::Certificate(e.to_string())
-}
-
-/// Builds the subject name, which is informational. Only the [`Identity`] URI is used for
-/// authentication.
+/// The subject name is informational. Only the [`Identity`] URI is used for authentication.
 fn subject(cluster: &str) -> DistinguishedName {
     let mut name = DistinguishedName::new();
     name.push(DnType::OrganizationName, "watchfire");
@@ -58,28 +53,22 @@ fn authority_params(cluster: &str, now: SystemTime) -> CertificateParams {
 }
 
 /// Creates a self-signed authority for a cluster.
-///
-/// # Errors
-/// Returns [`Error::Name`] for an invalid cluster name, or [`Error::Certificate`].
 pub fn create(cluster: &str, now: SystemTime) -> Result<CertifiedKeyPem, Error> {
     Identity::operator(cluster, "any")?;
-    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let key = KeyPair::generate().map_err(Error::certificate)?;
     let certificate =
-        authority_params(cluster, now).self_signed(&key).map_err(|e| certificate_error(&e))?;
+        authority_params(cluster, now).self_signed(&key).map_err(Error::certificate)?;
     Ok(CertifiedKeyPem { certificate: certificate.pem(), key: key.serialize_pem() })
 }
 
 /// Generates a key and issues a certificate for `identity` that is valid for `lifetime` from `now`.
-///
-/// # Errors
-/// Returns [`Error::Key`] for an invalid authority key, or [`Error::Certificate`].
 pub fn issue(
     authority_key: &str,
     identity: &Identity,
     now: SystemTime,
     lifetime: Duration,
 ) -> Result<CertifiedKeyPem, Error> {
-    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let key = KeyPair::generate().map_err(Error::certificate)?;
     let certificate = certify(authority_key, identity, &key, (now, lifetime))?;
     Ok(CertifiedKeyPem { certificate, key: key.serialize_pem() })
 }
@@ -94,24 +83,20 @@ pub struct GeneratedKey {
 
 impl std::fmt::Debug for GeneratedKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Pair")
+        f.write_str("GeneratedKey")
     }
 }
 
 /// Generates a key pair whose certificate will be issued elsewhere.
-///
-/// # Errors
-/// Returns [`Error::Certificate`] if the host provides no randomness.
 pub fn generate_key() -> Result<GeneratedKey, Error> {
-    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let key = KeyPair::generate().map_err(Error::certificate)?;
     Ok(GeneratedKey { key: key.serialize_pem(), public_key: key.public_key_raw().to_vec() })
 }
 
 /// The length and first byte of an uncompressed P-256 point (SEC 1, section 2.3.3).
 const POINT: (usize, u8) = (65, 4);
 
-/// Checks the encoding of a public key. A point that is not on the curve passes, but yields a
-/// useless certificate.
+/// Checks only the encoding. A point off the curve passes, but yields a useless certificate.
 pub(super) fn check_public_key(bytes: &[u8]) -> Result<(), Error> {
     if bytes.len() == POINT.0 && bytes.first() == Some(&POINT.1) {
         Ok(())
@@ -134,9 +119,6 @@ impl PublicKeyData for RawPublicKey<'_> {
 }
 
 /// Like [`issue`], but certifies an existing public key and returns only the PEM certificate.
-///
-/// # Errors
-/// See [`issue`]. Also returns [`Error::Key`] for a malformed public key.
 pub fn sign(
     authority_key: &str,
     identity: &Identity,
@@ -154,12 +136,11 @@ pub(super) fn issue_inviter(
     name: &str,
     valid: (SystemTime, Duration),
 ) -> Result<CertifiedKeyPem, Error> {
-    let key = KeyPair::generate().map_err(|e| certificate_error(&e))?;
+    let key = KeyPair::generate().map_err(Error::certificate)?;
     let mut params = leaf_params(cluster, name, valid)?;
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
-    let certificate = params
-        .signed_by(&key, &issuer(authority_key, cluster, valid.0)?)
-        .map_err(|e| certificate_error(&e))?;
+    let issuer = issuer(authority_key, cluster, valid.0)?;
+    let certificate = params.signed_by(&key, &issuer).map_err(Error::certificate)?;
     Ok(CertifiedKeyPem { certificate: certificate.pem(), key: key.serialize_pem() })
 }
 
@@ -171,12 +152,12 @@ fn certify(
 ) -> Result<String, Error> {
     let cluster = &identity.cluster;
     let mut params = leaf_params(cluster, &Identity::server_name(cluster), valid)?;
-    let name = identity.to_string().try_into().map_err(|e| certificate_error(&e))?;
+    let name = identity.to_string().try_into().map_err(Error::certificate)?;
     params.subject_alt_names.push(SanType::URI(name));
     params.extended_key_usages =
         vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     let issuer = issuer(authority_key, cluster, valid.0)?;
-    Ok(params.signed_by(public_key, &issuer).map_err(|e| certificate_error(&e))?.pem())
+    Ok(params.signed_by(public_key, &issuer).map_err(Error::certificate)?.pem())
 }
 
 fn issuer(
@@ -194,8 +175,7 @@ fn leaf_params(
     dns_name: &str,
     (now, lifetime): (SystemTime, Duration),
 ) -> Result<CertificateParams, Error> {
-    let mut params =
-        CertificateParams::new(vec![dns_name.to_owned()]).map_err(|e| certificate_error(&e))?;
+    let mut params = CertificateParams::new([dns_name.to_owned()]).map_err(Error::certificate)?;
     params.distinguished_name = subject(cluster);
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.use_authority_key_identifier_extension = true;

@@ -123,8 +123,7 @@ impl Transport {
     /// Sets this node's id. Connections that announced another id are reopened.
     pub fn set_node_id(&self, id: u64) {
         if self.shared.node.swap(id, Ordering::Relaxed) != id {
-            let mut links = lock(&self.links);
-            links.queues.clear();
+            lock(&self.links).queues.clear();
         }
     }
 
@@ -140,7 +139,6 @@ impl Transport {
         *current = Arc::new(credentials);
     }
 
-    /// Returns the local identity.
     pub fn identity(&self) -> Identity {
         self.shared.credentials().identity().clone()
     }
@@ -150,11 +148,8 @@ impl Transport {
         self.shared.credentials().validity().cloned()
     }
 
-    /// Sends a request to node `expected` (0 for any) at `address` and returns the response.
-    ///
-    /// # Errors
-    /// Returns any [`Error`]. After [`Error::Timeout`] or a connection error, the outcome is
-    /// unknown.
+    /// Sends a request to node `expected` (0 for any) at `address` and returns the response. After
+    /// a timeout or a connection error, the outcome is unknown.
     pub fn call<'a>(
         &'a self,
         address: &'a str,
@@ -169,10 +164,8 @@ impl Transport {
             let (reply_tx, reply_rx) = oneshot::channel();
             let exchange = async {
                 let closed = || Error::NotConnected("this node is shutting down".into());
-                queue
-                    .send(QueuedRequest { body, expected, reply_tx })
-                    .await
-                    .map_err(|_| closed())?;
+                let request = QueuedRequest { body, expected, reply_tx };
+                queue.send(request).await.map_err(|_| closed())?;
                 reply_rx.await.map_err(|_| closed())?
             };
             timeout(within, exchange).await.unwrap_or(Err(Error::Timeout))
@@ -191,8 +184,7 @@ impl Transport {
             return Ok(queue.clone());
         }
         if links.queues.len() >= MAX_LINKS {
-            // Drop idle links, so that stale addresses do not accumulate. Their tasks end with
-            // their queues.
+            // Drop idle links and with them their tasks, so stale addresses do not accumulate.
             links.queues.retain(|_, (_, used)| now.duration_since(*used) < IDLE_TIMEOUT);
             while links.tasks.try_join_next().is_some() {}
         }
@@ -210,7 +202,7 @@ impl Transport {
 
 impl std::fmt::Debug for Transport {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Fabric").field(self.shared.credentials().identity()).finish()
+        f.debug_tuple("Transport").field(self.shared.credentials().identity()).finish()
     }
 }
 
@@ -253,8 +245,7 @@ impl Link {
         Ok((stream, Caller { identity, node: peer_hello.node, lane: self.lane }))
     }
 
-    /// Sends requests and routes responses until the connection ends, then fails the pending
-    /// requests.
+    /// Sends requests until the connection ends, then fails the pending ones.
     async fn serve_connection(
         &self,
         stream: BoxStream,
@@ -274,8 +265,7 @@ impl Link {
             if let Some(QueuedRequest { body, expected, reply_tx }) = next.take() {
                 if expected != 0 && expected != caller.node {
                     let _ = reply_tx.send(Err(Error::OtherNode { found: caller.node, expected }));
-                    // The peer may have vanished silently and been replaced, so reconnect if the
-                    // connection is stale.
+                    // The peer may have been replaced silently, so reconnect if the link is stale.
                     if last.elapsed() > SILENCE_TIMEOUT {
                         break;
                     }
@@ -347,8 +337,7 @@ impl PendingRequests {
         reply_tx
     }
 
-    /// Returns the earliest time at which the connection counts as dead, and drops abandoned
-    /// requests.
+    /// Returns when the connection will count as dead, and drops abandoned requests.
     fn silence_deadline(&mut self, now: Instant) -> Instant {
         self.senders.retain(|_, reply_tx| !reply_tx.is_closed());
         self.silent_since.unwrap_or(now) + SILENCE_TIMEOUT

@@ -18,11 +18,11 @@ use super::limits::ACCEPT_RETRY_DELAY;
 use super::stream::{BoxStream, Connector, Listener};
 use crate::BoxFuture;
 use domain::codec;
+use domain::lock;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
-use tls::Client;
 pub use token::{JoinSecret, JoinToken};
 use tokio::io::AsyncWriteExt as _;
 use tokio::task::{AbortHandle, JoinSet};
@@ -30,7 +30,6 @@ use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::client::TlsStream;
 
-/// The version of the message encoding.
 const FORMAT: u8 = 1;
 
 /// The lifetime of the inviter's certificate, which outlasts any invitation.
@@ -45,8 +44,7 @@ const MAX_RESPONSE_BYTES: usize = 64 << 10;
 /// The timeout of one connection, from the first byte to the final confirmation.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Maximum concurrent connections. The oldest is evicted, so idle connections cannot lock out the
-/// new node.
+/// The oldest connection is evicted at this limit, so idle ones cannot lock out the new node.
 const MAX_CONNECTIONS: usize = 16;
 
 /// Wrong secrets after which the invitation ends. Typos are caught by the token's checksum, and
@@ -56,43 +54,33 @@ const MAX_WRONG_SECRETS: u32 = 5;
 /// An enrollment failure on either side.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The token is truncated or altered.
     #[error("the token is incomplete: copy all of what `watchfire ca invite` printed")]
     Garbled,
-    /// The token has an unknown version.
     #[error("the token has version {0}, unknown to this build: use the same build on both sides")]
     Version(u8),
-    /// The inviter did not respond.
     #[error(
         "{address} does not answer: {reason}. `watchfire ca invite` has to run there, within reach \
          of this machine, until this node has its certificate"
     )]
     Unreachable { address: String, reason: String },
-    /// The server is not the authority that the token pins.
     #[error(
         "{address} is not the authority that the token names, and the token was not sent to it: \
          {reason}"
     )]
     NotTheAuthority { address: String, reason: String },
-    /// The inviter rejected the token.
     #[error("the token was refused: {0}")]
     Refused(TokenRejection),
-    /// Too many wrong secrets were presented.
     #[error(
         "{MAX_WRONG_SECRETS} wrong tokens were tried: somebody else tries to join. The invitation \
          has ended; make a new one that only the new node can reach"
     )]
     Guessed,
-    /// A certificate, key or frame is invalid.
     #[error(transparent)]
     Link(#[from] LinkError),
-    /// The TLS setup failed.
     #[error("tls: {0}")]
     Tls(#[from] rustls::Error),
-    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// The connection closed or failed.
     #[error("connection: {0}")]
     Io(#[from] std::io::Error),
 }
@@ -100,10 +88,8 @@ pub enum Error {
 /// The reason why an inviter rejected a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum TokenRejection {
-    /// The secret belongs to another invitation.
     #[error("it belongs to another invitation; copy the token that the running one has printed")]
     Wrong,
-    /// Another key has claimed the invitation.
     #[error("it has been used already; make a new one with `watchfire ca invite`")]
     Used,
 }
@@ -153,7 +139,6 @@ pub struct Invitation {
     pub settings: JoinSettings,
 }
 
-/// The progress of an invitation.
 #[derive(Default)]
 struct InvitationState {
     /// The public key that claimed the invitation.
@@ -172,19 +157,13 @@ pub struct Inviter {
 
 impl Inviter {
     /// Creates an inviter. `secret` must be unpredictable.
-    ///
-    /// # Errors
-    /// Returns [`Error::Link`] if the certificates or keys are invalid or do not match.
     pub fn new(invitation: Invitation, secret: JoinSecret, now: SystemTime) -> Result<Self, Error> {
         if !matches!(invitation.identity.principal, Principal::Node { .. }) {
             return Err(LinkError::NotANode(invitation.identity.to_string()).into());
         }
-        let issued = authority::issue_inviter(
-            &invitation.authority_key,
-            &invitation.identity.cluster,
-            tls::INVITER_NAME,
-            (now, INVITER_LIFETIME),
-        )?;
+        let (key, cluster) = (&invitation.authority_key, &invitation.identity.cluster);
+        let valid = (now, INVITER_LIFETIME);
+        let issued = authority::issue_inviter(key, cluster, tls::INVITER_NAME, valid)?;
         let (acceptor, pin) = tls::acceptor(&invitation.authorities, &issued, now)?;
         Ok(Self { invitation, secret, pin, acceptor, state: Mutex::default() })
     }
@@ -196,11 +175,8 @@ impl Inviter {
         JoinToken { address: address.to_owned(), expires: since.as_secs(), pin, secret }
     }
 
-    /// Serves connections until the node confirms that it has stored its credentials.
-    ///
-    /// # Errors
-    /// Returns [`Error::Guessed`] after too many wrong secrets. Other errors end only their
-    /// connection.
+    /// Serves connections until the node confirms that it has stored its credentials, or too many
+    /// wrong secrets were tried. Other errors end only their connection.
     pub fn run(
         self: Arc<Self>,
         mut listener: Box<dyn Listener>,
@@ -227,7 +203,7 @@ impl Inviter {
                         }));
                     }
                     Some(ended) = connections.join_next() => {
-                        if self.state().wrong_secrets >= MAX_WRONG_SECRETS {
+                        if lock(&self.state).wrong_secrets >= MAX_WRONG_SECRETS {
                             return Err(Error::Guessed);
                         }
                         match ended {
@@ -252,16 +228,13 @@ impl Inviter {
         // Validate the key first, so that a malformed one cannot claim the invitation.
         authority::check_public_key(&request.public_key)?;
         let response = match self.admit(&request) {
-            Ok(()) => EnrollResponse::Welcome(Box::new(Enrollment {
-                authorities: authorities.clone(),
-                certificate: authority::sign(
-                    authority_key,
-                    identity,
-                    &request.public_key,
-                    (now, *lifetime),
-                )?,
-                settings: settings.clone(),
-            })),
+            Ok(()) => {
+                let valid = (now, *lifetime);
+                let certificate =
+                    authority::sign(authority_key, identity, &request.public_key, valid)?;
+                let (authorities, settings) = (authorities.clone(), settings.clone());
+                EnrollResponse::Welcome(Box::new(Enrollment { authorities, certificate, settings }))
+            }
             Err(rejection) => EnrollResponse::Refused(rejection),
         };
         let bytes = codec::encode(FORMAT, &response)?;
@@ -276,7 +249,7 @@ impl Inviter {
     }
 
     fn admit(&self, request: &EnrollRequest) -> Result<(), TokenRejection> {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         // Check the secret first, so that a client without it learns nothing else.
         if state.wrong_secrets >= MAX_WRONG_SECRETS || !self.secret.ct_eq(&request.secret) {
             state.wrong_secrets = state.wrong_secrets.saturating_add(1);
@@ -284,11 +257,6 @@ impl Inviter {
         }
         let claimed_by = state.claimed_by.get_or_insert_with(|| request.public_key.clone());
         if *claimed_by == request.public_key { Ok(()) } else { Err(TokenRejection::Used) }
-    }
-
-    fn state(&self) -> MutexGuard<'_, InvitationState> {
-        // Nothing panics while holding this lock.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -315,10 +283,7 @@ impl PendingEnrollment {
     }
 }
 
-/// Requests a certificate for this node's public key.
-///
-/// # Errors
-/// Returns any client-side [`Error`]. Retrying with the same key is safe.
+/// Requests a certificate for this node's public key. Retrying with the same key is safe.
 pub fn enroll<'a>(
     network: &'a dyn Connector,
     token: &'a JoinToken,
@@ -329,7 +294,7 @@ pub fn enroll<'a>(
         let unreachable = |reason: String| Error::Unreachable { address: address.clone(), reason };
         let exchange = async {
             let stream = network.connect(address).await.map_err(|e| unreachable(e.to_string()))?;
-            let Client { connector, name } = tls::client(token.pin)?;
+            let (connector, name) = tls::client(token.pin)?;
             let mut stream = connector.connect(name, stream).await.map_err(|e| {
                 Error::NotTheAuthority { address: address.clone(), reason: e.to_string() }
             })?;

@@ -12,47 +12,32 @@ pub enum Error {
              spiffe://CLUSTER/operator/NAME, of lower-case letters, digits and hyphens"
     )]
     Name(String),
-    /// The certificate is unusable.
     #[error("certificate: {0}")]
     Certificate(String),
-    /// The key is unusable.
     #[error("key: {0}")]
     Key(String),
-    /// The TLS setup or handshake failed.
     #[error("tls: {}", describe(.0))]
     Tls(#[from] rustls::Error),
-    /// The peer belongs to another cluster.
     #[error("{found} is not of cluster {expected}")]
     OtherCluster { found: String, expected: String },
-    /// An operator used a lane that is reserved for nodes.
     #[error("{0} is not a node, and only nodes may use this lane")]
     NotANode(String),
-    /// The node at the address has an unexpected id.
     #[error("node {found} answers where node {expected} should")]
     OtherNode { found: u64, expected: u64 },
-    /// The peer rejected this side.
     #[error("refused by the other side: {0}")]
     Refused(String),
     /// This side rejected the peer, which is barred or claims a false id.
     #[error("what answers there is not listened to: {0}")]
     PeerRejected(String),
-    /// The peer uses another protocol version.
     #[error("the other side uses version {found} of the protocol, this node {expected}")]
     Protocol { found: u16, expected: u16 },
     /// A frame exceeds the limit. No memory was allocated for it.
     #[error("a frame of {found} bytes is over the limit of {limit}")]
-    TooLarge {
-        /// The declared length.
-        found: usize,
-        limit: usize,
-    },
-    /// A message could not be encoded or decoded.
+    TooLarge { found: usize, limit: usize },
     #[error("not a message: {0}")]
     Codec(#[from] domain::codec::Error),
-    /// The connection closed or failed.
     #[error("connection: {0}")]
     Io(io::Error),
-    /// The operation timed out.
     #[error("no answer in time")]
     Timeout,
     /// There is no connection. The text is the error of the last attempt.
@@ -61,7 +46,6 @@ pub enum Error {
     /// The connection closed after the request was sent.
     #[error("not connected: the connection ended")]
     ConnectionEnded,
-    /// The limit on concurrent links is reached.
     #[error("too many pending requests: the limit is {0}")]
     Full(usize),
 }
@@ -75,6 +59,10 @@ impl From<io::Error> for Error {
 }
 
 impl Error {
+    pub(super) fn certificate(cause: impl ToString) -> Self {
+        Self::Certificate(cause.to_string())
+    }
+
     /// Returns whether either side's certificate caused the error.
     pub(super) const fn is_certificate_error(&self) -> bool {
         use rustls::Error::{AlertReceived, InvalidCertificate};
@@ -85,8 +73,7 @@ impl Error {
     }
 }
 
-/// Describes certificate errors with advice on fixing them, and other errors in the words of
-/// rustls.
+/// Adds advice to certificate errors.
 fn describe(error: &rustls::Error) -> String {
     let advice = match error {
         rustls::Error::InvalidCertificate(cause) => match cause {

@@ -63,7 +63,6 @@ pub(super) async fn write_bytes(
     Ok(to.write_all(bytes).await?)
 }
 
-/// Reads a [`Frame`].
 pub(super) async fn read(
     from: &mut (impl AsyncRead + Unpin),
     limit: usize,

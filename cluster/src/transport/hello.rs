@@ -53,9 +53,6 @@ impl Caller {
 
     /// Checks that an operator's role grants `permission`. Nodes have no role and always pass;
     /// their requests are checked individually.
-    ///
-    /// # Errors
-    /// Returns a message that names the missing permission.
     pub fn authorize(&self, permission: Permission) -> Result<(), String> {
         match &self.identity.principal {
             Principal::Operator { name, role } if !role.allows(permission) => {
@@ -74,8 +71,7 @@ impl Caller {
     }
 }
 
-/// A policy that rejects peers that have a valid certificate but are barred or claim another node's
-/// id.
+/// A policy against peers that have a valid certificate but are barred or claim a false id.
 pub trait PeerAuthorizer: Send + Sync + 'static {
     /// Returns the reason for rejecting the peer, if any. It is called for the hello and again for
     /// each request, so that committed changes apply immediately.
@@ -84,23 +80,17 @@ pub trait PeerAuthorizer: Send + Sync + 'static {
 
 /// Sends a rejection instead of a hello.
 pub(super) async fn reject(to: &mut impl Stream, reason: &str) -> Result<(), Error> {
-    let mut end = reason.len().min(MAX_REJECTION_BYTES);
-    while !reason.is_char_boundary(end) {
-        end -= 1;
-    }
-    frame::write_bytes(to, &codec::encode(REJECTION_FORMAT, &&reason[..end])?, MAX_HELLO_BYTES)
-        .await?;
+    let reason = &reason[..reason.floor_char_boundary(MAX_REJECTION_BYTES)];
+    frame::write_bytes(to, &codec::encode(REJECTION_FORMAT, &reason)?, MAX_HELLO_BYTES).await?;
     Ok(to.flush().await?)
 }
 
-/// Sends the local hello.
 pub(super) async fn send(to: &mut impl Stream, lane: Lane, node: u64) -> Result<(), Error> {
     let hello = codec::encode(FORMAT, &Hello { protocol: PROTOCOL, lane, node })?;
     frame::write_bytes(to, &hello, MAX_HELLO_BYTES).await?;
     Ok(to.flush().await?)
 }
 
-/// Receives the peer's hello or rejection.
 pub(super) async fn receive(from: &mut impl Stream) -> Result<Hello, Error> {
     let ended = || Error::Io(std::io::ErrorKind::UnexpectedEof.into());
     let bytes = frame::read_bytes(from, MAX_HELLO_BYTES).await?.ok_or_else(ended)?;

@@ -25,37 +25,23 @@ pub struct Identity {
 /// The holder of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Principal {
-    Node {
-        region: String,
-        /// Unique within the cluster.
-        name: String,
-    },
-    /// A user or program. It may use only [`Lane::Control`](super::Lane::Control) and the data
-    /// lane.
+    /// A node, whose name is unique within the cluster.
+    Node { region: String, name: String },
+    /// A user or program. It may use only the control and data lanes.
     Operator { name: String, role: Role },
 }
 
 impl Identity {
-    /// Creates a node identity.
-    ///
-    /// # Errors
-    /// Returns [`Error::Name`] unless all parts are lowercase DNS labels.
+    /// Creates a node identity. All parts must be lowercase DNS labels.
     pub fn node(cluster: &str, region: &str, name: &str) -> Result<Self, Error> {
         format!("spiffe://{cluster}/node/{region}/{name}").parse()
     }
 
     /// Creates an administrator identity.
-    ///
-    /// # Errors
-    /// See [`Self::node`].
     pub fn operator(cluster: &str, name: &str) -> Result<Self, Error> {
         Self::operator_as(cluster, name, Role::Admin)
     }
 
-    /// Creates an operator identity with a role.
-    ///
-    /// # Errors
-    /// See [`Self::node`].
     pub fn operator_as(cluster: &str, name: &str, role: Role) -> Result<Self, Error> {
         format!("spiffe://{cluster}/operator/{name}/{role}").parse()
     }
@@ -73,12 +59,8 @@ impl Identity {
     }
 
     /// Extracts the identity from a certificate, which must have exactly one URI name.
-    ///
-    /// # Errors
-    /// Returns [`Error::Certificate`] or [`Error::Name`].
     pub fn from_certificate(certificate: &CertificateDer<'_>) -> Result<Self, Error> {
-        let parsed = webpki::EndEntityCert::try_from(certificate)
-            .map_err(|e| Error::Certificate(e.to_string()))?;
+        let parsed = webpki::EndEntityCert::try_from(certificate).map_err(Error::certificate)?;
         let mut names = parsed.valid_uri_names();
         match (names.next(), names.next()) {
             (Some(name), None) => name.parse(),

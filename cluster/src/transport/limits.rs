@@ -19,8 +19,7 @@ pub const MAX_HALF_OPEN: usize = 256;
 /// Maximum authenticated connections: five lanes from each of 256 nodes.
 pub const MAX_CONNECTIONS: usize = 5 * 256;
 
-/// Maximum concurrent requests per connection. Further ones stay unread, which applies
-/// backpressure.
+/// Maximum concurrent requests per connection. Further ones stay unread, for backpressure.
 pub const MAX_IN_FLIGHT: usize = 64;
 
 /// Capacity of a connection's queues. A full queue applies backpressure to senders.

@@ -4,9 +4,10 @@ use super::hello::Caller;
 use super::server::RequestHandler;
 use super::stream::{BoxStream, Connector, Listener};
 use crate::BoxFuture;
+use domain::lock;
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use tokio::io::duplex;
 use tokio::sync::mpsc;
 
@@ -26,8 +27,7 @@ impl MemoryConnector {
     /// Listens on `address` until the listener is dropped.
     pub fn listen(&self, address: &str) -> MemoryListener {
         let (sender, receiver) = mpsc::channel(BACKLOG);
-        let mut listeners = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        listeners.insert(address.to_owned(), sender);
+        lock(&self.0).insert(address.to_owned(), sender);
         MemoryListener(receiver)
     }
 }
@@ -36,10 +36,7 @@ impl Connector for MemoryConnector {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
         Box::pin(async move {
             let refused = || io::Error::from(io::ErrorKind::ConnectionRefused);
-            let sender = {
-                let listeners = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-                listeners.get(address).cloned().ok_or_else(refused)?
-            };
+            let sender = lock(&self.0).get(address).cloned().ok_or_else(refused)?;
             let (ours, theirs) = duplex(BUFFER);
             sender.send(Box::new(theirs)).await.map_err(|_| refused())?;
             Ok(Box::new(ours) as BoxStream)

@@ -16,7 +16,6 @@ use crate::BoxFuture;
 use crate::log_throttle::LogThrottle;
 use domain::lock;
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::{AbortHandle, JoinSet};
@@ -32,7 +31,6 @@ pub trait RequestHandler: Send + Sync + 'static {
 /// Connection counters since the server started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServerStats {
-    /// Accepted connections.
     pub accepted: u64,
     /// Connections that completed the hello exchange.
     pub established: u64,
@@ -44,23 +42,7 @@ pub struct ServerStats {
     pub evicted: u64,
     /// Authenticated connections dropped at the connection limit.
     pub over_limit: u64,
-    /// Failed calls to accept.
     pub accept_errors: u64,
-}
-
-#[derive(Debug, Default)]
-struct Counters {
-    accepted: AtomicU64,
-    established: AtomicU64,
-    handshake_failed: AtomicU64,
-    unauthorized: AtomicU64,
-    evicted: AtomicU64,
-    over_limit: AtomicU64,
-    accept_errors: AtomicU64,
-}
-
-fn increment(counter: &AtomicU64) {
-    counter.fetch_add(1, Ordering::Relaxed);
 }
 
 /// A running transport server. Dropping it closes all its connections.
@@ -74,20 +56,19 @@ pub struct TransportServer {
 struct Inner {
     shared: Arc<TransportState>,
     handler: Arc<dyn RequestHandler>,
-    counters: Counters,
+    stats: Mutex<ServerStats>,
     /// Throttles log messages about rejected certificates.
     certificate_log: LogThrottle,
     slots: Arc<Semaphore>,
     /// Connections that are still in the handshake, oldest first.
     half_open: Mutex<VecDeque<(u64, AbortHandle)>>,
-    /// The connection of each node and lane. A new one replaces the old, which the peer has
-    /// abandoned.
+    /// The connection of each node and lane. A new one replaces the abandoned old one.
     nodes: Mutex<BTreeMap<(Identity, Lane), (u64, AbortHandle)>>,
 }
 
 impl std::fmt::Debug for Inner {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Inner").field(&self.counters).finish()
+        f.debug_tuple("Inner").field(&self.stats).finish()
     }
 }
 
@@ -101,7 +82,7 @@ impl TransportServer {
         let inner = Arc::new(Inner {
             shared: Arc::clone(transport.shared()),
             handler,
-            counters: Counters::default(),
+            stats: Mutex::default(),
             certificate_log: LogThrottle::new(LOG_INTERVAL),
             slots: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
             half_open: Mutex::default(),
@@ -113,17 +94,7 @@ impl TransportServer {
     }
 
     pub fn stats(&self) -> ServerStats {
-        let read = |c: &AtomicU64| c.load(Ordering::Relaxed);
-        let c = &self.inner.counters;
-        ServerStats {
-            accepted: read(&c.accepted),
-            established: read(&c.established),
-            handshake_failed: read(&c.handshake_failed),
-            unauthorized: read(&c.unauthorized),
-            evicted: read(&c.evicted),
-            over_limit: read(&c.over_limit),
-            accept_errors: read(&c.accept_errors),
-        }
+        *lock(&self.inner.stats)
     }
 }
 
@@ -133,18 +104,18 @@ async fn accept(inner: Arc<Inner>, mut listener: Box<dyn Listener>) {
     loop {
         while connections.try_join_next().is_some() {}
         let Ok(stream) = listener.accept().await else {
-            increment(&inner.counters.accept_errors);
+            lock(&inner.stats).accept_errors += 1;
             sleep(ACCEPT_RETRY_DELAY).await;
             continue;
         };
-        increment(&inner.counters.accepted);
+        lock(&inner.stats).accepted += 1;
         number += 1;
         let mut half_open = lock(&inner.half_open);
         if half_open.len() >= MAX_HALF_OPEN
             && let Some((_, oldest)) = half_open.pop_front()
         {
             oldest.abort();
-            increment(&inner.counters.evicted);
+            lock(&inner.stats).evicted += 1;
         }
         let task = connections.spawn(Arc::clone(&inner).connection(number, stream));
         half_open.push_back((number, task));
@@ -160,7 +131,7 @@ impl Inner {
             at.and_then(|at| half_open.remove(at))
         };
         if matches!(outcome, Ok(Err(Error::Refused(_)))) {
-            increment(&self.counters.unauthorized);
+            lock(&self.stats).unauthorized += 1;
             return;
         }
         if let Ok(Err(error)) = &outcome
@@ -170,14 +141,14 @@ impl Inner {
             tracing::warn!("a connection was turned away: {error} ({suppressed} before this one)");
         }
         let (Ok(Ok((stream, caller))), Some((_, task))) = (outcome, task) else {
-            increment(&self.counters.handshake_failed);
+            lock(&self.stats).handshake_failed += 1;
             return;
         };
         let Ok(_slot) = Arc::clone(&self.slots).try_acquire_owned() else {
-            increment(&self.counters.over_limit);
+            lock(&self.stats).over_limit += 1;
             return;
         };
-        increment(&self.counters.established);
+        lock(&self.stats).established += 1;
         let key = (caller.identity.clone(), caller.lane);
         if matches!(caller.identity.principal, Principal::Node { .. })
             && let Some((_, previous)) = lock(&self.nodes).insert(key.clone(), (number, task))
@@ -226,7 +197,7 @@ impl Inner {
             }
             // The peer learns the reason when it reconnects.
             if self.shared.rejection_reason(&caller).is_some() {
-                increment(&self.counters.unauthorized);
+                lock(&self.stats).unauthorized += 1;
                 return;
             }
             while tasks.try_join_next().is_some() {}

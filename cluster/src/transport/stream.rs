@@ -20,7 +20,6 @@ pub trait Connector: Send + Sync + 'static {
 
 /// A source of inbound connections.
 pub trait Listener: Send + 'static {
-    /// Accepts the next connection. An error affects only one connection, so the next call may
-    /// succeed.
+    /// An error affects only one connection, so the next call may succeed.
     fn accept(&mut self) -> BoxFuture<'_, io::Result<BoxStream>>;
 }

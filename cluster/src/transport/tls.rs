@@ -38,9 +38,12 @@ impl std::fmt::Debug for Credentials {
 }
 
 fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, Error> {
-    CertificateDer::pem_slice_iter(pem.as_bytes())
-        .collect::<Result<_, _>>()
-        .map_err(|e| Error::Certificate(e.to_string()))
+    let all: Result<_, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
+    all.map_err(Error::certificate)
+}
+
+fn no_certificate() -> Error {
+    Error::certificate("the file has none")
 }
 
 fn root_store(authorities: &str) -> Result<Arc<RootCertStore>, Error> {
@@ -52,64 +55,54 @@ fn root_store(authorities: &str) -> Result<Arc<RootCertStore>, Error> {
 }
 
 /// Checks that nodes trusting `authorities` would accept `certificate` at time `now`. Both are PEM.
-///
-/// # Errors
-/// Returns [`Error::Certificate`] with the reason for the rejection.
 pub fn verify_certificate(
     authorities: &str,
     certificate: &str,
     now: SystemTime,
 ) -> Result<(), Error> {
-    let bad = |reason: &str| Error::Certificate(reason.into());
     let chain = certificates(certificate)?;
-    let (leaf, intermediates) = chain.split_first().ok_or_else(|| bad("the file has none"))?;
+    let (leaf, intermediates) = chain.split_first().ok_or_else(no_certificate)?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = WebPkiClientVerifier::builder_with_provider(root_store(authorities)?, provider);
-    let verifier = verifier.build().map_err(|e| bad(&e.to_string()))?;
+    let verifier = verifier.build().map_err(Error::certificate)?;
     let since = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     match verifier.verify_client_cert(leaf, intermediates, UnixTime::since_unix_epoch(since)) {
         Ok(_) => Ok(()),
-        // Successive authorities of a cluster share a name, so a wrong one may fail as a bad
-        // signature.
+        // A cluster's authorities share a name, so a wrong one may fail as a bad signature.
         Err(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
-            Err(bad("another authority has signed it"))
+            Err(Error::certificate("another authority has signed it"))
         }
-        Err(error) => Err(bad(&error.to_string())),
+        Err(error) => Err(Error::certificate(error)),
     }
 }
 
+fn connector(mut config: ClientConfig) -> TlsConnector {
+    config.alpn_protocols = vec![ALPN.to_vec()];
+    config.resumption = Resumption::disabled();
+    TlsConnector::from(Arc::new(config))
+}
+
+fn server_name(cluster: &str) -> Result<ServerName<'static>, Error> {
+    ServerName::try_from(Identity::server_name(cluster)).map_err(Error::certificate)
+}
+
 impl Credentials {
-    /// Parses the trusted authorities (several during a rotation), the local certificate and its
-    /// key from PEM.
-    ///
-    /// # Errors
-    /// Returns [`Error::Certificate`], [`Error::Key`], [`Error::Name`] or [`Error::Tls`].
+    /// Parses PEM. During a rotation, there are several `authorities`.
     pub fn from_pem(authorities: &str, certificate: &str, key: &str) -> Result<Self, Error> {
         let roots = root_store(authorities)?;
         let chain = certificates(certificate)?;
-        let leaf = chain.first().ok_or_else(|| Error::Certificate("the file has none".into()))?;
-        let named = (Identity::from_certificate(leaf)?, validity(leaf)?);
+        let leaf = chain.first().ok_or_else(no_certificate)?;
+        let (identity, valid) = (Identity::from_certificate(leaf)?, validity(leaf)?);
         let key =
             PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|e| Error::Key(e.to_string()))?;
-        Self::new(named, roots, chain, key)
-    }
-
-    fn new(
-        (identity, valid): (Identity, Range<SystemTime>),
-        roots: Arc<RootCertStore>,
-        chain: Vec<CertificateDer<'static>>,
-        key: PrivateKeyDer<'static>,
-    ) -> Result<Self, Error> {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let versions = &[&rustls::version::TLS13];
-        let verifier =
+        let mut verifier =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
-        let verifier = if is_live(Mutant::NoCertificateAccepted) {
-            verifier.allow_unauthenticated()
-        } else {
-            verifier
-        };
-        let verifier = verifier.build().map_err(|e| Error::Certificate(e.to_string()))?;
+        if is_live(Mutant::NoCertificateAccepted) {
+            verifier = verifier.allow_unauthenticated();
+        }
+        let verifier = verifier.build().map_err(Error::certificate)?;
         let mut server = ServerConfig::builder_with_provider(Arc::clone(&provider))
             .with_protocol_versions(versions)?
             .with_client_cert_verifier(verifier)
@@ -117,54 +110,32 @@ impl Credentials {
         server.alpn_protocols = vec![ALPN.to_vec()];
         server.session_storage = Arc::new(NoServerSessionStorage {});
         server.send_tls13_tickets = 0;
-        let mut client = ClientConfig::builder_with_provider(provider)
+        let client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(versions)?
             .with_root_certificates(roots)
             .with_client_auth_cert(chain, key)?;
-        client.alpn_protocols = vec![ALPN.to_vec()];
-        client.resumption = Resumption::disabled();
-        let server_name = ServerName::try_from(Identity::server_name(&identity.cluster))
-            .map_err(|e| Error::Certificate(e.to_string()))?;
-        Ok(Self {
-            identity,
-            valid,
-            acceptor: TlsAcceptor::from(Arc::new(server)),
-            connector: TlsConnector::from(Arc::new(client)),
-            server_name,
-        })
+        let (acceptor, connector) = (TlsAcceptor::from(Arc::new(server)), connector(client));
+        let server_name = server_name(&identity.cluster)?;
+        Ok(Self { identity, valid, acceptor, connector, server_name })
     }
 
-    /// Makes the client accept servers of `cluster`, to simulate a node that connects to a foreign
-    /// cluster.
-    ///
-    /// # Errors
-    /// Returns [`Error::Certificate`] for an invalid name.
+    /// Makes the client accept servers of `cluster`, to simulate a node from a foreign cluster.
     #[cfg(feature = "sim")]
     pub fn targeting_cluster(mut self, cluster: &str) -> Result<Self, Error> {
-        self.server_name = ServerName::try_from(Identity::server_name(cluster))
-            .map_err(|e| Error::Certificate(e.to_string()))?;
+        self.server_name = server_name(cluster)?;
         self.identity.cluster = cluster.into();
         Ok(self)
     }
 
     /// Makes the client present no certificate.
-    ///
-    /// # Errors
-    /// Returns [`Error::Certificate`] or [`Error::Tls`].
     #[cfg(feature = "sim")]
     pub fn without_certificate(mut self, authorities: &str) -> Result<Self, Error> {
-        let mut roots = RootCertStore::empty();
-        for authority in CertificateDer::pem_slice_iter(authorities.as_bytes()) {
-            roots.add(authority.map_err(|e| Error::Certificate(e.to_string()))?)?;
-        }
         let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let mut client = ClientConfig::builder_with_provider(provider)
+        let client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&rustls::version::TLS13])?
-            .with_root_certificates(roots)
+            .with_root_certificates(root_store(authorities)?)
             .with_no_client_auth();
-        client.alpn_protocols = vec![ALPN.to_vec()];
-        client.resumption = Resumption::disabled();
-        self.connector = TlsConnector::from(Arc::new(client));
+        self.connector = connector(client);
         Ok(self)
     }
 
@@ -172,7 +143,6 @@ impl Credentials {
         &self.identity
     }
 
-    /// Returns the validity period of the local certificate.
     pub const fn validity(&self) -> &Range<SystemTime> {
         &self.valid
     }

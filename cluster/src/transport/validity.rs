@@ -10,8 +10,7 @@ use webpki::{EndEntityCert, Error as Refusal, KeyUsage};
 /// checks them before the issuer, so this verifies the certificate at the earliest and latest
 /// possible times.
 pub(super) fn validity(certificate: &CertificateDer<'_>) -> Result<Range<SystemTime>, Error> {
-    let bad = |error: Refusal| Error::Certificate(error.to_string());
-    let parsed = EndEntityCert::try_from(certificate).map_err(bad)?;
+    let parsed = EndEntityCert::try_from(certificate).map_err(Error::certificate)?;
     let error_at = |seconds| {
         let time = UnixTime::since_unix_epoch(Duration::from_secs(seconds));
         parsed.verify_for_usage(&[], &[], &[], time, KeyUsage::client_auth(), None, None).err()

@@ -39,7 +39,6 @@ impl DurableLogId {
         });
     }
 
-    /// Advances the position to at least `upto`.
     pub fn advance(&self, upto: Option<LogId>) {
         self.change(|old| old.max(upto));
     }
@@ -49,7 +48,6 @@ impl DurableLogId {
         self.change(|old| old.min(last));
     }
 
-    /// Marks the disk as failed.
     pub fn fail(&self) {
         self.0.send_replace(Position::Failed);
     }

@@ -3,7 +3,8 @@
 use super::log_disk::{LogDisk, LogWrite};
 use super::log_store::LogCache;
 use crate::consensus::types::LogId;
-use std::sync::{Arc, Mutex, PoisonError, mpsc};
+use domain::lock;
+use std::sync::{Arc, Mutex, mpsc};
 use std::thread;
 use store::{Error, Result};
 
@@ -26,7 +27,7 @@ impl FlushTarget {
             _ => None,
         });
         let ids: Vec<LogId> = appended.flatten().map(|(id, _)| *id).collect();
-        self.memory.lock().unwrap_or_else(PoisonError::into_inner).mark_flushed(&ids);
+        lock(&self.memory).mark_flushed(&ids);
         Ok(())
     }
 }
@@ -80,7 +81,6 @@ impl Flusher {
     }
 }
 
-/// Returns the error for a panicked flusher thread.
 fn thread_gone() -> Error {
     Error::Corrupt { detail: "what moves the journal into the log has ended".into() }
 }

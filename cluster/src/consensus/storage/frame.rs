@@ -7,7 +7,6 @@ use domain::codec;
 use serde::{Deserialize, Serialize};
 use store::{Error, Result};
 
-/// Size of the length prefix of the headers.
 const PREFIX_BYTES: usize = 4;
 
 /// A write without its entry records.

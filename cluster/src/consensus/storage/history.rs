@@ -40,9 +40,6 @@ impl From<Entry> for HistoryEntry {
 
 impl LogHistory {
     /// Reads the files in the data directory of a stopped node.
-    ///
-    /// # Errors
-    /// See [`ConsensusStorage::open`](super::ConsensusStorage::open).
     pub async fn read(dir: &Path) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;

@@ -66,6 +66,10 @@ pub(super) fn seal(entry: &Entry) -> Result<Vec<u8>> {
     record::seal(VERSION, &entry.log_id.index.to_be_bytes(), entry)
 }
 
+fn open(index: u64, stored: &[u8]) -> Result<Entry> {
+    record::open("entries", VERSION, &index.to_be_bytes(), stored)
+}
+
 impl LogDisk {
     pub fn open(path: &Path, alive: OpenGuard) -> Result<Self> {
         Ok(Self { db: Database::open(path, &SCHEMA, CACHE_BYTES)?, _alive: alive })
@@ -92,8 +96,7 @@ impl LogDisk {
         get(&self.db.read()?.open_table(METADATA)?, JOURNAL)
     }
 
-    /// Applies the writes atomically and durably, and records that replay starts at generation
-    /// `next`.
+    /// Applies the writes atomically and durably, and moves the start of replay to `next`.
     pub fn apply(&self, writes: &[LogWrite], next: u64) -> Result<()> {
         self.db.write(true, |txn| {
             let mut entries = txn.open_table(ENTRIES)?;
@@ -130,8 +133,7 @@ impl LogDisk {
             if !found.is_empty() && size > bytes {
                 break;
             }
-            let key = index.value().to_be_bytes();
-            found.push(record::open("entries", VERSION, &key, stored.value())?);
+            found.push(open(index.value(), stored.value())?);
         }
         Ok(found)
     }
@@ -141,16 +143,9 @@ impl LogDisk {
         let metadata = txn.open_table(METADATA)?;
         let entries = txn.open_table(ENTRIES)?;
         let purged = get::<Option<LogId>>(&metadata, PURGED)?.flatten();
-        let last = match entries.last()? {
-            Some((index, stored)) => {
-                let key = index.value().to_be_bytes();
-                let entry: Entry = record::open("entries", VERSION, &key, stored.value())?;
-                Some(entry.log_id)
-            }
-            None => purged,
-        };
-        // A commit position beyond the log would make openraft look for missing entries. Dropping
-        // it is safe.
+        let last = entries.last()?.map(|(index, stored)| open(index.value(), stored.value()));
+        let last = last.transpose()?.map(|entry| entry.log_id).or(purged);
+        // openraft would look for missing entries up to a commit beyond the log. Dropping is safe.
         let committed = get::<Option<LogId>>(&metadata, COMMITTED)?.flatten();
         let committed = committed.filter(|c| last.is_some_and(|l| c.index <= l.index));
         let (owner, vote) = (get(&metadata, OWNER)?, get(&metadata, VOTE)?);

@@ -9,13 +9,14 @@ use super::state_machine::CheckpointedCount;
 use super::{Closed, FatalHandler, storage_error};
 use crate::consensus::limits::{ENTRY_CACHE_BYTES, MAX_APPEND_BYTES};
 use crate::consensus::types::{Entry, LogId, NodeId, StorageError, Types, Vote};
+use domain::lock;
 use domain::mutants::{Mutant, is_live};
 use openraft::storage::{LogFlushed, LogState, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend, RaftLogReader};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::ops::{Bound, RangeBounds};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use store::journal::Journal;
 use tokio::sync::watch;
 
@@ -54,13 +55,11 @@ impl LogCache {
         })
     }
 
-    /// Marks the disk as failed.
     pub fn fail(&self) {
         self.durable.fail();
     }
 
-    /// Returns whether the disk has failed. No later write may then succeed, or the log would have
-    /// a gap.
+    /// After a disk failure no write may succeed, or the log would have a gap.
     pub fn has_failed(&self) -> bool {
         self.durable.has_failed()
     }
@@ -71,8 +70,8 @@ impl LogCache {
         self.cache.insert(entry.log_id.index, CachedEntry { entry, bytes, flushed: false });
     }
 
-    fn evict(&mut self, index: u64) {
-        if let Some(cached) = self.cache.remove(&index) {
+    fn evict_range(&mut self, indices: impl RangeBounds<u64>) {
+        for (_, cached) in self.cache.extract_if(indices, |_, _| true) {
             self.cached_bytes -= cached.bytes;
         }
     }
@@ -84,8 +83,7 @@ impl LogCache {
         self.durable.advance(last.filter(is_current));
     }
 
-    /// Marks entries as present in the database, unless they have since been replaced, and trims
-    /// the cache.
+    /// Marks entries as stored in the database, unless since replaced, and trims the cache.
     pub fn mark_flushed(&mut self, ids: &[LogId]) {
         for id in ids {
             if let Some(cached) = self.cache.get_mut(&id.index) {
@@ -95,20 +93,18 @@ impl LogCache {
         while self.cached_bytes > ENTRY_CACHE_BYTES
             && let Some((&index, _)) = self.cache.first_key_value().filter(|(_, c)| c.flushed)
         {
-            self.evict(index);
+            self.evict_range(index..=index);
         }
     }
 
     fn truncate(&mut self, from: u64, last: Option<LogId>) {
-        let gone: Vec<u64> = self.cache.range(from..).map(|(i, _)| *i).collect();
-        gone.into_iter().for_each(|index| self.evict(index));
+        self.evict_range(from..);
         self.durable.truncate(last);
         self.last = last;
     }
 
     fn purge(&mut self, upto: LogId) {
-        let gone: Vec<u64> = self.cache.range(..=upto.index).map(|(i, _)| *i).collect();
-        gone.into_iter().for_each(|index| self.evict(index));
+        self.evict_range(..=upto.index);
         self.purged = Some(upto);
         self.durable.advance(Some(upto));
         self.last = self.last.filter(|l| l.index > upto.index).or(Some(upto));
@@ -201,21 +197,18 @@ impl LogStore {
         Ok(owner)
     }
 
-    /// Returns the vote and the last log index.
     #[cfg(any(test, feature = "sim"))]
     pub fn vote_and_last_index(&self) -> (Option<Vote>, Option<u64>) {
         let memory = self.lock();
         (memory.vote, memory.last.map(|last| last.index))
     }
 
-    /// Returns a handle to the log's durable position.
     pub fn durable(&self) -> DurableLogId {
         self.lock().durable.clone()
     }
 
     fn lock(&self) -> MutexGuard<'_, LogCache> {
-        // No holder of this lock can leave the state half updated.
-        self.memory.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.memory)
     }
 
     /// Reads the entries in `from..to`, up to `bytes` but at least one.

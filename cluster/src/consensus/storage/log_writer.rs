@@ -10,11 +10,12 @@ use super::{Closed, FatalHandler, storage_error};
 use crate::consensus::limits::MAX_QUEUED_WRITES;
 use crate::consensus::runtime::Runtime;
 use crate::consensus::types::{StorageError, Types};
+use domain::lock;
 use openraft::AsyncRuntime;
 use openraft::storage::LogFlushed;
 use rand::Rng;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 use store::journal::Journal;
@@ -25,8 +26,7 @@ use tokio::time::sleep;
 pub(super) enum FlushListener {
     /// No listener, so the write can wait for another write's fsync.
     Deferred,
-    /// Only the watchers of [`DurableLogId`](super::durable::DurableLogId), which every append
-    /// updates.
+    /// Only the watchers of the durable position, which every append updates.
     Watchers,
     /// openraft's callback for an append.
     Raft(LogFlushed<Types>),
@@ -53,7 +53,6 @@ pub(super) enum WriterMode {
 pub struct SimulatedLatency(Arc<AtomicU64>);
 
 impl SimulatedLatency {
-    /// Sets the maximum latency.
     pub fn set_max(&self, time: Duration) {
         self.0.store(time.as_micros() as u64, Ordering::Relaxed);
     }
@@ -138,19 +137,10 @@ impl LogWriter {
 }
 
 fn drain_queue(first: Job, queue: &mut mpsc::Receiver<Job>) -> Vec<Job> {
-    let mut all = vec![first];
-    while let Ok(next) = queue.try_recv() {
-        all.push(next);
-    }
-    all
+    std::iter::once(first).chain(std::iter::from_fn(|| queue.try_recv().ok())).collect()
 }
 
 impl Committer {
-    fn memory(&self) -> MutexGuard<'_, LogCache> {
-        // No holder of this lock can leave the state half updated.
-        self.memory.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn commit(&mut self, jobs: Vec<Job>) {
         let (mut writes, listeners): (Vec<LogWrite>, Vec<FlushListener>) =
             jobs.into_iter().map(|j| (j.write, j.listener)).unzip();
@@ -166,11 +156,11 @@ impl Committer {
             _ => None,
         });
         let result = self.store(writes).map_err(|e| {
-            self.memory().fail();
+            lock(&self.memory).fail();
             (self.fatal.abort(&e), e.to_string())
         });
         if result.is_ok() {
-            self.memory().mark_durable(appended);
+            lock(&self.memory).mark_durable(appended);
         }
         for listener in listeners {
             match listener {
@@ -187,9 +177,8 @@ impl Committer {
         }
     }
 
-    /// Writes a batch durably.
     fn store(&mut self, mut writes: Vec<LogWrite>) -> store::Result<()> {
-        if self.memory().has_failed() {
+        if lock(&self.memory).has_failed() {
             return Err(store::Error::Fatal(Box::new(redb::Error::PreviousIo)));
         }
         let frame = frame::pack(&writes)?;

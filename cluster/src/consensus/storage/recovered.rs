@@ -20,9 +20,6 @@ pub struct RecoveredState {
 
 impl RecoveredState {
     /// Runs recovery on the log and journal. Recovery modifies them, so pass copies.
-    ///
-    /// # Errors
-    /// See [`store::database::Database::with_backend`].
     pub fn from_backends([log, journal]: [impl StorageBackend; 2]) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
         let log = LogDisk::with_backend(log, alive)?;
@@ -40,12 +37,10 @@ impl RecoveredState {
         let term = self.vote.map_or(0, |vote| vote.leader_id.term);
         match promise {
             // A later leader may have truncated the log since.
-            Promise::Log { term: promised_term, index } => {
-                term > promised_term || self.last >= Some(index)
-            }
-            Promise::Vote { term: promised_term, candidate } => {
-                let votes = |v: Vote| (term, v.leader_id.node_id) == (promised_term, candidate);
-                term > promised_term || self.vote.is_some_and(votes)
+            Promise::Log { term: promised, index } => term > promised || self.last >= Some(index),
+            Promise::Vote { term: promised, candidate } => {
+                let votes = |v: Vote| (term, v.leader_id.node_id) == (promised, candidate);
+                term > promised || self.vote.is_some_and(votes)
             }
         }
     }

@@ -16,8 +16,8 @@ use store::{Result, record};
 
 const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("state");
 const SCHEMA: Schema = Schema { first: 1, steps: &[], create };
+const NEWEST_SCHEMA: u32 = schema_for(FeatureLevel::CURRENT);
 
-/// The record version.
 const VERSION: u8 = 1;
 
 const CHECKPOINT: &str = "checkpoint";
@@ -53,22 +53,13 @@ pub(super) struct StateDisk {
 
 impl StateDisk {
     pub fn open(path: &Path, alive: OpenGuard) -> Result<Self> {
-        Ok(Self {
-            db: Database::open_up_to(
-                path,
-                &SCHEMA,
-                schema_for(FeatureLevel::CURRENT),
-                CACHE_BYTES,
-            )?,
-            _alive: alive,
-        })
+        let db = Database::open_up_to(path, &SCHEMA, NEWEST_SCHEMA, CACHE_BYTES)?;
+        Ok(Self { db, _alive: alive })
     }
 
     pub fn with_backend(backend: impl StorageBackend, alive: OpenGuard) -> Result<Self> {
-        Ok(Self {
-            db: Database::with_backend_up_to(backend, &SCHEMA, schema_for(FeatureLevel::CURRENT))?,
-            _alive: alive,
-        })
+        let db = Database::with_backend_up_to(backend, &SCHEMA, NEWEST_SCHEMA)?;
+        Ok(Self { db, _alive: alive })
     }
 
     /// Durably stores a checkpoint and, if `snapshot` is set, the same state as the current
@@ -98,13 +89,11 @@ impl StateDisk {
     }
 
     pub fn checkpoint(&self) -> Result<Option<Checkpoint>> {
-        let txn = self.db.read()?;
-        get(&txn.open_table(TABLE)?, CHECKPOINT)
+        get(&self.db.read()?.open_table(TABLE)?, CHECKPOINT)
     }
 
     pub fn snapshot(&self) -> Result<Option<(SnapshotMeta, Vec<u8>)>> {
-        let txn = self.db.read()?;
-        get(&txn.open_table(TABLE)?, SNAPSHOT)
+        get(&self.db.read()?.open_table(TABLE)?, SNAPSHOT)
     }
 }
 

@@ -30,8 +30,7 @@ struct Shared {
     applied: RwLock<AppliedState>,
     /// The last applied index.
     index: watch::Sender<u64>,
-    /// The last applied index with a watched command
-    /// ([`coordination::control_log::Command::is_watched`]).
+    /// The last applied index for which [`is_watched`] holds.
     watched: watch::Sender<u64>,
     durable: watch::Sender<CheckpointedCount>,
     disk: Worker<StateDisk>,
@@ -54,10 +53,9 @@ fn decode(bytes: &[u8]) -> store::Result<ControlLog> {
     let undecodable =
         |control_log::Error::Codec(e)| store::Error::undecodable("the control log", &e);
     if bytes.is_empty() {
-        Ok(ControlLog::default())
-    } else {
-        ControlLog::decode(bytes).map_err(undecodable)
+        return Ok(ControlLog::default());
     }
+    ControlLog::decode(bytes).map_err(undecodable)
 }
 
 impl StateMachine {
@@ -94,7 +92,6 @@ impl StateMachine {
         self.0.durable.subscribe()
     }
 
-    /// Subscribes to the applied index.
     pub fn index(&self) -> watch::Receiver<u64> {
         self.0.index.subscribe()
     }
@@ -153,8 +150,7 @@ impl StateMachine {
     }
 }
 
-/// Returns whether an entry wakes watchers. Membership changes and a new leader's blank entry
-/// always do.
+/// Returns whether an entry wakes watchers.
 fn is_watched(entry: &Entry) -> bool {
     match &entry.payload {
         EntryPayload::Normal(batch) => batch.0.iter().any(|r| r.command.is_watched()),

@@ -7,8 +7,7 @@ use tokio::sync::{mpsc, oneshot};
 
 type Job<D> = Box<dyn FnOnce(&D) + Send>;
 
-/// Capacity of the job queue. Checkpoints, snapshots and snapshot reads each have at most one job
-/// outstanding.
+/// Checkpoints, snapshots and snapshot reads each have at most one job outstanding.
 const MAX_QUEUED_JOBS: usize = 8;
 
 /// A serial executor of jobs on one disk.
@@ -43,7 +42,6 @@ impl<D: Send + Sync + 'static> Worker<D> {
         }
     }
 
-    /// Runs `job` and returns its result.
     pub async fn run<R: Send + 'static>(
         &self,
         job: impl FnOnce(&D) -> R + Send + 'static,

@@ -1,8 +1,8 @@
-//! An in-process Raft network with delay, loss and partitions, for tests and benchmarks.
+//! An in-process Raft network with delay, loss and partitions.
 
-use super::network::RaftHandler;
-use super::types::NodeId;
-use super::wire::{RaftPeer, RaftTransport, RaftTransportError, ResponseFuture};
+use crate::consensus::{
+    NodeId, RaftHandler, RaftPeer, RaftTransport, RaftTransportError, ResponseFuture,
+};
 use domain::entropy::Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -1,5 +1,6 @@
 //! A single-threaded Raft cluster with virtual time and simulated disks.
 
+use super::network::MemoryNet;
 use crate::consensus::*;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
 use std::collections::{BTreeMap, BTreeSet};

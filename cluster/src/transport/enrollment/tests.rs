@@ -170,7 +170,7 @@ async fn garbage_and_idle_connections_do_not_block_enrollment() {
     }
     // Garbage inside TLS: an invalid message, a malformed key and an empty frame.
     for request in [vec![9; 40], request(&world.token, vec![4; 64]), vec![0; 0]] {
-        let Client { connector, name } = tls::client(world.token.pin).unwrap();
+        let (connector, name) = tls::client(world.token.pin).unwrap();
         let stream = world.net.connect("ca").await.unwrap();
         let mut stream = connector.connect(name, stream).await.unwrap();
         frame::write_bytes(&mut stream, &request, MAX_REQUEST_BYTES).await.unwrap();

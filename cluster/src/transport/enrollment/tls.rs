@@ -50,14 +50,13 @@ pub(super) fn acceptor(
     issued: &CertifiedKeyPem,
     now: SystemTime,
 ) -> Result<(TlsAcceptor, [u8; 32]), Error> {
-    let bad = |e: rustls::pki_types::pem::Error| LinkError::Certificate(e.to_string());
-    let root = CertificateDer::from_pem_slice(authorities.as_bytes()).map_err(bad)?;
-    let own = CertificateDer::from_pem_slice(issued.certificate.as_bytes()).map_err(bad)?;
+    let parse =
+        |pem: &str| CertificateDer::from_pem_slice(pem.as_bytes()).map_err(LinkError::certificate);
+    let (root, own) = (parse(authorities)?, parse(&issued.certificate)?);
     let key = PrivateKeyDer::from_pem_slice(issued.key.as_bytes())
         .map_err(|e| LinkError::Key(e.to_string()))?;
     let pin = sha256(&root);
-    let name =
-        ServerName::try_from(INVITER_NAME).map_err(|e| LinkError::Certificate(e.to_string()))?;
+    let name = ServerName::try_from(INVITER_NAME).map_err(LinkError::certificate)?;
     let verifier = PinnedVerifier { pin, provider: provider() };
     let now = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     let now = UnixTime::since_unix_epoch(now);
@@ -75,14 +74,8 @@ pub(super) fn acceptor(
     Ok((TlsAcceptor::from(Arc::new(config)), pin))
 }
 
-/// The TLS client of a new node.
-pub(super) struct Client {
-    pub connector: TlsConnector,
-    pub name: ServerName<'static>,
-}
-
 /// Creates a client that trusts the authority with this hash.
-pub(super) fn client(pin: [u8; 32]) -> Result<Client, Error> {
+pub(super) fn client(pin: [u8; 32]) -> Result<(TlsConnector, ServerName<'static>), Error> {
     let verifier = Arc::new(PinnedVerifier { pin, provider: provider() });
     let mut config = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])?
@@ -91,9 +84,8 @@ pub(super) fn client(pin: [u8; 32]) -> Result<Client, Error> {
         .with_no_client_auth();
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.resumption = Resumption::disabled();
-    let name =
-        ServerName::try_from(INVITER_NAME).map_err(|e| LinkError::Certificate(e.to_string()))?;
-    Ok(Client { connector: TlsConnector::from(Arc::new(config)), name })
+    let name = ServerName::try_from(INVITER_NAME).map_err(LinkError::certificate)?;
+    Ok((TlsConnector::from(Arc::new(config)), name))
 }
 
 /// A verifier that finds the pinned authority in the server's chain and leaves the rest to webpki.
@@ -119,12 +111,9 @@ impl ServerCertVerifier for PinnedVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
         let pinned = intermediates.iter().find(|certificate| sha256(certificate) == self.pin);
-        let pinned = pinned
-            .ok_or(rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer))?
-            .clone()
-            .into_owned();
+        let pinned = pinned.ok_or(CertificateError::UnknownIssuer)?;
         let mut roots = RootCertStore::empty();
-        roots.add(pinned)?;
+        roots.add(pinned.clone().into_owned())?;
         let provider = Arc::clone(&self.provider);
         WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider)
             .build()

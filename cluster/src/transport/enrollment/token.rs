@@ -11,8 +11,7 @@ const VERSION: u8 = 1;
 /// Size of the fields before the address.
 const HEADER_BYTES: usize = 1 + 8 + 32 + 16;
 
-/// Size of the checksum, a prefix of the SHA-256 hash of the preceding bytes. It detects copying
-/// errors.
+/// The checksum, a prefix of the SHA-256 hash of the preceding bytes, detects copying errors.
 const CHECKSUM_BYTES: usize = 4;
 
 /// Maximum address length: a 253-byte host name and a port.
