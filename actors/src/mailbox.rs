@@ -9,10 +9,11 @@ mod credited;
 
 pub use credited::{Credit, CreditedRef};
 
+use domain::lock;
 use ractor::ActorRef;
 use serde::Serialize;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
@@ -65,8 +66,7 @@ impl<M> Envelope<M> {
     }
 }
 
-/// An RAII guard for one in-flight message. Dropping it updates the mailbox metrics and returns the
-/// credit.
+/// The guard of an in-flight message. Dropping it updates the metrics and returns the credit.
 #[derive(Debug)]
 pub struct MessageGuard {
     counters: Arc<MailboxCounters>,
@@ -113,7 +113,6 @@ pub struct MailboxMetrics {
     pub depth: usize,
     /// The greatest depth so far.
     pub high_water: usize,
-    /// Total messages sent.
     pub sent: u64,
     /// Messages that were still queued when an incarnation of the actor stopped.
     pub lost: u64,
@@ -176,14 +175,12 @@ impl<M: Send + 'static> Inbox<M> {
         CreditedRef::new(self.clone(), limit)
     }
 
-    /// Sends without a credit. Use it for infrequent messages, such as timer ticks and operator
-    /// commands.
+    /// Sends without a credit, for infrequent messages such as timer ticks and operator commands.
     pub fn send(&self, message: M) -> Result<(), SendError<M>> {
         self.send_with(message, None).map_err(|(message, _)| SendError::Down(message))
     }
 
-    /// Sends `make()` immediately and then once per `period`, until the actor is down. Missed ticks
-    /// are skipped.
+    /// Sends `make()` now and once per `period` until the actor is down. Missed ticks are skipped.
     pub fn tick(&self, period: Duration, make: impl Fn() -> M + Send + 'static) {
         let inbox = self.clone();
         tokio::spawn(async move {
@@ -206,11 +203,8 @@ impl<M: Send + 'static> Inbox<M> {
     ) -> Result<R, CallError> {
         let (reply, response) = oneshot::channel();
         self.send(make(reply)).map_err(|_| CallError::Down)?;
-        match tokio::time::timeout(timeout, response).await {
-            Ok(Ok(response)) => Ok(response),
-            Ok(Err(_)) => Err(CallError::Dropped),
-            Err(_) => Err(CallError::Timeout),
-        }
+        let response = tokio::time::timeout(timeout, response).await;
+        response.map_err(|_| CallError::Timeout)?.map_err(|_| CallError::Dropped)
     }
 
     pub fn metrics(&self) -> MailboxMetrics {
@@ -223,13 +217,12 @@ impl<M: Send + 'static> Inbox<M> {
         move || counters.metrics()
     }
 
-    /// Returns a function that suspends delivery, or resumes it and delivers the buffered messages
-    /// in order.
+    /// Returns a function that suspends delivery, or resumes it with the buffered messages first.
     pub(crate) fn suspender(&self) -> impl Fn(bool) + Send + Sync + use<M> {
         let inbox = self.clone();
         move |suspend| {
             // Holding the lock orders concurrent sends after the buffered messages.
-            let mut held = inbox.held.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut held = lock(&inbox.held);
             let buffered = held.take();
             if suspend {
                 *held = Some(buffered.unwrap_or_default());
@@ -250,7 +243,7 @@ impl<M: Send + 'static> Inbox<M> {
         message: M,
         credit: Option<credited::Permit>,
     ) -> Result<(), (M, Option<credited::Permit>)> {
-        let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut held = lock(&self.held);
         let target = self.target.borrow();
         let Some(actor) = target.as_ref() else { return Err((message, credit)) };
         if held.as_ref().is_some_and(|held| held.len() >= MAX_SUSPENDED_MESSAGES) {
@@ -274,14 +267,8 @@ impl<M: Send + 'static> Inbox<M> {
                 let (message, mut guard) = envelope.open();
                 Err((message, guard.credit.take().map(credited::Permit::mark_unsent)))
             }
-            // The message type is correct by construction, and a send to a closed channel always
-            // returns the message.
+            // The type is correct by construction, and a closed channel returns the message.
             Err(other) => unreachable!("a typed send failed with {other:?}"),
         }
-    }
-
-    /// Subscribes to changes of incarnation.
-    fn incarnations(&self) -> watch::Receiver<Target<M>> {
-        self.target.subscribe()
     }
 }

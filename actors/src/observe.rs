@@ -8,6 +8,7 @@
 
 use crate::mailbox::MailboxMetrics;
 use crate::ports::Clock;
+use domain::lock;
 use flow::supervision::{ExitReason, MAX_RECENT_FAILURES};
 use flow::tree::{LifecycleStatus, LiveTree};
 use ractor::{ActorCell, ActorStatus};
@@ -35,13 +36,11 @@ impl<T> Clone for Observed<T> {
 }
 
 impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
-    /// Creates a cell with an initial value.
     pub fn new(clock: Arc<dyn Clock>, value: T) -> Self {
         let now = clock.now();
         Self { cell: Arc::new(RwLock::new((now, Arc::new(value)))), clock }
     }
 
-    /// Replaces the value.
     pub fn publish(&self, value: T) {
         let fresh = (self.clock.now(), Arc::new(value));
         *self.cell.write().unwrap_or_else(PoisonError::into_inner) = fresh;
@@ -55,19 +54,14 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
 }
 
 /// A type-erased [`Observed`].
-trait ErasedObserved: Send + Sync {
+trait ErasedObserved: Any + Send + Sync {
     fn observe(&self) -> Observation;
-    fn as_any(&self) -> &dyn Any;
 }
 
 impl<T: Serialize + Clone + Send + Sync + 'static> ErasedObserved for Observed<T> {
     fn observe(&self) -> Observation {
         let (value, age) = self.read();
-        Observation { age, value: Arc::new(SerializeArc(value)) }
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
+        Observation { age, value }
     }
 }
 
@@ -82,23 +76,11 @@ where
     fn observe(&self) -> Observation {
         Observation { age: Duration::ZERO, value: Arc::new(Self(Arc::clone(&self.0))) }
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
 }
 
 impl<T: Serialize, F: Fn() -> T> Serialize for LazyObservation<F> {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         (self.0)().serialize(serializer)
-    }
-}
-
-struct SerializeArc<T>(Arc<T>);
-
-impl<T: Serialize> Serialize for SerializeArc<T> {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.0.serialize(serializer)
     }
 }
 
@@ -136,10 +118,8 @@ pub struct ActorFailure {
 pub struct ActorListing {
     /// The names from the root to the actor, joined by `/`.
     pub path: String,
-    /// Whether the actor is a supervisor.
     pub supervisor: bool,
     pub status: LifecycleStatus,
-    /// The number of restarts.
     pub restarts: u64,
     /// The most recent failures, oldest first, at most [`MAX_RECENT_FAILURES`].
     pub failures: Vec<ActorFailure>,
@@ -197,7 +177,11 @@ impl Directory {
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, Entry>> {
-        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.entries)
+    }
+
+    fn update(&self, path: &str, change: impl FnOnce(&mut Entry)) {
+        self.lock().get_mut(path).map(change);
     }
 
     /// Registers an actor that is not up yet. An existing entry retains its history.
@@ -233,11 +217,10 @@ impl Directory {
     }
 
     pub(crate) fn mark_up(&self, path: &str, cell: ActorCell) {
-        if let Some(entry) = self.lock().get_mut(path) {
-            entry.status = LifecycleStatus::Up;
+        self.update(path, |entry| {
+            (entry.status, entry.cell) = (LifecycleStatus::Up, Some(cell));
             entry.starts += 1;
-            entry.cell = Some(cell);
-        }
+        });
     }
 
     /// Records that an actor and all its descendants are down.
@@ -271,8 +254,7 @@ impl Directory {
         self.lock().retain(|p, _| p != path && !p.starts_with(&prefix));
     }
 
-    /// Returns the actors at or below `path` that have not stopped. A new incarnation must wait for
-    /// them.
+    /// Returns the actors at or below `path` that have not stopped.
     pub(crate) fn live_actors(&self, path: &str) -> Vec<ActorCell> {
         let prefix = format!("{path}/");
         let entries = self.lock();
@@ -286,33 +268,25 @@ impl Directory {
     where
         T: Serialize + Clone + Send + Sync + 'static,
     {
-        if let Some(entry) = self.lock().get_mut(path) {
-            entry.observed = Some(Arc::new(observed));
-        }
+        self.update(path, |entry| entry.observed = Some(Arc::new(observed)));
     }
 
-    /// Attaches a function that reads, on demand, state that outlives the actor. `read` must never
-    /// wait for the actor.
+    /// Attaches a reader of state that outlives the actor. `read` must never wait for the actor.
     pub fn attach_reader<T, F>(&self, path: &str, read: F)
     where
         T: Serialize,
         F: Fn() -> T + Send + Sync + 'static,
     {
-        if let Some(entry) = self.lock().get_mut(path) {
-            entry.observed = Some(Arc::new(LazyObservation(Arc::new(read))));
-        }
+        self.update(path, |entry| entry.observed = Some(Arc::new(LazyObservation(Arc::new(read)))));
     }
 
-    /// Attaches a function that reads the metrics of an actor's mailbox or work queue. `read` must
-    /// be fast.
+    /// Attaches a reader of the metrics of an actor's mailbox or work queue. It must be fast.
     pub fn attach_mailbox(
         &self,
         path: &str,
         read: impl Fn() -> MailboxMetrics + Send + Sync + 'static,
     ) {
-        if let Some(entry) = self.lock().get_mut(path) {
-            entry.mailbox = Some(Arc::new(read));
-        }
+        self.update(path, |entry| entry.mailbox = Some(Arc::new(read)));
     }
 
     /// Attaches the function that suspends and resumes an actor's message delivery.
@@ -321,13 +295,10 @@ impl Directory {
         path: &str,
         suspender: impl Fn(bool) + Send + Sync + 'static,
     ) {
-        if let Some(entry) = self.lock().get_mut(path) {
-            entry.suspender = Some(Arc::new(suspender));
-        }
+        self.update(path, |entry| entry.suspender = Some(Arc::new(suspender)));
     }
 
-    /// Suspends or resumes message delivery. Returns `false` if the actor is unknown or has no
-    /// inbox.
+    /// Suspends or resumes delivery. Returns `false` if the actor is unknown or has no inbox.
     pub fn set_suspended(&self, path: &str, is_suspended: bool) -> bool {
         let suspender = self.lock().get_mut(path).and_then(|entry| {
             let suspender = entry.suspender.clone()?;
@@ -338,8 +309,7 @@ impl Directory {
         suspender.map(|suspender| suspender(is_suspended)).is_some()
     }
 
-    /// Kills an actor and prevents its restart, or allows it to restart. Returns `false` if the
-    /// actor is unknown.
+    /// Kills an actor and holds its restart, or allows it again. Returns `false` if it is unknown.
     pub fn set_stopped(&self, path: &str, is_stopped: bool) -> bool {
         let cell = self.lock().get_mut(path).map(|entry| {
             entry.is_stopped = is_stopped;
@@ -348,30 +318,25 @@ impl Directory {
         cell.map(|cell| cell.iter().for_each(ActorCell::kill)).is_some()
     }
 
-    /// Returns whether the actor must stay stopped.
     pub(crate) fn is_stopped(&self, path: &str) -> bool {
         self.lock().get(path).is_some_and(|entry| entry.is_stopped)
     }
 
-    /// Returns the value that the actor at `path` last published and its age, if it publishes a
-    /// `T`.
+    /// Returns the last value of the actor at `path` and its age, if it publishes a `T`.
     pub fn read<T>(&self, path: &str) -> Option<(Arc<T>, Duration)>
     where
         T: Serialize + Clone + Send + Sync + 'static,
     {
-        let observed = Arc::clone(self.lock().get(path)?.observed.as_ref()?);
-        Some(observed.as_any().downcast_ref::<Observed<T>>()?.read())
+        let observed: Arc<dyn Any + Send + Sync> = self.lock().get(path)?.observed.clone()?;
+        Some(observed.downcast_ref::<Observed<T>>()?.read())
     }
 
     /// Returns the actor at `path` if it is up or suspended.
     pub fn actor(&self, path: &str) -> Option<ActorCell> {
         let entries = self.lock();
         let entry = entries.get(path)?;
-        if matches!(entry.status(), LifecycleStatus::Up | LifecycleStatus::Suspended) {
-            entry.cell.clone()
-        } else {
-            None
-        }
+        let is_up = matches!(entry.status(), LifecycleStatus::Up | LifecycleStatus::Suspended);
+        entry.cell.clone().filter(|_| is_up)
     }
 
     /// Lists all actors in pre-order, with siblings in declaration order.

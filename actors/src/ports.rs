@@ -5,7 +5,6 @@
 //! [`Recorder`](crate::detection::recorder::Recorder) persists results, and
 //! [`BundleStore`](crate::detection::models::BundleStore) persists trained models.
 
-use std::future::Future;
 use std::pin::Pin;
 use tokio::task::JoinError;
 
@@ -23,7 +22,6 @@ pub enum Error {
     /// The data does not match its hash or checksum.
     #[error("corrupt: {0}")]
     Corrupt(String),
-    /// The submitted work panicked.
     #[error("panicked: {0}")]
     Panicked(String),
 }
@@ -40,10 +38,7 @@ pub enum ThreadMode {
 }
 
 impl ThreadMode {
-    /// Runs blocking work and returns its result.
-    ///
-    /// # Errors
-    /// Fails if the work panics or the runtime shuts down.
+    /// Runs blocking work. Fails if it panics or the runtime shuts down.
     pub async fn run_blocking<T: Send + 'static>(
         self,
         work: impl FnOnce() -> T + Send + 'static,

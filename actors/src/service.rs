@@ -8,10 +8,11 @@
 use crate::mailbox::MailboxMetrics;
 use crate::ports::BoxFuture;
 use crate::supervise::{Child, ChildContext};
+use domain::lock;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::mpsc;
 
@@ -45,7 +46,7 @@ impl Service {
     pub fn once(name: impl Into<String>, future: ServiceLoop) -> Self {
         let future = Mutex::new(Some(future));
         Self::new(name, move |_| {
-            let future = future.lock().unwrap_or_else(PoisonError::into_inner).take();
+            let future = lock(&future).take();
             future.unwrap_or_else(|| Box::pin(async { Err("its state was lost with it".into()) }))
         })
     }
@@ -60,8 +61,7 @@ impl Service {
         })
     }
 
-    /// Returns the child specification. The child has no mailbox to drain, so stopping it kills it
-    /// immediately.
+    /// Returns the child specification. Without a mailbox to drain, stopping kills it immediately.
     pub fn child(&self) -> Child {
         let factory = Arc::clone(&self.factory);
         let start: crate::supervise::ChildFactory = Box::new(move |child| {
@@ -120,8 +120,7 @@ impl Actor for ServiceActor {
         _: ActorRef<NoMessage>,
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
-        // Running the loop here makes its panic the actor's, and lets a kill cancel it at any await
-        // point.
+        // Here the loop's panic is the actor's, and a kill cancels it at any await point.
         (self.0)(&self.1).await?;
         Err("it ended by itself".into())
     }

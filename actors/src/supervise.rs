@@ -23,12 +23,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// The time a child has to start before the start counts as failed. Loading the largest checkpoint
-/// takes under a second.
+/// The time that a child has to start. Loading the largest checkpoint takes under a second.
 pub const START_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The time to wait for a killed actor. It stops at its next await point, unless it is in a busy
-/// loop.
+/// The wait for a killed actor, which stops at its next await point unless it is in a busy loop.
 pub const KILL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The maximum number of children per supervisor, including those added at runtime.
@@ -55,8 +53,7 @@ pub enum Error {
     TooMany,
 }
 
-/// An unrecoverable actor error. The supervisor escalates immediately instead of restarting the
-/// actor.
+/// An unrecoverable actor error, which the supervisor escalates without a restart.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Fatal(pub String);
@@ -64,11 +61,8 @@ pub struct Fatal(pub String);
 /// A message to a running supervisor.
 #[derive(Debug)]
 pub enum SupervisorMessage {
-    /// A restart backoff has elapsed. The supervisor sends this to itself.
-    RestartDue {
-        /// Identifies the scheduled restart.
-        ticket: u64,
-    },
+    /// The backoff of the restart with this ticket has elapsed. The supervisor sends it to itself.
+    RestartDue { ticket: u64 },
     /// Adds and starts a child, which is removed when it exits permanently.
     Add(Child, oneshot::Sender<Result<(), Error>>),
     /// Drains and removes the named child.

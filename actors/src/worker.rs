@@ -6,13 +6,14 @@
 //! caller tracks deadlines and decides when to abandon.
 
 use crate::ports::Clock;
+use domain::lock;
 use serde::Serialize;
 use std::any::Any;
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::SeqCst};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// The number of live abandoned threads per node at which workers get no more replacements. Each
@@ -29,12 +30,10 @@ pub struct AbandonedThreads {
 }
 
 impl AbandonedThreads {
-    /// Returns the number of abandoned threads that are still running.
     pub fn alive(&self) -> usize {
         self.alive.load(SeqCst)
     }
 
-    /// Returns the total number of threads abandoned.
     pub fn total(&self) -> u64 {
         self.total.load(SeqCst)
     }
@@ -58,8 +57,7 @@ pub enum JobOutcome<Resp> {
 pub enum SubmitError<Req> {
     #[error("the worker's queue is full")]
     Full(Req),
-    /// The worker has no thread, because too many were abandoned or its scorer could not be
-    /// created.
+    /// Too many threads were abandoned, or the scorer could not be created.
     #[error("the worker has no thread")]
     Dead(Req),
 }
@@ -88,7 +86,6 @@ pub struct WorkerConfig<Req, Resp> {
     pub name: String,
     /// The queue capacity. Further jobs are refused.
     pub capacity: usize,
-    /// Creates the scorer.
     pub factory: Factory<Req, Resp>,
     /// Receives outcomes on the worker's thread. It must be fast and must not drop the worker.
     pub deliver: Deliver<Resp>,
@@ -112,7 +109,6 @@ struct ThreadHandle<Req> {
 
 type InlineScorer<Req, Resp> = Mutex<Option<Scorer<Req, Resp>>>;
 
-/// The execution mode of a worker.
 enum Mode<Req, Resp> {
     /// Jobs run on a dedicated thread.
     Thread,
@@ -138,15 +134,14 @@ enum Lifecycle {
     Ended,
 }
 
-impl SharedState {
-    fn lifecycle(&self) -> std::sync::MutexGuard<'_, Lifecycle> {
-        self.lifecycle.lock().unwrap_or_else(PoisonError::into_inner)
+impl<Req> ThreadHandle<Req> {
+    fn has_ended(&self) -> bool {
+        *lock(&self.shared.lifecycle) == Lifecycle::Ended
     }
 }
 
 impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
-    /// Starts the first thread. If that fails, the worker is down until [`revive`](Self::revive)
-    /// succeeds.
+    /// Starts the first thread. If that fails, the worker is down until it is revived.
     pub fn start(config: WorkerConfig<Req, Resp>) -> Self {
         let mut worker = Self { config, mode: Mode::Thread, generation: 0, running: None };
         worker.revive();
@@ -165,7 +160,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         scorer: &InlineScorer<Req, Resp>,
         job: Req,
     ) -> Result<(), SubmitError<Req>> {
-        let mut scorer = scorer.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut scorer = lock(scorer);
         let Some(score) = scorer.as_mut() else { return Err(SubmitError::Dead(job)) };
         let outcome = run(score, job);
         if matches!(outcome, JobOutcome::Panicked(_)) {
@@ -222,17 +217,16 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         self.revive()
     }
 
-    /// Starts a thread if there is none and the limit allows it. Returns whether the worker has a
-    /// thread.
+    /// Starts a thread if there is none and the limit allows it. Returns whether there is one.
     pub fn revive(&mut self) -> bool {
         if let Mode::Inline(scorer) = &self.mode {
-            let mut scorer = scorer.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut scorer = lock(scorer);
             if scorer.is_none() {
                 *scorer = new_scorer(&self.config.factory);
             }
             return scorer.is_some();
         }
-        if self.running.as_ref().is_some_and(|r| *r.shared.lifecycle() == Lifecycle::Ended) {
+        if self.running.as_ref().is_some_and(ThreadHandle::has_ended) {
             self.running = None;
             self.generation += 1;
         }
@@ -248,26 +242,19 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
 
     pub fn status(&self) -> WorkerStatus {
         let alive = match &self.mode {
-            Mode::Thread => {
-                self.running.as_ref().is_some_and(|r| *r.shared.lifecycle() != Lifecycle::Ended)
-            }
-            Mode::Inline(scorer) => scorer.lock().unwrap_or_else(PoisonError::into_inner).is_some(),
+            Mode::Thread => self.running.as_ref().is_some_and(|thread| !thread.has_ended()),
+            Mode::Inline(scorer) => lock(scorer).is_some(),
         };
-        WorkerStatus {
-            name: self.config.name.clone(),
-            alive,
-            busy_since: self.busy_since(),
-            generation: self.generation,
-        }
+        let (name, busy_since) = (self.config.name.clone(), self.busy_since());
+        WorkerStatus { name, alive, busy_since, generation: self.generation }
     }
 }
 
 impl<Req, Resp> ScoringThread<Req, Resp> {
-    /// Detaches the thread. An idle thread exits immediately; a busy one counts as abandoned until
-    /// it exits.
+    /// An idle thread exits immediately; a busy one counts as abandoned until it exits.
     fn detach(&mut self) {
         let Some(ThreadHandle { jobs, shared }) = self.running.take() else { return };
-        let mut lifecycle = shared.lifecycle();
+        let mut lifecycle = lock(&shared.lifecycle);
         if *lifecycle == Lifecycle::Attached {
             let counted = shared.busy_since.load(SeqCst) != 0;
             *lifecycle = Lifecycle::Abandoned { counted };
@@ -312,7 +299,7 @@ impl<Req, Resp> WorkerThread<Req, Resp> {
         while let Some(score) = &mut scorer {
             let Ok(job) = queue.recv() else { break };
             let now = self.clock.now().as_micros() as u64;
-            let lifecycle = self.shared.lifecycle();
+            let lifecycle = lock(&self.shared.lifecycle);
             if *lifecycle != Lifecycle::Attached {
                 break;
             }
@@ -322,7 +309,7 @@ impl<Req, Resp> WorkerThread<Req, Resp> {
             let outcome = run(score, job);
             self.shared.busy_since.store(0, SeqCst);
             let panicked = matches!(outcome, JobOutcome::Panicked(_));
-            let lifecycle = self.shared.lifecycle();
+            let lifecycle = lock(&self.shared.lifecycle);
             if *lifecycle != Lifecycle::Attached {
                 break;
             }
@@ -350,7 +337,7 @@ fn new_scorer<Req, Resp>(factory: &Factory<Req, Resp>) -> Option<Scorer<Req, Res
 
 impl<Req, Resp> Drop for WorkerThread<Req, Resp> {
     fn drop(&mut self) {
-        let mut lifecycle = self.shared.lifecycle();
+        let mut lifecycle = lock(&self.shared.lifecycle);
         if *lifecycle == (Lifecycle::Abandoned { counted: true }) {
             self.abandoned.alive.fetch_sub(1, SeqCst);
         }
@@ -358,7 +345,6 @@ impl<Req, Resp> Drop for WorkerThread<Req, Resp> {
     }
 }
 
-/// Extracts the message from a panic payload.
 pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());

@@ -31,7 +31,6 @@ pub struct DetectorActor {
     pub clock: Arc<dyn Clock>,
     /// The node-wide count of abandoned threads.
     pub abandoned: Arc<AbandonedThreads>,
-    /// Fault injection.
     pub buggify: Arc<dyn Buggify>,
     pub threads: ThreadMode,
     pub observed: Observed<Option<WorkerStatus>>,
@@ -42,22 +41,17 @@ impl DetectorActor {
         fault_points(self.kind)[2]
     }
 
-    fn start_thread(
-        &self,
-        myself: &ActorRef<Envelope<DetectorMessage>>,
-        inbox: Inbox<DetectorMessage>,
-    ) -> ScoringThread<Job, JobResult> {
+    fn start_thread(&self, myself: ActorRef<<Self as Actor>::Msg>) -> <Self as Actor>::State {
         let (kind, buggify) = (self.kind, Arc::clone(&self.buggify));
-        let ensemble = self.ensemble.clone();
-        inbox.connect(myself.clone());
+        let (ensemble, inbox) = (self.ensemble.clone(), Inbox::new());
+        inbox.connect(myself);
         let start = match self.threads {
             ThreadMode::Dedicated => ScoringThread::start,
             ThreadMode::Inline => ScoringThread::inline,
         };
         start(WorkerConfig {
             name: self.name.clone(),
-            // Room for every in-flight batch of the shard, plus one while the first is being
-            // scored.
+            // Room for the shard's in-flight batches, plus the one being scored.
             capacity: SHARD_CREDITS + 1,
             factory: Arc::new(move || {
                 let mut scorers = Scorers::new(kind);
@@ -69,14 +63,18 @@ impl DetectorActor {
             deliver: Arc::new(move |outcome| {
                 // A failed send is safe to ignore: a stopped ensemble or detector is restarted by
                 // its supervisor, or repeats the request.
-                let _gone = match outcome {
-                    JobOutcome::Done((ticket, result)) => ensemble
-                        .send(EnsembleMessage::Scored { ticket, detector: kind, result })
-                        .is_err(),
-                    JobOutcome::Panicked(message) => {
-                        inbox.send(DetectorMessage::Panicked(message)).is_err()
+                match outcome {
+                    JobOutcome::Done((ticket, result)) => {
+                        _ = ensemble.send(EnsembleMessage::Scored {
+                            ticket,
+                            detector: kind,
+                            result,
+                        })
                     }
-                };
+                    JobOutcome::Panicked(message) => {
+                        _ = inbox.send(DetectorMessage::Panicked(message))
+                    }
+                }
             }),
             clock: Arc::clone(&self.clock),
             abandoned: Arc::clone(&self.abandoned),
@@ -97,7 +95,7 @@ impl Actor for DetectorActor {
         // Requests to the previous incarnation are lost. On the first start the ensemble is not up
         // yet, so the send may fail.
         let _first = self.ensemble.send(EnsembleMessage::DetectorLost(self.kind)).is_err();
-        let thread = self.start_thread(&myself, Inbox::new());
+        let thread = self.start_thread(myself);
         self.observed.publish(Some(thread.status()));
         Ok(thread)
     }
@@ -116,9 +114,8 @@ impl Actor for DetectorActor {
                     && self.buggify.fires(self.stuck_fault_point()) => {}
             DetectorMessage::Score { ticket, features } => {
                 if thread.submit((ticket, features)).is_err() && !thread.revive() {
-                    self.ensemble
-                        .send(EnsembleMessage::DetectorLost(self.kind))
-                        .map_err(|e| e.to_string())?;
+                    let lost = EnsembleMessage::DetectorLost(self.kind);
+                    self.ensemble.send(lost).map_err(|e| e.to_string())?;
                 }
             }
             DetectorMessage::Abandon => {

@@ -40,7 +40,6 @@ pub struct EnsembleStatus {
 /// The actor that combines detector scores and rule matches into verdicts.
 #[derive(Clone)]
 pub struct EnsembleActor {
-    /// The false positive budget.
     pub budget: Budget,
     /// The longest time a detector may go without progress.
     pub progress_timeout: Duration,
@@ -84,10 +83,9 @@ impl EnsembleActor {
                     GatherEffect::Abandon { voter } => {
                         state.status.abandoned += 1;
                         // A detector that is down has no thread to abandon.
-                        let _down = self
-                            .detectors
-                            .get(&voter)
-                            .is_none_or(|d| d.send(DetectorMessage::Abandon).is_err());
+                        if let Some(detector) = self.detectors.get(&voter) {
+                            let _down = detector.send(DetectorMessage::Abandon);
+                        }
                     }
                     GatherEffect::Completed { ticket, results } => {
                         self.decide(state, ticket, &results)?
@@ -98,8 +96,7 @@ impl EnsembleActor {
         Ok(())
     }
 
-    /// Schedules a wake-up for the next detector deadline. No timer runs while all detectors are
-    /// idle.
+    /// Schedules a wake-up for the next detector deadline, unless all detectors are idle.
     fn schedule_wakeup(&self, state: &mut EnsembleState) {
         if state.next_wakeup.is_some() {
             return;
@@ -131,25 +128,17 @@ impl EnsembleActor {
         answers: &DetectorResults,
     ) -> Result<(), ActorProcessingErr> {
         let Some(part) = state.parts.remove(&ticket) else { return Ok(()) };
-        let (hits, correlations) =
-            part.matched.into_iter().map(|m| (m.hits, m.correlation)).unzip();
-        let verdicts = state.ensemble.decide(&part.features, answers, hits);
+        let FeaturizedPart { features, matched, parts, read_at, guard } = part;
+        let (hits, correlations) = matched.into_iter().map(|m| (m.hits, m.correlation)).unzip();
+        let verdicts = state.ensemble.decide(&features, answers, hits);
         state.status.decided += 1;
-        let decided = DecidedPart {
-            features: part.features,
-            verdicts,
-            correlations,
-            parts: part.parts,
-            read_at: part.read_at,
-            guard: part.guard,
-        };
+        let decided = DecidedPart { features, verdicts, correlations, parts, read_at, guard };
         let decided = FindingsMessage::Decided(Box::new(decided));
         Ok(self.findings.send(decided).map_err(|e| e.to_string())?)
     }
 }
 
-/// Returns the detectors that vote on the event classes in `part`, or none if there is no model
-/// bundle.
+/// Returns the detectors that vote on the event classes in `part`; none without a model bundle.
 fn required_detectors(part: &FeaturizedPart) -> Vec<DetectorKind> {
     if part.features.bundle.is_none() {
         return Vec::new();

@@ -20,9 +20,7 @@ use std::sync::Arc;
 /// The published status of a features actor.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct FeaturesStatus {
-    /// Batches processed.
     pub batches: u64,
-    /// Events processed.
     pub events: u64,
     /// Entities with full windows.
     pub hot: usize,
@@ -62,10 +60,8 @@ impl Actor for FeaturesActor {
         _: ActorRef<Self::Msg>,
         (): (),
     ) -> Result<FeaturesState, ActorProcessingErr> {
-        Ok(FeaturesState {
-            featurizer: Featurizer::new(self.limits),
-            status: FeaturesStatus::default(),
-        })
+        let featurizer = Featurizer::new(self.limits);
+        Ok(FeaturesState { featurizer, status: FeaturesStatus::default() })
     }
 
     async fn handle(
@@ -76,9 +72,7 @@ impl Actor for FeaturesActor {
     ) -> Result<(), ActorProcessingErr> {
         let (message, guard) = envelope.open();
         match message {
-            FeaturesMessage::Process(dispatched) => {
-                return self.process_batch(dispatched, guard, state);
-            }
+            FeaturesMessage::Process(batch) => return self.process_batch(batch, guard, state),
             FeaturesMessage::TakeChanges(reply) => {
                 // The caller may have stopped waiting.
                 let _gone = reply.send(state.featurizer.take_changed());
@@ -116,24 +110,20 @@ impl FeaturesActor {
         guard: MessageGuard,
         state: &mut FeaturesState,
     ) -> Result<(), ActorProcessingErr> {
-        let features = state.featurizer.extract(
-            &dispatched.batch,
-            dispatched.rows,
-            &dispatched.contexts,
-            dispatched.bundle,
-        );
-        let late =
-            features.rows.iter().filter(|row| dispatched.contexts[**row as usize].late).count();
+        let ShardBatch { batch, contexts, discarded, rows, parts, bundle, rules, read_at } =
+            dispatched;
+        let features = state.featurizer.extract(&batch, rows, &contexts, bundle);
+        let late = features.rows.iter().filter(|row| contexts[**row as usize].late).count();
         self.losses.record(Loss::EventLate, late as u64);
-        for tables in [dispatched.discarded, state.featurizer.take_losses()] {
+        for tables in [discarded, state.featurizer.take_losses()] {
             self.losses.record(Loss::EntityStateEvicted, tables.evicted);
             self.losses.record(Loss::WindowReset, tables.reset);
         }
-        let matching = AssertUnwindSafe(|| match_rules(&dispatched.rules, &features));
+        let matching = AssertUnwindSafe(|| match_rules(&rules, &features));
         let matched = catch_unwind(matching).unwrap_or_else(|_| {
             state.status.rule_panics += 1;
             self.losses.record(Loss::RuleEngineFailed, features.rows.len() as u64);
-            tracing::error!(batch = dispatched.batch.sequence, "the rule engine panicked");
+            tracing::error!(batch = batch.sequence, "the rule engine panicked");
             vec![RuleMatches::default(); features.rows.len()]
         });
         let dropped_hits = matched.iter().map(|matched| matched.dropped_hits as u64).sum();
@@ -143,17 +133,9 @@ impl FeaturesActor {
         status.events += features.rows.len() as u64;
         (status.hot, status.compact) = state.featurizer.entities();
         self.observed.publish(*status);
-        let part = FeaturizedPart {
-            features: Arc::new(features),
-            matched,
-            parts: dispatched.parts,
-            read_at: dispatched.read_at,
-            guard,
-        };
+        let part = FeaturizedPart { features: Arc::new(features), matched, parts, read_at, guard };
         // Without the ensemble the batch gets no verdicts, so fail and let the shard restart.
-        Ok(self
-            .ensemble
-            .send(EnsembleMessage::Decide(Box::new(part)))
-            .map_err(|e| e.to_string())?)
+        let sent = self.ensemble.send(EnsembleMessage::Decide(Box::new(part)));
+        Ok(sent.map_err(|e| e.to_string())?)
     }
 }

@@ -34,13 +34,11 @@ pub type Barrier = Arc<BTreeMap<String, Vec<u8>>>;
 pub enum FindingsMessage {
     /// One shard's verdicts for a batch.
     Decided(Box<DecidedPart>),
-    /// Writes a record with these checkpoints once all batches before this sequence number are
-    /// settled.
+    /// Writes a record with these checkpoints once all batches before this number are settled.
     Barrier(u64, Barrier),
     /// The shards match these rules from this sequence number on.
     Rules(u64, Arc<RuleSet>),
-    /// The input ends before this sequence number. Writes the last record and replies with the
-    /// summary.
+    /// The input ends before this batch number. Writes the last record and replies.
     Finish(u64, oneshot::Sender<RunOutcome>),
 }
 
@@ -81,16 +79,12 @@ impl Latency {
 /// The published status of the findings actor.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct FindingsStatus {
-    /// Events scored.
     pub events: u64,
-    /// Events flagged.
     #[serde(rename = "threats")]
     pub flagged: u64,
     /// Open findings.
     pub open: usize,
-    /// Batches settled.
     pub batches: u64,
-    /// Records written.
     pub records: u64,
 }
 
@@ -99,7 +93,6 @@ pub struct FindingsStatus {
 pub struct FindingsActor {
     /// The rules for the first batch, used for correlations.
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
-    /// The false positive budget.
     pub budget: detection::calibration::Budget,
     pub sources: SourceNames,
     /// Findings to resume from an earlier run.
@@ -111,7 +104,6 @@ pub struct FindingsActor {
     /// The exceptions that suppress findings.
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
     pub recorder: Arc<dyn Recorder>,
-    /// Observes verdicts as they arrive.
     pub observer: Arc<dyn VerdictObserver>,
     pub clock: Arc<dyn Clock>,
     pub losses: Losses,
@@ -175,24 +167,20 @@ impl FindingsActor {
         let unscored = verdicts.iter().filter(|verdict| lacks_models(verdict)).count();
         self.losses.record(Loss::EventUnscored, unscored as u64);
         let batch = Arc::clone(&features.batch);
-        let scored = verdicts
-            .into_iter()
-            .zip(correlations)
-            .enumerate()
-            .map(|(row, (verdict, correlation))| ShardVerdict {
-                features: Arc::clone(&features),
-                position: row as u32,
-                verdict,
-                correlation,
-            })
-            .collect();
+        let rows = verdicts.into_iter().zip(correlations).zip(0..);
+        let scored = rows.map(|((verdict, correlation), position)| ShardVerdict {
+            features: Arc::clone(&features),
+            position,
+            verdict,
+            correlation,
+        });
         // Hold the credit until the whole batch is settled, so that the parts waiting for a slower
         // shard are bounded too.
         let last = batch.sequence + batch.joined.len().saturating_sub(1) as u64;
         state.guards.push_back((last, guard));
         state.read_at.insert(last, read_at);
         state.aggregator.exceptions = self.exceptions.current();
-        state.aggregator.push(&batch, parts, scored);
+        state.aggregator.push(&batch, parts, scored.collect());
         // Settle one batch at a time: a record written between two batches must not contain
         // findings from the later one.
         loop {
@@ -272,8 +260,7 @@ impl FindingsActor {
         for (features, row) in training_rows {
             state.sample.add_row(&features, row);
         }
-        // This is independent of the shard count: a waiting dispatcher has adopted the previous
-        // bundle by then.
+        // Independent of the shard count: a waiting dispatcher has adopted the last bundle by then.
         let ready = sequence >= state.adopted && !host.is_pending() && !host.is_assigned();
         if ready && state.plan.take_due(&state.sample) {
             state.adopted = sequence + ADOPTION_DELAY;
@@ -285,10 +272,8 @@ impl FindingsActor {
             train(learner.clone(), state.sample.blocks(), settings);
         }
         // This must follow the announcement, because it allows the dispatcher to proceed.
-        host.mark_settled(
-            sequence + 1,
-            state.status.events.saturating_add(state.plan.rows_until_due(&state.sample)),
-        );
+        let remaining = state.plan.rows_until_due(&state.sample);
+        host.mark_settled(sequence + 1, state.status.events.saturating_add(remaining));
     }
 
     async fn write_record(
@@ -320,8 +305,7 @@ impl FindingsActor {
     }
 
     async fn try_finish(&self, state: &mut FindingsState) -> Result<(), ActorProcessingErr> {
-        let is_complete = state.finish.as_ref().is_some_and(|(end, _)| state.next >= *end);
-        if !is_complete {
+        if state.finish.as_ref().is_none_or(|(end, _)| state.next < *end) {
             return Ok(());
         }
         let barrier = state.barriers.pop_last().map(|(_, b)| b).unwrap_or_default();

@@ -66,30 +66,23 @@ pub struct FeaturizedPart {
 /// A message to a shard's ensemble actor.
 #[derive(Debug)]
 pub enum EnsembleMessage {
+    /// Scores a part and produces its verdicts.
     Decide(Box<FeaturizedPart>),
-    /// A detector's response.
-    Scored {
-        /// The sequence number of the batch.
-        ticket: u64,
-        detector: DetectorKind,
-        result: Result<BatchScores, Absence>,
-    },
+    /// A detector's response for the batch with the sequence number `ticket`.
+    Scored { ticket: u64, detector: DetectorKind, result: Result<BatchScores, Absence> },
     /// A detector stopped or restarted, so its pending requests are lost.
     DetectorLost(DetectorKind),
     /// A deadline may have passed.
     CheckDeadlines,
-    /// Publishes the actor's status.
+    /// A timer tick for the status.
     PublishStatus,
 }
 
 /// A message to a detector actor.
 #[derive(Debug)]
 pub enum DetectorMessage {
-    Score {
-        /// The sequence number of the batch.
-        ticket: u64,
-        features: Arc<FeatureBatch>,
-    },
+    /// Scores the batch with the sequence number `ticket`.
+    Score { ticket: u64, features: Arc<FeatureBatch> },
     /// Abandons the scoring thread because it is stuck.
     Abandon,
     /// The scoring thread panicked.

@@ -7,8 +7,7 @@
 use crate::ports::{self, BoxFuture};
 use detection::block::Block;
 use detection::bundle::Bundle;
-use domain::EventClass;
-use domain::Label;
+use domain::{EventClass, Label};
 use learning::TrainingConfig;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -47,8 +46,7 @@ struct HostState {
 }
 
 impl HostState {
-    /// Returns whether the bundle for batch `sequence`, which follows `events` events, is
-    /// determined and available.
+    /// Returns whether the bundle for batch `sequence`, after `events` events, is available.
     fn is_ready(&self, sequence: u64, events: u64) -> bool {
         let is_within_lead = self.settled.is_none_or(|next| sequence < next + ADOPTION_DELAY);
         let is_available = self.due.is_none_or(|due| sequence < due) || self.finished.is_some();
@@ -63,7 +61,6 @@ pub struct ModelHost {
 }
 
 impl ModelHost {
-    /// Creates a host with an optional initial bundle.
     pub fn new(bundle: Option<Arc<Bundle>>) -> Self {
         let state = HostState { current: bundle, ..HostState::default() };
         Self { state: Arc::new(watch::Sender::new(state)) }
@@ -81,8 +78,7 @@ impl ModelHost {
         self.state.send_modify(|s| (s.settled, s.quiet_until) = (Some(next), quiet_until));
     }
 
-    /// Returns the latest trained bundle, before labels were applied. The next training run
-    /// continues from it.
+    /// Returns the latest trained bundle without labels, from which the next training continues.
     pub fn trained(&self) -> Option<Arc<Bundle>> {
         self.state.borrow().trained.clone()
     }
@@ -106,16 +102,14 @@ impl ModelHost {
         state.assigned.as_ref().or(state.current.as_ref()).cloned()
     }
 
-    /// Returns the ID of the base bundle from which bundle `id` was derived by applying labels, or
-    /// `id` itself.
+    /// Returns the id of the base of the labelled bundle `id`, or `id` itself.
     pub fn base_id(&self, id: u64) -> u64 {
         let state = self.state.borrow();
         let labeled = state.labeled.as_ref().filter(|(_, labeled)| labeled.id() == id);
         labeled.map_or(id, |(base_id, _)| *base_id)
     }
 
-    /// Uses `labeled` in place of the bundle `base` from the next batch on. `None` reverts to the
-    /// base bundle.
+    /// Replaces the bundle `base` with `labeled` from the next batch on. `None` reverts that.
     pub fn set_labeled(&self, base: u64, labeled: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| s.labeled = labeled.map(|labeled| (base, labeled)));
     }
@@ -157,16 +151,14 @@ impl ModelHost {
     /// Completes the announced training run. `None` means that it failed.
     pub fn finish(&self, bundle: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| {
-            s.failures += u64::from(bundle.is_none());
             if bundle.is_none() {
-                s.due = None;
+                (s.failures, s.due) = (s.failures + 1, None);
             }
             s.finished = bundle;
         });
     }
 
-    /// Returns whether a source that can wait may dispatch batch `sequence`, which follows `events`
-    /// events.
+    /// Returns whether a source that can wait may dispatch batch `sequence` after `events` events.
     pub fn is_ready(&self, sequence: u64, events: u64) -> bool {
         self.state.borrow().is_ready(sequence, events)
     }
@@ -212,41 +204,30 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Tr
     tokio::spawn(async move {
         let outcome = tokio::task::spawn_blocking(move || {
             let bundle = learning::train(&blocks, &settings, previous.as_deref())?;
-            // Use exactly the bundle that `explain` will load later: the decoded, self-tested
-            // bytes.
+            // Use the bundle as `explain` will load it later: decoded and self-tested.
             let bytes = bundle.encode().map_err(learning::Error::from)?;
             Bundle::decode(&bytes).map_err(learning::Error::from)
         })
         .await;
-        let bundle = match outcome {
-            Ok(Ok(bundle)) => Some(Arc::new(bundle)),
-            Ok(Err(error)) => {
-                tracing::warn!(%error, "no bundle was made");
-                None
+        match outcome {
+            Ok(Ok(bundle)) => {
+                let bundle = Arc::new(bundle);
+                host.set_trained(Some(Arc::clone(&bundle)));
+                match save_with_labels(store.as_ref(), bundle, &labels).await {
+                    Ok(bundle) => return host.finish(Some(bundle)),
+                    Err(error) => {
+                        tracing::error!(%error, "the bundle could not be kept and is not used")
+                    }
+                }
             }
-            Err(error) => {
-                tracing::error!(%error, "training panicked");
-                None
-            }
-        };
-        if bundle.is_some() {
-            host.set_trained(bundle.clone());
+            Ok(Err(error)) => tracing::warn!(%error, "no bundle was made"),
+            Err(error) => tracing::error!(%error, "training panicked"),
         }
-        let saved = match bundle {
-            Some(bundle) => save_with_labels(store.as_ref(), bundle, &labels).await.map(Some),
-            None => Ok(None),
-        };
-        if let Err(error) = &saved {
-            tracing::error!(%error, "the bundle could not be kept and is not used");
-        }
-        host.finish(saved.ok().flatten());
+        host.finish(None);
     });
 }
 
 /// Stores a bundle both as trained and with `labels` applied, and returns the version to use.
-///
-/// # Errors
-/// Fails if a bundle cannot be stored.
 pub async fn save_with_labels(
     store: &dyn BundleStore,
     bundle: Arc<Bundle>,

@@ -8,8 +8,7 @@ use std::time::Duration;
 
 /// An observer of each batch part and its verdicts.
 ///
-/// It runs on the hot path. Implementations must move slow work elsewhere and drop it when their
-/// queue is full.
+/// It runs on the hot path, so slow work must go to a queue and be dropped when that is full.
 pub trait VerdictObserver: Send + Sync {
     /// Observes the verdicts for `features`, produced `latency` after the batch was read.
     fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], latency: Duration);

@@ -13,7 +13,6 @@ pub struct BatchReceipt {
     pub segment: u64,
     /// The offset in the segment after this batch.
     pub end_offset: u64,
-    /// The number of events scored.
     pub events: u64,
     /// The batch indices of the events that were flagged.
     pub flagged: Vec<u32>,
@@ -24,8 +23,7 @@ pub struct BatchReceipt {
     pub verdicts: u64,
 }
 
-/// All results since the previous record. Source positions, counts and findings are committed
-/// atomically.
+/// All results since the previous record, which are committed atomically.
 #[derive(Clone, Debug, Default)]
 pub struct DetectionRecord {
     /// The checkpoint of each source, by name.

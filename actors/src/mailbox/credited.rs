@@ -2,21 +2,16 @@
 //! returns it.
 
 use super::{Inbox, SendError};
+use domain::lock;
 use flow::credits::Credits;
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use tokio::sync::Notify;
 
 #[derive(Debug)]
 struct CreditPool {
     credits: Mutex<Credits>,
     returned: Notify,
-}
-
-impl CreditPool {
-    fn credits(&self) -> MutexGuard<'_, Credits> {
-        self.credits.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 /// A credit taken from the pool. Dropping it returns it, counted as handled if its message was sent
@@ -41,7 +36,7 @@ impl Permit {
 
 impl Drop for Permit {
     fn drop(&mut self) {
-        let mut credits = self.pool.credits();
+        let mut credits = lock(&self.pool.credits);
         if self.sent {
             credits.release();
         } else {
@@ -68,10 +63,9 @@ impl<M: Send + 'static> Credit<M> {
         sent.map_err(|(message, _)| SendError::Down(message))
     }
 
-    /// Sends `message`, waiting while the actor is down. Never completes if the actor is not
-    /// restarted.
+    /// Sends `message`, waiting without a timeout while the actor is down.
     pub async fn send_when_up(self, mut message: M) {
-        let mut incarnations = self.inbox.incarnations();
+        let mut incarnations = self.inbox.target.subscribe();
         let mut permit = Some(self.permit);
         loop {
             incarnations.mark_unchanged();
@@ -114,7 +108,7 @@ impl<M: Send + 'static> CreditedRef<M> {
     /// Sends `message` if a credit is free. Otherwise returns it and counts the refusal.
     pub fn try_send(&self, message: M) -> Result<(), SendError<M>> {
         // A separate statement, so that the lock is released before a refused credit is returned.
-        let free = self.pool.credits().try_take();
+        let free = lock(&self.pool.credits).try_take();
         if free { self.credit().send(message) } else { Err(SendError::NoCredit(message)) }
     }
 
@@ -124,7 +118,7 @@ impl<M: Send + 'static> CreditedRef<M> {
             let mut returned = pin!(self.pool.returned.notified());
             // Register before checking, so that a credit returned after the check wakes this task.
             returned.as_mut().enable();
-            let free = self.pool.credits().take_or_wait();
+            let free = lock(&self.pool.credits).take_or_wait();
             if free {
                 return self.credit();
             }
@@ -137,12 +131,7 @@ impl<M: Send + 'static> CreditedRef<M> {
         self.acquire().await.send_when_up(message).await;
     }
 
-    /// Returns a snapshot of the credit accounting.
     pub fn credits(&self) -> Credits {
-        *self.pool.credits()
-    }
-
-    pub const fn inbox(&self) -> &Inbox<M> {
-        &self.inbox
+        *lock(&self.pool.credits)
     }
 }

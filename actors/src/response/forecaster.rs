@@ -25,8 +25,7 @@ pub const TICK_INTERVAL: Duration = Duration::from_secs(60);
 /// the counts of other nodes have propagated.
 pub const SETTLE_DELAY: Duration = Duration::from_secs(15 * 60);
 
-/// The maximum number of outlooks in a response. At about 60 KB each, they fit into one transport
-/// frame.
+/// Maximum outlooks per response. At about 60 KB each, they fit into one transport frame.
 pub const MAX_OUTLOOKS: usize = 48;
 
 /// The port for hourly counts and the forecaster's persisted state.
@@ -40,7 +39,6 @@ pub trait ForecastStore: Send + Sync {
     /// Replaces the persisted forecaster state.
     fn save_state(&self, saved: ForecastersSnapshot) -> BoxFuture<'_, Result<(), Error>>;
 
-    /// Loads the persisted forecaster state.
     fn load_state(&self) -> BoxFuture<'_, Result<ForecastersSnapshot, Error>>;
 }
 
@@ -58,7 +56,6 @@ pub struct OutlookQuery {
 }
 
 impl OutlookQuery {
-    /// Returns whether the query selects `subject`.
     pub fn matches(&self, subject: &Subject) -> bool {
         subject.region == self.region
             && subject.source == self.source

@@ -47,13 +47,8 @@ impl Child {
     pub fn new(name: impl Into<String>, start: ChildFactory) -> Self {
         let name = name.into();
         debug_assert!(!name.contains('/'), "a name with a slash makes two of a path: {name}");
-        Self {
-            name,
-            restart: Restart::Permanent,
-            supervisor: false,
-            drain_timeout: DRAIN_TIMEOUT,
-            start,
-        }
+        let (restart, drain_timeout) = (Restart::Permanent, DRAIN_TIMEOUT);
+        Self { name, restart, supervisor: false, drain_timeout, start }
     }
 
     /// Creates a permanent worker whose `inbox` is reconnected on each restart.
@@ -94,20 +89,16 @@ impl Child {
         let start: ChildFactory = Box::new(move |child| {
             let children = catch_unwind(AssertUnwindSafe(&children));
             Box::pin(async move {
-                let arguments = SupervisorArgs {
-                    path: child.path,
-                    policy,
-                    children: children.map_err(startup_panic)?,
-                    context: child.context,
-                };
-                let (actor, _) = child.supervisor.spawn_linked(None, Supervisor, arguments).await?;
+                let ChildContext { supervisor, path, context } = child;
+                let children = children.map_err(startup_panic)?;
+                let arguments = SupervisorArgs { path, policy, children, context };
+                let (actor, _) = supervisor.spawn_linked(None, Supervisor, arguments).await?;
                 Ok(actor.get_cell())
             })
         });
         Self { supervisor: true, ..Self::new(name, start) }
     }
 
-    /// Sets the restart rule.
     #[must_use]
     pub const fn restart(mut self, restart: Restart) -> Self {
         self.restart = restart;

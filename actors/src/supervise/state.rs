@@ -134,11 +134,8 @@ impl SupervisorState {
                 Ok(cell) => {
                     self.directory().mark_up(&self.slots[index].path, cell.clone());
                     self.slots[index].cell = Some(cell);
-                    self.machine.step(
-                        self.now(),
-                        SupervisionInput::ChildStarted(index),
-                        &mut Vec::new(),
-                    );
+                    let started = SupervisionInput::ChildStarted(index);
+                    self.machine.step(self.now(), started, &mut Vec::new());
                 }
                 Err(reason) => self.on_child_exit(index, ExitReason::StartupFailed(reason)).await?,
             }
@@ -148,8 +145,7 @@ impl SupervisorState {
 
     async fn start_one(&self, index: usize) -> Result<ActorCell, String> {
         let slot = &self.slots[index];
-        // Two incarnations must never run at once, so wait for the previous one and its descendants
-        // to stop.
+        // Two incarnations must never run at once, so wait for the old one and its descendants.
         for cell in self.directory().live_actors(&slot.path) {
             cell.kill();
             if cell.wait(Some(KILL_TIMEOUT)).await.is_err() {
@@ -171,8 +167,7 @@ impl SupervisorState {
         }
     }
 
-    /// Handles the exit of a linked actor. Exits of children that this supervisor stopped itself
-    /// are ignored.
+    /// Handles the exit of a linked actor, unless this supervisor stopped it.
     pub(super) async fn on_actor_stopped(
         &mut self,
         cell: &ActorCell,
@@ -190,15 +185,12 @@ impl SupervisorState {
         let path = self.slots[index].path.clone();
         if reason != ExitReason::Normal {
             tracing::warn!(path, %reason, "child ended");
-            self.directory()
-                .record_failure(&path, ActorFailure { at: now, reason: reason.clone() });
+            let failure = ActorFailure { at: now, reason: reason.clone() };
+            self.directory().record_failure(&path, failure);
         }
         let mut actions = Vec::new();
-        self.machine.step(
-            now,
-            SupervisionInput::ChildExited { child: index, reason },
-            &mut actions,
-        );
+        let exited = SupervisionInput::ChildExited { child: index, reason };
+        self.machine.step(now, exited, &mut actions);
         self.mark_down(index);
         for action in actions {
             match action {
@@ -215,8 +207,7 @@ impl SupervisorState {
         Ok(())
     }
 
-    /// Records the status of a child that is not up, or removes it if it is dynamic and permanently
-    /// down.
+    /// Records that a child is not up, or removes it if it is dynamic and permanently down.
     fn mark_down(&mut self, index: usize) {
         let down = self.machine.child_state(index) == Some(ChildState::Down);
         let slot = &mut self.slots[index];
