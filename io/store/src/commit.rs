@@ -17,11 +17,9 @@ pub struct Commit {
     pub remove_checkpoints: Vec<String>,
     /// One entry per batch, in source order.
     pub ledger: Vec<LedgerEntry>,
-    /// The full state of each changed finding. Beyond [`MAX_FINDINGS`], the least recently seen
-    /// findings are evicted.
+    /// The full state of changed findings. Beyond [`MAX_FINDINGS`], the least recent are evicted.
     pub findings: Vec<Finding>,
-    /// The per-segment counts of these findings. A count whose offset does not exceed the stored
-    /// one is ignored.
+    /// The per-segment counts of these findings. Only a count with a greater offset is stored.
     pub counts: Vec<SegmentCount>,
     /// Examples by finding and index, which must be below
     /// [`MAX_FINDING_EXAMPLES`](domain::limits::MAX_FINDING_EXAMPLES).
@@ -90,7 +88,6 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     Ok(outcome)
 }
 
-/// Deletes findings with their counts and examples.
 fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Result<()> {
     if !ids.is_empty() {
         findings::remove(txn, ids)?;

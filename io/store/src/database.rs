@@ -1,5 +1,4 @@
-//! A redb file with a versioned schema. [`Store`](crate::Store) is one such file, and other crates
-//! use this module for their own.
+//! A redb file with a versioned schema, used by [`Store`](crate::Store) and by other crates.
 
 use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;
@@ -11,12 +10,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use crate::migrate::{MigrationStep, Schema, raise_schema};
 
-/// A database file locked by this process. Share it by reference: readers run concurrently with the
-/// single writer.
+/// A database file locked by this process. Readers run concurrently with the single writer.
 #[derive(Debug)]
 pub struct Database {
-    // Declared before the lock, because fields drop in order and the file must be closed before
-    // another process may open it.
+    // Fields drop in order, and the file must be closed before the lock lets another process in.
     db: redb::Database,
     incarnation: u64,
     /// Set after a fatal error, after which all writes are refused.
@@ -37,8 +34,6 @@ fn builder(cache: usize) -> redb::Builder {
 
 impl Database {
     /// Opens the file at `path`, creating it and its directory if needed. `cache` is in bytes.
-    ///
-    /// # Errors
     /// Returns [`Error::InUse`] if another process has it open, [`Error::Corrupt`] if a page or
     /// record fails its checksum, and [`Error::Newer`] if a newer build wrote it.
     pub fn open(path: &Path, schema: &Schema, cache: usize) -> Result<Self> {
@@ -47,9 +42,6 @@ impl Database {
 
     /// Like [`Self::open`], but also accepts schema numbers up to `newest`, which need no migration
     /// and are only written by [`raise_schema`].
-    ///
-    /// # Errors
-    /// See [`Self::open`].
     pub fn open_up_to(path: &Path, schema: &Schema, newest: u32, cache: usize) -> Result<Self> {
         file::create_parent_dir(path)?;
         let lock = FileLock::acquire(path)?;
@@ -71,19 +63,12 @@ impl Database {
 
     /// Opens or creates a database on any backend, for tests and simulations.
     ///
-    /// Creation is not atomic: a power cut before the first call returns leaves a backend that
-    /// cannot be opened.
-    ///
-    /// # Errors
-    /// See [`Self::open`].
+    /// Creation is not atomic: a power cut during it leaves a backend that cannot be opened.
     pub fn with_backend(backend: impl StorageBackend, schema: &Schema) -> Result<Self> {
         Self::with_backend_up_to(backend, schema, 0)
     }
 
     /// Like [`Self::with_backend`], with `newest` as in [`Self::open_up_to`].
-    ///
-    /// # Errors
-    /// See [`Self::open`].
     pub fn with_backend_up_to(
         backend: impl StorageBackend,
         schema: &Schema,
@@ -110,11 +95,9 @@ impl Database {
     }
 
     /// Runs `f` in a transaction and commits atomically. If `durable`, returns only after the data
-    /// is on disk, which takes two fsyncs.
-    ///
-    /// # Errors
-    /// After a fatal error (see [`Error::is_fatal`]), the outcome is unknown, all further writes
-    /// fail, and the process must exit. After any other error, nothing was stored.
+    /// is on disk, which takes two fsyncs. After a fatal error (see [`Error::is_fatal`]), the
+    /// outcome is unknown, all further writes fail, and the process must exit. After any other
+    /// error, nothing was stored.
     pub fn write<T>(
         &self,
         durable: bool,
@@ -131,17 +114,11 @@ impl Database {
     }
 
     /// Returns a snapshot as of the last commit.
-    ///
-    /// # Errors
-    /// Returns a fatal error if the disk fails.
     pub fn read(&self) -> Result<ReadTransaction> {
         self.track_failure(self.db.begin_read().map_err(Error::from))
     }
 
     /// Closes the file. Dropping the database does so too, but ignores errors.
-    ///
-    /// # Errors
-    /// Returns a fatal error if the disk fails.
     pub fn close(self) -> Result<()> {
         Ok(self.db.close()?)
     }

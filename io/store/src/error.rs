@@ -10,66 +10,34 @@ const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newe
 /// A storage error. [`Error::is_fatal`] determines whether the process must exit.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Another process has the database open.
     #[error(
         "the state {path} is in use by {holder}: stop that one, or give this one another state \
          folder"
     )]
-    InUse {
-        /// The database file.
-        path: PathBuf,
-        /// A description of the other process.
-        holder: String,
-    },
-    /// The disk failed with an I/O error, a failed fsync or no space. **Exit the process; never
-    /// retry.**
+    InUse { path: PathBuf, holder: String },
+    /// An I/O error, a failed fsync or a full disk. **Exit the process; never retry.**
     ///
     /// After a failed fsync it is unknown which pages reached the disk, and a later successful
     /// fsync proves nothing. The store refuses all further writes. Reopening it in a new process
     /// recovers the last acknowledged state.
     #[error("the disk under the state failed, the process must end: {0}")]
     Fatal(#[source] Box<redb::Error>),
-    /// The stored data is corrupt. **Exit the process.** A node must wipe its state and rejoin as a
-    /// new node.
+    /// The data is corrupt. **Exit the process.** A node must wipe its state and rejoin as new.
     #[error("the state is corrupt ({detail}): move it away and start with an empty one")]
-    Corrupt {
-        /// The defect and its location.
-        detail: String,
-    },
-    /// The file was written by a newer build.
+    Corrupt { detail: String },
+    /// The file's schema version is above the newest that this build knows.
     #[error("{NEWER} (schema {found}, this build knows {known}): {NEWER_ADVICE}")]
-    Newer {
-        /// The file's schema version.
-        found: u32,
-        /// The newest schema version that this build supports.
-        known: u32,
-    },
+    Newer { found: u32, known: u32 },
     /// A record is intact, but in a format that only a newer build can read. **Exit the process.**
     #[error("{NEWER} ({detail}): {NEWER_ADVICE}")]
-    NewerRecord {
-        /// The record and the decoding error.
-        detail: String,
-    },
+    NewerRecord { detail: String },
     /// A value exceeds its limit. Nothing was written.
     #[error("{subject}: {found} is over the limit of {limit}")]
-    Limit {
-        /// The kind of value.
-        subject: &'static str,
-        found: usize,
-        limit: usize,
-    },
+    Limit { subject: &'static str, found: usize, limit: usize },
     /// A ledger entry partially overlaps the accounted range, which would count some events twice.
     /// Nothing was written.
     #[error("ledger of {name}: {start}..{end} overlaps what is accounted for up to {accounted}")]
-    Overlap {
-        name: String,
-        /// The entry's start offset.
-        start: u64,
-        /// The entry's end offset, exclusive.
-        end: u64,
-        /// The end of the source's accounted range.
-        accounted: u64,
-    },
+    Overlap { name: String, start: u64, end: u64, accounted: u64 },
     /// A value could not be encoded. Nothing was written.
     #[error(transparent)]
     Encode(#[from] codec::Error),
@@ -86,15 +54,14 @@ impl Error {
 
     /// Classifies a failure to decode `subject`, whose bytes have passed their checksum.
     pub fn undecodable(subject: &str, error: &codec::Error) -> Self {
-        let subject = format!("{subject}: {error}");
+        let detail = format!("{subject}: {error}");
         if error.suggests_newer_release() {
-            Self::NewerRecord { detail: subject }
+            Self::NewerRecord { detail }
         } else {
-            Self::Corrupt { detail: subject }
+            Self::Corrupt { detail }
         }
     }
 
-    /// Returns a function that wraps an I/O error on `path`.
     pub(crate) fn files(path: &std::path::Path) -> impl FnOnce(std::io::Error) -> Self {
         let path = path.to_owned();
         move |source| Self::Files { path, source }
@@ -136,7 +103,6 @@ from_redb!(
     SetDurabilityError
 );
 
-/// Fails if `found` exceeds `limit`.
 pub(crate) fn check_limit(subject: &'static str, found: usize, limit: usize) -> Result<(), Error> {
     if found > limit { Err(Error::Limit { subject, found, limit }) } else { Ok(()) }
 }

@@ -18,40 +18,27 @@ fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     name.into()
 }
 
-/// Returns the directory that contains `path`.
 fn parent_dir(path: &Path) -> &Path {
-    match path.parent() {
-        Some(p) if !p.as_os_str().is_empty() => p,
-        _ => Path::new("."),
-    }
+    path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
-/// Creates the directory of `path` if it is missing.
 pub(crate) fn create_parent_dir(path: &Path) -> Result<()> {
     let dir = parent_dir(path);
     DirBuilder::new().recursive(true).mode(DIR_MODE).create(dir).map_err(Error::files(dir))
 }
 
-/// An exclusive lock on a path, held until dropped. The kernel releases it however the process
-/// exits.
+/// An exclusive lock on a path, held until dropped. The kernel releases it when the process exits.
 #[derive(Debug)]
 pub struct FileLock(#[expect(dead_code, reason = "held for its lock")] File);
 
 impl FileLock {
-    /// Locks `path` through a sibling `.lock` file.
-    ///
-    /// # Errors
-    /// Returns [`Error::InUse`] with the holder if the path is locked, and [`Error::Files`] on I/O
-    /// errors.
+    /// Locks `path` through a sibling `.lock` file. Returns [`Error::InUse`] with the holder if the
+    /// path is locked, and [`Error::Files`] on I/O errors.
     pub fn acquire(path: &Path) -> Result<Self> {
         let name = with_suffix(path, ".lock");
-        let mut file = OpenOptions::new()
-            .read(true)
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .open(&name)
-            .map_err(Error::files(&name))?;
+        let mut options = OpenOptions::new();
+        options.read(true).write(true).create(true).truncate(false);
+        let mut file = options.open(&name).map_err(Error::files(&name))?;
         match file.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {

@@ -14,6 +14,7 @@
 //! therefore commit replayed frames durably to the database before doing anything else.
 
 use crate::limits::SECTOR;
+use crate::record::checksum;
 use crate::{Error, Result, file};
 use domain::mutants::{Mutant, is_live};
 use redb::StorageBackend;
@@ -25,7 +26,6 @@ use std::path::Path;
 /// this generation, length and checksum.
 const HEADER_BYTES: usize = 24;
 
-/// The size of each write when zero-filling a new file.
 const ZERO_FILL_BYTES: usize = 64 << 10;
 
 /// An open journal file.
@@ -34,16 +34,13 @@ pub struct Journal {
     backend: Box<dyn StorageBackend>,
     area: u64,
     generation: u64,
-    /// The number of frames in the previous generation.
     previous_frames: u32,
-    /// The number of frames in this generation.
     frames: u32,
     /// The offset of the next frame within the area.
     offset: u64,
     buffer: Vec<u8>,
 }
 
-/// The valid frames of one generation.
 struct ScannedArea {
     frames: Vec<Vec<u8>>,
     /// The frame count of the previous generation, according to these frames.
@@ -60,13 +57,6 @@ fn array_at<const N: usize>(header: &[u8], at: usize) -> [u8; N] {
     bytes
 }
 
-fn checksum(header: &[u8], bytes: &[u8]) -> u32 {
-    let mut h = crc32fast::Hasher::new();
-    h.update(header);
-    h.update(bytes);
-    h.finalize()
-}
-
 /// Returns the on-disk size of a frame with a payload of `length` bytes.
 fn frame_size(length: usize) -> u64 {
     ((HEADER_BYTES + length) as u64).next_multiple_of(SECTOR)
@@ -75,9 +65,6 @@ fn frame_size(length: usize) -> u64 {
 impl Journal {
     /// Opens the journal at `path`, or creates it with two areas of `area` bytes. The database's
     /// lock also protects the journal.
-    ///
-    /// # Errors
-    /// Returns [`Error::Files`] or [`Error::Fatal`] on I/O errors.
     pub fn open(path: &Path, area: u64) -> Result<Self> {
         let files = || Error::files(path);
         if !path.try_exists().map_err(files())? {
@@ -91,10 +78,6 @@ impl Journal {
         Self::with_backend(FileBackend::new(file)?, area)
     }
 
-    /// Like [`Self::open`], but on any backend.
-    ///
-    /// # Errors
-    /// Returns [`Error::Fatal`] if the backend fails.
     pub fn with_backend(backend: impl StorageBackend, area: u64) -> Result<Self> {
         let area = area.next_multiple_of(SECTOR);
         let zeros = vec![0; ZERO_FILL_BYTES];
@@ -119,11 +102,8 @@ impl Journal {
         (generation % 2) * self.area
     }
 
-    /// Returns all frames from the start of generation `from`, in order.
-    ///
-    /// # Errors
-    /// Returns [`Error::Corrupt`] if a frame other than the last is damaged, and [`Error::Fatal`]
-    /// if the disk fails.
+    /// Returns all frames from the start of generation `from`, in order. Returns [`Error::Corrupt`]
+    /// if a frame other than the last is damaged, and [`Error::Fatal`] if the disk fails.
     pub fn replay(&self, from: u64) -> Result<Vec<Vec<u8>>> {
         let (mut first, second) = (self.scan(from)?, self.scan(from + 1)?);
         if !second.frames.is_empty() && second.previous_frames as usize != first.frames.len() {
@@ -146,23 +126,17 @@ impl Journal {
             rest = rest.get(frame_size(frame.len()) as usize..).unwrap_or_default();
         }
         // Only the last frame may be torn.
-        let has_later_frame =
-            rest.chunks(SECTOR as usize).enumerate().skip(1).any(|(n, sector)| {
-                let later = |header: &[u8]| {
-                    let number = u32::from_le_bytes(array_at(header, 12));
-                    let rest = &rest[n * SECTOR as usize..];
-                    number as usize > scanned.frames.len()
-                        && parse_frame(rest, generation, number).is_some()
-                };
-                sector.get(..HEADER_BYTES).is_some_and(later)
-            });
+        let is_later_frame = |at: usize| {
+            let Some(header) = rest.get(at..at + HEADER_BYTES) else { return false };
+            let index = u32::from_le_bytes(array_at(header, 12));
+            index as usize > scanned.frames.len()
+                && parse_frame(&rest[at..], generation, index).is_some()
+        };
+        let has_later_frame = (0..rest.len()).step_by(SECTOR as usize).skip(1).any(is_later_frame);
         if has_later_frame { Err(corrupt_frame()) } else { Ok(scanned) }
     }
 
     /// Returns whether nothing was ever appended. Frames are never erased, only overwritten.
-    ///
-    /// # Errors
-    /// Returns [`Error::Fatal`] if the disk fails.
     pub fn is_blank(&self) -> Result<bool> {
         let mut header = [0; HEADER_BYTES];
         for generation in 0..2 {
@@ -180,17 +154,13 @@ impl Journal {
         (self.frames, self.offset) = (0, 0);
     }
 
-    /// Returns the generation being written.
     pub const fn generation(&self) -> u64 {
         self.generation
     }
 
     /// Appends a frame and returns once it is durable. Returns `false`, writing nothing, if it does
-    /// not fit.
-    ///
-    /// # Errors
-    /// Returns [`Error::Fatal`] if the disk fails. The outcome is then unknown, and the process
-    /// must exit.
+    /// not fit. Returns [`Error::Fatal`] if the disk fails. The outcome is then unknown, and the
+    /// process must exit.
     pub fn append(&mut self, bytes: &[u8]) -> Result<bool> {
         let size = frame_size(bytes.len());
         if self.offset + size > self.area {
@@ -201,12 +171,11 @@ impl Journal {
         self.buffer.extend(self.previous_frames.to_le_bytes());
         self.buffer.extend(self.frames.to_le_bytes());
         self.buffer.extend((bytes.len() as u32).to_le_bytes());
-        self.buffer.extend(checksum(&self.buffer, bytes).to_le_bytes());
+        self.buffer.extend(checksum(&self.buffer, bytes));
         self.buffer.extend(bytes);
         self.buffer.resize(size as usize, 0);
-        self.backend
-            .write(self.area_offset(self.generation) + self.offset, &self.buffer)
-            .map_err(disk_error)?;
+        let at = self.area_offset(self.generation) + self.offset;
+        self.backend.write(at, &self.buffer).map_err(disk_error)?;
         if !is_live(Mutant::JournalNotSynced) {
             let synced = self.backend.sync_data().map_err(disk_error);
             if !is_live(Mutant::FailedSyncForgotten) {
@@ -232,7 +201,7 @@ fn parse_frame(area: &[u8], generation: u64, index: u32) -> Option<(u32, &[u8])>
     let (fields, stored_checksum) = header.split_at(HEADER_BYTES - 4);
     let is_valid = u64::from_le_bytes(array_at(header, 0)) == generation
         && u32::from_le_bytes(array_at(header, 12)) == index
-        && checksum(fields, bytes).to_le_bytes() == *stored_checksum;
+        && checksum(fields, bytes) == *stored_checksum;
     is_valid.then_some((previous_frames, bytes))
 }
 

@@ -40,8 +40,7 @@ pub const MAX_METADATA_BYTES: usize = 1 << 20;
 /// new bundle, at about a millisecond per label.
 pub const MAX_LABELS: usize = 4_096;
 
-/// The maximum number of exceptions. Each is checked against every flagged verdict, and more would
-/// be unmanageable.
+/// The most exceptions. Each is checked against every flagged verdict, and more are unmanageable.
 pub const MAX_EXCEPTIONS: usize = 1_024;
 
 /// The number of most recently seen findings retained. A million take up to about 10 GB with their
@@ -51,8 +50,7 @@ pub const MAX_FINDINGS: u64 = 1 << 20;
 /// The maximum number of findings per query. Paginate with the last finding's key.
 pub const MAX_LISTED_FINDINGS: usize = 10_000;
 
-/// The maximum number of IDs that a prefix search returns: enough to report an ambiguity and its
-/// candidates.
+/// The most IDs that a prefix search returns: enough to report an ambiguity and its candidates.
 pub const MAX_PREFIX_MATCHES: usize = 16;
 
 /// The smallest unit that a disk writes atomically, in bytes.

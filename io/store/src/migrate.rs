@@ -1,8 +1,6 @@
-//! Schema migration. It runs in one transaction, so a power cut leaves the file either unchanged or
-//! fully migrated.
+//! Schema migration, in one transaction: a power cut leaves the file unchanged or fully migrated.
 //!
-//! To change a table, append a [`MigrationStep`] that rewrites its records. Never edit or remove a
-//! step.
+//! To change a table, append a [`MigrationStep`] that rewrites it. Never edit or remove a step.
 
 use crate::tables::{self, meta};
 use crate::{Error, Result};
@@ -29,11 +27,9 @@ impl Schema {
     }
 }
 
-/// The schema of [`Store`](crate::Store).
 pub(crate) const SCHEMA: Schema = Schema { first: 1, steps: &[], create: tables::create };
 
-/// Creates the tables of a new file or migrates an older one, then increments and returns the
-/// incarnation.
+/// Creates a new file's tables or migrates an older one, and returns the next incarnation.
 pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64> {
     let Schema { first, steps, .. } = *schema;
     let migrated = first + steps.len() as u32;
@@ -67,9 +63,6 @@ pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64
 
 /// Raises the file's schema version to at least `schema`, so that older builds report the file as
 /// newer instead of failing on its records.
-///
-/// # Errors
-/// Fails if the disk fails.
 pub fn raise_schema(txn: &WriteTransaction, schema: u32) -> Result<()> {
     let mut table = txn.open_table(meta::TABLE)?;
     if meta::get(&table, meta::SCHEMA)? < Some(u64::from(schema)) {
@@ -131,7 +124,7 @@ mod tests {
     }
 
     fn names(db: &Database) -> Vec<String> {
-        checkpoints::names(&db.begin_read().unwrap(), "").unwrap()
+        crate::StoreView { txn: db.begin_read().unwrap() }.checkpoint_names("").unwrap()
     }
 
     #[test]
@@ -144,8 +137,8 @@ mod tests {
         assert_eq!(migrate(&db, &schema_with(&[seal, rename]), 0).unwrap(), 2);
         assert_eq!(migrate(&db, &schema_with(&[seal, rename]), 0).unwrap(), 3);
         assert_eq!(names(&db), ["source/a", "source/b"]);
-        let read = db.begin_read().unwrap();
-        assert_eq!(checkpoints::get(&read, "source/b").unwrap().unwrap(), b"two");
+        let view = crate::StoreView { txn: db.begin_read().unwrap() };
+        assert_eq!(view.checkpoint("source/b").unwrap().unwrap(), b"two");
         let newer = migrate(&db, &schema_with(&[seal]), 0).unwrap_err();
         assert!(matches!(newer, Error::Newer { found: 2, known: 1 }), "{newer}");
     }

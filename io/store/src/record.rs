@@ -11,7 +11,8 @@ use serde::{Serialize, de::DeserializeOwned};
 /// The size of the trailing CRC-32 (IEEE 802.3, little-endian).
 const CRC_BYTES: usize = 4;
 
-fn crc(key: &[u8], frame: &[u8]) -> [u8; CRC_BYTES] {
+/// Returns the CRC-32 of `key` followed by `frame`.
+pub(crate) fn checksum(key: &[u8], frame: &[u8]) -> [u8; CRC_BYTES] {
     let mut h = crc32fast::Hasher::new();
     h.update(key);
     h.update(frame);
@@ -21,7 +22,7 @@ fn crc(key: &[u8], frame: &[u8]) -> [u8; CRC_BYTES] {
 /// Encodes `value` as a record for `key` with format `version`.
 pub fn seal<T: Serialize>(version: u8, key: &[u8], value: &T) -> Result<Vec<u8>> {
     let mut frame = codec::encode(version, value)?;
-    frame.extend(crc(key, &frame));
+    frame.extend(checksum(key, &frame));
     Ok(frame)
 }
 
@@ -30,8 +31,7 @@ pub fn seal_bytes(version: u8, key: &[u8], value: &[u8]) -> Vec<u8> {
     let mut frame = Vec::with_capacity(value.len() + 1 + CRC_BYTES);
     frame.push(version);
     frame.extend_from_slice(value);
-    let sum = crc(key, &frame);
-    frame.extend(sum);
+    frame.extend(checksum(key, &frame));
     frame
 }
 
@@ -40,14 +40,11 @@ fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
     let corrupt = |defect: &str| Error::Corrupt { detail: format!("a record of {table} {defect}") };
     let at = stored.len().checked_sub(CRC_BYTES).ok_or_else(|| corrupt("is cut off"))?;
     let (frame, sum) = stored.split_at(at);
-    if crc(key, frame) == sum { Ok(frame) } else { Err(corrupt("fails its checksum")) }
+    if checksum(key, frame) == sum { Ok(frame) } else { Err(corrupt("fails its checksum")) }
 }
 
-/// Verifies and decodes a record.
-///
-/// # Errors
-/// Returns [`Error::Corrupt`] if the record is damaged, and [`Error::NewerRecord`] if a newer
-/// release wrote it.
+/// Verifies and decodes a record. Returns [`Error::Corrupt`] if the record is damaged, and
+/// [`Error::NewerRecord`] if a newer release wrote it.
 pub fn open<T: DeserializeOwned>(table: &str, version: u8, key: &[u8], stored: &[u8]) -> Result<T> {
     codec::decode(version, frame(table, key, stored)?)
         .map_err(|e| Error::undecodable(&format!("a record of {table}"), &e))

@@ -7,7 +7,7 @@
 use domain::entropy::Rng;
 use redb::StorageBackend;
 use std::io::{Error, ErrorKind, Result};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 pub use crate::limits::SECTOR;
 
@@ -35,7 +35,6 @@ struct Inner {
     full: bool,
     ignore_sync: bool,
     syncs: u64,
-    /// The total number of writes, syncs and length changes.
     changes: u64,
 }
 
@@ -62,8 +61,7 @@ impl SimDisk {
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
-        // A test that panics while holding the lock has already failed.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        domain::lock(&self.0)
     }
 
     /// Returns a redb backend that is valid until the next crash.
@@ -77,8 +75,7 @@ impl SimDisk {
         self.lock().cut_in = Some(operations);
     }
 
-    /// Simulates a power cycle: each unsynced sector may be lost, and existing backends become
-    /// invalid.
+    /// Simulates a power cycle, which may lose each unsynced sector and invalidates all backends.
     pub fn power_cut(&self) {
         let disk = &mut *self.lock();
         let ops = std::mem::take(&mut disk.unsynced);
@@ -128,7 +125,6 @@ impl SimDisk {
         copy
     }
 
-    /// Returns whether there are no unsynced writes.
     pub fn is_synced(&self) -> bool {
         self.lock().unsynced.is_empty()
     }
@@ -225,7 +221,6 @@ impl Inner {
         }
     }
 
-    /// Fails if the disk is full.
     fn check_space(&self) -> Result<()> {
         if self.full { Err(ErrorKind::StorageFull.into()) } else { Ok(()) }
     }

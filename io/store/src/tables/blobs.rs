@@ -2,11 +2,10 @@
 
 use crate::error::check_limit;
 use crate::limits::MAX_BLOB_BYTES;
-use crate::{Error, Result, record};
-use redb::{ReadTransaction, TableDefinition, WriteTransaction};
+use crate::{Error, Result, StoreView, record};
+use redb::{TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<[u8; 32], &[u8]> = TableDefinition::new("blobs");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
@@ -22,12 +21,14 @@ pub(crate) fn remove(txn: &WriteTransaction, hash: [u8; 32]) -> Result<bool> {
     Ok(txn.open_table(TABLE)?.remove(hash)?.is_some())
 }
 
-/// Returns a blob after verifying its hash.
-pub(crate) fn get(txn: &ReadTransaction, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
-    let Some(stored) = txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
-    let bytes = record::open_bytes("blobs", VERSION, &hash, stored.value())?;
-    if blake3::hash(bytes).as_bytes() != &hash {
-        return Err(Error::Corrupt { detail: "a blob is not what its hash says".into() });
+impl StoreView {
+    /// Returns a blob after verifying its BLAKE3 hash.
+    pub fn blob(&self, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
+        let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
+        let bytes = record::open_bytes("blobs", VERSION, &hash, stored.value())?;
+        if blake3::hash(bytes).as_bytes() != &hash {
+            return Err(Error::Corrupt { detail: "a blob is not what its hash says".into() });
+        }
+        Ok(Some(bytes.to_vec()))
     }
-    Ok(Some(bytes.to_vec()))
 }

@@ -3,13 +3,12 @@
 use super::blobs;
 use crate::error::check_limit;
 use crate::limits::MAX_METADATA_BYTES;
-use crate::{Result, record};
+use crate::{Result, StoreView, record};
 use domain::Timestamp;
-use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
+use redb::{ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
 pub(crate) const TABLE: TableDefinition<u64, &[u8]> = TableDefinition::new("bundles");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 /// The catalog entry of a stored model bundle.
@@ -17,7 +16,6 @@ pub const VERSION: u8 = 1;
 pub struct BundleEntry {
     /// Increases with every bundle.
     pub version: u64,
-    /// The BLAKE3 hash of the bundle's bytes.
     pub hash: [u8; 32],
     /// JSON metadata from the trainer: kinds, metrics, training window and seed.
     pub metadata: String,
@@ -52,21 +50,20 @@ fn decode(version: u64, stored: &[u8]) -> Result<BundleEntry> {
     record::open("bundles", VERSION, &version.to_le_bytes(), stored)
 }
 
-pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<BundleEntry>> {
-    let mut bundles = Vec::new();
-    for entry in txn.open_table(TABLE)?.iter()? {
-        let (key, stored) = entry?;
-        bundles.push(decode(key.value(), stored.value())?);
+impl StoreView {
+    pub fn bundle(&self, version: u64) -> Result<Option<BundleEntry>> {
+        let table = self.txn.open_table(TABLE)?;
+        table.get(version)?.map(|stored| decode(version, stored.value())).transpose()
     }
-    Ok(bundles)
-}
 
-pub(crate) fn get(txn: &ReadTransaction, version: u64) -> Result<Option<BundleEntry>> {
-    let table = txn.open_table(TABLE)?;
-    table.get(version)?.map(|stored| decode(version, stored.value())).transpose()
-}
+    /// Returns the bundle with the highest version.
+    pub fn latest_bundle(&self) -> Result<Option<BundleEntry>> {
+        let table = self.txn.open_table(TABLE)?;
+        table.last()?.map(|(key, stored)| decode(key.value(), stored.value())).transpose()
+    }
 
-pub(crate) fn latest(txn: &ReadTransaction) -> Result<Option<BundleEntry>> {
-    let table = txn.open_table(TABLE)?;
-    table.last()?.map(|(key, stored)| decode(key.value(), stored.value())).transpose()
+    /// Returns all bundles, oldest first.
+    pub fn bundles(&self) -> Result<Vec<BundleEntry>> {
+        super::collect(&self.txn.open_table(TABLE)?, decode)
+    }
 }

@@ -2,11 +2,10 @@
 
 use crate::error::check_limit;
 use crate::limits::{MAX_CHECKPOINT_BYTES, MAX_KEY_BYTES};
-use crate::{Result, record};
-use redb::{ReadTransaction, TableDefinition, WriteTransaction};
+use crate::{Result, StoreView, record};
+use redb::{TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("checkpoints");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write(
@@ -27,20 +26,23 @@ pub(crate) fn write(
     Ok(())
 }
 
-pub(crate) fn get(txn: &ReadTransaction, name: &str) -> Result<Option<Vec<u8>>> {
-    let Some(stored) = txn.open_table(TABLE)?.get(name)? else { return Ok(None) };
-    let bytes = record::open_bytes("checkpoints", VERSION, name.as_bytes(), stored.value())?;
-    Ok(Some(bytes.to_vec()))
-}
-
-pub(crate) fn names(txn: &ReadTransaction, prefix: &str) -> Result<Vec<String>> {
-    let mut names = Vec::new();
-    for entry in txn.open_table(TABLE)?.range(prefix..)? {
-        let (name, _) = entry?;
-        if !name.value().starts_with(prefix) {
-            break;
-        }
-        names.push(name.value().to_owned());
+impl StoreView {
+    pub fn checkpoint(&self, name: &str) -> Result<Option<Vec<u8>>> {
+        let Some(stored) = self.txn.open_table(TABLE)?.get(name)? else { return Ok(None) };
+        let bytes = record::open_bytes("checkpoints", VERSION, name.as_bytes(), stored.value())?;
+        Ok(Some(bytes.to_vec()))
     }
-    Ok(names)
+
+    /// Returns the sorted names of the checkpoints that start with `prefix`.
+    pub fn checkpoint_names(&self, prefix: &str) -> Result<Vec<String>> {
+        let mut names = Vec::new();
+        for entry in self.txn.open_table(TABLE)?.range(prefix..)? {
+            let (name, _) = entry?;
+            if !name.value().starts_with(prefix) {
+                break;
+            }
+            names.push(name.value().to_owned());
+        }
+        Ok(names)
+    }
 }

@@ -5,19 +5,17 @@
 
 use crate::error::check_limit;
 use crate::limits::MAX_KEY_BYTES;
-use crate::{Result, record};
+use crate::{Result, StoreView, record};
 use domain::FindingId;
-use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
+use redb::{ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
 pub(crate) const TABLE: TableDefinition<(u128, &str), &[u8]> = TableDefinition::new("counts");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 /// The number of verdicts from one source segment that were folded into one finding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SegmentCount {
-    #[serde(rename = "threat")]
     pub finding: FindingId,
     /// A file, or one of the files of a rotated log.
     pub segment: String,
@@ -28,9 +26,7 @@ pub struct SegmentCount {
 }
 
 fn key_bytes(finding: FindingId, segment: &str) -> Vec<u8> {
-    let mut key = finding.0.to_le_bytes().to_vec();
-    key.extend_from_slice(segment.as_bytes());
-    key
+    [&finding.0.to_le_bytes()[..], segment.as_bytes()].concat()
 }
 
 /// Writes the counts whose offset exceeds the stored one, and returns the number skipped.
@@ -41,10 +37,8 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u
         check_limit("the name of a segment", c.segment.len(), MAX_KEY_BYTES)?;
         let at = (c.finding.0, c.segment.as_str());
         let key = key_bytes(c.finding, &c.segment);
-        let existing: Option<(u64, u64)> = match table.get(at)? {
-            Some(stored) => Some(record::open("counts", VERSION, &key, stored.value())?),
-            None => None,
-        };
+        let decode = |stored: &[u8]| record::open::<(u64, u64)>("counts", VERSION, &key, stored);
+        let existing = table.get(at)?.map(|stored| decode(stored.value())).transpose()?;
         if existing.is_some_and(|(offset, _)| offset >= c.offset) {
             stale += 1;
             continue;
@@ -55,7 +49,6 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u
     Ok(stale)
 }
 
-/// Deletes the counts of the given findings.
 pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     for id in findings {
@@ -74,18 +67,20 @@ pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<(
     Ok(())
 }
 
-/// Returns a finding's counts, ordered by segment.
-pub(crate) fn get(txn: &ReadTransaction, finding: FindingId) -> Result<Vec<SegmentCount>> {
-    let mut counts = Vec::new();
-    for entry in txn.open_table(TABLE)?.range((finding.0, "")..)? {
-        let (key, stored) = entry?;
-        let (id, segment) = key.value();
-        if id != finding.0 {
-            break;
+impl StoreView {
+    /// Returns a finding's counts per segment, which sum to its total count.
+    pub fn counts(&self, finding: FindingId) -> Result<Vec<SegmentCount>> {
+        let mut counts = Vec::new();
+        for entry in self.txn.open_table(TABLE)?.range((finding.0, "")..)? {
+            let (key, stored) = entry?;
+            let (id, segment) = key.value();
+            if id != finding.0 {
+                break;
+            }
+            let (offset, count) =
+                record::open("counts", VERSION, &key_bytes(finding, segment), stored.value())?;
+            counts.push(SegmentCount { finding, segment: segment.to_owned(), offset, count });
         }
-        let (offset, count) =
-            record::open("counts", VERSION, &key_bytes(finding, segment), stored.value())?;
-        counts.push(SegmentCount { finding, segment: segment.to_owned(), offset, count });
+        Ok(counts)
     }
-    Ok(counts)
 }

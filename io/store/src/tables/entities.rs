@@ -3,14 +3,13 @@
 
 use crate::error::check_limit;
 use crate::limits::MAX_ENTITY_BYTES;
-use crate::{Error, Result, record};
-use redb::{ReadTransaction, TableDefinition, WriteTransaction};
+use crate::{Error, Result, StoreView, record};
+use redb::{TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
 type Key = (u32, u8, u64);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("entities");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 /// One entry of a workload's entity state.
@@ -25,7 +24,6 @@ pub struct EntityState {
     pub epoch: u64,
     /// The checkpoint's sequence number within the epoch.
     pub sequence: u64,
-    /// The owner of the state.
     pub owner: u64,
     /// The state, encoded by the `detection` crate.
     pub bytes: Vec<u8>,
@@ -94,45 +92,42 @@ fn decode(key: Key, stored: &[u8]) -> Result<EntityState> {
     Ok(EntityState { workload, kind, key, epoch, sequence, owner, bytes: rest.to_vec() })
 }
 
-/// Calls `f` for each entry of a workload, ordered by kind and key.
-pub(crate) fn for_each(
-    txn: &ReadTransaction,
-    workload: u32,
-    mut f: impl FnMut(EntityState),
-) -> Result<()> {
-    let range = (workload, 0, 0)..=(workload, u8::MAX, u64::MAX);
-    for entry in txn.open_table(TABLE)?.range(range)? {
-        let (key, stored) = entry?;
-        f(decode(key.value(), stored.value())?);
-    }
-    Ok(())
-}
-
-/// Returns a page of about `bytes` bytes of a workload's entries following `after`, and whether it
-/// is the last page.
-pub(crate) fn page(
-    txn: &ReadTransaction,
-    workload: u32,
-    after: Option<(u8, u64)>,
-    bytes: usize,
-) -> Result<(Vec<EntityState>, bool)> {
-    use std::ops::Bound::{Excluded, Included};
-    let from =
-        after.map_or(Included((workload, 0, 0)), |(kind, key)| Excluded((workload, kind, key)));
-    let to = Included((workload, u8::MAX, u64::MAX));
-    let (mut states, mut size) = (Vec::new(), 0);
-    // redb rejects an empty range.
-    if from == Excluded((workload, u8::MAX, u64::MAX)) {
-        return Ok((states, true));
-    }
-    for entry in txn.open_table(TABLE)?.range::<Key>((from, to))? {
-        if size >= bytes {
-            return Ok((states, false));
+impl StoreView {
+    /// Calls `f` for each entity state entry of a workload, ordered by kind and key.
+    pub fn for_each_entity(&self, workload: u32, mut f: impl FnMut(EntityState)) -> Result<()> {
+        let range = (workload, 0, 0)..=(workload, u8::MAX, u64::MAX);
+        for entry in self.txn.open_table(TABLE)?.range(range)? {
+            let (key, stored) = entry?;
+            f(decode(key.value(), stored.value())?);
         }
-        let (key, stored) = entry?;
-        let state = decode(key.value(), stored.value())?;
-        size += size_of::<EntityState>() + state.bytes.len();
-        states.push(state);
+        Ok(())
     }
-    Ok((states, true))
+
+    /// Returns about `bytes` bytes of a workload's state after `after`, and whether none is left.
+    pub fn entities(
+        &self,
+        workload: u32,
+        after: Option<(u8, u64)>,
+        bytes: usize,
+    ) -> Result<(Vec<EntityState>, bool)> {
+        use std::ops::Bound::{Excluded, Included};
+        let from =
+            after.map_or(Included((workload, 0, 0)), |(kind, key)| Excluded((workload, kind, key)));
+        let to = Included((workload, u8::MAX, u64::MAX));
+        let (mut states, mut size) = (Vec::new(), 0);
+        // redb rejects an empty range.
+        if from == Excluded((workload, u8::MAX, u64::MAX)) {
+            return Ok((states, true));
+        }
+        for entry in self.txn.open_table(TABLE)?.range::<Key>((from, to))? {
+            if size >= bytes {
+                return Ok((states, false));
+            }
+            let (key, stored) = entry?;
+            let state = decode(key.value(), stored.value())?;
+            size += size_of::<EntityState>() + state.bytes.len();
+            states.push(state);
+        }
+        Ok((states, true))
+    }
 }

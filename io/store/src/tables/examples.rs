@@ -1,14 +1,13 @@
 //! `examples`: (finding, index) → an example verdict with its explanation and model input.
 
 use crate::error::check_limit;
-use crate::{Result, record};
+use crate::{Result, StoreView, record};
 use domain::evidence::ExampleCoverage;
 use domain::limits::MAX_FINDING_EXAMPLES;
 use domain::{Example, FindingId};
-use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
+use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<(u128, u32), &[u8]> = TableDefinition::new("examples");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 fn key_bytes(id: FindingId, n: u32) -> [u8; 20] {
@@ -55,10 +54,6 @@ pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<(
     Ok(())
 }
 
-pub(crate) fn get(txn: &ReadTransaction, id: FindingId) -> Result<Vec<Example>> {
-    Ok(indexed(&txn.open_table(TABLE)?, id)?.into_iter().map(|(_, example)| example).collect())
-}
-
 fn indexed(
     table: &impl ReadableTable<(u128, u32), &'static [u8]>,
     id: FindingId,
@@ -70,4 +65,14 @@ fn indexed(
         examples.push((n, record::open("examples", VERSION, &key_bytes(id, n), stored.value())?));
     }
     Ok(examples)
+}
+
+impl StoreView {
+    /// Returns a finding's examples, in index order.
+    pub fn examples(&self, id: FindingId) -> Result<Vec<Example>> {
+        Ok(indexed(&self.txn.open_table(TABLE)?, id)?
+            .into_iter()
+            .map(|(_, example)| example)
+            .collect())
+    }
 }

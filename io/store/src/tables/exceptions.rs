@@ -3,17 +3,15 @@
 
 use crate::error::check_limit;
 use crate::limits::MAX_EXCEPTIONS;
-use crate::{Result, record};
+use crate::{Result, StoreView, record};
 use domain::exception::{Exception, ExceptionId, SuppressionCounts};
-use redb::{ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition};
+use redb::{ReadableTable, ReadableTableMetadata, TableDefinition};
 use redb::{Table, WriteTransaction};
 use std::collections::BTreeMap;
 
 pub(crate) const TABLE: TableDefinition<u64, &[u8]> = TableDefinition::new("exceptions");
 pub(crate) const SUPPRESSED: TableDefinition<u64, &[u8]> = TableDefinition::new("hidden");
-/// The format version of exception records.
 pub const VERSION: u8 = 1;
-/// The format version of suppression count records.
 pub const SUPPRESSED_VERSION: u8 = 1;
 
 /// Writes an exception, replacing any earlier one with the same scope.
@@ -28,16 +26,6 @@ pub(crate) fn write(txn: &WriteTransaction, exception: &Exception) -> Result<()>
 pub(crate) fn remove(txn: &WriteTransaction, id: ExceptionId) -> Result<bool> {
     txn.open_table(SUPPRESSED)?.remove(id.0)?;
     Ok(txn.open_table(TABLE)?.remove(id.0)?.is_some())
-}
-
-pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<Exception>> {
-    let mut exceptions = Vec::new();
-    for entry in txn.open_table(TABLE)?.iter()? {
-        let (key, stored) = entry?;
-        let key = key.value().to_le_bytes();
-        exceptions.push(record::open("exceptions", VERSION, &key, stored.value())?);
-    }
-    Ok(exceptions)
 }
 
 /// Adds to the suppression counts. If the table is full, evicts the least recently used entries.
@@ -75,13 +63,16 @@ fn decode_counts(id: u64, stored: &[u8]) -> Result<SuppressionCounts> {
     record::open("hidden", SUPPRESSED_VERSION, &id.to_le_bytes(), stored)
 }
 
-pub(crate) fn suppressed(
-    txn: &ReadTransaction,
-) -> Result<BTreeMap<ExceptionId, SuppressionCounts>> {
-    let mut all = BTreeMap::new();
-    for entry in txn.open_table(SUPPRESSED)?.iter()? {
-        let (key, stored) = entry?;
-        all.insert(ExceptionId(key.value()), decode_counts(key.value(), stored.value())?);
+impl StoreView {
+    /// Returns all exceptions, ordered by ID.
+    pub fn exceptions(&self) -> Result<Vec<Exception>> {
+        let decode =
+            |id: u64, stored: &[u8]| record::open("exceptions", VERSION, &id.to_le_bytes(), stored);
+        super::collect(&self.txn.open_table(TABLE)?, decode)
     }
-    Ok(all)
+
+    pub fn suppressed(&self) -> Result<BTreeMap<ExceptionId, SuppressionCounts>> {
+        let decode = |id, stored: &[u8]| Ok((ExceptionId(id), decode_counts(id, stored)?));
+        super::collect(&self.txn.open_table(SUPPRESSED)?, decode)
+    }
 }

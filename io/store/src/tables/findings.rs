@@ -1,24 +1,18 @@
 //! `threats`: ID → finding, and `threats_index`: (severity, last seen, ID) for listing.
 //!
-//! One index serves both orders. Most severe first is a reverse scan, and latest first is a merge
-//! of the five severity ranges.
+//! One index serves both orders: a reverse scan by severity, or a merge of five ranges by time.
 
 use crate::limits::{MAX_LISTED_FINDINGS, MAX_PREFIX_MATCHES};
-use crate::{Error, Result, record};
+use crate::{Error, Result, StoreView, record};
 use domain::{Finding, FindingId, Severity, Timestamp};
-use redb::{
-    ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction,
-};
+use redb::{ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction};
 use std::ops::Bound;
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
-pub(crate) const INDEX: TableDefinition<(u8, i64, u128), ()> =
-    TableDefinition::new("threats_index");
-/// The record format version.
+pub(crate) const INDEX: TableDefinition<Key, ()> = TableDefinition::new("threats_index");
 pub const VERSION: u8 = 1;
 
-/// The index key of a finding. Pass the last key of a page as [`FindingQuery::after`] to get the
-/// next page.
+/// The index key of a finding. The last one of a page is the next [`FindingQuery::after`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FindingKey {
     pub severity: Severity,
@@ -34,7 +28,7 @@ impl From<&Finding> for FindingKey {
 }
 
 impl FindingKey {
-    const fn raw(self) -> (u8, i64, u128) {
+    const fn raw(self) -> Key {
         (self.severity.id(), self.last_seen.micros(), self.id.0)
     }
 }
@@ -53,7 +47,6 @@ pub enum FindingOrder {
 #[derive(Clone, Copy, Debug)]
 pub struct FindingQuery {
     pub order: FindingOrder,
-    /// The minimum severity.
     pub severity: Severity,
     /// Only findings with a verdict at or after this event time.
     pub since: Option<Timestamp>,
@@ -135,23 +128,6 @@ pub(crate) fn oldest(txn: &WriteTransaction, capacity: u64) -> Result<Vec<Findin
     Ok(all.into_iter().take(excess as usize).map(|(_, id)| FindingId(id)).collect())
 }
 
-pub(crate) fn get(txn: &ReadTransaction, id: FindingId) -> Result<Option<Finding>> {
-    txn.open_table(TABLE)?.get(id.0)?.map(|stored| decode(id.0, stored.value())).transpose()
-}
-
-pub(crate) fn len(txn: &ReadTransaction) -> Result<u64> {
-    Ok(txn.open_table(TABLE)?.len()?)
-}
-
-/// Calls `f` for each finding in ID order, without loading them all.
-pub(crate) fn for_each(txn: &ReadTransaction, mut f: impl FnMut(Finding)) -> Result<()> {
-    for entry in txn.open_table(TABLE)?.iter()? {
-        let (key, stored) = entry?;
-        f(decode(key.value(), stored.value())?);
-    }
-    Ok(())
-}
-
 type Key = (u8, i64, u128);
 
 /// Returns the bounds of the query within one severity's index range, or `None` if they are empty.
@@ -164,8 +140,7 @@ fn severity_bounds(q: &FindingQuery, severity: Severity) -> Option<(Bound<Key>, 
         (Some(after), _) if severity == after.severity => Bound::Excluded(after.raw()),
         (Some(after), FindingOrder::MostSevere) if severity > after.severity => return None,
         (Some(_), FindingOrder::MostSevere) => unbounded,
-        // Ties in time are ordered by severity, so more severe findings at that time were already
-        // listed.
+        // Ties in time are ordered by severity, so more severe ones were already listed.
         (Some(after), FindingOrder::Latest) if severity > after.severity => {
             Bound::Excluded((s, after.last_seen.micros(), 0))
         }
@@ -178,58 +153,86 @@ fn severity_bounds(q: &FindingQuery, severity: Severity) -> Option<(Bound<Key>, 
     (low <= end).then_some((Bound::Included(low), high))
 }
 
-pub(crate) fn list(txn: &ReadTransaction, q: &FindingQuery) -> Result<Vec<Finding>> {
-    let (table, index) = (txn.open_table(TABLE)?, txn.open_table(INDEX)?);
-    let mut ranges = Vec::new();
-    for severity in Severity::ALL.into_iter().rev().filter(|&s| s >= q.severity) {
-        if let Some(bounds) = severity_bounds(q, severity) {
-            let keys = index.range(bounds)?.rev();
-            ranges.push(keys.map(|e| e.map(|(k, _)| k.value())).peekable());
-        }
+impl StoreView {
+    pub fn finding(&self, id: FindingId) -> Result<Option<Finding>> {
+        self.txn
+            .open_table(TABLE)?
+            .get(id.0)?
+            .map(|stored| decode(id.0, stored.value()))
+            .transpose()
     }
-    let mut found = Vec::new();
-    while found.len() < q.limit.min(MAX_LISTED_FINDINGS) {
-        // By severity, take the first non-empty range. By time, take the range with the latest
-        // entry.
-        let mut best: Option<(usize, i64)> = None;
-        for (i, range) in ranges.iter_mut().enumerate() {
-            let time = match range.peek() {
-                Some(Ok(key)) => key.1,
-                // Select this range, so that its error is returned below.
-                Some(Err(_)) => i64::MAX,
-                None => continue,
-            };
-            if best.is_none_or(|(_, finding)| q.order == FindingOrder::Latest && time > finding) {
-                best = Some((i, time));
+
+    pub fn finding_count(&self) -> Result<u64> {
+        Ok(self.txn.open_table(TABLE)?.len()?)
+    }
+
+    /// Returns one page of findings, at most
+    /// [`MAX_LISTED_FINDINGS`](crate::limits::MAX_LISTED_FINDINGS).
+    pub fn findings(&self, q: &FindingQuery) -> Result<Vec<Finding>> {
+        let (table, index) = (self.txn.open_table(TABLE)?, self.txn.open_table(INDEX)?);
+        let mut ranges = Vec::new();
+        for severity in Severity::ALL.into_iter().rev().filter(|&s| s >= q.severity) {
+            if let Some(bounds) = severity_bounds(q, severity) {
+                let keys = index.range(bounds)?.rev();
+                ranges.push(keys.map(|e| e.map(|(k, _)| k.value())).peekable());
             }
         }
-        let Some(key) = best.and_then(|(i, _)| ranges[i].next()) else { break };
-        let key = key?;
-        let inconsistent = || Error::Corrupt {
-            detail: format!("the index of threats and {} disagree", FindingId(key.2)),
-        };
-        let finding = decode(key.2, table.get(key.2)?.ok_or_else(inconsistent)?.value())?;
-        if FindingKey::from(&finding).raw() != key {
-            return Err(inconsistent());
+        let mut found = Vec::new();
+        while found.len() < q.limit.min(MAX_LISTED_FINDINGS) {
+            // By severity, take the first non-empty range; by time, the one with the latest entry.
+            let mut best: Option<(usize, i64)> = None;
+            for (i, range) in ranges.iter_mut().enumerate() {
+                let time = match range.peek() {
+                    Some(Ok(key)) => key.1,
+                    // Select this range, so that its error is returned below.
+                    Some(Err(_)) => i64::MAX,
+                    None => continue,
+                };
+                if best.is_none_or(|(_, latest)| q.order == FindingOrder::Latest && time > latest) {
+                    best = Some((i, time));
+                }
+            }
+            let Some(key) = best.and_then(|(i, _)| ranges[i].next()) else { break };
+            let key = key?;
+            let inconsistent = || Error::Corrupt {
+                detail: format!("the index of threats and {} disagree", FindingId(key.2)),
+            };
+            let finding = decode(key.2, table.get(key.2)?.ok_or_else(inconsistent)?.value())?;
+            if FindingKey::from(&finding).raw() != key {
+                return Err(inconsistent());
+            }
+            found.push(finding);
         }
-        found.push(finding);
+        Ok(found)
     }
-    Ok(found)
-}
 
-/// Returns up to [`MAX_PREFIX_MATCHES`] IDs that start with `prefix`, or none if it is not
-/// hexadecimal.
-pub(crate) fn find(txn: &ReadTransaction, prefix: &str) -> Result<Vec<FindingId>> {
-    let digits = prefix.len();
-    let is_hex = prefix.bytes().all(|b| b.is_ascii_hexdigit());
-    let (Ok(value), true) =
-        (u128::from_str_radix(prefix, 16), is_hex && (1..=32).contains(&digits))
-    else {
-        return Ok(Vec::new());
-    };
-    let free_bits = 4 * (32 - digits as u32);
-    let low = value << free_bits;
-    let high = low | 1u128.checked_shl(free_bits).map_or(0, |b| b - 1);
-    let table = txn.open_table(TABLE)?;
-    table.range(low..=high)?.take(MAX_PREFIX_MATCHES).map(|e| Ok(FindingId(e?.0.value()))).collect()
+    /// Calls `f` for each finding, in ID order.
+    pub fn for_each_finding(&self, mut f: impl FnMut(Finding)) -> Result<()> {
+        for entry in self.txn.open_table(TABLE)?.iter()? {
+            let (key, stored) = entry?;
+            f(decode(key.value(), stored.value())?);
+        }
+        Ok(())
+    }
+
+    /// Returns up to [`MAX_PREFIX_MATCHES`](crate::limits::MAX_PREFIX_MATCHES) IDs whose
+    /// hexadecimal form starts with `prefix`.
+    pub fn finding_ids_with_prefix(&self, prefix: &str) -> Result<Vec<FindingId>> {
+        let digits = prefix.len();
+        let is_hex = prefix.bytes().all(|b| b.is_ascii_hexdigit());
+        let (Ok(value), true) =
+            (u128::from_str_radix(prefix, 16), is_hex && (1..=32).contains(&digits))
+        else {
+            return Ok(Vec::new());
+        };
+        let free_bits = 4 * (32 - digits as u32);
+        let low = value << free_bits;
+        let high = low | 1u128.checked_shl(free_bits).map_or(0, |b| b - 1);
+        let table = self.txn.open_table(TABLE)?;
+        table
+            .range(low..=high)?
+            .take(MAX_PREFIX_MATCHES)
+            .map(|e| Ok(FindingId(e?.0.value())))
+            .collect()
+    }
 }

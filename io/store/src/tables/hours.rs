@@ -1,19 +1,17 @@
 //! `hours`: (hour of event time, node) → that node's counts for the hour.
 //!
-//! Forecasts read the whole table, and replication to peers reads it in pages. If it is full, the
-//! earliest hours are evicted.
+//! Forecasts read the whole table, and replication reads pages. When full, the earliest hours go.
 
 use crate::error::check_limit;
 use crate::limits::{HOURS_PAGE_BYTES, MAX_HOURS, MAX_KEY_BYTES};
-use crate::{Result, record};
+use crate::{Result, StoreView, record};
 use domain::HourCounts;
-use redb::{ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition};
+use redb::{ReadableTable, ReadableTableMetadata, TableDefinition};
 use redb::{Table, WriteTransaction};
 
 type Key = (i64, u64);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("hours");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 fn key_bytes((hour, node): Key) -> [u8; 16] {
@@ -70,57 +68,56 @@ fn update(
     Ok(())
 }
 
-/// Calls `f` for each entry from hour `from` on, in order.
-pub(crate) fn for_each(
-    txn: &ReadTransaction,
-    from: i64,
-    mut f: impl FnMut(HourCounts),
-) -> Result<()> {
-    for entry in txn.open_table(TABLE)?.range((from, 0)..)? {
-        let (key, stored) = entry?;
-        f(decode(key.value(), stored.value())?);
-    }
-    Ok(())
-}
-
-/// Returns up to `limit` keys following `after`, each with the sum of its counts. If `inclusive`,
-/// starts at `after` itself.
-pub(crate) fn digests(
-    txn: &ReadTransaction,
-    after: Option<Key>,
-    inclusive: bool,
-    limit: usize,
-) -> Result<Vec<(i64, u64, u64)>> {
-    use std::ops::Bound::{Excluded, Included, Unbounded};
-    let from = match after {
-        None => Unbounded,
-        Some(key) if inclusive => Included(key),
-        // redb rejects an empty range.
-        Some((i64::MAX, u64::MAX)) => return Ok(Vec::new()),
-        Some(key) => Excluded(key),
-    };
-    let mut digests = Vec::new();
-    for entry in txn.open_table(TABLE)?.range::<Key>((from, Unbounded))?.take(limit) {
-        let (key, stored) = entry?;
-        let (hour, node) = key.value();
-        digests.push((hour, node, decode((hour, node), stored.value())?.sum()));
-    }
-    Ok(digests)
-}
-
-/// Returns the entries that exist for `keys`, up to about one page.
-pub(crate) fn get_many(txn: &ReadTransaction, keys: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
-    let table = txn.open_table(TABLE)?;
-    let (mut found, mut bytes) = (Vec::new(), 0);
-    for key in keys {
-        let Some(stored) = table.get(key)? else { continue };
-        bytes += stored.value().len();
-        if bytes > HOURS_PAGE_BYTES && !found.is_empty() {
-            break;
+impl StoreView {
+    /// Calls `f` for each node's hourly counts from hour `from` on, in order.
+    pub fn for_each_hour(&self, from: i64, mut f: impl FnMut(HourCounts)) -> Result<()> {
+        for entry in self.txn.open_table(TABLE)?.range((from, 0)..)? {
+            let (key, stored) = entry?;
+            f(decode(key.value(), stored.value())?);
         }
-        found.push(decode(*key, stored.value())?);
+        Ok(())
     }
-    Ok(found)
+
+    /// Returns up to `limit` `(hour, node, sum of counts)` tuples following `after`. If
+    /// `inclusive`, starts at `after` itself.
+    pub fn hour_digests(
+        &self,
+        after: Option<Key>,
+        inclusive: bool,
+        limit: usize,
+    ) -> Result<Vec<(i64, u64, u64)>> {
+        use std::ops::Bound::{Excluded, Included, Unbounded};
+        let from = match after {
+            None => Unbounded,
+            Some(key) if inclusive => Included(key),
+            // redb rejects an empty range.
+            Some((i64::MAX, u64::MAX)) => return Ok(Vec::new()),
+            Some(key) => Excluded(key),
+        };
+        let mut digests = Vec::new();
+        for entry in self.txn.open_table(TABLE)?.range::<Key>((from, Unbounded))?.take(limit) {
+            let (key, stored) = entry?;
+            let (hour, node) = key.value();
+            digests.push((hour, node, decode((hour, node), stored.value())?.sum()));
+        }
+        Ok(digests)
+    }
+
+    /// Returns the counts that exist for the `(hour, node)` keys, up to about
+    /// [`HOURS_PAGE_BYTES`](crate::limits::HOURS_PAGE_BYTES).
+    pub fn hours(&self, keys: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
+        let table = self.txn.open_table(TABLE)?;
+        let (mut found, mut bytes) = (Vec::new(), 0);
+        for key in keys {
+            let Some(stored) = table.get(key)? else { continue };
+            bytes += stored.value().len();
+            if bytes > HOURS_PAGE_BYTES && !found.is_empty() {
+                break;
+            }
+            found.push(decode(*key, stored.value())?);
+        }
+        Ok(found)
+    }
 }
 
 #[cfg(test)]

@@ -2,14 +2,11 @@
 
 use crate::error::check_limit;
 use crate::limits::MAX_LABELS;
-use crate::{Result, record};
+use crate::{Result, StoreView, record};
 use domain::{FindingId, Label};
-use redb::{
-    ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction,
-};
+use redb::{ReadableTableMetadata, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("labels");
-/// The record format version.
 pub const VERSION: u8 = 1;
 
 /// Writes a label, replacing any earlier label of the same finding.
@@ -21,17 +18,15 @@ pub(crate) fn write(txn: &WriteTransaction, label: &Label) -> Result<()> {
     check_limit("labels", table.len()? as usize, MAX_LABELS)
 }
 
-/// Deletes a finding's label and returns whether it existed.
 pub(crate) fn remove(txn: &WriteTransaction, finding: FindingId) -> Result<bool> {
     Ok(txn.open_table(TABLE)?.remove(finding.0)?.is_some())
 }
 
-pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<Label>> {
-    let mut labels = Vec::new();
-    for entry in txn.open_table(TABLE)?.iter()? {
-        let (key, stored) = entry?;
-        let key = key.value().to_le_bytes();
-        labels.push(record::open("labels", VERSION, &key, stored.value())?);
+impl StoreView {
+    /// Returns all labels, ordered by finding ID.
+    pub fn labels(&self) -> Result<Vec<Label>> {
+        let decode =
+            |id: u128, stored: &[u8]| record::open("labels", VERSION, &id.to_le_bytes(), stored);
+        super::collect(&self.txn.open_table(TABLE)?, decode)
     }
-    Ok(labels)
 }

@@ -1,5 +1,4 @@
-//! `ledger`: (source, end offset) → the outcome of a batch, and `ledger_heads`: source → its
-//! totals.
+//! `ledger`: (source, end offset) → a batch's outcome, and `ledger_heads`: source → its totals.
 //!
 //! The ledger proves that every event has a verdict. For each byte range of a source it records the
 //! number of events, the number flagged, and a hash of all verdicts. Old entries are folded into
@@ -7,8 +6,8 @@
 
 use crate::error::check_limit;
 use crate::limits::{LEDGER_FOLD_ENTRIES, MAX_KEY_BYTES, MAX_LEDGER_ENTRIES};
-use crate::{Error, Result, record};
-use redb::{ReadTransaction, ReadableTable, Table, TableDefinition, WriteTransaction};
+use crate::{Error, Result, StoreView, record};
+use redb::{ReadableTable, Table, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
 pub(crate) const TABLE: TableDefinition<(&str, u64), &[u8]> = TableDefinition::new("ledger");
@@ -21,17 +20,13 @@ pub const VERSION: u8 = 1;
 pub struct LedgerEntry {
     /// A name that identifies the run, source and segment.
     pub source: String,
-    /// The start offset.
     pub start: u64,
     /// The end offset, exclusive.
     pub end: u64,
     /// The number of events, each of which has a verdict.
     pub events: u64,
-    /// The number of flagged verdicts.
-    #[serde(rename = "threats")]
     pub flagged: u64,
-    /// The BLAKE3 hash of the encoded verdicts. For a folded entry, the hash of the two hashes that
-    /// were combined.
+    /// The BLAKE3 hash of the encoded verdicts, or of the two combined hashes in a folded entry.
     pub verdicts: [u8; 32],
 }
 
@@ -45,12 +40,10 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Returns the total number of events with a verdict.
     pub fn events(&self) -> u64 {
         self.folded.iter().chain(&self.entries).map(|e| e.events).sum()
     }
 
-    /// Returns the total number of flagged verdicts.
     pub fn flagged(&self) -> u64 {
         self.folded.iter().chain(&self.entries).map(|e| e.flagged).sum()
     }
@@ -64,19 +57,28 @@ impl Ledger {
 /// The totals of one source.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct LedgerHead {
-    /// The number of individual entries.
-    #[serde(rename = "kept")]
     entry_count: u64,
     /// The end of the accounted range.
     end: u64,
-    /// The sum of the folded entries.
     folded: Option<LedgerEntry>,
 }
 
 fn key_bytes(source: &str, end: u64) -> Vec<u8> {
-    let mut key = source.as_bytes().to_vec();
-    key.extend(end.to_le_bytes());
-    key
+    [source.as_bytes(), &end.to_le_bytes()].concat()
+}
+
+fn entries(
+    table: &impl ReadableTable<(&'static str, u64), &'static [u8]>,
+    source: &str,
+    limit: usize,
+) -> Result<Vec<LedgerEntry>> {
+    let mut entries = Vec::new();
+    for entry in table.range((source, 0)..=(source, u64::MAX))?.take(limit) {
+        let (key, stored) = entry?;
+        let key = key_bytes(source, key.value().1);
+        entries.push(record::open("ledger", VERSION, &key, stored.value())?);
+    }
+    Ok(entries)
 }
 
 fn head(
@@ -118,13 +120,7 @@ pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u
 
 /// Folds the oldest entries of a source into its sum.
 fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut LedgerHead) -> Result<()> {
-    let mut oldest = Vec::new();
-    for entry in table.range((source, 0)..=(source, u64::MAX))?.take(LEDGER_FOLD_ENTRIES as usize) {
-        let (key, stored) = entry?;
-        let key = key_bytes(source, key.value().1);
-        oldest.push(record::open::<LedgerEntry>("ledger", VERSION, &key, stored.value())?);
-    }
-    for e in oldest {
+    for e in entries(table, source, LEDGER_FOLD_ENTRIES as usize)? {
         table.remove((source, e.end))?;
         head.entry_count -= 1;
         head.folded = Some(match head.folded.take() {
@@ -142,23 +138,20 @@ fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut LedgerHe
     Ok(())
 }
 
-/// Returns the end of a source's accounted range, or 0 for an unknown source.
-pub(crate) fn end(txn: &ReadTransaction, source: &str) -> Result<u64> {
-    Ok(head(&txn.open_table(HEADS)?, source)?.map_or(0, |h| h.end))
-}
-
-pub(crate) fn get(txn: &ReadTransaction, source: &str) -> Result<Ledger> {
-    let folded = head(&txn.open_table(HEADS)?, source)?.and_then(|h| h.folded);
-    let mut entries = Vec::new();
-    for entry in txn.open_table(TABLE)?.range((source, 0)..=(source, u64::MAX))? {
-        let (key, stored) = entry?;
-        let key = key_bytes(source, key.value().1);
-        entries.push(record::open("ledger", VERSION, &key, stored.value())?);
+impl StoreView {
+    pub fn ledger(&self, source: &str) -> Result<Ledger> {
+        let folded = head(&self.txn.open_table(HEADS)?, source)?.and_then(|h| h.folded);
+        Ok(Ledger { folded, entries: entries(&self.txn.open_table(TABLE)?, source, usize::MAX)? })
     }
-    Ok(Ledger { folded, entries })
-}
 
-pub(crate) fn sources(txn: &ReadTransaction) -> Result<Vec<String>> {
-    let table = txn.open_table(HEADS)?;
-    table.iter()?.map(|e| Ok(e?.0.value().to_owned())).collect()
+    /// Returns the sorted names of the sources in the ledger.
+    pub fn ledger_sources(&self) -> Result<Vec<String>> {
+        let table = self.txn.open_table(HEADS)?;
+        table.iter()?.map(|e| Ok(e?.0.value().to_owned())).collect()
+    }
+
+    /// Returns the end of a source's accounted range, or 0 for an unknown source.
+    pub fn ledger_end(&self, source: &str) -> Result<u64> {
+        Ok(head(&self.txn.open_table(HEADS)?, source)?.map_or(0, |h| h.end))
+    }
 }

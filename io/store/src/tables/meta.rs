@@ -1,6 +1,6 @@
 //! `meta`: name → number. Holds the schema version and the incarnation.
 
-use crate::{Error, Result, record};
+use crate::{Error, Result, StoreView, record};
 use redb::{ReadableTable, TableDefinition};
 
 pub(crate) const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
@@ -26,10 +26,10 @@ pub(crate) fn put(table: &mut redb::Table<&str, &[u8]>, name: &str, value: u64) 
     Ok(())
 }
 
-/// Returns a value that must exist.
-pub(crate) fn require(
-    table: &impl ReadableTable<&'static str, &'static [u8]>,
-    name: &str,
-) -> Result<u64> {
-    get(table, name)?.ok_or_else(|| Error::Corrupt { detail: format!("meta has no {name}") })
+impl StoreView {
+    /// Returns the file's schema version.
+    pub fn schema(&self) -> Result<u64> {
+        let missing = || Error::Corrupt { detail: format!("meta has no {SCHEMA}") };
+        get(&self.txn.open_table(TABLE)?, SCHEMA)?.ok_or_else(missing)
+    }
 }

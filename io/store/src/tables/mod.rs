@@ -16,7 +16,24 @@ pub mod ledger;
 pub mod meta;
 
 use crate::Result;
-use redb::WriteTransaction;
+use redb::{Key, ReadableTable, Value, WriteTransaction};
+
+/// Decodes every record of a table, in key order.
+fn collect<K, T, C: FromIterator<T>>(
+    table: &impl ReadableTable<K, &'static [u8]>,
+    decode: impl Fn(K, &[u8]) -> Result<T>,
+) -> Result<C>
+where
+    K: Key + for<'a> Value<SelfType<'a> = K> + 'static,
+{
+    table
+        .iter()?
+        .map(|entry| {
+            let (key, stored) = entry?;
+            decode(key.value(), stored.value())
+        })
+        .collect()
+}
 
 /// Creates every table, so that reads succeed on an empty store.
 pub(crate) fn create(txn: &WriteTransaction) -> Result<()> {

@@ -80,8 +80,8 @@ fn bit_flip_at_runtime_is_detected_on_read() {
     for offset in offsets {
         disk.flip(offset + 5, 3);
     }
-    let read = db.begin_read().unwrap();
-    let error = tables::checkpoints::get(&read, "mine").unwrap_err();
+    let view = crate::StoreView { txn: db.begin_read().unwrap() };
+    let error = view.checkpoint("mine").unwrap_err();
     assert!(matches!(error, Error::Corrupt { .. }), "{error}");
 }
 
