@@ -7,7 +7,6 @@ use ureq::http::Uri;
 /// The class of a destination address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AddressClass {
-    /// Publicly routable.
     Public,
     /// Loopback or private. Allowed only if the channel opts in.
     Internal,
@@ -23,7 +22,6 @@ const METADATA: [IpAddr; 4] = [
     IpAddr::V6(Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254)),
 ];
 
-/// Classifies an address.
 pub fn classify(address: IpAddr) -> AddressClass {
     let address = address.to_canonical();
     if METADATA.contains(&address) {
@@ -77,10 +75,7 @@ pub struct EgressPolicy {
 }
 
 impl EgressPolicy {
-    /// Checks that `address` is allowed.
-    ///
-    /// # Errors
-    /// Returns the reason, with advice.
+    /// Checks that `address` is allowed. The error gives advice.
     pub fn check(self, address: IpAddr) -> Result<(), String> {
         match classify(address) {
             AddressClass::Forbidden => Err(format!("{address} is never spoken to")),
@@ -93,9 +88,6 @@ impl EgressPolicy {
     }
 
     /// Checks a host without resolving it. A name's addresses are checked before each connection.
-    ///
-    /// # Errors
-    /// See [`Self::check`].
     pub fn check_host(self, host: &str, is_plain: bool) -> Result<(), String> {
         let bare = host.trim_matches(['[', ']']);
         let address = bare.parse::<IpAddr>().ok();
@@ -116,24 +108,15 @@ impl EgressPolicy {
         address.map_or(Ok(()), |address| self.check(address))
     }
 
-    /// Checks a `host:port` pair.
-    ///
-    /// # Errors
-    /// See [`Self::check`].
     pub fn check_server(self, server: &str, is_plain: bool) -> Result<(), String> {
         let port = server.rsplit_once(':').filter(|(host, port)| {
             !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0)
         });
-        let Some((host, _)) = port else {
-            return Err(format!("{server:?} is not HOST:PORT"));
-        };
+        let (host, _) = port.ok_or_else(|| format!("{server:?} is not HOST:PORT"))?;
         self.check_host(host, is_plain)
     }
 
     /// Checks a URL. Errors never repeat its secret parts.
-    ///
-    /// # Errors
-    /// See [`Self::check`].
     pub fn check_url(self, url: &str) -> Result<(), String> {
         let invalid = || "the address begins with https:// and a host".to_owned();
         let uri: Uri = url.parse().map_err(|_| invalid())?;
@@ -152,9 +135,8 @@ impl EgressPolicy {
 /// Returns only the host and port of a URL, since its path and query are often secret.
 pub fn url_host(url: &str) -> String {
     let uri = url.parse::<Uri>().ok();
-    let authority = uri.as_ref().and_then(|uri| uri.authority());
-    authority
-        .map_or_else(|| "?".into(), |all| all.as_str().rsplit('@').next().unwrap_or("?").into())
+    let authority = uri.as_ref().and_then(Uri::authority);
+    authority.and_then(|all| all.as_str().rsplit('@').next()).unwrap_or("?").into()
 }
 
 #[cfg(test)]

@@ -60,10 +60,8 @@ pub fn wall() -> Timestamp {
 }
 
 /// Returns the wall-clock time, for certificates.
-pub fn now() -> std::time::SystemTime {
-    let wall = wall();
-    let micros = u64::try_from(wall.micros()).unwrap_or_default();
-    std::time::SystemTime::UNIX_EPOCH + std::time::Duration::from_micros(micros)
+pub fn now() -> SystemTime {
+    UNIX_EPOCH + Duration::from_micros(u64::try_from(wall().micros()).unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! overload is shed, lowest priority first, and counted: `offered = accepted + shed` always holds.
 
 use super::follow::Step;
+use domain::lock;
 use flow::admission::{
     Admission, AdmissionCounts, AdmissionDecision, OverflowPolicy, Priority, ShedReason,
 };
@@ -10,9 +11,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::fs;
 use std::io;
+use std::io::ErrorKind::{Interrupted, TimedOut, WouldBlock};
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
@@ -51,12 +53,8 @@ struct Queue {
 }
 
 impl Shared {
-    fn queue(&self) -> MutexGuard<'_, Queue> {
-        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn offer(&self, datagram: &[u8]) {
-        let mut queue = self.queue();
+        let mut queue = lock(&self.queue);
         let decision = queue.admission.offer(datagram_priority(datagram), 1, OverflowPolicy::Shed);
         if decision == AdmissionDecision::Accept {
             queue.waiting.push_back(datagram.into());
@@ -97,9 +95,6 @@ impl DatagramStats {
 
 impl UdpReceiver {
     /// Listens on `address`. Port 0 lets the system choose.
-    ///
-    /// # Errors
-    /// Fails if the address cannot be bound.
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
         Self::with_capacity(address, QUEUE_CAPACITY)
     }
@@ -118,22 +113,18 @@ impl UdpReceiver {
         Ok(Self { shared, address, thread: Some(thread) })
     }
 
-    /// Returns the bound address.
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Returns the source name.
     pub fn name(&self) -> String {
         format!("udp:{}", self.address)
     }
 
-    /// Appends up to one chunk of queued datagrams to `bytes`, one per line.
-    ///
-    /// # Errors
-    /// Fails once the socket is broken and the queue is drained.
+    /// Appends up to one chunk of queued datagrams to `bytes`, one per line. Fails once the socket
+    /// is broken and the queue is drained.
     pub fn poll(&self, bytes: &mut Vec<u8>) -> io::Result<Step> {
-        let mut queue = self.shared.queue();
+        let mut queue = lock(&self.shared.queue);
         let before = bytes.len();
         while bytes.len() - before < CHUNK_BYTES {
             let Some(datagram) = queue.waiting.pop_front() else { break };
@@ -147,9 +138,8 @@ impl UdpReceiver {
         }
     }
 
-    /// Returns the current counters.
     pub fn received(&self) -> DatagramStats {
-        let queue = self.shared.queue();
+        let queue = lock(&self.shared.queue);
         let mut all = DatagramStats { dropped: dropped(self.address), ..DatagramStats::default() };
         for priority in Priority::ALL {
             let AdmissionCounts { offered, accepted, shed } = queue.admission.counts(priority);
@@ -178,15 +168,11 @@ fn receive(socket: &UdpSocket, shared: &Shared) {
     while !shared.stopped.load(SeqCst) {
         match socket.recv_from(&mut buffer) {
             Ok((n, _)) => shared.offer(&buffer[..n]),
-            Err(e) => match e.kind() {
-                io::ErrorKind::WouldBlock
-                | io::ErrorKind::TimedOut
-                | io::ErrorKind::Interrupted => {}
-                _ => {
-                    shared.queue().error = Some(e.to_string());
-                    return;
-                }
-            },
+            Err(e) if matches!(e.kind(), WouldBlock | TimedOut | Interrupted) => {}
+            Err(e) => {
+                lock(&shared.queue).error = Some(e.to_string());
+                return;
+            }
         }
     }
 }

@@ -6,18 +6,12 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 
 /// Returns the length of a file, or `None` for a pipe.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn length(path: &Path) -> Result<Option<u64>, Error> {
     let file = std::fs::metadata(path).map_err(io_error(path))?;
     Ok(file.is_file().then_some(file.len()))
 }
 
 /// Reads `max_len` bytes from `offset`, or fewer at the end of the file.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn read_range(path: &Path, offset: u64, max_len: u64) -> Result<Vec<u8>, Error> {
     let read = || {
         let (mut file, mut bytes) = (File::open(path)?, Vec::new());

@@ -8,40 +8,27 @@ use std::path::{Path, PathBuf};
 /// A file that cannot be accessed, or whose content is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The file cannot be read or written.
     #[error("{path}: {error}", path = .path.display())]
     Io { path: PathBuf, error: io::Error },
-    /// The file's content is invalid.
     #[error("{path}: {reason}", path = .path.display())]
     Content { path: PathBuf, reason: String },
 }
 
-/// Returns a function that attaches `path` to an I/O error.
 pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
     let path = path.to_owned();
     move |error| Error::Io { path: path.clone(), error }
 }
 
 /// Creates a directory and its parents with mode 0700, because node state contains log lines.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn create_private_dir(path: &Path) -> Result<(), Error> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
 }
 
-/// Reads a text file.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn read(path: &Path) -> Result<String, Error> {
     fs::read_to_string(path).map_err(io_error(path))
 }
 
 /// Writes a file atomically and durably. A `secret` file is readable only by its owner.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn write(path: &Path, content: &[u8], secret: bool) -> Result<(), Error> {
     write_with(path, secret, |_| Ok(content.to_vec()))
 }

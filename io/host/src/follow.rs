@@ -15,15 +15,15 @@ use super::rotation::{
 };
 use super::segment::{FollowCheckpoint, Segment};
 use current::{OpenFile, Reader};
+use domain::lock;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// The delay after [`Step::Idle`] or [`Step::Waiting`]. It is imperceptible and costs under 0.1% of
-/// a core per file.
+/// The delay after an idle or waiting [`Step`]: imperceptible, and under 0.1% of a core per file.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Idle polls before leaving a rotated file. For this second, a writer that was signalled to reopen
@@ -36,7 +36,6 @@ const MAX_OPENS_PER_POLL: usize = 4;
 /// A failure to follow a log.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A file or directory cannot be read.
     #[error("{path}: {source}")]
     Io { path: PathBuf, source: io::Error },
     /// A compressed rotated file cannot be read.
@@ -47,10 +46,8 @@ pub enum Error {
 /// The starting point when there is no checkpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FollowStart {
-    /// The file's first byte.
     #[default]
     Beginning,
-    /// The file's current end.
     End,
 }
 
@@ -64,11 +61,9 @@ pub enum Step {
     /// The file is missing or unreadable, for the given reason. Wait [`POLL_INTERVAL`].
     Waiting(String),
     /// The segment has ended, so an unterminated last line is complete. Poll again immediately.
-    NextSegment {
-        /// The reason data may have been lost: the file was truncated or deleted without a copy, or
-        /// a compressed file is corrupt.
-        gap: Option<String>,
-    },
+    /// `gap` is the reason data may be lost: the file was truncated or deleted without a copy, or a
+    /// compressed file is corrupt.
+    NextSegment { gap: Option<String> },
 }
 
 /// Follows a log indefinitely, across rotations.
@@ -77,11 +72,9 @@ pub struct Follower {
     name: String,
     start: FollowStart,
     current: Option<OpenFile>,
-    /// The number of the next segment.
     next: u64,
     /// The next file to open, if it is not `path` itself.
     queued: Option<LogFile>,
-    /// A gap to report on the next poll.
     gap: Option<String>,
 }
 
@@ -126,8 +119,7 @@ impl Follower {
         self.current.as_ref().map_or(0, |c| c.offset)
     }
 
-    /// Appends up to [`CHUNK_BYTES`](read::CHUNK_BYTES) of new data to `out`. On error nothing is
-    /// appended, and polling may continue.
+    /// Appends up to one chunk to `out`. On error nothing is appended, and polling may continue.
     pub fn poll(&mut self, out: &mut Vec<u8>) -> Result<Step, Error> {
         let before = out.len();
         let step = self.step(out);
@@ -138,8 +130,7 @@ impl Follower {
         step
     }
 
-    /// Reopens the current file if it can be found. A network file handle stays stale after its
-    /// server restarts.
+    /// Reopens the current file, because a network file handle stays stale after a server restart.
     fn reopen(&mut self) {
         let Some(current) = &self.current else { return };
         let at = current.segment.checkpoint(current.offset);
@@ -215,8 +206,7 @@ impl Follower {
                 Ok(Some(Step::NextSegment { gap: Some(e.to_string()) }))
             }
             Err(Error::Io { source, .. }) => {
-                // If the file was renamed since it was found, look it up again. If it is
-                // unreadable, wait.
+                // Look up a file that was renamed since it was found. If it is unreadable, wait.
                 self.queued = find_by_id(&self.path, file.id)
                     .or_else(ignore_missing_dir)
                     .map_err(self.io_error())?
@@ -239,11 +229,7 @@ impl Follower {
             (Reader::Compressed(source), None)
         } else {
             let handle = File::open(&file.path).map_err(self.io_error())?;
-            head.resize(offset.min(HEAD_BYTES as u64) as usize, 0);
-            handle.read_exact_at(&mut head, 0).map_err(self.io_error())?;
-            tail.resize(offset.min(TAIL_BYTES as u64) as usize, 0);
-            let start = offset - tail.len() as u64;
-            handle.read_exact_at(&mut tail, start).map_err(self.io_error())?;
+            (head, tail) = read_ends(&handle, offset).map_err(self.io_error())?;
             (Reader::Plain, Some(handle))
         };
         head.truncate(HEAD_BYTES.min(usize::try_from(offset).unwrap_or(HEAD_BYTES)));
@@ -262,24 +248,19 @@ impl Follower {
         Ok(())
     }
 
-    /// Skips the existing content.
     fn skip_to_end(&mut self) -> Result<(), Error> {
         let io = self.io_error();
         let Some(current) = &mut self.current else { return Ok(()) };
         let Some(file) = &current.segment.file else { return Ok(()) };
         let size = file.metadata().map_err(&io)?.len();
-        let mut head = vec![0; size.min(HEAD_BYTES as u64) as usize];
-        file.read_exact_at(&mut head, 0).map_err(&io)?;
-        *current.segment.head.lock().unwrap_or_else(PoisonError::into_inner) = head;
-        current.tail.resize(size.min(TAIL_BYTES as u64) as usize, 0);
-        let position = size - current.tail.len() as u64;
-        file.read_exact_at(&mut current.tail, position).map_err(&io)?;
+        let (head, tail) = read_ends(file, size).map_err(&io)?;
+        *lock(&current.segment.head) = head;
+        current.tail = tail;
         current.offset = size;
         Ok(())
     }
 
-    /// Handles a file that shrank or whose content changed. The old content is in a copy or is
-    /// lost.
+    /// Handles a file that shrank or whose content changed. The old content is in a copy or lost.
     fn handle_truncation(&mut self) -> Result<Option<Step>, Error> {
         let Some(current) = &self.current else { return Ok(None) };
         let (head, own) = (Fingerprint::new(&current.segment.head()), current.segment.id);
@@ -344,8 +325,7 @@ impl Follower {
         }
     }
 
-    /// Returns the first rotated file modified after `time`, or else the live log. Used when the
-    /// checkpoint's file is gone.
+    /// Returns the first rotated file modified after `time`, or else the live log.
     fn newer_than(&self, time: i64) -> io::Result<Option<LogFile>> {
         let newer = rotated_files(&self.path)?.into_iter().find(|f| f.modified > time);
         Ok(newer.or(LogFile::at(&self.path)?))
@@ -367,6 +347,16 @@ impl Follower {
         }
         Ok(self.chain().or_else(ignore_missing_dir)?.into_iter().rev().find(matches_content))
     }
+}
+
+/// Reads the first bytes of a file, and the last ones before `offset`.
+fn read_ends(file: &File, offset: u64) -> io::Result<(Vec<u8>, Vec<u8>)> {
+    let mut head = vec![0; offset.min(HEAD_BYTES as u64) as usize];
+    file.read_exact_at(&mut head, 0)?;
+    let mut tail = vec![0; offset.min(TAIL_BYTES as u64) as usize];
+    let start = offset - tail.len() as u64;
+    file.read_exact_at(&mut tail, start)?;
+    Ok((head, tail))
 }
 
 #[cfg(test)]

@@ -4,16 +4,14 @@ use crate::address::EgressPolicy;
 use rustls_native_certs::load_native_certs;
 use std::sync::Arc;
 use std::time::Duration;
-use ureq::config::Config;
-use ureq::config::ConfigBuilder;
+use ureq::config::{Config, ConfigBuilder};
 use ureq::http::Uri;
 use ureq::tls::{Certificate, RootCerts, TlsConfig, TlsProvider};
 use ureq::typestate::AgentScope;
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
-/// Starts the configuration of a client that follows no redirects and returns error statuses as
-/// responses.
+/// Starts configuring a client that follows no redirects and returns error statuses as responses.
 pub fn client(timeout: Duration) -> ConfigBuilder<AgentScope> {
     ureq::Agent::config_builder()
         .max_redirects(0)
@@ -27,7 +25,6 @@ pub fn roots() -> Vec<Certificate<'static>> {
     load_native_certs().certs.iter().map(|root| Certificate::from_der(root).to_owned()).collect()
 }
 
-/// Returns a TLS configuration that trusts `roots`.
 pub fn tls(roots: Vec<Certificate<'static>>) -> TlsConfig {
     TlsConfig::builder()
         .provider(TlsProvider::Rustls)
@@ -62,8 +59,7 @@ pub fn guarded_client(allowed: EgressPolicy, timeout: Duration) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), GuardedResolver(allowed))
 }
 
-/// A resolver that rejects disallowed addresses. The connection uses the validated result, which
-/// prevents DNS rebinding.
+/// Rejects disallowed addresses. The connection uses the validated result, against DNS rebinding.
 #[derive(Debug)]
 struct GuardedResolver(EgressPolicy);
 

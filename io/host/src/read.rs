@@ -17,9 +17,7 @@ pub const CHUNK_BYTES: usize = 128 << 10;
 /// The location of an input.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum InputLocation {
-    /// Standard input.
     Stdin,
-    /// A file or named pipe.
     File(PathBuf),
 }
 
@@ -37,26 +35,14 @@ impl fmt::Display for InputLocation {
 pub enum Error {
     #[error("{name}: {source}")]
     Io { name: String, source: io::Error },
-    /// The file type is not supported.
+    /// The file type is not supported. `reason` names it and gives advice.
     #[error("{name}: {reason}")]
-    Unsupported {
-        name: String,
-        /// The detected type, with advice.
-        reason: &'static str,
-    },
+    Unsupported { name: String, reason: &'static str },
     /// Compressed data is truncated or corrupt. Everything before that point was returned.
     #[error("{name}: {damage} at byte {compressed} (byte {decompressed} unpacked)")]
-    Damaged {
-        name: String,
-        damage: CorruptInput,
-        /// The compressed bytes consumed.
-        compressed: u64,
-        /// The decompressed bytes returned.
-        decompressed: u64,
-    },
+    Damaged { name: String, damage: CorruptInput, compressed: u64, decompressed: u64 },
 }
 
-/// A reader that counts bytes into a shared counter.
 struct CountingReader<R> {
     inner: R,
     count: Arc<AtomicU64>,
@@ -95,7 +81,6 @@ impl Read for ByteSource {
 pub struct ByteSource {
     name: String,
     text: Unpacked,
-    /// Bytes that were peeked but not yet returned.
     peeked: Vec<u8>,
     consumed: Arc<AtomicU64>,
     produced: u64,
@@ -103,10 +88,6 @@ pub struct ByteSource {
 
 impl ByteSource {
     /// Opens an input and detects its format.
-    ///
-    /// # Errors
-    /// Returns [`Error::Io`] if it cannot be opened, and [`Error::Unsupported`] if it is not a text
-    /// log.
     pub fn open(location: &InputLocation) -> Result<Self, Error> {
         let name = location.to_string();
         let InputLocation::File(path) = location else { return Self::new(name, io::stdin()) };
@@ -118,7 +99,6 @@ impl ByteSource {
         }
     }
 
-    /// Wraps any reader.
     pub fn new(name: String, reader: impl Read + Send + 'static) -> Result<Self, Error> {
         Self::unpack(name, reader, |reader| Source::Stream(Box::new(reader)))
     }
@@ -140,37 +120,19 @@ impl ByteSource {
     }
 
     /// Appends up to [`CHUNK_BYTES`] to `out` and returns their number, or 0 at the end. A pipe
-    /// returns the bytes available.
-    ///
-    /// # Errors
-    /// An error is final, and is returned only after all valid data before it.
+    /// returns the bytes available. An error is final, and is returned only after all valid data
+    /// before it.
     pub fn read_chunk(&mut self, out: &mut Vec<u8>) -> Result<usize, Error> {
-        let before = out.len();
-        out.resize(before + CHUNK_BYTES, 0);
-        let read = loop {
-            match self.read(&mut out[before..]) {
-                Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
-                other => break other,
-            }
-        };
-        out.truncate(before + *read.as_ref().unwrap_or(&0));
-        read.map_err(|source| self.read_error(source))
+        append_chunk(out, |buffer| self.read(buffer)).map_err(|source| self.read_error(source))
     }
 
     /// Returns at least `bytes` upcoming bytes, or fewer at the end, without consuming them.
-    ///
-    /// # Errors
-    /// See [`ByteSource::read_chunk`].
     pub fn peek(&mut self, bytes: usize) -> Result<&[u8], Error> {
         while self.peeked.len() < bytes {
-            let before = self.peeked.len();
-            self.peeked.resize(before + CHUNK_BYTES, 0);
-            let read = self.text.read(&mut self.peeked[before..]);
-            self.peeked.truncate(before + *read.as_ref().unwrap_or(&0));
-            match read {
+            match append_chunk(&mut self.peeked, |buffer| self.text.read(buffer)) {
                 Ok(0) => break,
-                Err(e) if e.kind() != io::ErrorKind::Interrupted => return Err(self.read_error(e)),
-                _ => {}
+                Ok(_) => {}
+                Err(e) => return Err(self.read_error(e)),
             }
         }
         Ok(&self.peeked)
@@ -182,8 +144,7 @@ impl ByteSource {
         Ok(skipped.map_err(|e| self.read_error(e))? == bytes)
     }
 
-    /// Skips `offset` bytes and returns a fingerprint of the last ones. Returns `None` if the input
-    /// is shorter or they do not match `tail`.
+    /// Skips `offset` bytes and fingerprints the last ones, if they exist and match `tail`.
     pub fn skip_verified(
         &mut self,
         offset: u64,
@@ -202,7 +163,6 @@ impl ByteSource {
         read_error(self.name.clone(), source, self.consumed(), self.produced)
     }
 
-    /// Returns the compression format.
     pub const fn packing(&self) -> Packing {
         self.text.packing()
     }
@@ -222,6 +182,23 @@ impl ByteSource {
     pub const fn offset(&self) -> u64 {
         self.produced
     }
+}
+
+/// Appends one read of up to [`CHUNK_BYTES`] to `out`, retrying if it is interrupted.
+pub(crate) fn append_chunk(
+    out: &mut Vec<u8>,
+    mut read: impl FnMut(&mut [u8]) -> io::Result<usize>,
+) -> io::Result<usize> {
+    let before = out.len();
+    out.resize(before + CHUNK_BYTES, 0);
+    let read = loop {
+        match read(&mut out[before..]) {
+            Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
+            other => break other,
+        }
+    };
+    out.truncate(before + *read.as_ref().unwrap_or(&0));
+    read
 }
 
 fn read_error(name: String, source: io::Error, compressed: u64, decompressed: u64) -> Error {

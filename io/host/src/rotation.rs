@@ -25,7 +25,6 @@ pub(crate) const TAIL_BYTES: usize = 256;
 /// Directory entries examined. A directory with more is not a log directory.
 const MAX_DIR_ENTRIES: usize = 20_000;
 
-/// The extensions of compressed rotated files.
 const COMPRESSED_EXTENSIONS: [&str; 4] = ["gz", "zst", "xz", "bz2"];
 
 /// Returns the prefix that identifies a log: a kilobyte or two lines, whichever is longer. A
@@ -61,14 +60,13 @@ pub struct LogFile {
 impl LogFile {
     /// Returns the regular file at `path`, if there is one.
     pub fn at(path: &Path) -> io::Result<Option<Self>> {
+        let is_compressed = |end: &OsStr| COMPRESSED_EXTENSIONS.iter().any(|known| end == *known);
         match fs::metadata(path) {
             Ok(meta) if meta.is_file() => Ok(Some(Self {
                 path: path.to_owned(),
                 id: id(&meta),
                 modified: modified(&meta),
-                compressed: path.extension().is_some_and(|end| {
-                    COMPRESSED_EXTENSIONS.iter().any(|compressed| end == *compressed)
-                }),
+                compressed: path.extension().is_some_and(is_compressed),
             })),
             Ok(_) => Ok(None),
             Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(None),
@@ -96,7 +94,6 @@ impl LogFile {
             && (tail.len == 0 || matches_at(tail, offset - u64::from(tail.len)))
     }
 
-    /// Like [`LogFile::matches`], for a compressed file.
     fn matches_compressed(&self, head: Fingerprint, tail: Fingerprint, offset: u64) -> bool {
         let opened = ByteSource::open(&InputLocation::File(self.path.clone()));
         opened.is_ok_and(|mut source| {
@@ -107,7 +104,6 @@ impl LogFile {
     }
 }
 
-/// Strips a compression extension from `name`.
 fn strip_compression(name: &str) -> &str {
     name.rsplit_once('.')
         .filter(|(_, end)| COMPRESSED_EXTENSIONS.contains(end))
@@ -165,11 +161,8 @@ pub(crate) fn rotated_files(log: &Path) -> io::Result<Vec<LogFile>> {
     let mut found: Vec<(Option<u32>, String, LogFile)> = Vec::new();
     for entry in fs::read_dir(dir)?.take(MAX_DIR_ENTRIES) {
         let path = entry?.path();
-        let Some(stamp) =
-            path.file_name().and_then(OsStr::to_str).and_then(|n| rotation_stamp(n, name))
-        else {
-            continue;
-        };
+        let file_name = path.file_name().and_then(OsStr::to_str);
+        let Some(stamp) = file_name.and_then(|it| rotation_stamp(it, name)) else { continue };
         // Skip files that vanish during the scan.
         if let Ok(Some(log_file)) = LogFile::at(&path) {
             found.push((rotation_number(stamp), stamp.to_owned(), log_file));

@@ -2,15 +2,14 @@
 
 use super::fingerprint::Fingerprint;
 use super::rotation::{FileId, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, modified};
-use domain::codec;
+use domain::{codec, lock};
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
-/// Version of an encoded [`FollowCheckpoint`].
 const CHECKPOINT_VERSION: u8 = 1;
 
 /// A position in a log that can be found again after rotation.
@@ -22,13 +21,10 @@ pub struct FollowCheckpoint {
     pub segment: u64,
     /// The processed bytes of the segment.
     pub offset: u64,
-    /// The segment's device.
     pub dev: u64,
-    /// The segment's inode.
     pub inode: u64,
     /// The segment's modification time, nanoseconds since the epoch.
     pub modified: i64,
-    /// A fingerprint of the segment's first bytes.
     pub head: Fingerprint,
     /// A fingerprint of the bytes before `offset`.
     pub tail: Fingerprint,
@@ -41,12 +37,10 @@ impl FollowCheckpoint {
         file.is_some_and(|file| file.matches(self.head, self.tail, self.offset))
     }
 
-    /// Encodes the checkpoint for storage.
     pub fn to_bytes(&self) -> Result<Vec<u8>, codec::Error> {
         codec::encode(CHECKPOINT_VERSION, self)
     }
 
-    /// Decodes a stored checkpoint.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, codec::Error> {
         codec::decode(CHECKPOINT_VERSION, bytes)
     }
@@ -94,8 +88,7 @@ impl Segment {
     }
 
     pub(crate) fn head(&self) -> Vec<u8> {
-        // The value is always complete, so poisoning is harmless.
-        self.head.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        lock(&self.head).clone()
     }
 
     /// Returns the checkpoint at `offset` in this segment.
@@ -125,7 +118,6 @@ impl Segment {
     }
 }
 
-/// Returns whether the file still has `bytes` at `offset`.
 pub(crate) fn has_bytes_at(file: &File, offset: u64, bytes: &[u8]) -> io::Result<bool> {
     let mut actual = vec![0; bytes.len()];
     match file.read_exact_at(&mut actual, offset) {

@@ -17,8 +17,7 @@ pub fn raise_file_limit() {
 /// The memory limit of a background process: many times the needs of a simulated cluster.
 const BACKGROUND_MEMORY_LIMIT: u64 = 2 << 30;
 
-/// Makes this a background process: lowest CPU priority, limited memory, and first in line for the
-/// OOM killer.
+/// Makes this a background process: lowest CPU priority, limited memory, first for the OOM killer.
 pub fn deprioritize_process() {
     use rustix::process::{Resource, Rlimit, nice, setrlimit};
     // Each setting is best effort.
@@ -65,7 +64,6 @@ pub fn process_cpu_time(process: u32) -> Option<Duration> {
     stat.first().filter(|state| *state != "Z").map(|_| ticks_to_duration(&stat, UTIME_FIELD))
 }
 
-/// Returns the IDs of a process's children.
 pub fn children(parent: u32) -> Vec<u32> {
     let all = fs::read_dir("/proc").into_iter().flatten().flatten();
     let ids = all.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());

@@ -31,12 +31,17 @@ pub struct InputFile {
     pub packing: Packing,
 }
 
+impl InputFile {
+    const fn plain(location: InputLocation, size: Option<u64>) -> Self {
+        Self { location, size, packing: Packing::Plain }
+    }
+}
+
 /// A path that is skipped, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{location}: {reason}")]
 pub struct WalkProblem {
     pub location: InputLocation,
-    /// The reason, with advice.
     pub reason: String,
 }
 
@@ -60,7 +65,6 @@ pub struct WalkResult {
 }
 
 impl WalkResult {
-    /// Returns the total size of the inputs whose size is known.
     pub fn known_bytes(&self) -> u64 {
         self.inputs.iter().filter_map(|i| i.size).sum()
     }
@@ -89,11 +93,7 @@ pub fn walk_followable(paths: &[PathBuf]) -> (WalkResult, Vec<InputLocation>) {
         |input: &mut InputFile| matches!(input.packing, EventLog | Journal | Tar | Utf16 | Zip);
     let unfollowable: Vec<InputLocation> =
         walked.inputs.extract_if(.., unfollowable).map(|input| input.location).collect();
-    let log = |path, size| InputFile {
-        location: InputLocation::File(path),
-        size,
-        packing: Packing::Plain,
-    };
+    let log = |path, size| InputFile::plain(InputLocation::File(path), size);
     walked.inputs.extend(std::mem::take(&mut walked.empty).into_iter().map(|p| log(p, Some(0))));
     for path in paths.iter().filter(|path| !path.is_dir()) {
         let location = InputLocation::File(path.clone());
@@ -104,11 +104,8 @@ pub fn walk_followable(paths: &[PathBuf]) -> (WalkResult, Vec<InputLocation>) {
         }
     }
     let reason = "this format cannot be followed: read the file without --follow";
-    walked.problems.extend(
-        unfollowable
-            .into_iter()
-            .map(|location| WalkProblem { location, reason: reason.to_owned() }),
-    );
+    let problem = |location| WalkProblem { location, reason: reason.to_owned() };
+    walked.problems.extend(unfollowable.into_iter().map(problem));
     let file = |input: &InputFile| match &input.location {
         InputLocation::File(path) => Some(path.clone()),
         InputLocation::Stdin => None,
@@ -140,10 +137,8 @@ impl Walker {
         if self.out.inputs.len() < MAX_INPUTS {
             self.out.inputs.push(input);
         } else {
-            self.problem(
-                input.location,
-                format!("over the limit of {MAX_INPUTS} inputs: name fewer"),
-            );
+            let reason = format!("over the limit of {MAX_INPUTS} inputs: name fewer");
+            self.problem(input.location, reason);
         }
     }
 
@@ -151,11 +146,7 @@ impl Walker {
         if std::mem::replace(&mut self.stdin, true) {
             self.out.duplicates += 1;
         } else {
-            self.input(InputFile {
-                location: InputLocation::Stdin,
-                size: None,
-                packing: Packing::Plain,
-            });
+            self.input(InputFile::plain(InputLocation::Stdin, None));
         }
     }
 
@@ -175,7 +166,7 @@ impl Walker {
         } else if !explicit {
             self.out.special += 1;
         } else if kind.is_fifo() || kind.is_char_device() {
-            self.input(InputFile { location: location(), size: None, packing: Packing::Plain });
+            self.input(InputFile::plain(location(), None));
         } else {
             self.problem(location(), "a socket or block device is not read");
         }

@@ -12,9 +12,6 @@ use std::sync::Arc;
 /// Builds a TLS server configuration from a certificate chain (leaf first) and key. If `clients`
 /// names CA certificates, clients must present a certificate issued by one. `versions` is explicit
 /// because the rustls default depends on the features that other crates enable.
-///
-/// # Errors
-/// Fails if a file is unreadable or invalid.
 pub fn server_config(
     certificate: &Path,
     key: &Path,
@@ -22,9 +19,9 @@ pub fn server_config(
     versions: &[&'static SupportedProtocolVersion],
 ) -> Result<ServerConfig, Error> {
     let content = |path: &Path, reason: String| Error::Content { path: path.to_owned(), reason };
-    let chain = CertificateDer::pem_slice_iter(read(certificate)?.as_bytes())
-        .collect::<Result<Vec<_>, _>>()
-        .map_err(|e| content(certificate, e.to_string()))?;
+    let chain: Result<Vec<_>, _> =
+        CertificateDer::pem_slice_iter(read(certificate)?.as_bytes()).collect();
+    let chain = chain.map_err(|e| content(certificate, e.to_string()))?;
     let secret = PrivateKeyDer::from_pem_slice(read(key)?.as_bytes())
         .map_err(|e| content(key, e.to_string()))?;
     let builder = ServerConfig::builder_with_protocol_versions(versions);

@@ -8,7 +8,6 @@ pub(crate) trait Archive: Send {
     /// Skips the rest of the current file and advances to the next.
     fn next(&mut self) -> io::Result<Option<Member>>;
 
-    /// Reads from the current file.
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize>;
 }
 

@@ -74,7 +74,6 @@ fn utf16(bytes: &[u8]) -> String {
     text
 }
 
-/// A substitution value for a template.
 enum Substitution<'a> {
     Value(Json),
     Xml(ChunkCursor<'a>),
@@ -116,8 +115,7 @@ impl<'a> RecordDecoder<'a> {
         Some(())
     }
 
-    /// Parses the content of an element or a whole stream. Inside a template, `values` fill the
-    /// substitutions.
+    /// Parses the content of an element or stream. In a template, `values` fill the substitutions.
     fn content(
         &self,
         cursor: &mut ChunkCursor<'a>,
@@ -131,16 +129,10 @@ impl<'a> RecordDecoder<'a> {
             match token & !0x40 {
                 0x00 | 0x04 => return Some(content),
                 0x01 => content.push(Item::Element(self.element(token, cursor, values, depth)?)),
-                0x0a => {
-                    self.name(cursor)?;
-                }
-                0x0b => {
-                    cursor.text()?;
-                }
+                0x0a => _ = self.name(cursor)?,
+                0x0b => _ = cursor.text()?,
                 0x0c => content.extend(self.instance(cursor, depth)?),
-                0x0f => {
-                    cursor.take(3)?;
-                }
+                0x0f => _ = cursor.take(3)?,
                 token => content.extend(self.value(token, cursor, values, depth)?),
             }
         }
@@ -229,7 +221,6 @@ impl<'a> RecordDecoder<'a> {
         Some(vec![Item::Value(text.into())])
     }
 
-    /// Parses a template instance and its substitution values.
     fn instance(&self, cursor: &mut ChunkCursor<'a>, depth: usize) -> Option<Vec<Item>> {
         cursor.take(5)?;
         let offset = cursor.u32()?;
@@ -255,7 +246,6 @@ impl<'a> RecordDecoder<'a> {
     }
 }
 
-/// Converts a value of BinXML type `kind`.
 fn json(kind: u8, bytes: &[u8]) -> Json {
     let each = |size: usize| {
         Json::Array(bytes.chunks_exact(size).map(|one| json(kind & 0x7f, one)).collect())
@@ -383,11 +373,9 @@ impl Element {
 }
 
 /// Adds a member, collecting repeated names into a list.
-fn add_member(members: &mut Map<String, Json>, name: String, value: Json) {
+pub(crate) fn add_member(members: &mut Map<String, Json>, name: String, value: Json) {
     match members.get_mut(&name) {
-        None => {
-            members.insert(name, value);
-        }
+        None => _ = members.insert(name, value),
         Some(Json::Array(values)) => values.push(value),
         Some(first) => *first = Json::Array(vec![first.take(), value]),
     }

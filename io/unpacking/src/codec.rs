@@ -9,10 +9,8 @@ use frames::{Xz, Zstd};
 use std::io::{self, BufReader, Read, Seek};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// The size of the input buffer in front of a decoder.
 const INPUT_BUFFER_BYTES: usize = 64 << 10;
 
-/// A boxed byte stream.
 pub(crate) type ByteStream = Box<dyn Read + Send>;
 
 /// A source that supports random access.
@@ -26,7 +24,6 @@ impl<T: Read + Seek + Send> Seekable for T {}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{} data are {detail}", packing.name())]
 pub struct CorruptInput {
-    /// The format in which the defect was found.
     pub packing: Packing,
     /// `cut off`, `damaged`, or advice for the user.
     pub detail: &'static str,
@@ -39,23 +36,31 @@ impl CorruptInput {
     }
 
     pub(crate) fn truncated(packing: Packing) -> io::Error {
-        let damage = Self { packing, detail: "cut off" };
-        io::Error::new(io::ErrorKind::UnexpectedEof, damage)
+        io::Error::new(io::ErrorKind::UnexpectedEof, Self { packing, detail: "cut off" })
     }
 
     pub(crate) fn damaged(packing: Packing) -> io::Error {
-        Self { packing, detail: "damaged" }.into()
+        Self::error(packing, "damaged")
+    }
+
+    pub(crate) fn error(packing: Packing, detail: &'static str) -> io::Error {
+        io::Error::new(io::ErrorKind::InvalidData, Self { packing, detail })
     }
 }
 
-impl From<CorruptInput> for io::Error {
-    fn from(damage: CorruptInput) -> Self {
-        Self::new(io::ErrorKind::InvalidData, damage)
-    }
+/// Reads exactly `N` bytes of an archive, and reports a plain EOF as its truncation.
+pub(crate) fn read_array<const N: usize>(
+    reader: &mut impl Read,
+    packing: Packing,
+) -> io::Result<[u8; N]> {
+    let mut bytes = [0; N];
+    let Err(error) = reader.read_exact(&mut bytes) else { return Ok(bytes) };
+    let is_eof = error.kind() == io::ErrorKind::UnexpectedEof;
+    let is_truncated = is_eof && CorruptInput::from_io_error(&error).is_none();
+    Err(if is_truncated { CorruptInput::truncated(packing) } else { error })
 }
 
-/// The state of a decoder's input. It is tracked separately, because each decoder reports
-/// truncation differently.
+/// The state of a decoder's input, tracked here because decoders report truncation differently.
 #[derive(Default)]
 enum InputState {
     #[default]

@@ -2,14 +2,12 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// The number of skipped members reported by name. The rest are counted, so that a wrong archive
-/// cannot flood the report.
+/// Skipped members reported by name. The rest are counted, so an archive cannot flood the report.
 const MAX_NAMED_MEMBERS: usize = 8;
 
 /// The number of characters shown of a member's name, so that it fits on one line.
 const MAX_NAME_CHARS: usize = 120;
 
-/// The error for more zero bytes than the reader tolerates.
 pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be damaged";
 
 /// The diagnostics of one source, shared by all of its nested readers.
@@ -35,9 +33,7 @@ impl Diagnostics {
 
     /// Creates diagnostics that tolerate at most `max_zeros` zero bytes.
     pub fn with_max_zeros(max_zeros: u64) -> Self {
-        let diagnostics = Self::default();
-        diagnostics.with(|counts| counts.max_zeros = Some(max_zeros));
-        diagnostics
+        Self(Arc::new(Mutex::new(Counts { max_zeros: Some(max_zeros), ..Counts::default() })))
     }
 
     /// Returns whether more zero bytes were skipped than the reader tolerates.
@@ -45,12 +41,10 @@ impl Diagnostics {
         self.with(|counts| counts.max_zeros.is_some_and(|max| counts.zeros > max))
     }
 
-    /// Counts skipped zero bytes.
     pub fn add_zeros(&self, count: u64) {
         self.with(|counts| counts.zeros += count);
     }
 
-    /// Records that the input contains invalid UTF-16.
     pub fn broken_utf16(&self) {
         self.with(|counts| counts.broken_utf16 = true);
     }
@@ -67,22 +61,18 @@ impl Diagnostics {
         });
     }
 
-    /// Counts a skipped event log chunk.
     pub fn damaged_chunk(&self) {
         self.with(|counts| counts.chunks += 1);
     }
 
-    /// Counts a skipped event log record.
     pub fn damaged_record(&self) {
         self.with(|counts| counts.records += 1);
     }
 
-    /// Counts a skipped journal field.
     pub fn long_field(&self) {
         self.with(|counts| counts.fields += 1);
     }
 
-    /// Returns one message per problem.
     pub fn messages(&self) -> Vec<String> {
         self.with(|counts| {
             let mut messages = Vec::new();

@@ -73,7 +73,6 @@ impl EventLog {
         })
     }
 
-    /// Converts one chunk to text.
     fn convert_chunk(&mut self, number: u64) -> io::Result<()> {
         let chunk = read_at(&mut self.file, HEADER_BYTES + number * CHUNK_BYTES, CHUNK_BYTES)?;
         if chunk.iter().all(|b| *b == 0) {
@@ -126,7 +125,6 @@ impl Read for EventLog {
     }
 }
 
-/// Reads up to `limit` bytes at offset `at`.
 fn read_at(file: &mut Box<dyn Seekable>, at: u64, limit: u64) -> io::Result<Vec<u8>> {
     file.seek(SeekFrom::Start(at))?;
     let mut bytes = Vec::with_capacity(limit as usize);
@@ -138,7 +136,6 @@ fn is_chunk(chunk: &[u8]) -> bool {
     chunk.starts_with(b"ElfChnk\0")
 }
 
-/// Returns the index of the chunk with the oldest records.
 fn oldest_chunk(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     let mut oldest = (u64::MAX, 0);
     for number in 0..chunks {
@@ -151,7 +148,6 @@ fn oldest_chunk(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     Ok(oldest.1)
 }
 
-/// Returns whether a chunk's checksums are valid.
 fn has_valid_checksums(chunk: &[u8]) -> bool {
     let sum = |parts: &[Option<&[u8]>]| {
         let mut crc = Crc::new();

@@ -14,10 +14,7 @@ impl ZipFiles {
         Self(Zip::new(Box::new(archive)))
     }
 
-    /// Returns the path and contents of the next file that `is_wanted` accepts, or `None` at the
-    /// end.
-    ///
-    /// # Errors
+    /// Returns the path and contents of the next file that `is_wanted` accepts, if there is one.
     /// Fails if the archive is corrupt, the file uses an unsupported method, or it is larger than
     /// `max_bytes` when extracted.
     pub fn next(

@@ -1,9 +1,9 @@
-//! Converts systemd's journal export format to one line of JSON per entry, with the fields of
-//! `journalctl -o json`.
+//! Converts systemd's journal export format to JSON lines with the fields of `journalctl -o json`.
 //!
 //! An entry has one line per field and ends with an empty line. A binary field is a line with only
 //! its name, followed by the value's length and bytes.
 
+use crate::binxml::add_member;
 use crate::codec::{ByteStream, CorruptInput};
 use crate::diagnostics::Diagnostics;
 use crate::packing::Packing;
@@ -45,11 +45,7 @@ impl JournalExport {
             if bytes > MAX_ENTRY_BYTES {
                 return Err(CorruptInput::damaged(Packing::Journal));
             }
-            match fields.get_mut(&name) {
-                None => drop(fields.insert(name, Value::String(value))),
-                Some(Value::Array(values)) => values.push(Value::String(value)),
-                Some(one) => *one = Value::Array(vec![one.take(), Value::String(value)]),
-            }
+            add_member(&mut fields, name, Value::String(value));
         }
         if !fields.is_empty() {
             serde_json::to_writer(&mut self.text, &fields)?;
@@ -58,8 +54,7 @@ impl JournalExport {
         Ok(())
     }
 
-    /// Reads the next field. The value is `None` if it is too long, and the name is empty at the
-    /// end of an entry.
+    /// Reads the next field. A value that is too long is `None`, and an empty name ends the entry.
     fn read_field(&mut self) -> io::Result<Option<(String, Option<String>)>> {
         let mut line = Vec::new();
         let read = (&mut self.export).take(MAX_FIELD_BYTES).read_until(b'\n', &mut line)?;
@@ -68,11 +63,8 @@ impl JournalExport {
         }
         if line.pop() != Some(b'\n') {
             let is_truncated = (read as u64) < MAX_FIELD_BYTES;
-            return Err(
-                if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged }(
-                    Packing::Journal,
-                ),
-            );
+            let error = if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged };
+            return Err(error(Packing::Journal));
         }
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         if let Some(at) = line.iter().position(|b| *b == b'=') {
@@ -81,9 +73,7 @@ impl JournalExport {
         if line.is_empty() {
             return Ok(Some((String::new(), None)));
         }
-        let mut length = [0; 8];
-        self.read_required(|export| export.read_exact(&mut length))?;
-        let length = u64::from_le_bytes(length);
+        let length = u64::from_le_bytes(self.read_array()?);
         let mut value = Vec::new();
         let fits = length <= MAX_FIELD_BYTES;
         let mut rest = (&mut self.export).take(length);
@@ -96,23 +86,21 @@ impl JournalExport {
         if read < length {
             return Err(CorruptInput::truncated(Packing::Journal));
         }
-        let mut end = [0];
-        self.read_required(|export| export.read_exact(&mut end))?;
-        if end != *b"\n" {
+        if self.read_array()? != *b"\n" {
             return Err(CorruptInput::damaged(Packing::Journal));
         }
         Ok(Some((text(&line), fits.then(|| text(&value)))))
     }
 
-    /// Runs a read that must succeed, reporting EOF as truncation.
-    fn read_required(
-        &mut self,
-        read: impl FnOnce(&mut BufReader<ByteStream>) -> io::Result<()>,
-    ) -> io::Result<()> {
-        read(&mut self.export).map_err(|error| match error.kind() {
-            io::ErrorKind::UnexpectedEof => CorruptInput::truncated(Packing::Journal),
-            _ => error,
-        })
+    /// Reads bytes that must be present, reporting EOF as truncation.
+    fn read_array<const N: usize>(&mut self) -> io::Result<[u8; N]> {
+        let mut bytes = [0; N];
+        match self.export.read_exact(&mut bytes) {
+            Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => {
+                Err(CorruptInput::truncated(Packing::Journal))
+            }
+            read => read.map(|()| bytes),
+        }
     }
 }
 

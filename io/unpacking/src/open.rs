@@ -23,7 +23,6 @@ const MAX_MAGIC_BYTES: usize = 10;
 /// as many zeros as its previous size.
 const MAX_LEADING_ZEROS: u64 = 64 << 30;
 
-/// The read size when skipping zero bytes.
 const ZERO_READ_BYTES: usize = 64 << 10;
 
 /// The first members that identify a zip-based document, each with its rejection message.
@@ -45,9 +44,7 @@ pub enum Error {
 
 /// The input to unpack.
 pub enum Source {
-    /// A sequential stream.
     Stream(Box<dyn Read + Send>),
-    /// A seekable file.
     File(Box<dyn Seekable>),
 }
 
@@ -76,19 +73,12 @@ pub struct Unpacked {
 
 impl Unpacked {
     /// Detects the format from the first bytes. `source` must be at its start.
-    ///
-    /// # Errors
-    /// Returns [`Error::Io`] if the first read fails, and [`Error::Unsupported`] if the content is
-    /// not a supported log.
     pub fn new(source: Source) -> Result<Self, Error> {
         Self::with_diagnostics(source, Diagnostics::default())
     }
 
     /// Like [`Self::new`], for text that is not a log and so should not contain long runs of zero
     /// bytes. Opening or reading fails after `max_zeros` of them.
-    ///
-    /// # Errors
-    /// See [`Self::new`].
     pub fn with_max_zeros(source: Source, max_zeros: u64) -> Result<Self, Error> {
         Self::with_diagnostics(source, Diagnostics::with_max_zeros(max_zeros))
     }
@@ -96,8 +86,7 @@ impl Unpacked {
     fn with_diagnostics(mut source: Source, diagnostics: Diagnostics) -> Result<Self, Error> {
         let (mut head, mut pending_error) = fill(&mut source, MAX_MAGIC_BYTES, SNIFF_BYTES);
         if pending_error.is_none() && head.len() < SNIFF_BYTES && sniff(&head).is_err() {
-            // This is not text from a live pipe, so it is safe to block for more bytes to identify
-            // it.
+            // This is not text from a live pipe, so it is safe to block for more bytes.
             let (more, error) = fill(&mut source, SNIFF_BYTES - head.len(), SNIFF_BYTES);
             head.extend(more);
             pending_error = error;
@@ -150,28 +139,25 @@ pub(crate) fn open(
     mut source: Source,
     nesting: Nesting,
     diagnostics: &Diagnostics,
-) -> Result<OpenedStream, Error> {
+) -> Result<(Packing, ByteStream), Error> {
     let (head, pending_error) = fill(&mut source, SNIFF_BYTES, SNIFF_BYTES);
     unpack(head, source.or_error(pending_error), nesting, diagnostics)
 }
-
-/// The format of a stream and a reader for its text.
-pub(crate) type OpenedStream = (Packing, ByteStream);
 
 fn unpack(
     head: Vec<u8>,
     source: Source,
     nesting: Nesting,
     diagnostics: &Diagnostics,
-) -> Result<OpenedStream, Error> {
+) -> Result<(Packing, ByteStream), Error> {
     let packing = sniff(&head).map_err(Error::Unsupported)?;
     let text: ByteStream = match packing {
         Packing::Plain | Packing::Utf16 => open_text(head, source, diagnostics)?,
         Packing::EventLog => open_event_log(head, source, diagnostics)?,
-        Packing::Journal => Box::new(JournalExport::new(
-            Box::new(Cursor::new(head).chain(source)),
-            diagnostics.clone(),
-        )),
+        Packing::Journal => {
+            let export = Box::new(Cursor::new(head).chain(source));
+            Box::new(JournalExport::new(export, diagnostics.clone()))
+        }
         Packing::Zip | Packing::Tar => {
             if nesting.archives == MAX_ARCHIVE_DEPTH {
                 return Err(Error::Unsupported("an archive within two others: unpack it first"));
@@ -271,8 +257,7 @@ impl Read for FailingReader {
 
 /// Reads between `min` and `max` bytes, or fewer at EOF or on an error, which is also returned.
 ///
-/// It does not wait for more than `min`, so that a line from a slow pipe is not delayed until the
-/// next one.
+/// It does not wait for more than `min`, so that a slow pipe's line does not wait for the next.
 fn fill(reader: &mut impl Read, min: usize, max: usize) -> (Vec<u8>, Option<io::Error>) {
     let mut head = vec![0; max];
     let (mut n, mut pending_error) = (0, None);

@@ -6,10 +6,8 @@ pub const SNIFF_BYTES: usize = 512;
 /// The container format or encoding of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Packing {
-    /// Plain text.
     #[default]
     Plain,
-    /// Text in UTF-16.
     Utf16,
     /// Gzip. Like the other compression formats, it may have several members.
     Gzip,
@@ -18,7 +16,6 @@ pub enum Packing {
     Xz,
     Zip,
     Tar,
-    /// A Windows event log.
     EventLog,
     /// The output of `journalctl -o export`.
     Journal,
@@ -73,10 +70,8 @@ const CAPTURE: &str = "a packet capture is not supported: run zeek -r or suricat
 
 const BINARY: &str = "a binary file is not supported";
 
-/// Detects the format of a source that starts with `head`. Empty input is plain.
-///
-/// # Errors
-/// Returns a message that names the unsupported format and gives advice.
+/// Detects the format of a source that starts with `head`. Empty input is plain. Returns a message
+/// that names the unsupported format and gives advice.
 pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     if let Some((_, reason)) = UNSUPPORTED.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Err(reason);
@@ -153,8 +148,7 @@ pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
     }
 }
 
-/// Returns whether `head` is plausible UTF-16: mostly ASCII, without NUL or unexpected control
-/// characters.
+/// Returns whether `head` is plausible UTF-16: mostly ASCII, without NUL or odd control characters.
 fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
     let units: Vec<u16> = head.as_chunks::<2>().0.iter().map(|pair| encoding.unit(*pair)).collect();
     let ascii = units.iter().filter(|unit| **unit < 0x80).count();
@@ -162,8 +156,7 @@ fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
     !units.is_empty() && ascii * 2 > units.len() && units.iter().all(is_text_unit)
 }
 
-/// Returns whether `byte` is a control character that logs do not contain. Whitespace and terminal
-/// escapes are allowed.
+/// Returns whether `byte` is a control character other than whitespace and terminal escapes.
 const fn is_control(byte: u8) -> bool {
     byte < 0x20 && !matches!(byte, b'\t' | b'\n' | b'\r' | 0x0b | 0x0c | 0x08 | 0x1b)
 }

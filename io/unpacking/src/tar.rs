@@ -1,8 +1,7 @@
-//! A streaming tar reader. Each file has a 512-byte header and is padded to a multiple of 512
-//! bytes.
+//! A streaming tar reader. Each file has a header block and is padded to whole blocks.
 
 use crate::archive::{Archive, Member};
-use crate::codec::{ByteStream, CorruptInput};
+use crate::codec::{ByteStream, CorruptInput, read_array};
 use crate::packing::Packing;
 use std::io::{self, Read};
 
@@ -50,13 +49,7 @@ impl Archive for Tar {
         loop {
             self.skip(self.remaining.saturating_add(self.padding))?;
             (self.remaining, self.padding) = (0, 0);
-            let mut header = [0; BLOCK_BYTES];
-            self.packed.read_exact(&mut header).map_err(|e| match e.kind() {
-                io::ErrorKind::UnexpectedEof if CorruptInput::from_io_error(&e).is_none() => {
-                    CorruptInput::truncated(Packing::Tar)
-                }
-                _ => e,
-            })?;
+            let header: [u8; BLOCK_BYTES] = read_array(&mut self.packed, Packing::Tar)?;
             if header.iter().all(|b| *b == 0) {
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
@@ -64,8 +57,7 @@ impl Archive for Tar {
             let size = parse_number(&header[124..136]).filter(|_| has_valid_checksum(&header));
             let Some(size) = size else { return Err(CorruptInput::damaged(Packing::Tar)) };
             (self.remaining, self.padding) = (size, size.wrapping_neg() % BLOCK_BYTES as u64);
-            // Yield only regular files. Directories, links and extension headers such as long names
-            // are skipped.
+            // Skip directories, links and extension headers such as long names.
             if matches!(header[156], b'0' | b'7' | 0) {
                 let name = header[..100].split(|b| *b == 0).next().unwrap_or_default();
                 let name = String::from_utf8_lossy(name).into_owned();
@@ -75,8 +67,7 @@ impl Archive for Tar {
     }
 
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let limit =
-            usize::try_from(self.remaining).map_or(buf.len(), |remaining| remaining.min(buf.len()));
+        let limit = buf.len().min(usize::try_from(self.remaining).unwrap_or(usize::MAX));
         let n = self.packed.read(&mut buf[..limit])?;
         if n == 0 && limit > 0 {
             return Err(CorruptInput::truncated(Packing::Tar));

@@ -4,14 +4,12 @@ use crate::diagnostics::{Diagnostics, TOO_MANY_ZEROS};
 use crate::packing::Encoding;
 use std::io::{self, Read};
 
-/// The number of UTF-16 bytes converted at a time.
 const UTF16_CHUNK_BYTES: usize = 64 << 10;
 
 /// The length of a run of zero bytes that counts as a gap between records.
 const GAP_BYTES: usize = 4;
 
-/// A reader that removes and counts zero bytes. A gap in the middle of a line ends that line,
-/// because another record follows it.
+/// Removes and counts zero bytes. A gap within a line ends it, because another record follows.
 pub(crate) struct WithoutZeros<R> {
     inner: R,
     diagnostics: Diagnostics,

@@ -2,15 +2,13 @@
 //! can read pipes and truncated archives.
 
 use crate::archive::{Archive, Member};
-use crate::codec::{ByteStream, CorruptInput};
+use crate::codec::{ByteStream, CorruptInput, read_array};
 use crate::packing::Packing;
 use flate2::{Crc, Decompress, FlushDecompress, Status};
 use std::io::{self, BufRead, BufReader, Read};
 
-/// The size of the input buffer.
 const INPUT_BUFFER_BYTES: usize = 64 << 10;
 
-/// The signature of a local file header.
 const FILE_SIGNATURE: u32 = 0x0403_4b50;
 
 /// The signatures that may follow the last file: the central directory, its end records, a digital
@@ -18,24 +16,20 @@ const FILE_SIGNATURE: u32 = 0x0403_4b50;
 const TRAILER_SIGNATURES: [u32; 5] =
     [0x0201_4b50, 0x0605_4b50, 0x0606_4b50, 0x0505_4b50, 0x0806_4b50];
 
-/// The maximum size of a data descriptor in 32-bit words: a signature, the CRC and two 64-bit
-/// sizes.
+/// The most 32-bit words in a data descriptor: a signature, the CRC and two 64-bit sizes.
 const MAX_DESCRIPTOR_WORDS: usize = 6;
 
 /// General purpose flags of a file.
 const ENCRYPTED: u16 = 1;
 const HAS_DESCRIPTOR: u16 = 1 << 3;
 
-/// The ID of the Zip64 extra field.
 const ZIP64_FIELD: u16 = 1;
 
 const NO_SIZES: &str = "without the sizes of their members: unpack them first (unzip)";
 
-/// The compression state of the current file.
 enum Method {
     Stored,
     Deflated(Decompress),
-    /// The file has been read completely.
     Finished,
 }
 
@@ -60,19 +54,6 @@ impl Zip {
         Self { packed, method, remaining, expected_crc: Some(0), crc: None, next_signature: None }
     }
 
-    fn bytes<const N: usize>(&mut self) -> io::Result<[u8; N]> {
-        let mut bytes = [0; N];
-        match self.packed.read_exact(&mut bytes) {
-            Err(e)
-                if e.kind() == io::ErrorKind::UnexpectedEof
-                    && CorruptInput::from_io_error(&e).is_none() =>
-            {
-                Err(CorruptInput::truncated(Packing::Zip))
-            }
-            read => read.map(|()| bytes),
-        }
-    }
-
     fn field(&mut self, length: u16) -> io::Result<Vec<u8>> {
         let mut field = Vec::new();
         (&mut self.packed).take(length.into()).read_to_end(&mut field)?;
@@ -91,13 +72,13 @@ impl Zip {
         }
         let mut descriptor = Vec::new();
         while self.next_signature.is_none() {
-            let word = u32::from_le_bytes(self.bytes()?);
+            let word = u32::from_le_bytes(read_array(&mut self.packed, Packing::Zip)?);
             if word == FILE_SIGNATURE || TRAILER_SIGNATURES.contains(&word) {
                 self.next_signature = Some(word);
             } else if self.expected_crc.is_none() && descriptor.len() < MAX_DESCRIPTOR_WORDS {
                 descriptor.push(word);
             } else {
-                return Err(CorruptInput { packing: Packing::Zip, detail: NO_SIZES }.into());
+                return Err(CorruptInput::error(Packing::Zip, NO_SIZES));
             }
         }
         let Some(crc) = self.crc.take().map(|crc| crc.sum()) else { return Ok(()) };
@@ -111,7 +92,7 @@ impl Zip {
 
     /// Reads a local file header and prepares to read its content.
     fn read_file_header(&mut self) -> io::Result<Member> {
-        let header: [u8; 26] = self.bytes()?;
+        let header: [u8; 26] = read_array(&mut self.packed, Packing::Zip)?;
         let u16_at = |at: usize| u16::from_le_bytes([header[at], header[at + 1]]);
         let u32_at = |at: usize| u32::from(u16_at(at)) | (u32::from(u16_at(at + 2)) << 16);
         let (flags, method) = (u16_at(2), u16_at(4));
@@ -147,8 +128,7 @@ impl Zip {
 
     fn read_stored(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let remaining = self.remaining.unwrap_or_default();
-        let limit =
-            usize::try_from(remaining).map_or(buf.len(), |remaining| remaining.min(buf.len()));
+        let limit = buf.len().min(usize::try_from(remaining).unwrap_or(usize::MAX));
         let n = self.packed.read(&mut buf[..limit])?;
         self.remaining = Some(remaining - n as u64);
         if n == 0 && limit > 0 { Err(CorruptInput::truncated(Packing::Zip)) } else { Ok(n) }
@@ -178,8 +158,7 @@ fn inflate(
 ) -> io::Result<(usize, bool)> {
     loop {
         let packed = source.fill_buf()?;
-        let limit =
-            remaining.and_then(|remaining| usize::try_from(remaining).ok()).unwrap_or(usize::MAX);
+        let limit = remaining.and_then(|left| usize::try_from(left).ok()).unwrap_or(usize::MAX);
         let packed = &packed[..packed.len().min(limit)];
         // Even without more input, the inflater may have buffered output.
         let is_exhausted = packed.is_empty();
@@ -197,11 +176,8 @@ fn inflate(
         }
         if consumed == 0 {
             let is_truncated = is_exhausted && *remaining != Some(0);
-            return Err(
-                if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged }(
-                    Packing::Zip,
-                ),
-            );
+            let error = if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged };
+            return Err(error(Packing::Zip));
         }
     }
 }

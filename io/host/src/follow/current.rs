@@ -1,11 +1,12 @@
 //! The currently open file of a followed log.
 
-use crate::read::{ByteSource, CHUNK_BYTES};
+use crate::read::{ByteSource, append_chunk};
 use crate::rotation::{HEAD_BYTES, TAIL_BYTES};
 use crate::segment::{Segment, has_bytes_at};
+use domain::lock;
 use std::io;
 use std::os::unix::fs::FileExt;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 pub(super) enum Reader {
     Plain,
@@ -27,15 +28,7 @@ impl OpenFile {
     pub fn read_plain(&mut self, out: &mut Vec<u8>) -> io::Result<Option<usize>> {
         let Some(file) = &self.segment.file else { return Ok(Some(0)) };
         let before = out.len();
-        out.resize(before + CHUNK_BYTES, 0);
-        let read = loop {
-            match file.read_at(&mut out[before..], self.offset) {
-                Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
-                other => break other,
-            }
-        };
-        out.truncate(before + *read.as_ref().unwrap_or(&0));
-        let n = read?;
+        let n = append_chunk(out, |buffer| file.read_at(buffer, self.offset))?;
         // Check after reading, so that the new bytes are known to follow the earlier ones.
         let tail_start = self.offset - self.tail.len() as u64;
         if !has_bytes_at(file, 0, &self.segment.head())?
@@ -47,9 +40,8 @@ impl OpenFile {
         Ok(Some(n))
     }
 
-    /// Advances past `bytes`.
     pub fn advance(&mut self, bytes: &[u8]) {
-        let mut head = self.segment.head.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut head = lock(&self.segment.head);
         if self.offset == head.len() as u64 {
             let remaining = HEAD_BYTES - head.len();
             head.extend_from_slice(&bytes[..bytes.len().min(remaining)]);

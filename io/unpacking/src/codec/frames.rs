@@ -62,14 +62,10 @@ impl<R: BufRead> Zstd<R> {
                 }
             }
             Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
-                return Err(
-                    CorruptInput { packing: Packing::Zstd, detail: WINDOW_TOO_LARGE }.into()
-                );
+                return Err(CorruptInput::error(Packing::Zstd, WINDOW_TOO_LARGE));
             }
             Err(FrameDecoderError::DictNotProvided { .. }) => {
-                return Err(
-                    CorruptInput { packing: Packing::Zstd, detail: NEEDS_DICTIONARY }.into()
-                );
+                return Err(CorruptInput::error(Packing::Zstd, NEEDS_DICTIONARY));
             }
             Err(error) => return Err(io::Error::other(error)),
         }
@@ -145,9 +141,7 @@ impl<R: BufRead> Read for Xz<R> {
                     (consumed, n)
                 }
                 Err(XzError::DictionaryTooLarge(_)) => {
-                    return Err(
-                        CorruptInput { packing: Packing::Xz, detail: WINDOW_TOO_LARGE }.into()
-                    );
+                    return Err(CorruptInput::error(Packing::Xz, WINDOW_TOO_LARGE));
                 }
                 Err(error) => return Err(io::Error::other(error)),
             };

@@ -8,7 +8,6 @@ use crate::packing::Packing;
 use std::io::{self, Cursor, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// A reader for the current member of a shared archive.
 struct CurrentMember(Arc<Mutex<dyn Archive>>);
 
 impl Read for CurrentMember {
@@ -17,8 +16,7 @@ impl Read for CurrentMember {
     }
 }
 
-/// The concatenated text of an archive's members. Members that are not text are reported as
-/// diagnostics.
+/// The concatenated text of an archive's members. Those that are not text are only reported.
 pub(crate) struct Members {
     archive: Arc<Mutex<dyn Archive>>,
     nesting: Nesting,
