@@ -24,7 +24,6 @@ const MAX_SOURCES: usize = 1_024;
 /// Programs of one source with their own counter. Senders choose these names.
 const MAX_PROGRAMS: usize = 64;
 
-/// Programs that a warning names.
 const PROGRAMS_SHOWN: usize = 5;
 
 /// The label of the sources and programs beyond the limits.

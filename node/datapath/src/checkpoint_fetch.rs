@@ -1,34 +1,18 @@
-//! Fetches checkpoints from peers in the region on takeover, because the new owner need not be the
-//! replica that received them.
+//! Fetches checkpoints from the region's peers on takeover: the new owner need not be a replica.
 
 use super::checkpoints::{CheckpointStore, CheckpointVersion};
+use super::lane::call;
 use super::limits::{REPLICATION_TIMEOUT, VERSION_QUERY_TIMEOUT};
-use super::message::{DataRequest, DataResponse, decode_response, encode};
+use super::message::{DataRequest, DataResponse};
 use actors::losses::Loss;
 use cluster::topology::{ClusterView, Peer};
-use cluster::transport::{Lane, Transport};
+use cluster::transport::Transport;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::task::JoinSet;
-
-/// Sends a request to a peer and decodes the response.
-pub async fn call(
-    transport: &Transport,
-    peer: &Peer,
-    request: &DataRequest,
-    timeout: Duration,
-) -> Result<DataResponse, String> {
-    let body = encode(request, &[]).map_err(|e| e.to_string())?;
-    let response = transport.call(&peer.address, peer.node, Lane::Data, body, timeout).await;
-    decode_response(&response.map_err(|e| e.to_string())?).map_err(|e| e.to_string())
-}
 
 /// Fetches the checkpoints of `workloads` for which a peer in the region has a newer version. If a
 /// fetch fails, the older local state is used.
-///
-/// # Errors
-/// Fails if the store fails.
 pub async fn fetch(
     transport: &Arc<Transport>,
     view: &Arc<dyn ClusterView>,
@@ -40,9 +24,8 @@ pub async fn fetch(
     for peer in view.peers().into_iter().filter(|p| p.region == region) {
         let transport = Arc::clone(transport);
         tasks.spawn(async move {
-            let response =
-                call(&transport, &peer, &DataRequest::CheckpointVersions, VERSION_QUERY_TIMEOUT)
-                    .await;
+            let request = DataRequest::CheckpointVersions;
+            let response = call(&transport, &peer, &request, VERSION_QUERY_TIMEOUT).await;
             (peer, response)
         });
     }
@@ -61,21 +44,15 @@ pub async fn fetch(
     for (workload, (_, peer)) in newest {
         let mut after = None;
         loop {
-            let response = call(
-                transport,
-                &peer,
-                &DataRequest::Fetch { workload, after },
-                REPLICATION_TIMEOUT,
-            )
-            .await;
+            let request = DataRequest::Fetch { workload, after };
+            let response = call(transport, &peer, &request, REPLICATION_TIMEOUT).await;
             let Ok(DataResponse::Part(part)) = response else {
                 checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1);
                 break;
             };
             after = part.states.last().map(|s| (s.kind, s.key));
             let more = !part.last && after.is_some();
-            match checkpoints.run_blocking(move |checkpoints| checkpoints.apply_remote(&part)).await
-            {
+            match checkpoints.run_blocking(move |store| store.apply_remote(&part)).await {
                 Ok(result) => result.map(drop)?,
                 Err(error) => tracing::error!("a checkpoint is not kept: {error}"),
             }

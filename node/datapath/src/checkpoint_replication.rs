@@ -1,12 +1,11 @@
 //! Persists an owner's entity state locally and replicates it to the nodes that could take over:
 //! one each in the owner's region and in the workload's home and failover regions.
 //!
-//! A replica reports its checkpoint version in every response and is sent the entries it lacks. A
-//! lost message therefore costs only freshness, and a new or returning node receives the full
-//! state.
+//! A replica reports its version in every response and is sent the entries it lacks. A lost message
+//! therefore costs only freshness, and a new or returning node receives the full state.
 
-use super::checkpoint_fetch::call;
 use super::checkpoints::{CheckpointStore, CheckpointVersion};
+use super::lane::call;
 use super::limits::{MAX_PART_STATE_BYTES, REPLICAS_PER_REGION, REPLICATION_TIMEOUT};
 use super::message::{CheckpointPart, DataRequest, DataResponse};
 use super::verdict_writer::VerdictWriter;
@@ -30,18 +29,15 @@ use tokio::task::JoinSet;
 pub struct StateDelta {
     /// Each shard's pending reply.
     pub shards: Vec<oneshot::Receiver<Vec<StateEntry>>>,
-    /// Changes to the cross-shard state.
     pub cross_shard: Vec<StateEntry>,
     /// The epoch of each owned workload.
     pub owned: BTreeMap<u32, u64>,
     /// The last job included.
     pub job: u64,
-    /// The capture time.
     pub at: Duration,
 }
 
-/// Captured deltas, in order. The queue outlives service restarts because each change is reported
-/// only once.
+/// Captured deltas, in order. It outlives service restarts, since a change is reported only once.
 #[derive(Debug)]
 struct DeltaQueue {
     deltas: mpsc::Receiver<StateDelta>,
@@ -76,7 +72,6 @@ pub struct CheckpointReplicator {
     pub clock: Arc<dyn Clock>,
 }
 
-/// The latest local checkpoint of a workload.
 #[derive(Clone, Debug)]
 struct LocalCheckpoint {
     workload: u32,
@@ -111,23 +106,21 @@ impl CheckpointReplicator {
             let (at, owned) = (delta.at, delta.owned.clone());
             // A write that has started completes even if this task is cancelled.
             let latest = self.persist(owned, self.by_workload(delta, replies)).await?;
-            confirmed.retain(|workload, _| latest.iter().any(|local| local.workload == *workload));
+            let is_owned = |workload: u32| latest.iter().any(|local| local.workload == workload);
+            confirmed.retain(|workload, _| is_owned(*workload));
             for (workload, node, version) in self.send(&latest, &replica_versions).await {
                 replica_versions.insert((workload, node), version);
-                if latest.iter().any(|local| (local.workload, local.version) == (workload, version))
-                {
+                if latest.iter().any(|it| (it.workload, it.version) == (workload, version)) {
                     confirmed.insert(workload, at);
                 }
             }
-            replica_versions
-                .retain(|(workload, _), _| latest.iter().any(|o| o.workload == *workload));
+            replica_versions.retain(|(workload, _), _| is_owned(*workload));
             let oldest = confirmed.values().min().filter(|_| confirmed.len() == latest.len());
             self.view.report_checkpoint_age(oldest.map(|at| self.clock.now().saturating_sub(*at)));
         }
         Ok(())
     }
 
-    /// Groups the changed entries by workload.
     fn by_workload(
         &self,
         delta: StateDelta,
@@ -165,8 +158,7 @@ impl CheckpointReplicator {
         all
     }
 
-    /// Persists the changes locally. Returns the latest checkpoint of each workload that is still
-    /// owned.
+    /// Persists the changes, and returns the latest checkpoint of each workload still owned.
     async fn persist(
         &self,
         owned: BTreeMap<u32, u64>,
@@ -188,22 +180,18 @@ impl CheckpointReplicator {
         })
     }
 
-    /// Returns the replicas of a workload. Rendezvous hashing spreads workloads over a region's
-    /// nodes and keeps the choice stable.
+    /// Returns a workload's replicas. Rendezvous hashing keeps the choice balanced and stable.
     fn replicas(&self, workload: u32) -> Vec<Peer> {
         let mut regions = BTreeSet::from([self.view.region()]);
         if let Some((home, failover)) = self.view.regions_of(workload) {
             regions.extend([home, failover]);
         }
-        let mut replicas = Vec::new();
         let mut peers = self.view.peers();
         peers.sort_by_key(|p| mix64(p.node ^ mix64(u64::from(workload))));
-        for region in regions {
-            replicas.extend(
-                peers.iter().filter(|p| p.region == region).take(REPLICAS_PER_REGION).cloned(),
-            );
-        }
-        replicas
+        let in_region = |region: String| {
+            peers.iter().filter(move |p| p.region == region).take(REPLICAS_PER_REGION)
+        };
+        regions.into_iter().flat_map(in_region).cloned().collect()
     }
 
     /// Updates all replicas concurrently and returns their checkpoint versions.
@@ -223,12 +211,8 @@ impl CheckpointReplicator {
         for (node, (peer, all)) in by_peer {
             let known =
                 all.iter().map(|o| replica_versions.get(&(o.workload, node)).copied()).collect();
-            let to = ReplicaClient {
-                transport: Arc::clone(&self.transport),
-                checkpoints: Arc::clone(&self.checkpoints),
-                peer,
-            };
-            tasks.spawn(to.send(all, known));
+            let (transport, checkpoints) = (self.transport.clone(), self.checkpoints.clone());
+            tasks.spawn(ReplicaClient { transport, checkpoints, peer }.send(all, known));
         }
         let mut versions = Vec::new();
         while let Some(result) = tasks.join_next().await {
@@ -272,8 +256,7 @@ impl ReplicaClient {
         versions
     }
 
-    /// Brings the replica up to date in at most two attempts. The first may reveal that it is
-    /// further behind than expected.
+    /// Updates the replica in at most two attempts: the first may reveal that it is further behind.
     async fn sync(
         &self,
         local: &LocalCheckpoint,
@@ -301,32 +284,23 @@ impl ReplicaClient {
             Arc::clone(&local.states)
         } else {
             let workload = local.workload;
-            let reading = move |checkpoints: &CheckpointStore| {
-                checkpoints.changes_after(workload, epoch, after)
-            };
-            let read = self.checkpoints.run_blocking(reading).await.map_err(|e| e.to_string())?;
+            let read = move |store: &CheckpointStore| store.changes_after(workload, epoch, after);
+            let read = self.checkpoints.run_blocking(read).await.map_err(|e| e.to_string())?;
             Arc::new(read.map_err(|e| e.to_string())?)
         };
         let mut rest = states.as_slice();
         loop {
             let (chunk, others) = rest.split_at(part_len(rest));
             rest = others;
-            let part = CheckpointPart {
-                workload: local.workload,
-                epoch,
-                after,
-                sequence,
-                last: rest.is_empty(),
-                states: chunk.to_vec(),
-            };
+            let (workload, last, states) = (local.workload, rest.is_empty(), chunk.to_vec());
+            let part = CheckpointPart { workload, epoch, after, sequence, last, states };
             let message = DataRequest::Checkpoint(Box::new(part));
-            let version =
-                match call(&self.transport, &self.peer, &message, REPLICATION_TIMEOUT).await? {
-                    DataResponse::CheckpointVersion(epoch, sequence) => (epoch, sequence),
-                    other => return Err(format!("it says {other:?}")),
-                };
-            if rest.is_empty() || version.0 != epoch {
-                return Ok(version);
+            let response = call(&self.transport, &self.peer, &message, REPLICATION_TIMEOUT).await?;
+            let DataResponse::CheckpointVersion(stored_epoch, stored_sequence) = response else {
+                return Err(format!("it says {response:?}"));
+            };
+            if last || stored_epoch != epoch {
+                return Ok((stored_epoch, stored_sequence));
             }
         }
     }

@@ -1,5 +1,4 @@
-//! Local storage of entity state, both for workloads that this node owns and for those it
-//! replicates.
+//! Local storage of entity state, for the workloads that this node owns or replicates.
 //!
 //! Checkpoints are numbered within their owner's epoch, and each holds the changes since the
 //! previous one. A workload's version is its last complete local checkpoint. A checkpoint that
@@ -7,19 +6,18 @@
 //! entries. The newest state of each entry wins regardless of arrival order. The epoch is a fencing
 //! token: writes from an older one are ignored.
 //!
-//! Nothing here is fsynced, because a loss costs only freshness. The data becomes durable with the
-//! next verdict commit.
+//! Nothing is fsynced before the next verdict commit, because a loss costs only freshness.
 
 use super::limits::{MAX_PART_STATE_BYTES, MAX_STATES_PER_COMMIT, MAX_STATES_PER_WORKLOAD};
 use super::message::CheckpointPart;
 use actors::losses::{Loss, Losses};
 use actors::ports::ThreadMode;
+use domain::lock;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use store::{Commit, EntityState, Error, Store};
 use tokio::task::JoinError;
 
-/// The key prefix of a workload's checkpoint version.
 const KEY_PREFIX: &str = "entities/";
 
 /// The epoch and sequence number of a checkpoint. Greater is newer.
@@ -42,10 +40,6 @@ struct WorkloadState {
 }
 
 impl CheckpointStore {
-    /// Loads the checkpoint versions from `store`.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub fn open(store: Arc<Store>, threads: ThreadMode, losses: Losses) -> Result<Self, Error> {
         let mut workloads = BTreeMap::new();
         let view = store.view()?;
@@ -55,17 +49,14 @@ impl CheckpointStore {
             if let (Some(workload), Some(bytes)) = (workload, bytes) {
                 let packed = u128::from_le_bytes(bytes);
                 let version = ((packed >> 64) as u64, packed as u64);
-                workloads
-                    .insert(workload, WorkloadState { version, written: MAX_STATES_PER_WORKLOAD });
+                let state = WorkloadState { version, written: MAX_STATES_PER_WORKLOAD };
+                workloads.insert(workload, state);
             }
         }
         Ok(Self { store, threads, losses, workloads: Mutex::new(workloads) })
     }
 
     /// Runs `work` on the blocking thread pool.
-    ///
-    /// # Errors
-    /// Fails if `work` panics.
     pub async fn run_blocking<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> T + Send + 'static,
@@ -74,24 +65,11 @@ impl CheckpointStore {
         self.threads.run_blocking(move || work(&this)).await
     }
 
-    fn lock_workloads(&self) -> MutexGuard<'_, BTreeMap<u32, WorkloadState>> {
-        // Nothing panics while holding this lock.
-        self.workloads.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Returns the checkpoint version of every workload.
     pub fn versions(&self) -> BTreeMap<u32, CheckpointVersion> {
-        self.lock_workloads()
-            .iter()
-            .map(|(workload, current)| (*workload, current.version))
-            .collect()
+        lock(&self.workloads).iter().map(|(workload, state)| (*workload, state.version)).collect()
     }
 
-    /// Returns one page of a workload's state, starting after the entry with the given kind and
-    /// key.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
+    /// Returns one page of a workload's state, starting after the entry with this kind and key.
     pub fn read_part(
         &self,
         workload: u32,
@@ -99,7 +77,7 @@ impl CheckpointStore {
     ) -> Result<CheckpointPart, Error> {
         // Read the version first, so that the state is at least as new.
         let (epoch, sequence) =
-            self.lock_workloads().get(&workload).copied().unwrap_or_default().version;
+            lock(&self.workloads).get(&workload).copied().unwrap_or_default().version;
         let view = self.store.view()?;
         let (states, last) = view.entities(workload, after, MAX_PART_STATE_BYTES)?;
         Ok(CheckpointPart { workload, epoch, after: 0, sequence, last, states })
@@ -110,9 +88,6 @@ impl CheckpointStore {
     ///
     /// Returns the state that this process lacks in memory, oldest first: all of it, or that of
     /// epochs after `since`, the last epoch in which the process owned the workload.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub fn claim(
         &self,
         workload: u32,
@@ -120,7 +95,7 @@ impl CheckpointStore {
         since: Option<u64>,
     ) -> Result<Vec<EntityState>, Error> {
         {
-            let mut all = self.lock_workloads();
+            let mut all = lock(&self.workloads);
             let current = all.entry(workload).or_default();
             if current.version.0 < epoch {
                 current.version = (epoch, 1);
@@ -137,18 +112,14 @@ impl CheckpointStore {
         Ok(states)
     }
 
-    /// Stores changes to an owned workload as its next checkpoint. Returns `None` if the epoch has
-    /// changed.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
+    /// Stores changes to an owned workload as its next checkpoint, unless the epoch has changed.
     pub fn append(
         &self,
         workload: u32,
         epoch: u64,
         states: &mut [EntityState],
     ) -> Result<Option<CheckpointVersion>, Error> {
-        let mut all = self.lock_workloads();
+        let mut all = lock(&self.workloads);
         let Some(current) = all.get_mut(&workload).filter(|k| k.version.0 == epoch) else {
             return Ok(None);
         };
@@ -166,7 +137,7 @@ impl CheckpointStore {
     /// Advances the sequence number to that of a replica in the same epoch. A replica can be ahead
     /// if this node lost unsynced checkpoints.
     pub fn advance_to(&self, workload: u32, remote: CheckpointVersion) {
-        if let Some(current) = self.lock_workloads().get_mut(&workload)
+        if let Some(current) = lock(&self.workloads).get_mut(&workload)
             && current.version.0 == remote.0
         {
             current.version.1 = current.version.1.max(remote.1);
@@ -174,12 +145,9 @@ impl CheckpointStore {
     }
 
     /// Applies part of another node's checkpoint, unless it leaves a gap or its epoch is stale.
-    /// Returns the resulting version.
-    ///
-    /// # Errors
-    /// Fails if the store fails or an entry exceeds its size limit.
+    /// Returns the resulting version. Fails if the store fails or an entry exceeds its size limit.
     pub fn apply_remote(&self, part: &CheckpointPart) -> Result<CheckpointVersion, Error> {
-        let mut all = self.lock_workloads();
+        let mut all = lock(&self.workloads);
         let current = all.entry(part.workload).or_default();
         let (epoch, sequence) = current.version;
         let follows = part.epoch == epoch && part.after <= sequence;
@@ -192,11 +160,7 @@ impl CheckpointStore {
         Ok(current.version)
     }
 
-    /// Returns the entries changed after checkpoint `after` of `epoch`, or all entries if `after`
-    /// is 0.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
+    /// Returns the entries changed after checkpoint `after` of `epoch`, or all if `after` is 0.
     pub fn changes_after(
         &self,
         workload: u32,
@@ -249,8 +213,7 @@ impl CheckpointStore {
     ) -> Result<(), Error> {
         let packed = u128::from(version.0) << 64 | u128::from(version.1);
         let checkpoints = vec![(format!("{KEY_PREFIX}{workload}"), packed.to_le_bytes().to_vec())];
-        self.store.commit(&Commit { checkpoints, entities, ..Commit::default() })?;
-        Ok(())
+        self.store.commit(&Commit { checkpoints, entities, ..Commit::default() }).map(drop)
     }
 
     /// Evicts the least recently changed entries above the limit.
@@ -265,8 +228,7 @@ impl CheckpointStore {
         let old = all.into_iter().take(excess).map(|(_, kind, key)| (workload, kind, key));
         let remove_entities = old.collect();
         self.losses.record(Loss::EntityCheckpointEvicted, excess as u64);
-        self.store.commit(&Commit { remove_entities, ..Commit::default() })?;
-        Ok(())
+        self.store.commit(&Commit { remove_entities, ..Commit::default() }).map(drop)
     }
 }
 

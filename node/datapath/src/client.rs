@@ -5,13 +5,13 @@
 mod buffer;
 mod multi_source;
 
+pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
 
+use crate::lane::call_encoded;
 use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
-use crate::message::{
-    self, AppendOutcome, DataRequest, DataResponse, Durability, decode_response, encode,
-};
-use cluster::transport::{Lane, Transport};
+use crate::message::{self, AppendOutcome, DataRequest, DataResponse, Durability, encode};
+use cluster::transport::Transport;
 use domain::limits::LATE_SECONDS;
 use domain::{Text, Timestamp};
 use futures_util::future::join_all;
@@ -36,20 +36,13 @@ const MAX_FALLBACK_ROUNDS: u32 = 64;
 /// A failure to send logs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A log cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// The cluster rejected the log.
     #[error("refused by the cluster: {0}")]
     Refused(String),
-    /// There was no progress within the timeout.
+    /// There was no progress within the timeout. `reason` is the last reason for a retry.
     #[error("nothing was acknowledged for {timeout:?}: {reason}")]
-    TimedOut {
-        timeout: Duration,
-        /// The last reason for a retry.
-        reason: String,
-    },
-    /// A request cannot be encoded.
+    TimedOut { timeout: Duration, reason: String },
     #[error(transparent)]
     Message(#[from] message::Error),
 }
@@ -61,7 +54,6 @@ pub struct RoundOutcome {
     pub advanced: Vec<usize>,
     /// The indices of the rejected logs, with the reasons.
     pub refused: Vec<(usize, String)>,
-    /// The reason that other logs must be retried.
     pub retry_reason: Option<String>,
 }
 
@@ -100,9 +92,6 @@ impl<'a> IngestClient<'a> {
 
     /// Sends the earliest pending records of all logs. No log gets far ahead of the others, so a
     /// host's events are analyzed roughly in order even if several sensors saw them.
-    ///
-    /// # Errors
-    /// Fails on a timeout, or if a request cannot be encoded.
     pub async fn send_round(&mut self, logs: &mut [&mut LogBuffer]) -> Result<RoundOutcome, Error> {
         if !logs.iter().any(|log| log.is_ready()) {
             self.deadline = None;
@@ -144,7 +133,8 @@ impl<'a> IngestClient<'a> {
             // Fail over to the next node.
             self.nodes.rotate_left(1);
         }
-        if let Some(reason) = outcome.retry_reason.as_ref().filter(|_| outcome.advanced.is_empty())
+        if outcome.advanced.is_empty()
+            && let Some(reason) = &outcome.retry_reason
         {
             self.reason.clone_from(reason);
             self.deadline = Some(deadline);
@@ -165,8 +155,7 @@ impl<'a> IngestClient<'a> {
         {
             if let Ok(DataResponse::MultiAppend(all)) = self.call(body).await {
                 self.fallback = (0, 0);
-                let results =
-                    all.into_iter().map(|appended| AppendResult::Appended(appended.into()));
+                let results = all.into_iter().map(|it| AppendResult::Appended(it.into()));
                 return Ok(indices.into_iter().zip(results).collect());
             }
             let rounds = (2 * self.fallback.1).clamp(2, MAX_FALLBACK_ROUNDS);
@@ -191,10 +180,9 @@ impl<'a> IngestClient<'a> {
         for index in indices.into_iter().take(MAX_CONCURRENT_REQUESTS) {
             let log = &mut *logs[index];
             let others = start_times.iter().enumerate().filter(|(other, _)| *other != index);
-            let until = others.filter_map(|(_, start_times)| *start_times).min();
+            let until = others.filter_map(|(_, start)| *start).min();
             let until = until.map(|time| time.plus_secs(LATE_SECONDS));
-            if start_times[index].zip(until).is_some_and(|(start_times, until)| start_times > until)
-            {
+            if start_times[index].zip(until).is_some_and(|(start, until)| start > until) {
                 continue;
             }
             let request = DataRequest::Append {
@@ -210,17 +198,13 @@ impl<'a> IngestClient<'a> {
         Ok(requests)
     }
 
-    /// Sends a request to the first node in the list.
     async fn call(&self, body: Vec<u8>) -> Result<DataResponse, String> {
         let Some(address) = self.nodes.first() else {
             return Ok(DataResponse::Refused("no node was named".into()));
         };
-        let response = self.transport.call(address, 0, Lane::Data, body, RESPONSE_TIMEOUT).await;
-        decode_response(&response.map_err(|error| error.to_string())?)
-            .map_err(|error| error.to_string())
+        call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT).await
     }
 
-    /// Sends an append request for one log.
     async fn append(&self, body: Vec<u8>) -> AppendResult {
         let reason = match self.call(body).await {
             Ok(DataResponse::Appended(appended)) => return AppendResult::Appended(appended),
@@ -232,7 +216,6 @@ impl<'a> IngestClient<'a> {
     }
 }
 
-/// The result of an append for one log.
 enum AppendResult {
     Appended(Box<AppendOutcome>),
     /// A permanent failure.
@@ -246,7 +229,6 @@ pub struct SingleLogSender<'a> {
     pub transport: &'a Transport,
     /// The node addresses. The first is used until it fails.
     pub nodes: Vec<String>,
-    /// The name that identifies the log.
     pub source: String,
     pub durability: Durability,
     pub options: DecoderOptions,
@@ -257,9 +239,6 @@ pub struct SingleLogSender<'a> {
 impl SingleLogSender<'_> {
     /// Sends the bytes from `read`, which start at `sent.at`, and calls `on_progress` after each
     /// round. `sent` always holds the acknowledged state, even after an error or cancellation.
-    ///
-    /// # Errors
-    /// Fails if the log is unreadable or rejected, or on a timeout.
     pub async fn send(
         self,
         sent: &mut SendProgress,

@@ -27,7 +27,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Interval, MissedTickBehavior};
+use tokio::time::{MissedTickBehavior, interval};
 
 /// A request to analyze events that this node owns.
 #[derive(Debug)]
@@ -41,12 +41,10 @@ pub struct AnalyzeRequest {
 /// The engine's decision on an [`AnalyzeRequest`].
 #[derive(Debug)]
 pub enum Admission {
-    /// Analysis has started. Each receiver yields once its job is done, or has failed to reach the
-    /// requested durability.
+    /// Analysis has started. Each receiver yields when its job is durable as requested, or fails.
     Accepted(Vec<oneshot::Receiver<Result<(), String>>>),
     /// This node does not hold a lease for all of the entities. Nothing was done.
     NotOwner,
-    /// The request cannot be accepted.
     Refused(String),
 }
 
@@ -63,14 +61,11 @@ pub struct EngineDeps {
     pub pipeline: PipelineDeps,
     pub writer: Arc<VerdictWriter>,
     pub ledger: Arc<Ledger>,
-    /// The replicated findings.
     pub findings: Arc<Replication>,
     pub view: Arc<dyn ClusterView>,
     pub transport: Arc<Transport>,
     pub checkpoints: Arc<CheckpointStore>,
-    /// The interval between entity state checkpoints.
     pub checkpoint_interval: Duration,
-    /// Receives the captured entity state.
     pub deltas: mpsc::Sender<StateDelta>,
 }
 
@@ -80,14 +75,12 @@ pub enum Error {
     /// The actors failed to start, or a failure escalated.
     #[error("detection ended: {0}")]
     Terminated(String),
-    /// The store failed.
     #[error(transparent)]
     Store(#[from] store::Error),
 }
 
 impl Engine {
-    /// Creates an engine and its dispatch loop. The loop runs until it fails or all handles are
-    /// dropped.
+    /// Creates an engine and its dispatch loop, which runs until it fails or all handles are gone.
     pub fn new(
         deps: EngineDeps,
         actors: &ActorHandles,
@@ -110,7 +103,6 @@ impl Engine {
         (Self { requests, directory: actors.directory.clone() }, dispatch_loop.run(jobs))
     }
 
-    /// Returns a hook that reports the length of the request queue.
     pub fn queue_gauge(&self) -> impl Fn(&ChildContext) + Send + Sync + use<> {
         observe_queue(&self.requests)
     }
@@ -125,41 +117,6 @@ impl Engine {
             }
             response.await.unwrap_or_else(|_| gone())
         })
-    }
-}
-
-/// The next step of the dispatch loop.
-enum LoopEvent {
-    Request(AnalyzeRequest),
-    /// Check for newly owned workloads.
-    Claim,
-    /// Capture changed entity state.
-    Checkpoint,
-}
-
-/// The periodic timers of the dispatch loop.
-struct Timers {
-    claim: Interval,
-    checkpoint: Interval,
-}
-
-impl Timers {
-    fn new(checkpoint_interval: Duration) -> Self {
-        let every = |period| {
-            let mut timer = tokio::time::interval(period);
-            timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
-            timer
-        };
-        Self { claim: every(CLAIM_INTERVAL), checkpoint: every(checkpoint_interval) }
-    }
-
-    /// Waits for the next timer. The first tick of each is immediate.
-    async fn next(&mut self) -> LoopEvent {
-        tokio::select! {
-            biased;
-            _ = self.checkpoint.tick() => LoopEvent::Checkpoint,
-            _ = self.claim.tick() => LoopEvent::Claim,
-        }
     }
 }
 
@@ -179,6 +136,12 @@ fn merge_by_time(mut queues: Vec<VecDeque<EventBatch>>) -> impl Iterator<Item = 
     })
 }
 
+/// The timers of the dispatch loop. The first tick of each is immediate.
+enum Timer {
+    Checkpoint,
+    Claim,
+}
+
 struct DispatchLoop {
     deps: EngineDeps,
     dispatcher: ShardDispatcher,
@@ -186,8 +149,7 @@ struct DispatchLoop {
     sources: SourceTable,
     jobs: u64,
     /// The sources of dispatched jobs that await a barrier. While the disk is busy, several jobs
-    /// share one barrier (group commit). They never share a source, so their counts are
-    /// independent.
+    /// share one (group commit). They never share a source, so their counts are independent.
     open: BTreeSet<Text>,
     /// The last job covered by a barrier.
     closed: u64,
@@ -201,39 +163,45 @@ impl DispatchLoop {
     async fn run(mut self, mut jobs: mpsc::Receiver<AnalyzeRequest>) -> Result<(), Error> {
         // Start change tracking before the first event.
         self.capture_changes().await?;
-        let mut timers = Timers::new(self.deps.checkpoint_interval);
+        let every = |period| {
+            let mut timer = interval(period);
+            timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
+            timer
+        };
+        let (mut claim, mut checkpoint) =
+            (every(CLAIM_INTERVAL), every(self.deps.checkpoint_interval));
         let mut recorded = self.deps.writer.subscribe();
         loop {
             let idle = *recorded.borrow_and_update() >= self.closed;
             if idle || self.open.len() >= MAX_JOBS_PER_COMMIT {
                 self.send_barrier().await;
             }
-            let event = tokio::select! {
-                _ = recorded.changed(), if !self.open.is_empty() => continue,
+            let next_timer = async {
+                tokio::select! {
+                    biased;
+                    _ = checkpoint.tick() => Timer::Checkpoint,
+                    _ = claim.tick() => Timer::Claim,
+                }
+            };
+            tokio::select! {
+                _ = recorded.changed(), if !self.open.is_empty() => {}
                 request = jobs.recv() => match request {
-                    Some(request) => LoopEvent::Request(request),
+                    Some(request) => self.handle_request(request).await?,
                     None => return Ok(()),
                 },
-                event = timers.next() => event,
-            };
-            self.handle_event(event).await?;
+                timer = next_timer => match timer {
+                    Timer::Checkpoint => self.capture_changes().await?,
+                    Timer::Claim => self.claim().await?,
+                },
+            }
         }
     }
 
-    /// Sends a barrier for the open jobs, if there are any.
     async fn send_barrier(&mut self) {
         if !std::mem::take(&mut self.open).is_empty() {
             self.closed = self.jobs;
             let number = self.jobs.to_le_bytes().to_vec();
             self.dispatcher.barrier(Arc::new(BTreeMap::from([(JOB_KEY.to_owned(), number)]))).await;
-        }
-    }
-
-    async fn handle_event(&mut self, event: LoopEvent) -> Result<(), Error> {
-        match event {
-            LoopEvent::Request(request) => self.handle_request(request).await,
-            LoopEvent::Claim => self.claim().await,
-            LoopEvent::Checkpoint => self.capture_changes().await,
         }
     }
 
@@ -304,8 +272,7 @@ impl DispatchLoop {
             }
             admitted.push((id, workloads));
         }
-        // Load a workload's entity state before its first event. That can take seconds, so check
-        // ownership again afterwards.
+        // Load entity state before the first event. That can take seconds, so recheck ownership.
         self.claim().await?;
         let needed: BTreeSet<&u32> = admitted.iter().flat_map(|it| &it.1).flatten().collect();
         let leased = self.deps.view.leased_workloads();
@@ -349,17 +316,13 @@ impl DispatchLoop {
                 let workload = match known.get(&shard) {
                     Some(workload) => *workload,
                     None => {
-                        let owner = view.owner(shard).filter(|o| o.node == view.node_id());
-                        let workload = owner?.workload;
-                        known.insert(shard, workload);
-                        workload
+                        let owner = view.owner(shard).filter(|o| o.node == view.node_id())?;
+                        known.insert(shard, owner.workload);
+                        owner.workload
                     }
                 };
-                if !leased.contains(&workload) {
-                    if !view.has_lease(workload) {
-                        return None;
-                    }
-                    leased.insert(workload);
+                if leased.insert(workload) && !view.has_lease(workload) {
+                    return None;
                 }
                 workloads.push(workload);
             }

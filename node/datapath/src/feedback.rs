@@ -5,15 +5,16 @@
 //! fetches their verdicts locally or from peers, and updates its models. The result depends neither
 //! on where a finding was classified nor on which nodes were down.
 
-use crate::message::{DataRequest, DataResponse, decode_response, encode};
+use crate::lane::call;
+use crate::message::{DataRequest, DataResponse};
 use actors::detection::models::{BundleStore, ModelHost};
 use actors::losses::{Loss, Losses};
 use actors::ports::ThreadMode;
 use actors::service::Service;
 use actors::supervise::Fatal;
 use cluster::replication::Replication;
-use cluster::topology::{ClusterView, Peer};
-use cluster::transport::{Lane, Transport};
+use cluster::topology::ClusterView;
+use cluster::transport::Transport;
 use domain::{Example, FindingId, Label, Timestamp};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -34,12 +35,10 @@ const MAX_LOOKUPS_PER_POLL: usize = 16;
 /// The time a peer has to return a finding's verdicts.
 const EXAMPLES_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Polls before retrying a finding if some peer was unreachable. The longer delay below applies if
-/// no node has its verdicts.
+/// Polls before retrying a finding: short if a peer was unreachable, long if no node has verdicts.
 const SHORT_RETRY_POLLS: u32 = 6;
 const LONG_RETRY_POLLS: u32 = 720;
 
-/// Labels by finding.
 type Labels = BTreeMap<FindingId, Label>;
 
 /// The service that applies analyst feedback to a node's models.
@@ -48,20 +47,16 @@ pub struct FeedbackService {
     pub store: Arc<Store>,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
-    /// The replicated findings.
     pub findings: Arc<Replication>,
-    /// The models in use.
     pub host: ModelHost,
     /// Stores the updated bundles, so that their verdicts can be explained.
     pub bundle_store: Arc<dyn BundleStore>,
     pub threads: ThreadMode,
-    /// Counts labels that are not learned.
     pub losses: Losses,
 }
 
 impl FeedbackService {
-    /// Wraps [`Self::run`] in a service that resumes from the stored labels. A store failure is
-    /// fatal to the node.
+    /// Returns a service that resumes from the stored labels. A store failure is fatal to the node.
     pub fn service(self: Arc<Self>) -> Service {
         Service::new("teacher", move |_| {
             let feedback = Arc::clone(&self);
@@ -74,10 +69,6 @@ impl FeedbackService {
         })
     }
 
-    /// Runs the feedback loop.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub async fn run(&self) -> Result<Infallible, store::Error> {
         let store = Arc::clone(&self.store);
         let known = self.run_blocking(move || store.view()?.labels()).await?;
@@ -98,8 +89,7 @@ impl FeedbackService {
         }
     }
 
-    /// Runs store work on the blocking thread pool. A panic yields the default value, and a later
-    /// poll retries.
+    /// Runs blocking store work. A panic yields the default value, and a later poll retries.
     async fn run_blocking<T: Default + Send + 'static>(
         &self,
         work: impl FnOnce() -> Result<T, store::Error> + Send + 'static,
@@ -107,8 +97,7 @@ impl FeedbackService {
         self.threads.run_blocking(work).await.unwrap_or_else(|_| Ok(T::default()))
     }
 
-    /// Syncs the labels with added and removed classifications. Returns whether any changed, and
-    /// whether more remain.
+    /// Syncs labels with classifications. Returns whether any changed, and whether more remain.
     async fn sync_labels(
         &self,
         labels: &mut Labels,
@@ -124,8 +113,8 @@ impl FeedbackService {
         classified.sort_unstable_by_key(|(id, _, at)| Reverse((*at, *id)));
         for (id, current, at) in classified.into_iter().take(MAX_LABELS) {
             let known = labels.get(&id);
-            if known.map(|label| label.classification) == current || missed.contains_key(&(id, at))
-            {
+            let is_current = known.map(|label| label.classification) == current;
+            if is_current || missed.contains_key(&(id, at)) {
                 continue;
             }
             let Some(classification) = current else {
@@ -194,8 +183,7 @@ impl FeedbackService {
         }
     }
 
-    /// Returns a finding's verdicts from this node or the first peer that has any, or else the
-    /// number of polls before a retry.
+    /// Returns a finding's verdicts from this node or a peer, or else the polls before a retry.
     async fn fetch_examples(
         &self,
         id: FindingId,
@@ -205,18 +193,12 @@ impl FeedbackService {
         if !own.is_empty() {
             return Ok(Ok(own));
         }
-        let Ok(request) = encode(&DataRequest::Examples(id), &[]) else {
-            return Ok(Err(LONG_RETRY_POLLS));
-        };
+        let request = DataRequest::Examples(id);
         let mut retry_polls = LONG_RETRY_POLLS;
-        for Peer { node, address, .. } in self.view.peers() {
-            let response = self
-                .transport
-                .call(&address, node, Lane::Data, request.clone(), EXAMPLES_TIMEOUT)
-                .await;
-            match response.ok().and_then(|bytes| decode_response(&bytes).ok()) {
-                Some(DataResponse::Examples(examples)) if examples.is_empty() => {}
-                Some(DataResponse::Examples(examples)) => return Ok(Ok(examples)),
+        for peer in self.view.peers() {
+            match call(&self.transport, &peer, &request, EXAMPLES_TIMEOUT).await {
+                Ok(DataResponse::Examples(examples)) if examples.is_empty() => {}
+                Ok(DataResponse::Examples(examples)) => return Ok(Ok(examples)),
                 _ => retry_polls = SHORT_RETRY_POLLS,
             }
         }
@@ -231,11 +213,8 @@ impl FeedbackService {
             tracing::error!(%error, "labels are left out");
             self.losses.record(Loss::LabelNotLearned, count);
         };
-        let result = self
-            .threads
-            .run_blocking(move || detection::labels::apply_labels(&base, &labels))
-            .await;
-        let labelled = match result {
+        let apply = move || detection::labels::apply_labels(&base, &labels);
+        let labelled = match self.threads.run_blocking(apply).await {
             Ok(Ok(labelled)) => labelled.map(Arc::new),
             Ok(Err(error)) => return fail(&error),
             Err(error) => return fail(&error),

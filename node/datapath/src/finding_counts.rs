@@ -35,14 +35,11 @@ const WORKLOAD_SEGMENT_BASE: u64 = 1 << 32;
 #[derive(Clone, Copy, Debug)]
 pub struct FindingHit {
     pub finding: FindingId,
-    /// The workload of the event.
     pub workload: u32,
-    /// The source offset of the event.
     pub offset: u64,
 }
 
-/// Builds the records of the findings changed by a job that ends at offset `end` of `source`.
-/// `hits` are the job's own verdicts.
+/// Builds the records of the findings changed by a job's `hits`. It ends at `end` of `source`.
 pub fn records(
     findings: &[Finding],
     hits: &[FindingHit],

@@ -1,10 +1,11 @@
 //! Fetches forecasts from a cluster node, or computes them from a standalone state file.
 
 use crate::history;
-use crate::message::{DataRequest, DataResponse, decode_response, encode};
+use crate::lane::call_encoded;
+use crate::message::{DataRequest, DataResponse, encode};
 use actors::response::forecaster::{MAX_OUTLOOKS, OutlookQuery};
 use cluster::BoxFuture;
-use cluster::transport::{Lane, Transport};
+use cluster::transport::Transport;
 use forecast::forecasters::ForecastersSnapshot;
 use forecast::{ForecastConfig, Forecasters, Outlook};
 use std::path::Path;
@@ -17,7 +18,6 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// Forecasts and the measured unit costs for capacity planning.
 #[derive(Clone, Debug)]
 pub struct ForecastResponse {
-    /// One outlook per subject.
     pub outlooks: Vec<Outlook>,
     /// CPU time per event in microseconds, if known.
     pub core_micros: Option<f64>,
@@ -25,10 +25,6 @@ pub struct ForecastResponse {
     pub minutes_per_finding: Option<f64>,
 }
 
-/// Requests forecasts from the node at `address`.
-///
-/// # Errors
-/// Returns a message if the request fails or the node rejects it.
 pub fn fetch_forecasts<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -37,23 +33,18 @@ pub fn fetch_forecasts<'a>(
     Box::pin(async move {
         let body =
             encode(&DataRequest::Forecasts(query.clone()), &[]).map_err(|e| e.to_string())?;
-        let response = transport.call(address, 0, Lane::Data, body, REQUEST_TIMEOUT).await;
-        match decode_response(&response.map_err(|e| e.to_string())?) {
-            Ok(DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding }) => {
+        match call_encoded(transport, address, 0, body, REQUEST_TIMEOUT).await? {
+            DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding } => {
                 Ok(ForecastResponse { outlooks, core_micros, minutes_per_finding })
             }
-            Ok(DataResponse::Refused(reason) | DataResponse::Retry(reason)) => Err(reason),
-            Ok(other) => Err(format!("unexpected answer: {other:?}")),
-            Err(error) => Err(error.to_string()),
+            DataResponse::Refused(reason) | DataResponse::Retry(reason) => Err(reason),
+            other => Err(format!("unexpected answer: {other:?}")),
         }
     })
 }
 
 /// Computes forecasts from a state file. Unless the query sets a time, they start at the hour after
-/// the last one in the file.
-///
-/// # Errors
-/// Fails if the file cannot be read or another process has it open.
+/// the last one in the file. Fails if the file cannot be read or another process has it open.
 pub fn from_state_file(
     path: &Path,
     query: &OutlookQuery,

@@ -1,11 +1,10 @@
-//! Hourly counts of all nodes, by event time. They are replicated by anti-entropy and feed the
-//! forecasts.
+//! Hourly counts of all nodes, by event time, which are replicated and feed the forecasts.
 //!
-//! Every minute a node polls a few peers in rotation for their per-hour, per-node sums, and fetches
-//! the rows where it is behind. Counts therefore spread through any reachable node and survive the
-//! loss of the node that produced them.
+//! Anti-entropy: every minute a node polls a few peers in rotation for their per-hour, per-node
+//! sums, and fetches the rows where it is behind. Counts therefore spread through any reachable
+//! node and survive the loss of the node that produced them.
 
-use super::checkpoint_fetch::call;
+use super::lane::call;
 use super::limits::{HOURS_FANOUT, HOURS_TIMEOUT, MAX_HOUR_DIGESTS, MAX_HOUR_ROWS};
 use super::message::{DataRequest, DataResponse};
 use actors::ports::{BoxFuture, Error, ThreadMode};
@@ -21,11 +20,9 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use store::{Commit, Store};
 
-/// The key of the forecasters' checkpoint.
 const FORECASTERS_KEY: &str = "forecasters";
 
-/// The format version of that checkpoint. Other versions are discarded, and forecasting starts
-/// afresh.
+/// The format version of that checkpoint. With any other version, forecasting starts afresh.
 const VERSION: u8 = 1;
 
 /// The hourly counts in a node's store.
@@ -34,14 +31,9 @@ pub struct HourlyCounts {
     transport: Arc<Transport>,
     view: Arc<dyn ClusterView>,
     threads: ThreadMode,
-    /// The index of the next peer to poll.
     next_peer: AtomicUsize,
 }
 
-/// Returns the history from the hour `from` onwards.
-///
-/// # Errors
-/// Fails if the store fails.
 pub fn history(store: &Store, from: i64) -> Result<History, store::Error> {
     let mut history = History::default();
     store.view()?.for_each_hour(from, |counts| history.add(&counts))?;
@@ -63,9 +55,8 @@ impl HourlyCounts {
     async fn pull_from(&self, peer: &Peer) -> Result<(), String> {
         let mut after = None;
         loop {
-            let response =
-                call(&self.transport, peer, &DataRequest::HourHeads { after }, HOURS_TIMEOUT)
-                    .await?;
+            let request = DataRequest::HourHeads { after };
+            let response = call(&self.transport, peer, &request, HOURS_TIMEOUT).await?;
             let DataResponse::HourHeads(digests) = response else {
                 return Err(format!("unexpected answer: {response:?}"));
             };
@@ -74,9 +65,8 @@ impl HourlyCounts {
             let mut missing = self.with_store(move |store| stale_keys(store, &digests)).await?;
             while !missing.is_empty() {
                 let keys: Vec<_> = missing.drain(..missing.len().min(MAX_HOUR_ROWS)).collect();
-                let response =
-                    call(&self.transport, peer, &DataRequest::Hours(keys.clone()), HOURS_TIMEOUT)
-                        .await?;
+                let request = DataRequest::Hours(keys.clone());
+                let response = call(&self.transport, peer, &request, HOURS_TIMEOUT).await?;
                 let DataResponse::Hours(hours) = response else {
                     return Err(format!("unexpected answer: {response:?}"));
                 };
@@ -107,15 +97,10 @@ impl HourlyCounts {
 
 /// Returns the keys for which a peer's sum exceeds the local one.
 fn stale_keys(store: &Store, digests: &[(i64, u64, u64)]) -> Result<Vec<(i64, u64)>, store::Error> {
-    let keys: Vec<(i64, u64)> = digests.iter().map(|(hour, node, _)| (*hour, *node)).collect();
-    let known: BTreeMap<(i64, u64), u64> = match keys.first() {
-        Some(first) => {
-            let known =
-                store.view()?.hour_digests(Some(*first), true, keys.len() + MAX_HOUR_DIGESTS)?;
-            known.into_iter().map(|(hour, node, sum)| ((hour, node), sum)).collect()
-        }
-        None => BTreeMap::new(),
-    };
+    let Some(&(hour, node, _)) = digests.first() else { return Ok(Vec::new()) };
+    let limit = digests.len() + MAX_HOUR_DIGESTS;
+    let known = store.view()?.hour_digests(Some((hour, node)), true, limit)?.into_iter();
+    let known: BTreeMap<_, _> = known.map(|(hour, node, sum)| ((hour, node), sum)).collect();
     let is_behind = |(hour, node, sum): &&(i64, u64, u64)| known.get(&(*hour, *node)) < Some(sum);
     Ok(digests.iter().filter(is_behind).map(|(hour, node, _)| (*hour, *node)).collect())
 }
@@ -125,12 +110,8 @@ impl ForecastStore for HourlyCounts {
         Box::pin(async move {
             let peers = self.view.peers();
             let next_peer = self.next_peer.fetch_add(HOURS_FANOUT, Relaxed);
-            for peer in peers
-                .iter()
-                .cycle()
-                .skip(next_peer % peers.len().max(1))
-                .take(HOURS_FANOUT.min(peers.len()))
-            {
+            let rotation = peers.iter().cycle().skip(next_peer % peers.len().max(1));
+            for peer in rotation.take(HOURS_FANOUT.min(peers.len())) {
                 if let Err(error) = self.pull_from(peer).await {
                     tracing::debug!(node = peer.node, "its hours are not learnt: {error}");
                 }
@@ -150,9 +131,8 @@ impl ForecastStore for HourlyCounts {
                 codec::encode(VERSION, &state).map_err(|e| Error::Corrupt(e.to_string()))?;
             let checkpoints = vec![(FORECASTERS_KEY.to_owned(), bytes)];
             let commit = Commit { checkpoints, ..Commit::default() };
-            self.with_store(move |store| store.commit(&commit).map(drop))
-                .await
-                .map_err(Error::Storage)
+            let saved = self.with_store(move |store| store.commit(&commit).map(drop)).await;
+            saved.map_err(Error::Storage)
         })
     }
 

@@ -1,27 +1,26 @@
 //! Ingests the bytes of a source: decodes them, forwards the events to the owners of their
 //! entities, and acknowledges once all have verdicts.
 //!
-//! Ingest is stateless between requests. The source position is returned in the response, so the
-//! sender can continue at any node.
+//! Ingest is stateless: responses carry the source position, so a sender can continue at any node.
 
 mod multi_source;
 
 use super::engine::{Admission, Engine};
+use super::lane::call_encoded;
 use super::limits::{
     APPEND_TIMEOUT, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PARTS_IN_FLIGHT, MAX_RECORD_BYTES,
     MAX_SOURCE_NAME_BYTES, MAX_SOURCES_PER_REQUEST, RETRY_DELAY,
 };
-use super::message::{
-    self, AppendOutcome, DataResponse, Durability, Share, decode_response, encode_part,
-};
+use super::message::{self, AppendOutcome, DataResponse, Durability, Share, encode_part};
 use super::split::{Portion, Route, group_by_part, parts, split};
 use crate::accounting::{IngestStats, Tally};
+use crate::client::decoder;
 use crate::traces::{TraceKey, TraceStage, Tracer};
 use actors::detection::provider::ValueProvider;
 use cluster::topology::{ClusterView, Owner};
-use cluster::transport::{Lane, Transport};
+use cluster::transport::Transport;
 use detection::rules::RuleSet;
-use domain::{EventBatch, SourceId, Text, Timestamp, lock};
+use domain::{EventBatch, Text, Timestamp, lock};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
 use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,7 +35,6 @@ pub struct Ingest {
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
     pub traces: Tracer,
-    /// The counters of received records.
     pub stats: Arc<IngestStats>,
     /// The rules, which decide whether a program's records are supported.
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
@@ -55,7 +53,6 @@ pub struct AppendRequest {
     pub last: bool,
 }
 
-/// The decoded payload of a request.
 struct Decoded {
     decoder: Decoder,
     /// Each batch with its start offset.
@@ -75,10 +72,7 @@ impl Decoded {
     ) -> Self {
         options.max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
         options.batch_events = options.batch_events.min(domain::limits::MAX_BATCH_EVENTS);
-        let mut decoder = match at {
-            Some(at) => Decoder::resume(options, at),
-            None => Decoder::new(SourceId::default(), options),
-        };
+        let mut decoder = decoder(&options, at);
         decoder.list_rejections();
         decoder.push(bytes);
         if last {
@@ -125,9 +119,9 @@ pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(
             return Err(format!("a source's name has 1 to {MAX_SOURCE_NAME_BYTES} bytes"));
         }
         if !seen.insert(name) || seen.len() > MAX_SOURCES_PER_REQUEST {
-            return Err(format!(
-                "a request has up to {MAX_SOURCES_PER_REQUEST} sources, each once"
-            ));
+            let reason =
+                format!("a request has up to {MAX_SOURCES_PER_REQUEST} sources, each once");
+            return Err(reason);
         }
     }
     Ok(())
@@ -147,9 +141,8 @@ impl Ingest {
             return DataResponse::Refused(reason);
         }
         if bytes.len() > MAX_APPEND_BYTES {
-            return DataResponse::Refused(format!(
-                "at most {MAX_APPEND_BYTES} bytes are taken at once"
-            ));
+            let reason = format!("at most {MAX_APPEND_BYTES} bytes are taken at once");
+            return DataResponse::Refused(reason);
         }
         let decoded = Decoded::decode(options, at.as_deref(), bytes, last);
         let analyzed_by = match self.analyze(&source, durability, &decoded.batches).await {
@@ -167,8 +160,6 @@ impl Ingest {
     }
 
     /// Sends batches to the owners of their events, and returns the number of events by owner.
-    ///
-    /// # Errors
     /// Returns the reason if some events still lack a verdict after [`APPEND_TIMEOUT`].
     pub async fn analyze(
         self: &Arc<Self>,
@@ -180,10 +171,10 @@ impl Ingest {
         let delivery = Delivery::new(self, source, durability);
         let in_time = timeout(APPEND_TIMEOUT, delivery.run(batches)).await.is_ok();
         delivery.trace(started);
-        if in_time { Ok(delivery.into_analyzed()) } else { Err(delivery.reasons()) }
+        let analyzed = std::mem::take(&mut *lock(&delivery.analyzed));
+        if in_time { Ok(analyzed) } else { Err(delivery.reasons()) }
     }
 
-    /// Returns the semaphore that limits in-flight messages to `node`.
     fn permits_for(&self, node: u64) -> Arc<Semaphore> {
         let mut by_node = lock(&self.in_flight);
         let permits =
@@ -191,7 +182,6 @@ impl Ingest {
         Arc::clone(permits)
     }
 
-    /// Analyzes events on this node.
     pub async fn analyze_locally(
         &self,
         durability: Durability,
@@ -228,7 +218,6 @@ impl Ingest {
         DataResponse::Analyzed
     }
 
-    /// Sends a message to an owner and waits for its verdicts.
     async fn send_to_owner(
         &self,
         owner: &Owner,
@@ -241,11 +230,8 @@ impl Ingest {
                 let permits = self.permits_for(owner.node);
                 // The semaphore is never closed.
                 let _permit = permits.acquire().await.map_err(|e| e.to_string())?;
-                let (address, node) = (&owner.address, owner.node);
-                let response =
-                    self.transport.call(address, node, Lane::Data, body, APPEND_TIMEOUT).await;
-                let response = response.map_err(|e| e.to_string())?;
-                decode_response(&response).map_err(|e| e.to_string())?
+                call_encoded(&self.transport, &owner.address, owner.node, body, APPEND_TIMEOUT)
+                    .await?
             }
         };
         match response {
@@ -257,14 +243,12 @@ impl Ingest {
     }
 }
 
-/// Returns a result that acknowledges nothing.
 fn unacknowledged(before: Option<Checkpoint>, reason: String) -> AppendOutcome {
     let counts = before.as_ref().map(|at| at.counts).unwrap_or_default();
     let (quarantined, analyzed_by) = (Vec::new(), Vec::new());
     AppendOutcome { at: before, counts, quarantined, analyzed_by, retry_reason: Some(reason) }
 }
 
-/// Returns a result that acknowledges everything decoded.
 fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOutcome {
     let at = decoder.checkpoint().clone();
     AppendOutcome {
@@ -276,11 +260,8 @@ fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOut
     }
 }
 
-/// Events for an owner.
 enum OwnerMessage {
-    /// The owner is this node.
     Local(Vec<Share>),
-    /// The encoded request for another node.
     Remote(Vec<u8>),
 }
 
@@ -288,10 +269,7 @@ fn share(source: &Text, portions: &[Portion<'_>]) -> Share {
     (source.clone(), portions.iter().map(Portion::to_batch).collect())
 }
 
-/// Groups the events of `batches` by owning node.
-///
-/// # Errors
-/// Returns the first shard that has no owner.
+/// Groups the events of `batches` by owning node, or returns the first shard that has no owner.
 fn portions<'a>(
     batches: &'a [(EventBatch, u64)],
     routes: &[Route],
@@ -305,7 +283,6 @@ fn portions<'a>(
     Ok(portions)
 }
 
-/// Delivers the events of one request to their owners.
 struct Delivery<'a> {
     ingest: &'a Arc<Ingest>,
     source: &'a Text,
@@ -364,9 +341,8 @@ impl<'a> Delivery<'a> {
     ) -> Option<BTreeSet<u64>> {
         let (mut tasks, mut failed) = (JoinSet::new(), BTreeSet::new());
         for (node, portions) in portions {
-            let Some(owner) = owners.iter().flatten().find(|o| o.node == node).cloned() else {
-                continue;
-            };
+            let Some(owner) = owners.iter().flatten().find(|o| o.node == node) else { continue };
+            let owner = owner.clone();
             let (ingest, durability) = (Arc::clone(self.ingest), self.durability);
             let messages = match self.messages(node, portions, parts) {
                 Ok(messages) => messages,
@@ -447,9 +423,5 @@ impl<'a> Delivery<'a> {
         }
         let all = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
         all.collect::<Vec<_>>().join("; ")
-    }
-
-    fn into_analyzed(self) -> BTreeMap<u64, u64> {
-        std::mem::take(&mut *lock(&self.analyzed))
     }
 }

@@ -8,7 +8,6 @@ use tokio::sync::oneshot;
 #[derive(Debug)]
 pub struct Job {
     pub source: Text,
-    /// The node-local ID of the source.
     pub id: SourceId,
     /// The source range. The job holds all events in it that this node owns.
     pub range: (u64, u64),

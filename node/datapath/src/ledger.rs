@@ -6,9 +6,10 @@
 use super::job::Job;
 use actors::detection::recorder::BatchReceipt;
 use coordination::control_log::limits::MAX_WORKLOADS;
+use domain::lock;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use store::{Commit, LedgerEntry, Store, StoreView};
 
 /// The ledger in a node's store.
@@ -17,14 +18,12 @@ pub struct Ledger {
     write_lock: Mutex<()>,
 }
 
-/// Exclusive write access to the ledger. Anything read under the guard is still valid at commit
-/// time.
+/// Exclusive write access to the ledger. Anything read under it is still valid at commit time.
 pub struct LedgerGuard<'a> {
     store: &'a Store,
     _guard: MutexGuard<'a, ()>,
 }
 
-/// Returns the ledger key of a workload and source.
 pub(super) fn ledger_key(workload: u32, source: &str) -> String {
     format!("{workload}/{source}")
 }
@@ -36,32 +35,21 @@ impl Ledger {
     }
 
     /// Returns the offset up to which a source's events in a workload have local verdicts.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub fn end(&self, workload: u32, source: &str) -> Result<u64, store::Error> {
         self.store.view()?.ledger_end(&ledger_key(workload, source))
     }
 
     /// Returns the latest entries of a workload and source, in order.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub fn latest(&self, workload: u32, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
         Ok(self.store.view()?.ledger(&ledger_key(workload, source))?.entries)
     }
 
-    /// Acquires exclusive write access.
     pub fn lock(&self) -> LedgerGuard<'_> {
         // Commits are atomic, so poisoning is harmless.
-        let guard = self.write_lock.lock().unwrap_or_else(PoisonError::into_inner);
-        LedgerGuard { store: &self.store, _guard: guard }
+        LedgerGuard { store: &self.store, _guard: lock(&self.write_lock) }
     }
 
     /// Durably stores entries from other nodes.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub fn merge_remote(&self, remote: Vec<LedgerEntry>) -> Result<(), store::Error> {
         let guard = self.lock();
         let ledger = guard.trim_overlap(remote)?;
@@ -73,17 +61,12 @@ impl Ledger {
 }
 
 impl LedgerGuard<'_> {
-    /// # Errors
-    /// Fails if the store fails.
     pub fn commit(&self, commit: &Commit) -> Result<(), store::Error> {
         self.store.commit(commit).map(drop)
     }
 
     /// Returns the entries that a job adds: one for each workload with events that are not yet in
     /// the ledger. Peers may have replicated some of the events during analysis.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub fn entries_for(
         &self,
         job: &Job,
@@ -145,9 +128,6 @@ impl LedgerGuard<'_> {
 }
 
 /// Returns one summary entry per workload for a source.
-///
-/// # Errors
-/// Fails if the store fails.
 pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
     let mut sums = Vec::new();
     // Look up by key, since there are more sources than workloads.
@@ -177,15 +157,15 @@ fn suffix_after(end: u64, local: &[LedgerEntry], remote: &[LedgerEntry]) -> Ledg
     while first > 0 && within(remote[first].start) && remote[first - 1].end == remote[first].start {
         first -= 1;
     }
+    let sum = |(events, flagged), it: &LedgerEntry| (events + it.events, flagged + it.flagged);
     let overlap = local.iter().filter(|k| k.start >= remote[first].start);
-    let (events, threats) = overlap.fold((0, 0), |sum, k| (sum.0 + k.events, sum.1 + k.flagged));
-    let all = remote[first..].iter();
-    let all = all.fold((0, 0), |sum, e| (sum.0 + e.events, sum.1 + e.flagged));
+    let (events, flagged) = overlap.fold((0, 0), sum);
+    let all: (u64, u64) = remote[first..].iter().fold((0, 0), sum);
     LedgerEntry {
         start: end,
         events: all.0.saturating_sub(events),
         // Two nodes may produce different findings for the same events.
-        flagged: all.1.saturating_sub(threats),
+        flagged: all.1.saturating_sub(flagged),
         ..remote[remote.len() - 1].clone()
     }
 }

@@ -29,6 +29,7 @@ pub mod forecast_client;
 mod hourly_counts;
 mod ingest;
 mod job;
+mod lane;
 mod ledger;
 pub mod limits;
 pub mod message;
@@ -81,6 +82,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
 use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::task::JoinError;
 use verdict_writer::{VerdictWriter, WriterHandle};
 
 /// A node's data path. It serves the data lane once it is running.
@@ -115,11 +117,9 @@ pub struct DataPathDeps {
     /// The data path replaces the recorder in these with its own.
     pub pipeline: PipelineDeps,
     pub store: Arc<Store>,
-    /// Receives findings, if set.
     pub output: Option<FindingsOutput>,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
-    /// The replicated findings.
     pub findings: Arc<Replication>,
     pub traces: Tracer,
     /// The remaining children of the `cluster` branch.
@@ -128,7 +128,6 @@ pub struct DataPathDeps {
     pub learning: [Service; LEARNING.len()],
     /// The children of the `edge` branch.
     pub edge: [Service; EDGE.len()],
-    /// The interval between entity state checkpoints.
     pub checkpoint_interval: Duration,
     /// Returns the CPU time used by this process.
     pub cpu_time: fn() -> Duration,
@@ -145,11 +144,8 @@ impl Default for DataPath {
 }
 
 impl DataPath {
-    /// Runs the node's actors until the future is dropped or a failure escalates. Requests are
-    /// rejected before and after.
-    ///
-    /// # Errors
-    /// Fails if an actor failure escalates or the disk fails. The node must then exit.
+    /// Runs the node's actors until the future is dropped, and rejects requests before and after.
+    /// If an actor failure escalates or the disk fails, the node must exit.
     pub fn run(self: Arc<Self>, deps: DataPathDeps) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
             let DataPathDeps { mut pipeline, store, transport, view, findings, traces, .. } = deps;
@@ -198,8 +194,8 @@ impl DataPath {
                 edge: deps.edge,
             };
             let (rules, clock) = (Arc::clone(&pipeline.rules), Arc::clone(&pipeline.clock));
-            let node =
-                start_all(pipeline, actors, Some(cluster_services)).await.map_err(terminated)?;
+            let node = start_all(pipeline, actors, Some(cluster_services)).await;
+            let node = node.map_err(|error| Error::Terminated(error.to_string()))?;
             let (stats, in_flight) = (Arc::clone(&self.stats), Default::default());
             let ingest =
                 Arc::new(Ingest { engine, transport, view, traces, stats, rules, in_flight });
@@ -221,7 +217,6 @@ impl DataPath {
         })
     }
 
-    /// Serves requests until the supervision tree terminates.
     async fn serve(&self, running: RunningState, mut node: Node) -> Result<(), Error> {
         // `run` is called only once.
         let _ = self.running.set(running);
@@ -235,12 +230,10 @@ impl DataPath {
     }
 
     fn running(&self) -> Result<&RunningState, DataPathUnavailable> {
-        self.running
-            .get()
-            .ok_or_else(|| DataPathUnavailable("this node's detection is starting".into()))
+        let starting = || DataPathUnavailable("this node's detection is starting".into());
+        self.running.get().ok_or_else(starting)
     }
 
-    /// Returns the counters of received records.
     pub const fn stats(&self) -> &Arc<IngestStats> {
         &self.stats
     }
@@ -255,11 +248,8 @@ impl DataPath {
         Ok(self.running()?.ingest.rules.current())
     }
 
-    /// Sends locally decoded batches to the owners of their events and waits for the verdicts. Each
-    /// batch is paired with its start offset in `stream`.
-    ///
-    /// # Errors
-    /// Fails if an owner stays unavailable. The same batches can safely be retried.
+    /// Sends batches, each with its start offset in `stream`, to their owners and waits for the
+    /// verdicts. Fails if an owner stays unavailable; the same batches can safely be retried.
     pub async fn analyze(
         &self,
         stream: &Text,
@@ -299,11 +289,14 @@ impl DataPath {
                 let _permit = self.appends.acquire().await;
                 running.ingest.append_many(&source_name(caller), durability, pieces, payload).await
             }
-            DataRequest::Ledger { source } => running.ledger(source.to_string()).await,
-            DataRequest::Part { source, durability } => {
+            DataRequest::Ledger { source } => {
                 running
-                    .analyze_shares(durability, vec![(source, payload.len() as u32)], payload)
+                    .read(move |view| ledger::summarize(&view, &source), DataResponse::Ledger)
                     .await
+            }
+            DataRequest::Part { source, durability } => {
+                let sources = vec![(source, payload.len() as u32)];
+                running.analyze_shares(durability, sources, payload).await
             }
             DataRequest::Parts { durability, sources } => {
                 running.analyze_shares(durability, sources, payload).await
@@ -316,7 +309,9 @@ impl DataPath {
                 running.checkpoints.versions().into_iter().collect(),
             ),
             DataRequest::Fetch { workload, after } => {
-                running.checkpoint_part(workload, after).await
+                let read = move |store: &CheckpointStore| store.read_part(workload, after);
+                let part = running.checkpoints.run_blocking(read).await;
+                respond(part, |part| DataResponse::Part(Box::new(part)))
             }
             DataRequest::HourHeads { after } => {
                 let heads =
@@ -363,8 +358,16 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
     }
 }
 
-fn terminated(error: impl ToString) -> Error {
-    Error::Terminated(error.to_string())
+/// Converts the result of blocking work into a response. A failure or a panic refuses the request.
+fn respond<T>(
+    result: Result<Result<T, impl ToString>, JoinError>,
+    to_response: impl FnOnce(T) -> DataResponse,
+) -> DataResponse {
+    match result {
+        Ok(Ok(value)) => to_response(value),
+        Ok(Err(error)) => DataResponse::Refused(error.to_string()),
+        Err(error) => DataResponse::Refused(error.to_string()),
+    }
 }
 
 /// Returns the name under which a caller's records are counted. A node sends those of `[[logs]]`.
@@ -398,11 +401,7 @@ impl RunningState {
         }
         let ledger = Arc::clone(&self.ledger);
         let stored = self.threads.run_blocking(move || ledger.merge_remote(copies.ledger)).await;
-        match stored {
-            Ok(Ok(())) => DataResponse::Stored,
-            Ok(Err(error)) => DataResponse::Refused(error.to_string()),
-            Err(error) => DataResponse::Refused(error.to_string()),
-        }
+        respond(stored, |()| DataResponse::Stored)
     }
 
     async fn store_checkpoint(&self, part: Box<message::CheckpointPart>) -> DataResponse {
@@ -410,32 +409,13 @@ impl RunningState {
             return DataResponse::Refused(format!("there is no workload {}", part.workload));
         }
         let final_version = part.last.then_some((part.epoch, part.sequence));
-        match self
-            .checkpoints
-            .run_blocking(move |checkpoints| checkpoints.apply_remote(&part))
-            .await
-        {
-            Ok(Ok(version)) => {
-                if final_version == Some(version) {
-                    self.ingest.view.report_checkpoint_received();
-                }
-                DataResponse::CheckpointVersion(version.0, version.1)
+        let stored = self.checkpoints.run_blocking(move |store| store.apply_remote(&part)).await;
+        respond(stored, |version| {
+            if final_version == Some(version) {
+                self.ingest.view.report_checkpoint_received();
             }
-            Ok(Err(error)) => DataResponse::Refused(error.to_string()),
-            Err(error) => DataResponse::Refused(error.to_string()),
-        }
-    }
-
-    async fn checkpoint_part(&self, workload: u32, after: Option<(u8, u64)>) -> DataResponse {
-        match self
-            .checkpoints
-            .run_blocking(move |checkpoints| checkpoints.read_part(workload, after))
-            .await
-        {
-            Ok(Ok(part)) => DataResponse::Part(Box::new(part)),
-            Ok(Err(error)) => DataResponse::Refused(error.to_string()),
-            Err(error) => DataResponse::Refused(error.to_string()),
-        }
+            DataResponse::CheckpointVersion(version.0, version.1)
+        })
     }
 
     async fn read<T: Send + 'static>(
@@ -444,11 +424,7 @@ impl RunningState {
         to_response: impl FnOnce(T) -> DataResponse,
     ) -> DataResponse {
         let store = Arc::clone(&self.store);
-        match self.threads.run_blocking(move || read(store.view()?)).await {
-            Ok(Ok(found)) => to_response(found),
-            Ok(Err(error)) => DataResponse::Refused(error.to_string()),
-            Err(error) => DataResponse::Refused(error.to_string()),
-        }
+        respond(self.threads.run_blocking(move || read(store.view()?)).await, to_response)
     }
 
     /// Returns the process's total CPU time per analyzed event, in microseconds.
@@ -466,16 +442,12 @@ impl RunningState {
         if self.forecaster.send(ForecasterMessage::Query(query, reply)).is_err() {
             return DataResponse::Retry("this node's forecaster is starting".into());
         }
-        match response.await {
-            Ok(outlooks) => {
-                let core_micros = self.cpu_micros_per_event();
-                let minutes_per_finding = triage_time::median_minutes(&self.findings).await;
-                DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding }
-            }
-            Err(_) => {
-                DataResponse::Refused("this node's forecaster failed: its log says why".into())
-            }
-        }
+        let Ok(outlooks) = response.await else {
+            return DataResponse::Refused("this node's forecaster failed: its log says why".into());
+        };
+        let core_micros = self.cpu_micros_per_event();
+        let minutes_per_finding = triage_time::median_minutes(&self.findings).await;
+        DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding }
     }
 
     async fn explain(&self, id: FindingId, budget: &str, verify: bool) -> DataResponse {
@@ -489,15 +461,7 @@ impl RunningState {
         let (store, depth) = (Arc::clone(&self.store), ExplainOptions { budget, verify });
         // The work continues if the caller goes away, so it owns the permit.
         let work = move || (explain(&store, id, &depth), permit).0;
-        match self.threads.run_blocking(work).await {
-            Ok(Ok(explained)) => DataResponse::Explained(explained),
-            Ok(Err(error)) => DataResponse::Refused(error.to_string()),
-            Err(error) => DataResponse::Refused(error.to_string()),
-        }
-    }
-
-    async fn ledger(&self, source: String) -> DataResponse {
-        self.read(move |view| ledger::summarize(&view, &source), DataResponse::Ledger).await
+        respond(self.threads.run_blocking(work).await, DataResponse::Explained)
     }
 }
 
@@ -508,9 +472,8 @@ impl RequestHandler for DataPath {
         request: Vec<u8>,
     ) -> BoxFuture<'a, Vec<u8>> {
         debug_assert_eq!(caller.lane, Lane::Data);
-        Box::pin(
-            async move { message::encode_response(&self.handle_request(caller, request).await) },
-        )
+        let response = self.handle_request(caller, request);
+        Box::pin(async move { message::encode_response(&response.await) })
     }
 }
 

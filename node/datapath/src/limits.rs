@@ -27,14 +27,12 @@ pub const MAX_MESSAGE_WEIGHT: usize = 5 << 19;
 /// times their raw size, but some reach a hundred times.
 pub const MAX_APPEND_WEIGHT: usize = 4 * MAX_APPEND_BYTES;
 
-/// Events per message to an owner. A parsed event takes about the size of its record, plus up to a
-/// few hundred bytes.
+/// Events per message to an owner. Each takes its record's size plus up to a few hundred bytes.
 pub const MAX_PART_EVENTS: usize = 4_096;
 
 /// Sources per request, equal to the number of logs that are merged by time.
 pub const MAX_SOURCES_PER_REQUEST: usize = 64;
 
-/// The length of a source name, in bytes.
 pub const MAX_SOURCE_NAME_BYTES: usize = 1_024;
 
 /// Sources tracked in memory, with LRU eviction. The ledger suffices for the others.
@@ -56,12 +54,10 @@ pub const MAX_PARTS_IN_FLIGHT: usize = 32;
 /// Concurrent appends per node. Further ones wait, which applies backpressure to their senders.
 pub const MAX_CONCURRENT_APPENDS: usize = 32;
 
-/// The time after which an append reports its progress. It is shorter than the connection's idle
-/// timeout.
+/// The time after which an append reports its progress: less than the connection's idle timeout.
 pub const APPEND_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Attempts of [`APPEND_TIMEOUT`] each before pushed records are refused. This covers several owner
-/// failovers.
+/// Attempts of [`APPEND_TIMEOUT`] before pushed records are refused: several owner failovers.
 pub const ANALYZE_ATTEMPTS: usize = 7;
 
 /// The delay before resending a part that its owner did not accept.
@@ -85,13 +81,11 @@ pub const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(10);
 /// full; changes stay in detection's bounded tables.
 pub const MAX_QUEUED_DELTAS: usize = 1;
 
-/// The interval between checks for newly owned workloads. Events do not wait for it: admission
-/// claims the workloads they need.
+/// The interval between checks for new workloads. Events do not wait: admission claims theirs.
 pub const CLAIM_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Entity state entries stored per workload, more than detection holds for one when a node owns a
-/// third of all workloads. At about 150 bytes each they take 10 MB. The least recently changed are
-/// evicted.
+/// Entity state entries per workload, with LRU eviction: more than detection holds for one when a
+/// node owns a third of all workloads. At about 150 bytes each they take 10 MB.
 pub const MAX_STATES_PER_WORKLOAD: usize = 65_536;
 
 /// Entries per commit. This takes a few milliseconds, during which verdicts may have to wait.
@@ -104,12 +98,10 @@ pub const MAX_PART_STATE_BYTES: usize = 256 << 10;
 /// State entries per restore message to a shard.
 pub const RESTORE_BATCH_SIZE: usize = 4_096;
 
-/// Checkpoint replicas per workload and region. One suffices, because a new owner queries all peers
-/// in its region.
+/// Checkpoint replicas per workload and region. One suffices: a new owner queries its whole region.
 pub const REPLICAS_PER_REGION: usize = 1;
 
-/// The time peers have to report their checkpoint versions during a takeover. Events wait
-/// meanwhile.
+/// The time peers have to report their checkpoint versions in a takeover. Events wait meanwhile.
 pub const VERSION_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The total time for fetching checkpoints from peers in the region.
@@ -124,11 +116,9 @@ pub const MAX_HOUR_DIGESTS: usize = 16_384;
 /// Hourly rows per request. The store returns up to about a megabyte of them.
 pub const MAX_HOUR_ROWS: usize = 1_024;
 
-/// The timeout of a request for hourly counts.
 pub const HOURS_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Peers polled for hourly counts each minute. If none responds, the forecaster stalls for a few
-/// seconds.
+/// Peers polled for hourly counts each minute. If none responds, the forecaster stalls for seconds.
 pub const HOURS_FANOUT: usize = 4;
 
 /// Concurrent forecast requests. A historical one fits hundreds of models.

@@ -1,5 +1,4 @@
-//! The requests and responses of the data lane. A raw payload may follow a request
-//! ([`cluster::framing`]).
+//! The data lane's requests and responses. A payload may follow a request ([`cluster::framing`]).
 
 pub(crate) mod events;
 
@@ -18,7 +17,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::{EntityState, LedgerEntry};
 
-/// The wire format version.
 const VERSION: u8 = 2;
 
 /// The guarantee that an acknowledgement gives to the sender.
@@ -63,7 +61,6 @@ impl std::str::FromStr for Durability {
 pub enum DataRequest {
     /// Appends the payload to a source.
     Append {
-        /// The name that identifies the log.
         source: Text,
         durability: Durability,
         /// Parser options, including the year to assume for dates without one.
@@ -76,29 +73,20 @@ pub enum DataRequest {
     /// Forwards the events in the payload to their owner (see [`super::events`]).
     Part { source: Text, durability: Durability },
     /// Stores copies of another node's verdicts.
-    #[serde(rename = "Keep")]
     Replicate(VerdictCopies),
     /// Returns the ledger summary of a source.
     Ledger { source: Text },
     /// Stores part of an entity checkpoint.
     Checkpoint(Box<CheckpointPart>),
-    /// Returns the node's checkpoint versions.
-    #[serde(rename = "Held")]
+    /// Returns the version of each stored checkpoint.
     CheckpointVersions,
-    /// Returns one page of a workload's checkpoint.
-    Fetch {
-        workload: u32,
-        /// The kind and key of the entry to start after.
-        after: Option<(u8, u64)>,
-    },
-    /// Returns digests of the node's hourly counts.
-    HourHeads {
-        /// The hour and node to start after.
-        after: Option<(i64, u64)>,
-    },
+    /// Returns one page of a workload's checkpoint, after the entry with this kind and key.
+    Fetch { workload: u32, after: Option<(u8, u64)> },
+    /// Returns digests of the node's hourly counts, after this hour and node.
+    HourHeads { after: Option<(i64, u64)> },
     /// Returns the counts for these hour and node pairs.
     Hours(Vec<(i64, u64)>),
-    /// Returns forecasts.
+    /// Returns the forecasts that match the query.
     Forecasts(OutlookQuery),
     /// Explains the verdicts that this node produced for a finding.
     Explain {
@@ -112,25 +100,13 @@ pub enum DataRequest {
     Examples(FindingId),
     /// Returns the counts of this node's verdicts that exceptions suppressed.
     Hidden,
-    /// Appends whole records of several sources, to be analyzed in time order. Nodes of release
-    /// `cd5ee86` reject it.
-    #[serde(rename = "Together")]
-    MultiAppend {
-        durability: Durability,
-        /// The layout of the payload.
-        pieces: Vec<SourceSection>,
-    },
-    /// Forwards events of several sources to their owner.
-    Parts {
-        durability: Durability,
-        /// Each source, with its length in the payload.
-        sources: Vec<(Text, u32)>,
-    },
-    /// Reads the node's copy of some [registers](super::registers). Between nodes.
-    ReadRegisters {
-        /// The name prefix.
-        prefix: String,
-    },
+    /// Appends whole records of several sources, to be analyzed in time order. `pieces` is the
+    /// layout of the payload. Nodes of release `cd5ee86` reject it.
+    MultiAppend { durability: Durability, pieces: Vec<SourceSection> },
+    /// Forwards events of several sources to their owner. Each has its length in the payload.
+    Parts { durability: Durability, sources: Vec<(Text, u32)> },
+    /// Reads the node's copy of the [registers](super::registers) with this prefix. Between nodes.
+    ReadRegisters { prefix: String },
     /// Stores a register. Between nodes.
     WriteRegister(Register),
 }
@@ -170,9 +146,7 @@ pub struct CheckpointPart {
     pub after: u64,
     /// The checkpoint's number. It equals `after` if nothing changed.
     pub sequence: u64,
-    /// Whether this is the checkpoint's final part.
     pub last: bool,
-    /// The entries that changed.
     pub states: Vec<EntityState>,
 }
 
@@ -182,63 +156,46 @@ pub struct VerdictCopies {
     /// The source ranges, by workload, in which every event has a verdict.
     pub ledger: Vec<LedgerEntry>,
     /// The findings that include those verdicts.
-    #[serde(rename = "threats")]
     pub findings: Vec<ReplicatedFinding>,
 }
 
 /// A response on the data lane.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum DataResponse {
-    /// The outcome of an append.
     Appended(Box<AppendOutcome>),
     /// The events have verdicts with the requested durability.
-    #[serde(rename = "Judged")]
     Analyzed,
-    /// The request is incomplete and can be retried. Events may have verdicts without the requested
-    /// durability.
-    #[serde(rename = "Waits")]
+    /// The request can be retried. Events may have verdicts without the requested durability.
     Retry(String),
     /// This node does not hold a lease for all of the events. Nothing was done.
     NotOwner,
-    /// The data is stored.
-    #[serde(rename = "Kept")]
     Stored,
     /// The ledger summary of a source, by workload.
     Ledger(Vec<LedgerEntry>),
     /// The request failed permanently.
     Refused(String),
     /// The workload's resulting checkpoint version: epoch and sequence number.
-    #[serde(rename = "Stands")]
     CheckpointVersion(u64, u64),
     /// The checkpoint version of each stored workload.
-    #[serde(rename = "Held")]
     CheckpointVersions(Vec<(u32, (u64, u64))>),
-    /// One page of a checkpoint.
     Part(Box<CheckpointPart>),
     /// Hour, node and sum of counts, in order.
     HourHeads(Vec<(i64, u64, u64)>),
-    /// The requested hourly counts.
     Hours(Vec<HourCounts>),
-    /// The requested forecasts.
     Forecasts {
         /// One per requested subject.
         outlooks: Vec<Outlook>,
         /// This node's CPU time per event, in microseconds; `None` until there are enough events.
         core_micros: Option<f64>,
         /// The median triage time; `None` until there are enough samples.
-        #[serde(rename = "minutes_per_threat")]
         minutes_per_finding: Option<f64>,
     },
-    /// The explained verdicts of a finding.
     Explained(Vec<ExplainedVerdict>),
-    /// The example verdicts of a finding.
     Examples(Vec<Example>),
     /// The verdicts suppressed by each exception.
     Hidden(BTreeMap<ExceptionId, SuppressionCounts>),
     /// Every source is fully acknowledged.
-    #[serde(rename = "Together")]
     MultiAppend(Vec<AppendOutcome>),
-    /// The node's copy of some registers.
     Registers(Vec<Register>),
 }
 
@@ -252,10 +209,8 @@ pub struct AppendOutcome {
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
     /// The number of events that each node analyzed for this request.
-    #[serde(rename = "judged_by")]
     pub analyzed_by: Vec<(u64, u64)>,
     /// The reason for a partial acknowledgement.
-    #[serde(rename = "waits")]
     pub retry_reason: Option<String>,
 }
 
@@ -268,10 +223,8 @@ pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<(u64, String, Strin
 /// A failure to encode or decode a message.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The header or payload is invalid.
     #[error(transparent)]
     Framing(#[from] framing::Error),
-    /// The message has too many events.
     #[error("{0} events, and a message has at most {MAX_PART_EVENTS}")]
     Events(usize),
 }
@@ -317,7 +270,6 @@ pub fn encode_parts(
     encode(&DataRequest::Parts { durability, sources }, &bytes)
 }
 
-/// Decodes the payload of a request to an owner.
 pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<Share>, Error> {
     let (all, mut count) = (bytes.len(), 0);
     let share = |(source, length): (Text, u32)| {
@@ -334,13 +286,11 @@ pub fn decode(bytes: &[u8]) -> Result<(DataRequest, &[u8]), Error> {
     Ok(framing::decode(VERSION, bytes)?)
 }
 
-/// Encodes a response.
 pub fn encode_response(response: &DataResponse) -> Vec<u8> {
     // Encoding only fails above the size limit, which no response reaches.
     codec::encode(VERSION, response).unwrap_or_default()
 }
 
-/// Decodes a response.
 pub fn decode_response(bytes: &[u8]) -> Result<DataResponse, Error> {
     Ok(codec::decode(VERSION, bytes)?)
 }

@@ -7,11 +7,12 @@
 //! count as empty replicas, so that ingest continues during a rolling upgrade.
 
 use super::ingest::Ingest;
+use super::lane::call_encoded;
 use super::limits::REPLICATION_TIMEOUT;
-use super::message::{DataRequest, DataResponse, Register, decode_response, encode};
+use super::message::{DataRequest, DataResponse, Register, encode};
 use actors::ports::{Clock, ThreadMode};
 use cluster::topology::ClusterView;
-use cluster::transport::{Lane, Transport};
+use cluster::transport::Transport;
 use domain::{Timestamp, codec, lock};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -27,25 +28,20 @@ use tokio::sync::mpsc;
 /// The prefix of registers in the store's table of checkpoints.
 const PREFIX: &str = "register/";
 
-/// The version of a stored [`Register`].
 const VERSION: u8 = 1;
 
 /// Registers in one response. The largest have 80 KB, so these fit into a frame.
 const MAX_REGISTERS: usize = 32;
 
-/// Time between two scans for expired registers.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
 
 /// A failed read or write. A failed write may still take effect.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Too few nodes answered.
     #[error("a majority of the nodes is not reachable")]
     NoQuorum,
-    /// The local store failed.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// A value could not be encoded or decoded.
     #[error("invalid register: {0}")]
     Format(String),
     /// The node is shutting down.
@@ -57,8 +53,7 @@ fn format_error(error: impl ToString) -> Error {
     Error::Format(error.to_string())
 }
 
-/// Converts an error to a response. It avoids `Refused`, which earlier releases return and which
-/// counts towards the majority.
+/// Avoids `Refused`, which earlier releases return and which counts towards the majority.
 fn failure(error: Error) -> DataResponse {
     DataResponse::Retry(error.to_string())
 }
@@ -72,7 +67,6 @@ pub enum WaitFor {
     All,
 }
 
-/// This node's copy of the registers.
 struct Replica {
     store: Arc<Store>,
     clock: Arc<dyn Clock>,
@@ -113,9 +107,8 @@ impl Replica {
 }
 
 fn load(view: &store::StoreView, key: &str) -> Result<Option<Register>, Error> {
-    view.checkpoint(key)?
-        .map(|bytes| codec::decode(VERSION, &bytes).map_err(format_error))
-        .transpose()
+    let decode = |bytes: Vec<u8>| codec::decode(VERSION, &bytes).map_err(format_error);
+    view.checkpoint(key)?.map(decode).transpose()
 }
 
 fn expired(view: &store::StoreView, now: Timestamp) -> Result<Vec<String>, Error> {
@@ -150,12 +143,10 @@ impl Registers {
         Self { local, transport, view, threads, latest: AtomicI64::new(0) }
     }
 
-    /// Answers another node's read.
     pub(super) async fn serve_read(&self, prefix: &str) -> DataResponse {
         self.load(prefix).await.map_or_else(failure, DataResponse::Registers)
     }
 
-    /// Answers another node's write.
     pub(super) async fn serve_write(&self, register: Register) -> DataResponse {
         self.save(register).await.map_or_else(failure, |()| DataResponse::Stored)
     }
@@ -229,16 +220,13 @@ impl Registers {
         let wanted = if wait_for == WaitFor::All { peers.len() } else { quorum };
         let (sender, mut receiver) = mpsc::channel(peers.len().max(1));
         for peer in peers {
-            let (transport, body, sender) =
-                (Arc::clone(&self.transport), body.clone(), sender.clone());
+            let (transport, body, sender) = (self.transport.clone(), body.clone(), sender.clone());
             tokio::spawn(async move {
-                let reply = transport
-                    .call(&peer.address, peer.node, Lane::Data, body, REPLICATION_TIMEOUT)
-                    .await;
-                match reply.ok().and_then(|bytes| decode_response(&bytes).ok()) {
-                    None | Some(DataResponse::Retry(_)) => {}
+                let (address, node) = (&peer.address, peer.node);
+                match call_encoded(&transport, address, node, body, REPLICATION_TIMEOUT).await {
+                    Err(_) | Ok(DataResponse::Retry(_)) => {}
                     // The receiver is gone once it has enough responses.
-                    Some(response) => drop(sender.try_send(response)),
+                    Ok(response) => drop(sender.try_send(response)),
                 }
             });
         }

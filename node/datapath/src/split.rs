@@ -9,36 +9,27 @@ use std::collections::BTreeMap;
 /// The destination of a shard's events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Route {
-    /// The owning node.
     To(u64),
     /// The events already have verdicts.
     Done,
-    /// The shard has no owner.
     Unowned,
 }
 
 /// The events of one batch that have the same owner.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct OwnerBatch {
-    /// The source offset at which the batch starts.
+    /// The source range of the batch.
     pub start: u64,
-    /// The source offset at which the batch ends.
     pub end: u64,
     /// The events; `raw` points into `bytes`.
     pub events: Vec<Event>,
-    /// The raw records.
     pub bytes: Vec<u8>,
 }
 
 impl OwnerBatch {
-    /// Converts this into a batch for detection.
     pub fn into_batch(self) -> EventBatch {
-        EventBatch {
-            events: self.events,
-            bytes: self.bytes,
-            end_offset: self.end,
-            ..EventBatch::default()
-        }
+        let Self { events, bytes, end: end_offset, .. } = self;
+        EventBatch { events, bytes, end_offset, ..EventBatch::default() }
     }
 }
 
@@ -54,8 +45,7 @@ pub struct Portion<'a> {
 }
 
 impl<'a> Portion<'a> {
-    /// Returns the start offset. The range may include adjacent batches that have no events for
-    /// this node.
+    /// Returns the start offset. The range may span adjacent batches with no events for this node.
     pub const fn start(&self) -> u64 {
         self.start
     }
@@ -65,13 +55,11 @@ impl<'a> Portion<'a> {
         self.end
     }
 
-    /// Returns the number of events, which is never zero.
     #[allow(clippy::len_without_is_empty, reason = "it is never empty")]
     pub const fn len(&self) -> usize {
         self.events.len()
     }
 
-    /// Returns the total size of the raw records.
     pub const fn bytes(&self) -> usize {
         self.bytes
     }
@@ -80,7 +68,6 @@ impl<'a> Portion<'a> {
         self.events.iter().map(|index| &self.batch.events[*index])
     }
 
-    /// Returns the raw record of `event`.
     pub fn raw(&self, event: &Event) -> &'a [u8] {
         self.batch.raw(event)
     }
@@ -100,8 +87,6 @@ impl<'a> Portion<'a> {
 }
 
 /// Splits a batch that begins at offset `start` by destination node. `routes` is indexed by shard.
-///
-/// # Errors
 /// Returns the first shard that has no owner.
 pub fn split<'a>(
     batch: &'a EventBatch,
@@ -126,8 +111,7 @@ pub fn split<'a>(
     Ok(portions)
 }
 
-/// Divides a request into offset ranges that each fit into one message, even if one node owns all
-/// events.
+/// Divides a request into offset ranges that each fit into a message, even to a single owner.
 ///
 /// A retried request has the same ranges, except that the last may be longer. Different owners'
 /// ledger entries for the same events therefore start at the same offsets and can be compared.
@@ -164,10 +148,8 @@ pub fn group_by_part<'a>(
 ) -> Vec<Vec<Portion<'a>>> {
     let (mut messages, mut portions) = (Vec::new(), portions.into_iter().peekable());
     for (start, end) in parts {
-        let mut message: Vec<Portion<'_>> = Vec::new();
-        while let Some(portion) = portions.next_if(|portion| portion.end <= *end) {
-            message.push(portion);
-        }
+        let in_part = std::iter::from_fn(|| portions.next_if(|portion| portion.end <= *end));
+        let mut message: Vec<Portion<'_>> = in_part.collect();
         if let Some(first) = message.first_mut() {
             first.start = *start;
         }

@@ -1,5 +1,4 @@
-//! OpenTelemetry spans for the path of events: ingested at one node, analyzed at another and
-//! published as a finding on all.
+//! OpenTelemetry spans for events: ingested at one node, analyzed at another, published on all.
 //!
 //! A trace follows the events of one message to their owner. Its ID is derived from the source name
 //! and end offset. Every node knows both, so no trace context travels with the events, and the wire
@@ -38,9 +37,6 @@ fn default_share() -> f64 {
 
 impl TracesConfig {
     /// Validates the settings without contacting the collector.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
     pub fn check(&self) -> Result<(), String> {
         let rest =
             ["http://", "https://"].iter().find_map(|scheme| self.endpoint.strip_prefix(scheme));
@@ -110,7 +106,6 @@ struct SpanSender {
 }
 
 impl Tracer {
-    /// Creates a node's tracer for the configured collector.
     pub fn new(
         settings: &TracesConfig,
         node: &str,
@@ -141,9 +136,7 @@ impl Tracer {
         events: u64,
         error: Option<&str>,
     ) {
-        let Some(sender) = self.0.as_ref().filter(|sender| sender.is_sampled(key)) else {
-            return;
-        };
+        let Some(sender) = self.0.as_ref().filter(|sender| sender.is_sampled(key)) else { return };
         let ended = sender.clock.wall();
         let status = error.map_or(Status::Unset, |error| Status::error(error.to_owned()));
         let times = (started.unwrap_or(ended), ended);
@@ -151,7 +144,6 @@ impl Tracer {
         sender.send((step, 0), key, times, attributes, status);
     }
 
-    /// Emits a span for each changed finding.
     pub fn findings_changed(&self, records: &[ReplicatedFinding]) {
         let Some(sender) = &self.0 else { return };
         for record in records {
@@ -192,19 +184,14 @@ impl SpanSender {
         let trace = TraceId::from(key.trace());
         let (flags, state) = (TraceFlags::SAMPLED, TraceState::default());
         let root = key.root();
-        let (span, parent) = match step {
-            TraceStage::Ingest => (root, SpanId::INVALID),
-            _ => (mix64(root ^ mix64(self.node ^ discriminator) ^ step as u64) | 1, root.into()),
-        };
+        let is_root = step == TraceStage::Ingest;
+        let child = mix64(root ^ mix64(self.node ^ discriminator) ^ step as u64) | 1;
+        let (span, parent) = if is_root { (root, SpanId::INVALID) } else { (child, root.into()) };
         self.collector.send(SpanData {
             span_context: SpanContext::new(trace, span.into(), flags, false, state),
             parent_span_id: parent,
-            parent_span_is_remote: step != TraceStage::Ingest,
-            span_kind: if step == TraceStage::Ingest {
-                SpanKind::Server
-            } else {
-                SpanKind::Internal
-            },
+            parent_span_is_remote: !is_root,
+            span_kind: if is_root { SpanKind::Server } else { SpanKind::Internal },
             name: step.name().into(),
             start_time: time(started.min(ended)),
             end_time: time(ended),

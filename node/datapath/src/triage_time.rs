@@ -5,8 +5,7 @@ use cluster::replication::{FindingQuery, FindingRank, Replication};
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
 use std::time::Duration;
 
-/// Returns the median minutes from assignment to closure over the most severe findings, or `None`
-/// if there are too few samples.
+/// Returns the median triage minutes of the most severe findings, if there are enough samples.
 pub async fn median_minutes(findings: &Replication) -> Option<f64> {
     let mut all = Vec::new();
     let mut query = FindingQuery::default();
@@ -21,12 +20,10 @@ pub async fn median_minutes(findings: &Replication) -> Option<f64> {
     median(all)
 }
 
-/// Returns the time from assignment to closure. Anything longer than a shift is discarded as idle
-/// time.
+/// Returns the time from assignment to closure, unless it exceeds a shift and so was mostly idle.
 fn triage_duration(triage: &TriageState) -> Option<Duration> {
-    let closed = triage.status.get().filter(|status| **status == TriageStatus::Closed);
-    let assignee = triage.assignee.get().and_then(Option::as_ref);
-    let (Some(_), Some(_)) = (closed, assignee) else { return None };
+    triage.status.get().filter(|status| **status == TriageStatus::Closed)?;
+    triage.assignee.get()?.as_ref()?;
     let secs = triage.status.stamp()?.wall.since(triage.assignee.stamp()?.wall);
     (secs > 0.0 && secs <= MAX_TRIAGE_TIME.as_secs_f64()).then(|| Duration::from_secs_f64(secs))
 }

@@ -1,26 +1,23 @@
 //! Replicates verdicts to other nodes for the `region` and `global` durability classes.
 //!
 //! Copies are sent in commit order, one batch at a time; jobs that complete meanwhile form the next
-//! batch. Failed copies are not queued: the sender receives an error and retries, which replicates
-//! them again.
+//! batch. Failed copies are not queued: the sender gets an error, and its retry replicates them.
 
+use super::lane::call_encoded;
 use super::limits::{
     MAX_COMPLETED_JOBS, MAX_COPIES_IN_FLIGHT, MAX_ENTRIES_PER_COPY, REPLICATION_TIMEOUT,
 };
-use super::message::{
-    DataRequest, DataResponse, Durability, VerdictCopies, decode_response, encode,
-};
+use super::message::{DataRequest, DataResponse, Durability, VerdictCopies, encode};
 use super::verdict_writer::CompletedJob;
 use actors::service::Service;
 use cluster::replication::{Replication, split_batches};
 use cluster::topology::{ClusterView, Peer};
-use cluster::transport::{Lane, Transport};
+use cluster::transport::Transport;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::task::JoinSet;
 
-/// Replicates verdicts to peers.
 struct VerdictReplicator {
     transport: Arc<Transport>,
     view: Arc<dyn ClusterView>,
@@ -42,11 +39,13 @@ pub fn service(
     let completed = Arc::new(Mutex::new(completed));
     Service::new("copies", move |_| {
         let completed = Arc::clone(&completed);
-        let replicator = VerdictReplicator::new(
-            Arc::clone(&transport),
-            Arc::clone(&view),
-            Arc::clone(&findings),
-        );
+        let replicator = VerdictReplicator {
+            transport: Arc::clone(&transport),
+            view: Arc::clone(&view),
+            findings: Arc::clone(&findings),
+            in_flight: BTreeMap::new(),
+            tasks: JoinSet::new(),
+        };
         Box::pin(async move {
             replicator.run(&mut *completed.lock().await).await;
             // The queue only closes when the node is already shutting down.
@@ -55,7 +54,6 @@ pub fn service(
     })
 }
 
-/// The outcome of replication for each durability class.
 #[derive(Clone, Debug)]
 struct ReplicationOutcome {
     region: Result<(), String>,
@@ -63,16 +61,7 @@ struct ReplicationOutcome {
 }
 
 impl VerdictReplicator {
-    fn new(
-        transport: Arc<Transport>,
-        view: Arc<dyn ClusterView>,
-        findings: Arc<Replication>,
-    ) -> Self {
-        Self { transport, view, findings, in_flight: BTreeMap::new(), tasks: JoinSet::new() }
-    }
-
-    /// Replicates completed jobs until the queue closes. If this is cancelled, the senders of
-    /// in-flight jobs get no reply and retry.
+    /// Replicates jobs until the queue closes. On cancellation, senders get no reply and retry.
     async fn run(mut self, completed: &mut mpsc::Receiver<CompletedJob>) {
         let mut chunk: Vec<CompletedJob> = Vec::new();
         while completed.recv_many(&mut chunk, MAX_COMPLETED_JOBS).await > 0 {
@@ -109,17 +98,15 @@ impl VerdictReplicator {
         copies: VerdictCopies,
         strongest: Durability,
     ) -> ReplicationOutcome {
-        let home = self.view.region();
-        let (local_peers, remote_peers): (Vec<Peer>, Vec<Peer>) =
-            self.view.peers().into_iter().partition(|p| p.region == home);
         if strongest == Durability::Local {
             return ReplicationOutcome { region: Ok(()), global: Ok(()) };
         }
+        let home = self.view.region();
+        let (local_peers, remote_peers): (Vec<Peer>, Vec<Peer>) =
+            self.view.peers().into_iter().partition(|p| p.region == home);
         // Together with this node, these form a majority of the region.
-        let (local_quorum, remote_quorum) = match strongest {
-            Durability::Global => (local_peers.len().div_ceil(2), 1),
-            _ => (local_peers.len().div_ceil(2), 0),
-        };
+        let local_quorum = local_peers.len().div_ceil(2);
+        let remote_quorum = usize::from(strongest == Durability::Global);
         let remote_peers =
             if remote_quorum > 0 { one_per_region(remote_peers) } else { Vec::new() };
         let frames = match encode_frames(copies) {
@@ -163,7 +150,7 @@ impl VerdictReplicator {
         &mut self,
         peer: Peer,
         frames: Arc<Vec<Vec<u8>>>,
-        reply: mpsc::UnboundedSender<PeerResult>,
+        reply: mpsc::UnboundedSender<(Peer, Result<(), String>)>,
     ) {
         let permits = self.in_flight.entry(peer.node);
         let permits =
@@ -174,13 +161,7 @@ impl VerdictReplicator {
         };
         let transport = Arc::clone(&self.transport);
         self.tasks.spawn(async move {
-            let mut result = Ok(());
-            for frame in frames.iter() {
-                result = send_frame(&transport, &peer, frame.clone()).await;
-                if result.is_err() {
-                    break;
-                }
-            }
+            let result = send_frames(&transport, &peer, &frames).await;
             drop(permit);
             // The receiver is gone once the quorum is reached.
             let _gone = reply.send((peer, result));
@@ -188,14 +169,15 @@ impl VerdictReplicator {
     }
 }
 
-async fn send_frame(transport: &Transport, peer: &Peer, body: Vec<u8>) -> Result<(), String> {
-    let response =
-        transport.call(&peer.address, peer.node, Lane::Data, body, REPLICATION_TIMEOUT).await;
-    match decode_response(&response.map_err(|e| e.to_string())?) {
-        Ok(DataResponse::Stored) => Ok(()),
-        Ok(other) => Err(format!("it says {other:?}")),
-        Err(error) => Err(error.to_string()),
+async fn send_frames(transport: &Transport, peer: &Peer, frames: &[Vec<u8>]) -> Result<(), String> {
+    for frame in frames {
+        let body = frame.clone();
+        match call_encoded(transport, &peer.address, peer.node, body, REPLICATION_TIMEOUT).await? {
+            DataResponse::Stored => {}
+            other => return Err(format!("it says {other:?}")),
+        }
     }
+    Ok(())
 }
 
 /// Encodes copies as messages that each fit into a frame. Findings come first, because a ledger
@@ -209,9 +191,6 @@ pub fn encode_frames(copies: VerdictCopies) -> Result<Vec<Vec<u8>>, super::messa
         ledger.map(|chunk| VerdictCopies { ledger: chunk.to_vec(), ..VerdictCopies::default() });
     findings.chain(ledger).map(|copies| encode(&DataRequest::Replicate(copies), &[])).collect()
 }
-
-/// The outcome of replicating to one peer.
-type PeerResult = (Peer, Result<(), String>);
 
 /// Returns the peer with the lowest ID in each region. All senders choose the same peer, so that a
 /// source's ledger is not scattered.

@@ -8,14 +8,14 @@ use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
 use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
-use coordination::findings::{self, TriageStatus, TriageUpdate};
-use domain::{Classification, Finding};
+use coordination::findings::{ReplicatedFinding, TriageStatus, TriageUpdate};
+use domain::{Classification, Finding, lock};
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::recorder::{CommitBuilder, HourlyCounter, ReportingMode, writers};
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// The time for which events may still be in flight when a finding is closed, in seconds.
@@ -27,7 +27,6 @@ pub const JOB_KEY: &str = "job";
 /// A job whose verdicts are durable on this node.
 #[derive(Debug)]
 pub struct CompletedJob {
-    /// The data to replicate.
     pub copies: VerdictCopies,
     pub durability: Durability,
     pub reply: oneshot::Sender<Result<(), String>>,
@@ -53,8 +52,7 @@ struct WriterState {
 }
 
 impl VerdictWriter {
-    /// Creates a writer that commits to the ledger's store, writes findings to `output` and sends
-    /// durable jobs to `completed`.
+    /// Creates a writer that commits to the ledger's store and sends durable jobs to `completed`.
     pub fn new(
         ledger: Arc<Ledger>,
         findings: Arc<Replication>,
@@ -72,14 +70,13 @@ impl VerdictWriter {
         Self { ledger, findings, state, completed, threads, recorded, events }
     }
 
-    /// Returns the number of events analyzed since startup.
     pub fn analyzed_events(&self) -> u64 {
         self.events.load(Relaxed)
     }
 
     /// Restores the findings that an earlier process reported.
     pub fn resume(&self, known: &[Finding]) {
-        self.state().commits.feed.resume(known);
+        lock(&self.state).commits.feed.resume(known);
     }
 
     /// Subscribes to the number of the last durable job.
@@ -95,22 +92,16 @@ impl VerdictWriter {
 
     /// Registers a job before its batches are dispatched.
     pub fn register(&self, number: u64, job: Job) {
-        self.state().jobs.insert(number, (job, Vec::new()));
+        lock(&self.state).jobs.insert(number, (job, Vec::new()));
     }
 
     /// Queues a job that has no events left to analyze. It completes after all earlier jobs.
     pub async fn enqueue_empty(&self, completed: CompletedJob) {
-        let ready = {
-            let mut state = self.state();
-            match state.jobs.last_entry() {
-                Some(mut last) => {
-                    last.get_mut().1.push(completed);
-                    None
-                }
-                None => Some(completed),
-            }
+        let ready = match lock(&self.state).jobs.last_entry() {
+            Some(mut last) => return last.get_mut().1.push(completed),
+            None => completed,
         };
-        self.complete(ready).await;
+        self.complete([ready]).await;
     }
 
     async fn complete(&self, completed: impl IntoIterator<Item = CompletedJob>) {
@@ -120,26 +111,16 @@ impl VerdictWriter {
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, WriterState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Merges the findings that a record changed into the replicated set and returns them by job.
-    /// They are durable locally on return.
+    /// Durably merges a record's changed findings into the replicated set, and returns them by job.
     async fn merge_findings(
         &self,
         record: &DetectionRecord,
-    ) -> Result<Vec<Vec<findings::ReplicatedFinding>>, Error> {
-        let shared: Vec<Vec<findings::ReplicatedFinding>> = {
-            let state = self.state();
+    ) -> Result<Vec<Vec<ReplicatedFinding>>, Error> {
+        let shared: Vec<Vec<ReplicatedFinding>> = {
+            let state = lock(&self.state);
             let of_job = |(job, accounted): (&Job, &[BatchReceipt])| {
-                let log = (&*job.source, job.range.1);
-                finding_counts::records(
-                    &record.findings,
-                    &finding_hits(job, accounted),
-                    log,
-                    &self.findings,
-                )
+                let (hits, log) = (finding_hits(job, accounted), (&*job.source, job.range.1));
+                finding_counts::records(&record.findings, &hits, log, &self.findings)
             };
             split(state.jobs_of(record), &record.receipts).map(of_job).collect()
         };
@@ -147,7 +128,7 @@ impl VerdictWriter {
             return Ok(shared);
         }
         let known = shared.iter().flatten().filter_map(|record| self.findings.get(record.id));
-        let closed: Vec<findings::ReplicatedFinding> =
+        let closed: Vec<_> =
             known.filter(|record| record.status() == TriageStatus::Closed).collect();
         match self.findings.merge(shared.iter().flatten().cloned().collect()).await {
             // A capacity error reaches the sender later, when the replicator merges these again.
@@ -160,9 +141,8 @@ impl VerdictWriter {
         Ok(shared)
     }
 
-    /// Reopens a closed finding whose activity continues, since it would otherwise go unnoticed. A
-    /// false positive stays closed.
-    async fn reopen(&self, before: &findings::ReplicatedFinding) {
+    /// Reopens a closed finding, except a false positive, so that continued activity is noticed.
+    async fn reopen(&self, before: &ReplicatedFinding) {
         let Some(record) = self.findings.get(before.id) else { return };
         let Some(triage) = record.triage() else { return };
         let is_false_positive =
@@ -182,13 +162,13 @@ impl VerdictWriter {
     fn write(
         &self,
         mut record: DetectionRecord,
-        shared: Vec<Vec<findings::ReplicatedFinding>>,
+        shared: Vec<Vec<ReplicatedFinding>>,
     ) -> Result<Vec<CompletedJob>, Error> {
         let failed = |e: store::Error| Error::Storage(e.to_string());
         let (number, events) = (last_job(&record), record.receipts.iter().map(|a| a.events).sum());
         let guard = self.ledger.lock();
         let (commit, ledgers) = {
-            let state = &mut *self.state();
+            let state = &mut *lock(&self.state);
             let (mut ledgers, mut names) = (Vec::new(), BTreeMap::new());
             for (job, accounted) in split(state.jobs_of(&record), &record.receipts) {
                 let ledger = guard.entries_for(job, accounted).map_err(failed)?;
@@ -203,8 +183,7 @@ impl VerdictWriter {
             let name = |id| names.get(&id).cloned().unwrap_or_default();
             (state.commits.build(record, ledgers.concat(), name)?, ledgers)
         };
-        // A fully duplicate job changes nothing. The state lock is released here, so dispatch
-        // continues during the commit.
+        // A duplicate job changes nothing. The state lock is released, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty()) {
             guard.commit(&commit).map_err(failed)?;
         }
@@ -213,7 +192,7 @@ impl VerdictWriter {
         // Remove the jobs only after the commit, so that their followers complete after them.
         let Some(number) = number else { return Ok(Vec::new()) };
         let jobs = {
-            let mut state = self.state();
+            let mut state = lock(&self.state);
             let later = state.jobs.split_off(&(number + 1));
             std::mem::replace(&mut state.jobs, later)
         };
@@ -239,7 +218,6 @@ impl WriterState {
         record.receipts.sort_by_key(|batch| positions.get(&batch.source).copied());
     }
 
-    /// Returns the jobs of a record, in order.
     fn jobs_of(&self, record: &DetectionRecord) -> impl Iterator<Item = &Job> {
         // A record without a job number matches no jobs.
         self.jobs.range(..=last_job(record).unwrap_or_default()).map(|(_, (job, _))| job)
@@ -258,7 +236,6 @@ fn split<'a>(
     })
 }
 
-/// Returns the number of the last job in a record.
 fn last_job(record: &DetectionRecord) -> Option<u64> {
     let number = record.checkpoints.get(JOB_KEY)?.as_slice().try_into().ok()?;
     Some(u64::from_le_bytes(number))
@@ -284,17 +261,12 @@ impl Recorder for WriterHandle {
     fn record(&self, mut record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
-            this.state().sort_by_job(&mut record);
+            lock(&this.state).sort_by_job(&mut record);
             // Findings first: a ledger entry implies that its findings are stored.
             let shared = this.merge_findings(&record).await?;
-            let completed = {
-                let this = Arc::clone(&this);
-                let threads = this.threads;
-                threads
-                    .run_blocking(move || this.write(record, shared))
-                    .await
-                    .map_err(|e| Error::Panicked(e.to_string()))??
-            };
+            let writer = Arc::clone(&this);
+            let written = this.threads.run_blocking(move || writer.write(record, shared)).await;
+            let completed = written.map_err(|e| Error::Panicked(e.to_string()))??;
             this.complete(completed).await;
             Ok(())
         })

@@ -7,13 +7,10 @@ use std::collections::BTreeMap;
 /// The reason a record was not analyzed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RejectReason {
-    /// No parser could read it.
     Malformed,
-    /// It exceeds a size limit.
     Oversized,
     /// It is a Zeek row, and no matching header has been received.
     MissingHeader,
-    /// The connection ended in the middle of it.
     Truncated,
     /// It is part of a retried request that was already acknowledged.
     Duplicate,
@@ -31,7 +28,6 @@ impl RejectReason {
         Self::Unsupported,
     ];
 
-    /// Returns the value of the `reason` label.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Malformed => "malformed",
@@ -62,7 +58,6 @@ impl From<&parsers::Error> for RejectReason {
 #[derive(Clone, Debug, Default)]
 pub struct Rejected {
     pub count: u64,
-    /// The first record's error.
     pub example: String,
 }
 
@@ -73,7 +68,6 @@ pub struct Tally {
     pub received: u64,
     /// Records that have a verdict from a parser or rule for their kind.
     pub analyzed: u64,
-    /// All other records.
     pub rejected: BTreeMap<RejectReason, Rejected>,
     /// The [`RejectReason::Unsupported`] records by program, most frequent first.
     pub unsupported: Vec<(String, u64)>,
@@ -98,7 +92,6 @@ impl Tally {
         self.received += self.analyzed;
     }
 
-    /// Returns the tally of a retry of this request.
     pub fn as_duplicate(&self) -> Self {
         let mut tally = Self::default();
         tally.reject(RejectReason::Duplicate, self.received, String::new);

@@ -37,8 +37,7 @@ fn queue_size() -> usize {
 }
 
 impl Collector {
-    /// Creates an exporter for a node. Additional headers come from the standard
-    /// `OTEL_EXPORTER_OTLP_HEADERS` variable.
+    /// Creates a node's exporter. Additional headers come from `OTEL_EXPORTER_OTLP_HEADERS`.
     pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
         let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
         let slots = Arc::new(Semaphore::new(queue_size()));

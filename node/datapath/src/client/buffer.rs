@@ -15,7 +15,6 @@ use std::collections::{BTreeMap, VecDeque};
 /// The acknowledged state of a log.
 #[derive(Clone, Debug, Default)]
 pub struct SendProgress {
-    /// The acknowledged position.
     pub at: Option<Checkpoint>,
     /// A fingerprint of the bytes before the position, if they were sent in this run.
     pub tail: Fingerprint,
@@ -25,12 +24,10 @@ pub struct SendProgress {
     pub analyzed_by: BTreeMap<u64, u64>,
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// The number of retried requests.
     pub retries: u64,
 }
 
 impl SendProgress {
-    /// Returns the acknowledged offset.
     pub fn offset(&self) -> u64 {
         self.at.as_ref().map_or(0, |at| at.offset)
     }
@@ -45,18 +42,15 @@ impl SendProgress {
 pub(super) struct BatchEnd {
     pub offset: u64,
     pub events: usize,
-    /// The batch's start time; `latest` is its greatest event time. Both are `None` if it has no
-    /// events.
+    /// The batch's start time and greatest event time. Both are `None` if it has no events.
     pub start_time: Option<Timestamp>,
     latest: Option<Timestamp>,
 }
 
 /// The send buffer of one log.
 pub struct LogBuffer {
-    /// The source name that identifies the log.
     pub source: String,
     pub sent: SendProgress,
-    /// The kinds of untyped records.
     pub kinds: UntypedCounts,
     /// Records too long for any request since the caller last reset this. No node counts them.
     pub skipped: u64,
@@ -73,29 +67,24 @@ pub struct LogBuffer {
 }
 
 impl LogBuffer {
-    /// Creates a buffer that resumes after `sent`.
     pub fn new(source: String, options: &DecoderOptions, sent: SendProgress) -> Self {
         let max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
         let options = DecoderOptions { max_record_bytes, ..options.clone() };
-        let lookahead = decoder(&options, sent.at.as_ref());
-        let (buffer, ends, kinds) = (Vec::new(), VecDeque::new(), UntypedCounts::default());
-        let (skipping, ended, start) = (false, false, sent.offset());
         Self {
             source,
+            lookahead: decoder(&options, sent.at.as_ref()),
+            start: sent.offset(),
             sent,
-            kinds,
+            kinds: UntypedCounts::default(),
             skipped: 0,
             options,
-            buffer,
-            lookahead,
-            ends,
-            skipping,
-            ended,
-            start,
+            buffer: Vec::new(),
+            ends: VecDeque::new(),
+            skipping: false,
+            ended: false,
         }
     }
 
-    /// Returns whether more should be read before sending.
     pub fn wants_more(&self) -> bool {
         !self.ended && (self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES)
     }
@@ -110,7 +99,6 @@ impl LogBuffer {
         self.ended && self.ends.is_empty()
     }
 
-    /// Returns whether the log ended in a partial record.
     pub fn has_partial_record(&self) -> bool {
         self.is_done() && !self.buffer.is_empty()
     }
@@ -182,8 +170,7 @@ impl LogBuffer {
         }
     }
 
-    /// Quarantines a record that is too long for any request, as a node would, without buffering
-    /// it.
+    /// Quarantines a record too long for any request, as a node would, without buffering it.
     fn skip_oversized(&mut self, bytes: &[u8]) {
         if !self.skipping {
             return;
@@ -267,7 +254,8 @@ impl LogBuffer {
     }
 }
 
-fn decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
+/// Returns a decoder that resumes at `at`, or starts a new source.
+pub(crate) fn decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
     match at {
         Some(at) => Decoder::resume(options.clone(), at),
         None => Decoder::new(SourceId::default(), options.clone()),

@@ -7,8 +7,7 @@ use domain::Timestamp;
 use domain::limits::LATE_SECONDS;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the indices of the included logs and the request, or `None` unless it would include
-/// several logs.
+/// Returns the indices of the included logs and the request, if it would include several logs.
 pub fn request(
     logs: &mut [&mut LogBuffer],
     durability: Durability,

@@ -20,11 +20,10 @@ impl DispatchLoop {
         batches: &[OwnerBatch],
         workloads: &[Vec<u32>],
     ) -> Result<bool, Error> {
-        let events = batches.iter().zip(workloads).flat_map(|(batch, workloads)| {
-            batch.events.iter().map(|event| event.position.offset).zip(workloads)
+        let events = batches.iter().zip(workloads).flat_map(|(it, all)| it.events.iter().zip(all));
+        let retried = events.filter(|(event, workload)| {
+            event.position.offset < self.dispatched_offset(source, **workload)
         });
-        let retried = events
-            .filter(|(offset, workload)| *offset < self.dispatched_offset(source, **workload));
         for workload in retried.map(|(_, workload)| *workload).collect::<BTreeSet<_>>() {
             if self.deps.ledger.end(workload, source)? < self.dispatched_offset(source, workload) {
                 return Ok(true);
@@ -46,8 +45,7 @@ impl DispatchLoop {
         let mut before = BTreeMap::new();
         for workload in distinct {
             let stored = self.deps.ledger.end(workload, source)?;
-            let dispatched = self.dispatched_offset(source, workload);
-            before.insert(workload, stored.max(dispatched));
+            before.insert(workload, stored.max(self.dispatched_offset(source, workload)));
         }
         let (mut retried, mut entity_hours) = (BTreeSet::new(), BTreeSet::new());
         let mut remaining = Vec::with_capacity(batches.len());

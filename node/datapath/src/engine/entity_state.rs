@@ -69,9 +69,8 @@ impl DispatchLoop {
         }
         for (workload, epoch) in new {
             let since = self.owned.get(&workload).copied();
-            let claiming =
-                move |checkpoints: &CheckpointStore| checkpoints.claim(workload, epoch, since);
-            let states = self.deps.checkpoints.run_blocking(claiming).await;
+            let claim = move |store: &CheckpointStore| store.claim(workload, epoch, since);
+            let states = self.deps.checkpoints.run_blocking(claim).await;
             let states = states.map_err(|e| Error::Terminated(e.to_string()))??;
             self.restore(states).await;
             self.owned.insert(workload, epoch);

@@ -38,8 +38,7 @@ impl SourceTable {
         self.entries.insert(name, source);
     }
 
-    /// Evicts the least recently used source if the table is full. Every rotated log file is a new
-    /// source, so their number is unbounded.
+    /// Evicts the least recently used source if full. Log rotation creates sources without bound.
     pub fn evict_if_full(&mut self) -> Option<SourceState> {
         if self.entries.len() < self.capacity {
             return None;

@@ -40,13 +40,8 @@ impl Ingest {
         let rules = self.rules.current();
         let results = all.iter().zip(analyzed).map(|((source, it), analyzed_by)| {
             let trace_key = TraceKey::new(source, it.decoder.checkpoint().offset);
-            self.traces.end(
-                started,
-                TraceStage::Ingest,
-                trace_key,
-                analyzed_by.values().sum(),
-                None,
-            );
+            let events = analyzed_by.values().sum();
+            self.traces.end(started, TraceStage::Ingest, trace_key, events, None);
             self.stats.record(sender, &it.tally(&rules));
             acknowledged(&it.decoder, analyzed_by)
         });
@@ -77,13 +72,10 @@ impl Ingest {
         let mut calls = Vec::new();
         for (node, own) in by_node {
             let owner = owners.iter().flatten().find(|it| it.node == node).ok_or("no owner")?;
-            let message = match node == self.view.node_id() {
-                true => {
-                    OwnerMessage::Local(own.iter().map(|(source, it)| share(source, it)).collect())
-                }
-                false => {
-                    OwnerMessage::Remote(encode_parts(durability, &own).map_err(|e| e.to_string())?)
-                }
+            let message = if node == self.view.node_id() {
+                OwnerMessage::Local(own.iter().map(|(source, it)| share(source, it)).collect())
+            } else {
+                OwnerMessage::Remote(encode_parts(durability, &own).map_err(|e| e.to_string())?)
             };
             calls.push(self.send_to_owner(owner, durability, message));
         }

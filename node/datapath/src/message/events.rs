@@ -12,7 +12,7 @@ use crate::split::Portion;
 use cluster::framing;
 use domain::event::{Body, Flow, Origin, RawRef};
 use domain::{Event, codec};
-use field::{Field, take_bytes};
+use field::Field;
 
 /// The header of a batch. The events follow it, and then their raw records.
 struct BatchHeader {
@@ -25,7 +25,6 @@ struct BatchHeader {
     length: u32,
 }
 
-/// Appends the encoding of `portions` to `out`.
 pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::Error> {
     for portion in portions {
         let mut origins: Vec<&Origin> = Vec::new();
@@ -87,11 +86,8 @@ fn write_one(
     Ok(())
 }
 
-/// Decodes the output of [`write`].
-///
-/// # Errors
-/// Fails on malformed input: too many events, an unknown origin, or raw records that do not match
-/// their declared lengths.
+/// Decodes the output of [`write`]. Fails on malformed input: too many events, an unknown origin,
+/// or raw records that do not match their declared lengths.
 pub fn read(mut bytes: &[u8]) -> Result<Vec<OwnerBatch>, Error> {
     let total_len = bytes.len();
     let input = &mut bytes;
@@ -112,7 +108,7 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<OwnerBatch>, Error> {
             at = at.checked_add(event.raw.len).ok_or_else(malformed)?;
             batch.events.push(event);
         }
-        batch.bytes = take_bytes(input, length as usize).ok_or_else(malformed)?.to_vec();
+        batch.bytes = input.split_off(..length as usize).ok_or_else(malformed)?.to_vec();
         if length != at {
             return Err(malformed());
         }

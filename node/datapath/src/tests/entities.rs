@@ -1,8 +1,8 @@
 //! Tests that entity state survives the loss of its owner.
 
 use super::*;
-use crate::checkpoint_fetch::call;
 use crate::checkpoint_replication::part_len;
+use crate::lane::call;
 use crate::limits::{MAX_PART_STATE_BYTES, REPLICATION_TIMEOUT};
 use crate::message::{DataRequest, DataResponse};
 use ::detection::features::FeatureBatch;

@@ -7,23 +7,13 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 /// A common event field with a custom wire encoding.
 pub trait Field: Sized {
-    /// Appends the encoded value to `out`.
     fn put(&self, out: &mut Vec<u8>);
 
     /// Decodes a value from the front of the input. Returns `None` if it is malformed.
     fn get(input: &mut &[u8]) -> Option<Self>;
 }
 
-/// Splits `count` bytes off the front of the input.
-#[inline]
-pub fn take_bytes<'a>(input: &mut &'a [u8], count: usize) -> Option<&'a [u8]> {
-    let (bytes, rest) = input.split_at_checked(count)?;
-    *input = rest;
-    Some(bytes)
-}
-
-/// LEB128: seven bits per byte, least significant first, with the high bit set on all but the last
-/// byte.
+/// LEB128: seven bits per byte, lowest first, with the high bit set on all but the last byte.
 impl Field for u64 {
     #[inline]
     fn put(&self, out: &mut Vec<u8>) {
@@ -39,8 +29,7 @@ impl Field for u64 {
     fn get(input: &mut &[u8]) -> Option<Self> {
         let mut value = 0;
         for shift in (0..Self::BITS).step_by(7) {
-            let (&byte, rest) = input.split_first()?;
-            *input = rest;
+            let byte = *input.split_off_first()?;
             value |= Self::from(byte & 0x7f) << shift;
             if byte < 0x80 {
                 return Some(value);
@@ -100,7 +89,7 @@ impl Field for f64 {
 
     #[inline]
     fn get(input: &mut &[u8]) -> Option<Self> {
-        Some(Self::from_le_bytes(take_bytes(input, 8)?.try_into().ok()?))
+        Some(Self::from_le_bytes(input.split_off(..8)?.try_into().ok()?))
     }
 }
 
@@ -113,8 +102,8 @@ impl Field for Text {
 
     #[inline]
     fn get(input: &mut &[u8]) -> Option<Self> {
-        let length = u64::get(input)?.try_into().ok()?;
-        Some(std::str::from_utf8(take_bytes(input, length)?).ok()?.into())
+        let length: usize = u64::get(input)?.try_into().ok()?;
+        Some(std::str::from_utf8(input.split_off(..length)?).ok()?.into())
     }
 }
 
@@ -166,13 +155,13 @@ impl Field for Host {
 
     #[inline]
     fn get(input: &mut &[u8]) -> Option<Self> {
-        match take_bytes(input, 1)?[0] {
+        match *input.split_off_first()? {
             V4 => {
-                let octets: [u8; 4] = take_bytes(input, 4)?.try_into().ok()?;
+                let octets: [u8; 4] = input.split_off(..4)?.try_into().ok()?;
                 Some(Self::Ip(Ipv4Addr::from(octets).into()))
             }
             V6 => {
-                let octets: [u8; 16] = take_bytes(input, 16)?.try_into().ok()?;
+                let octets: [u8; 16] = input.split_off(..16)?.try_into().ok()?;
                 Some(Self::Ip(Ipv6Addr::from(octets).into()))
             }
             // Parse the name again, so that one host cannot have two keys.
