@@ -27,12 +27,10 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 use streams::Streams;
 
-/// The time for which a retry of an acknowledged request is recognized. A sender that lost the
-/// response retries within seconds or minutes.
+/// The time for which a retry of an acknowledged request is recognized. Senders retry in minutes.
 const RECEIPT_LIFETIME: Duration = Duration::from_secs(3_600);
 
-/// The time for which an unacknowledged request can be resumed. Senders keep retrying through an
-/// outage.
+/// The time for which an unacknowledged request can be resumed: senders retry through an outage.
 pub const PENDING_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3_600);
 
 /// A request that was not completed. Some of its events may have been analyzed.
@@ -41,10 +39,8 @@ pub enum Error {
     /// The owners of its events did not confirm them.
     #[error(transparent)]
     Unavailable(#[from] DataPathUnavailable),
-    /// The request's receipt or headers could not be read or stored.
     #[error(transparent)]
     Registers(#[from] registers::Error),
-    /// The data path is gone.
     #[error("this node is shutting down")]
     Stopped,
 }
@@ -54,11 +50,9 @@ pub enum Error {
 pub struct PushRequest<'a> {
     /// The name of the source in metrics and warnings, such as `http:shipper`.
     pub source: &'a str,
-    /// The records, in any supported format.
     pub records: &'a [u8],
     /// The zone of timestamps that name none.
     pub timezone: &'a Timezone,
-    /// The durability required before the request completes.
     pub durability: Durability,
 }
 
@@ -72,15 +66,12 @@ pub struct PushOutcome {
     pub start: IngestPosition,
     /// The position for the next request.
     pub end: IngestPosition,
-    /// The decoder's counts.
     pub counts: IntakeCounts,
-    /// The records by outcome.
     pub tally: Tally,
     /// The first records that could not be parsed: line, error and excerpt.
     pub examples: Vec<(u64, String, String)>,
 }
 
-/// The stored state of a request with an idempotency key.
 #[derive(Serialize, Deserialize)]
 struct Receipt {
     position: IngestPosition,
@@ -101,7 +92,6 @@ pub struct Gateway {
 }
 
 impl Gateway {
-    /// Creates the gateway of a node.
     pub fn new(data: &Arc<DataPath>) -> Self {
         Self {
             data: Arc::downgrade(data),
@@ -117,12 +107,10 @@ impl Gateway {
         self.data.upgrade().ok_or(Error::Stopped)
     }
 
-    /// Returns the node's ingest counters.
     pub fn stats(&self) -> &IngestStats {
         &self.stats
     }
 
-    /// Returns the cluster's registers.
     pub fn registers(&self) -> Result<Arc<Registers>, Error> {
         Ok(self.data()?.registers()?)
     }
@@ -232,13 +220,8 @@ impl Gateway {
         let counts = decoder.counts();
         tally.set_events(counts.events, &kinds, &*data.rules()?);
         let end = IngestPosition { stream: start.stream.clone(), offset };
-        Ok(PushOutcome {
-            start: start.clone(),
-            end,
-            counts,
-            tally,
-            examples: quarantine_samples(&decoder),
-        })
+        let examples = quarantine_samples(&decoder);
+        Ok(PushOutcome { start: start.clone(), end, counts, tally, examples })
     }
 
     fn options(&self, timezone: &Timezone) -> DecoderOptions {

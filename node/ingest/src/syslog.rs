@@ -36,10 +36,8 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 const CHUNK_BYTES: usize = 64 << 10;
 const MAX_QUEUED_CHUNKS: usize = 256;
 
-/// Bytes analyzed per batch.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// The delay before a retry.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// A `[[syslog]]` entry of a node's configuration.
@@ -50,7 +48,6 @@ pub struct SyslogConfig {
     pub listen: String,
     /// The server's certificate chain in PEM, leaf first. TLS is off without it.
     pub certificate: Option<PathBuf>,
-    /// The certificate's private key in PEM.
     pub key: Option<PathBuf>,
     /// CA certificates in PEM. If set, clients must present a certificate issued by one.
     pub clients: Option<PathBuf>,
@@ -61,9 +58,6 @@ pub struct SyslogConfig {
 
 impl SyslogConfig {
     /// Validates the settings without opening files or sockets.
-    ///
-    /// # Errors
-    /// Returns a description of the problem, with advice.
     pub fn check(&self) -> Result<(), String> {
         if self.listen.parse::<std::net::SocketAddr>().is_err() {
             return Err(format!("{:?} is no address and port such as 0.0.0.0:6514", self.listen));
@@ -133,7 +127,6 @@ impl SyslogIngest {
     }
 }
 
-/// One listening address.
 struct Listener {
     /// The source name in metrics and warnings.
     source: String,
@@ -215,10 +208,11 @@ impl Listener {
         let Some(tls) = tls else { return self.read(stream).await };
         match timeout(HANDSHAKE_TIMEOUT, tls.accept(stream)).await {
             Ok(Ok(stream)) => self.read(stream).await,
+            Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => {
+                self.report(&format!("a TLS handshake failed: {error}"))
+            }
             // A load balancer's health check connects and sends nothing.
-            Ok(Err(error)) if error.kind() != ErrorKind::InvalidData => {}
-            Ok(Err(error)) => self.report(&format!("a TLS handshake failed: {error}")),
-            Err(_) => {}
+            _ => {}
         }
     }
 
@@ -231,24 +225,16 @@ impl Listener {
             let read = stream.read(&mut chunk).await.unwrap_or(0);
             let records = match read {
                 0 => framing.end().unwrap_or_else(|| {
-                    stats.reject(
-                        source,
-                        RejectReason::Truncated,
-                        1,
-                        "shorter than its declared length",
-                    );
+                    let example = "shorter than its declared length";
+                    stats.reject(source, RejectReason::Truncated, 1, example);
                     Vec::new()
                 }),
                 _ => framing.push(&chunk[..read]),
             };
             let too_long = framing.take_oversized();
             self.counts.too_long.fetch_add(too_long, Relaxed);
-            stats.reject(
-                source,
-                RejectReason::Oversized,
-                too_long,
-                "a syslog message exceeds 64 KiB",
-            );
+            let example = "a syslog message exceeds 64 KiB";
+            stats.reject(source, RejectReason::Oversized, too_long, example);
             if !records.is_empty() && self.queue.send(records).await.is_err() || read == 0 {
                 return;
             }

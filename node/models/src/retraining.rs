@@ -39,25 +39,20 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// The interval between saves of the samples. A save writes a few megabytes, and a crash loses 1%
-/// of a day.
+/// The interval between saves of the samples. Each writes a few MB; a crash loses 1% of a day.
 const SAVE_INTERVAL: Duration = Duration::from_secs(900);
 
 /// The dependencies of [`Retraining`].
 pub struct RetrainingDeps {
     pub transport: Arc<Transport>,
-    /// The control log.
     pub view: ControlLogReader,
     pub me: LocalNode,
     pub cluster: Arc<dyn ClusterView>,
     pub findings: Arc<Replication>,
     /// Holds labels and bundles.
     pub store: Arc<Store>,
-    /// The node's data directory.
     pub data: PathBuf,
-    /// The models in use.
     pub host: ModelHost,
-    /// The accepted false positive rate.
     pub budget: Budget,
     pub clock: Arc<dyn Clock>,
 }
@@ -71,9 +66,7 @@ pub struct Retraining {
     loaded: watch::Sender<bool>,
     /// Triggers a save when a cycle starts, so that its samples survive a restart.
     save: Notify,
-    /// The current step of this node's cycle.
     current_step: Mutex<Option<String>>,
-    /// The cached model insights, with their time.
     insights: tokio::sync::Mutex<Option<(Duration, ModelInsights)>>,
     /// Serializes ad hoc scoring requests.
     scoring: Arc<Semaphore>,
@@ -82,19 +75,10 @@ pub struct Retraining {
 impl Retraining {
     pub fn new(deps: RetrainingDeps) -> Arc<Self> {
         let (recent, new_devices, loaded, save, current_step, insights) = Default::default();
-        Arc::new(Self {
-            deps,
-            recent,
-            new_devices,
-            loaded,
-            save,
-            current_step,
-            insights,
-            scoring: Semaphore::new(1).into(),
-        })
+        let scoring = Arc::new(Semaphore::new(1));
+        Arc::new(Self { deps, recent, new_devices, loaded, save, current_step, insights, scoring })
     }
 
-    /// Returns the sampler and trainer services.
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
         let [sampler, training, published] = [self; 3].map(Arc::clone);
         let trainer = Service::new("trainer", move |_| Box::pin(Arc::clone(&training).train()));

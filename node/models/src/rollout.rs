@@ -11,8 +11,7 @@
 //!   └─ RollbackBundle, or the next stage of an automatic rollout ─> control log
 //! ```
 //!
-//! The only code on the event path counts and samples verdicts, and it drops samples when its queue
-//! is full.
+//! The only code on the event path counts and samples verdicts. A full queue drops samples.
 
 mod blobs;
 mod cacao;
@@ -64,19 +63,15 @@ pub struct RolloutDeps {
     /// Holds blobs and bundles.
     pub store: Arc<Store>,
     pub transport: Arc<Transport>,
-    /// The control log.
     pub view: ControlLogReader,
     pub me: LocalNode,
-    /// The models that detection uses.
     pub host: ModelHost,
-    /// The accepted false positive rate.
     pub budget: Budget,
     /// The cluster-wide rules and indicators.
     pub documents: Arc<Mutex<ClusterDocuments>>,
     /// The subsystems that own documents other than rules and indicators.
     pub document_owners: Vec<Arc<dyn DocumentOwner>>,
     pub clock: Arc<dyn Clock>,
-    /// Counts refused uploads.
     pub losses: Losses,
 }
 
@@ -86,7 +81,6 @@ pub enum Error {
     /// The store failed, so the node must exit.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// The node is shutting down.
     #[error("the node's part in the cluster has ended")]
     Shutdown,
 }
@@ -98,12 +92,10 @@ pub struct Rollout {
     uploads: UploadBuffers,
 }
 
-/// The local state of a bundle.
 #[derive(Clone, Debug)]
 enum BundleState {
     /// Stored and tested, but not needed in memory.
     Stored,
-    /// Loaded and ready for use.
     Ready(Arc<Bundle>),
     /// Not fetched yet, for this reason.
     Missing(String),
@@ -127,12 +119,8 @@ impl Reporter for Rollout {
     fn warnings(&self) -> Vec<String> {
         let Some(core) = self.core.get() else { return Vec::new() };
         // Do not wait: loading rules holds the lock for seconds, and may resolve the problems.
-        let mut all = core
-            .deps
-            .documents
-            .try_lock()
-            .map(|documents| documents.warnings())
-            .unwrap_or_default();
+        let documents = core.deps.documents.try_lock().map(|documents| documents.warnings());
+        let mut all = documents.unwrap_or_default();
         for (version, state) in lock(&core.bundles).iter() {
             if let BundleState::Rejected(reason) = state {
                 all.push(format!(
@@ -178,9 +166,6 @@ impl Rollout {
     }
 
     /// Follows the control log, and drives rollouts while this node is the leader.
-    ///
-    /// # Errors
-    /// Fails if the store fails or the node shuts down.
     pub fn run(&self) -> BoxFuture<'_, Result<Infallible, Error>> {
         Box::pin(async move {
             let Some(core) = self.core.get() else { return std::future::pending().await };
@@ -195,8 +180,7 @@ impl Rollout {
         })
     }
 
-    /// Wraps [`Self::run`] in a service whose state survives restarts. A store failure is fatal to
-    /// the node.
+    /// Wraps [`Self::run`] in a service whose state survives restarts. A store failure is fatal.
     pub fn service(self: &Arc<Self>) -> Service {
         let (rollout, published) = (Arc::clone(self), Arc::clone(self));
         let run = move || {
@@ -218,7 +202,6 @@ impl Rollout {
         self.core.get().ok_or_else(|| rpc::Error::rejected("this node is starting; retry"))
     }
 
-    /// Executes an authorized request.
     async fn execute(
         &self,
         core: &RolloutCore,
@@ -249,16 +232,15 @@ impl Rollout {
                 core.put_document(name, expected, (hash, take_upload(upload, hash)?), by).await
             }
             ModelRequest::Documents => core.list_documents().map_err(rpc::Error::Rejected),
-            ModelRequest::Status => core
-                .status()
-                .map(Box::new)
-                .map(ModelResponse::Status)
-                .ok_or_else(|| rpc::Error::rejected("this node is shutting down")),
+            ModelRequest::Status => {
+                let status = core.status().map(|status| ModelResponse::Status(Box::new(status)));
+                status.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))
+            }
             ModelRequest::Report(reports) => match &caller.identity.principal {
-                Principal::Node { name, .. } => core
-                    .record_reports(name, reports)
-                    .map(|()| ModelResponse::Accepted)
-                    .map_err(rpc::Error::Rejected),
+                Principal::Node { name, .. } => {
+                    core.record_reports(name, reports).map_err(rpc::Error::Rejected)?;
+                    Ok(ModelResponse::Accepted)
+                }
                 Principal::Operator { .. } => Err(rpc::Error::rejected("only nodes send reports")),
             },
             ModelRequest::Has(_) | ModelRequest::Chunk { .. } => Ok(ModelResponse::NotFound),
@@ -312,9 +294,7 @@ impl rpc::Service for Rollout {
                 }
                 // An upload displaces others, and may become a bundle or a playbook.
                 ModelRequest::Upload { .. } => {
-                    let allowed =
-                        can_write(Resource::Playbooks).or_else(|_| can_write(Resource::Bundles));
-                    allowed?;
+                    can_write(Resource::Playbooks).or_else(|_| can_write(Resource::Bundles))?;
                 }
                 _ => {}
             }
@@ -346,8 +326,7 @@ impl RequestHandler for Rollout {
     }
 }
 
-/// Returns whether the control log has a document with this hash. Documents with secrets are only
-/// visible to nodes.
+/// Returns whether the control log has this document. Only nodes see documents with secrets.
 fn is_document(log: &ControlLog, hash: &Hash, for_nodes: bool) -> bool {
     let mut all = log.documents().all().iter();
     all.any(|(name, document)| document.hash == *hash && (for_nodes || !is_private(name)))

@@ -20,7 +20,6 @@ pub struct ControlLogUsage {
 }
 
 impl ControlLogUsage {
-    /// Measures the usage at `now`.
     pub fn new(log: &ControlLog, now: Timestamp) -> Self {
         let tokens = log.access().tokens().values();
         Self {
@@ -45,7 +44,6 @@ impl ControlLogUsage {
         runs.into_iter().chain(keys).collect()
     }
 
-    /// Writes the gauges.
     pub fn metrics(&self, out: &mut Metrics) {
         let runs = self.unfinished_runs as f64;
         out.one(("runs_unfinished", "gauge", "Playbook runs that have not ended."), runs);

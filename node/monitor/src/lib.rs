@@ -1,5 +1,4 @@
-//! Collects the losses, warnings and metrics of a node's subsystems for `cluster status` and
-//! `/metrics`.
+//! Collects a node's losses, warnings and metrics for `cluster status` and `/metrics`.
 //!
 //! Each subsystem detects its own problems and implements [`Reporter`]. The kinds of loss are
 //! declared in `actors`, and the HTTP endpoint is in `api`. Start with [`Monitor`].
@@ -16,8 +15,7 @@ use store::Store;
 
 /// A subsystem with its own warnings or metrics. Its methods must not wait for I/O.
 pub trait Reporter: Send + Sync {
-    /// Copies totals that a lower layer counts into `losses`. Runs before each report, and once a
-    /// minute.
+    /// Copies totals that a lower layer counts into `losses`, before each report and once a minute.
     fn poll(&self, _losses: &Losses) {}
 
     /// Returns the current problems, each with advice.
@@ -25,7 +23,6 @@ pub trait Reporter: Send + Sync {
         Vec::new()
     }
 
-    /// Writes the subsystem's metric families.
     fn metrics(&self, _out: &mut Metrics) {}
 }
 
@@ -37,7 +34,6 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    /// Returns the node's loss counters.
     pub const fn losses(&self) -> &Losses {
         &self.losses
     }
@@ -67,7 +63,6 @@ impl Monitor {
         current.chain(self.losses.warnings()).collect()
     }
 
-    /// Writes the loss counters and the subsystems' metrics.
     pub fn metrics(&self, out: &mut Metrics) {
         let reporters = self.poll();
         // Every series exists from the start: `increase` misses the first value of a new one.

@@ -32,7 +32,6 @@ impl Metrics {
         self.add(family, [([("", ""); 0], value)]);
     }
 
-    /// Returns the response body.
     pub fn finish(self) -> String {
         self.0
     }

@@ -52,21 +52,17 @@ impl PendingBatch {
 pub struct ShardDispatcher {
     /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
-    /// The state that spans shards.
     pub cross_shard: CrossShardState,
     /// Whether batches may wait for models, which is only acceptable for finite sources.
     pub wait_for_models: bool,
-    /// The number of batches dispatched.
     pub dispatched: u64,
     /// The number of times dispatch stalled on a shard without credits.
     pub stalls: u64,
-    /// The number of events dispatched.
     events: u64,
     pending: Option<PendingBatch>,
     findings: Inbox<FindingsMessage>,
     models: ModelHost,
     rules: Arc<dyn ValueProvider<RuleSet>>,
-    /// The rules used for the previous batch.
     last_rules: Option<Arc<RuleSet>>,
     clock: Arc<dyn Clock>,
 }
@@ -113,11 +109,7 @@ impl ShardDispatcher {
         }
         let (bundle, rules) =
             (self.models.bundle_for(self.dispatched, self.wait_for_models), self.rules());
-        if self
-            .pending
-            .as_ref()
-            .is_some_and(|pending| !pending.is_compatible(bundle.as_ref(), &rules))
-        {
+        if self.pending.as_ref().is_some_and(|it| !it.is_compatible(bundle.as_ref(), &rules)) {
             self.flush().await;
         }
         self.dispatched += 1;
@@ -130,9 +122,8 @@ impl ShardDispatcher {
                 if pending.batch.joined.is_empty() {
                     let first = pending.context.len().max(1);
                     let additional = (JOINED_EVENTS + MAX_BATCH_EVENTS).saturating_sub(first);
-                    pending.batch.bytes.reserve(
-                        (pending.batch.bytes.len() / first * additional).min(MAX_BATCH_WEIGHT),
-                    );
+                    let bytes = pending.batch.bytes.len() / first * additional;
+                    pending.batch.bytes.reserve(bytes.min(MAX_BATCH_WEIGHT));
                     pending.batch.events.reserve(additional);
                     pending.context.reserve(additional);
                 }
@@ -149,7 +140,6 @@ impl ShardDispatcher {
         }
     }
 
-    /// Sends the buffered batches to the shards.
     pub async fn flush(&mut self) {
         let Some(PendingBatch { batch, context, bundle, rules, read_at, .. }) = self.pending.take()
         else {
@@ -159,22 +149,13 @@ impl ShardDispatcher {
         for (row, event) in (0u32..).zip(&batch.events) {
             rows.entry(self.shard(event.entity_id())).or_default().push(row);
         }
-        let (batch, context, parts) = (Arc::new(batch), Arc::new(context), rows.len());
+        let (batch, contexts, parts) = (Arc::new(batch), Arc::new(context), rows.len());
         for (shard, rows) in rows {
-            let (batch, context, bundle) =
-                (Arc::clone(&batch), Arc::clone(&context), bundle.clone());
-            let rules = Arc::clone(&rules);
+            let (batch, contexts) = (Arc::clone(&batch), Arc::clone(&contexts));
+            let (bundle, rules) = (bundle.clone(), Arc::clone(&rules));
             let discarded = self.cross_shard.take_losses();
-            let shard_batch = ShardBatch {
-                batch,
-                contexts: context,
-                discarded,
-                rows,
-                parts,
-                bundle,
-                rules,
-                read_at,
-            };
+            let shard_batch =
+                ShardBatch { batch, contexts, discarded, rows, parts, bundle, rules, read_at };
             let to = &self.shards[shard];
             if let Err(refused) = to.try_send(FeaturesMessage::Process(shard_batch)) {
                 self.stalls += 1;
@@ -195,8 +176,7 @@ impl ShardDispatcher {
         rules
     }
 
-    /// Commits everything dispatched since the previous barrier, together with the source
-    /// `positions`.
+    /// Commits everything dispatched since the previous barrier, with the source `positions`.
     pub async fn barrier(&mut self, positions: Barrier) {
         self.flush().await;
         let message = FindingsMessage::Barrier(self.dispatched, positions);

@@ -13,7 +13,6 @@ use store::Store;
 /// A verdict with its explanation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ExplainedVerdict {
-    /// The verdict, with its record and most distinctive features.
     pub example: Example,
     pub models: ModelExplanation,
 }
@@ -28,11 +27,9 @@ pub enum ModelExplanation {
     Gone,
     /// The bundle has no models for this event class.
     OtherClass,
-    /// The models scored the event.
     Decided {
         /// The decision paths, nearest benign events and smallest counterfactual found.
         dossier: Box<Dossier>,
-        /// The result of rescoring, if it was requested.
         verified: Option<Verification>,
     },
 }
@@ -59,9 +56,6 @@ pub struct ExplainOptions {
 }
 
 /// Explains the stored verdicts of a finding, if there are any.
-///
-/// # Errors
-/// Fails if the store fails or its contents are inconsistent.
 pub fn explain(
     store: &Store,
     id: FindingId,
@@ -102,13 +96,10 @@ fn explain_example(
 /// A failure to explain a finding.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The store failed.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// A stored bundle failed its checks.
     #[error(transparent)]
     Bundle(#[from] ports::Error),
-    /// A stored row does not match the models.
     #[error(transparent)]
     Row(#[from] detection::explain::Error),
 }

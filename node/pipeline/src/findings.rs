@@ -1,5 +1,4 @@
-//! Serializes findings as OCSF 1.8 Detection Findings (class 2004), one JSON object each, and
-//! parses references to them.
+//! Serializes findings as OCSF 1.8 Detection Findings (class 2004), and parses references to them.
 //!
 //! Votes, bundle, rules and model inputs are under `unmapped.watchfire`. There, 64-bit numbers are
 //! hex strings, since many JSON parsers round them. Floats are widened to 64 bits, which is
@@ -19,32 +18,19 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use text::visible;
 
-/// The OCSF version of the output.
 pub const OCSF_VERSION: &str = "1.8.0";
 
-/// `class_uid` of a Detection Finding.
 const CLASS_UID: u32 = 2004;
 
 /// The OCSF `activity_id` of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Activity {
-    /// The finding is new.
-    Create,
-    /// The finding has new verdicts.
-    Update,
-    /// The finding is resolved.
-    Close,
+    Create = 1,
+    Update = 2,
+    Close = 3,
 }
 
 impl Activity {
-    const fn id(self) -> u32 {
-        match self {
-            Self::Create => 1,
-            Self::Update => 2,
-            Self::Close => 3,
-        }
-    }
-
     const fn name(self) -> &'static str {
         match self {
             Self::Create => "Create",
@@ -65,10 +51,10 @@ pub fn to_ocsf(
     let title = format!("{}: {}", f.class.title(), f.entity);
     let (confidence_id, confidence, score) = confidence(f);
     let mut out = json!({
-        "activity_id": activity.id(), "activity_name": activity.name(),
+        "activity_id": activity as u32, "activity_name": activity.name(),
         "category_uid": 2, "category_name": "Findings",
         "class_uid": CLASS_UID, "class_name": "Detection Finding",
-        "type_uid": CLASS_UID * 100 + activity.id(),
+        "type_uid": CLASS_UID * 100 + activity as u32,
         "type_name": format!("Detection Finding: {}", activity.name()),
         "severity_id": f.severity.id(), "severity": f.severity.name(),
         "time": f.last_seen.millis(), "start_time": f.first_seen.millis(),
@@ -98,8 +84,7 @@ pub fn to_ocsf(
     let evidences = evidences(f, examples);
     out["observables"] = Value::Array(observables(&evidences));
     out["evidences"] = Value::Array(evidences);
-    // A finding is emitted repeatedly. Derive the event ID from the content, so that only a resend
-    // has the same ID.
+    // A finding is emitted repeatedly. Hash the content, so that only a resend has the same ID.
     let content = domain::entity::hash_bytes(out.to_string().as_bytes());
     out["metadata"]["uid"] = Value::String(format!("{}-{content:016x}", f.id));
     out
@@ -159,13 +144,8 @@ fn description(f: &Finding) -> String {
         Some((t, _)) if targets.len() == 1 => format!(" towards {t}"),
         Some((t, _)) => format!(" towards {t} and {} more", targets.len() - 1),
     };
-    format!(
-        "{} by {} {}{towards}: {} verdicts",
-        f.class.title(),
-        f.entity.kind(),
-        f.entity,
-        f.count
-    )
+    let (class, kind) = (f.class.title(), f.entity.kind());
+    format!("{class} by {kind} {}{towards}: {} verdicts", f.entity, f.count)
 }
 
 /// Derives the OCSF confidence from the share of positive votes: two of three, which a verdict
@@ -201,19 +181,17 @@ fn actor_object(entity: &Entity) -> Option<(&'static str, Value)> {
 }
 
 fn endpoint(host: &Host, port: Option<u16>) -> Value {
-    let mut out = Map::new();
-    match host {
-        Host::Ip(ip) => out.insert("ip".to_owned(), json!(ip.to_string())),
-        Host::Name(n) => out.insert("hostname".to_owned(), json!(n)),
+    let mut out = match host {
+        Host::Ip(ip) => json!({ "ip": ip.to_string() }),
+        Host::Name(name) => json!({ "hostname": name }),
     };
-    if let Some(p) = port {
-        out.insert("port".to_owned(), json!(p));
+    if let Some(port) = port {
+        out["port"] = port.into();
     }
-    Value::Object(out)
+    out
 }
 
-/// Returns one evidence per example, with its record, actor and the target named in its summary,
-/// plus one per remaining target.
+/// Returns one evidence per example, with the target in its summary, and one per remaining target.
 fn evidences(f: &Finding, examples: &[Example]) -> Vec<Value> {
     let actor = || -> Map<_, _> {
         actor_object(&f.entity).map(|(name, it)| (name.to_owned(), it)).into_iter().collect()
@@ -294,32 +272,28 @@ fn observables(evidences: &[Value]) -> Vec<Value> {
     out
 }
 
-fn observation(value: String, count: u64) -> Value {
-    json!({ "value": value, "count": count })
+fn observation(value: String) -> Value {
+    json!({ "value": value, "count": 1 })
 }
 
-/// Compares observed values with their baselines, for the first example that has feature
-/// contributions.
+/// Compares observed values with their baselines, for the first example with contributions.
 fn analyses(f: &Finding, examples: &[Example]) -> Vec<Value> {
     let Some(e) = examples.iter().find(|e| !e.contributions.is_empty()) else {
         return Vec::new();
     };
-    let anomalies: Vec<Value> = e
-        .contributions
-        .iter()
-        .map(|c| {
-            json!({
-                "observation_parameter": c.feature,
-                "observations": [observation(observed(c), 1)],
-                "observed_pattern": format!("{:.1}% of the score", c.share * 100.0),
-            })
+    let anomaly = |c: &Contribution| {
+        json!({
+            "observation_parameter": c.feature,
+            "observations": [observation(observed(c))],
+            "observed_pattern": format!("{:.1}% of the score", c.share * 100.0),
         })
-        .collect();
+    };
+    let anomalies: Vec<Value> = e.contributions.iter().map(anomaly).collect();
     let baselines: Vec<Value> = e.contributions.iter().filter_map(baseline).collect();
     let target = json!({ "name": f.entity.to_string(), "type": f.entity.kind() });
     let mut out = json!({ "analysis_targets": [target], "anomalies": anomalies });
-    if let (false, Some(object)) = (baselines.is_empty(), out.as_object_mut()) {
-        object.insert("baselines".to_owned(), Value::Array(baselines));
+    if !baselines.is_empty() {
+        out["baselines"] = Value::Array(baselines);
     }
     vec![out]
 }
@@ -331,8 +305,7 @@ fn observed(c: &Contribution) -> String {
 
 fn baseline(c: &Contribution) -> Option<Value> {
     if let Some(range) = c.baseline {
-        let observations: Vec<Value> =
-            range.iter().map(|v| observation(format!("{v}"), 1)).collect();
+        let observations: Vec<Value> = range.iter().map(|v| observation(v.to_string())).collect();
         return Some(json!({
             "observation_parameter": c.feature, "observations": observations,
             "observed_pattern": "5th, 50th and 95th percentile of benign rows",
@@ -341,7 +314,7 @@ fn baseline(c: &Contribution) -> Option<Value> {
     let pattern = c.describe_frequency()?;
     Some(json!({
         "observation_parameter": c.feature,
-        "observations": [observation(c.observed.to_string(), 1)],
+        "observations": [observation(c.observed.to_string())],
         "observed_pattern": pattern,
     }))
 }

@@ -31,7 +31,6 @@ use std::time::Duration;
 /// Problems retained per input, such as rotation gaps or a corrupt end.
 const MAX_PROBLEMS: usize = 20;
 
-/// The position of an input after its last dispatched batch.
 #[derive(Serialize, Deserialize)]
 struct StoredPosition {
     follow: Option<Vec<u8>>,
@@ -61,11 +60,8 @@ pub struct ReadyBatch {
 
 /// The result of [`Input::advance`].
 pub enum InputPoll {
-    /// A batch is ready.
     Ready,
-    /// No data is available yet.
     Idle,
-    /// The input is exhausted.
     Ended,
 }
 
@@ -93,24 +89,22 @@ pub struct Input {
     /// Set once the current segment is fully read, with the reason for any gap after it. The next
     /// segment starts after its last batch is dispatched.
     segment_end: Option<Option<String>>,
-    /// The counters of a datagram input.
     pub received: DatagramStats,
     /// Problems with the input as a whole.
     pub problems: Vec<String>,
     /// The raw bytes read, before decompression.
     pub consumed: u64,
-    /// Detects changes in data quality relative to the start of the input. Resuming from a stored
-    /// position resets the baseline.
+    /// Compares data quality with the start of the input, or with the position it resumed at.
     pub quality: QualityMonitor,
-    /// The kinds of untyped records.
     pub kinds: UntypedCounts,
+}
+
+fn position_error(error: impl ToString) -> Error {
+    Error::Position(error.to_string())
 }
 
 impl Input {
     /// Opens `location` for a single pass.
-    ///
-    /// # Errors
-    /// Fails if it cannot be opened.
     pub fn open(
         id: SourceId,
         location: &InputLocation,
@@ -119,19 +113,12 @@ impl Input {
         let source = ByteSource::open(location)?;
         let input = Self::new(id, location.to_string(), options, Reader::Once(source));
         // Standard input may stay open indefinitely, so it is not sorted.
-        let (sorter, file) = match location {
-            InputLocation::File(path) => {
-                (Some(Sorter::new(Some(path.clone()))), Segment::open(path))
-            }
-            InputLocation::Stdin => (None, None),
-        };
-        Ok(Self { sorter, file, ..input })
+        let InputLocation::File(path) = location else { return Ok(input) };
+        let sorter = Some(Sorter::new(Some(path.clone())));
+        Ok(Self { sorter, file: Segment::open(path), ..input })
     }
 
     /// Reads a possibly long-lived stream to its end, in arrival order.
-    ///
-    /// # Errors
-    /// Fails if the first bytes cannot be read.
     pub fn from_reader(
         id: SourceId,
         name: String,
@@ -142,16 +129,12 @@ impl Input {
         Ok(Self::new(id, name, options, Reader::Once(source)))
     }
 
-    /// Reads datagrams indefinitely. There is no resume position, so queued datagrams are lost with
-    /// the process.
+    /// Reads datagrams indefinitely. Without a resume position, queued ones die with the process.
     pub fn datagrams(id: SourceId, datagrams: UdpReceiver, options: &DecoderOptions) -> Self {
         Self::new(id, datagrams.name(), options, Reader::Datagrams(datagrams))
     }
 
     /// Follows the log at `path`, from the `stored` position or from its start.
-    ///
-    /// # Errors
-    /// Fails if the stored position is invalid.
     pub fn follow(
         id: SourceId,
         path: &Path,
@@ -163,13 +146,11 @@ impl Input {
             let follower = Follower::new(path, FollowStart::Beginning);
             return Ok(Self::new(id, name, options, Reader::Follow(Box::new(follower))));
         };
-        let stored: StoredPosition =
-            serde_json::from_slice(stored).map_err(|e| Error::Position(e.to_string()))?;
+        let stored: StoredPosition = serde_json::from_slice(stored).map_err(position_error)?;
         let follower = match &stored.follow {
-            Some(at) => Follower::resume(
-                path,
-                &FollowCheckpoint::from_bytes(at).map_err(|e| Error::Position(e.to_string()))?,
-            )?,
+            Some(at) => {
+                Follower::resume(path, &FollowCheckpoint::from_bytes(at).map_err(position_error)?)?
+            }
             None => Follower::new(path, FollowStart::Beginning),
         };
         let mut input = Self::new(id, name, options, Reader::Follow(Box::new(follower)));
@@ -213,22 +194,18 @@ impl Input {
         }
     }
 
-    /// Returns the bytes buffered for sorting.
     pub fn buffered_bytes(&self) -> usize {
         self.sorter.as_ref().map_or(0, Sorter::buffered_bytes)
     }
 
-    /// Sets the size of the sort buffer, in bytes.
     pub const fn set_buffer_limit(&mut self, limit: usize) {
         if let Some(sorter) = &mut self.sorter {
             sorter.limit = limit;
         }
     }
 
-    /// Decodes until a batch is ready. With `flush`, the batch need not be full.
-    ///
-    /// # Errors
-    /// Fails if a blocking read panics. Other read errors are recorded in `problems`.
+    /// Decodes until a batch is ready. With `flush`, the batch need not be full. Fails if a
+    /// blocking read panics. Other read errors are recorded in `problems`.
     pub async fn advance(&mut self, flush: bool) -> Result<InputPoll, Error> {
         loop {
             let whole = self.ended || self.segment_end.is_some();
@@ -374,7 +351,6 @@ impl Input {
         self.sorter.is_none() && matches!(self.reader, Some(Reader::Once(_)))
     }
 
-    /// Returns the delay before polling an idle input again.
     pub const fn poll_interval(&self) -> Duration {
         match self.reader {
             Some(Reader::Datagrams(_)) => DATAGRAM_INTERVAL,
@@ -392,16 +368,12 @@ impl Input {
     }
 
     /// Returns the encoded position after the last dispatched batch, if any.
-    ///
-    /// # Errors
-    /// Fails if the position cannot be encoded.
     pub fn position(&self) -> Result<Option<Vec<u8>>, Error> {
         let Some((at, segment, earlier)) = &self.dispatched else { return Ok(None) };
         let follow = segment.as_ref().map(|s| s.checkpoint(at.offset).to_bytes()).transpose();
-        let follow = follow.map_err(|e| Error::Position(e.to_string()))?;
+        let follow = follow.map_err(position_error)?;
         let stored = StoredPosition { follow, decoder: at.clone(), earlier: *earlier };
-        let bytes = serde_json::to_vec(&stored).map_err(|e| Error::Position(e.to_string()))?;
-        Ok(Some(bytes))
+        serde_json::to_vec(&stored).map(Some).map_err(position_error)
     }
 
     /// Returns the counts of all decoded records, across segments.

@@ -1,7 +1,7 @@
 //! Computes the effect of a label on scores and thresholds, for display when it is applied.
 
 use crate::recorder::find_bundle;
-use actors::ports::Error as KeeperError;
+use actors::ports;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::detector::RowScore;
@@ -14,26 +14,19 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use store::Store;
 
-/// One verdict of a finding, scored without labels and with all of them. Each pair is in that
-/// order.
+/// One verdict of a finding. Each pair holds the value without labels, then with all of them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LabelEffect {
-    /// A one-line summary of the event.
     pub summary: String,
     pub class: EventClass,
     /// The ensemble's score and whether it raises an alert.
     pub ensemble: [Option<(f32, bool)>; 2],
-    /// The Bayes detector's score.
     pub bayes: [Option<f32>; 2],
     /// The raw tail score that two voters must reach.
     pub threshold: [f32; 2],
 }
 
-/// Rescores a label's examples with their original bundles, without labels and with `all` labels.
-/// Skips examples whose bundle is absent.
-///
-/// # Errors
-/// Fails if the store fails or the labels cannot be applied to a bundle.
+/// Rescores a label's examples without labels and with `all`, if their original bundles are stored.
 pub fn label_effects(
     store: &Store,
     label: &Label,
@@ -104,16 +97,12 @@ fn base_bundle(store: &Store, labelled: &Bundle) -> Result<Option<Bundle>, Error
 /// A failure to compute the effect of a label.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The store failed.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// A stored bundle failed its checks.
     #[error(transparent)]
-    Bundle(#[from] KeeperError),
-    /// The labels could not be applied to a bundle.
+    Bundle(#[from] ports::Error),
     #[error(transparent)]
     ApplyLabels(#[from] detection::labels::Error),
-    /// A row does not match its bundle.
     #[error(transparent)]
     Row(#[from] detection::explain::Error),
 }

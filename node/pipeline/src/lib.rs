@@ -1,5 +1,4 @@
-//! The detection pipeline of one process: reads inputs, dispatches events to the detection actors,
-//! and records findings.
+//! The detection pipeline of one process: reads inputs, dispatches events and records findings.
 //!
 //! `watchfire detect` and cluster nodes share this crate. Detection itself is in the engine, and
 //! routing between nodes in `datapath`. Start with [`supervision_tree`], which declares and starts

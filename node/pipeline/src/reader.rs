@@ -1,5 +1,4 @@
-//! Reads all inputs of a run and dispatches their batches in event time order, with a barrier twice
-//! a second.
+//! Reads a run's inputs and dispatches their batches by event time, with a barrier twice a second.
 
 use crate::dispatcher::ShardDispatcher;
 use crate::inputs::{Error, Input, InputPoll, reason};
@@ -26,36 +25,25 @@ const MAX_QUARANTINE_SAMPLES: usize = 20;
 const NOT_A_LOG: &str = "not a log in a known format (zeek, suricata eve, syslog, auditd, windows, \
                       ocsf, JSON lines, csv); nothing in it was judged";
 
-/// Returns whether `reason` is the text of [`parsers::Error::Unknown`].
-fn is_unknown(reason: &str) -> bool {
-    reason == parsers::Error::Unknown.to_string()
-}
-
 /// The interval between barriers, and so the work that a crash repeats.
 pub const BARRIER_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The progress of an [`InputReader`].
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ReadProgress {
-    /// The counts across all inputs.
     pub counts: IntakeCounts,
     /// The raw bytes read.
     pub consumed: u64,
-    /// The number of exhausted inputs.
     pub ended: usize,
     /// The number of times reading stalled on backpressure.
     pub held_back: u64,
 }
 
-/// The reader's next step.
 enum NextStep {
-    /// Dispatch this input's batch.
     Input(usize),
-    /// Wait for more data.
     Idle,
     /// Some inputs ended, so choose again.
     Retry,
-    /// All inputs are exhausted.
     Ended,
 }
 
@@ -67,14 +55,12 @@ pub const MAX_MERGED_INPUTS: usize = 64;
 #[derive(Clone, Debug, Default)]
 pub struct InputSummary {
     pub name: String,
-    /// The detected format.
     pub format: String,
     pub counts: IntakeCounts,
     /// Problems with the input as a whole.
     pub problems: Vec<String>,
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// The counters of a datagram input.
     pub received: DatagramStats,
     /// Changes in data quality since the start of the input.
     pub quality: Vec<QualityIssue>,
@@ -82,7 +68,6 @@ pub struct InputSummary {
     pub quality_dropped: u64,
     /// The records of each class that were compared with the start of the input.
     pub quality_compared: BTreeMap<EventClass, u64>,
-    /// The kinds of untyped records.
     pub kinds: UntypedCounts,
     /// The checkpoint from which `--follow` continues a file that was read whole.
     pub end: Option<(String, Vec<u8>)>,
@@ -105,7 +90,6 @@ pub struct InputReader {
     last_barrier: Duration,
     /// The batch count and positions of the last barrier.
     last_positions: Option<(u64, Barrier)>,
-    progress: ReadProgress,
 }
 
 impl InputReader {
@@ -128,14 +112,10 @@ impl InputReader {
             scan_start: 0,
             last_barrier,
             last_positions: None,
-            progress: ReadProgress::default(),
         }
     }
 
     /// Dispatches batches until all inputs end or `stop` is set, and returns their number.
-    ///
-    /// # Errors
-    /// Fails if a position cannot be encoded or a read panics.
     pub fn run(&mut self, mut stop: watch::Receiver<bool>) -> BoxFuture<'_, Result<u64, Error>> {
         Box::pin(async move {
             while !*stop.borrow() {
@@ -229,8 +209,8 @@ impl InputReader {
             for index in ended.into_iter().rev() {
                 let input = self.inputs.remove(index);
                 self.finished_bytes += input.consumed;
-                self.finished
-                    .push(summarize(&input, self.dispatcher.cross_shard.late_count(input.id)));
+                let late = self.dispatcher.cross_shard.late_count(input.id);
+                self.finished.push(summarize(&input, late));
             }
             return Ok(NextStep::Retry);
         }
@@ -295,18 +275,14 @@ impl InputReader {
 
     fn publish(&mut self) {
         let mut counts = IntakeCounts::default();
-        self.inputs.iter().for_each(|i| counts.add(&i.counts()));
-        self.finished.iter().for_each(|d| counts.add(&d.counts));
-        self.progress.counts = counts;
-        self.progress.ended = self.finished.len();
-        self.progress.held_back = self.dispatcher.stalls;
-        self.progress.consumed =
-            self.finished_bytes + self.inputs.iter().map(|i| i.consumed).sum::<u64>();
-        self.observed.publish(self.progress.clone());
+        self.inputs.iter().for_each(|input| counts.add(&input.counts()));
+        self.finished.iter().for_each(|summary| counts.add(&summary.counts));
+        let consumed = self.finished_bytes + self.inputs.iter().map(|i| i.consumed).sum::<u64>();
+        let (ended, held_back) = (self.finished.len(), self.dispatcher.stalls);
+        self.observed.publish(ReadProgress { counts, consumed, ended, held_back });
     }
 }
 
-/// Summarizes an input that had `late` late events.
 fn summarize(input: &Input, late: u64) -> InputSummary {
     let decoder = input.decoder();
     let (counts, mut problems) = (input.counts(), input.problems.clone());
@@ -314,16 +290,14 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
     // Report a file that is not a log, such as a licence, once instead of per record.
     if decoder.format().is_none() && counts.events == 0 && counts.quarantined > 0 {
         let reasons = decoder.quarantine().reasons();
+        let unknown = parsers::Error::Unknown.to_string();
         let top_reason =
-            reasons.into_iter().filter(|(cause, _)| !is_unknown(cause)).max_by_key(|r| r.1);
-        problems.insert(
-            0,
-            match top_reason {
-                Some((cause, _)) => format!("nothing in it was judged: {cause}"),
-                None => NOT_A_LOG.to_owned(),
-            },
-        );
+            reasons.into_iter().filter(|(cause, _)| **cause != *unknown).max_by_key(|r| r.1);
+        let problem = top_reason.map(|(cause, _)| format!("nothing in it was judged: {cause}"));
+        problems.insert(0, problem.unwrap_or_else(|| NOT_A_LOG.to_owned()));
     }
+    let samples = decoder.quarantine().records.iter().take(MAX_QUARANTINE_SAMPLES);
+    let samples = samples.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string()));
     InputSummary {
         name: input.name.clone(),
         format: decoder.format().map_or_else(|| "unknown".into(), |f| f.name().to_owned()),
@@ -335,12 +309,6 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
         kinds: input.kinds.clone(),
         end: input.end_checkpoint(),
         problems,
-        quarantined: decoder
-            .quarantine()
-            .records
-            .iter()
-            .take(MAX_QUARANTINE_SAMPLES)
-            .map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string()))
-            .collect(),
+        quarantined: samples.collect(),
     }
 }

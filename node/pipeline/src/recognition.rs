@@ -1,5 +1,4 @@
-//! Finds the records that were parsed but not analyzed, because no parser or rule is specific to
-//! the program that wrote them.
+//! Finds records that were parsed but not analyzed, because no parser or rule covers their program.
 
 use detection::rules::RuleSet;
 use domain::event::Origin;
@@ -46,14 +45,12 @@ pub struct UntypedCounts {
 }
 
 impl UntypedCounts {
-    /// Counts a batch.
     pub fn observe(&mut self, batch: &EventBatch) {
         for event in batch.events.iter().filter(|event| event.class() == EventClass::Generic) {
             self.count((event.origin.product.clone(), event.origin.service.clone()), 1);
         }
     }
 
-    /// Adds the counts of another input.
     pub fn add(&mut self, other: Self) {
         other.counts.into_iter().for_each(|(kind, count)| self.count(kind, count));
     }
@@ -72,11 +69,8 @@ impl UntypedCounts {
     /// Returns the programs that no parser or rule covers with their counts, most frequent first.
     pub fn unsupported(&self, rules: &RuleSet) -> Vec<(String, u64)> {
         let unknown = self.counts.iter().filter(|((p, s), _)| !is_covered(p, s, rules));
-        let mut named: Vec<(String, u64)> = unknown
-            .map(|((product, service), n)| {
-                (truncate(&format!("{product} {service}"), NAME_CHARS), *n)
-            })
-            .collect();
+        let name = |product, service| truncate(&format!("{product} {service}"), NAME_CHARS);
+        let mut named: Vec<_> = unknown.map(|((p, s), count)| (name(p, s), *count)).collect();
         named.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
         named
     }

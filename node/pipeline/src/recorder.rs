@@ -23,13 +23,12 @@ use actors::detection::recorder::{DetectionRecord, Recorder};
 use actors::losses::{Loss, Losses};
 use actors::ports::{BoxFuture, Error};
 use detection::aggregation::is_expired;
-use domain::{Finding, Timestamp};
+use domain::{Finding, Timestamp, lock};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use store::{LedgerEntry, Store};
 
-/// The key prefix of source checkpoints.
 pub const SOURCE_CHECKPOINT: &str = "source/";
 
 /// The checkpoint key of the greatest event time. Findings that ended long before it are closed.
@@ -70,16 +69,11 @@ impl StoreRecorder {
 
     /// Restores the findings that an earlier process reported.
     pub fn resume(&self, findings: &[Finding]) {
-        self.state().commits.feed.resume(findings);
+        lock(&self.state).commits.feed.resume(findings);
     }
 
-    /// Takes the data retained for the report.
     pub fn take_report_data(&self) -> ReportData {
-        self.state().commits.feed.take_report_data()
-    }
-
-    fn state(&self) -> MutexGuard<'_, RecorderState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state).commits.feed.take_report_data()
     }
 
     fn name(&self, source: usize) -> &str {
@@ -102,14 +96,8 @@ impl StoreRecorder {
                         Some(end) => *end,
                         None => self.stored_end(&source)?,
                     };
-                    let sum = LedgerEntry {
-                        source,
-                        start,
-                        end: start,
-                        events: 0,
-                        flagged: 0,
-                        verdicts: [0; 32],
-                    };
+                    let (events, flagged, verdicts) = (0, 0, [0; 32]);
+                    let sum = LedgerEntry { source, start, end: start, events, flagged, verdicts };
                     entry.insert((sum, blake3::Hasher::new()))
                 }
             };
@@ -127,7 +115,6 @@ impl StoreRecorder {
         Ok(entries)
     }
 
-    /// Returns the ledger key of a segment.
     fn ledger_key(&self, (source, segment): (usize, u64)) -> String {
         let name = self.name(source);
         match &self.run {
@@ -144,7 +131,7 @@ impl StoreRecorder {
     }
 
     fn write(&self, record: DetectionRecord) -> Result<(), Error> {
-        let state = &mut *self.state();
+        let state = &mut *lock(&self.state);
         let ledger = self.ledger(&record, &mut state.ends)?;
         let name = |id: domain::SourceId| self.name(id.0 as usize).to_owned();
         let commit = state.commits.build(record, ledger, name)?;
@@ -166,9 +153,8 @@ impl Recorder for RecorderHandle {
     fn record(&self, record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
-            tokio::task::spawn_blocking(move || this.write(record))
-                .await
-                .map_err(|e| Error::Panicked(e.to_string()))?
+            let written = tokio::task::spawn_blocking(move || this.write(record)).await;
+            written.map_err(|e| Error::Panicked(e.to_string()))?
         })
     }
 }
@@ -184,9 +170,6 @@ impl Recorder for NullRecorder {
 }
 
 /// Loads the findings of an earlier process that are still open.
-///
-/// # Errors
-/// Fails if the store fails.
 pub fn load_open_findings(store: &Store, losses: &Losses) -> Result<Vec<Finding>, store::Error> {
     let view = store.view()?;
     let newest = view.checkpoint(NEWEST_CHECKPOINT)?.and_then(|b| b.try_into().ok());

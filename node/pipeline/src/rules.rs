@@ -15,10 +15,6 @@ pub struct ReloadableRules {
 }
 
 impl ReloadableRules {
-    /// Loads the initial rules.
-    ///
-    /// # Errors
-    /// Returns the loader's error.
     pub fn new(load: RuleLoader) -> Result<Self, String> {
         let current = Mutex::new(load()?);
         Ok(Self { load, current })
@@ -31,17 +27,11 @@ impl ReloadableRules {
     }
 
     /// Checks that the rules can be loaded, without applying them.
-    ///
-    /// # Errors
-    /// Returns the loader's error.
     pub fn check(&self) -> Result<(), String> {
         (self.load)().map(drop)
     }
 
-    /// Reloads the rules for subsequent events.
-    ///
-    /// # Errors
-    /// Returns the loader's error, and keeps the previous rules.
+    /// Reloads the rules for subsequent events. If that fails, the previous rules stay in use.
     pub fn reload(&self) -> Result<(), String> {
         let new = (self.load)()?;
         *lock(&self.current) = new;

@@ -62,8 +62,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinHandle;
 
-/// Escalates every failure. These actors hold events without a verdict, which only a restart from
-/// the last barrier recovers.
+/// Escalates every failure: only a restart from the last barrier recovers events without a verdict.
 const ESCALATE: SupervisorPolicy = SupervisorPolicy {
     strategy: Strategy::OneForAll,
     intensity: RestartIntensity { restarts: 0, window: Duration::from_secs(1) },
@@ -133,7 +132,6 @@ pub struct ClusterServices {
     pub cluster: Vec<Service>,
     /// Model training, one per name in [`LEARNING`].
     pub learning: [Service; LEARNING.len()],
-    /// Dispatches events to the shards.
     pub dispatcher: Service,
     /// The API, listeners, notifications and responses, one per name in [`EDGE`].
     pub edge: [Service; EDGE.len()],
@@ -142,7 +140,6 @@ pub struct ClusterServices {
 /// The forecaster's data source and inbox.
 #[derive(Clone)]
 pub struct ForecastDeps {
-    /// The hourly counts that forecasts are fitted to.
     pub hours: Arc<dyn ForecastStore>,
     pub inbox: Inbox<ForecasterMessage>,
 }
@@ -157,26 +154,19 @@ pub struct PipelineDeps {
     pub budget: Budget,
     /// The longest time a detector may make no progress.
     pub stall_timeout: Duration,
-    /// Source names by ID.
     pub sources: SourceNames,
-    /// Findings restored from an earlier run.
     pub restored_findings: Vec<Finding>,
     /// Whether findings are evicted from memory once their hour has passed.
     pub evict_expired: bool,
     pub models: ModelHost,
     /// Learns from observed events; `None` disables learning.
     pub learner: Option<Learner>,
-    /// Suppress matching verdicts.
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
-    /// Makes records durable.
     pub recorder: Arc<dyn Recorder>,
-    /// Observes verdicts as they are produced.
     pub watch: Arc<dyn VerdictObserver>,
     /// `None` in standalone mode.
     pub forecasts: Option<ForecastDeps>,
-    /// Counts discarded data and reached limits.
     pub losses: Losses,
-    /// Fault injection.
     pub buggify: Arc<dyn Buggify>,
     /// Thread pools for scoring and blocking I/O.
     pub threads: ThreadMode,
@@ -189,7 +179,6 @@ pub struct Node {
     /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
     pub findings: Inbox<FindingsMessage>,
-    /// Tracks abandoned worker threads.
     pub abandoned: Arc<AbandonedThreads>,
     root: ActorRef<SupervisorMessage>,
     /// Completes when the supervision tree has terminated.
@@ -200,15 +189,9 @@ pub struct Node {
 pub fn tree_spec(shards: usize, in_cluster: bool) -> TreeSpec {
     let detectors = DetectorKind::ALL.map(|kind| TreeSpec::worker(kind.name()));
     let shard = |i: usize| {
-        TreeSpec::supervisor(
-            format!("shard[{i}]"),
-            ESCALATE,
-            [
-                TreeSpec::worker("ensemble"),
-                TreeSpec::worker("features"),
-                TreeSpec::supervisor("detectors", DETECTOR_POLICY, detectors.clone()),
-            ],
-        )
+        let detectors = TreeSpec::supervisor("detectors", DETECTOR_POLICY, detectors.clone());
+        let children = [TreeSpec::worker("ensemble"), TreeSpec::worker("features"), detectors];
+        TreeSpec::supervisor(format!("shard[{i}]"), ESCALATE, children)
     };
     let children = [TreeSpec::worker("threats")].into_iter().chain((0..shards).map(shard));
     let detection = TreeSpec::supervisor("detection", ESCALATE, children);
@@ -276,7 +259,6 @@ pub struct ActorHandles {
 }
 
 impl ActorHandles {
-    /// Creates the handles for a node with `shards` shards.
     pub fn new(shards: usize) -> Self {
         let shards: Vec<ShardInboxes> = (0..shards).map(|_| ShardInboxes::new()).collect();
         let shard_inputs = shards.iter().map(|s| s.features.credited(SHARD_CREDITS)).collect();
@@ -284,19 +266,12 @@ impl ActorHandles {
     }
 }
 
-/// Starts the actors of a standalone node.
-///
-/// # Errors
-/// Fails if an actor cannot be spawned.
 pub fn start(deps: PipelineDeps) -> BoxFuture<'static, Result<Node, ractor::SpawnErr>> {
     let handles = ActorHandles::new(deps.shards);
     start_all(deps, handles, None)
 }
 
 /// Starts the supervision tree, including the cluster services if there are any.
-///
-/// # Errors
-/// Fails if an actor cannot be spawned.
 pub fn start_all(
     deps: PipelineDeps,
     handles: ActorHandles,
@@ -340,8 +315,7 @@ pub fn start_all(
 }
 
 impl Node {
-    /// Returns the last actor failure, as the reason the tree terminated. Skips supervisors that
-    /// only escalated a child's failure.
+    /// Returns the last actor failure, skipping supervisors that only escalated a child's.
     pub fn exit_reason(&self) -> String {
         let failures = self.directory.list().into_iter().filter_map(|listed| {
             let last = listed.failures.into_iter().next_back()?;
@@ -424,13 +398,10 @@ fn shard_child(
         let detectors = {
             let (shard, deps, abandoned) = (shard.clone(), deps.clone(), Arc::clone(&abandoned));
             Child::supervisor("detectors", DETECTOR_POLICY, move || {
-                shard
-                    .detectors
-                    .iter()
-                    .map(|(&kind, inbox)| {
-                        detector_child(kind, index, inbox, &shard.ensemble, &deps, &abandoned)
-                    })
-                    .collect()
+                let child = |(&kind, inbox)| {
+                    detector_child(kind, index, inbox, &shard.ensemble, &deps, &abandoned)
+                };
+                shard.detectors.iter().map(child).collect()
             })
         };
         vec![ensemble_child(&shard, &deps, &findings), features_child(&shard, &deps), detectors]

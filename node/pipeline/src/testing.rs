@@ -32,14 +32,10 @@ pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
         )
         .unwrap();
     }
-    let mut decoder =
-        parsers::Decoder::new(domain::SourceId(0), parsers::DecoderOptions::default());
+    let mut decoder = parsers::Decoder::new(domain::SourceId(0), Default::default());
     decoder.push(text.as_bytes());
     decoder.finish();
-    let mut batches = Vec::new();
-    while let Some(batch) = decoder.next_batch(true) {
-        batches.push(batch);
-    }
+    let batches: Vec<_> = std::iter::from_fn(|| decoder.next_batch(true)).collect();
     assert_eq!(batches.iter().map(|b| b.events.len() as u64).sum::<u64>(), count);
     batches
 }

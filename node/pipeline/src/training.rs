@@ -13,21 +13,15 @@ use std::sync::Arc;
 /// A failure to train a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A file cannot be read.
     #[error("{name}: {source}")]
     Input { name: String, source: InputError },
-    /// Training failed.
     #[error(transparent)]
     Training(#[from] learning::Error),
-    /// Training panicked.
     #[error("training panicked")]
     Panicked,
 }
 
 /// Trains a bundle on all events in `locations`, and returns it with the event count.
-///
-/// # Errors
-/// Fails if a file cannot be read or there are too few events.
 pub fn train_bundle<'a>(
     locations: &'a [InputLocation],
     options: &'a DecoderOptions,

@@ -37,23 +37,13 @@ pub use pipeline::{PipelineFuture, prepare_pipeline};
 pub use services::services;
 
 pub use cluster::consensus::FatalHandler;
-pub use cluster::control::{
-    ControlRequest, ControlResponse, MemberView, NodeStatus, call, call_leader,
-};
-pub use cluster::coordinator::{
-    LeaseStatus, MovePreview, PlacementStatus, PlannedMove, WorkloadView,
-};
+pub use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call, call_leader};
 pub use cluster::member::Member;
-pub use cluster::replication::{
-    FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
-};
+pub use cluster::replication::{FindingQuery, ReplicatedFinding, TriageUpdate};
 pub use cluster::transport::{Identity, Role, Transport as Links, authority, verify_certificate};
 pub use coordination::clock::Stamp;
-pub use coordination::control_log::{
-    Client, Command, CommandReply, CommandRequest, Hash, Rejection,
-};
-pub use coordination::directives::{RegionDirective, command as order_command};
-pub use coordination::failure_detector::Liveness as PeerState;
+pub use coordination::control_log::{Client, Command, CommandReply, CommandRequest};
+pub use coordination::directives::RegionDirective;
 pub use coordination::findings::TriageStatus;
 
 /// Returns the incarnation number for a node restored from a copy. It must exceed every incarnation
@@ -71,13 +61,10 @@ pub enum Error {
     Config(#[from] cluster_files::Error),
     #[error(transparent)]
     Files(#[from] files::Error),
-    /// The certificate belongs to another identity.
     #[error("the certificate is of {found}, the configuration of {expected}")]
     IdentityMismatch { found: String, expected: String },
-    /// The listen address cannot be bound.
     #[error("{address}: {error}")]
     Listen { address: String, error: std::io::Error },
-    /// A new node has no seeds.
     #[error(
         "{0} is new and knows no other node. If its cluster exists, name some of the other nodes \
          in `seeds`; to found a new cluster, start it once with --found"
@@ -89,21 +76,12 @@ pub enum Error {
          it. Start {name} without --found, and it joins. If it was a member and lost its disk, \
          remove it first (`watchfire cluster remove {name}`)"
     )]
-    ClusterExists {
-        /// This node's name.
-        name: String,
-        /// The seed's address.
-        seed: String,
-        /// The evidence of the existing cluster.
-        detail: String,
-    },
-    /// A new node cannot reach any seed.
+    ClusterExists { name: String, seed: String, detail: String },
     #[error("{0}. Is this the first node of a new cluster? Then start it once with --found")]
     SeedsUnreachable(member::Error),
     /// `--found` was given to a node that has started before.
     #[error("{0} was started before: --found is for the first start of a new cluster")]
     AlreadyInitialized(String),
-    /// The Raft files are corrupt.
     #[error(
         "raft.redb, raft.journal or state.redb in {folder} is corrupt ({detail}): what this node \
          promised is lost, and it must not come back as the same. Remove it from another node \
@@ -111,14 +89,7 @@ pub enum Error {
          anew",
         folder = .dir.display()
     )]
-    ConsensusCorrupt {
-        /// The node's data directory.
-        dir: PathBuf,
-        name: String,
-        /// The affected file and the corruption found.
-        detail: String,
-    },
-    /// The event store is corrupt.
+    ConsensusCorrupt { dir: PathBuf, name: String, detail: String },
     #[error(
         "{path} is corrupt ({detail}), and this node does not start with it. Move it away and \
          start the node again: it goes on with an empty one. Verdicts that were acknowledged as \
@@ -128,12 +99,10 @@ pub enum Error {
     EventStoreCorrupt { path: PathBuf, detail: String },
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// The replicated finding store failed.
     #[error(transparent)]
     Findings(#[from] replication::Error),
     #[error(transparent)]
     Member(#[from] member::Error),
-    /// The findings output file cannot be opened.
     #[error("{path}: {error}", path = .path.display())]
     Output { path: PathBuf, error: std::io::Error },
 }
@@ -143,7 +112,6 @@ pub enum Error {
 pub enum StartMode {
     /// Resumes its membership, or joins through its seeds.
     Join,
-    /// Bootstraps a new cluster.
     Bootstrap,
     /// Resumes from a copy of its directory, accepting that lost voters may have had newer state.
     Restore,
@@ -163,24 +131,17 @@ impl RegionDelay for WanDelay {
 
 /// A started cluster node. Its services only handle requests once [`prepare_pipeline`] has run.
 pub struct RunningNode {
-    /// The node's cluster membership.
     pub member: Member,
     /// Stores findings, examples, models and the verdict ledger.
     pub events: Arc<Store>,
     pub data: Arc<DataPath>,
-    /// Accepts pushed records.
     pub gateway: Arc<Gateway>,
-    /// Serves bundles and playbooks.
     pub rollout: Arc<Rollout>,
-    /// Serves actor commands.
     pub actor_admin: Arc<ActorAdmin>,
-    /// The HTTP API.
     pub api: Arc<Api>,
     pub transport: Arc<Transport>,
     pub traces: Tracer,
-    /// Broadcasts changes to findings.
     pub changed: FindingChanges,
-    /// Collects losses, warnings and metrics.
     pub monitor: Arc<Monitor>,
     registry: Arc<Registry>,
     identity: NodeIdentity,
@@ -188,9 +149,6 @@ pub struct RunningNode {
 
 impl RunningNode {
     /// Waits until the node is a full member, and then clears its directory's copy flag.
-    ///
-    /// # Errors
-    /// Fails if the identity file cannot be written.
     pub async fn wait_admitted(&self, config: &NodeConfig) -> Result<(), Error> {
         self.member.wait_admitted().await;
         Ok(cluster_files::store_identity(config, &self.identity, false)?)
@@ -210,9 +168,6 @@ fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
 
 /// Starts a node. It participates once the future from [`prepare_pipeline`] is polled. `fatal`
 /// terminates the process if the disk fails.
-///
-/// # Errors
-/// Fails if the node's files or credentials are invalid, or it cannot listen, join or bootstrap.
 pub fn start(
     config: &NodeConfig,
     mode: StartMode,
@@ -228,8 +183,7 @@ pub fn start(
         files::create_private_dir(&config.data)?;
         let (storage, findings) = open_storage(config, fatal)?;
         let storage = mark_restored(storage, mode, stored.as_ref());
-        // Opening can be slow. Do it before the node can be elected, so that it never leads while
-        // idle.
+        // Opening can be slow. Do it before the node can be elected, so it never leads idly.
         let events = pipeline::open_event_store(config)?;
         let transport = build_transport(config, credentials);
         let identity =
@@ -353,8 +307,7 @@ fn api_state(
     shared
 }
 
-/// Determines the node's identity for this incarnation and stores it, unless the node has yet to
-/// bootstrap the cluster.
+/// Determines the node's identity for this incarnation, and stores it unless bootstrapping.
 async fn next_identity(
     config: &NodeConfig,
     mode: StartMode,
@@ -385,40 +338,27 @@ async fn next_identity(
 
 /// Builds the transport, with simulated WAN latency if configured.
 fn build_transport(config: &NodeConfig, credentials: Credentials) -> Arc<Transport> {
-    let wan: Option<Arc<dyn RegionDelay>> = (config.wan_ms > 0).then(|| {
-        let wan = WanDelay { own: config.region.clone(), one_way: config.one_way_delay() };
-        Arc::new(wan) as Arc<dyn RegionDelay>
-    });
+    let wan = || WanDelay { own: config.region.clone(), one_way: config.one_way_delay() };
+    let wan = (config.wan_ms > 0).then(|| Arc::new(wan()) as Arc<dyn RegionDelay>);
     Arc::new(Transport::new(credentials, Arc::new(TcpConnector), wan, entropy::random()))
 }
 
-/// Opens the Raft storage and the replicated finding store.
 fn open_storage(
     config: &NodeConfig,
     fatal: FatalHandler,
 ) -> Result<(ConsensusStorage, replication::ReplicaStorage), Error> {
-    let storage = ConsensusStorage::open(&config.data, fatal.clone())
-        .map_err(|e| consensus_error(config, e))?;
+    let storage = ConsensusStorage::open(&config.data, fatal.clone());
+    let storage = storage.map_err(|error| match error {
+        store::Error::Corrupt { detail } => {
+            Error::ConsensusCorrupt { dir: config.data.clone(), name: config.name.clone(), detail }
+        }
+        other => other.into(),
+    })?;
     let findings = replication::ReplicaStorage::open(&config.data, &config.cluster, fatal)?;
     Ok((storage.limited_to(config.feature_level), findings.with_retention(config.retention())))
 }
 
-/// Adds recovery advice to a corruption error of the Raft files.
-fn consensus_error(config: &NodeConfig, error: store::Error) -> Error {
-    match error {
-        store::Error::Corrupt { detail } => {
-            let (dir, name) = (config.data.clone(), config.name.clone());
-            Error::ConsensusCorrupt { dir, name, detail }
-        }
-        other => other.into(),
-    }
-}
-
-/// Reloads the certificates for new connections.
-///
-/// # Errors
-/// Fails if they are unreadable or belong to another identity. The node then keeps its current
-/// ones.
+/// Reloads the certificates for new connections. On failure, the node keeps its current ones.
 pub fn reload_credentials(config: &NodeConfig, member: &Member) -> Result<(), Error> {
     member.rotate(credentials(config)?);
     Ok(())

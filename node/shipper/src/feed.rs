@@ -17,15 +17,11 @@ use tokio::time::timeout;
 const INCOMPLETE_LINE: &str =
     "the last line is incomplete: send again once it is complete, or after a minute";
 
-/// The way an input is read.
 enum Reader {
-    /// Reads to the end.
     Once(ByteSource, InputLocation),
-    /// Follows the log across rotations indefinitely.
     Follow(Box<Follower>, PathBuf),
 }
 
-/// The result of one read.
 enum ReadOutcome {
     Bytes(Vec<u8>),
     /// No data is available yet, with an optional warning.
@@ -48,18 +44,14 @@ impl Reader {
                     let compressed = !matches!(source.packing(), Packing::Plain | Packing::Utf16);
                     let problems = source.problems();
                     let warning = (!problems.is_empty()).then(|| problems.join("; "));
-                    ReadOutcome::End {
-                        whole: compressed || !is_growing(location),
-                        warning,
-                        broken: false,
-                    }
+                    let whole = compressed || !is_growing(location);
+                    ReadOutcome::End { whole, warning, broken: false }
                 }
                 Ok(_) => ReadOutcome::Bytes(bytes),
-                Err(error) => ReadOutcome::End {
-                    whole: false,
-                    warning: Some(error.to_string()),
-                    broken: true,
-                },
+                Err(error) => {
+                    let warning = Some(error.to_string());
+                    ReadOutcome::End { whole: false, warning, broken: true }
+                }
             },
             Self::Follow(follower, _) => match follower.poll(&mut bytes) {
                 Ok(Step::Data(_)) => ReadOutcome::Bytes(bytes),
@@ -74,7 +66,6 @@ impl Reader {
     }
 }
 
-/// A log that is being sent.
 struct ActiveLog {
     log: LogBuffer,
     position: LogPosition,
@@ -132,7 +123,6 @@ pub(super) struct Feed {
     /// The time of the last position save. `dirty` is set if the position has advanced since.
     pub saved_at: Duration,
     pub dirty: bool,
-    /// The last warning, to avoid repeating it.
     last_warning: Option<String>,
 }
 
@@ -211,12 +201,10 @@ impl Feed {
         Ok(Some(feed))
     }
 
-    /// Returns the source name of the current log.
     pub fn source(&self) -> Option<&str> {
         self.current.as_ref().map(|current| &*current.log.source)
     }
 
-    /// Returns the current log.
     pub fn log(&mut self) -> Option<&mut LogBuffer> {
         self.current.as_mut().map(|current| &mut current.log)
     }
@@ -271,8 +259,7 @@ impl Feed {
         Ok(())
     }
 
-    /// Reads once. Returns `None` if the read is so slow that buffered records should be sent
-    /// first.
+    /// Reads once. Returns `None` if the read is so slow that buffered records should go first.
     async fn read(&mut self) -> Result<Option<(ReadOutcome, Reader)>, Error> {
         let mut reading = match (self.reading.take(), self.reader.take()) {
             (Some(reading), _) => reading,
@@ -305,8 +292,7 @@ impl Feed {
             let before = ctx.resolve_source(&mut position).await;
             ActiveLog::start(ctx, position, before, Some(Arc::clone(&segment))).map(Some)
         };
-        let started = started.await;
-        match started {
+        match started.await {
             Ok(Some(mut current)) => {
                 current.log.push(bytes);
                 self.current = Some(current);
@@ -319,13 +305,11 @@ impl Feed {
         }
     }
 
-    /// Reports an error and backs off.
     pub fn back_off(&mut self, ctx: &ShipperContext, error: &Error) {
         self.warn_once(ctx, Some(error.to_string()));
         self.idle_until = ctx.now() + POLL_INTERVAL;
     }
 
-    /// Reports a warning unless it repeats the previous one.
     fn warn_once(&mut self, ctx: &ShipperContext, warning: Option<String>) {
         if let Some(warning) = &warning
             && self.last_warning.as_ref() != Some(warning)
@@ -335,13 +319,11 @@ impl Feed {
         self.last_warning = warning;
     }
 
-    /// Saves the acknowledged position.
     pub fn save_position(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         (self.saved_at, self.dirty) = (ctx.now(), false);
         self.current.as_mut().map_or(Ok(()), |current| current.save_position(ctx))
     }
 
-    /// Adds the current log to the outcome and closes it.
     pub async fn finish(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         self.save_position(ctx)?;
         let Some(current) = self.current.take() else { return Ok(()) };
@@ -363,7 +345,6 @@ impl Feed {
     }
 }
 
-/// Runs `work` on the blocking thread pool.
 async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Error> + Send + 'static,
 ) -> Result<T, Error> {

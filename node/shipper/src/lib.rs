@@ -1,6 +1,5 @@
 //! The log shipper behind `watchfire send`. It sends files to a cluster, to their end or as they
-//! grow, and merges them by time. Acknowledged positions are saved, so that shipping resumes after
-//! any interruption.
+//! grow, merged by time. It saves acknowledged positions, and so resumes after any interruption.
 //!
 //! Reading and log rotation are left to `host`, and analysis to the receiving node's `datapath`.
 //! Start with [`LogShipper`]. [`LogFollowService`] runs it inside a node.
@@ -34,31 +33,23 @@ use tokio::time::sleep;
 /// and the cluster deduplicates them.
 const SAVE_INTERVAL: Duration = Duration::from_millis(200);
 
-/// The delay between attempts to discover nodes.
 const DISCOVERY_RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// A failure to ship one or all logs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The cluster cannot be queried.
     #[error(transparent)]
     Cluster(#[from] admin::Error),
-    /// The cluster stopped accepting records.
     #[error(transparent)]
     Sending(#[from] client::Error),
-    /// Saved positions cannot be read or written.
     #[error(transparent)]
     Positions(#[from] positions::Error),
-    /// The log cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// The log cannot be followed.
     #[error(transparent)]
     Follow(#[from] follow::Error),
-    /// Reading panicked.
     #[error("reading panicked")]
     Panicked,
-    /// A pipe was given no source name.
     #[error("a pipe needs a name: give it one with --source")]
     UnnamedPipe,
     /// The source name is already in use, and there is no saved position for it.
@@ -67,21 +58,13 @@ pub enum Error {
          they are of this log: if they are, add --again, which counts none of them twice; if not, \
          choose another --source"
     )]
-    SourceInUse {
-        name: String,
-        /// The number of events that the cluster has analyzed under that name.
-        events: u64,
-    },
-    /// The log starts like a previously sent one but then differs.
+    SourceInUse { name: String, events: u64 },
+    /// The log starts like a previously sent one, but differs before that one's saved `offset`.
     #[error(
         "it begins like the log that was sent as {name}, but is another before byte {offset}, \
          where that one stands: choose another --source for it"
     )]
-    ContentMismatch {
-        name: String,
-        /// The saved position of the previously sent log.
-        offset: u64,
-    },
+    ContentMismatch { name: String, offset: u64 },
 }
 
 /// The configuration of a [`LogShipper`].
@@ -98,10 +81,8 @@ pub struct ShipperConfig {
     pub follow: bool,
     /// Whether to send the logs sequentially instead of merging them.
     pub sequential: bool,
-    /// The longest time without an acknowledgement. Exceeding it is an error, or only a warning
-    /// when following.
+    /// The longest time without an acknowledgement. Exceeding it only warns when following.
     pub timeout: Duration,
-    /// Receives warnings.
     pub warn: Box<dyn Fn(&str) + Send + Sync>,
 }
 
@@ -110,7 +91,6 @@ pub struct ShipperConfig {
 pub struct ShipOutcome {
     /// The path, or `-` for standard input.
     pub name: String,
-    /// The counts of all acknowledged records.
     pub counts: IntakeCounts,
     /// The acknowledged bytes. For a followed log, those of its last file.
     pub offset: u64,
@@ -122,16 +102,12 @@ pub struct ShipOutcome {
     pub analyzed_by: BTreeMap<u64, u64>,
     /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// The number of retried requests.
     pub retries: u64,
-    /// The kinds of untyped records.
     pub kinds: UntypedCounts,
-    /// The reason the log was not fully acknowledged.
     pub error: Option<String>,
 }
 
 impl ShipOutcome {
-    /// Returns the number of events newly analyzed in this run.
     pub const fn analyzed(&self) -> u64 {
         self.counts.events.saturating_sub(self.earlier + self.duplicates)
     }
@@ -154,16 +130,12 @@ impl ShipOutcome {
 
 /// A progress report from a [`LogShipper`].
 pub struct ShipProgress<'a> {
-    /// The acknowledged bytes.
     pub bytes: u64,
-    /// The reason shipping is stalled.
     pub stall_reason: Option<&'a str>,
 }
 
-/// The state shared by all feeds.
 struct ShipperContext {
     cluster: ClusterClient,
-    /// The nodes to query for ledger summaries.
     query_nodes: Vec<String>,
     positions: PositionStore,
     config: ShipperConfig,
@@ -229,7 +201,6 @@ pub struct LogShipper {
 }
 
 impl LogShipper {
-    /// Creates a shipper that resumes from the saved `positions`.
     pub fn new(cluster: ClusterClient, positions: PositionStore, config: ShipperConfig) -> Self {
         let (query_nodes, clock) = (Vec::new(), SystemClock::start());
         Self {
@@ -243,10 +214,7 @@ impl LogShipper {
     }
 
     /// Ships `inputs` until all are fully acknowledged or `stop` is set. Returns each log's outcome
-    /// and the node names by ID.
-    ///
-    /// # Errors
-    /// Fails if no node is reachable or a position cannot be saved.
+    /// and the node names by ID. Fails if no node is reachable or a position cannot be saved.
     pub async fn run(
         mut self,
         inputs: Vec<InputLocation>,
@@ -254,11 +222,10 @@ impl LogShipper {
         mut on_progress: impl FnMut(ShipProgress<'_>),
     ) -> Result<(Vec<ShipOutcome>, BTreeMap<u64, String>), Error> {
         let transport = Arc::clone(self.ctx.cluster.transport());
-        let found = tokio::select! {
+        let (nodes, mut names) = tokio::select! {
             found = self.ctx.discover() => found?,
             _ = stop.changed() => return Ok((Vec::new(), BTreeMap::new())),
         };
-        let (nodes, mut names) = found;
         self.ctx.query_nodes.clone_from(&nodes);
         let ShipperConfig { durability, timeout, .. } = self.ctx.config;
         let mut client = IngestClient::new(&transport, nodes, durability, timeout);
@@ -365,7 +332,6 @@ impl LogShipper {
         Ok(true)
     }
 
-    /// Opens waiting inputs, up to the concurrency limit.
     async fn open(&mut self) {
         let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
         while self.open.len() < max_open
@@ -434,7 +400,6 @@ impl LogShipper {
         Ok(())
     }
 
-    /// Fails all remaining logs with `reason`.
     fn fail_all(&mut self, reason: &str) {
         for feed in &mut self.open {
             feed.outcome.error.get_or_insert_with(|| reason.to_owned());

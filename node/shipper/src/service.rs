@@ -1,5 +1,4 @@
-//! The service that follows a node's configured logs and ships them to the cluster under the node's
-//! own certificate.
+//! Follows a node's configured logs and ships them to the cluster under the node's own certificate.
 
 use super::{Error, LogShipper, ShipperConfig};
 use crate::adapters::positions::PositionStore;
@@ -32,21 +31,18 @@ pub struct LogFollowService {
     pub transport: Arc<Transport>,
     /// This node's address, which is tried first.
     pub address: String,
-    /// The directory of saved positions.
     pub positions_dir: PathBuf,
     /// Files and directories, each with the time zone of timestamps that have none.
     pub paths: Vec<(PathBuf, Timezone)>,
     /// The source name in metrics and warnings.
     pub source: String,
-    /// Receives read errors.
     pub stats: Arc<IngestStats>,
     /// The durability required before a position is saved.
     pub durability: Durability,
 }
 
 impl LogFollowService {
-    /// Returns a service that follows the logs for the life of the node. Errors in a log do not
-    /// stop it.
+    /// Returns a service that follows the logs for the life of the node, despite errors in them.
     pub fn service(self) -> Service {
         Service::new("logs", move |_| {
             let all = self.clone();
@@ -75,11 +71,7 @@ impl LogFollowService {
 
     /// Returns the existing logs of a time zone, and the problems with any others.
     fn logs(&self, zone: &Timezone) -> (Vec<InputLocation>, Vec<WalkProblem>) {
-        let paths = self
-            .paths
-            .iter()
-            .filter(|(_, path_zone)| path_zone == zone)
-            .map(|(path, _)| path.clone());
+        let paths = self.paths.iter().filter(|(_, own)| own == zone).map(|(path, _)| path.clone());
         let (found, _rotated) = walk_followable(&paths.collect::<Vec<_>>());
         (found.inputs.into_iter().map(|input| input.location).collect(), found.problems)
     }
@@ -96,8 +88,7 @@ impl LogFollowService {
         }
         let clock = SystemClock::start();
         let offset = zone.offset_at(clock.wall());
-        let mut options =
-            DecoderOptions { utc_offset_seconds: offset, ..DecoderOptions::default() };
+        let mut options = DecoderOptions { utc_offset_seconds: offset, ..Default::default() };
         set_reference_date(&mut options, clock.wall());
         let (stats, source) = (Arc::clone(&self.stats), self.source.clone());
         let settings = ShipperConfig {

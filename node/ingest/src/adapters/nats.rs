@@ -30,8 +30,7 @@ const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 /// JetStream's error code for a message that is not in the stream.
 const NO_MESSAGE_FOUND: u64 = 10_037;
 
-/// The time after which an unacknowledged message is redelivered. It covers several owner
-/// failovers.
+/// The time after which an unacknowledged message is redelivered: several owner failovers.
 const ACK_WAIT: Duration = Duration::from_secs(60);
 
 /// A `[[nats]]` entry of a node's configuration.
@@ -67,9 +66,6 @@ impl NatsConfig {
     }
 
     /// Validates the settings without contacting the server.
-    ///
-    /// # Errors
-    /// Returns a description of the invalid value.
     pub fn check(&self) -> Result<(), String> {
         let rest = ["nats://", "tls://"].iter().find_map(|scheme| self.server.strip_prefix(scheme));
         if rest.is_none_or(str::is_empty) {
@@ -98,9 +94,6 @@ pub struct Consumer {
 
 impl Consumer {
     /// Connects to the configured consumer, creating it if necessary.
-    ///
-    /// # Errors
-    /// Returns a description of the failure.
     pub async fn open(settings: &NatsConfig) -> Result<Self, String> {
         let mut options = ConnectOptions::new().name("watchfire");
         if let Some(file) = &settings.credentials {
@@ -135,10 +128,8 @@ impl Consumer {
     /// Waits for the next messages.
     ///
     /// No pull request stays open afterwards. Otherwise messages would wait here unnoticed while
-    /// the caller is busy, and the server would deliver them a second time.
-    ///
-    /// # Errors
-    /// Fails if the connection is unusable. Unacknowledged messages are redelivered.
+    /// the caller is busy, and the server would deliver them a second time. Fails if the connection
+    /// is unusable. Unacknowledged messages are redelivered.
     pub async fn next(&mut self) -> Result<Vec<NatsMessage>, String> {
         let available =
             json!({ "batch": MAX_BATCH_MESSAGES, "max_bytes": MAX_BATCH_BYTES, "no_wait": true });
@@ -187,9 +178,6 @@ impl Consumer {
     }
 
     /// Reads a message from the stream, or returns `None` if the stream no longer has it.
-    ///
-    /// # Errors
-    /// When the server refuses or does not answer.
     pub async fn get(&self, sequence: u64) -> Result<Option<Vec<u8>>, String> {
         let subject = format!("$JS.API.STREAM.MSG.GET.{}", self.stream);
         let response = request(&self.client, subject, Some(&json!({ "seq": sequence }))).await?;
@@ -246,7 +234,6 @@ fn check(response: Value) -> Result<Value, String> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "(u64, u64)", into = "(u64, u64)")]
 pub struct MessageId {
-    /// The sequence number in the stream.
     pub sequence: u64,
     /// The time it was stored. A recreated stream reuses sequence numbers.
     nanos: u64,
@@ -276,7 +263,6 @@ impl NatsMessage {
         self.delivery().unwrap_or_default().1
     }
 
-    /// Returns whether the server has delivered it before.
     pub fn is_redelivered(&self) -> bool {
         self.delivery().is_some_and(|(count, _)| count > 1)
     }

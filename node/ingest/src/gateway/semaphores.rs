@@ -12,12 +12,10 @@ pub struct Semaphores {
 }
 
 impl Semaphores {
-    /// Creates a set whose semaphores have `permits` each.
     pub const fn new(permits: usize) -> Self {
         Self { permits, live: Mutex::new(BTreeMap::new()) }
     }
 
-    /// Waits for `count` permits of the semaphore `name`.
     #[expect(clippy::expect_used, reason = "the semaphores are private and never closed")]
     pub async fn acquire(&self, name: &str, count: u32) -> OwnedSemaphorePermit {
         self.get(name).acquire_many_owned(count).await.expect("semaphore is open")

@@ -19,12 +19,10 @@ const MAX_INTERRUPTED: usize = 200;
 pub struct IngestPosition {
     /// The name of the stream in the ledger.
     pub stream: String,
-    /// Bytes before this position.
     pub offset: u64,
 }
 
 impl IngestPosition {
-    /// Returns the start of a new stream.
     pub fn new(prefix: &str) -> Self {
         Self { stream: format!("{prefix}#{}", &secret()[..12]), offset: 0 }
     }
@@ -75,7 +73,6 @@ pub(super) struct Lease<'a> {
 }
 
 impl Lease<'_> {
-    /// Marks the request as analyzed up to `end`.
     pub fn complete(mut self, end: IngestPosition) {
         self.end = Some(end);
     }

@@ -25,7 +25,6 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 /// Batches that a reader remembers as complete, so that it need not replay them.
 const MAX_COMPLETED: usize = 64;
 
-/// Messages that are analyzed together.
 #[derive(Serialize, Deserialize)]
 struct Batch {
     position: IngestPosition,
@@ -39,12 +38,10 @@ pub(super) struct Reader {
     counts: Arc<NatsCounters>,
     /// The name in metrics and warnings.
     source: String,
-    /// The position of the next batch.
     position: IngestPosition,
     completed: VecDeque<IngestPosition>,
 }
 
-/// Appends a payload as whole lines.
 fn push_payload(records: &mut Vec<u8>, payload: &[u8]) {
     records.extend_from_slice(payload);
     if !payload.ends_with(b"\n") {

@@ -4,7 +4,6 @@
 /// Longer messages are dropped and counted.
 const MAX_MESSAGE_BYTES: usize = 64 << 10;
 
-/// The most digits in a length prefix.
 const MAX_LENGTH_DIGITS: usize = 7;
 
 /// Splits one connection's stream into messages.
@@ -12,7 +11,6 @@ const MAX_LENGTH_DIGITS: usize = 7;
 pub struct SyslogFramer {
     /// The start of an incomplete message.
     rest: Vec<u8>,
-    /// The remainder of an oversized message to discard.
     discard: Discard,
     too_long: u64,
 }
@@ -21,13 +19,10 @@ pub struct SyslogFramer {
 enum Discard {
     #[default]
     Nothing,
-    /// This many bytes.
     Bytes(usize),
-    /// Everything up to the next newline.
     Line,
 }
 
-/// The result of looking for the next message in the buffer.
 enum Frame {
     Complete { from: usize, to: usize, next: usize },
     TooLong(Discard),
@@ -67,7 +62,6 @@ impl SyslogFramer {
         Some(lines)
     }
 
-    /// Returns and resets the number of oversized messages.
     pub fn take_oversized(&mut self) -> u64 {
         std::mem::take(&mut self.too_long)
     }
@@ -97,8 +91,7 @@ impl SyslogFramer {
 fn parse_length(rest: &[u8]) -> Option<(usize, usize)> {
     let digits =
         rest.iter().take(MAX_LENGTH_DIGITS + 1).take_while(|byte| byte.is_ascii_digit()).count();
-    // A plain line can also start with digits, such as a date. A counted message continues with its
-    // priority.
+    // A plain line can start with digits too, but only a counted message continues with a priority.
     let is_counted = (1..=MAX_LENGTH_DIGITS).contains(&digits) && rest[digits..].starts_with(b" <");
     let number = std::str::from_utf8(&rest[..digits]).ok().filter(|_| is_counted)?;
     Some((digits + 1, number.parse().ok()?))

@@ -1,5 +1,4 @@
-//! Stores a node's training samples, one file each. They are not authoritative: a corrupt or lost
-//! file only costs its rows.
+//! Stores a node's training samples, one file each. A corrupt or lost file only costs its rows.
 
 use host::files::{Error, write};
 use learning::recent::{RecentSamples, SampleKey};
@@ -7,7 +6,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The subdirectory of the data directory.
 const DIR: &str = "recent";
 
 fn path(data: &Path, SampleKey { class, unusual, day }: SampleKey) -> PathBuf {
@@ -19,15 +17,11 @@ fn files(data: &Path) -> impl Iterator<Item = PathBuf> {
     fs::read_dir(data.join(DIR)).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
-/// Returns the stored samples.
 pub fn read(data: &Path) -> impl Iterator<Item = Vec<u8>> {
     files(data).filter_map(|path| fs::read(path).ok())
 }
 
 /// Writes the changed samples and deletes the expired ones.
-///
-/// # Errors
-/// Fails if a sample cannot be written.
 pub fn save(
     data: &Path,
     recent: &RecentSamples,

@@ -13,9 +13,7 @@ use utoipa::ToSchema;
 /// The number of cycles retained: about a week's.
 const MAX_CYCLES: u64 = 8;
 
-/// The flag that holds the [`LearningMode`].
 pub const MODE: &str = "mode";
-/// The flag that holds the [`Schedule`].
 pub const SCHEDULE: &str = "schedule";
 /// The flag that holds the number of a requested cycle, which makes the request idempotent.
 pub const REQUESTED: &str = "asked";
@@ -44,7 +42,6 @@ pub struct CycleRecord {
     pub classes: Vec<EventClass>,
     /// The number of nodes whose samples were unavailable.
     pub missing: usize,
-    /// The version of the resulting bundle.
     pub bundle: Option<u64>,
     pub problem: Option<String>,
 }
@@ -55,7 +52,6 @@ pub struct CycleRecord {
 pub struct LearningState {
     pub mode: LearningMode,
     pub schedule: Schedule,
-    /// Whether the next cycle has been requested.
     #[serde(rename = "asked")]
     pub requested: bool,
     /// Newest first.
@@ -69,7 +65,6 @@ pub struct LearningState {
 }
 
 impl LearningState {
-    /// Reads the state from the control log.
     pub fn from_log(log: &ControlLog) -> Self {
         let slots = (0..MAX_CYCLES).filter_map(|slot| get(log, &format!("cycle.{slot}")));
         let mut cycles: Vec<CycleRecord> = slots.collect();
@@ -83,12 +78,9 @@ impl LearningState {
             matches!(bundle.stage, BundleStage::Canary(_))
                 || log.settings().flags().contains_key(&auto_flag(**version))
         };
+        let default_mode = if is_manual { LearningMode::Pinned } else { LearningMode::On };
         Self {
-            mode: get(log, MODE).unwrap_or(if is_manual {
-                LearningMode::Pinned
-            } else {
-                LearningMode::On
-            }),
+            mode: get(log, MODE).unwrap_or(default_mode),
             schedule: get(log, SCHEDULE).unwrap_or_default(),
             requested: get(log, REQUESTED) > cycles.first().map(|cycle| cycle.number),
             tried: classes.filter_map(|class| get(log, &class_flag(*class))).collect(),
@@ -98,18 +90,15 @@ impl LearningState {
         }
     }
 
-    /// Returns the number of the next cycle.
     pub fn next_cycle(&self) -> u64 {
         self.cycles.first().map_or(1, |cycle| cycle.number + 1)
     }
 }
 
-/// Returns whether a training cycle produced `bundle`.
 pub fn is_from_cycle(bundle: &BundleRecord) -> bool {
     let origin = format!("\"origin\":\"{ORIGIN} ");
-    bundle
-        .steps
-        .iter()
+    let mut steps = bundle.steps.iter();
+    steps
         .any(|(_, stage, evidence)| *stage == BundleStage::Registered && evidence.contains(&origin))
 }
 
@@ -124,8 +113,8 @@ fn class_flag(class: EventClass) -> String {
 }
 
 fn get<T: DeserializeOwned>(log: &ControlLog, name: &str) -> Option<T> {
-    serde_json::from_str(log.settings().flags().get(&*format!("{LEARNING_FLAG_PREFIX}{name}"))?)
-        .ok()
+    let flag = format!("{LEARNING_FLAG_PREFIX}{name}");
+    serde_json::from_str(log.settings().flags().get(&*flag)?).ok()
 }
 
 /// Returns the command that sets or clears a flag.

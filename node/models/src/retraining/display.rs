@@ -39,7 +39,6 @@ pub fn status_lines(status: &LearningStatus) -> Vec<String> {
     [Some(mode), now, Some(labels)].into_iter().flatten().collect()
 }
 
-/// Describes the outcome of a cycle.
 pub fn cycle_line(cycle: &CycleRecord) -> String {
     let outcome = match (&cycle.problem, cycle.bundle) {
         (Some(problem), _) => format!("failed: {}", visible(problem)),
@@ -51,12 +50,8 @@ pub fn cycle_line(cycle: &CycleRecord) -> String {
         0 => String::new(),
         nodes => format!(", without the rows of {}", plural(nodes, "node", "nodes")),
     };
-    format!(
-        "Cycle {}, {}, {}: {outcome}{without}",
-        cycle.number,
-        time(cycle.began),
-        cycle.cause.description()
-    )
+    let (began, cause) = (time(cycle.began), cycle.cause.description());
+    format!("Cycle {}, {began}, {cause}: {outcome}{without}", cycle.number)
 }
 
 /// Returns the headline and details of a cycle's result for one class.
@@ -98,13 +93,9 @@ pub fn drift(it: &ClassInsight) -> (String, Vec<String>) {
         it.unusual * 100.0,
         number(it.rows as u64)
     );
-    let top_features = it
-        .features
-        .iter()
-        .take(MAX_LISTED)
-        .map(|f| format!("{} {:.0}%", f.name, f.importance * 100.0));
-    let mut details =
-        vec![format!("high scores rest on {}", top_features.collect::<Vec<_>>().join(", "))];
+    let top = it.features.iter().take(MAX_LISTED);
+    let top: Vec<_> = top.map(|f| format!("{} {:.0}%", f.name, f.importance * 100.0)).collect();
+    let mut details = vec![format!("high scores rest on {}", top.join(", "))];
     let mut moved: Vec<_> = it.features.iter().filter(|feature| feature.p_value < 0.05).collect();
     moved.sort_by(|a, b| b.distance.total_cmp(&a.distance));
     let moved: Vec<_> =

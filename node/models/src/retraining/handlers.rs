@@ -5,7 +5,6 @@ use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreReques
 use super::{Retraining, scoring};
 use cluster::transport::{Caller, Principal};
 use cluster::{BoxFuture, rpc};
-use coordination::control_log::ControlLog;
 use detection::bundle::Bundle;
 use domain::Classification::{FalsePositive, TruePositive};
 use domain::lock;
@@ -24,16 +23,12 @@ const MAX_INSIGHT_AGE: Duration = Duration::from_secs(60);
 
 impl Retraining {
     async fn process(&self, caller: &Caller, request: LearningRequest) -> Result<Vec<u8>, Error> {
-        let request = match request {
-            request @ (LearningRequest::Status | LearningRequest::Insights) => {
-                match self.forward_to_trainer(&request).await {
-                    Some(response) => return Ok(response),
-                    None => request,
-                }
-            }
-            LearningRequest::Local(request) => *request,
-            request => request,
-        };
+        if matches!(request, LearningRequest::Status | LearningRequest::Insights)
+            && let Some(response) = self.forward_to_trainer(&request).await
+        {
+            return Ok(response);
+        }
+        let request = if let LearningRequest::Local(inner) = request { *inner } else { request };
         let is_node = matches!(caller.identity.principal, Principal::Node { .. });
         Ok(match request {
             LearningRequest::Status => to_vec(&self.status().await?)?,
@@ -59,9 +54,8 @@ impl Retraining {
     async fn forward_to_trainer(&self, request: &LearningRequest) -> Option<Vec<u8>> {
         let owner = self.deps.cluster.owner(0).filter(|owner| owner.node != self.deps.me.id)?;
         let request = LearningRequest::Local(Box::new(request.clone()));
-        rpc::call::<Self>(&self.deps.transport, &owner.address, &request, FORWARD_TIMEOUT)
-            .await
-            .ok()
+        let transport = &self.deps.transport;
+        rpc::call::<Self>(transport, &owner.address, &request, FORWARD_TIMEOUT).await.ok()
     }
 
     pub(super) async fn status(&self) -> Result<LearningStatus, Error> {
@@ -105,10 +99,8 @@ impl Retraining {
         Ok(cached.insert((now, computed.await??)).1.clone())
     }
 
-    async fn score(
-        &self,
-        ScoreRequest { records, bundle, budget }: ScoreRequest,
-    ) -> Result<ScoreResponse, Error> {
+    async fn score(&self, request: ScoreRequest) -> Result<ScoreResponse, Error> {
+        let ScoreRequest { records, bundle, budget } = request;
         let budget = budget.map_or(Ok(self.deps.budget), |text| text.parse())?;
         let permit = Arc::clone(&self.scoring).acquire_owned().await?;
         let bundle = match bundle {
@@ -119,21 +111,13 @@ impl Retraining {
         Ok(scored.await?.0?)
     }
 
-    /// Loads a cluster bundle by version.
     pub(super) async fn load_bundle(&self, version: u64) -> Result<Arc<Bundle>, Error> {
-        let hash = |log: &ControlLog| Some(log.bundles().all().get(&version)?.hash);
-        let hash = self
-            .deps
-            .view
-            .read(hash)
-            .flatten()
-            .ok_or_else(|| format!("there is no bundle {version}"))?;
+        let hash = self.deps.view.read(|log| Some(log.bundles().all().get(&version)?.hash));
+        let hash = hash.flatten().ok_or_else(|| format!("there is no bundle {version}"))?;
         let store = Arc::clone(&self.deps.store);
         spawn_blocking(move || {
-            let bytes = store
-                .view()?
-                .blob(hash)?
-                .ok_or_else(|| format!("bundle {version} is not here yet"))?;
+            let bytes = store.view()?.blob(hash)?;
+            let bytes = bytes.ok_or_else(|| format!("bundle {version} is not here yet"))?;
             Ok(Arc::new(Bundle::decode(&bytes)?))
         })
         .await?

@@ -16,8 +16,7 @@ pub enum LearningRequest {
     Status,
     /// Returns [`ModelInsights`].
     Insights,
-    /// Handles the inner request without forwarding it, because the sender considers this node the
-    /// trainer.
+    /// Handles the inner request without forwarding it: the sender considers this node the trainer.
     #[serde(rename = "Here")]
     Local(Box<LearningRequest>),
     /// Returns a [`ScoreResponse`].
@@ -44,12 +43,10 @@ pub struct NewDevices {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LearningStatus {
-    /// The cluster-wide state.
     #[serde(flatten)]
     pub state: LearningState,
     /// The node that supplied the other fields: the trainer, if it responded.
     pub node: String,
-    /// The current step of its cycle.
     #[serde(rename = "doing")]
     pub current_step: Option<String>,
     /// Findings labelled as false positives since the last cycle started.
@@ -64,7 +61,6 @@ pub struct LearningStatus {
 pub struct ModelInsights {
     /// The bundle ID, as it appears in verdicts; `None` if there are no models yet.
     pub bundle: Option<String>,
-    /// One per event class.
     pub classes: Vec<ClassInsight>,
     /// The alert rate on later findings that analysts confirmed.
     pub true_positives: DetectionRate,

@@ -22,7 +22,6 @@ use traffic::month::{connections, day_start, describe_day};
 use traffic::writers::zeek_tsv::ZeekTsv;
 use traffic::writers::{Writer as _, ZeekLog};
 
-/// The hours between checks for a due cycle.
 const CHECK_INTERVAL_HOURS: u32 = 6;
 
 /// A failure of the simulation.
@@ -31,9 +30,7 @@ pub type Error = Box<dyn std::error::Error + Send + Sync>;
 /// The parameters of the simulation.
 #[derive(Clone, Copy, Debug)]
 pub struct MonthConfig {
-    /// The seed of the traffic generator.
     pub seed: u64,
-    /// The number of days to simulate.
     pub days: u32,
     /// The accepted false positive rate.
     pub budget: Budget,
@@ -52,13 +49,11 @@ pub struct DayReport {
     pub day: u32,
     /// The ground truth for the day.
     pub news: Option<String>,
-    /// The number of events scored.
     pub events: u64,
     /// The findings that contain attack events.
     pub attacks: BTreeSet<String>,
     /// The number of new findings without any attack event.
     pub false_findings: usize,
-    /// The training cycles that ran.
     pub cycles: Vec<(CycleTrigger, Vec<ClassOutcome>)>,
 }
 
@@ -81,9 +76,6 @@ struct Simulation {
 }
 
 /// Runs the simulation and calls `on_day` at the end of each day.
-///
-/// # Errors
-/// Fails if traffic generation or training fails.
 pub fn run(config: MonthConfig, mut on_day: impl FnMut(DayReport)) -> Result<(), Error> {
     let (mut simulation, mut records) =
         (Simulation::new(config), connections(config.seed)?.peekable());
@@ -143,15 +135,11 @@ impl Simulation {
             self.engine.process(&batch, rows, &context, self.bundle.clone());
         self.recent.observe(&features, &verdicts, now);
         let features = Arc::new(features);
-        let scored =
-            (0..).zip(verdicts).zip(correlations).map(|((index, verdict), correlation)| {
-                ShardVerdict {
-                    features: Arc::clone(&features),
-                    position: index,
-                    verdict,
-                    correlation,
-                }
-            });
+        let scored = (0..).zip(verdicts).zip(correlations);
+        let scored = scored.map(|((position, verdict), correlation)| {
+            let features = Arc::clone(&features);
+            ShardVerdict { features, position, verdict, correlation }
+        });
         self.aggregator.push(&batch, 1, scored.collect());
         let Some(settled) = self.aggregator.finalize_next() else { return };
         for (id, event) in settled.aggregated {
@@ -168,9 +156,8 @@ impl Simulation {
         for (finding, (is_attack, examples)) in std::mem::take(&mut self.findings) {
             let Some(open) = self.aggregator.aggregator.get(finding) else { continue };
             let (class, severity) = (open.class, open.severity.name());
-            today.attacks.extend(
-                is_attack.then(|| format!("{}: {} ({severity})", class.title(), open.entity)),
-            );
+            let attack = || format!("{}: {} ({severity})", class.title(), open.entity);
+            today.attacks.extend(is_attack.then(attack));
             today.false_findings += usize::from(!is_attack);
             if self.config.labels {
                 let classification = if is_attack { TruePositive } else { FalsePositive };
@@ -195,13 +182,8 @@ impl Simulation {
         for open in self.aggregator.aggregator.open_findings() {
             let label = labels.iter().find(|it| it.finding == open.id).map(|it| it.classification);
             let (entity, seen) = (open.entity.id(), (open.first_seen, open.last_seen));
-            suspects.add(FindingSummary {
-                entity,
-                seen,
-                severity: open.severity,
-                closed: None,
-                label,
-            });
+            let severity = open.severity;
+            suspects.add(FindingSummary { entity, seen, severity, closed: None, label });
         }
         let (number, trials) = (self.cycles, schedule.trials as usize);
         let cycle = Cycle { number, recent, suspects: &suspects, labels, old, budget, trials };

@@ -1,5 +1,4 @@
-//! Tracks devices that were absent from the training data. A node has no final report, so it keeps
-//! a rolling window of one to two days.
+//! Tracks devices absent from the training data, in a rolling window of one to two days.
 
 use detection::tally::{NewDevice, NewDeviceDigest};
 use domain::EntityId;

@@ -42,9 +42,6 @@ pub fn score(
             }
         }));
     }
-    Ok(ScoreResponse {
-        bundle: format!("{:016x}", bundle.id()),
-        scores,
-        unread: decoder.counts().quarantined,
-    })
+    let (bundle, unread) = (format!("{:016x}", bundle.id()), decoder.counts().quarantined);
+    Ok(ScoreResponse { bundle, scores, unread })
 }

@@ -28,11 +28,9 @@ use tokio::sync::oneshot;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-/// The interval between checks for a requested cycle.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Ticks between label counts, which scan all findings. A state change triggers a count
-/// immediately.
+/// Ticks between label counts, which scan all findings. A state change triggers one at once.
 const LABEL_COUNT_TICKS: u64 = 60;
 
 const HOUR: Duration = Duration::from_secs(3_600);
@@ -76,7 +74,6 @@ impl Retraining {
         self.deps.view.read(LearningState::from_log)
     }
 
-    /// Returns whether this node holds the trainer's lease.
     fn has_lease(&self) -> bool {
         self.deps.cluster.owner(0).is_some_and(|owner| self.deps.cluster.has_lease(owner.workload))
     }
@@ -108,12 +105,9 @@ impl Retraining {
         state: &LearningState,
         cause: CycleTrigger,
     ) -> Result<(), Error> {
-        let (number, started) = (state.next_cycle(), self.deps.clock.wall());
-        tracing::info!(
-            target: "learning",
-            "learning cycle {number} begins {}",
-            cause.description()
-        );
+        let (number, began) = (state.next_cycle(), self.deps.clock.wall());
+        let trigger = cause.description();
+        tracing::info!(target: "learning", "learning cycle {number} begins {trigger}");
         self.set_step("gathering rows");
         self.save.notify_one();
         let (mut recent, mut missing) = (self.samples().await, 0);
@@ -121,10 +115,8 @@ impl Retraining {
             match self.fetch_samples(recent.clone(), &peer.address).await {
                 Ok(more) => recent = more,
                 Err(error) => {
-                    tracing::warn!(
-                        "learning goes on without the rows of {}: {error}",
-                        peer.address
-                    );
+                    let address = &peer.address;
+                    tracing::warn!("learning goes on without the rows of {address}: {error}");
                     missing += 1;
                 }
             }
@@ -149,8 +141,7 @@ impl Retraining {
             registered.as_ref().err().map(|error| truncate(&error.to_string(), MAX_ERROR_CHARS));
         let (classes, bundle) =
             (tried.iter().map(|it| it.class).collect(), registered.ok().flatten());
-        let record =
-            CycleRecord { number, began: started, cause, classes, missing, bundle, problem };
+        let record = CycleRecord { number, began, cause, classes, missing, bundle, problem };
         for command in record_commands(&record, &tried) {
             if let Some(refusal) = self.deps.view.propose(command).await?.rejection() {
                 return Err(refusal.to_string().into());
@@ -166,24 +157,18 @@ impl Retraining {
         }
     }
 
-    /// Merges a peer's samples into `recent`.
     async fn fetch_samples(
         &self,
         mut recent: RecentSamples,
         address: &str,
     ) -> Result<RecentSamples, Error> {
         let transport = &self.deps.transport;
-        let shelves =
-            rpc::call::<Self>(transport, address, &LearningRequest::Shelves, REQUEST_TIMEOUT)
-                .await?;
-        for shelf in serde_json::from_slice::<Vec<SampleKey>>(&shelves)? {
-            let bytes = rpc::call::<Self>(
-                transport,
-                address,
-                &LearningRequest::Rows(shelf),
-                REQUEST_TIMEOUT,
-            )
-            .await?;
+        let call = |request| async move {
+            rpc::call::<Self>(transport, address, &request, REQUEST_TIMEOUT).await
+        };
+        let keys = call(LearningRequest::Shelves).await?;
+        for key in serde_json::from_slice::<Vec<SampleKey>>(&keys)? {
+            let bytes = call(LearningRequest::Rows(key)).await?;
             recent = spawn_blocking(move || recent.merge(&bytes).map(|()| recent)).await??;
         }
         Ok(recent)
@@ -264,12 +249,8 @@ fn cleanup_command(log: &ControlLog, mode: LearningMode) -> Option<Command> {
     let automatic =
         on_trial.find(|(version, _)| log.settings().flags().contains_key(&auto_flag(**version)));
     if let Some((&version, _)) = automatic.filter(|_| mode != LearningMode::On) {
-        let evidence = "learning was paused or pinned".into();
-        return Some(Command::RollbackBundle {
-            version,
-            expected_epoch: bundles.epoch(),
-            evidence,
-        });
+        let (expected_epoch, evidence) = (bundles.epoch(), "learning was paused or pinned".into());
+        return Some(Command::RollbackBundle { version, expected_epoch, evidence });
     }
     let (&version, _) = from_cycles().find(|(version, _)| bundles.is_retirable(**version))?;
     (from_cycles().count() > MAX_BUNDLES / 2).then_some(Command::RetireBundle { version })

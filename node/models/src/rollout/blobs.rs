@@ -7,7 +7,8 @@ use super::message::{Framed, ModelRequest, ModelResponse};
 use cluster::rpc::{self, Message as _};
 use cluster::transport::{Lane, Transport};
 use coordination::control_log::Hash;
-use std::sync::{Arc, Mutex, PoisonError};
+use domain::lock;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
 use tokio::sync::Semaphore;
@@ -17,8 +18,7 @@ use tokio::task::JoinSet;
 pub struct BlobStore {
     store: Arc<Store>,
     permits: Semaphore,
-    /// The last blob served. Several nodes request its chunks at once, and each read from disk
-    /// would hash all of it.
+    /// The last blob served. Several nodes request its chunks, and each disk read hashes all of it.
     cache: Mutex<Option<(Hash, Arc<Vec<u8>>)>>,
 }
 
@@ -27,33 +27,20 @@ impl BlobStore {
         Self { store, permits: Semaphore::new(MAX_CONCURRENT_READS), cache: Mutex::default() }
     }
 
-    /// Loads a blob.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub async fn get(&self, hash: Hash) -> Result<Option<Arc<Vec<u8>>>, store::Error> {
-        {
-            // Nothing panics while holding this lock.
-            let cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-            if let Some((known, bytes)) = &*cache
-                && *known == hash
-            {
-                return Ok(Some(Arc::clone(bytes)));
-            }
+        let cached = lock(&self.cache).clone().filter(|(known, _)| *known == hash);
+        if let Some((_, bytes)) = cached {
+            return Ok(Some(bytes));
         }
         let store = Arc::clone(&self.store);
         let read = tokio::task::spawn_blocking(move || store.view()?.blob(hash)).await;
         // Treat a panicked read as a miss.
         let Some(bytes) = read.unwrap_or(Ok(None))?.map(Arc::new) else { return Ok(None) };
-        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        *cache = Some((hash, Arc::clone(&bytes)));
+        *lock(&self.cache) = Some((hash, Arc::clone(&bytes)));
         Ok(Some(bytes))
     }
 
     /// Removes a blob, if it is stored. It must not be a bundle's.
-    ///
-    /// # Errors
-    /// Fails if the store fails.
     pub async fn remove(&self, hash: Hash) -> Result<(), store::Error> {
         let store = Arc::clone(&self.store);
         let remove = move || match store.view()?.blob(hash)? {
@@ -61,8 +48,7 @@ impl BlobStore {
             None => Ok(()),
         };
         let removed = tokio::task::spawn_blocking(remove).await;
-        let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        cache.take_if(|(known, _)| *known == hash);
+        lock(&self.cache).take_if(|(known, _)| *known == hash);
         // A panicked removal is retried later.
         removed.unwrap_or(Ok(()))
     }
@@ -87,10 +73,7 @@ impl BlobStore {
     }
 }
 
-/// Downloads a blob of at most `limit` bytes from the first peer that has it and delivers it.
-///
-/// # Errors
-/// Returns each peer's reason for failing.
+/// Downloads a blob of at most `limit` bytes from the first peer that delivers it.
 pub async fn pull(
     transport: &Arc<Transport>,
     peers: &[(u64, String)],

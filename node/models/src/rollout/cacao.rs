@@ -7,11 +7,8 @@ use response::check::{Problem, ProblemLevel, import};
 /// properties are reported at the root.
 const STRICT_POINTERS: [&str; 3] = ["", "/type", "/spec_version"];
 
-/// Validates a playbook and returns its name. Playbooks from other tools may have harmless schema
-/// deviations and commands that cannot be run.
-///
-/// # Errors
-/// Returns a description of every problem that prevents publishing.
+/// Validates a playbook and returns its name, or every problem that prevents publishing. Playbooks
+/// from other tools may have harmless schema deviations and commands that cannot be run.
 pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
     if bytes.len() > MAX_PLAYBOOK_BYTES {
         return Err(format!("a playbook has at most {MAX_PLAYBOOK_BYTES} bytes"));

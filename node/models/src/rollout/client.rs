@@ -13,31 +13,24 @@ use std::time::Duration;
 /// The request timeout. It must cover testing and committing a bundle.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Sends a request to the node at `address`.
-///
-/// # Errors
-/// Fails if the node is unreachable or rejects the request.
 pub fn call<'a>(
     transport: &'a Transport,
     address: &'a str,
     request: &'a ModelRequest,
     raw: &'a [u8],
 ) -> BoxFuture<'a, Result<ModelResponse, Error>> {
-    Box::pin(async move { Ok(call_with_payload(transport, address, request, raw).await?.0) })
+    Box::pin(async move { Ok(call_framed(transport, address, request, raw).await?.header) })
 }
 
 /// Like [`call`], but also returns the response's payload.
-fn call_with_payload<'a>(
-    transport: &'a Transport,
-    address: &'a str,
-    request: &'a ModelRequest,
-    raw: &'a [u8],
-) -> BoxFuture<'a, Result<(ModelResponse, Vec<u8>), Error>> {
-    Box::pin(async move {
-        let request = Framed { header: request.clone(), body: raw.to_vec() };
-        let response = rpc::call::<Rollout>(transport, address, &request, REQUEST_TIMEOUT).await?;
-        Ok((response.header, response.body))
-    })
+async fn call_framed(
+    transport: &Transport,
+    address: &str,
+    request: &ModelRequest,
+    raw: &[u8],
+) -> Result<Framed<ModelResponse>, Error> {
+    let request = Framed { header: request.clone(), body: raw.to_vec() };
+    rpc::call::<Rollout>(transport, address, &request, REQUEST_TIMEOUT).await
 }
 
 /// Returns the hex hash that identifies a bundle or playbook.
@@ -46,30 +39,22 @@ pub fn hex_hash(bytes: &[u8]) -> String {
 }
 
 /// Uploads `bytes` in chunks and returns the upload ID and hash.
-///
-/// # Errors
-/// See [`call`].
 pub fn upload<'a>(
     transport: &'a Transport,
     address: &'a str,
     bytes: &'a [u8],
 ) -> BoxFuture<'a, Result<(u64, Hash), Error>> {
     Box::pin(async move {
-        let upload_id = random();
-        let mut offset = 0;
+        let (upload, mut offset) = (random(), 0);
         for chunk in bytes.chunks(CHUNK_BYTES) {
-            call(transport, address, &ModelRequest::Upload { upload: upload_id, offset }, chunk)
-                .await?;
+            call(transport, address, &ModelRequest::Upload { upload, offset }, chunk).await?;
             offset += chunk.len() as u64;
         }
-        Ok((upload_id, *blake3::hash(bytes).as_bytes()))
+        Ok((upload, *blake3::hash(bytes).as_bytes()))
     })
 }
 
 /// Uploads and registers a bundle, and returns its version.
-///
-/// # Errors
-/// See [`call`].
 pub fn register<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -77,15 +62,8 @@ pub fn register<'a>(
     auto: bool,
 ) -> BoxFuture<'a, Result<u64, Error>> {
     Box::pin(async move {
-        let (upload_id, hash) = upload(transport, address, bytes).await?;
-        match call(
-            transport,
-            address,
-            &ModelRequest::Register { upload: upload_id, hash, auto },
-            &[],
-        )
-        .await?
-        {
+        let (upload, hash) = upload(transport, address, bytes).await?;
+        match call(transport, address, &ModelRequest::Register { upload, hash, auto }, &[]).await? {
             ModelResponse::Version(version) => Ok(version),
             other => Err(Error::unexpected(&other)),
         }
@@ -93,19 +71,14 @@ pub fn register<'a>(
 }
 
 /// Uploads and publishes a playbook, and returns its name and version.
-///
-/// # Errors
-/// See [`call`].
 pub fn publish<'a>(
     transport: &'a Transport,
     address: &'a str,
     bytes: &'a [u8],
 ) -> BoxFuture<'a, Result<(String, u64), Error>> {
     Box::pin(async move {
-        let (upload_id, hash) = upload(transport, address, bytes).await?;
-        match call(transport, address, &ModelRequest::Publish { upload: upload_id, hash }, &[])
-            .await?
-        {
+        let (upload, hash) = upload(transport, address, bytes).await?;
+        match call(transport, address, &ModelRequest::Publish { upload, hash }, &[]).await? {
             ModelResponse::Published(name, version) => Ok((name, version)),
             other => Err(Error::unexpected(&other)),
         }
@@ -113,9 +86,6 @@ pub fn publish<'a>(
 }
 
 /// Downloads and verifies the blob with this hash.
-///
-/// # Errors
-/// Fails if a request fails or the content does not match the hash.
 pub fn download<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -125,10 +95,11 @@ pub fn download<'a>(
         let mut bytes = Vec::new();
         loop {
             let chunk = ModelRequest::Chunk { hash, offset: bytes.len() as u64 };
-            match call_with_payload(transport, address, &chunk, &[]).await? {
-                (ModelResponse::Chunk, chunk) if chunk.is_empty() => break,
-                (ModelResponse::Chunk, chunk) => bytes.extend(chunk),
-                (other, _) => return Err(Error::unexpected(&other)),
+            let Framed { header, body } = call_framed(transport, address, &chunk, &[]).await?;
+            match header {
+                ModelResponse::Chunk if body.is_empty() => break,
+                ModelResponse::Chunk => bytes.extend(body),
+                other => return Err(Error::unexpected(&other)),
             }
         }
         match *blake3::hash(&bytes).as_bytes() == hash {
@@ -139,9 +110,6 @@ pub fn download<'a>(
 }
 
 /// Uploads a document for distribution to all nodes.
-///
-/// # Errors
-/// See [`call`].
 pub fn put_document<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -149,17 +117,13 @@ pub fn put_document<'a>(
     bytes: &'a [u8],
 ) -> BoxFuture<'a, Result<(), Error>> {
     Box::pin(async move {
-        let (upload_id, hash) = upload(transport, address, bytes).await?;
-        let request =
-            ModelRequest::PutDocument { upload: upload_id, hash, name: name.to_owned(), expected };
+        let (upload, hash) = upload(transport, address, bytes).await?;
+        let request = ModelRequest::PutDocument { upload, hash, name: name.to_owned(), expected };
         call(transport, address, &request, &[]).await.map(drop)
     })
 }
 
 /// Returns the bundles and playbooks that a node knows, stores and uses.
-///
-/// # Errors
-/// See [`call`].
 pub fn status<'a>(
     transport: &'a Transport,
     address: &'a str,

@@ -1,6 +1,5 @@
-//! Applies cluster-wide documents: it resolves the hashes in the control log to local files and
-//! reloads the rules and indicators. The configuration of notification channels and responses is
-//! distributed in the same way.
+//! Resolves the document hashes in the control log to local files, and reloads the rules and
+//! indicators. Notification channels and responses are configured in the same way.
 
 use super::limits::MAX_BUNDLE_BYTES;
 use super::message::{DocumentView, ModelResponse};
@@ -12,8 +11,7 @@ use pipeline::adapters::documents::{DocumentStore, decompress, is_private, is_va
 use pipeline::rules::ReloadableRules;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
-use text::hex;
-use text::visible;
+use text::{hex, visible};
 
 /// A node's local state of the cluster-wide documents.
 pub struct ClusterDocuments {
@@ -39,8 +37,7 @@ struct AddedDocument {
 
 impl ClusterDocuments {
     pub fn new(files: DocumentStore, rules: Arc<ReloadableRules>) -> Arc<Mutex<Self>> {
-        let (problems, added, removed_any, refused) =
-            (BTreeMap::new(), Vec::new(), false, Vec::new());
+        let (problems, added, removed_any, refused) = Default::default();
         Arc::new(Mutex::new(Self { files, rules, problems, added, removed_any, refused }))
     }
 
@@ -61,24 +58,19 @@ impl ClusterDocuments {
     fn orphaned_secrets(&mut self, committed: &BTreeMap<String, Hash>) -> Vec<Hash> {
         let refused = std::mem::take(&mut self.refused);
         let here = self.files.private_hashes().filter_map(|hash| blake3::Hash::from_hex(hash).ok());
-        here.map(Hash::from)
-            .chain(refused)
-            .filter(|hash| !committed.values().any(|known| known == hash))
-            .collect()
+        let is_orphaned = |hash: &Hash| !committed.values().any(|known| known == hash);
+        here.map(Hash::from).chain(refused).filter(is_orphaned).collect()
     }
 
     fn apply(&mut self, name: &str, hash: Hash, compressed: &[u8]) {
         self.problems.remove(name);
         let previous = self.files.get(name);
-        let new = AddedDocument {
-            name: name.to_owned(),
-            hash,
-            compressed: compressed.to_vec(),
-            previous,
-        };
         match self.files.put(name, &hex(&hash), compressed) {
             Ok(()) if is_private(name) => {}
-            Ok(()) => self.added.push(new),
+            Ok(()) => {
+                let (name, compressed) = (name.to_owned(), compressed.to_vec());
+                self.added.push(AddedDocument { name, hash, compressed, previous });
+            }
             Err(error) => self.reject(name, hash, error.to_string()),
         }
     }
@@ -101,21 +93,17 @@ impl ClusterDocuments {
         if !std::mem::take(&mut self.removed_any) && new.is_empty() {
             return;
         }
-        match self.rules.reload() {
-            Ok(()) => tracing::info!("rules and indicators are those of the cluster now"),
-            Err(_) => {
-                if let Err(error) = self.load_individually(new) {
-                    tracing::error!("{error}");
-                }
-            }
+        if self.rules.reload().is_ok() {
+            tracing::info!("rules and indicators are those of the cluster now");
+        } else if let Err(error) = self.load_individually(new) {
+            tracing::error!("{error}");
         }
     }
 
     /// Loads the new documents one at a time and reverts those that fail, so that a bad one blocks
     /// neither the others nor a restart.
     fn load_individually(&mut self, new: Vec<AddedDocument>) -> Result<(), files::Error> {
-        new.iter()
-            .try_for_each(|document| self.revert(&document.name, document.previous.as_ref()))?;
+        new.iter().try_for_each(|it| self.revert(&it.name, it.previous.as_ref()))?;
         for AddedDocument { name, hash, compressed, previous } in new {
             self.files.put(&name, &hex(&hash), &compressed)?;
             if let Err(reason) = self.rules.reload() {
@@ -138,7 +126,6 @@ impl ClusterDocuments {
         }
     }
 
-    /// Checks that a document can be loaded.
     fn validate(&mut self, name: &str, compressed: &[u8]) -> Result<(), String> {
         let previous = self.files.get(name);
         let put = self.files.put(name, "tested", compressed).map_err(|error| error.to_string());
@@ -155,8 +142,7 @@ impl RolloutCore {
         committed: BTreeMap<String, Hash>,
         peers: &[(u64, String)],
     ) -> Result<bool, Error> {
-        // Delete a removed channel's secrets. The blob goes before the file, so that a crash leaves
-        // no orphan.
+        // Delete a removed channel's secrets, the blob first, so that a crash leaves no orphan.
         let orphaned = lock(&self.deps.documents).orphaned_secrets(&committed);
         for hash in orphaned {
             self.blobs.remove(hash).await?;
@@ -169,16 +155,13 @@ impl RolloutCore {
             let compressed = match self.blobs.get(*hash).await? {
                 Some(compressed) => compressed,
                 None => {
-                    match blobs::pull(&self.deps.transport, peers, *hash, MAX_BUNDLE_BYTES).await {
-                        Ok(compressed) => {
-                            self.put_blob(compressed.clone()).await?;
-                            Arc::new(compressed)
-                        }
-                        Err(_) => {
-                            missing = true;
-                            continue;
-                        }
-                    }
+                    let pulled = blobs::pull(&self.deps.transport, peers, *hash, MAX_BUNDLE_BYTES);
+                    let Ok(compressed) = pulled.await else {
+                        missing = true;
+                        continue;
+                    };
+                    self.put_blob(compressed.clone()).await?;
+                    Arc::new(compressed)
                 }
             };
             let (name, hash) = (name.clone(), *hash);
@@ -188,7 +171,6 @@ impl RolloutCore {
         Ok(missing)
     }
 
-    /// Runs `act` on the blocking thread pool.
     async fn with_documents(&self, act: impl FnOnce(&mut ClusterDocuments) + Send + 'static) {
         let documents = Arc::clone(&self.deps.documents);
         let done = tokio::task::spawn_blocking(move || act(&mut lock(&documents))).await;
@@ -205,8 +187,7 @@ impl RolloutCore {
         (hash, bytes): (Hash, Vec<u8>),
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
-        let text = decompress(&bytes).map_err(|error| format!("{name}: {error}"));
-        let text = text?;
+        let text = decompress(&bytes).map_err(|error| format!("{name}: {error}"))?;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
             None if is_valid_name(&name) => {
@@ -225,8 +206,7 @@ impl RolloutCore {
         match self.deps.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
             CommandReply::Version(version) => Ok(ModelResponse::Version(version)),
             CommandReply::Refused(refusal) => {
-                // A duplicate request may already have committed it, so cleanup checks the log
-                // first.
+                // A duplicate request may have committed it, so cleanup checks the log first.
                 lock(&self.deps.documents).refused.extend(is_secret.then_some(hash));
                 Err(rpc::Error::rejected(refusal))
             }

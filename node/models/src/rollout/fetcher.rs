@@ -11,7 +11,6 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::time::sleep;
 
-/// The content that the control log references.
 #[derive(Debug, Default)]
 struct Referenced {
     /// Each bundle's hash and whether it must be in memory, by version.
@@ -50,7 +49,6 @@ impl Referenced {
 }
 
 impl RolloutCore {
-    /// Runs the fetch loop.
     pub(super) async fn fetch(&self) -> Result<Infallible, Error> {
         let mut changes = self.deps.view.changes().ok_or(Error::Shutdown)?;
         // Remember stored playbooks, since there are many.
@@ -103,14 +101,14 @@ impl RolloutCore {
                 Err(reason) => return Ok(BundleState::Missing(reason)),
             },
         };
-        let tested = match self.test_and_store(bytes).await? {
-            Ok(bundle) => bundle,
+        Ok(match self.test_and_store(bytes).await? {
+            Ok(bundle) if used => BundleState::Ready(bundle),
+            Ok(_) => BundleState::Stored,
             Err(reason) => {
                 tracing::error!("a bundle of the cluster is not used here: {reason}");
-                return Ok(BundleState::Rejected(reason));
+                BundleState::Rejected(reason)
             }
-        };
-        Ok(if used { BundleState::Ready(tested) } else { BundleState::Stored })
+        })
     }
 
     /// Decodes and self-tests a bundle, and stores it where `explain` can find it.
@@ -119,11 +117,8 @@ impl RolloutCore {
         bytes: Arc<Vec<u8>>,
     ) -> Result<Result<Arc<Bundle>, String>, Error> {
         let store = Arc::clone(&self.deps.store);
-        let referenced = self
-            .deps
-            .view
-            .read(|log| log.bundles().all().values().map(|it| it.hash).collect::<Vec<_>>());
-        let referenced = referenced.ok_or(Error::Shutdown)?;
+        let hashes = |log: &ControlLog| log.bundles().all().values().map(|it| it.hash).collect();
+        let referenced: Vec<Hash> = self.deps.view.read(hashes).ok_or(Error::Shutdown)?;
         let task = tokio::task::spawn_blocking(move || {
             let bundle = match Bundle::decode(&bytes) {
                 Ok(bundle) => bundle,
@@ -147,7 +142,6 @@ impl RolloutCore {
         }
     }
 
-    /// Stores a blob.
     pub(super) async fn put_blob(&self, bytes: Vec<u8>) -> Result<(), Error> {
         let store = Arc::clone(&self.deps.store);
         let put = tokio::task::spawn_blocking(move || store.put_blob(&bytes).map(drop)).await;

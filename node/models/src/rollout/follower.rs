@@ -20,7 +20,6 @@ use tokio::time::sleep;
 /// The bundles that the control log assigns to this node.
 #[derive(Debug, Default)]
 struct DesiredState {
-    /// The bundle to use.
     used: Option<u64>,
     /// The bundles that may be used. This excludes rolled-back ones.
     usable: BTreeSet<u64>,
@@ -59,17 +58,13 @@ impl DesiredState {
 }
 
 impl RolloutCore {
-    /// Runs the loop that applies the control log.
     pub(super) async fn follow(&self) -> Result<Infallible, Error> {
         let mut changes = self.deps.view.changes().ok_or(Error::Shutdown)?;
         loop {
             changes.mark_unchanged();
             let region = &self.deps.me.region;
-            let desired = self
-                .deps
-                .view
-                .read(|log| DesiredState::from_log(log, region))
-                .ok_or(Error::Shutdown)?;
+            let desired = self.deps.view.read(|log| DesiredState::from_log(log, region));
+            let desired = desired.ok_or(Error::Shutdown)?;
             self.use_bundle(&desired);
             self.shadow.set_trials(self.trials(&desired));
             tokio::select! {
@@ -88,17 +83,13 @@ impl RolloutCore {
         }
     }
 
-    /// Switches to the assigned bundle. Until it is loaded, the current one stays in use unless it
-    /// was rolled back.
+    /// Switches to the assigned bundle. Until it loads, the current one stays unless rolled back.
     fn use_bundle(&self, desired: &DesiredState) {
         let mut active = lock(&self.active);
-        let next = match desired.used {
-            None => None,
-            Some(version) => match self.loaded_bundle(version) {
-                Some(bundle) => Some((version, bundle)),
-                None => active.clone().filter(|(version, _)| desired.usable.contains(version)),
-            },
-        };
+        let next = desired.used.and_then(|version| match self.loaded_bundle(version) {
+            Some(bundle) => Some((version, bundle)),
+            None => active.clone().filter(|(version, _)| desired.usable.contains(version)),
+        });
         let versions = |u: &Option<(u64, Arc<Bundle>)>| u.as_ref().map(|(version, _)| *version);
         if versions(&next) != versions(&active) {
             match &next {
@@ -112,7 +103,6 @@ impl RolloutCore {
 
     fn trials(&self, desired: &DesiredState) -> Vec<Trial> {
         let used = lock(&self.active).clone();
-        let own = || self.deps.host.local();
         let trial = |&(version, since): &(u64, u64)| {
             let bundle = self.loaded_bundle(version)?;
             let uses = used.as_ref().is_some_and(|(v, _)| *v == version);
@@ -120,7 +110,7 @@ impl RolloutCore {
                 if desired.active == Some(version) { desired.former } else { desired.active };
             let baseline = match replaces {
                 Some(other) => Some(self.loaded_bundle(other)?),
-                None => own(),
+                None => self.deps.host.local(),
             };
             // Identical models need no comparison.
             let differ = baseline.as_ref().is_none_or(|b| b.id() != bundle.id());
@@ -129,8 +119,7 @@ impl RolloutCore {
         desired.trials.iter().filter_map(trial).collect()
     }
 
-    /// Runs the loop that commits this node's readiness for each bundle, and updates it at each
-    /// evidence milestone.
+    /// Commits this node's readiness for each bundle, and updates it at each evidence milestone.
     pub(super) async fn announce_readiness(&self) -> Result<Infallible, Error> {
         let mut announced: BTreeMap<u64, usize> = BTreeMap::new();
         loop {
@@ -138,8 +127,7 @@ impl RolloutCore {
             for (version, level, evidence) in self.pending_announcements(&announced)? {
                 let node = self.deps.me.id;
                 let command = Command::ReadyBundle { version, node, evidence };
-                // A refusal means that the bundle changed stage meanwhile. A proposal without a
-                // response is retried.
+                // Retry only without a response: a refusal means that the bundle changed stage.
                 if self.deps.view.propose(command).await.is_ok() {
                     announced.insert(version, level);
                 }
@@ -178,7 +166,6 @@ impl RolloutCore {
         Ok(all)
     }
 
-    /// Runs the loop that reports measurements to the leader.
     pub(super) async fn report(&self) -> Result<Infallible, Error> {
         loop {
             sleep(REPORT_INTERVAL).await;

@@ -31,7 +31,6 @@ impl RolloutCore {
         Ok(())
     }
 
-    /// Records this node's own reports.
     pub(super) fn record_own_reports(&self, reports: Vec<TrialReport>) {
         lock(&self.reports).insert(self.deps.me.id, (self.deps.clock.now(), reports));
     }

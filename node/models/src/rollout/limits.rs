@@ -16,15 +16,13 @@ pub const MAX_UPLOADS: usize = 2;
 /// The idle time after which an upload is abandoned.
 pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Chunks served concurrently. Further requests wait, so that a rollout to many nodes leaves disk
-/// and CPU for events.
+/// Chunks served concurrently. Others wait, so that a large rollout leaves disk and CPU for events.
 pub const MAX_CONCURRENT_READS: usize = 2;
 
 /// The timeout of a chunk request. It is shorter than the connection's idle timeout.
 pub const CHUNK_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// Peers probed for a blob at once: enough that a dead peer causes no delay, and few enough that
-/// little is read in vain.
+/// Peers probed for a blob at once: a dead peer causes no delay, and little is read in vain.
 pub const PROBE_FANOUT: usize = 3;
 
 /// The timeout of a probe, for which the peer reads the blob.
@@ -33,7 +31,6 @@ pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The delay before retrying a failed fetch. A blob becomes available once any holder is reachable.
 pub const RETRY_DELAY: Duration = Duration::from_millis(500);
 
-/// The timeout for sending a report to the leader.
 pub const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The interval between reports, and so the leader's delay in noticing a bad canary.
@@ -55,6 +52,5 @@ pub const MAX_QUEUED_SAMPLES: usize = 2;
 /// The pause after shadow scoring, as a multiple of its duration. This limits it to 10% of one CPU.
 pub const PAUSE_FACTOR: u32 = 9;
 
-/// The numbers of shadow-scored rows at which a node reports its readiness again, with its
-/// measurements.
+/// The counts of shadow-scored rows at which a node reports its readiness and measurements again.
 pub const EVIDENCE_MILESTONES: [u64; 3] = [0, 500, 5_000];

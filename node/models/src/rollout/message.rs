@@ -1,5 +1,4 @@
-//! Requests and responses about bundles and playbooks. A raw payload may follow them
-//! ([`cluster::framing`]).
+//! Messages about bundles and playbooks. A raw payload may follow them ([`cluster::framing`]).
 
 use cluster::framing;
 use cluster::rpc::{Error, Message};
@@ -8,7 +7,6 @@ use coordination::rollout::TrialReport;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 
-/// The wire format version.
 const VERSION: u8 = 1;
 
 /// A request about bundles or playbooks.
@@ -17,43 +15,19 @@ pub enum ModelRequest {
     /// Checks whether the node has a blob. Used between nodes.
     Has(Hash),
     /// Returns a chunk of a blob. Used between nodes.
-    #[serde(rename = "Piece")]
-    Chunk {
-        hash: Hash,
-        /// The offset of the chunk.
-        offset: u64,
-    },
-    /// Adds the payload to an upload.
-    #[serde(rename = "Hand")]
-    Upload {
-        /// A random ID chosen by the uploader.
-        upload: u64,
-        /// The offset of the payload in the upload.
-        offset: u64,
-    },
-    /// Tests, stores and registers an upload as a bundle.
-    Register {
-        upload: u64,
-        hash: Hash,
-        /// Whether its rollout continues automatically.
-        auto: bool,
-    },
+    Chunk { hash: Hash, offset: u64 },
+    /// Adds the payload to an upload, whose random ID the uploader chooses.
+    Upload { upload: u64, offset: u64 },
+    /// Tests, stores and registers an upload as a bundle. With `auto`, its rollout continues alone.
+    Register { upload: u64, hash: Hash, auto: bool },
     /// Validates, stores and publishes an upload as a playbook.
     Publish { upload: u64, hash: Hash },
     /// Returns the node's [`RolloutStatus`].
-    #[serde(rename = "Standing")]
     Status,
     /// Sends a node's measurements to the leader.
     Report(Vec<TrialReport>),
-    /// Stores an upload as a document and distributes it to all nodes.
-    #[serde(rename = "Give")]
-    PutDocument {
-        upload: u64,
-        hash: Hash,
-        name: String,
-        /// The version that the caller expects to replace.
-        expected: Option<u64>,
-    },
+    /// Distributes an upload to all nodes as a document, replacing the `expected` version.
+    PutDocument { upload: u64, hash: Hash, name: String, expected: Option<u64> },
     /// Lists the documents and whether the node uses them.
     Documents,
     // The next three tags are reserved: older releases nest other services behind them.
@@ -63,27 +37,17 @@ pub enum ModelRequest {
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub enum ModelResponse {
     /// The node has the blob, of this size.
-    #[serde(rename = "Holds")]
     BlobSize(u64),
     /// The payload is the requested chunk.
-    #[serde(rename = "Piece")]
     Chunk,
-    /// The node does not have the blob.
-    #[serde(rename = "NotHere")]
     NotFound,
-    /// The request was accepted.
-    #[serde(rename = "Taken")]
     Accepted,
     /// The version of the registered bundle or document.
     Version(u64),
     /// The name and version of the published playbook.
     Published(String, u64),
-    /// The node's rollout status.
-    #[serde(rename = "Standing")]
     Status(Box<RolloutStatus>),
-    /// The request failed, for this reason.
     Refused(String),
-    /// The documents, by name.
     Documents(BTreeMap<String, DocumentView>),
 }
 
@@ -94,7 +58,6 @@ pub struct DocumentView {
     pub version: u64,
     /// The hash of its compressed content.
     pub hash: Hash,
-    /// The author of the last change.
     pub by: String,
     /// The reason the node does not use it.
     pub problem: Option<String>,
@@ -107,7 +70,6 @@ pub struct BundleView {
     pub hash: String,
     /// `registered`, `shadow`, `canary`, `active`, `former` or `rolled back`.
     pub stage: String,
-    /// The canary region.
     pub region: Option<String>,
     /// Whether its rollout continues automatically.
     pub auto: bool,
@@ -135,7 +97,6 @@ pub struct RolloutStatus {
     pub applied: u64,
     /// The cluster bundle in use, or `None` if the node uses locally trained models.
     pub uses: Option<u64>,
-    /// The bundle assigned to the node.
     #[serde(rename = "meant")]
     pub assigned: Option<u64>,
     /// The ID of the models in use, as it appears in verdicts. Empty until there are any.
@@ -147,11 +108,8 @@ pub struct RolloutStatus {
     pub reports: Vec<TrialReport>,
     /// The bundle that all regions use.
     pub active: Option<u64>,
-    /// The epoch of the active bundle.
     pub epoch: u64,
-    /// All bundles, by version.
     pub bundles: BTreeMap<u64, BundleView>,
-    /// All playbooks, by name.
     pub playbooks: BTreeMap<String, PlaybookView>,
 }
 

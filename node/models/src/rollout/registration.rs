@@ -1,5 +1,4 @@
-//! Registers uploaded bundles and playbooks with the cluster, after validating and storing them
-//! locally.
+//! Validates and stores uploaded bundles and playbooks, and registers them with the cluster.
 
 use super::message::ModelResponse;
 use super::{RolloutCore, playbook_name};
@@ -21,9 +20,7 @@ impl RolloutCore {
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
         let bundle = self.test_and_store(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
-        let bundle = bundle.map_err(|reason| {
-            rpc::Error::Rejected(format!("it does not pass its test: {reason}"))
-        })?;
+        let bundle = bundle.map_err(|reason| format!("it does not pass its test: {reason}"))?;
         let evidence = Text::from(self::evidence(&bundle, by));
         let version = match self.commit(Command::RegisterBundle { hash, evidence }).await? {
             CommandReply::Version(version) => version,
@@ -36,7 +33,6 @@ impl RolloutCore {
         Ok(ModelResponse::Version(version))
     }
 
-    /// Publishes a playbook and returns its name and version.
     pub(super) async fn publish(
         &self,
         hash: Hash,
@@ -48,15 +44,10 @@ impl RolloutCore {
             let newest = known.and_then(|p| p.versions.last_key_value());
             newest.map(|(version, hash)| (*version, *hash))
         });
-        let version =
-            match known.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))? {
-                Some((version, known)) if known == hash => version,
-                Some((version, _)) => version + 1,
-                None => 1,
-            };
+        let known = known.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))?;
+        let version = known.map_or(1, |(version, known)| version + u64::from(known != hash));
         self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
-        let named = Text::from(&*name);
-        self.commit(Command::PublishPlaybook { name: named, version, hash }).await?;
+        self.commit(Command::PublishPlaybook { name: Text::from(&*name), version, hash }).await?;
         Ok(ModelResponse::Published(name, version))
     }
 

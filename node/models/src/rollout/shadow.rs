@@ -12,9 +12,9 @@ use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::shadow::{ShadowScorer, has_missing_votes, is_model_alarm};
-use domain::Verdict;
+use domain::{Verdict, lock};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
@@ -62,7 +62,7 @@ pub struct Shadowing {
 }
 
 /// The trial and baseline scorers of each version, each with its own state.
-type Scorers = BTreeMap<u64, Box<(ShadowScorer, ShadowScorer)>>;
+type Scorers = BTreeMap<u64, Box<[ShadowScorer; 2]>>;
 
 impl Shadowing {
     /// Creates a scorer with no trials. `host` holds the live models.
@@ -74,7 +74,7 @@ impl Shadowing {
 
     /// Replaces the trials. Those whose stage is unchanged keep their measurements.
     pub fn set_trials(&self, trials: Vec<Trial>) {
-        let mut current = self.lock();
+        let mut current = lock(&self.trials);
         let mut before: BTreeMap<(u64, u64), TrialStats> =
             current.drain(..).map(|c| (c.trial.key(), c)).collect();
         current.extend(trials.into_iter().map(|trial| match before.remove(&trial.key()) {
@@ -86,30 +86,26 @@ impl Shadowing {
         }));
     }
 
-    /// Returns the measurements so far.
     pub fn reports(&self) -> Vec<TrialReport> {
         let report = |c: &TrialStats| {
             let Trial { version, since, uses, .. } = c.trial;
             let TrialStats { pairs, with, without, .. } = *c;
             TrialReport { version, since, uses, pairs, with, without }
         };
-        self.lock().iter().map(report).collect()
+        lock(&self.trials).iter().map(report).collect()
     }
 
-    /// Runs the loop that scores samples.
     pub fn run(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let mut receiver = self.receiver.lock().await;
             let mut scorers = Scorers::new();
             while let Some(sample) = receiver.recv().await {
                 let sample = Arc::new(sample);
-                let trials: Vec<Trial> = self.lock().iter().map(|c| c.trial.clone()).collect();
+                let trials: Vec<_> = lock(&self.trials).iter().map(|c| c.trial.clone()).collect();
                 scorers.retain(|version, _| trials.iter().any(|t| t.version == *version));
                 for trial in trials {
                     let started = self.clock.now();
-                    let new = || {
-                        Box::new((ShadowScorer::new(self.budget), ShadowScorer::new(self.budget)))
-                    };
+                    let new = || Box::new([self.budget; 2].map(ShadowScorer::new));
                     let mut scorer = scorers.remove(&trial.version).unwrap_or_else(new);
                     let rows = sample.verdicts.len() as u64;
                     let (key, sample, clock) =
@@ -135,29 +131,24 @@ impl Shadowing {
     }
 
     fn add(&self, key: (u64, u64), pairs: &PairedCounts) {
-        if let Some(stats) = self.lock().iter_mut().find(|c| c.trial.key() == key) {
+        if let Some(stats) = lock(&self.trials).iter_mut().find(|c| c.trial.key() == key) {
             stats.pairs.add(pairs);
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Vec<TrialStats>> {
-        // Nothing panics while holding this lock.
-        self.trials.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Scores the same rows with the trial bundle and its baseline.
 fn compare(
-    scorers: &mut (ShadowScorer, ShadowScorer),
+    [candidate, baseline]: &mut [ShadowScorer; 2],
     trial: &Trial,
     sample: &Sample,
     clock: &dyn Clock,
 ) -> PairedCounts {
     let Sample { features, verdicts } = sample;
     let start = clock.now();
-    let new = scorers.0.score(features, verdicts, Some(&trial.bundle));
+    let new = candidate.score(features, verdicts, Some(&trial.bundle));
     let between = clock.now();
-    let old = scorers.1.score(features, verdicts, trial.baseline.as_ref());
+    let old = baseline.score(features, verdicts, trial.baseline.as_ref());
     let micros = |d: Duration| u64::try_from(d.as_micros()).unwrap_or(u64::MAX);
     let mut pairs = PairedCounts {
         rows: new.len() as u64,
@@ -180,7 +171,7 @@ fn compare(
 
 impl VerdictObserver for Shadowing {
     fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], latency: Duration) {
-        let mut trials = self.lock();
+        let mut trials = lock(&self.trials);
         if trials.is_empty() {
             return;
         }

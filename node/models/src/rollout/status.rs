@@ -6,7 +6,6 @@ use coordination::control_log::{BundleRecord, BundleStage, ControlLog};
 use coordination::rollout::auto_flag;
 use text::hex;
 
-/// Returns the display name of a stage.
 const fn stage_name(stage: &BundleStage) -> &'static str {
     match stage {
         BundleStage::Registered => "registered",

@@ -1,8 +1,9 @@
 //! Reassembles chunked uploads.
 
 use super::limits::{CHUNK_BYTES, MAX_BUNDLE_BYTES, MAX_UPLOADS, UPLOAD_TIMEOUT};
+use domain::lock;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 /// The uploads in progress, by ID.
@@ -10,10 +11,7 @@ use std::time::Duration;
 pub struct UploadBuffers(Mutex<BTreeMap<u64, (Duration, Vec<u8>)>>);
 
 impl UploadBuffers {
-    /// Appends a chunk at `offset`. A duplicate chunk is ignored.
-    ///
-    /// # Errors
-    /// Fails if the chunk leaves a gap or exceeds a size limit.
+    /// Appends a chunk at `offset`, ignoring a duplicate. Fails on a gap or beyond a size limit.
     pub fn append(
         &self,
         upload: u64,
@@ -24,8 +22,7 @@ impl UploadBuffers {
         if chunk.len() > CHUNK_BYTES {
             return Err(format!("at most {CHUNK_BYTES} bytes are taken at once"));
         }
-        // Nothing panics while holding this lock.
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = lock(&self.0);
         all.retain(|_, (last, _)| now.saturating_sub(*last) < UPLOAD_TIMEOUT);
         if !all.contains_key(&upload) && all.len() >= MAX_UPLOADS {
             let oldest = all.iter().min_by_key(|(_, (last, _))| *last).map(|(upload, _)| *upload);
@@ -50,7 +47,7 @@ impl UploadBuffers {
 
     /// Removes and returns an upload if it matches `hash`. An incomplete upload is kept.
     pub fn take(&self, upload: u64, hash: [u8; 32]) -> Option<Vec<u8>> {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = lock(&self.0);
         let (_, bytes) = all.get(&upload)?;
         if *blake3::hash(bytes).as_bytes() != hash {
             return None;

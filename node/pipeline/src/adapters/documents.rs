@@ -7,17 +7,14 @@ use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 use host::files::{Error, write};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The subdirectory of the data directory.
 const DIR: &str = "agreed";
 
-/// The index of stored documents.
 const INDEX: &str = "documents.json";
 
 /// The document of added and disabled rules.
@@ -26,13 +23,11 @@ pub const RULES: &str = "rules.json";
 /// The name prefix, and directory, of indicator lists.
 pub const LISTS: &str = "indicators/";
 
-/// The name suffix of indicator lists.
 const LIST_SUFFIX: &str = ".jsonl";
 
 /// The largest document: about ten million indicators.
 const MAX_BYTES: u64 = 1 << 30;
 
-/// The document that configures responses.
 pub const RESPONSE_CONFIG: &str = "response.toml";
 
 /// The prefix and suffix of the documents of notification channels.
@@ -58,21 +53,12 @@ pub trait DocumentOwner: Send + Sync {
 #[derive(Debug)]
 pub struct DocumentStore {
     dir: PathBuf,
-    index: DocumentIndex,
+    /// The hash of each stored document's compressed form, by name.
+    index: BTreeMap<String, String>,
 }
 
-/// The hash of each stored document's compressed form, by name.
-#[derive(Debug, Default, Serialize, Deserialize)]
-struct DocumentIndex(BTreeMap<String, String>);
-
-/// Returns the document directory within the data directory.
 pub fn documents_dir(data: &Path) -> PathBuf {
     data.join(DIR)
-}
-
-/// Returns the name of a quarantined document.
-fn quarantine_name(name: &str) -> String {
-    format!("{name}.unread")
 }
 
 /// Returns whether `name` is a valid name, and relative path, for rules or an indicator list.
@@ -87,7 +73,6 @@ pub fn is_private(name: &str) -> bool {
     channel_of_document(name).is_some() || name == RESPONSE_CONFIG
 }
 
-/// Compresses a document for upload.
 pub fn compress(text: &[u8]) -> Vec<u8> {
     let mut compressed = GzEncoder::new(Vec::new(), Compression::default());
     // Writing to memory cannot fail.
@@ -95,10 +80,6 @@ pub fn compress(text: &[u8]) -> Vec<u8> {
     compressed.finish().unwrap_or_default()
 }
 
-/// Decompresses a document.
-///
-/// # Errors
-/// Fails if it is corrupt or too large.
 pub fn decompress(compressed: &[u8]) -> io::Result<Vec<u8>> {
     let mut text = Vec::new();
     GzDecoder::new(compressed).take(MAX_BYTES + 1).read_to_end(&mut text)?;
@@ -109,7 +90,6 @@ pub fn decompress(compressed: &[u8]) -> io::Result<Vec<u8>> {
 }
 
 impl DocumentStore {
-    /// Opens the documents in a node's data directory.
     pub fn open(data: &Path) -> Self {
         let dir = documents_dir(data);
         // Documents missing from the index are written again.
@@ -118,15 +98,14 @@ impl DocumentStore {
         Self { dir, index }
     }
 
-    /// Returns whether the document is stored with this hash.
     pub fn has(&self, name: &str, hash: &str) -> bool {
-        self.index.0.get(name).is_some_and(|stored| stored == hash)
+        self.index.get(name).is_some_and(|stored| stored == hash)
     }
 
     /// Returns a stored document's hash and compressed content.
     pub fn get(&self, name: &str) -> Option<(String, Vec<u8>)> {
         let text = fs::read(self.dir.join(name)).ok()?;
-        Some((self.index.0.get(name)?.clone(), compress(&text)))
+        Some((self.index.get(name)?.clone(), compress(&text)))
     }
 
     /// Returns a document's content if it is stored with this hash.
@@ -134,36 +113,25 @@ impl DocumentStore {
         self.has(name, hash).then(|| fs::read(self.dir.join(name)).ok())?
     }
 
-    /// Removes a document.
-    ///
-    /// # Errors
-    /// Fails on an I/O error.
     pub fn remove(&mut self, name: &str) -> Result<(), Error> {
         let path = self.dir.join(name);
-        match fs::remove_file(&path) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => {
-                return Err(Error::Io { path, error });
-            }
-            _ => drop(self.index.0.remove(name)),
-        }
+        ignore_missing(fs::remove_file(&path), path)?;
+        self.index.remove(name);
         self.save_index()
     }
 
     /// Returns the hashes of the stored documents that hold secrets.
     pub fn private_hashes(&self) -> impl Iterator<Item = &str> {
-        let private = self.index.0.iter().filter(|(name, _)| is_private(name));
+        let private = self.index.iter().filter(|(name, _)| is_private(name));
         private.map(|(_, hash)| hash.as_str())
     }
 
     /// Returns whether exactly these documents are stored. `names` must be sorted.
     pub fn has_exactly<'n>(&self, names: impl Iterator<Item = &'n str>) -> bool {
-        names.eq(self.index.0.keys().map(String::as_str))
+        names.eq(self.index.keys().map(String::as_str))
     }
 
     /// Decompresses and stores a document, replacing any earlier version.
-    ///
-    /// # Errors
-    /// Fails if the name or content is invalid, or writing fails.
     pub fn put(&mut self, name: &str, hash: &str, compressed: &[u8]) -> Result<(), Error> {
         let path = self.dir.join(name);
         let io = |error| Error::Io { path: path.clone(), error };
@@ -174,54 +142,36 @@ impl DocumentStore {
         let text = decompress(compressed).map_err(io)?;
         fs::create_dir_all(path.parent().unwrap_or(&self.dir)).map_err(io)?;
         // Unlist the document while it is being replaced.
-        self.index.0.remove(name);
+        self.index.remove(name);
         self.save_index()?;
         write(&path, &text, is_private)?;
-        self.index.0.insert(name.to_owned(), hash.to_owned());
+        self.index.insert(name.to_owned(), hash.to_owned());
         self.save_index()
     }
 
     /// Renames an unreadable document, so that it is not loaded but can still be inspected.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be renamed.
     pub fn quarantine(&mut self, name: &str) -> Result<(), Error> {
-        self.index.0.remove(name);
+        self.index.remove(name);
         self.save_index()?;
-        self.rename(name, &quarantine_name(name))
+        let path = self.dir.join(name);
+        ignore_missing(fs::rename(&path, self.dir.join(format!("{name}.unread"))), path)
     }
 
     /// Quarantines all rules and lists, whether indexed or not, and returns their number.
-    ///
-    /// # Errors
-    /// See [`Self::quarantine`].
     pub fn quarantine_all(&mut self) -> Result<usize, Error> {
         let lists = fs::read_dir(self.dir.join(LISTS)).into_iter().flatten().flatten();
         let lists = lists.filter_map(|list| Some(format!("{LISTS}{}", list.file_name().to_str()?)));
-        let all: Vec<String> =
-            lists.chain([RULES.to_owned()]).filter(|name| is_valid_name(name)).collect();
-        let present = all.iter().filter(|name| self.dir.join(name).exists());
-        let present: Vec<String> = present.cloned().collect();
+        let all = lists.chain([RULES.to_owned()]).filter(|name| is_valid_name(name));
+        let present: Vec<String> = all.filter(|name| self.dir.join(name).exists()).collect();
         present.iter().try_for_each(|name| self.quarantine(name))?;
         Ok(present.len())
     }
 
-    fn rename(&self, from: &str, to: &str) -> Result<(), Error> {
-        let path = self.dir.join(from);
-        match fs::rename(&path, self.dir.join(to)) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::Io { path, error }),
-            _ => Ok(()),
-        }
-    }
-
     /// Removes all documents except `names`, and returns whether any were removed.
-    ///
-    /// # Errors
-    /// Fails on an I/O error.
     pub fn retain<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<bool, Error> {
         let names: Vec<&str> = names.collect();
         let stale: Vec<String> =
-            self.index.0.keys().filter(|name| !names.contains(&name.as_str())).cloned().collect();
+            self.index.keys().filter(|name| !names.contains(&name.as_str())).cloned().collect();
         stale.iter().try_for_each(|name| self.remove(name))?;
         Ok(!stale.is_empty())
     }
@@ -234,7 +184,13 @@ impl DocumentStore {
     }
 }
 
-/// Returns the name of a channel's document.
+fn ignore_missing(result: io::Result<()>, path: PathBuf) -> Result<(), Error> {
+    match result {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::Io { path, error }),
+        _ => Ok(()),
+    }
+}
+
 pub fn channel_document(name: &str) -> String {
     format!("{CHANNELS}{name}{CHANNEL_SUFFIX}")
 }

@@ -12,13 +12,10 @@ use std::path::{Path, PathBuf};
 use text::visible;
 use unpacking::{Source, Unpacked};
 
-/// The subdirectory of the state directory.
 const DIR: &str = "indicators";
 
-/// The file extension of stored lists.
 const EXTENSION: &str = "jsonl";
 
-/// The format version of stored lists.
 const VERSION: u8 = 1;
 
 /// The largest list: about ten million indicators.
@@ -43,15 +40,12 @@ pub enum Error {
     /// The list would match nothing.
     #[error("{0}: no usable indicator{1}; nothing was changed")]
     Empty(PathBuf, String),
-    /// The path contains no files.
     #[error("{0}: no file with indicators")]
     NoFiles(PathBuf),
     #[error("{0}: more than {MAX_BYTES} bytes; split the list")]
     TooLong(String),
-    /// The file contains no indicators.
     #[error("{path}: {source}")]
     NoIndicators { path: String, source: indicators::Error },
-    /// The name is not a valid file name.
     #[error(
         "{0:?} is no name for a list: use up to {MAX_NAME_BYTES} letters, digits, '-', '_', '.'"
     )]
@@ -69,9 +63,7 @@ pub enum Error {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IndicatorListInfo {
     pub name: String,
-    /// The path it was imported from.
     pub source: PathBuf,
-    /// The time of the last import.
     pub updated: Timestamp,
     /// The counts of accepted and skipped entries.
     #[serde(flatten)]
@@ -86,9 +78,6 @@ struct ListHeader {
 }
 
 /// Passes each indicator in a file or directory to `emit`. Compressed files are supported.
-///
-/// # Errors
-/// Fails if a file is unreadable, too large or contains no indicators.
 pub fn read(path: &Path, emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport, Error> {
     let mut all = ImportReport::default();
     let found = walk(&[path.to_owned()]);
@@ -102,10 +91,8 @@ pub fn read(path: &Path, emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport
     for input in found.inputs {
         let (name, (bytes, problems)) = (input.location.to_string(), read_text(&input.location)?);
         for first in problems {
-            all.skipped
-                .entry(DAMAGED.into())
-                .or_insert(SkippedEntries { count: 0, first })
-                .count += 1;
+            let skipped = all.skipped.entry(DAMAGED.into());
+            skipped.or_insert(SkippedEntries { count: 0, first }).count += 1;
         }
         let read = indicators::read(&bytes, emit);
         all.add(read.map_err(|source| Error::NoIndicators { path: name, source })?);
@@ -131,7 +118,6 @@ fn read_text(location: &InputLocation) -> Result<(Vec<u8>, Vec<String>), Error> 
     Ok((bytes, text.problems()))
 }
 
-/// Returns whether `name` is a valid list name.
 pub fn is_valid_name(name: &str) -> bool {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
     let fits = (1..=MAX_NAME_BYTES).contains(&name.len()) && name.bytes().all(plain);
@@ -155,9 +141,6 @@ impl IndicatorLists {
     }
 
     /// Returns all lists, sorted by name.
-    ///
-    /// # Errors
-    /// Fails if a list is unreadable.
     pub fn all(&self) -> Result<Vec<IndicatorListInfo>, Error> {
         let entries = match fs::read_dir(&self.0) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
@@ -174,10 +157,6 @@ impl IndicatorLists {
         Ok(all)
     }
 
-    /// Imports a new list.
-    ///
-    /// # Errors
-    /// Fails if the name is invalid or taken, or the import fails.
     pub fn add(&self, name: &str, source: &Path) -> Result<IndicatorListInfo, Error> {
         if self.path(name)?.exists() {
             return Err(Error::Exists(name.to_owned()));
@@ -186,9 +165,6 @@ impl IndicatorLists {
     }
 
     /// Reimports a list, from `source` or its original path, and replaces it atomically.
-    ///
-    /// # Errors
-    /// Fails if the list does not exist or the import fails.
     pub fn update(&self, name: &str, source: Option<&Path>) -> Result<IndicatorListInfo, Error> {
         let path = self.path(name)?;
         if !path.exists() {
@@ -200,10 +176,6 @@ impl IndicatorLists {
         }
     }
 
-    /// Removes a list.
-    ///
-    /// # Errors
-    /// Fails if the list does not exist or cannot be deleted.
     pub fn remove(&self, name: &str) -> Result<(), Error> {
         let path = self.path(name)?;
         match fs::remove_file(&path) {
@@ -250,10 +222,6 @@ impl IndicatorLists {
         Ok(header.list)
     }
 
-    /// Adds all lists to `builder`.
-    ///
-    /// # Errors
-    /// Fails if a list is unreadable.
     pub fn load(&self, builder: &mut IndicatorSetBuilder) -> Result<(), Error> {
         for list in self.all()? {
             let path = self.path(&list.name)?;

@@ -7,8 +7,7 @@ use std::io::{self, Seek, SeekFrom, Write};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf, absolute};
 
-/// Returns the key of the checkpoint that holds the committed length of `path`, independent of how
-/// the path is spelled.
+/// Returns the checkpoint key of the committed length of `path`, however the path is spelled.
 pub fn checkpoint_name(path: &Path) -> String {
     let full = absolute(path).unwrap_or_else(|_| path.to_owned());
     format!("output/{}", full.display())
@@ -24,26 +23,18 @@ pub struct FindingsOutput {
 }
 
 impl FindingsOutput {
-    /// Writes to standard output.
     pub fn stdout() -> Self {
         Self { name: "-".into(), path: PathBuf::new(), file: None, length: 0 }
     }
 
     /// Creates the file at `path`, replacing any existing one.
-    ///
-    /// # Errors
-    /// Fails if it cannot be created.
     pub fn create(path: &Path) -> io::Result<Self> {
-        let file = File::create(path)?;
-        Ok(Self::from_file(path, file, 0))
+        Ok(Self::from_file(path, File::create(path)?, 0))
     }
 
     /// Reopens the file at `path` and truncates it to the length in `checkpoint`, since later lines
     /// will be written again. The file is left intact if there is no checkpoint, or if no line ends
     /// at that length, which means that it is a newer file.
-    ///
-    /// # Errors
-    /// Fails if it cannot be opened or truncated.
     pub fn resume(path: &Path, checkpoint: Option<Vec<u8>>) -> io::Result<Self> {
         let length = checkpoint.and_then(|bytes| Some(u64::from_le_bytes(bytes.try_into().ok()?)));
         let Some(length) = length else {
@@ -73,10 +64,8 @@ impl FindingsOutput {
         (checkpoint_name(&self.path), self.length.to_le_bytes().to_vec())
     }
 
-    /// Appends lines and fsyncs them, so that the store never refers to missing lines.
-    ///
-    /// # Errors
-    /// Fails if writing or syncing fails. Neither is retried.
+    /// Appends lines and fsyncs them, so that the store never refers to missing lines. Fails if
+    /// writing or syncing fails. Neither is retried.
     pub fn append(&mut self, lines: &str) -> io::Result<()> {
         if lines.is_empty() {
             return Ok(());
@@ -94,8 +83,7 @@ impl FindingsOutput {
         Ok(())
     }
 
-    /// Moves to the end of the file that is currently at the path. Keeps the old file until a new
-    /// one can be opened.
+    /// Moves to the end of the file now at the path. Keeps the old one until a new one opens.
     fn handle_rotation(&mut self) -> io::Result<()> {
         let Some(file) = &mut self.file else { return Ok(()) };
         let own = file.metadata()?;

@@ -7,19 +7,16 @@ use serde_json::Value;
 /// The shortest ID prefix. Shorter ones match too many findings.
 const MIN_PREFIX_DIGITS: usize = 6;
 
-/// The longest accepted JSON line, in bytes.
 const MAX_JSON_BYTES: usize = 1 << 20;
 
 /// A failure to parse a finding reference or its stored verdicts.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The text is not an ID, an ID prefix or a JSON object.
     #[error(
         "{0:?} is not a finding id: give at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or \
          its JSON"
     )]
     NotAnId(String),
-    /// The JSON is not a Watchfire finding.
     #[error("the JSON has no finding_info.uid of 32 hex digits")]
     NoUid,
     #[error("not a JSON object: {0}")]
@@ -37,7 +34,6 @@ pub enum FindingRef {
 }
 
 impl FindingRef {
-    /// Returns whether this refers to `id`.
     pub fn matches(&self, id: FindingId) -> bool {
         match self {
             Self::Id(own) => *own == id,

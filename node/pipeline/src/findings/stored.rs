@@ -12,19 +12,15 @@ pub struct StoredVerdict {
     pub source: String,
     /// The 1-based line number in the source.
     pub line: u64,
-    /// The byte offset in the source.
     pub offset: u64,
     pub decided_by: VerdictSource,
-    /// The ensemble's score.
     pub score: f32,
     pub votes: [Vote; 3],
     /// The bundle and snapshot, 16 hex digits.
     pub bundle: String,
     /// Hash of the inputs, 16 hex digits.
     pub inputs: String,
-    /// Rules that matched.
     pub rules: Vec<RuleHit>,
-    /// The model inputs.
     pub replay: StoredReplay,
 }
 

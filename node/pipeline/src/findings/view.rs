@@ -56,7 +56,6 @@ pub struct FindingView {
 }
 
 impl FindingView {
-    /// Returns the triage state.
     pub const fn handled(&self) -> Option<&TriageState> {
         self.handled.as_ref()
     }

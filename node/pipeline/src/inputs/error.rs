@@ -3,17 +3,14 @@
 /// A failure of an input as a whole.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The socket failed.
     #[error("datagrams: {0}")]
     Datagrams(std::io::Error),
     #[error(transparent)]
     Read(#[from] host::read::Error),
     #[error(transparent)]
     Follow(#[from] host::follow::Error),
-    /// A stored position is invalid.
     #[error("stored position: {0}")]
     Position(String),
-    /// A blocking read panicked.
     #[error("reading panicked")]
     Panicked,
 }

@@ -5,8 +5,7 @@ use host::file_range::length;
 use host::{ByteSource, InputLocation};
 use parsers::{Decoder, DecoderOptions};
 
-/// Returns the time of a file's first records, or `None` if they have no time or the input can only
-/// be read once.
+/// Returns the time of a file's first records, unless they have none or it can only be read once.
 pub fn start_time(location: &InputLocation, options: &DecoderOptions) -> Option<Timestamp> {
     let InputLocation::File(path) = location else { return None };
     length(path).ok()??;

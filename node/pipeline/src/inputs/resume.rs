@@ -35,9 +35,6 @@ impl Input {
 
 /// Returns the position from which to follow `path`: the follower's own, or the end that a finite
 /// run has reached in the same file, whichever is later.
-///
-/// # Errors
-/// When the store fails.
 pub fn follow_position(store: &Store, path: &Path) -> Result<Option<Vec<u8>>, store::Error> {
     let view = store.view()?;
     let own = view.checkpoint(&format!("{SOURCE_CHECKPOINT}{}", path.display()))?;

@@ -13,7 +13,6 @@ use tokio::task::spawn_blocking;
 /// An input is reported as unsorted if more than one record in this many is still late.
 const LATE_RATIO: u64 = 20;
 
-/// The state of reading a file from its end.
 enum ReverseState {
     Disabled,
     /// Possible, if the file turns out to be in reverse order.
@@ -23,11 +22,8 @@ enum ReverseState {
 
 /// The result of a step of reverse reading.
 pub enum ReverseStep {
-    /// The file is being read forwards.
     Forward,
-    /// More data is available.
     More,
-    /// The file is exhausted.
     Ended,
 }
 
@@ -46,7 +42,6 @@ impl Sorter {
         Self { order: ReorderBuffer::new(weight), reverse, limit: MAX_REORDER_BYTES }
     }
 
-    /// Returns the buffered bytes.
     pub const fn buffered_bytes(&self) -> usize {
         self.order.buffered_bytes()
     }
@@ -75,9 +70,6 @@ impl Sorter {
 
     /// Reads the next part of a file in reverse time order. The first call replaces `decoder` with
     /// one that has counted the whole file.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be read.
     pub async fn read_reversed(
         &mut self,
         id: SourceId,

@@ -9,9 +9,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use store::Store;
 
-/// Bundles retained per state directory; the oldest are evicted. A finding is explained by the
-/// bundle that scored it, so this bounds how far back `explain` reaches. Cluster bundles are
-/// counted separately.
+/// Bundles retained per state directory, apart from cluster bundles; the oldest are evicted. A
+/// finding is explained by the bundle that scored it, so this bounds how far `explain` reaches.
 pub const MAX_BUNDLES: usize = 64;
 
 /// The share of that limit for bundles derived by applying labels. Every label change may create
@@ -24,7 +23,6 @@ static WRITE_LOCK: Mutex<()> = Mutex::new(());
 /// The metadata key that marks a bundle derived by applying labels.
 const LABELLED: &str = "labelled";
 
-/// The metadata key that marks a cluster bundle.
 const FROM_CLUSTER: &str = "cluster";
 
 /// Stores bundles for `explain`, or discards them if there is no store.
@@ -35,17 +33,13 @@ impl BundleStore for Bundles {
         let store = self.0.clone();
         Box::pin(async move {
             let Some(store) = store else { return Ok(()) };
-            tokio::task::spawn_blocking(move || store_bundle(&store, &bundle))
-                .await
-                .map_err(|e| Error::Panicked(e.to_string()))?
+            let stored = tokio::task::spawn_blocking(move || store_bundle(&store, &bundle)).await;
+            stored.map_err(|e| Error::Panicked(e.to_string()))?
         })
     }
 }
 
 /// Stores a bundle under the next free version, unless it is already stored.
-///
-/// # Errors
-/// Fails if the store fails or the bundle cannot be encoded.
 pub fn store_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
     let bytes = bundle.encode().map_err(|e| Error::Corrupt(e.to_string()))?;
     put(store, describe(bundle), &bytes, &[]).map_err(|e| Error::Storage(e.to_string()))
@@ -53,9 +47,6 @@ pub fn store_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
 
 /// Stores a cluster bundle. `explain` can find it, but a restarting node does not mistake it for a
 /// locally trained one. Bundles in `pinned` are never evicted.
-///
-/// # Errors
-/// Fails if the store fails.
 pub fn store_cluster_bundle(
     store: &Store,
     bundle: &Bundle,
@@ -97,15 +88,12 @@ fn put(
 
 /// Returns a bundle's metadata, which is deterministic.
 pub fn describe(bundle: &Bundle) -> serde_json::Value {
-    let classes: BTreeMap<&str, serde_json::Value> = bundle
-        .classes
-        .iter()
-        .map(|(class, m)| {
-            let kinds: Vec<&str> = m.models.iter().map(|(kind, ..)| kind.name()).collect();
-            let window = [m.window.0.micros(), m.window.1.micros()];
-            (class.name(), serde_json::json!({"rows": m.rows, "models": kinds, "window": window}))
-        })
-        .collect();
+    let classes = bundle.classes.iter().map(|(class, m)| {
+        let kinds: Vec<&str> = m.models.iter().map(|(kind, ..)| kind.name()).collect();
+        let window = [m.window.0.micros(), m.window.1.micros()];
+        (class.name(), serde_json::json!({"rows": m.rows, "models": kinds, "window": window}))
+    });
+    let classes: BTreeMap<&str, serde_json::Value> = classes.collect();
     serde_json::json!({
         "id": format!("{:016x}", bundle.id()),
         "version": bundle.version,
@@ -116,10 +104,6 @@ pub fn describe(bundle: &Bundle) -> serde_json::Value {
     })
 }
 
-/// Loads the stored bundle with this ID.
-///
-/// # Errors
-/// Fails if the store fails or the bundle is corrupt.
 pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
     let failed = |e: store::Error| Error::Storage(e.to_string());
     let view = store.view().map_err(failed)?;
@@ -137,9 +121,6 @@ pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
 }
 
 /// Loads the latest locally trained bundle, without labels applied.
-///
-/// # Errors
-/// Fails if the store fails.
 pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
     let view = store.view()?;
     for entry in view.bundles()?.iter().rev() {

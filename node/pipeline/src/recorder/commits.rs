@@ -13,7 +13,6 @@ use store::{Commit, LedgerEntry};
 
 /// Builds one commit per record.
 pub struct CommitBuilder {
-    /// Tracks changes to findings.
     pub feed: ChangeFeed,
     reporting: ReportingMode,
     writers: Vec<Box<dyn FindingWriter>>,
@@ -28,20 +27,11 @@ impl CommitBuilder {
         writers: Vec<Box<dyn FindingWriter>>,
         hours: HourlyCounter,
     ) -> Self {
-        Self {
-            feed: ChangeFeed::new(reporting),
-            reporting,
-            writers,
-            hours,
-            totals: BTreeMap::new(),
-        }
+        let feed = ChangeFeed::new(reporting);
+        Self { feed, reporting, writers, hours, totals: BTreeMap::new() }
     }
 
-    /// Reports the findings of a record and returns its commit. `ledger` covers its events, and
-    /// `name` resolves source names.
-    ///
-    /// # Errors
-    /// Fails if the output cannot be written.
+    /// Reports a record's findings and returns its commit. `name` resolves source names.
     pub fn build(
         &mut self,
         record: DetectionRecord,
@@ -53,8 +43,7 @@ impl CommitBuilder {
         let mut commit = Commit { durable: is_streaming || record.is_last, ..Commit::default() };
         for writer in &mut self.writers {
             match writer.write(&changes) {
-                // A finite run reports its findings last, so a closed pipe (as with `head`) is not
-                // an error.
+                // A finite run reports last, so a closed pipe (as with `head`) is not an error.
                 Err(e) if e.kind() == ErrorKind::BrokenPipe && !is_streaming => {}
                 other => other.map_err(|e| Error::Storage(e.to_string()))?,
             }
@@ -63,10 +52,8 @@ impl CommitBuilder {
         drop(changes);
         self.feed.forget(&record.closed);
         if is_streaming {
-            let sources = record.checkpoints.into_iter();
-            commit
-                .checkpoints
-                .extend(sources.map(|(n, at)| (format!("{SOURCE_CHECKPOINT}{n}"), at)));
+            let position = |(source, at)| (format!("{SOURCE_CHECKPOINT}{source}"), at);
+            commit.checkpoints.extend(record.checkpoints.into_iter().map(position));
             let newest = record.watermark.map(|t| t.micros().to_le_bytes().to_vec());
             commit.checkpoints.extend(newest.map(|at| (NEWEST_CHECKPOINT.to_owned(), at)));
             // Events already in the ledger were counted by another node.

@@ -11,18 +11,14 @@ use std::io;
 #[derive(Clone, Copy, Debug)]
 pub struct FindingChange<'a> {
     pub activity: Activity,
-    /// The finding's current state.
     pub finding: &'a Finding,
-    /// The finding's example verdicts.
     pub examples: &'a [Example],
 }
 
 /// A consumer of the change feed.
 pub trait FindingWriter: Send {
-    /// Writes changes, as durably as the destination allows.
-    ///
-    /// # Errors
-    /// Fails if they cannot be written. Neither these nor later changes are offered again.
+    /// Writes changes, as durably as the destination allows. Fails if they cannot be written.
+    /// Neither these nor later changes are offered again.
     fn write(&mut self, changes: &[FindingChange<'_>]) -> io::Result<()>;
 
     /// Returns the writer's checkpoint key and position. It is committed with the verdicts, so that
@@ -51,8 +47,7 @@ impl FindingWriter for FindingsOutput {
 pub enum ReportingMode {
     /// Once per finding, at the end of the run.
     AtEnd,
-    /// When a finding is created, becomes more severe or matches another rule, and when its hour
-    /// ends.
+    /// When a finding is created, becomes more severe or matches another rule, and its hour ends.
     Streaming,
 }
 
@@ -66,8 +61,7 @@ pub struct ReportData {
     pub hours: BTreeMap<(i64, CounterKind), u64>,
 }
 
-/// Hourly counts retained per run: eleven years of one class. This bounds the memory used by files
-/// with wrong dates.
+/// Hourly counts retained per run: eleven years of one class. It bounds the cost of wrong dates.
 pub(super) const MAX_HOURLY_COUNTS: usize = 100_000;
 
 /// Derives the change feed from detection records.
@@ -89,7 +83,6 @@ impl ChangeFeed {
         self.reported.extend(known.iter().map(|t| (t.id, (t.severity, t.rules.counts.len()))));
     }
 
-    /// Takes the data retained for the report.
     pub fn take_report_data(&mut self) -> ReportData {
         std::mem::take(&mut self.retained)
     }

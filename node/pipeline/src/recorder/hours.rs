@@ -10,8 +10,7 @@ use std::sync::Arc;
 pub struct HourlyCounter {
     pub node: u64,
     pub region: String,
-    /// Clamps future dates to the next hour, so that wrong dates cannot crowd out real ones. `None`
-    /// disables clamping.
+    /// If set, future dates are clamped to the next hour, so that they cannot crowd out real ones.
     pub clock: Option<Arc<dyn Clock>>,
 }
 
@@ -26,12 +25,8 @@ impl HourlyCounter {
         let max_hour = self.clock.as_ref().map_or(i64::MAX, |clock| clock.wall().hour() + 1);
         for ((source, hour, counted), count) in counts {
             let hour = (*hour).min(max_hour);
-            let fresh = || HourCounts {
-                hour,
-                node: self.node,
-                region: self.region.clone(),
-                ..HourCounts::default()
-            };
+            let (node, region) = (self.node, &self.region);
+            let fresh = || HourCounts { hour, node, region: region.clone(), ..Default::default() };
             let counts = hours.entry(hour).or_insert_with(fresh);
             counts.add(&name(*source), *counted, *count);
         }

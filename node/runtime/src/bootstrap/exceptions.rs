@@ -23,9 +23,8 @@ impl ValueProvider<Exceptions> for ClusterExceptions {
         let mut cached = lock(&self.cached);
         let changed = self.view.read(|log| {
             let committed = log.exceptions();
-            let is_new = committed.changed() != cached.0;
-            is_new
-                .then(|| (committed.changed(), Exceptions::new(committed.all().values().cloned())))
+            let compile = || Exceptions::new(committed.all().values().cloned());
+            (committed.changed() != cached.0).then(|| (committed.changed(), compile()))
         });
         // During shutdown the log is gone, so keep the cached value.
         if let Some(Some((version, exceptions))) = changed {

@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
 
-/// The ID of the node that bootstraps a cluster.
 const BOOTSTRAP_NODE_ID: u64 = 1;
 
 /// The duration of one attempt to obtain an ID. Each failure is logged.
@@ -21,11 +20,6 @@ const MAX_ATTEMPTS: u32 = 6;
 /// The time a seed has to report whether it belongs to a cluster.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Returns the ID for a new node.
-///
-/// # Errors
-/// Fails if there are no seeds, a cluster already exists when bootstrapping, or no cluster admits
-/// the node.
 pub(super) async fn obtain_id(
     config: &NodeConfig,
     address: &str,
@@ -83,7 +77,6 @@ async fn find_existing_cluster(
         if let Ok((Err(control::Error::Link(LinkError::Refused(reason))), address)) = result {
             return Some((address, format!("it refuses this node: {reason}")));
         }
-
         if let Ok((Ok(ControlResponse::Status(status)), address)) = result
             && !status.members.is_empty()
         {

@@ -32,7 +32,6 @@ use shipper::LogFollowService;
 use std::sync::{Arc, Mutex};
 use store::Store;
 
-/// The file name of the event store.
 const EVENTS_FILE: &str = "events.redb";
 
 /// The future that runs a node's actors until the node must exit.
@@ -50,9 +49,6 @@ pub(super) fn open_event_store(config: &NodeConfig) -> Result<Arc<Store>, Error>
 
 /// Prepares a node's actors. The returned future participates in the cluster and analyzes events
 /// while it is polled. The node must exit when it completes.
-///
-/// # Errors
-/// Fails if the store or the findings output cannot be opened.
 pub fn prepare_pipeline<'a>(
     config: &'a NodeConfig,
     running: &'a RunningNode,
@@ -152,6 +148,7 @@ fn rollout_deps(
     document_owners: Vec<Arc<dyn DocumentOwner>>,
     clock: &Arc<dyn Clock>,
 ) -> rollout::RolloutDeps {
+    let documents = DocumentStore::open(&config.data);
     rollout::RolloutDeps {
         store: Arc::clone(&running.events),
         transport: Arc::clone(&running.transport),
@@ -159,10 +156,7 @@ fn rollout_deps(
         me: running.member.me().clone(),
         host: models.clone(),
         budget: config.detection.budget,
-        documents: rollout::ClusterDocuments::new(
-            DocumentStore::open(&config.data),
-            Arc::clone(rules),
-        ),
+        documents: rollout::ClusterDocuments::new(documents, Arc::clone(rules)),
         document_owners,
         clock: Arc::clone(clock),
         losses: running.monitor.losses().clone(),
@@ -211,16 +205,14 @@ fn responses(
     view: &Arc<dyn ClusterView>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<ResponseService> {
+    let executor = HostExecutor { store: Arc::clone(&running.events), data: config.data.clone() };
     ResponseService::new(respond::ResponseDeps {
         control_log: running.member.reader(),
         cluster: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),
         changed: running.changed.clone(),
         losses: running.monitor.losses().clone(),
-        io: Arc::new(HostExecutor {
-            store: Arc::clone(&running.events),
-            data: config.data.clone(),
-        }),
+        io: Arc::new(executor),
         clock: Arc::clone(clock),
     })
 }

@@ -6,8 +6,7 @@ use cluster::member::{self, Member};
 use models::rollout::Rollout;
 use std::sync::Arc;
 
-/// Returns the node's cluster services, except those of the data path, in their declared order.
-/// `own` starts with the feedback service.
+/// Returns the cluster services, except the data path's, in order. `local` starts with feedback.
 pub fn services(
     member: &Member,
     rollout: &Arc<Rollout>,

@@ -23,13 +23,10 @@ const MAX_POSITIONS: usize = 20_000;
 /// A failure to determine a log's position.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A position file or log file cannot be accessed.
     #[error(transparent)]
     Files(#[from] files::Error),
-    /// The configuration of the operator.
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
-    /// The log cannot be read.
     #[error(transparent)]
     Log(#[from] reading::Error),
 }
@@ -49,7 +46,6 @@ pub struct LogPosition {
     pub followed: Option<FollowCheckpoint>,
 }
 
-/// The fingerprints of a log's acknowledged content.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct LogFingerprint {
     path: PathBuf,
@@ -59,15 +55,11 @@ struct LogFingerprint {
 }
 
 impl LogPosition {
-    /// Creates the position at the start of a log.
     fn new(source: String, file: LogFingerprint) -> Self {
         Self { source, at: start_checkpoint(), file: Some(file), followed: None }
     }
 
     /// Skips the acknowledged bytes. Returns `false` if the input is shorter or differs.
-    ///
-    /// # Errors
-    /// Fails if the input cannot be read.
     pub fn skip_acknowledged(&mut self, input: &mut ByteSource) -> Result<bool, reading::Error> {
         let saved = self.file.as_ref().map(|fingerprint| fingerprint.tail).unwrap_or_default();
         let tail = input.skip_verified(self.at.offset, saved)?;
@@ -84,12 +76,10 @@ impl LogPosition {
         head_len < HEAD_BYTES as u32 && end > u64::from(head_len)
     }
 
-    /// Switches to the next numbered source name.
     pub fn rename(&mut self) {
         self.source = next_name(&self.source);
     }
 
-    /// Resets the position to the start of the log.
     pub fn rewind(&mut self) {
         self.advance(&start_checkpoint(), Fingerprint::default());
     }
@@ -112,19 +102,14 @@ pub struct PositionStore {
 }
 
 impl PositionStore {
-    /// Loads the positions for an operator's cluster from a state directory. They are keyed by the
-    /// cluster's CA certificates, so a recreated cluster with the same name and address starts
-    /// afresh.
-    ///
-    /// # Errors
-    /// Fails if the configuration or the CA certificates cannot be read.
+    /// Loads the positions for an operator's cluster. They are keyed by its CA certificates, so a
+    /// recreated cluster with the same name and address starts afresh.
     pub fn open(state: &Path, operator: &Path) -> Result<Self, Error> {
         let authorities = read(&operator_config(operator)?.tls.authorities)?;
         let hash = blake3::hash(authorities.as_bytes()).to_hex();
         Ok(Self::load(state.join("sent").join(&hash[..16])))
     }
 
-    /// Loads the positions in `dir`.
     pub fn load(dir: PathBuf) -> Self {
         // The directory may not exist yet, and a file may be half written.
         let entries = std::fs::read_dir(&dir).into_iter().flatten().take(MAX_POSITIONS).flatten();
@@ -135,7 +120,6 @@ impl PositionStore {
         Self { dir, all }
     }
 
-    /// Returns whether `source` has a saved position.
     pub fn has(&self, source: &str) -> bool {
         self.all.contains_key(source)
     }
@@ -147,12 +131,9 @@ impl PositionStore {
         all.filter(|at| at.path == name).max_by_key(|at| at.segment).cloned()
     }
 
-    /// Returns the position of a file that belongs to the log at `log_path`, even after rotation or
-    /// compression. Files are identified by content, so a different file at the same path gets a
-    /// new source name.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be read.
+    /// Returns the position of a file of the log at `log_path`, even after rotation or compression.
+    /// Files are identified by content, so a different file at the same path gets a new source
+    /// name.
     pub fn for_file(
         &self,
         path: &Path,
@@ -218,8 +199,7 @@ impl PositionStore {
         by_name.filter_map(|position| Some((position, position.file.as_ref()?.head)))
     }
 
-    /// Returns the position of a piped log, identified by its first bytes. Skipping to the position
-    /// verifies the match.
+    /// Returns a piped log's position by its first bytes. Skipping to it verifies the match.
     pub fn for_pipe(&self, prefix: &[u8], name: &str) -> LogPosition {
         let fingerprint =
             self.heads(name).filter(|(_, head)| head.len > 0 && head.matches_start(prefix));
@@ -227,11 +207,8 @@ impl PositionStore {
             return position.clone();
         }
         let prefix = identifying_prefix(prefix);
-        let fingerprint = LogFingerprint {
-            path: "-".into(),
-            head: Fingerprint::new(prefix),
-            tail: Fingerprint::default(),
-        };
+        let (head, tail) = (Fingerprint::new(prefix), Fingerprint::default());
+        let fingerprint = LogFingerprint { path: "-".into(), head, tail };
         LogPosition::new(self.unused_name(name.to_owned(), &short_hash(prefix)), fingerprint)
     }
 
@@ -247,10 +224,6 @@ impl PositionStore {
         candidate
     }
 
-    /// Saves a log's position.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be written.
     pub fn save(&mut self, position: &LogPosition) -> Result<(), Error> {
         let hash = blake3::hash(position.source.as_bytes()).to_hex();
         let path = self.dir.join(format!("{}.json", &hash[..16]));
@@ -276,19 +249,16 @@ impl LogFingerprint {
     }
 }
 
-/// Returns the checkpoint at the start of a log.
 fn start_checkpoint() -> Checkpoint {
     Decoder::new(SourceId::default(), DecoderOptions::default()).checkpoint().clone()
 }
 
-/// Increments the numeric suffix of `name`.
 fn next_name(name: &str) -> String {
     let numbered = name.rsplit_once('-').and_then(|(name, n)| Some((name, n.parse::<u64>().ok()?)));
     let (name, number) = numbered.unwrap_or((name, 1));
     format!("{name}-{}", number + 1)
 }
 
-/// Returns the short content hash used in source names.
 fn short_hash(prefix: &[u8]) -> String {
     blake3::hash(prefix).to_hex()[..8].to_owned()
 }
@@ -301,14 +271,12 @@ fn has_base_name(source: &str, name: &str) -> bool {
 /// A file modified this recently may end in a partial line.
 const GROWTH_WINDOW: Duration = Duration::from_secs(60);
 
-/// Returns whether a file may still be being written.
 pub fn is_growing(location: &InputLocation) -> bool {
     let InputLocation::File(path) = location else { return false };
     let modified = std::fs::metadata(path).and_then(|meta| meta.modified());
     modified.is_ok_and(|at| at.elapsed().is_ok_and(|since| since < GROWTH_WINDOW))
 }
 
-/// Returns the host name.
 pub fn hostname() -> String {
     let name = read(Path::new("/proc/sys/kernel/hostname")).unwrap_or_default();
     let name = name.trim();

@@ -33,9 +33,6 @@ impl ReverseReader {
     /// Scans a file for its parts, and also returns the decoder that counted all records. Returns
     /// `None` if the file is not seekable: it is compressed, or its offsets differ from the decoded
     /// ones.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be read.
     pub fn scan(
         path: &Path,
         id: SourceId,
@@ -75,9 +72,6 @@ impl ReverseReader {
     }
 
     /// Returns the earliest unread part, sorted by time, if any.
-    ///
-    /// # Errors
-    /// Fails if the file cannot be read.
     pub fn next_part(&mut self) -> Result<Option<ReorderBuffer>, Error> {
         let Some(Part { start, end, .. }) = self.parts.pop() else { return Ok(None) };
         let mut decoder = Decoder::resume(self.options.clone(), &start);
