@@ -7,7 +7,7 @@ use coordination::control_log::access::{AccessControl, AccessToken, TokenId, Tok
 use coordination::control_log::{Command, RegionScopes, audit};
 use coordination::roles::Role;
 use domain::{Text, Timestamp};
-use host::clock::{Clock as _, SystemClock};
+use host::clock::wall;
 use host::entropy::secret;
 use std::collections::BTreeSet;
 
@@ -17,7 +17,6 @@ pub struct IssuedToken {
     pub id: TokenId,
     /// The expiry time.
     pub until: Timestamp,
-    /// The command that stores the token in the control log.
     pub command: Command,
 }
 
@@ -29,7 +28,7 @@ pub fn issue_token(kind: TokenKind, name: &str, role: Role, by: &str, seconds: f
         TokenKind::Key => "wfk_",
     };
     let secret = format!("{prefix}{}", secret());
-    let since = SystemClock::start().wall();
+    let since = wall();
     let (id, until) = (TokenId::from_secret(secret.as_bytes()), since.plus_secs(seconds));
     let token = AccessToken { kind, name: name.into(), role, by: by.into(), since, until };
     IssuedToken { secret, id, until, command: Command::AddPass { id, pass: Box::new(token) } }
@@ -49,15 +48,11 @@ impl IssuedToken {
     }
 }
 
-/// Converts region names to the set that the control log stores.
 pub fn region_set(regions: &[String]) -> BTreeSet<Text> {
     regions.iter().map(|region| region.as_str().into()).collect()
 }
 
 /// Finds the link or API key whose ID starts with `prefix`.
-///
-/// # Errors
-/// Returns [`Error::Unknown`] or [`Error::Ambiguous`] unless exactly one matches.
 pub fn find_token(access: &AccessControl, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
     let all = access.tokens().iter().filter(|(_, token)| token.kind != TokenKind::Session);
     let mut found: Vec<_> = all.filter(|(id, _)| id.to_string().starts_with(prefix)).collect();
@@ -71,17 +66,14 @@ pub fn find_token(access: &AccessControl, prefix: &str) -> Result<(TokenId, Acce
         }),
         (None, _) => {
             let keys = access.tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
-            let known = keys.map(|(id, token)| format!("{id} ({})", token.name)).collect();
-            Err(Error::Unknown { kind: "key", name: prefix.to_owned(), known })
+            let known = keys.map(|(id, token)| format!("{id} ({})", token.name));
+            Err(Error::unknown("key", prefix, known))
         }
     }
 }
 
 impl ClusterClient {
     /// Returns all users and access tokens, without password hashes.
-    ///
-    /// # Errors
-    /// Fails if the leader cannot be reached or rejects the request.
     pub async fn access(&self) -> Result<AccessControl, Error> {
         match self.call_leader(&ControlRequest::Access).await? {
             ControlResponse::Access(access) => Ok(*access),
@@ -89,10 +81,6 @@ impl ClusterClient {
         }
     }
 
-    /// Returns the region scopes of users and API keys.
-    ///
-    /// # Errors
-    /// Fails if the leader cannot be reached.
     pub async fn region_scopes(&self) -> Result<RegionScopes, Error> {
         match self.call_leader(&ControlRequest::Reach).await {
             Ok(ControlResponse::Reach(scopes)) => Ok(*scopes),
@@ -104,9 +92,6 @@ impl ClusterClient {
     }
 
     /// Creates and commits a sign-in link or API key, limited to `regions` if any are given.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn create_token(
         &self,
         kind: TokenKind,
@@ -121,9 +106,6 @@ impl ClusterClient {
     }
 
     /// Revokes the link or API key whose ID starts with `prefix`.
-    ///
-    /// # Errors
-    /// Fails unless exactly one token matches, or if the change cannot be committed.
     pub async fn revoke(&self, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
         let found = find_token(&self.access().await?, prefix)?;
         self.propose(Command::EndPass(found.0)).await?;
@@ -131,25 +113,16 @@ impl ClusterClient {
     }
 
     /// Disables or re-enables a user.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] if there is no such user. Also fails if the change cannot be
-    /// committed.
     pub async fn set_user_locked(&self, name: &str, locked: bool) -> Result<CommitOutcome, Error> {
         let access = self.access().await?;
-        let Some(person) = access.users().get(name) else {
-            let known = access.users().keys().map(ToString::to_string).collect();
-            return Err(Error::Unknown { kind: "person", name: name.to_owned(), known });
-        };
-        let (role, now) = (person.role, SystemClock::start().wall());
+        let users = access.users();
+        let user = users.get(name).ok_or_else(|| Error::unknown("person", name, users.keys()))?;
+        let (role, now) = (user.role, wall());
         self.propose(Command::PutPerson { name: name.into(), role, locked, now }).await
     }
 
     /// Returns the audit entries after number `after` that the control log still retains, and the
     /// hash that precedes them.
-    ///
-    /// # Errors
-    /// Fails if the leader cannot be reached or rejects the request.
     pub async fn audit(
         &self,
         after: u64,

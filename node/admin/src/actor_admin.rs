@@ -16,13 +16,14 @@ use cluster::member::{ControlLogReader, LocalNode};
 use cluster::rpc::{self, Error};
 use cluster::transport::{Caller, Transport};
 use coordination::roles::{Permission, Resource};
+use domain::lock;
 use message::{
     ActorAdminRequest, ActorAdminResponse, ActorCommand, ActorView, FailureView, MailboxStats,
     NodeActors, encode,
 };
 use pipeline::supervision_tree::{is_restartable, is_stoppable};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
@@ -69,7 +70,7 @@ struct MailboxRate {
 }
 
 impl ActorAdmin {
-    /// Supplies the node's context. Requests are refused until this is called.
+    /// Supplies the node's context, once. Requests are refused until this is called.
     pub fn init(
         &self,
         local: LocalNode,
@@ -77,7 +78,6 @@ impl ActorAdmin {
         transport: Arc<Transport>,
         health: Arc<HealthChecker>,
     ) {
-        // Only the first call has an effect.
         let _ = self.node.set(NodeContext { local, view, transport, health });
     }
 
@@ -97,13 +97,8 @@ impl ActorAdmin {
         })
     }
 
-    fn rates(&self) -> MutexGuard<'_, BTreeMap<String, MailboxRate>> {
-        // The map is consistent after every change, so poisoning can be ignored.
-        self.rates.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn measure(&self, directory: &Directory) {
-        let mut rates = self.rates();
+        let mut rates = lock(&self.rates);
         let before = std::mem::take(&mut *rates);
         for listing in directory.list() {
             let Some(mailbox) = listing.mailbox else { continue };
@@ -134,8 +129,7 @@ impl ActorAdmin {
                 self.cluster_actors(node, only.as_deref(), states).await
             }
             ActorAdminRequest::Health => ActorAdminResponse::Health(node.health.view()),
-            ActorAdminRequest::Command { path, act: command } => match self.execute(&path, command)
-            {
+            ActorAdminRequest::Command { path, act } => match self.execute(&path, act) {
                 Ok(()) => ActorAdminResponse::Done,
                 Err(reason) => ActorAdminResponse::Refused(reason),
             },
@@ -145,12 +139,11 @@ impl ActorAdmin {
     fn local_actors(&self, states: bool) -> Result<Vec<ActorView>, String> {
         let (directory, clock) = self.watched.get().ok_or("its actors are starting")?;
         let (now, mut budget) = (clock.now(), if states { MAX_STATE_BYTES } else { 0 });
-        let rates = self.rates().clone();
+        let rates = lock(&self.rates).clone();
         let all = directory.list().into_iter().take(MAX_ACTORS);
         Ok(all.map(|listing| actor_view(listing, &rates, now, &mut budget)).collect())
     }
 
-    /// Executes a command on a local actor.
     fn execute(&self, path: &str, command: ActorCommand) -> Result<(), String> {
         let (directory, _) = self.watched.get().ok_or("its actors are starting")?;
         tracing::warn!(path, ?command, "somebody asked for it");
@@ -189,10 +182,11 @@ impl ActorAdmin {
     ) -> ActorAdminResponse {
         let members = own.view.read(|log| {
             let admitted = log.nodes().members().iter().filter(|(_, n)| n.admitted);
-            let member = |(id, n): (&u64, &coordination::control_log::Node)| {
-                (*id, n.name.to_string(), n.region.to_string(), n.address.to_string())
-            };
-            admitted.map(member).collect::<Vec<_>>()
+            admitted
+                .map(|(id, n)| {
+                    (*id, n.name.to_string(), n.region.to_string(), n.address.to_string())
+                })
+                .collect::<Vec<_>>()
         });
         let Some(mut members) = members else {
             return ActorAdminResponse::Refused("this node is about to end".into());
@@ -215,13 +209,8 @@ impl ActorAdmin {
             }
             let transport = Arc::clone(&own.transport);
             tasks.spawn(async move {
-                let result = fetch_actors(
-                    &transport,
-                    &address,
-                    &ActorAdminRequest::ListLocal { states },
-                    PEER_TIMEOUT,
-                )
-                .await;
+                let request = ActorAdminRequest::ListLocal { states };
+                let result = fetch_actors(&transport, &address, &request, PEER_TIMEOUT).await;
                 let actors = result.map_err(|error| error.to_string()).and_then(|mut nodes| {
                     match nodes.pop() {
                         Some(found) if found.node == node => found.actors,

@@ -11,9 +11,6 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 
 impl ClusterClient {
     /// Sends a command to the actor at `path` on the named node.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`], [`Error::Unknown`] or [`Error::Declined`].
     pub async fn send_actor_command(
         &self,
         node: &str,
@@ -36,9 +33,6 @@ impl ClusterClient {
 
     /// Lists the actors of the named node, or of all nodes. With `states`, includes each actor's
     /// reported state.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] or [`Error::Declined`].
     pub async fn actors(&self, node: Option<&str>, states: bool) -> Result<Vec<NodeActors>, Error> {
         let any = self.node(None).await?;
         let request = ActorAdminRequest::ListCluster { node: node.map(str::to_owned), states };

@@ -19,14 +19,14 @@ const API_PORT_OFFSET: u16 = 500;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ApiConfig {
-    /// An address and port, or [`OFF`]. Defaults to loopback, on the node's peer port plus 500.
+    /// An address and port, or `"off"`. Defaults to loopback, on the node's peer port plus 500.
     pub listen: Option<String>,
     /// The server's PEM certificate chain, leaf first. Required for any address other than
     /// loopback.
     pub certificate: Option<PathBuf>,
-    /// The certificate's PEM private key.
+    /// The PEM private key of `certificate`. Required with it.
     pub key: Option<PathBuf>,
-    /// An optional OIDC identity provider.
+    /// An OIDC identity provider. None by default.
     pub openid: Option<OidcConfig>,
     /// The time zone for log timestamps without one, by API key name. Defaults to UTC.
     pub timezones: BTreeMap<String, Timezone>,
@@ -44,13 +44,14 @@ pub struct OidcConfig {
     pub client_id: Option<String>,
     /// A file that holds the OAuth client secret, if there is one.
     pub client_secret: Option<PathBuf>,
-    /// The scopes to request in addition to `openid`.
+    /// The space-separated scopes to request in addition to `openid`. Defaults to `profile email`.
     #[serde(default = "default_scopes")]
     pub scopes: String,
     /// The API's external URL, if it cannot be derived from the request, as behind a
     /// TLS-terminating proxy.
     pub url: Option<String>,
     /// The claim that lists a user's groups, or a JSON pointer such as `/realm_access/roles`.
+    /// Defaults to `groups`.
     #[serde(default = "default_claim")]
     pub claim: String,
     /// The mapping from groups to roles. The first matching entry applies.
@@ -63,8 +64,9 @@ pub struct OidcConfig {
 pub struct GroupMapping {
     /// The group's name at the issuer.
     pub name: String,
+    /// The role of the group's members.
     pub role: Role,
-    /// The regions in which members may make changes. Empty means all.
+    /// The regions in which members may make changes. Empty, the default, means all.
     #[serde(default)]
     pub regions: Vec<String>,
 }

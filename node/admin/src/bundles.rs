@@ -1,14 +1,12 @@
 //! Staged rollout of model bundles, from a file to all nodes.
 
-use super::{ClusterClient, CommitOutcome, Error, NodeResults};
-use cluster::transport::Transport;
-use cluster::{BoxFuture, rpc};
+use super::client::node_errors;
+use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use coordination::control_log::Command;
 use detection::bundle::Bundle;
 use models::rollout::client::{self, hex_hash};
 use models::rollout::message::{BundleView, RolloutStatus};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// A step in a bundle's rollout.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,17 +31,11 @@ pub struct Rollouts {
 
 impl Rollouts {
     fn bundle(&self, version: u64) -> Result<&BundleView, Error> {
-        self.latest.bundles.get(&version).ok_or_else(|| Error::Unknown {
-            kind: "bundle",
-            name: version.to_string(),
-            known: self.latest.bundles.keys().map(u64::to_string).collect(),
-        })
+        let all = &self.latest.bundles;
+        all.get(&version).ok_or_else(|| Error::unknown("bundle", version, all.keys()))
     }
 
     /// Describes the effect of a rollout step.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] if the bundle or the canary region does not exist.
     pub fn plan(&self, version: u64, step: &BundleStep) -> Result<String, Error> {
         let bundle = self.bundle(version)?;
         let reachable = || self.nodes.values().flatten();
@@ -59,9 +51,8 @@ impl Rollouts {
                 let nodes = reachable().filter(|s| s.region == *region);
                 // An unreachable node might belong to that region.
                 if nodes.clone().next().is_none() && self.nodes.values().all(Result::is_ok) {
-                    let known: BTreeSet<String> = reachable().map(|s| s.region.clone()).collect();
-                    let (name, known) = (region.clone(), known.into_iter().collect());
-                    return Err(Error::Unknown { kind: "region", name, known });
+                    let known: BTreeSet<&String> = reachable().map(|s| &s.region).collect();
+                    return Err(Error::unknown("region", region, known));
                 }
                 let ready = nodes.clone().filter(is_ready).count();
                 format!(
@@ -92,22 +83,14 @@ fn describe_version(version: Option<u64>) -> String {
 
 impl ClusterClient {
     /// Returns the state of bundles and playbooks on every member.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn rollouts(&self) -> Result<Rollouts, Error> {
-        let request = |transport: Arc<Transport>, address: String| async move {
-            Ok(client::status(&transport, &address).await?)
+        let request = |node: NodeClient| async move {
+            Ok(client::status(&node.transport, &node.address).await?)
         };
         let nodes = self.broadcast(request).await?;
         let latest = nodes.values().flatten().max_by_key(|s| s.applied).cloned();
-        let to_error = |(name, result): (&String, &Result<_, Error>)| {
-            Some((name.clone(), result.as_ref().err()?.to_string()))
-        };
-        match latest {
-            Some(latest) => Ok(Rollouts { nodes, latest }),
-            None => Err(Error::Unreachable(nodes.iter().filter_map(to_error).collect())),
-        }
+        let latest = latest.ok_or_else(|| Error::Unreachable(node_errors(&nodes).collect()))?;
+        Ok(Rollouts { nodes, latest })
     }
 
     /// Describes the effect of registering a bundle, after running its self-test locally as a node
@@ -135,9 +118,6 @@ impl ClusterClient {
     /// Uploads a bundle to the first node that accepts it, which tests and registers it, and
     /// returns its version. With `auto`, the rollout continues automatically as far as the evidence
     /// allows.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn register_bundle(&self, bytes: &[u8], auto: bool) -> Result<u64, Error> {
         self.try_nodes(|address| {
             Box::pin(async move { client::register(&self.transport, &address, bytes, auto).await })
@@ -146,9 +126,6 @@ impl ClusterClient {
     }
 
     /// Downloads a bundle. Requires permission to change bundles.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`], [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn bundle(&self, version: u64) -> Result<Vec<u8>, Error> {
         let hash = blake3::Hash::from_hex(&self.rollouts().await?.bundle(version)?.hash);
         let hash = hash.map_err(|error| Error::Declined(error.to_string()))?.into();
@@ -158,55 +135,8 @@ impl ClusterClient {
         .await
     }
 
-    /// Runs `request` against each seed node in turn until one responds.
-    pub(super) async fn try_nodes<'a, T>(
-        &'a self,
-        request: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
-    ) -> Result<T, Error> {
-        let mut errors = Vec::new();
-        for address in &self.nodes {
-            match request(address.clone()).await {
-                Err(rpc::Error::Transport(error)) => {
-                    errors.push((address.clone(), error.to_string()))
-                }
-                result => return Ok(result?),
-            }
-        }
-        Err(Error::Unreachable(errors))
-    }
-
-    /// Sends a change as [`Self::try_nodes`] does. Once a response is lost, any later failure is an
-    /// unknown outcome: the next node may refuse the change because the first one applied it.
-    pub(super) async fn submit<'a, T>(
-        &'a self,
-        change: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
-    ) -> Result<T, Error> {
-        let (mut unreachable, mut lost) = (Vec::new(), None);
-        for address in &self.nodes {
-            match change(address.clone()).await {
-                Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
-                    lost = Some(format!("{address}: {error}"));
-                }
-                Err(rpc::Error::Transport(error)) => {
-                    unreachable.push((address.clone(), error.to_string()));
-                }
-                Err(rpc::Error::Rejected(reason)) => {
-                    return Err(match lost {
-                        Some(lost) => Error::OutcomeUnknown(format!("{lost}; on retry: {reason}")),
-                        None => Error::Declined(reason),
-                    });
-                }
-                result => return Ok(result?),
-            }
-        }
-        Err(lost.map_or(Error::Unreachable(unreachable), Error::OutcomeUnknown))
-    }
-
     /// Promotes or rolls back a bundle. Activation and rollback succeed only if the active bundle
     /// has not changed since `observed`. `reason` is stored in the bundle's history.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn step_bundle(
         &self,
         version: u64,
@@ -228,9 +158,6 @@ impl ClusterClient {
     }
 
     /// Deletes a bundle that is not in use.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn retire_bundle(&self, version: u64) -> Result<CommitOutcome, Error> {
         self.propose(Command::RetireBundle { version }).await
     }

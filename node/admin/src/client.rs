@@ -7,6 +7,7 @@ use crate::config::OperatorConfig;
 use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeStatus};
 use cluster::tcp::TcpConnector;
 use cluster::transport::Transport;
+use cluster::{BoxFuture, rpc};
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use host::entropy::random;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +30,10 @@ const MAX_ATTEMPTS: usize = 3;
 pub type NodeResults<T> = BTreeMap<String, Result<T, Error>>;
 
 /// A client for a cluster, authenticated by a certificate.
+///
+/// Any operation fails with [`Error::Unreachable`] or [`Error::Control`] if no node or no leader
+/// responds, and with [`Error::Unknown`] if an object that it names does not exist. Changes fail as
+/// [`Self::propose`] does.
 #[derive(Clone)]
 pub struct ClusterClient {
     pub transport: Arc<Transport>,
@@ -36,23 +41,30 @@ pub struct ClusterClient {
 }
 
 /// A client for one node of a cluster.
+#[derive(Clone)]
 pub struct NodeClient {
     pub transport: Arc<Transport>,
     pub address: String,
 }
 
+impl NodeClient {
+    pub(super) async fn call(
+        &self,
+        request: &ControlRequest,
+        timeout: Duration,
+    ) -> Result<ControlResponse, Error> {
+        call(&self.transport, &self.address, request, timeout).await
+    }
+}
+
 impl ClusterClient {
     /// Creates a client from an operator's configuration file, which names seed nodes and a
     /// certificate.
-    ///
-    /// # Errors
-    /// Returns [`Error::Files`] if the configuration or certificate cannot be loaded.
     pub fn open(config: &Path) -> Result<Self, Error> {
         let (transport, nodes) = operator(config)?;
         Ok(Self { transport: Arc::new(transport), nodes })
     }
 
-    /// Creates a client from a transport and the addresses of seed nodes.
     pub const fn new(transport: Arc<Transport>, nodes: Vec<String>) -> Self {
         Self { transport, nodes }
     }
@@ -62,9 +74,6 @@ impl ClusterClient {
     }
 
     /// Returns the address and status of the first reachable seed node.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if none responds.
     pub async fn first_reachable(&self) -> Result<(String, NodeStatus), Error> {
         let mut errors = Vec::new();
         for address in &self.nodes {
@@ -77,9 +86,6 @@ impl ClusterClient {
     }
 
     /// Returns a client for the named node, or for the first reachable one.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn node(&self, name: Option<&str>) -> Result<NodeClient, Error> {
         let (first, status) = self.first_reachable().await?;
         let address = match name {
@@ -91,23 +97,20 @@ impl ClusterClient {
 
     /// Returns the addresses to send logs to, starting with `to` (a node name or address), and the
     /// names of all nodes by ID.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn ingest_addresses(
         &self,
         to: Option<&str>,
     ) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
         let address = to.filter(|to| to.contains(':'));
-        let result = match (self.first_reachable().await, address) {
+        let (contacted, status) = match (self.first_reachable().await, address) {
             // The given address may be the only reachable node.
             (Err(Error::Unreachable(_)), Some(to)) => {
-                let nodes = vec![to.to_owned()];
-                Self { transport: Arc::clone(&self.transport), nodes }.first_reachable().await?
+                Self::new(Arc::clone(&self.transport), vec![to.to_owned()])
+                    .first_reachable()
+                    .await?
             }
             (result, _) => result?,
         };
-        let (contacted, status) = result;
         let first = match (to, address) {
             (_, Some(address)) => address.to_owned(),
             (Some(name), None) => member(&status, name)?.address.clone(),
@@ -122,55 +125,94 @@ impl ClusterClient {
     }
 
     /// Runs `request` concurrently against all members known to the first reachable node.
-    pub(super) async fn broadcast<T, F>(
+    pub(super) async fn broadcast<T: Send + 'static, F>(
         &self,
-        request: impl Fn(Arc<Transport>, String) -> F,
+        request: impl Fn(NodeClient) -> F,
     ) -> Result<NodeResults<T>, Error>
     where
-        T: Send + 'static,
         F: Future<Output = Result<T, Error>> + Send + 'static,
     {
         Ok(self.broadcast_to(&self.first_reachable().await?.1, request).await)
     }
 
-    async fn broadcast_to<T, F>(
+    async fn broadcast_to<T: Send + 'static, F>(
         &self,
         first: &NodeStatus,
-        request: impl Fn(Arc<Transport>, String) -> F,
+        request: impl Fn(NodeClient) -> F,
     ) -> NodeResults<T>
     where
-        T: Send + 'static,
         F: Future<Output = Result<T, Error>> + Send + 'static,
     {
         let mut tasks = JoinSet::new();
-        for member in first.members.values().cloned() {
-            let response = request(Arc::clone(&self.transport), member.address);
-            tasks.spawn(async move { (member.name, response.await) });
+        for MemberView { name, address, .. } in first.members.values().cloned() {
+            let response = request(NodeClient { transport: Arc::clone(&self.transport), address });
+            tasks.spawn(async move { (name, response.await) });
         }
         tasks.join_all().await.into_iter().collect()
     }
 
+    /// Runs `request` against each seed node in turn until one responds.
+    pub(super) async fn try_nodes<'a, T>(
+        &'a self,
+        request: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
+    ) -> Result<T, Error> {
+        let mut errors = Vec::new();
+        for address in &self.nodes {
+            match request(address.clone()).await {
+                Err(rpc::Error::Transport(error)) => {
+                    errors.push((address.clone(), error.to_string()))
+                }
+                result => return Ok(result?),
+            }
+        }
+        Err(Error::Unreachable(errors))
+    }
+
+    /// Sends a change as [`Self::try_nodes`] does. Once a response is lost, any later failure is an
+    /// unknown outcome: the next node may refuse the change because the first one applied it.
+    pub(super) async fn submit<'a, T>(
+        &'a self,
+        change: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
+    ) -> Result<T, Error> {
+        let (mut unreachable, mut lost) = (Vec::new(), None);
+        for address in &self.nodes {
+            match change(address.clone()).await {
+                Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
+                    lost = Some(format!("{address}: {error}"));
+                }
+                Err(rpc::Error::Transport(error)) => {
+                    unreachable.push((address.clone(), error.to_string()));
+                }
+                Err(rpc::Error::Rejected(reason)) => {
+                    return Err(match lost {
+                        Some(lost) => Error::OutcomeUnknown(format!("{lost}; on retry: {reason}")),
+                        None => Error::Declined(reason),
+                    });
+                }
+                result => return Ok(result?),
+            }
+        }
+        Err(lost.map_or(Error::Unreachable(unreachable), Error::OutcomeUnknown))
+    }
+
     /// Returns each member's status, including its control log digest. Also includes the contacted
     /// node if it is not a member yet.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no seed node responds.
     pub async fn statuses(&self) -> Result<NodeResults<NodeStatus>, Error> {
         let (_, first) = self.first_reachable().await?;
-        let request = |transport: Arc<Transport>, address: String| async move {
-            status(&transport, &address, true).await
-        };
+        let request =
+            |node: NodeClient| async move { status(&node.transport, &node.address, true).await };
         let mut results = self.broadcast_to(&first, request).await;
         results.entry(first.name.clone()).or_insert(Ok(first));
         Ok(results)
     }
 
-    /// Sends a request to the leader.
     pub(super) async fn call_leader(
         &self,
         request: &ControlRequest,
     ) -> Result<ControlResponse, Error> {
-        call_leader(&self.transport, &self.nodes, request).await
+        check_response(
+            control::call_leader(&self.transport, &self.nodes, request, CHANGE_TIMEOUT).await?,
+        )
     }
 
     /// Commits a command to the control log through any reachable node. The command is applied at
@@ -180,31 +222,13 @@ impl ClusterClient {
     /// Returns [`Error::Refused`], [`Error::Declined`], [`Error::OutcomeUnknown`] or
     /// [`Error::Unreachable`].
     pub async fn propose(&self, command: Command) -> Result<CommitOutcome, Error> {
-        propose(&self.transport, &self.nodes, command).await
-    }
-}
-
-/// Implements [`ClusterClient::propose`] for the given nodes.
-pub(super) async fn propose(
-    transport: &Transport,
-    nodes: &[String],
-    command: Command,
-) -> Result<CommitOutcome, Error> {
-    let mut unreachable = Vec::new();
-    for address in nodes {
-        let opened = match status(transport, address, false).await {
-            Ok(status) => status.applied,
-            Err(error) => {
-                unreachable.push((address.clone(), error.to_string()));
-                continue;
-            }
-        };
-        let client = Client { opened, nonce: random() };
+        let (address, status) = self.first_reachable().await?;
+        let client = Client { opened: status.applied, nonce: random() };
         let request =
             ControlRequest::Propose(Box::new(CommandRequest { client, sequence: 1, command }));
         let mut last_error = String::new();
         for _ in 0..MAX_ATTEMPTS {
-            match call(transport, address, &request, CHANGE_TIMEOUT).await {
+            match call(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
                 // The log has forgotten the outcome of an earlier attempt.
                 Ok(ControlResponse::Reply(CommandReply::Refused(
                     Rejection::Forgotten { .. } | Rejection::ForgottenClient(_),
@@ -225,22 +249,18 @@ pub(super) async fn propose(
                 Err(error) => last_error = format!("{address}: {error}"),
             }
         }
-        return Err(Error::OutcomeUnknown(last_error));
+        Err(Error::OutcomeUnknown(last_error))
     }
-    Err(Error::Unreachable(unreachable))
 }
 
-/// Sends a request to the leader, which is discovered through `nodes`.
-pub(super) async fn call_leader(
-    transport: &Transport,
-    nodes: &[String],
-    request: &ControlRequest,
-) -> Result<ControlResponse, Error> {
-    check_response(control::call_leader(transport, nodes, request, CHANGE_TIMEOUT).await?)
+/// Returns the name and error of each node that failed.
+pub(super) fn node_errors<T>(results: &NodeResults<T>) -> impl Iterator<Item = (String, String)> {
+    results
+        .iter()
+        .filter_map(|(name, result)| Some((name.clone(), result.as_ref().err()?.to_string())))
 }
 
-/// Sends a request to one node.
-pub(super) async fn call(
+async fn call(
     transport: &Transport,
     address: &str,
     request: &ControlRequest,
@@ -275,18 +295,12 @@ pub(super) async fn status(
 
 /// Looks up a member by name in a node's status.
 pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a MemberView, Error> {
-    let found = status.members.values().find(|m| m.name == name);
-    found.ok_or_else(|| Error::Unknown {
-        kind: "member",
-        name: name.to_owned(),
-        known: status.members.values().map(|m| m.name.clone()).collect(),
-    })
+    let all = || status.members.values();
+    let found = all().find(|m| m.name == name);
+    found.ok_or_else(|| Error::unknown("member", name, all().map(|m| &m.name)))
 }
 
 /// Returns an operator's transport and the node addresses from its configuration.
-///
-/// # Errors
-/// Fails if the configuration or a certificate cannot be read.
 pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files::Error> {
     let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
     let credentials = cluster_files::credentials(&tls)?;

@@ -27,6 +27,7 @@ const MAX_RETENTION_DAYS: u32 = 3_660;
 pub struct NodeConfig {
     /// The cluster name, in lower case as in certificates.
     pub cluster: String,
+    /// The node's region, as in its certificate.
     pub region: String,
     /// The node's name, unique in the cluster.
     pub name: String,
@@ -34,41 +35,47 @@ pub struct NodeConfig {
     pub listen: String,
     /// The address that peers connect to, if it differs from `listen`.
     pub advertise: Option<String>,
-    /// The data directory.
+    /// The data directory. Like all paths, it may be relative to the configuration file.
     pub data: PathBuf,
     /// The addresses of other members. The bootstrap node needs them too, to rejoin after losing
     /// its disk.
     #[serde(default)]
     pub seeds: Vec<String>,
-    /// Whether the node is a Raft voter. A cluster has three or five, in different regions.
+    /// Whether the node is a Raft voter; false by default. A cluster has three or five voters, in
+    /// different regions.
     #[serde(default)]
     pub votes: bool,
-    /// The consensus timeout profile, the same on all nodes: `lan`, `wan80` or `wan150`, by the
-    /// longest round trip between voters.
+    /// The consensus timeout profile, the same on all nodes: `lan` (the default), `wan80` or
+    /// `wan150`, by the longest round trip between voters.
     #[serde(default = "lan")]
     pub profile: String,
     /// Makes the node advertise a lower feature level than its release has, which keeps the
     /// cluster's level from rising.
     pub feature_level: Option<FeatureLevel>,
+    /// The certificates for mutual TLS between nodes.
     pub tls: TlsConfig,
-    /// The simulated round trip to other regions in milliseconds, for testing several datacenters
-    /// on one machine.
+    /// The simulated round trip to other regions in milliseconds, at most 1,000, for testing
+    /// several datacenters on one machine. Defaults to 0.
     #[serde(default)]
     pub wan_ms: u64,
+    /// Rules, indicators and the false positive budget.
     #[serde(default)]
     pub detection: DetectionConfig,
-    #[serde(default)]
-    #[serde(rename = "threats")]
+    /// The retention of findings.
+    #[serde(default, rename = "threats")]
     pub findings: FindingsConfig,
-    /// Local logs that the node follows.
+    /// Local logs that the node follows. None by default.
     #[serde(default)]
     pub logs: Vec<LogsConfig>,
+    /// Syslog listeners. None by default.
     #[serde(default)]
     pub syslog: Vec<syslog::SyslogConfig>,
+    /// NATS subscriptions. None by default.
     #[serde(default)]
     pub nats: Vec<nats::NatsConfig>,
-    /// The trace exporter, if any.
+    /// The trace exporter. None by default.
     pub traces: Option<traces::TracesConfig>,
+    /// The HTTP API and web console.
     #[serde(default)]
     pub api: ApiConfig,
 }
@@ -88,17 +95,17 @@ pub struct LogsConfig {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct DetectionConfig {
-    /// The accepted false positive rate, in the syntax of `detect --budget`.
+    /// The false positive budget: `N/million`, `N/day` or `N%`. Defaults to `10/million`.
     pub budget: Budget,
     /// Files or directories of Sigma rules, in addition to the built-in ones.
     pub rules: Vec<PathBuf>,
     /// Files or directories of indicators, in addition to those in the data directory.
     pub indicators: Vec<PathBuf>,
-    /// The file to which findings are appended as OCSF.
+    /// The file to which findings are appended as OCSF. None by default.
     pub output: Option<PathBuf>,
-    /// The number of detection shards; 0 means one per CPU.
+    /// The number of detection shards; 0, the default, means one per CPU.
     pub shards: usize,
-    /// The random seed for training.
+    /// The random seed for training. Defaults to 0.
     pub seed: u64,
 }
 
@@ -119,7 +126,8 @@ impl Default for DetectionConfig {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct FindingsConfig {
-    /// The days for which closed findings are retained. The leader's value applies.
+    /// The days for which closed findings are retained, 1 to 3,660. Defaults to 30. The leader's
+    /// value applies.
     pub retention_days: u32,
 }
 
@@ -139,7 +147,7 @@ pub struct TlsConfig {
     pub certificate: PathBuf,
     /// The certificate's private key.
     pub key: PathBuf,
-    /// The `host:port` at which `watchfire ca serve` renews a node's certificate.
+    /// The `host:port` at which `watchfire ca serve` renews a node's certificate. None by default.
     pub renew: Option<String>,
 }
 
@@ -149,6 +157,7 @@ pub struct TlsConfig {
 pub struct OperatorConfig {
     /// The nodes to contact, as `host:port`.
     pub nodes: Vec<String>,
+    /// The operator's certificate for mutual TLS.
     pub tls: TlsConfig,
 }
 
@@ -169,9 +178,6 @@ fn lan() -> String {
 
 impl NodeConfig {
     /// Parses and validates a configuration.
-    ///
-    /// # Errors
-    /// Fails if the TOML or a value is invalid.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
         let value = |field, reason: String| Error::Value { field, reason };
@@ -179,30 +185,22 @@ impl NodeConfig {
         Identity::node(cluster, region, name)
             .map_err(|e| value("cluster, region, name", e.to_string()))?;
         check_address("listen", &config.listen)?;
-        if let Some(advertised) = &config.advertise {
-            check_address("advertise", advertised)?;
-        }
+        config.advertise.iter().try_for_each(|a| check_address("advertise", a))?;
         config.seeds.iter().try_for_each(|s| check_address("seeds", s))?;
         config.tls.renew.iter().try_for_each(|r| check_address("tls.renew", r))?;
         if config.profile().is_none() {
             let reason = format!("{:?} is none of lan, wan80 and wan150", config.profile);
             return Err(value("profile", reason));
         }
-        let levels = FeatureLevel::BASE..=FeatureLevel::CURRENT;
-        if let Some(level) = config.feature_level.filter(|level| !levels.contains(level)) {
-            let reason = format!(
-                "{level} is not between {} and {}",
-                FeatureLevel::BASE,
-                FeatureLevel::CURRENT
-            );
-            return Err(value("feature_level", reason));
+        let (min, max) = (FeatureLevel::BASE, FeatureLevel::CURRENT);
+        if let Some(level) = config.feature_level.filter(|level| !(min..=max).contains(level)) {
+            return Err(value("feature_level", format!("{level} is not between {min} and {max}")));
         }
         if config.wan_ms > MAX_WAN_MS {
             let reason = format!("{} is over {MAX_WAN_MS}, what a satellite takes", config.wan_ms);
             return Err(value("wan_ms", reason));
         }
-        let api = config.api.address(&config.listen);
-        api.map_err(|reason| value("api.listen", reason))?;
+        config.api.address(&config.listen).map_err(|reason| value("api.listen", reason))?;
         for syslog in &config.syslog {
             syslog.check().map_err(|reason| value("syslog", reason))?;
         }
@@ -224,12 +222,10 @@ impl NodeConfig {
         Ok(config)
     }
 
-    /// Returns the consensus timeouts, if the profile name is valid.
     pub fn profile(&self) -> Option<TimingProfile> {
         TimingProfile::from_name(&self.profile)
     }
 
-    /// Returns the retention period of closed findings.
     pub fn retention(&self) -> Duration {
         Duration::from_secs(u64::from(self.findings.retention_days) * SECS_PER_DAY)
     }
@@ -255,9 +251,6 @@ impl OperatorConfig {
     }
 
     /// Parses and validates a configuration.
-    ///
-    /// # Errors
-    /// Fails if the TOML or a value is invalid.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
         config.nodes.iter().try_for_each(|n| check_address("nodes", n))?;
@@ -274,13 +267,9 @@ impl OperatorConfig {
 
 /// Checks that `text` has the form `host:port`.
 pub(crate) fn check_address(field: &'static str, text: &str) -> Result<(), Error> {
-    let port = text.rsplit_once(':').and_then(|(host, port)| {
-        (!host.is_empty()).then_some(())?;
-        port.parse::<u16>().ok()
-    });
-    match port {
-        Some(_) => Ok(()),
-        None => Err(Error::Value { field, reason: format!("{text:?} is not HOST:PORT") }),
+    match text.rsplit_once(':') {
+        Some((host, port)) if !host.is_empty() && port.parse::<u16>().is_ok() => Ok(()),
+        _ => Err(Error::Value { field, reason: format!("{text:?} is not HOST:PORT") }),
     }
 }
 
@@ -292,15 +281,12 @@ pub struct NodeConfigTemplate {
     pub region: String,
     pub name: String,
     pub listen: String,
-    /// The address that peers connect to, if it differs from `listen`.
     pub advertise: Option<String>,
     /// The data directory, relative to the configuration file.
     pub data: PathBuf,
     pub seeds: Vec<String>,
     pub votes: bool,
-    /// The consensus timeout profile.
     pub profile: String,
-    /// The simulated round trip, in milliseconds.
     pub wan_ms: u64,
 }
 

@@ -1,7 +1,7 @@
 //! Distribution of rules and indicator lists to all nodes of a cluster.
 
 use super::client::{NODE_TIMEOUT, unexpected};
-use super::{ClusterClient, CommitOutcome, Error, NodeResults};
+use super::{ClusterClient, CommitOutcome, Error, NodeClient};
 use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::Command;
@@ -9,7 +9,6 @@ use models::rollout::client;
 use models::rollout::message::{DocumentView, ModelRequest, ModelResponse};
 use pipeline::adapters::documents::{compress, decompress};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 /// The number of polls before nodes that have not loaded the documents are reported.
@@ -29,9 +28,6 @@ async fn documents(transport: &Transport, address: &str) -> Result<Documents, rp
 
 impl ClusterClient {
     /// Lists the distributed documents, as seen by the first reachable node.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn documents(&self) -> Result<Documents, Error> {
         let request = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move { documents(&self.transport, &address).await })
@@ -53,9 +49,6 @@ impl ClusterClient {
 
     /// Distributes a document to all nodes, provided that its current version is
     /// `expected_version`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn put_document(
         &self,
         name: &str,
@@ -72,35 +65,22 @@ impl ClusterClient {
         self.submit(upload).await
     }
 
-    /// Removes a document from all nodes.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn remove_document(
         &self,
         name: &str,
         expected_version: u64,
     ) -> Result<CommitOutcome, Error> {
-        let (name, by) = (name.into(), Default::default());
-        self.propose(Command::PutDocument {
-            name,
-            expected: Some(expected_version),
-            hash: None,
-            by,
-        })
-        .await
+        let (name, expected, by) = (name.into(), Some(expected_version), Default::default());
+        self.propose(Command::PutDocument { name, expected, hash: None, by }).await
     }
 
     /// Waits until all nodes use the current documents. Returns the number of nodes, and the reason
     /// for each node that still does not.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn wait_for_documents(&self) -> Result<(usize, BTreeMap<String, String>), Error> {
         let mut polls = 0;
         loop {
             let expected = self.documents().await?;
-            let results: NodeResults<Documents> = self.broadcast(fetch_documents).await?;
+            let results = self.broadcast(fetch_documents).await?;
             let behind = |(name, result): (&String, &Result<Documents, Error>)| {
                 let reason = match result {
                     Err(error) => Some(error.to_string()),
@@ -123,8 +103,8 @@ impl ClusterClient {
     }
 }
 
-async fn fetch_documents(transport: Arc<Transport>, address: String) -> Result<Documents, Error> {
-    match tokio::time::timeout(NODE_TIMEOUT, documents(&transport, &address)).await {
+async fn fetch_documents(node: NodeClient) -> Result<Documents, Error> {
+    match tokio::time::timeout(NODE_TIMEOUT, documents(&node.transport, &node.address)).await {
         Ok(result) => Ok(result?),
         Err(_) => unexpected(&"no answer in time"),
     }

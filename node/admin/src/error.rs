@@ -4,12 +4,10 @@ use crate::adapters::cluster_files;
 use cluster::{control, rpc};
 use coordination::control_log::Rejection;
 use pipeline::{explanation, labels};
-use std::fmt::Write as _;
 
 /// A failed operation, or one with an unknown outcome.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The operator's configuration or certificate cannot be loaded.
     #[error(transparent)]
     Files(#[from] cluster_files::Error),
     /// No node responded. Holds each address with its error.
@@ -18,7 +16,6 @@ pub enum Error {
     /// A control request failed, or there is no leader.
     #[error(transparent)]
     Control(#[from] control::Error),
-    /// The local store of `detect` failed.
     #[error(transparent)]
     Store(#[from] store::Error),
     /// A finding's stored evidence is inconsistent.
@@ -27,15 +24,9 @@ pub enum Error {
     /// The effect of a label cannot be computed.
     #[error(transparent)]
     Label(#[from] labels::Error),
-    /// The named object does not exist.
+    /// The named object does not exist. `known` lists the names that do.
     #[error("no {kind} is named {name}{}", format_alternatives(.known))]
-    Unknown {
-        /// The kind of object.
-        kind: &'static str,
-        name: String,
-        /// The names that do exist.
-        known: Vec<String>,
-    },
+    Unknown { kind: &'static str, name: String, known: Vec<String> },
     /// No finding has this ID or ID prefix.
     #[error("no finding begins with {prefix}; {location} knows {known} threats")]
     FindingNotFound {
@@ -45,18 +36,10 @@ pub enum Error {
         /// The number of findings it holds.
         known: u64,
     },
-    /// The ID prefix matches several objects.
+    /// The ID prefix matches several objects, of which `examples` is a sample.
     #[error("{matching} {kind} begin with {prefix}, give more digits:\n  {}",
         .examples.join("\n  "))]
-    Ambiguous {
-        /// The kind of object.
-        kind: &'static str,
-        prefix: String,
-        /// The number of matches.
-        matching: u64,
-        /// A sample of the matches.
-        examples: Vec<String>,
-    },
+    Ambiguous { kind: &'static str, prefix: String, matching: u64, examples: Vec<String> },
     /// The control log rejected the command. Nothing was changed.
     #[error("refused: {0}")]
     Refused(Rejection),
@@ -71,6 +54,18 @@ pub enum Error {
     Unexpected(String),
 }
 
+impl Error {
+    /// Returns [`Error::Unknown`].
+    pub fn unknown(
+        kind: &'static str,
+        name: impl ToString,
+        known: impl IntoIterator<Item: ToString>,
+    ) -> Self {
+        let known = known.into_iter().map(|name| name.to_string()).collect();
+        Self::Unknown { kind, name: name.to_string(), known }
+    }
+}
+
 impl From<rpc::Error> for Error {
     fn from(error: rpc::Error) -> Self {
         match error {
@@ -83,10 +78,7 @@ impl From<rpc::Error> for Error {
 }
 
 fn format_node_errors(all: &[(String, String)]) -> String {
-    all.iter().fold(String::new(), |mut text, (address, error)| {
-        let _ = write!(text, "\n  {address}: {error}");
-        text
-    })
+    all.iter().map(|(address, error)| format!("\n  {address}: {error}")).collect()
 }
 
 fn format_alternatives(all: &[String]) -> String {

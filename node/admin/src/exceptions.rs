@@ -1,21 +1,18 @@
 //! Operations on exceptions, which suppress known benign findings in `detect` or in a cluster.
 
 use super::client::unexpected;
-use super::findings::data_request;
-use super::{CommitOutcome, Error, FindingSource};
+use super::{CommitOutcome, Error, FindingSource, NodeClient};
 use cluster::control::{ControlRequest, ControlResponse};
 use cluster::replication::{FindingQuery, ReplicatedFinding};
-use cluster::transport::Transport;
 use coordination::control_log::Command;
 use datapath::message::{DataRequest, DataResponse};
 use detection::exceptions::{parse_network, propose, suppresses};
 use domain::exception::{Exception, ExceptionId, SuppressionCounts};
 use domain::{Finding, FindingId, Timestamp};
-use host::clock::{Clock as _, SystemClock};
+use host::clock::wall;
 use pipeline::findings::FindingRef;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// The number of a cluster's findings scanned to preview an exception.
 const MAX_SCANNED: u32 = 10_000;
@@ -34,7 +31,6 @@ pub struct ExceptionStatus {
     pub scope: String,
     #[serde(flatten)]
     pub exception: Exception,
-    /// Whether the exception has expired.
     pub is_over: bool,
     /// The activity it has suppressed.
     pub hidden: SuppressionCounts,
@@ -52,13 +48,10 @@ pub struct ExceptionPreview {
 impl FindingSource {
     /// Returns all exceptions with their suppression counts, and the errors of nodes that did not
     /// report counts.
-    ///
-    /// # Errors
-    /// Fails if the store cannot be read or the cluster cannot be reached.
     pub async fn exceptions(
         &self,
     ) -> Result<(Vec<ExceptionStatus>, BTreeMap<String, String>), Error> {
-        let now = SystemClock::start().wall();
+        let now = wall();
         let mut missing = BTreeMap::new();
         let (all, hidden) = match self {
             Self::Local(store) => {
@@ -111,20 +104,13 @@ impl FindingSource {
     }
 
     /// Removes and returns the exception whose ID starts with `prefix`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] or [`Error::Ambiguous`] unless exactly one matches. Also fails if
-    /// the change cannot be stored.
     pub async fn remove_exception(&self, prefix: &str) -> Result<Exception, Error> {
         let (mut all, _) = self.exceptions().await?;
         let known = all.iter().map(|one| one.id.clone()).collect::<Vec<_>>();
         all.retain(|one| one.id.starts_with(&prefix.to_lowercase()));
         let found = match all.len() {
             1 => all.remove(0).exception,
-            0 => {
-                let (kind, name) = ("exception", prefix.to_owned());
-                return Err(Error::Unknown { kind, name, known });
-            }
+            0 => return Err(Error::unknown("exception", prefix, known)),
             more => {
                 let examples = all.iter().map(|one| format!("{} {}", one.id, one.scope)).collect();
                 let (matching, prefix) = (more as u64, prefix.to_owned());
@@ -141,18 +127,12 @@ impl FindingSource {
     }
 
     /// Returns the narrowest exception that would have suppressed a finding.
-    ///
-    /// # Errors
-    /// Fails if the finding cannot be read.
     pub fn exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
         Ok(propose(&self.full_finding(finding)?))
     }
 
     /// Labels findings as expected by adding the narrowest exception for each. If `expected` is
     /// false, removes those exceptions instead.
-    ///
-    /// # Errors
-    /// Fails if a finding cannot be read or an exception cannot be changed.
     pub async fn set_expected(&self, ids: &[FindingId], expected: bool) -> Result<(), Error> {
         let mut all = BTreeMap::new();
         for id in ids {
@@ -163,13 +143,8 @@ impl FindingSource {
         let until = added.plus_secs(f64::from(DEFAULT_EXCEPTION_DAYS) * 86_400.0);
         for (id, exception) in all {
             if expected {
-                self.add_exception(Exception {
-                    reason: EXPECTED_REASON.into(),
-                    added,
-                    until,
-                    ..exception
-                })
-                .await?;
+                let reason = EXPECTED_REASON.into();
+                self.add_exception(Exception { reason, added, until, ..exception }).await?;
             } else {
                 self.remove_exception(&id.to_string()).await?;
             }
@@ -178,9 +153,6 @@ impl FindingSource {
     }
 
     /// Returns the stored findings that `exception` would have suppressed.
-    ///
-    /// # Errors
-    /// Fails if the findings cannot be read.
     pub async fn preview_exception(
         &self,
         exception: &Exception,
@@ -195,10 +167,12 @@ impl FindingSource {
         match self {
             Self::Local(store) => store.view()?.for_each_finding(visit)?,
             Self::Cluster(..) => {
-                let all = self
-                    .list(FindingQuery { limit: MAX_SCANNED, ..FindingQuery::default() })
-                    .await?;
-                all.records.iter().for_each(|record| visit(record.to_finding()));
+                let query = FindingQuery { limit: MAX_SCANNED, ..FindingQuery::default() };
+                self.list(query)
+                    .await?
+                    .records
+                    .iter()
+                    .for_each(|record| visit(record.to_finding()));
             }
         }
         preview.hidden.sort_by_key(|finding| std::cmp::Reverse(finding.last_seen));
@@ -206,12 +180,10 @@ impl FindingSource {
     }
 }
 
-/// Fetches one node's suppression counts.
 async fn fetch_suppressed(
-    transport: Arc<Transport>,
-    address: String,
+    node: NodeClient,
 ) -> Result<BTreeMap<ExceptionId, SuppressionCounts>, Error> {
-    match data_request(&transport, &address, &DataRequest::Hidden).await? {
+    match node.data_request(&DataRequest::Hidden).await? {
         DataResponse::Hidden(hidden) => Ok(hidden),
         other => unexpected(&other),
     }
@@ -223,15 +195,13 @@ fn validate(exception: &Exception) -> Result<(), Error> {
     let fields = [&exception.host, &exception.address];
     let malformed =
         fields.into_iter().flatten().find(|p| p.contains('/') && parse_network(p).is_none());
-    match malformed {
-        Some(text) => {
-            Err(Error::Declined(format!("{text} is no network; write it as 10.1.0.0/16")))
-        }
-        None => Ok(()),
+    if let Some(text) = malformed {
+        return Err(Error::Declined(format!("{text} is no network; write it as 10.1.0.0/16")));
     }
+    Ok(())
 }
 
 /// Returns the current wall-clock time.
 pub fn now() -> Timestamp {
-    SystemClock::start().wall()
+    wall()
 }

@@ -5,7 +5,7 @@ use super::client::unexpected;
 use super::triage::{describe_changes, prefix_query, single_match};
 use super::{ClusterClient, Error, FindingList, NodeClient};
 use cluster::replication::{FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate};
-use cluster::transport::{Lane, Transport};
+use cluster::transport::Lane;
 use coordination::clock::{Replica, Stamp};
 use coordination::findings::{SourceCount, TriageState};
 use datapath::message::{DataRequest, DataResponse, decode_response, encode};
@@ -16,14 +16,13 @@ use domain::entity::Entity;
 use domain::findings::Indicators;
 use domain::{Classification, Example, Finding, FindingId, Incident, Label, Severity, Text};
 use futures_util::future::join_all;
-use host::clock::{Clock as _, SystemClock};
+use host::clock::wall;
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict, explain};
 use pipeline::findings::FindingRef;
 use pipeline::labels::{self, LabelEffect};
 use report::evidence::add_techniques;
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 use store::{Store, StoreView};
 use tokio::task::JoinSet;
@@ -44,6 +43,9 @@ const EXPLAIN_TIMEOUT: Duration = Duration::from_secs(30);
 /// A partitioned node must not delay a finding's details for long.
 const EXAMPLES_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Concurrent updates share the node's disk writes.
+const MAX_CONCURRENT_UPDATES: usize = 64;
+
 /// A source of findings.
 pub enum FindingSource {
     /// The local store of `detect`.
@@ -54,24 +56,17 @@ pub enum FindingSource {
 
 impl FindingSource {
     /// Opens the store that `detect` keeps at `path`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Store`] if it cannot be opened.
     pub fn open_local(path: &Path) -> Result<Self, Error> {
         Ok(Self::Local(Store::open(path)?))
     }
 
     /// Connects to a cluster, using the named node or the first reachable one.
-    ///
-    /// # Errors
-    /// Returns [`Error::Files`], [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn connect(config: &Path, node: Option<&str>) -> Result<Self, Error> {
         let cluster = ClusterClient::open(config)?;
         let node = cluster.node(node).await?;
         Ok(Self::Cluster(cluster, node))
     }
 
-    /// Returns the cluster client, or `None` for a local store.
     pub const fn cluster(&self) -> Option<&ClusterClient> {
         match self {
             Self::Local(_) => None,
@@ -80,9 +75,6 @@ impl FindingSource {
     }
 
     /// Returns the findings that match `query`, most severe first.
-    ///
-    /// # Errors
-    /// Fails if the store or the node cannot be read.
     pub async fn list(&self, query: FindingQuery) -> Result<FindingList, Error> {
         match self {
             Self::Local(store) => query_store(&store.view()?, &query),
@@ -92,9 +84,6 @@ impl FindingSource {
 
     /// Returns all findings, in no particular order. A large set is fetched in ID ranges, because a
     /// node scans the whole range for each page.
-    ///
-    /// # Errors
-    /// Fails if the store or the node cannot be read.
     pub async fn list_all(&self) -> Result<Vec<ReplicatedFinding>, Error> {
         let first =
             self.list(FindingQuery { limit: RANGE_PAGE_SIZE, ..FindingQuery::default() }).await?;
@@ -126,9 +115,6 @@ impl FindingSource {
 
     /// Returns the most complete form of a finding. A local store holds more detail than a cluster
     /// replicates.
-    ///
-    /// # Errors
-    /// Returns [`Error::Store`] if the store cannot be read.
     pub fn full_finding(&self, record: &ReplicatedFinding) -> Result<Finding, Error> {
         let stored = match self {
             Self::Local(store) => store.view()?.finding(record.id)?,
@@ -139,24 +125,14 @@ impl FindingSource {
 
     /// Groups open findings into incidents, most severe first. Also returns the number of least
     /// severe findings that were omitted.
-    ///
-    /// # Errors
-    /// Fails if the findings cannot be read.
     pub async fn incidents(&self) -> Result<(Vec<Incident>, u64), Error> {
-        let query = FindingQuery {
-            open: true,
-            limit: MAX_GROUPED_FINDINGS as u32,
-            ..FindingQuery::default()
-        };
-        let open = self.list(query).await?;
+        let limit = MAX_GROUPED_FINDINGS as u32;
+        let open = self.list(FindingQuery { open: true, limit, ..FindingQuery::default() }).await?;
         let omitted = open.matching.saturating_sub(open.records.len() as u64);
         Ok((incidents(open.records.iter()), omitted))
     }
 
     /// Returns the incident that contains an open finding, with its stored examples.
-    ///
-    /// # Errors
-    /// Fails if the findings cannot be read.
     pub async fn incident_of(
         &self,
         id: FindingId,
@@ -167,11 +143,8 @@ impl FindingSource {
         };
         let mut examples = Vec::new();
         // Fetch concurrently, so that an unreachable node costs only one timeout.
-        for response in join_all(
-            incident.findings.iter().take(MAX_DETAILED_FINDINGS).map(|id| self.examples(*id)),
-        )
-        .await
-        {
+        let detailed = incident.findings.iter().take(MAX_DETAILED_FINDINGS);
+        for response in join_all(detailed.map(|id| self.examples(*id))).await {
             examples.extend(response?.0);
         }
         add_techniques(&mut incident, examples.iter());
@@ -179,17 +152,13 @@ impl FindingSource {
     }
 
     /// Returns a finding's stored examples, and the names of the nodes that did not respond.
-    ///
-    /// # Errors
-    /// Fails if the store cannot be read or no node is reachable.
     pub async fn examples(&self, id: FindingId) -> Result<(Vec<Example>, Vec<String>), Error> {
         let cluster = match self {
             Self::Local(store) => return Ok((store.view()?.examples(id)?, Vec::new())),
             Self::Cluster(cluster, _) => cluster,
         };
-        let fetch = |transport, address| examples_at(transport, address, id);
         let (mut all, mut missing) = (Vec::new(), Vec::new());
-        for (name, response) in cluster.broadcast(fetch).await? {
+        for (name, response) in cluster.broadcast(|node| examples_at(node, id)).await? {
             match response {
                 Ok(examples) => all.extend(examples),
                 Err(_) => missing.push(name),
@@ -199,15 +168,12 @@ impl FindingSource {
     }
 
     /// Returns the findings that analysts have classified.
-    ///
-    /// # Errors
-    /// Fails if the findings cannot be read.
     pub async fn labelled(&self) -> Result<Vec<ReplicatedFinding>, Error> {
         match self {
-            Self::Cluster(_, node) => Ok(node
-                .labelled(FindingQuery { limit: u32::MAX, ..FindingQuery::default() })
-                .await?
-                .records),
+            Self::Cluster(_, node) => {
+                let query = FindingQuery { limit: u32::MAX, ..FindingQuery::default() };
+                Ok(node.labelled(query).await?.records)
+            }
             Self::Local(store) => {
                 let view = store.view()?;
                 let labels = view.labels()?;
@@ -222,9 +188,6 @@ impl FindingSource {
     }
 
     /// Returns the effect of a finding's label on the models that scored it. Empty for a cluster.
-    ///
-    /// # Errors
-    /// Returns [`Error::Store`] or [`Error::Label`].
     pub fn label_effects(&self, id: FindingId, budget: &Budget) -> Result<Vec<LabelEffect>, Error> {
         let Self::Local(store) = self else { return Ok(Vec::new()) };
         let all = store.view()?.labels()?;
@@ -236,9 +199,6 @@ impl FindingSource {
 
     /// Explains a finding's stored verdicts. In a cluster, each node holds the verdicts that it
     /// produced, and unreachable nodes are returned with their errors.
-    ///
-    /// # Errors
-    /// Fails if the store cannot be read or no node is reachable.
     pub async fn explain(
         &self,
         id: FindingId,
@@ -249,10 +209,10 @@ impl FindingSource {
             Self::Cluster(cluster, _) => cluster,
         };
         let (budget, verify) = (depth.budget.to_string(), depth.verify);
-        let fetch = |transport: Arc<Transport>, address: String| {
+        let fetch = |node: NodeClient| {
             let request = DataRequest::Explain { id, budget: budget.clone(), verify };
             async move {
-                match data_request(&transport, &address, &request).await? {
+                match node.data_request(&request).await? {
                     DataResponse::Explained(explained) => Ok(explained),
                     other => unexpected(&other),
                 }
@@ -290,23 +250,7 @@ impl FindingSource {
         };
         Ok(TriageResult { descriptions, record })
     }
-}
 
-/// Groups open findings into incidents, excluding false positives.
-pub fn incidents<'a>(open: impl Iterator<Item = &'a ReplicatedFinding>) -> Vec<Incident> {
-    group_incidents(open.filter(|r| label_of(r) != Some(Classification::FalsePositive)))
-}
-
-/// Groups findings into incidents.
-pub fn group_incidents<'a>(records: impl Iterator<Item = &'a ReplicatedFinding>) -> Vec<Incident> {
-    let findings: Vec<_> = records.map(ReplicatedFinding::to_finding).collect();
-    group(&findings, &HostNames::default())
-}
-
-/// Concurrent updates share the node's disk writes.
-const MAX_CONCURRENT_UPDATES: usize = 64;
-
-impl FindingSource {
     /// Applies a triage update to many findings. Returns the failures with their errors.
     pub async fn triage_all(
         &self,
@@ -328,11 +272,9 @@ impl FindingSource {
                     if in_flight.len() >= MAX_CONCURRENT_UPDATES {
                         failed.extend(in_flight.join_next().await.and_then(Result::ok).flatten());
                     }
-                    let (transport, address) = (Arc::clone(&node.transport), node.address.clone());
-                    let update = update.clone();
+                    let (node, update) = (node.clone(), update.clone());
                     in_flight.spawn(async move {
-                        let result = NodeClient { transport, address }.triage(id, &update).await;
-                        result.err().map(|error| (id, error))
+                        node.triage(id, &update).await.err().map(|error| (id, error))
                     });
                 }
                 failed.extend(in_flight.join_all().await.into_iter().flatten());
@@ -342,45 +284,46 @@ impl FindingSource {
     }
 }
 
+/// Groups open findings into incidents, excluding false positives.
+pub fn incidents<'a>(open: impl Iterator<Item = &'a ReplicatedFinding>) -> Vec<Incident> {
+    group_incidents(open.filter(|r| label_of(r) != Some(Classification::FalsePositive)))
+}
+
+pub fn group_incidents<'a>(records: impl Iterator<Item = &'a ReplicatedFinding>) -> Vec<Incident> {
+    let findings: Vec<_> = records.map(ReplicatedFinding::to_finding).collect();
+    group(&findings, &HostNames::default())
+}
+
 /// The result of a triage update.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TriageResult {
     /// A description of each change. Empty if nothing changed.
     pub descriptions: Vec<String>,
-    /// The updated finding.
     pub record: ReplicatedFinding,
 }
 
-pub(super) async fn data_request(
-    transport: &Transport,
-    address: &str,
-    request: &DataRequest,
-) -> Result<DataResponse, Error> {
-    let unexpected = |e: String| Error::Unexpected(e);
-    let body = encode(request, &[]).map_err(|e| unexpected(e.to_string()))?;
-    let response = transport.call(address, 0, Lane::Data, body, EXPLAIN_TIMEOUT).await;
-    let response = response.map_err(cluster::control::Error::from)?;
-    match decode_response(&response).map_err(|e| unexpected(e.to_string()))? {
-        DataResponse::Refused(reason) | DataResponse::Retry(reason) => Err(Error::Declined(reason)),
-        response => Ok(response),
+impl NodeClient {
+    pub(super) async fn data_request(&self, request: &DataRequest) -> Result<DataResponse, Error> {
+        let body = encode(request, &[]).map_err(|e| Error::Unexpected(e.to_string()))?;
+        let response =
+            self.transport.call(&self.address, 0, Lane::Data, body, EXPLAIN_TIMEOUT).await;
+        let response = response.map_err(cluster::control::Error::from)?;
+        match decode_response(&response).map_err(|e| Error::Unexpected(e.to_string()))? {
+            DataResponse::Refused(reason) | DataResponse::Retry(reason) => {
+                Err(Error::Declined(reason))
+            }
+            response => Ok(response),
+        }
     }
 }
 
-/// Returns the examples of a finding that the node at `address` stores.
-async fn examples_at(
-    transport: Arc<Transport>,
-    address: String,
-    id: FindingId,
-) -> Result<Vec<Example>, Error> {
-    let response =
-        timeout(EXAMPLES_TIMEOUT, data_request(&transport, &address, &DataRequest::Examples(id)))
-            .await;
+async fn examples_at(node: NodeClient, id: FindingId) -> Result<Vec<Example>, Error> {
+    let response = timeout(EXAMPLES_TIMEOUT, node.data_request(&DataRequest::Examples(id))).await;
     let response = match response.map_err(|elapsed| Error::Unexpected(elapsed.to_string()))? {
         // Older releases return examples to operators only as part of a full explanation.
         Err(Error::Declined(_)) => {
             let budget = Budget::PerMillion(10.0).to_string();
-            data_request(&transport, &address, &DataRequest::Explain { id, budget, verify: false })
-                .await
+            node.data_request(&DataRequest::Explain { id, budget, verify: false }).await
         }
         response => response,
     };
@@ -418,23 +361,18 @@ fn finding_from_label(label: &Label) -> Finding {
     }
 }
 
-/// Returns the finding's assignee.
 pub fn assignee(record: &ReplicatedFinding) -> Option<&Text> {
     record.triage()?.assignee.get()?.as_ref()
 }
 
-/// Returns the analyst's classification of the finding.
 pub fn label_of(record: &ReplicatedFinding) -> Option<Classification> {
     record.triage()?.classification.get().copied().flatten()
 }
 
 /// Converts a locally stored finding and its label to the replicated form.
 fn stored_record(finding: &Finding, label: Option<&Label>) -> ReplicatedFinding {
-    let verdicts = finding.count;
-    let mut record = ReplicatedFinding::from_finding(
-        finding,
-        SourceCount { source: 0, segment: 0, offset: 0, verdicts },
-    );
+    let count = SourceCount { source: 0, segment: 0, offset: 0, verdicts: finding.count };
+    let mut record = ReplicatedFinding::from_finding(finding, count);
     if let Some(label) = label {
         let mut handling = TriageState::default();
         handling.classification.set(Some(label.classification), stamp(label));
@@ -443,7 +381,6 @@ fn stored_record(finding: &Finding, label: Option<&Label>) -> ReplicatedFinding 
     record
 }
 
-/// Runs a query against a local store.
 fn query_store(view: &StoreView, query: &FindingQuery) -> Result<FindingList, Error> {
     let labels: BTreeMap<FindingId, Label> =
         view.labels()?.into_iter().map(|label| (label.finding, label)).collect();
@@ -474,7 +411,6 @@ fn query_store(view: &StoreView, query: &FindingQuery) -> Result<FindingList, Er
     Ok(FindingList { node, total, matching, records: first.into_values().collect() })
 }
 
-/// Stores or removes a finding's label.
 fn store_label(
     store: &Store,
     record: ReplicatedFinding,
@@ -493,7 +429,7 @@ fn store_label(
             finding: record.id,
             class: record.class,
             classification: *classification,
-            given: SystemClock::start().wall(),
+            given: wall(),
             examples: store.view()?.examples(record.id)?,
         })?,
     }

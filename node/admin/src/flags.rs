@@ -9,9 +9,6 @@ use std::collections::BTreeMap;
 impl ClusterClient {
     /// Returns the flags and the log index that they reflect. With `local`, any node responds
     /// immediately with possibly stale state; otherwise the read is linearizable.
-    ///
-    /// # Errors
-    /// Fails if no suitable node can be reached.
     pub async fn flags(&self, local: bool) -> Result<(u64, BTreeMap<String, String>), Error> {
         match self.call_leader(&ControlRequest::Flags { linearizable: !local }).await? {
             ControlResponse::Flags(applied, flags) => Ok((applied, flags)),
@@ -20,9 +17,6 @@ impl ClusterClient {
     }
 
     /// Sets a flag, or clears it if `value` is `None`.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn set_flag(&self, name: &str, value: Option<&str>) -> Result<CommitOutcome, Error> {
         self.propose(Command::SetFlag { name: name.into(), value: value.map(Into::into) }).await
     }

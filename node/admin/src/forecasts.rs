@@ -6,9 +6,6 @@ use report::forecasting::OutlookQuery;
 
 impl NodeClient {
     /// Returns the node's forecasts of the cluster's hourly counts.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] with the reason for the failure.
     pub async fn forecasts(&self, query: &OutlookQuery) -> Result<ForecastResponse, Error> {
         let result =
             datapath::forecast_client::fetch_forecasts(&self.transport, &self.address, query).await;

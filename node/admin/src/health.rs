@@ -9,22 +9,12 @@ use cluster::rpc;
 impl ClusterClient {
     /// Returns each member's health warnings. Members that are unreachable or run a release without
     /// this request yield an error.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn health(&self) -> Result<NodeResults<HealthView>, Error> {
-        self.broadcast(|transport, address| async move {
-            NodeClient { transport, address }.health().await
-        })
-        .await
+        self.broadcast(|node| async move { node.health().await }).await
     }
 }
 
 impl NodeClient {
-    /// Returns the node's health warnings.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if the request fails.
     pub async fn health(&self) -> Result<HealthView, Error> {
         let request = ActorAdminRequest::Health;
         match rpc::call::<ActorAdmin>(&self.transport, &self.address, &request, NODE_TIMEOUT)

@@ -1,7 +1,6 @@
 //! Queries for hourly counts.
 
 use super::client::unexpected;
-use super::findings::data_request;
 use super::{Error, FindingSource};
 use datapath::limits::MAX_HOUR_ROWS;
 use datapath::message::{DataRequest, DataResponse};
@@ -11,9 +10,6 @@ use std::ops::Range;
 impl FindingSource {
     /// Returns the counts for `hours`, given as hours of event time since the Unix epoch. In a
     /// cluster, one node supplies its copy of all nodes' counts.
-    ///
-    /// # Errors
-    /// Fails if the store or the node cannot be read.
     pub async fn history(&self, hours: Range<i64>) -> Result<History, Error> {
         let mut history = History::default();
         let node = match self {
@@ -30,8 +26,7 @@ impl FindingSource {
         // Start after the last possible key of the preceding hour.
         let mut after = Some((hours.start - 1, u64::MAX));
         loop {
-            let request = DataRequest::HourHeads { after };
-            let heads = match data_request(&node.transport, &node.address, &request).await? {
+            let heads = match node.data_request(&DataRequest::HourHeads { after }).await? {
                 DataResponse::HourHeads(heads) => heads,
                 other => return unexpected(&other),
             };
@@ -42,8 +37,7 @@ impl FindingSource {
             let is_last_page = after.is_none_or(|(hour, _)| hour >= hours.end);
             while !pending.is_empty() {
                 let keys = pending[..pending.len().min(MAX_HOUR_ROWS)].to_vec();
-                let request = DataRequest::Hours(keys);
-                let rows = match data_request(&node.transport, &node.address, &request).await? {
+                let rows = match node.data_request(&DataRequest::Hours(keys)).await? {
                     // A response may cover only the first of the requested keys.
                     DataResponse::Hours(rows) if !rows.is_empty() => rows,
                     DataResponse::Hours(_) => break,

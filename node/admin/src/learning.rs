@@ -1,7 +1,6 @@
 //! Operations to inspect, configure and trigger a cluster's retraining.
 
-use super::{ClusterClient, Error};
-use cluster::transport::Transport;
+use super::{ClusterClient, Error, NodeClient};
 use cluster::{BoxFuture, rpc};
 use detection::tally::NewDevice;
 use models::retraining::Retraining;
@@ -12,7 +11,6 @@ use models::retraining::message::{
 use models::rollout::client::REQUEST_TIMEOUT;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use std::sync::Arc;
 use std::time::Duration;
 use utoipa::ToSchema;
 
@@ -50,36 +48,23 @@ impl ClusterClient {
         response.map_err(|error| Error::Declined(format!("not an answer about learning: {error}")))
     }
 
-    /// Returns the retraining status.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn retraining_status(&self) -> Result<LearningStatus, Error> {
         self.retraining_request(&LearningRequest::Status).await
     }
 
     /// Returns the drift, feature importance and quality of the active models.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn insights(&self) -> Result<ModelInsights, Error> {
         self.retraining_request(&LearningRequest::Insights).await
     }
 
     /// Returns the devices absent from the models' training data, with their most unusual events.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn new_devices(&self) -> Result<NewDevices, Error> {
-        let request = |transport: Arc<Transport>, address: String| async move {
-            let response = rpc::call::<Retraining>(
-                &transport,
-                &address,
-                &LearningRequest::NewDevices,
-                NEW_DEVICES_TIMEOUT,
-            )
-            .await;
-            Ok(serde_json::from_slice::<Vec<NewDevice>>(&response?).ok())
+        let request = |NodeClient { transport, address }| async move {
+            let request = LearningRequest::NewDevices;
+            let response =
+                rpc::call::<Retraining>(&transport, &address, &request, NEW_DEVICES_TIMEOUT)
+                    .await?;
+            Ok(serde_json::from_slice::<Vec<NewDevice>>(&response).ok())
         };
         let mut all = NewDevices::default();
         for (node, response) in self.broadcast(request).await? {
@@ -101,9 +86,6 @@ impl ClusterClient {
     }
 
     /// Requests a training cycle, or joins the one in progress. Returns its number.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn retrain(&self) -> Result<u64, Error> {
         let number = self.retraining_status().await?.state.next_cycle();
         self.propose(set(REQUESTED, Some(number))).await.map(|_| number)

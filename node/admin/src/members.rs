@@ -1,6 +1,6 @@
 //! Cluster membership operations: voters, removal and the certificate deny list.
 
-use super::client::{NODE_TIMEOUT, call, call_leader, member, propose, unexpected};
+use super::client::{NODE_TIMEOUT, member, node_errors, unexpected};
 use super::{ClusterClient, CommitOutcome, Error, NodeResults};
 use cluster::control::Error::{NoLeader, Unreachable};
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
@@ -34,7 +34,6 @@ pub enum MembershipChange {
 /// The effect of a membership change on the voter set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MembershipPlan {
-    /// The member's name.
     pub name: String,
     pub change: MembershipChange,
     /// The voters after the change.
@@ -97,9 +96,6 @@ pub struct DenyList {
 
 impl ClusterClient {
     /// Plans a membership change without applying it.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn plan_membership(
         &self,
         name: &str,
@@ -142,7 +138,7 @@ impl ClusterClient {
                 plan.voters.len()
             )));
         }
-        let mut nodes = self.nodes.clone();
+        let mut client = self.clone();
         let owned = name.to_owned();
         let request = match change {
             MembershipChange::Promote => ControlRequest::Promote(owned),
@@ -152,13 +148,12 @@ impl ClusterClient {
         if change == (MembershipChange::Remove { bar: true }) {
             // Go through the other nodes, because the denied one will be cut off.
             let all = statuses.values().flatten().flat_map(|s| s.members.values());
-            nodes = all.filter(|m| m.name != name).map(|m| m.address.clone()).collect();
-            nodes.sort_unstable();
-            nodes.dedup();
-            let command = Command::Bar { name: name.into(), operator: false };
-            propose(&self.transport, &nodes, command).await?;
+            client.nodes = all.filter(|m| m.name != name).map(|m| m.address.clone()).collect();
+            client.nodes.sort_unstable();
+            client.nodes.dedup();
+            client.propose(Command::Bar { name: name.into(), operator: false }).await?;
         }
-        match call_leader(&self.transport, &nodes, &request).await {
+        match client.call_leader(&request).await {
             Ok(ControlResponse::Done) => Ok(plan),
             Ok(other) => unexpected(&other),
             // The request timed out, possibly while a leader was applying it.
@@ -192,29 +187,19 @@ impl ClusterClient {
     }
 
     /// Checks that a member named `name` exists.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn require_member(&self, name: &str) -> Result<(), Error> {
         member(&self.first_reachable().await?.1, name).map(|_| ())
     }
 
     /// Makes a member snapshot the control log and compact its log.
-    ///
-    /// # Errors
-    /// Fails if the member is unknown, unreachable or rejects the request.
     pub async fn snapshot(&self, name: &str) -> Result<(), Error> {
-        let node = self.node(Some(name)).await?;
-        match call(&node.transport, &node.address, &ControlRequest::Snapshot, NODE_TIMEOUT).await? {
+        match self.node(Some(name)).await?.call(&ControlRequest::Snapshot, NODE_TIMEOUT).await? {
             ControlResponse::Done => Ok(()),
             other => unexpected(&other),
         }
     }
 
     /// Adds a node or operator name to the deny list, or removes it.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn set_denied(
         &self,
         name: &str,
@@ -230,10 +215,6 @@ impl ClusterClient {
         self.propose(command).await
     }
 
-    /// Returns the certificate deny list.
-    ///
-    /// # Errors
-    /// Fails if the leader cannot be reached.
     pub async fn deny_list(&self) -> Result<DenyList, Error> {
         match self.call_leader(&ControlRequest::Barred).await? {
             ControlResponse::Barred(nodes, operators) => Ok(DenyList { nodes, operators }),
@@ -249,10 +230,7 @@ fn plan_change(
     change: MembershipChange,
 ) -> Result<MembershipPlan, Error> {
     let Some(latest) = statuses.values().flatten().max_by_key(|s| s.applied) else {
-        let to_error = |(name, result): (&String, &Result<NodeStatus, Error>)| {
-            Some((name.clone(), result.as_ref().err()?.to_string()))
-        };
-        return Err(Error::Unreachable(statuses.iter().filter_map(to_error).collect()));
+        return Err(Error::Unreachable(node_errors(statuses).collect()));
     };
     member(latest, name)?;
     let id = latest.members.iter().find(|(_, m)| m.name == name).map(|(id, _)| *id);
@@ -264,8 +242,8 @@ fn plan_change(
     }
     let name_of = |id: &u64| latest.members.get(id).map_or("?", |m| &m.name).to_owned();
     // A node that this machine cannot reach may still be connected to the leader.
-    let statuses = |id: &u64| statuses.get(&name_of(id)).is_some_and(Result::is_ok);
-    let silent = voters.iter().filter(|id| !statuses(id) && !live.contains(id));
+    let responds = |id: &u64| statuses.get(&name_of(id)).is_some_and(Result::is_ok);
+    let silent = voters.iter().filter(|id| !responds(id) && !live.contains(id));
     let silent = silent.map(name_of).collect();
     let voters = voters.iter().map(name_of).collect();
     Ok(MembershipPlan { name: name.to_owned(), change, voters, silent })

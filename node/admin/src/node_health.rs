@@ -21,7 +21,6 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 pub struct HealthView {
     /// The seconds until the node's certificate expires, or `None` if it does not expire.
     pub certificate_secs: Option<u64>,
-    /// Human-readable warnings.
     pub warnings: Vec<String>,
 }
 
@@ -33,7 +32,6 @@ pub struct HealthChecker {
     pub replication: Arc<Replication>,
     /// Collects warnings from the subsystems.
     pub monitor: Arc<Monitor>,
-    /// Renews the certificate before it expires.
     pub renewal: CertificateRenewer,
     /// The error of the last renewal attempt, if it failed.
     pub renewal_error: Mutex<Option<String>>,

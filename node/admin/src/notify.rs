@@ -1,9 +1,8 @@
 //! Operations on notification channels and their delivery log.
 
 use super::client::NODE_TIMEOUT;
-use super::{ClusterClient, Error};
+use super::{ClusterClient, Error, NodeClient};
 use cluster::rpc;
-use cluster::transport::Transport;
 use host::clock::wall;
 use host::entropy::secret;
 use notify::Notifier;
@@ -11,7 +10,6 @@ use notify::config::{ChannelConfig, ChannelSpec};
 use notify::message::{ChannelView, DeliveryLogEntry, NotifyRequest, NotifyResponse};
 use pipeline::adapters::documents::channel_document;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -27,22 +25,18 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 pub type NodeErrors = BTreeMap<String, String>;
 
 async fn call(
-    transport: Arc<Transport>,
-    address: String,
+    node: NodeClient,
     request: NotifyRequest,
-    time_limit: Duration,
+    timeout: Duration,
 ) -> Result<NotifyResponse, Error> {
-    Ok(rpc::call::<Notifier>(&transport, &address, &request, time_limit).await?)
+    Ok(rpc::call::<Notifier>(&node.transport, &node.address, &request, timeout).await?)
 }
 
 impl ClusterClient {
     /// Returns all channels with their status and without secrets.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn channels(&self) -> Result<(Vec<ChannelView>, NodeErrors), Error> {
         let (mut all, mut missing) = (BTreeMap::<String, ChannelView>::new(), NodeErrors::new());
-        let list = |transport, address| call(transport, address, NotifyRequest::List, NODE_TIMEOUT);
+        let list = |node| call(node, NotifyRequest::List, NODE_TIMEOUT);
         for (node, response) in self.broadcast(list).await? {
             match response {
                 Ok(NotifyResponse::Channels(channels)) => {
@@ -82,16 +76,10 @@ impl ClusterClient {
         Ok(())
     }
 
-    /// Removes a channel.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] or [`Error::Unreachable`].
     pub async fn remove_channel(&self, name: &str) -> Result<(), Error> {
-        let all = self.documents().await?;
-        match all.get(&channel_document(name)) {
-            Some(view) => {
-                self.remove_document(&channel_document(name), view.version).await.map(drop)
-            }
+        let document = channel_document(name);
+        match self.documents().await?.get(&document) {
+            Some(view) => self.remove_document(&document, view.version).await.map(drop),
             None => Err(self.missing_channel_error(name).await?),
         }
     }
@@ -101,9 +89,7 @@ impl ClusterClient {
     /// # Errors
     /// Returns [`Error::Declined`] with the delivery error, or [`Error::Unknown`].
     pub async fn test_channel(&self, name: &str) -> Result<(), Error> {
-        let test = |transport, address| {
-            call(transport, address, NotifyRequest::Test(name.into()), TEST_TIMEOUT)
-        };
+        let test = |node| call(node, NotifyRequest::Test(name.into()), TEST_TIMEOUT);
         for _ in 0..MAX_POLLS {
             for response in self.broadcast(test).await?.into_values().flatten() {
                 match response {
@@ -127,16 +113,13 @@ impl ClusterClient {
             let reason = "no node sends to it at this moment: try again in some seconds";
             return Ok(Error::Declined(reason.into()));
         }
-        Ok(Error::Unknown { kind: "target", name: name.into(), known })
+        Ok(Error::unknown("target", name, known))
     }
 
     /// Returns the recent deliveries of all nodes, oldest first.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn deliveries(&self) -> Result<(Vec<DeliveryLogEntry>, NodeErrors), Error> {
         let (mut all, mut missing) = (Vec::new(), NodeErrors::new());
-        let log = |transport, address| call(transport, address, NotifyRequest::Log, NODE_TIMEOUT);
+        let log = |node| call(node, NotifyRequest::Log, NODE_TIMEOUT);
         for (node, response) in self.broadcast(log).await? {
             match response {
                 Ok(NotifyResponse::Log(entries)) => all.extend(entries),

@@ -1,13 +1,11 @@
 //! A snapshot of regions, workloads and leases, assembled from the responses of all nodes.
 
-use super::client::{NODE_TIMEOUT, call, unexpected};
-use super::{ClusterClient, Error, NodeResults};
+use super::client::{NODE_TIMEOUT, node_errors, status, unexpected};
+use super::{ClusterClient, Error, NodeClient, NodeResults};
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
 use cluster::coordinator::{PlacementStatus, PlannedMove, WorkloadView};
-use cluster::transport::Transport;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 /// The status of a workload, with node names resolved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -29,22 +27,22 @@ pub struct WorkloadStatus {
 /// The placement state as reported by every node.
 pub(super) struct PlacementSnapshot {
     /// Each node's response, by name.
-    responses: NodeResults<(NodeStatus, PlacementStatus)>,
+    pub responses: NodeResults<(NodeStatus, PlacementStatus)>,
     /// Each member's name and region by ID, according to the node with the highest applied index.
-    members: BTreeMap<u64, (String, String)>,
+    pub members: BTreeMap<u64, (String, String)>,
     /// The authoritative view: the leader's, or else that of the node with the highest applied
     /// index.
-    authoritative: PlacementStatus,
+    pub authoritative: PlacementStatus,
 }
 
 impl PlacementSnapshot {
-    /// Queries all nodes.
     pub async fn fetch(cluster: &ClusterClient) -> Result<Self, Error> {
-        let request = |transport: Arc<Transport>, address: String| async move {
-            Ok((
-                fetch_status(&transport, &address).await?,
-                fetch_placement(&transport, &address).await?,
-            ))
+        let request = |node: NodeClient| async move {
+            let status = status(&node.transport, &node.address, false).await?;
+            match node.call(&ControlRequest::Regions, NODE_TIMEOUT).await? {
+                ControlResponse::Regions(view) => Ok((status, *view)),
+                other => unexpected(&other),
+            }
         };
         let responses = cluster.broadcast(request).await?;
         let reachable = || responses.values().flatten();
@@ -52,31 +50,11 @@ impl PlacementSnapshot {
         let authoritative =
             reachable().map(|(_, view)| view).max_by_key(|view| (view.leads, view.applied));
         let Some(((best, _), authoritative)) = best.zip(authoritative) else {
-            let to_error = |(name, result): (&String, &Result<_, Error>)| {
-                Some((name.clone(), result.as_ref().err()?.to_string()))
-            };
-            return Err(Error::Unreachable(responses.iter().filter_map(to_error).collect()));
+            return Err(Error::Unreachable(node_errors(&responses).collect()));
         };
-        let member = |(id, m): (&u64, &cluster::control::MemberView)| {
-            (*id, (m.name.clone(), m.region.clone()))
-        };
-        let members = best.members.iter().map(member).collect();
+        let members =
+            best.members.iter().map(|(id, m)| (*id, (m.name.clone(), m.region.clone()))).collect();
         Ok(Self { members, authoritative: authoritative.clone(), responses })
-    }
-
-    /// Returns each node's status and placement view, or its error, by name.
-    pub const fn responses(&self) -> &NodeResults<(NodeStatus, PlacementStatus)> {
-        &self.responses
-    }
-
-    /// Returns each member's name and region, by ID.
-    pub const fn members(&self) -> &BTreeMap<u64, (String, String)> {
-        &self.members
-    }
-
-    /// Returns the authoritative placement view.
-    pub const fn authoritative(&self) -> &PlacementStatus {
-        &self.authoritative
     }
 
     /// Returns a node's status and placement view, if it responded.
@@ -98,22 +76,16 @@ impl PlacementSnapshot {
         id.map_or_else(|| subject.to_owned(), |id| format!("node {}", self.name(id)))
     }
 
-    /// Returns the ID of the named node.
     pub fn by_name(&self, name: &str) -> Result<u64, Error> {
         let found = self.members.iter().find(|(_, (n, _))| n == name).map(|(id, _)| *id);
-        found.ok_or_else(|| Error::Unknown {
-            kind: "member",
-            name: name.to_owned(),
-            known: self.members.values().map(|(name, _)| name.clone()).collect(),
-        })
+        let known = self.members.values().map(|(name, _)| name);
+        found.ok_or_else(|| Error::unknown("member", name, known))
     }
 
-    /// Returns all regions that have nodes.
     pub fn regions(&self) -> BTreeSet<&str> {
         self.members.values().map(|(_, region)| &**region).collect()
     }
 
-    /// Returns the IDs of a region's nodes.
     pub fn nodes_of(&self, region: &str) -> Vec<u64> {
         self.members.iter().filter(|(_, (_, r))| r == region).map(|(id, _)| *id).collect()
     }
@@ -127,13 +99,9 @@ impl PlacementSnapshot {
 
     /// Returns the error of each node that did not respond, by name.
     pub fn unreachable(&self) -> BTreeMap<String, String> {
-        let to_error = |(name, result): (&String, &Result<_, Error>)| {
-            Some((name.clone(), result.as_ref().err()?.to_string()))
-        };
-        self.responses.iter().filter_map(to_error).collect()
+        node_errors(&self.responses).collect()
     }
 
-    /// Returns a workload's status with node names resolved.
     pub fn workload(&self, number: u32, workload: &WorkloadView) -> WorkloadStatus {
         WorkloadStatus {
             home: workload.home.clone(),
@@ -146,7 +114,6 @@ impl PlacementSnapshot {
         }
     }
 
-    /// Describes a move.
     pub fn describe_move(&self, step: &PlannedMove) -> String {
         let from = step.from.map_or("nobody", |id| self.name(id));
         let (to, region) = (self.name(step.to), self.region_of(step.to));
@@ -159,19 +126,5 @@ impl PlacementSnapshot {
             text += &format!("; checkpoint {} events behind", step.behind);
         }
         format!("{text}; {reason}")
-    }
-}
-
-async fn fetch_status(transport: &Transport, address: &str) -> Result<NodeStatus, Error> {
-    match call(transport, address, &ControlRequest::Status { digest: false }, NODE_TIMEOUT).await? {
-        ControlResponse::Status(status) => Ok(*status),
-        other => unexpected(&other),
-    }
-}
-
-async fn fetch_placement(transport: &Transport, address: &str) -> Result<PlacementStatus, Error> {
-    match call(transport, address, &ControlRequest::Regions, NODE_TIMEOUT).await? {
-        ControlResponse::Regions(view) => Ok(*view),
-        other => unexpected(&other),
     }
 }

@@ -21,18 +21,11 @@ pub struct PublishedPlaybook {
 }
 
 impl ClusterClient {
-    /// Returns all playbooks, by name.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn playbooks(&self) -> Result<BTreeMap<String, PlaybookView>, Error> {
         Ok(self.rollouts().await?.latest.playbooks)
     }
 
     /// Describes the effect of publishing a playbook.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if it is not a valid playbook, or [`Error::Unreachable`].
     pub async fn plan_playbook(&self, bytes: &[u8]) -> Result<String, Error> {
         let name = playbook_name(bytes).map_err(Error::Declined)?;
         let all = self.rollouts().await?;
@@ -50,9 +43,6 @@ impl ClusterClient {
     }
 
     /// Uploads a playbook to the first node that accepts it, which distributes it to the others.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn publish_playbook(&self, bytes: &[u8]) -> Result<PublishedPlaybook, Error> {
         playbook_name(bytes).map_err(Error::Declined)?;
         let publish = |address: String| -> BoxFuture<'_, _> {
@@ -63,32 +53,17 @@ impl ClusterClient {
     }
 
     /// Describes the effect of activating a playbook version.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] or [`Error::Unreachable`].
     pub async fn plan_activation(&self, name: &str, version: u64) -> Result<String, Error> {
         let all = self.playbooks().await?;
-        let playbook = all.get(name).ok_or_else(|| Error::Unknown {
-            kind: "playbook",
-            name: name.to_owned(),
-            known: all.keys().cloned().collect(),
-        })?;
+        let playbook = all.get(name).ok_or_else(|| Error::unknown("playbook", name, all.keys()))?;
         if !playbook.versions.contains_key(&version) {
-            return Err(Error::Unknown {
-                kind: "version",
-                name: version.to_string(),
-                known: playbook.versions.keys().map(u64::to_string).collect(),
-            });
+            return Err(Error::unknown("version", version, playbook.versions.keys()));
         }
         let before =
             playbook.active.map_or("none".to_owned(), |active| format!("version {active}"));
         Ok(format!("version {version} of {name} becomes active; before: {before}"))
     }
 
-    /// Activates a playbook version.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn activate_playbook(
         &self,
         name: &str,

@@ -16,7 +16,6 @@ use tokio::time::{sleep, timeout};
 /// Long enough for a lease to expire, plus the latency of the slowest link.
 const MOVE_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The interval between checks on the progress of a move.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The status of all regions and workloads, as the leader sees them.
@@ -110,12 +109,10 @@ pub struct MoveOutcome {
 }
 
 impl MoveOutcome {
-    /// Returns whether every move completed.
     pub const fn is_complete(&self) -> bool {
         self.missing.is_empty() && self.unplaced.is_empty()
     }
 
-    /// Returns the number of workloads that were to move.
     pub const fn count(&self) -> usize {
         self.done.len() + self.missing.len() + self.unplaced.len()
     }
@@ -123,17 +120,11 @@ impl MoveOutcome {
 
 impl ClusterClient {
     /// Returns the health of all regions and workloads.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn regions(&self) -> Result<RegionsStatus, Error> {
         Ok(status(&PlacementSnapshot::fetch(self).await?))
     }
 
     /// Plans the moves that would follow from setting a region's order, or clearing it with `None`.
-    ///
-    /// # Errors
-    /// Fails if the region is unknown or the leader cannot be reached.
     pub async fn plan_order(
         &self,
         region: &str,
@@ -155,9 +146,6 @@ impl ClusterClient {
     }
 
     /// Sets or clears a region's order, and waits for its workloads to move.
-    ///
-    /// # Errors
-    /// Fails if the region is unknown or the order cannot be committed.
     pub async fn set_region_order(
         &self,
         region: &str,
@@ -180,11 +168,9 @@ impl ClusterClient {
             Ok(other) => unexpected(&other),
             Err(Error::Declined(reason)) => {
                 let known = self.regions().await?.regions;
-                let is_known = known.contains_key(region);
-                let (name, known) = (region.to_owned(), known.into_keys().collect());
-                Err(match is_known {
+                Err(match known.contains_key(region) {
                     true => Error::Declined(reason),
-                    false => Error::Unknown { kind: "region", name, known },
+                    false => Error::unknown("region", region, known.keys()),
                 })
             }
             Err(error) => Err(error),
@@ -217,9 +203,9 @@ impl ClusterClient {
 /// Derives the health of all regions and workloads from a snapshot.
 pub(super) fn status(snapshot: &PlacementSnapshot) -> RegionsStatus {
     let PlacementStatus { node, leads, applied, failed, balance, unplaced, .. } =
-        snapshot.authoritative().clone();
+        snapshot.authoritative.clone();
     let regions = snapshot.regions().into_iter();
-    let workloads = snapshot.authoritative().workloads.iter();
+    let workloads = snapshot.authoritative.workloads.iter();
     RegionsStatus {
         seen_by: snapshot.name(node).to_owned(),
         leads,
@@ -239,7 +225,7 @@ pub(super) fn status(snapshot: &PlacementSnapshot) -> RegionsStatus {
 fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOutcome {
     let mut outcome = MoveOutcome { unreachable: snapshot.unreachable(), ..MoveOutcome::default() };
     for (number, expected) in to {
-        let Some(workload) = snapshot.authoritative().workloads.get(number) else { continue };
+        let Some(workload) = snapshot.authoritative.workloads.get(number) else { continue };
         let owner = workload.owner.map_or("nobody", |owner| snapshot.name(owner));
         let served = snapshot.is_served(*number, workload);
         let word = if served { "is active" } else { "is not active yet" };
@@ -262,7 +248,7 @@ fn describe_unplaced(moves: &MovePreview) -> Vec<String> {
 }
 
 fn region_status(snapshot: &PlacementSnapshot, region: &str) -> RegionStatus {
-    let placement = snapshot.authoritative();
+    let placement = &snapshot.authoritative;
     let ids = snapshot.nodes_of(region);
     let nodes = ids.iter().map(|id| (snapshot.name(*id).to_owned(), node_status(snapshot, *id)));
     let nodes: BTreeMap<String, NodeInRegion> = nodes.collect();
@@ -287,7 +273,7 @@ fn region_status(snapshot: &PlacementSnapshot, region: &str) -> RegionStatus {
 fn node_status(snapshot: &PlacementSnapshot, id: u64) -> NodeInRegion {
     let view = snapshot.node(id).map(|(_, view)| view);
     // The leader has no link to itself.
-    let link = snapshot.authoritative().links.get(&id);
+    let link = snapshot.authoritative.links.get(&id);
     NodeInRegion {
         reachable: view.is_some(),
         leases: view.map_or(0, |view| view.leases.len()),

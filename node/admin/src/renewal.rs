@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The wire format version.
 const FORMAT_VERSION: u8 = 1;
 
 /// Allows for connecting to the authority and for its response.
@@ -33,26 +32,22 @@ struct RenewalRequest {
 enum RenewalResponse {
     /// The new certificate, in PEM.
     Renewed(String),
-    /// The reason for the refusal.
     Refused(String),
 }
 
 /// A failure to renew the certificate.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The certificate authority refused the request.
     #[error("it refuses: {0}")]
     Refused(String),
     /// The authority is unreachable, or its certificate is invalid for the key.
     #[error(transparent)]
     Link(#[from] LinkError),
-    /// A message cannot be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
     /// The new certificate has another identity or does not extend the validity.
     #[error("its certificate is for another node, or does not last longer")]
     Unusable,
-    /// A certificate or key file cannot be read or written.
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
     #[error(transparent)]

@@ -13,18 +13,19 @@ use respond::message::{
     PlaybookResponse, ReplayReport, ReplayRequest, RunDetail, RunSummary, StartRunRequest,
 };
 
+/// These operations fail with [`Error::Declined`] if the run, finding, prompt or active playbook
+/// does not exist, or if the inputs are invalid.
 impl ClusterClient {
     async fn playbook_request(&self, request: &PlaybookRequest) -> Result<PlaybookResponse, Error> {
         let send = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move {
-                match rpc::call::<ResponseService>(
+                let call = rpc::call::<ResponseService>(
                     &self.transport,
                     &address,
                     request,
                     REQUEST_TIMEOUT,
-                )
-                .await?
-                {
+                );
+                match call.await? {
                     // Older nodes send their failures in this form.
                     PlaybookResponse::Failed(reason) => Err(rpc::Error::from_reason(reason)),
                     response => Ok(response),
@@ -40,9 +41,6 @@ impl ClusterClient {
     }
 
     /// Returns all playbook runs, newest first.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn runs(&self) -> Result<Vec<RunSummary>, Error> {
         match self.playbook_request(&PlaybookRequest::List).await? {
             PlaybookResponse::Runs(runs) => Ok(runs),
@@ -51,9 +49,6 @@ impl ClusterClient {
     }
 
     /// Returns a run with its steps and pending prompts.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if there is no such run, or [`Error::Unreachable`].
     pub async fn get_run(&self, id: &str) -> Result<RunDetail, Error> {
         match self.playbook_request(&PlaybookRequest::Show(id.to_owned())).await? {
             PlaybookResponse::Run(detail) => Ok(*detail),
@@ -62,9 +57,6 @@ impl ClusterClient {
     }
 
     /// Recommends playbooks for a finding, best first and with reasons.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if there is no such finding, or [`Error::Unreachable`].
     pub async fn proposals(&self, finding: &str) -> Result<Vec<PlaybookProposal>, Error> {
         match self.playbook_request(&PlaybookRequest::Propose(finding.to_owned())).await? {
             PlaybookResponse::Proposals(proposals) => Ok(proposals),
@@ -73,9 +65,6 @@ impl ClusterClient {
     }
 
     /// Returns the steps that a playbook would take if all of them succeed.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if it cannot run with these inputs, or [`Error::Unreachable`].
     pub async fn plan_run(&self, start: StartRunRequest) -> Result<PlaybookPlan, Error> {
         match self.playbook_request(&PlaybookRequest::Plan(start)).await? {
             PlaybookResponse::Plan(plan) => Ok(plan),
@@ -84,9 +73,6 @@ impl ClusterClient {
     }
 
     /// Replays a playbook against past findings without executing it.
-    ///
-    /// # Errors
-    /// See [`Self::plan_run`].
     pub async fn replay_playbook(&self, replay: ReplayRequest) -> Result<ReplayReport, Error> {
         match self.playbook_request(&PlaybookRequest::Replay(replay)).await? {
             PlaybookResponse::Replayed(replayed) => Ok(replayed),
@@ -95,9 +81,6 @@ impl ClusterClient {
     }
 
     /// Compares the success rates of two active playbooks.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if either is not active, or [`Error::Unreachable`].
     pub async fn compare_playbooks(&self, names: [String; 2]) -> Result<[ComparisonArm; 2], Error> {
         match self.playbook_request(&PlaybookRequest::Compare(names)).await? {
             PlaybookResponse::Compared(arms) => Ok(arms),
@@ -106,9 +89,6 @@ impl ClusterClient {
     }
 
     /// Starts a playbook run on behalf of the user `by`, and returns its ID.
-    ///
-    /// # Errors
-    /// See [`Self::plan_run`].
     pub async fn start_run(&self, mut start: StartRunRequest, by: &str) -> Result<String, Error> {
         // A client-chosen ID makes a retry on another node idempotent.
         start.id.get_or_insert_with(|| secret()[..12].to_owned());
@@ -119,9 +99,6 @@ impl ClusterClient {
     }
 
     /// Responds to a run's prompt on behalf of the user `by`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if the prompt is not pending, or [`Error::Unreachable`].
     pub async fn answer_run(
         &self,
         run: &str,
@@ -139,26 +116,16 @@ impl ClusterClient {
     }
 
     /// Stops a run and undoes its actions.
-    ///
-    /// # Errors
-    /// Returns [`Error::Declined`] if there is no such run, or [`Error::Unreachable`].
     pub async fn stop_run(&self, run: &str, by: &str) -> Result<(), Error> {
         let request = PlaybookRequest::Stop { run: run.to_owned(), by: by.to_owned() };
         self.playbook_request(&request).await.map(drop)
     }
 
     /// Sets or clears the emergency stop for all responses.
-    ///
-    /// # Errors
-    /// See [`ClusterClient::propose`].
     pub async fn stop_responses(&self, stopped: bool) -> Result<CommitOutcome, Error> {
         self.set_flag(RESPONSES_STOPPED_FLAG, stopped.then_some("1")).await
     }
 
-    /// Returns whether the emergency stop is set.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn are_responses_stopped(&self) -> Result<bool, Error> {
         Ok(self.flags(true).await?.1.contains_key(RESPONSES_STOPPED_FLAG))
     }

@@ -13,11 +13,9 @@ use tokio::task::JoinSet;
 /// The analyzed portion of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SourceProgress {
-    /// The number of events analyzed.
     pub events: u64,
     /// The offset from which no event has been analyzed.
     pub end: u64,
-    /// The number of nodes that responded.
     pub nodes: usize,
 }
 

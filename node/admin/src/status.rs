@@ -31,9 +31,6 @@ impl ClusterClient {
     /// Returns each member's status. A member that lags behind the leader and makes no progress is
     /// reported as not serving regardless of its own claim, because older releases always claim to
     /// serve.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn member_statuses(&self) -> Result<NodeResults<MemberStatus>, Error> {
         let statuses = self.statuses().await?;
         let leaders = statuses.values().flatten().filter(|s| s.role == "leader" && s.durable);

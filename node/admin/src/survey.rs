@@ -19,7 +19,6 @@ pub struct ClusterSurvey {
 #[derive(Clone, Debug, PartialEq)]
 pub struct MemberSummary {
     pub region: String,
-    /// Whether the member is a voter.
     pub is_voter: bool,
     /// The member's own report, or `None` if it is unreachable.
     pub report: Option<NodeReport>,
@@ -30,7 +29,6 @@ pub struct MemberSummary {
 pub struct NodeReport {
     /// `leader`, `follower`, `candidate`, `learner` or `stopped`.
     pub role: String,
-    /// The node's applied index.
     pub applied: u64,
     /// The age in milliseconds of each peer's last heartbeat, by name. `None` if there has been
     /// none.
@@ -39,12 +37,9 @@ pub struct NodeReport {
 
 impl ClusterClient {
     /// Queries every node once.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn survey(&self) -> Result<ClusterSurvey, Error> {
         let snapshot = PlacementSnapshot::fetch(self).await?;
-        let statuses = || snapshot.responses().values().flatten().map(|(status, _)| status);
+        let statuses = || snapshot.responses.values().flatten().map(|(status, _)| status);
         let newest = statuses().max_by_key(|status| status.applied);
         let voters = newest.map(|status| status.voters.clone()).unwrap_or_default();
         let member = |(id, (name, region)): (&u64, &(String, String))| {
@@ -57,13 +52,11 @@ impl ClusterClient {
                     .map(|(other, link)| (snapshot.name(*other).to_owned(), link.heard_ms))
                     .collect(),
             });
-            (
-                name.clone(),
-                MemberSummary { region: region.clone(), is_voter: voters.contains(id), report },
-            )
+            let (region, is_voter) = (region.clone(), voters.contains(id));
+            (name.clone(), MemberSummary { region, is_voter, report })
         };
         Ok(ClusterSurvey {
-            members: snapshot.members().iter().map(member).collect(),
+            members: snapshot.members.iter().map(member).collect(),
             term: statuses().map(|status| status.term).max().unwrap_or_default(),
             regions: status(&snapshot),
         })

@@ -1,6 +1,6 @@
 //! Queries and triage of findings on a node, and their JSON representation.
 
-use super::client::{call, unexpected};
+use super::client::unexpected;
 use super::{Error, NodeClient};
 use cluster::control::{ControlRequest, ControlResponse};
 use cluster::replication::{
@@ -35,39 +35,35 @@ pub struct FindingList {
 pub fn describe_changes(r: &ReplicatedFinding, update: &TriageUpdate) -> Vec<String> {
     let state = r.triage().cloned().unwrap_or_default();
     let mut all = Vec::new();
-    let mut record_change = |field: &str, before: String, after: String| {
+    let mut record_change = |field: &str, before: &str, after: &str| {
         if before != after {
             all.push(format!("{field}: {before} -> {after}"));
         }
     };
     if let Some(new) = update.status {
-        record_change("status", status_name(r.status()).into(), status_name(new).into());
+        record_change("status", status_name(r.status()), status_name(new));
     }
     if let Some(new) = &update.assignee {
         let name =
             |assignee: Option<&Text>| assignee.map_or_else(|| "nobody".into(), |n| visible(n));
         let before = state.assignee.get().and_then(Option::as_ref);
-        record_change("assignee", name(before), name(new.as_ref()));
+        record_change("assignee", &name(before), &name(new.as_ref()));
     }
     if let Some(new) = update.classification {
         let before = state.classification.get().copied().flatten();
-        record_change(
-            "classification",
-            classification_name(before).into(),
-            classification_name(new).into(),
-        );
+        record_change("classification", classification_name(before), classification_name(new));
     }
     if let Some(new) = update.severity {
         let word = |s: Option<Severity>| s.map_or_else(|| "from verdicts".into(), severity_name);
         let before = state.severity.get().copied().flatten();
-        record_change("severity", word(before), word(new));
+        record_change("severity", &word(before), &word(new));
     }
     all
 }
 
-/// Returns the range of IDs that match an ID or prefix.
-pub(super) fn id_range(reference: &FindingRef) -> (FindingId, FindingId) {
-    match reference {
+/// Returns a query for the findings that match an ID or prefix.
+pub(super) fn prefix_query(reference: &FindingRef) -> FindingQuery {
+    let ids = match reference {
         FindingRef::Id(id) => (*id, *id),
         FindingRef::Prefix(digits) => {
             let filled = |fill: &str| {
@@ -77,16 +73,8 @@ pub(super) fn id_range(reference: &FindingRef) -> (FindingId, FindingId) {
             // Parsing cannot fail, because the prefix is hexadecimal.
             (filled("0").unwrap_or(FindingId(0)), filled("f").unwrap_or(FindingId(u128::MAX)))
         }
-    }
-}
-
-/// Returns a query for the findings that match an ID or prefix.
-pub(super) fn prefix_query(reference: &FindingRef) -> FindingQuery {
-    FindingQuery {
-        ids: id_range(reference),
-        limit: MAX_AMBIGUOUS_MATCHES,
-        ..FindingQuery::default()
-    }
+    };
+    FindingQuery { ids, limit: MAX_AMBIGUOUS_MATCHES, ..FindingQuery::default() }
 }
 
 /// Extracts the single result of a [`prefix_query`].
@@ -110,36 +98,16 @@ pub(super) fn single_match(
 impl NodeClient {
     /// Returns up to [`FindingQuery::limit`] findings that match `query`, fetching as many pages as
     /// needed.
-    ///
-    /// # Errors
-    /// Fails if the node cannot be reached or rejects the request.
     pub async fn list_findings(&self, query: FindingQuery) -> Result<FindingList, Error> {
         self.pages(query, ControlRequest::Threats).await
     }
 
     /// Like [`Self::list_findings`], but only for findings that an analyst has classified.
-    ///
-    /// # Errors
-    /// Fails if the node cannot be reached or rejects the request.
     pub async fn labelled(&self, query: FindingQuery) -> Result<FindingList, Error> {
         self.pages(query, ControlRequest::Labelled).await
     }
 
-    /// Like [`Self::list_findings`], but only for findings from records of `source` at offset
-    /// `start` or later.
-    ///
-    /// # Errors
-    /// Fails if the node cannot be reached or rejects the request.
-    pub(super) async fn findings_since(
-        &self,
-        source: u64,
-        start: u64,
-        query: FindingQuery,
-    ) -> Result<FindingList, Error> {
-        self.pages(query, |query| ControlRequest::FoundIn { source, start, query }).await
-    }
-
-    async fn pages(
+    pub(super) async fn pages(
         &self,
         mut query: FindingQuery,
         request: impl Fn(Box<FindingQuery>) -> ControlRequest,
@@ -160,7 +128,7 @@ impl NodeClient {
     }
 
     async fn page(&self, request: ControlRequest) -> Result<FindingPage, Error> {
-        match call(&self.transport, &self.address, &request, NODE_TIMEOUT).await? {
+        match self.call(&request, NODE_TIMEOUT).await? {
             ControlResponse::Threats(page) => Ok(*page),
             other => unexpected(&other),
         }
@@ -175,10 +143,8 @@ impl NodeClient {
         id: FindingId,
         update: &TriageUpdate,
     ) -> Result<ReplicatedFinding, Error> {
-        match self
-            .send_triage(&ControlRequest::Handle { id, update: Box::new(update.clone()) })
-            .await?
-        {
+        let request = ControlRequest::Handle { id, update: Box::new(update.clone()) };
+        match self.send_triage(&request).await? {
             ControlResponse::Threat(record) => Ok(*record),
             other => unexpected(&other),
         }
@@ -186,9 +152,6 @@ impl NodeClient {
 
     /// Applies a triage update unless any node has conditionally changed the finding since it was
     /// `seen`. Returns `None` in that case.
-    ///
-    /// # Errors
-    /// See [`Self::triage`].
     pub async fn triage_if_unchanged(
         &self,
         seen: ReplicatedFinding,
@@ -204,7 +167,7 @@ impl NodeClient {
     }
 
     async fn send_triage(&self, request: &ControlRequest) -> Result<ControlResponse, Error> {
-        match call(&self.transport, &self.address, request, NODE_TIMEOUT).await {
+        match self.call(request, NODE_TIMEOUT).await {
             Err(Error::Control(error)) => Err(Error::OutcomeUnknown(error.to_string())),
             result => result,
         }

@@ -12,9 +12,6 @@ type MoveSteps = Vec<(String, Command)>;
 
 impl ClusterClient {
     /// Plans moving a workload to the named node.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`], [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn plan_move(&self, workload: u32, to: &str) -> Result<MovePlan, Error> {
         let snapshot = PlacementSnapshot::fetch(self).await?;
         let steps = first_steps(&snapshot, workload, to)?;
@@ -27,9 +24,6 @@ impl ClusterClient {
     ///
     /// Once the home region has changed, the leader may move the workload first. The remaining
     /// steps are then planned again.
-    ///
-    /// # Errors
-    /// Fails as [`Self::plan_move`] does, or if a step cannot be committed.
     pub async fn move_workload(&self, workload: u32, to: &str) -> Result<MoveOutcome, Error> {
         let mut snapshot = PlacementSnapshot::fetch(self).await?;
         first_steps(&snapshot, workload, to)?;
@@ -66,11 +60,13 @@ fn first_steps(snapshot: &PlacementSnapshot, workload: u32, to: &str) -> Result<
 }
 
 fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps, Error> {
-    let current = snapshot.authoritative().workloads.get(&number).ok_or_else(|| {
-        Error::Unknown { kind: "workload", name: number.to_string(), known: Vec::new() }
+    let current = snapshot.authoritative.workloads.get(&number).ok_or_else(|| Error::Unknown {
+        kind: "workload",
+        name: number.to_string(),
+        known: Vec::new(),
     })?;
     let (name, region) = (snapshot.name(to), snapshot.region_of(to));
-    if let Some(order) = snapshot.authoritative().orders.get(region) {
+    if let Some(order) = snapshot.authoritative.orders.get(region) {
         return Err(Error::Declined(format!(
             "{region} has the order {order}: workloads that move there would leave at once; \
              `watchfire region failback {region}` ends the order"

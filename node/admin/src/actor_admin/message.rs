@@ -8,26 +8,17 @@ use flow::tree::LifecycleStatus;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The wire format version.
 const VERSION: u8 = 1;
 
 /// A request to a node's actor administration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ActorAdminRequest {
-    /// Lists the receiving node's actors.
+    /// Lists the receiving node's actors, optionally with their states.
     #[serde(rename = "Here")]
-    ListLocal {
-        /// Whether to include each actor's state.
-        states: bool,
-    },
-    /// Lists the actors of all nodes. The receiver queries its peers.
+    ListLocal { states: bool },
+    /// Lists the actors of all nodes, or only of `node`. The receiver queries its peers.
     #[serde(rename = "Everywhere")]
-    ListCluster {
-        /// Limits the listing to the named node.
-        node: Option<String>,
-        /// Whether to include each actor's state.
-        states: bool,
-    },
+    ListCluster { node: Option<String>, states: bool },
     /// Returns the receiving node's health warnings.
     Health,
     /// Sends a command to one of the receiving node's actors.
@@ -55,13 +46,10 @@ pub enum ActorCommand {
 /// A response from a node's actor administration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ActorAdminResponse {
-    /// The actors, grouped by node.
     Actors(Vec<NodeActors>),
     /// The request was refused for this reason.
     Refused(String),
-    /// The node's health warnings.
     Health(HealthView),
-    /// The command was executed.
     Done,
 }
 
@@ -80,7 +68,6 @@ pub struct ActorView {
     /// The names from the root to the actor, joined by `/`.
     pub path: String,
     pub status: LifecycleStatus,
-    /// The number of restarts.
     pub restarts: u64,
     /// The most recent failures, newest first.
     pub failures: Vec<FailureView>,
@@ -88,16 +75,13 @@ pub struct ActorView {
     pub mailbox: Option<MailboxStats>,
     /// The state that the actor reports, as JSON, if requested.
     pub state: Option<String>,
-    /// The age of `state`.
     pub state_age_ms: u64,
 }
 
 /// A failure of an actor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailureView {
-    /// The age of the failure in milliseconds.
     pub ms_ago: u64,
-    /// The exit reason.
     pub reason: String,
 }
 
@@ -106,10 +90,8 @@ pub struct FailureView {
 pub struct MailboxStats {
     /// The number of messages queued or being handled.
     pub depth: u64,
-    /// The highest depth so far.
     #[serde(rename = "most")]
     pub max_depth: u64,
-    /// The total number of messages handled.
     pub handled: u64,
     /// The number of messages lost when the actor failed.
     pub lost: u64,
@@ -119,10 +101,6 @@ pub struct MailboxStats {
     pub handling_ms: f64,
 }
 
-/// Encodes a message.
-///
-/// # Errors
-/// Fails if the message is too large.
 pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {
     codec::encode(VERSION, message)
 }

@@ -1,6 +1,6 @@
 //! Offline backup and restore of a node's data directory, with checksums.
 
-use crate::adapters::cluster_files::{self, Error, node_config};
+use crate::adapters::cluster_files::{self, Error, content_error, node_config};
 use crate::config::NodeConfig;
 use host::files::{self, create_private_dir, read, write};
 use serde::{Deserialize, Serialize};
@@ -10,13 +10,10 @@ use std::io;
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Component, Path, PathBuf};
 
-/// The manifest's file name.
 const MANIFEST_FILE: &str = "backup.json";
 
-/// The backup's subdirectory for the node's files.
 const DATA_DIR: &str = "data";
 
-/// The backup format version.
 const FORMAT: u32 = 1;
 
 /// The manifest of a backup.
@@ -34,10 +31,6 @@ fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
     move |error| files::Error::Io { path: path.clone(), error }.into()
 }
 
-fn content_error(path: &Path, reason: String) -> Error {
-    files::Error::Content { path: path.to_owned(), reason }.into()
-}
-
 /// Lists all files under `dir` recursively, as relative paths.
 fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
     let (mut found, mut pending) = (Vec::new(), vec![PathBuf::new()]);
@@ -52,10 +45,7 @@ fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
             } else if kind.is_file() {
                 found.push(path);
             } else {
-                return Err(content_error(
-                    &dir.join(path),
-                    "it is no file: nobody would save it".into(),
-                ));
+                return Err(content_error(&dir.join(path), "it is no file: nobody would save it"));
             }
         }
     }
@@ -75,8 +65,7 @@ fn lock_databases(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
             Err(TryLockError::WouldBlock) => Err(content_error(
                 data,
                 "the node is running. Stop it first: its files change while they are copied, and \
-                 the other nodes go on"
-                    .into(),
+                 the other nodes go on",
             )),
         }
     };
@@ -107,8 +96,7 @@ fn chown_to_parent_owner(data: &Path) -> Result<(), Error> {
         return Ok(());
     }
     for file in list_files(data)? {
-        let below = file.ancestors().map(|part| data.join(part));
-        for path in below {
+        for path in file.ancestors().map(|part| data.join(part)) {
             chown(&path, Some(owner.uid()), Some(owner.gid())).map_err(io_error(&path))?;
         }
     }
@@ -127,13 +115,10 @@ fn is_empty(dir: &Path) -> bool {
 pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
     if !is_empty(to) {
-        return Err(content_error(to, "there is something in it: name a new folder".into()));
+        return Err(content_error(to, "there is something in it: name a new folder"));
     }
     if cluster_files::load_identity(&config)?.is_none() {
-        return Err(content_error(
-            &config.data,
-            "the node was never started: nothing to save".into(),
-        ));
+        return Err(content_error(&config.data, "the node was never started: nothing to save"));
     }
     let all = list_files(&config.data)?;
     let _locked = lock_databases(&config.data, &all)?;
@@ -146,8 +131,7 @@ pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     let manifest =
         BackupManifest { format: FORMAT, cluster: config.cluster, node: config.name, files };
     let path = to.join(MANIFEST_FILE);
-    let bytes =
-        serde_json::to_vec_pretty(&manifest).map_err(|e| content_error(&path, e.to_string()))?;
+    let bytes = serde_json::to_vec_pretty(&manifest).map_err(|e| content_error(&path, e))?;
     // Write the manifest last: it marks the backup as complete.
     write(&path, &bytes, true)?;
     Ok(manifest)
@@ -161,24 +145,22 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
     let path = from.join(MANIFEST_FILE);
     let manifest: BackupManifest =
-        serde_json::from_str(&read(&path)?).map_err(|e| content_error(&path, e.to_string()))?;
+        serde_json::from_str(&read(&path)?).map_err(|e| content_error(&path, e))?;
     if manifest.format != FORMAT {
         let hint = if manifest.format > FORMAT { "; a newer release wrote the backup" } else { "" };
         let reason = format!("format {}: this version reads {FORMAT}{hint}", manifest.format);
         return Err(content_error(&path, reason));
     }
     if (&manifest.cluster, &manifest.node) != (&config.cluster, &config.name) {
-        return Err(content_error(
-            &path,
-            format!(
-                "the backup is of node {} of cluster {}, the configuration of {} of {}",
-                manifest.node, manifest.cluster, config.name, config.cluster
-            ),
-        ));
+        let reason = format!(
+            "the backup is of node {} of cluster {}, the configuration of {} of {}",
+            manifest.node, manifest.cluster, config.name, config.cluster
+        );
+        return Err(content_error(&path, reason));
     }
     if !is_empty(&config.data) {
         let reason = "there is something in it: move it away, and keep it until all is well";
-        return Err(content_error(&config.data, reason.into()));
+        return Err(content_error(&config.data, reason));
     }
     let data = from.join(DATA_DIR);
     for (file, hash) in &manifest.files {
@@ -187,15 +169,12 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
             return Err(content_error(&path, format!("{} is no file of a node", file.display())));
         }
         if hash_file(&source)? != *hash {
-            return Err(content_error(
-                &source,
-                "it is not as it was when the backup was made".into(),
-            ));
+            return Err(content_error(&source, "it is not as it was when the backup was made"));
         }
     }
     let saved = NodeConfig { data: data.clone(), ..config.clone() };
     let Some((identity, _)) = cluster_files::load_identity(&saved)? else {
-        return Err(content_error(&path, "it says nothing of who the node is".into()));
+        return Err(content_error(&path, "it says nothing of who the node is"));
     };
     for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;

@@ -10,7 +10,6 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-/// The file that holds the node's identity.
 const IDENTITY_FILE: &str = "node.json";
 
 /// The Raft files that must survive as long as the node's identity: its votes and log, and the
@@ -28,13 +27,7 @@ pub enum Error {
          one with `{command}`, where the authority's key is",
         path = .path.display()
     )]
-    Expired {
-        path: PathBuf,
-        /// The formatted expiry time.
-        on: String,
-        /// The command that issues a new certificate.
-        command: String,
-    },
+    Expired { path: PathBuf, on: String, command: String },
     /// A Raft file is missing, so the node may have forgotten its votes.
     #[error(
         "{path} says that this is node {id} ({name}), but {file} is not there: its consensus state \
@@ -42,55 +35,37 @@ pub enum Error {
          cluster remove {name}`), delete the folder, and start it again: it joins as a new node",
         path = .path.display()
     )]
-    ConsensusStateLost {
-        /// The identity file.
-        path: PathBuf,
-        id: u64,
-        name: String,
-        /// The missing file.
-        file: &'static str,
-    },
+    ConsensusStateLost { path: PathBuf, id: u64, name: String, file: &'static str },
+}
+
+pub(super) fn content_error(path: &Path, reason: impl ToString) -> Error {
+    files::Error::Content { path: path.to_owned(), reason: reason.to_string() }.into()
 }
 
 /// Reads a node's configuration, resolving relative paths against its directory.
-///
-/// # Errors
-/// Returns [`Error::Io`], or [`Error::Content`] with the line and column.
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
-    let content = |reason| files::Error::Content { path: path.to_owned(), reason };
-    let config = NodeConfig::parse(&read(path)?).map_err(|e| content(e.to_string()))?;
-    let mut config = config;
+    let mut config = NodeConfig::parse(&read(path)?).map_err(|e| content_error(path, e))?;
     let dir = path.parent().unwrap_or(Path::new("."));
-    config.data = dir.join(&config.data);
-    let detection = &mut config.detection;
-    let lists = detection.rules.iter_mut().chain(&mut detection.indicators);
-    for path in lists.chain(&mut detection.output) {
-        *path = dir.join(&path);
-    }
-    for logs in &mut config.logs {
-        logs.path = dir.join(&logs.path);
-    }
-    let secret = config.api.openid.iter_mut().flat_map(|openid| &mut openid.client_secret);
-    for path in secret.chain(&mut config.api.certificate).chain(&mut config.api.key) {
-        *path = dir.join(&path);
-    }
-    for syslog in &mut config.syslog {
+    let NodeConfig { data, detection, logs, api, syslog, .. } = &mut config;
+    let mut paths = vec![data];
+    paths.extend(detection.rules.iter_mut().chain(&mut detection.indicators));
+    paths.extend(logs.iter_mut().map(|logs| &mut logs.path));
+    paths.extend(api.openid.iter_mut().flat_map(|openid| &mut openid.client_secret));
+    paths.extend([&mut detection.output, &mut api.certificate, &mut api.key].into_iter().flatten());
+    for syslog in syslog {
         let files = [&mut syslog.certificate, &mut syslog.key, &mut syslog.clients];
-        for path in files.into_iter().flatten() {
-            *path = dir.join(&path);
-        }
+        paths.extend(files.into_iter().flatten());
+    }
+    for path in paths {
+        *path = dir.join(&path);
     }
     resolve(&mut config.tls, dir);
     Ok(config)
 }
 
-/// Reads an operator's configuration.
-///
-/// # Errors
-/// See [`node_config`].
+/// Reads an operator's configuration, resolving relative paths against its directory.
 pub fn operator_config(path: &Path) -> Result<OperatorConfig, Error> {
-    let content = |reason| files::Error::Content { path: path.to_owned(), reason };
-    let mut config = OperatorConfig::parse(&read(path)?).map_err(|e| content(e.to_string()))?;
+    let mut config = OperatorConfig::parse(&read(path)?).map_err(|e| content_error(path, e))?;
     resolve(&mut config.tls, path.parent().unwrap_or(Path::new(".")));
     Ok(config)
 }
@@ -109,7 +84,7 @@ pub fn credentials(tls: &TlsConfig) -> Result<Credentials, Error> {
     let (authorities, key) = (read(&tls.authorities)?, read(&tls.key)?);
     let (path, certificate) = (tls.certificate.clone(), read(&tls.certificate)?);
     let credentials = Credentials::from_pem(&authorities, &certificate, &key)
-        .map_err(|e| files::Error::Content { path: path.clone(), reason: e.to_string() })?;
+        .map_err(|e| content_error(&path, e))?;
     let end = credentials.validity().end;
     if end <= now() {
         let on = jiff::Timestamp::try_from(end).unwrap_or_default().strftime("%F at %R UTC");
@@ -149,7 +124,6 @@ pub fn node_credentials(config: &NodeConfig) -> Result<Credentials, Error> {
 pub struct NodeIdentity {
     pub cluster: String,
     pub name: String,
-    /// The node's ID in the cluster.
     pub id: u64,
     /// The number of times the node's state has been opened.
     pub incarnation: u64,
@@ -193,20 +167,18 @@ pub fn load_identity(config: &NodeConfig) -> Result<Option<(NodeIdentity, bool)>
     if !path.exists() {
         return Ok(None);
     }
-    let content = |reason: String| files::Error::Content { path: path.clone(), reason };
-    let parsed = |e: serde_json::Error| content(e.to_string());
+    let parsed = |e: serde_json::Error| content_error(&path, e);
     let IdentityFile { identity, check, fingerprint: known } =
         serde_json::from_str(&read(&path)?).map_err(parsed)?;
     if check.is_some() && check != IdentityFile::new(&identity).map_err(parsed)?.check {
-        return Err(content("the file is damaged: its checksum does not match".into()).into());
+        return Err(content_error(&path, "the file is damaged: its checksum does not match"));
     }
     if (&identity.cluster, &identity.name) != (&config.cluster, &config.name) {
-        let (cluster, name) = (&identity.cluster, &identity.name);
-        return Err(content(format!(
-            "the folder is of node {name} of cluster {cluster}, the configuration of {} of {}",
-            config.name, config.cluster
-        ))
-        .into());
+        let reason = format!(
+            "the folder is of node {} of cluster {}, the configuration of {} of {}",
+            identity.name, identity.cluster, config.name, config.cluster
+        );
+        return Err(content_error(&path, reason));
     }
     if let Some(file) = CONSENSUS_FILES.into_iter().find(|file| !config.data.join(file).exists()) {
         return Err(Error::ConsensusStateLost { path, id: identity.id, name: identity.name, file });
@@ -217,18 +189,13 @@ pub fn load_identity(config: &NodeConfig) -> Result<Option<(NodeIdentity, bool)>
 }
 
 /// Stores the node's identity. `is_copy` must stay set until the node has fully rejoined.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn store_identity(
     config: &NodeConfig,
     identity: &NodeIdentity,
     is_copy: bool,
 ) -> Result<(), Error> {
     let path = config.data.join(IDENTITY_FILE);
-    let content =
-        |e: serde_json::Error| files::Error::Content { path: path.clone(), reason: e.to_string() };
-    let mut written = IdentityFile::new(identity).map_err(content)?;
+    let mut written = IdentityFile::new(identity).map_err(|e| content_error(&path, e))?;
     Ok(write_with(&path, false, |file| {
         // An empty fingerprint keeps the directory marked as a copy across a crash.
         written.fingerprint =
@@ -237,10 +204,6 @@ pub fn store_identity(
     })?)
 }
 
-/// Writes a certificate and its private key.
-///
-/// # Errors
-/// Returns [`Error::Io`] on failure.
 pub fn write_key_pair(
     certificate: &Path,
     key: &Path,

@@ -24,7 +24,6 @@ const MAX_ATTEMPTS: usize = 3;
 /// A failure to invite a node or to join.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The exchange between the two sides failed.
     #[error(transparent)]
     Joining(#[from] enrollment::Error),
     /// The token has expired, according to this host's clock.
@@ -45,11 +44,7 @@ pub enum Error {
     InvalidConfig(String),
     /// Binding a socket or reading randomness failed.
     #[error("{resource}: {error}")]
-    Host {
-        /// The address or path involved.
-        resource: String,
-        error: io::Error,
-    },
+    Host { resource: String, error: io::Error },
 }
 
 fn host_error(resource: &str) -> impl Fn(io::Error) -> Error {
@@ -62,7 +57,6 @@ pub struct InviteConfig {
     pub authorities: String,
     /// The signing CA's private key in PEM.
     pub authority_key: String,
-    /// The new node's identity.
     pub identity: Identity,
     /// The lifetime of its certificate.
     pub lifetime: Duration,
@@ -72,17 +66,14 @@ pub struct InviteConfig {
     pub votes: bool,
     /// The name of the consensus timeout profile.
     pub profile: String,
-    /// The address to listen on.
     pub listen: String,
     /// The address that the new node connects to, if it differs from `listen`.
     pub advertise: Option<String>,
-    /// The lifetime of the token.
     pub token_lifetime: Duration,
 }
 
 /// An invitation that is waiting for its node.
 pub struct PendingInvite {
-    /// The token to give to the new node.
     pub token: JoinToken,
     inviter: Arc<Inviter>,
     listener: PeerListener,
@@ -90,9 +81,6 @@ pub struct PendingInvite {
 
 impl InviteConfig {
     /// Starts listening and creates the token.
-    ///
-    /// # Errors
-    /// Fails if the settings are invalid or the address cannot be bound.
     pub fn open(self) -> BoxFuture<'static, Result<PendingInvite, Error>> {
         Box::pin(async move {
             let listener =
@@ -166,10 +154,8 @@ pub struct JoinConfig {
 /// The result of a successful join.
 #[derive(Debug)]
 pub struct JoinOutcome {
-    /// The path of the new configuration file.
     pub config: PathBuf,
     pub identity: Identity,
-    /// The advertised address.
     pub address: String,
 }
 
@@ -189,12 +175,9 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
             }
         }
         // Validate before the token is consumed.
-        for (field, address) in
-            [("--listen", Some(&to.listen)), ("--advertise", to.advertise.as_ref())]
-        {
-            address
-                .map_or(Ok(()), |a| config::check_address(field, a))
-                .map_err(|e| invalid_config(&e))?;
+        config::check_address("--listen", &to.listen).map_err(|e| invalid_config(&e))?;
+        if let Some(address) = &to.advertise {
+            config::check_address("--advertise", address).map_err(|e| invalid_config(&e))?;
         }
         let pair = authority::generate_key().map_err(enrollment::Error::from)?;
         let (welcome, admission) = redeem(&token, &pair).await?;
@@ -226,7 +209,6 @@ fn invalid_config(e: &dyn std::fmt::Display) -> Error {
     Error::InvalidConfig(e.to_string())
 }
 
-/// Builds the configuration of a new node.
 fn template(
     identity: &Identity,
     settings: &JoinSettings,

@@ -35,7 +35,6 @@ const REISSUE_INTERVAL: Duration = Duration::from_secs(60);
 pub struct RenewalServer {
     /// The directory with the CA certificate and key.
     pub dir: PathBuf,
-    /// The cluster's name.
     pub cluster: String,
     /// The seed nodes used to verify membership.
     pub nodes: Vec<String>,
